@@ -85,6 +85,7 @@ linters:
             - github.com/tombolo-dev/tombolo/host
             - github.com/tombolo-dev/tombolo/link/calmlog # knows nothing of links
             - github.com/tombolo-dev/tombolo/link/safetext # nor does this
+            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
         link:
           list-mode: lax
           files: ["**/link/**"]
@@ -93,6 +94,7 @@ linters:
               desc: a link yields connections and does not know what goes over them
           allow:
             - github.com/tombolo-dev/tombolo/link
+            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
         provider:
           list-mode: lax
           files: ["**/provider/**"]
@@ -119,6 +121,8 @@ linters:
           msg: time comes from an injected k8s.io/utils/clock, so that tests own it
         - pattern: ^(fmt\.Print(|f|ln)|print|println)$
           msg: log through the injected slog.Logger; commands write to the writer they were given
+        - pattern: ^synctest\.Test$
+          msg: use Test of test/bubble, or the race detector of Go 1.26 crashes now and then
 
     gocyclo:
       min-complexity: 20
@@ -186,12 +190,13 @@ linters:
     presets:
       - std-error-handling # Close, Flush, Print and the like on ways out where nothing can be done about it
     rules:
-      - path: (^|/)(cmd|test|tools)/
+      - path: (^|/)(cmd|test|tools)/|_test\.go$
         linters: [forbidigo]
+        text: use of `(time\.|fmt\.|print)
         # Commands hand out the real clock and print; tests and tools run in real time.
       - path: _test\.go$
-        linters: [forbidigo, gosec, unparam]
-        # A test may wait for a real process, and has no secrets to leak.
+        linters: [gosec, unparam]
+        # A test has no secrets to leak.
       - path: (^|/)(test|tools)/
         linters: [gosec]
         text: G(110|204|301|302|306|702|703)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -22,6 +21,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -79,7 +79,7 @@ func TestDeadlines(t *testing.T) {
 		{"ExecSync", func(ctx context.Context, c *cri.Client) { _, _ = c.ExecSync(ctx, "c", nil, 5*time.Second) }, timeout + 5*time.Second},
 	} {
 		t.Run(tt.call, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				conn := &scripted{}
 				tt.do(t.Context(), cri.NewClient(conn, cri.ClientOptions{Timeout: timeout}))
 				if !strings.HasSuffix(conn.method, "/"+tt.call) || conn.deadline != tt.want {
@@ -166,7 +166,7 @@ func TestErrorTextIsTheRuntimesOwn(t *testing.T) {
 }
 
 func TestSilentRuntimeEndsWithTheOwnDeadline(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Inject(fakecri.Fault{Hang: true})
 		start := time.Now()
@@ -187,7 +187,7 @@ func TestSilentRuntimeEndsWithTheOwnDeadline(t *testing.T) {
 
 // A deadline crosses the wire as a duration, and the other side's timer may be the first to end. One that ends much earlier is its own.
 func TestDeadlineThatTheOtherSideTellsIsNotTakenForTheCallsOwn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		for delay, callers := range map[time.Duration]bool{995 * time.Millisecond: true, 500 * time.Millisecond: false} {
 			fault := rt.Inject(fakecri.Fault{Delay: delay, Err: context.DeadlineExceeded})

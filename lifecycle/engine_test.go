@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -46,7 +47,7 @@ type world struct {
 // inWorld runs body with an engine running, in a bubble with a fake clock.
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := &world{t: t, api: newFakeAPI(), host: newFakeHost(), objects: newFakeObjects(), maxPods: 110, recorder: record.NewFakeRecorder(10000)}
 		w.cri = fakecri.Start(t, fakecri.Options{Identity: testIdentity})
 		w.api.onDelete = func(types.UID) {}

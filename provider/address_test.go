@@ -16,6 +16,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRouteToIsTheLocalAddressOfTheWayToTheAPIServer(t *testing.T) {
@@ -63,7 +65,7 @@ func TestAddressThatTheUserGaveStays(t *testing.T) {
 }
 
 func TestAddressFollowsThatOfTheMachine(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		answers := []string{"192.0.2.1", "", "127.0.0.1", "192.0.2.2"}
 		a := &address{find: func(context.Context) (netip.Addr, error) {
 			answer := answers[0]

@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -20,10 +19,11 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		began, asked := time.Now(), 0
 		err := until(t.Context(), clock.RealClock{}, slog.New(slog.NewTextHandler(&log, nil)), "the tide", func(context.Context) error {
@@ -42,7 +42,7 @@ func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
 }
 
 func TestUntilGivesEachAttemptADeadlineAndEndsWithItsContext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 		defer cancel()
 		attempts := 0

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // scriptedSource is a pod source that says what the test sends.
@@ -36,7 +37,7 @@ func deleted(pod *v1.Pod) *v1.Pod {
 }
 
 func TestProviderPassesOnWhatTheSourceSaysInOrder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := New(source)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -62,7 +63,7 @@ func TestProviderPassesOnWhatTheSourceSaysInOrder(t *testing.T) {
 }
 
 func TestProviderStopsWhileTheEngineTakesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := New(source)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -84,7 +85,7 @@ func TestDeletePodTellsADeletionAskedForFromAnObjectThatIsGone(t *testing.T) {
 		"gone":      {newPod("a", "1"), lifecycle.PodRemoved},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				p := New(&scriptedSource{})
 				done := make(chan error, 1)
 				go func() { done <- p.DeletePod(t.Context(), tc.pod) }()

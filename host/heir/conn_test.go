@@ -8,13 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // busyRuntime is a connection to a runtime that is busy with the call of an earlier process for some time.
@@ -69,7 +70,7 @@ func TestNameThatACallBeforeStillHasIsWaitedFor(t *testing.T) {
 		"nothing moves":      {time.Hour, false, namePatience + lookPeriod, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := &busyRuntime{free: time.Now().Add(tc.busy), exists: tc.exists}
 				begin := time.Now()
 				_, err := runtimeapi.NewRuntimeServiceClient(New(Options{}).Conn(r)).CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
@@ -108,7 +109,7 @@ func TestStartThatIsUnderWayIsWaitedFor(t *testing.T) {
 		"it was taken away": {nil, refusal},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				begin := time.Now()
 				r := &busyRuntime{free: begin.Add(time.Second), created: true, state: tc.becomes}
 				got := lastingConn{ClientConnInterface: r, heir: New(Options{})}.awaitStart(t.Context(), "c", refusal)

@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -22,6 +21,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -214,7 +214,7 @@ func (silentRuntime) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoRe
 
 // Who asks gives up after 4 s, and takes a host for lost from which nothing came.
 func TestFactsAreToldInTimeBesideASilentRuntime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		h, _ := newTestHost(t, func(o *Options) { o.Runtime = silentRuntime{newFakeRuntime()} })
 		began := time.Now()
 		if _, err := h.Facts(t.Context()); err != nil {

@@ -9,10 +9,12 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestGivingAVolumeGoesOnWithoutItsCallerAndIsJoined(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var g givings
 		runs, key := 0, givingKey{"u", "v"}
 		long := func() (work, error) {

@@ -22,6 +22,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func hook(timeout time.Duration) host.HookRequest {
@@ -43,7 +44,7 @@ func exits(after time.Duration, code int32, stdout, stderr string) func(context.
 // hookTest runs a test in time of its own.
 func hookTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		h, rt := newTestHost(t)
 		test(t, h, rt)
 		closeHost(t, h)

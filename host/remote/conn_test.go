@@ -10,12 +10,12 @@ import (
 	"net"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slow is a connection from which a byte comes each microsecond.
@@ -29,7 +29,7 @@ func (c slow) Read(p []byte) (int, error) {
 
 // What is between the ends takes two megabytes before it lets a writer wait, as an SSH server does.
 func TestAnswersWaitForNoMoreThanTheWindowOfAStream(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		listener := bufconn.Listen(2 << 20)
 		endless := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 			for block := bytes.Repeat([]byte("x"), 64<<10); ; {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slowBackend is a runtime whose calls take until they are released. A call that is cancelled before is counted.
@@ -236,7 +237,7 @@ func TestNoEffectBeginsAfterTheServerHasStopped(t *testing.T) {
 
 // TestPullGoesOnForAWhileWithoutCallers: a link that was lost is back soon, and whoever asks again joins the pull.
 func TestPullGoesOnForAWhileWithoutCallers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		e := newEffects(clock.RealClock{})
 		release, begun, asked := make(chan struct{}), 0, 0
 		pull := func(ctx context.Context, _ *runtimeapi.PullImageRequest, _ ...grpc.CallOption) (*runtimeapi.PullImageResponse, error) {

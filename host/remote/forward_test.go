@@ -13,7 +13,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -24,6 +23,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // backend is a runtime that knows no method by name: it notes each one and answers with empty messages.
@@ -244,7 +244,7 @@ func TestRecoveryIsQuickOnceTheOtherEndIsBack(t *testing.T) {
 		within time.Duration
 	}{"on this machine": {true, 1200 * time.Millisecond}, "on another": {false, 2400 * time.Millisecond}} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				listener := bufconn.Listen(1 << 10)
 				server := grpc.NewServer(grpc.UnknownServiceHandler((&backend{limits: map[string]time.Duration{}}).handle))
 				var wg sync.WaitGroup

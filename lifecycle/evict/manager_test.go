@@ -7,7 +7,6 @@ import (
 	"context"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -19,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // meter measures pods; those without a usage take for ever.
@@ -48,7 +48,7 @@ func limitedPod(uid types.UID) *v1.Pod {
 }
 
 func TestPodThatTakesTooMuchIsEvictedBesideOneThatIsMeasuredForEver(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		over := &host.PodUsage{Volumes: map[string]int64{"cache": 2 << 20}}
 		m := &meter{asked: map[types.UID]int{}, usage: map[types.UID]*host.PodUsage{"good": {}, "free": over, "bad": over}, err: errdefs.ErrUnavailable}
 		free := podWith("", "", "")
@@ -100,7 +100,7 @@ func (m *slowMeter) PodUsage(context.Context, host.Pod, bool) (*host.PodUsage, e
 }
 
 func TestPodWhoseFilesTakeLongToCountIsLeftAloneForAWhile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m, pods := &slowMeter{}, []*v1.Pod{limitedPod("big")}
 		manager := New(Options{Usage: m, Clock: clock.RealClock{}, Registerer: prometheus.NewRegistry(), Pods: func() []*v1.Pod { return pods }})
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // machine is a runtime and its pod directories in memory. Objects are written "pod/name/attempt/state" for containers
@@ -369,7 +370,7 @@ func TestSweepAsksAgainBeforeItRemoves(t *testing.T) {
 
 // I6: one hanging pod does not delay another.
 func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := newMachine("", "g1/web/0/exited", "g2/web/0/exited", "g3/web/0/exited")
 		hang := make(chan struct{})
 		m.hang["remove g2-web-0"] = hang
@@ -397,7 +398,7 @@ func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
 }
 
 func TestAPassThatIsAskedForIsMadeAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		c := m.collector(Options{})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -413,7 +414,7 @@ func TestAPassThatIsAskedForIsMadeAtOnce(t *testing.T) {
 }
 
 func TestRunMakesAPassEachMinuteAndTellsOfFailures(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		recorder := record.NewFakeRecorder(10)
 		ctx, cancel := context.WithCancel(t.Context())

@@ -17,6 +17,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slowImages pulls "hang:v1" never, everything else in a second.
@@ -39,7 +41,7 @@ func slowImages() *fakeImages {
 }
 
 func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		recorder := &events{}
 		m := New(Options{Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -76,7 +78,7 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 }
 
 func TestSerialPullsWaitForTheirTurnAndTellHowLong(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		recorder := &events{}
 		registry := prometheus.NewRegistry()
 		m := New(Options{Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, MaxParallelPulls: 1, Registerer: registry})

@@ -18,13 +18,14 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 // observed runs f in a bubble with fake time, beside a PLEG that works on a runtime in memory and has relisted once.
 func observed(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		p := New(Options{Runtime: rt.Client()})
 		run(t, p)

@@ -5,14 +5,14 @@ package pleg
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 func TestRetryThatCameDueMeanwhileIsNotPutOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		p := New(Options{Runtime: fakecri.Start(t, fakecri.Options{}).Client()})
 		l := newLoop(p)
 		l.retryDue = p.o.Clock.NewTimer(longestRetry)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -130,7 +131,7 @@ func (f *fakeWatcher) digestOf(uid types.UID) uint64 {
 // watched is observed with a host that tells of changes.
 func watched(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		p := New(Options{Runtime: rt.Client(), Watcher: w})
@@ -146,7 +147,7 @@ func seed(rt *fakecri.Runtime, n int) {
 }
 
 func TestIdlePodsCauseNoCallsWhileTheHostTells(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		seed(rt, 100)
 		w := newFakeWatcher(rt)
@@ -234,7 +235,7 @@ func TestPodsAreRelistedWhenTheWatchComesBack(t *testing.T) {
 }
 
 func TestHostThatCannotWatchIsRelistedEverySecondAndAskedAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		w.refuse = fmt.Errorf("watching: %w", errdefs.ErrNotImplemented)

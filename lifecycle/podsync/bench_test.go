@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -29,6 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -181,7 +181,7 @@ func (b *bench) wantWaiting(t *testing.T, container, reason, message string) {
 // scenario runs a test on fake time with a runtime that watches over its invariants.
 func scenario(t *testing.T, f func(t *testing.T, rt *fakecri.Runtime)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
+	bubble.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
 }
 
 type fakeImages struct {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -67,7 +68,7 @@ func (g *gateTest) want(t *testing.T, want ...string) {
 }
 
 func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
 			g.start(t.Context(), g.gate.newTurn(), name, time.Second)
@@ -80,7 +81,7 @@ func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
 }
 
 func TestGatePrefersWhoHasBegun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		old := g.gate.newTurn()
 		g.start(t.Context(), old, "old", 0)
@@ -92,7 +93,7 @@ func TestGatePrefersWhoHasBegun(t *testing.T) {
 }
 
 func TestGateDoesNotWaitForAStartThatHangs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		g.start(t.Context(), g.gate.newTurn(), "hangs", time.Hour)
 		g.start(t.Context(), g.gate.newTurn(), "a", 20*time.Second)
@@ -102,7 +103,7 @@ func TestGateDoesNotWaitForAStartThatHangs(t *testing.T) {
 }
 
 func TestGateLetsNotEverybodyInWhereAllStartsTakeLong(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
 			g.start(t.Context(), g.gate.newTurn(), name, time.Minute)
@@ -114,7 +115,7 @@ func TestGateLetsNotEverybodyInWhereAllStartsTakeLong(t *testing.T) {
 }
 
 func TestGateForgetsWhoGivesUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()

@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // fakeSteps records the steps and does what a test tells it to.
@@ -118,7 +119,7 @@ func (f *fakeCache) take(d time.Duration) {
 // harness runs body in a bubble whose clock is fake and checks that every goroutine ended.
 func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCache)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{}
 		steps.start = time.Now()
@@ -286,7 +287,7 @@ func TestUpdatesDuringAStepAreCoalesced(t *testing.T) {
 
 func TestUnobservablePodIsWarnedAboutAndRetried(t *testing.T) {
 	var warned []string
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		w := New(ctx, Options{
 			Steps: &fakeSteps{}, Cache: &fakeCache{err: errors.New("inspect")}, Clock: clock.RealClock{},
@@ -303,7 +304,7 @@ func TestUnobservablePodIsWarnedAboutAndRetried(t *testing.T) {
 }
 
 func TestLostLinkWarnsOfNoPod(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{err: fmt.Errorf("inspecting: %w", errdefs.ErrUnavailable)}
 		w := New(ctx, Options{

@@ -28,6 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // answer is what a program says to one try.
@@ -62,7 +63,7 @@ type world struct {
 
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := &world{
 			t: t, recorder: record.NewFakeRecorder(1000), pods: map[types.UID]*cri.PodStatus{}, answers: map[string]answer{},
 			tries: map[string][]time.Duration{}, begin: time.Now(), running: map[string]int{}, alive: true,

@@ -18,6 +18,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // bench is a Manager that runs in a bubble of its own time, and the API it writes to.
@@ -32,7 +34,7 @@ type bench struct {
 // run plays a test in a bubble. When it ends, Run must return.
 func run(t *testing.T, api *fakeAPI, play func(t *testing.T, b *bench)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b := &bench{api: api, metrics: prometheus.NewRegistry()}
 		b.Manager = NewManager(Options{
 			Sink: api, CouldHaveRunningContainers: func(types.UID) bool { return b.runs.Load() }, Registerer: b.metrics, Parallel: 4,
@@ -524,7 +526,7 @@ kubelet_pod_status_sync_duration_seconds_count 2
 }
 
 func TestRunReturnsWhenItsCallsHaveEnded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		pod := podNamed("web")
 		api := newFakeAPI(pod)
 		api.failNext("get web", fail{hang: true})

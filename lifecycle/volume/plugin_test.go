@@ -5,12 +5,13 @@ package volume
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // TestWhatBecomesOfAVolumeForAGroupIsTold with the kubelet's events.
@@ -29,7 +30,7 @@ func TestWhatBecomesOfAVolumeForAGroupIsTold(t *testing.T) {
 		"of another's group": {other: ptr.To[int64](8), want: []string{"Warning AlreadyMountedVolume The requested fsGroup is 7, but the volume disk-1 has GID 8. The volume may not be shareable."}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				pod, objects := claimed(withGroup)
 				m := newManager(&fakeDirs{busy: func() { time.Sleep(tt.takes) }, otherGroup: tt.other}, objects)
 				recorder := record.NewFakeRecorder(10)

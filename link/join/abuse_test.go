@@ -10,12 +10,12 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestAnswerThatWasLostIsGivenAgainForTheSameKeyOnly(t *testing.T) {
@@ -147,7 +147,7 @@ func TestLastCertificatesOfAnAuthorityEndWithIt(t *testing.T) {
 func TestKeeperRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
 	for name, skew := range map[string]time.Duration{"behind": -40 * 24 * time.Hour, "ahead": 25 * 24 * time.Hour, "far ahead": 4000 * 24 * time.Hour} {
 		dir := t.TempDir()
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			const validity = 30 * 24 * time.Hour
 			authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now().Add(-8000 * 24 * time.Hour), Validity: 16000 * 24 * time.Hour})
 			if err != nil {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // issued makes what a host gets at a time.
@@ -43,7 +44,7 @@ func issuedAt(t *testing.T, authority *pki.Authority, from time.Time, validity t
 
 func TestKeeperRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
 	dir := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)
@@ -108,7 +109,7 @@ func (j jumping) Now() time.Time { return j.RealClock.Now().Add(time.Duration(j.
 
 func TestKeeperNoticesThatTheClockWasPutForward(t *testing.T) {
 	dir := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)

@@ -8,10 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
@@ -19,7 +20,7 @@ func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 		"login": loginError{errors.New("no")}, "host key": hostKeyError{errors.New("no")}, "program": programError{errors.New("no"), maxRefusalPause},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				p := newPatience(clock.RealClock{})
 				p.jitter = func(time.Duration) time.Duration { return 0 }
 				waited := func() time.Duration {
@@ -58,7 +59,7 @@ func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 }
 
 func TestUploadsInVainComeMoreRarelyStill(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		p := newPatience(clock.RealClock{})
 		p.jitter = func(time.Duration) time.Duration { return 0 }
 		begin, attempts := time.Now(), 0

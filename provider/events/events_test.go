@@ -16,10 +16,11 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/tombolo-dev/tombolo/provider/events"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRecorderWritesTheKubeletsEvents(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0", UID: "u1"}}
@@ -65,7 +66,7 @@ func TestRecorderWritesTheKubeletsEvents(t *testing.T) {
 }
 
 func TestRecorderDropsAfterStop(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		recorder.Stop()

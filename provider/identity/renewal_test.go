@@ -11,13 +11,14 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/certificate"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMain(m *testing.M) {
@@ -48,7 +49,7 @@ func TestHowACertificateIsFollowsFromTheTime(t *testing.T) {
 }
 
 func TestACertificateThatExpiresWhileTheMachineSleepsIsReplacedWhenItWakes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		store := openStore("", "client", slog.New(slog.DiscardHandler), func() {})
 		if _, err := store.Update(newAuthority(t).issue("system:node:edge-1", 24*time.Hour)); err != nil {

@@ -17,7 +17,6 @@ import (
 	"net"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -29,6 +28,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // asker asks by way of requests, from an API that gives names and UIDs.
@@ -152,7 +153,7 @@ func (a *asker) wantKept(name string, key crypto.Signer) {
 }
 
 func TestARequestThatWaitsIsToldWithItsRemedyFromTimeToTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		name, _ := a.mustAsk()
 		ctx, cancel := context.WithCancel(t.Context())
@@ -186,7 +187,7 @@ func TestAnApprovedRequestThatNobodySignsIsTold(t *testing.T) {
 
 func TestAfterADenialNothingIsAskedForAWhile(t *testing.T) {
 	for _, condition := range []certificatesv1.RequestConditionType{certificatesv1.CertificateDenied, certificatesv1.CertificateFailed} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			a := newAsker(t)
 			first, _ := a.mustAsk()
 			a.answer(first, condition)
@@ -208,7 +209,7 @@ func TestAfterADenialNothingIsAskedForAWhile(t *testing.T) {
 }
 
 func TestTheEndIsNotHeldUpByADenial(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		first, _ := a.mustAsk()
 		a.answer(first, certificatesv1.CertificateDenied)

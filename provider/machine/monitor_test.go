@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // remote is a machine that can be taken away.
@@ -154,7 +155,7 @@ func refused() error {
 }
 
 func TestMonitorKnowsNothingBeforeTheFirstAnswer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{factsErr: refused(), runtimeErr: refused(), conditions: allWell()}
 		m := watch(t, r, nil)
 		s := m.State()
@@ -180,7 +181,7 @@ func TestMonitorKnowsNothingBeforeTheFirstAnswer(t *testing.T) {
 }
 
 func TestMonitorSaysLinkDownWithinFifteenSecondsOfAKilledHost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, registry)
@@ -225,7 +226,7 @@ func TestMonitorLetsTheLinkSayWhatIsWrongSinceTheEarlierTime(t *testing.T) {
 		"request saw it first": {time.Hour, "2000-01-01T00:00:00Z"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := &remote{factsErr: refused(), runtimeErr: refused()}
 				since := time.Now().Add(tc.since)
 				m := New(Options{
@@ -254,7 +255,7 @@ func TestMonitorLetsTheLinkSayWhatIsWrongSinceTheEarlierTime(t *testing.T) {
 func TestMonitorTellsOfASilentCutWithinFourteenSeconds(t *testing.T) {
 	for _, busy := range []bool{false, true} {
 		for _, cut := range []time.Duration{time.Millisecond, time.Second, 2500 * time.Millisecond, 4999 * time.Millisecond} { // after a poll began
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := &remote{conditions: allWell()}
 				m := watch(t, r, nil)
 				r.set(func(r *remote) { r.busy = busy })
@@ -273,7 +274,7 @@ func TestMonitorTellsOfASilentCutWithinFourteenSeconds(t *testing.T) {
 
 // TestMonitorDoesNotTakeAFullLinkForALostOne: a log is before every answer.
 func TestMonitorDoesNotTakeAFullLinkForALostOne(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
 		r := &remote{conditions: allWell(), factsTake: late, versionTakes: late, statusTakes: late}
 		m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, Heard: time.Now})
@@ -292,7 +293,7 @@ func TestMonitorDoesNotTakeAFullLinkForALostOne(t *testing.T) {
 }
 
 func TestMonitorDoesNotTakeABusyHostForLost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.busy = true })
@@ -306,7 +307,7 @@ func TestMonitorDoesNotTakeABusyHostForLost(t *testing.T) {
 
 func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 	for takes, up := range map[time.Duration]bool{6 * time.Second: true, 25 * time.Second: true, time.Hour: false} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			r := &remote{conditions: allWell()}
 			m := watch(t, r, nil)
 			r.set(func(r *remote) { r.statusTakes = takes })
@@ -326,7 +327,7 @@ func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 
 func TestMonitorBlamesTheRuntimeAndNotTheLinkForWhatTheRuntimeTakes(t *testing.T) {
 	for takes, up := range map[time.Duration]bool{5 * time.Second: true, time.Hour: false} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			r := &remote{conditions: allWell()}
 			m := watch(t, r, nil)
 			r.set(func(r *remote) { r.factsTake, r.versionTakes, r.statusTakes = 3*time.Second, takes, takes })
@@ -345,7 +346,7 @@ func TestMonitorBlamesTheRuntimeAndNotTheLinkForWhatTheRuntimeTakes(t *testing.T
 }
 
 func TestMonitorTakesNoEarlierAnswerForASignOfLife(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.factsTake = pollTimeout + retryPeriod/2 }) // in the pause after the poll
@@ -360,7 +361,7 @@ func TestMonitorTakesNoEarlierAnswerForASignOfLife(t *testing.T) {
 }
 
 func TestMonitorSaysThatAHostTellsNothingAboutItself(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.hung = true })
@@ -386,7 +387,7 @@ func TestMonitorSaysThatAHostTellsNothingAboutItself(t *testing.T) {
 }
 
 func TestMonitorSaysThatThereIsNoConnectionBeforeItCountsAsAnOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var lost error
 		since := time.Now()
 		m := New(Options{
@@ -408,7 +409,7 @@ func TestMonitorSaysThatThereIsNoConnectionBeforeItCountsAsAnOutage(t *testing.T
 }
 
 func TestMonitorSeesTheHostAgainWithinTwoSeconds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.factsErr, r.runtimeErr = refused(), refused() })
@@ -427,7 +428,7 @@ func TestMonitorSeesTheHostAgainWithinTwoSeconds(t *testing.T) {
 }
 
 func TestMonitorShortRestartOfTheHostIsNoOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		for range 20 {
@@ -446,7 +447,7 @@ func TestMonitorShortRestartOfTheHostIsNoOutage(t *testing.T) {
 }
 
 func TestMonitorSaysRuntimeDownAfterThirtySecondsOnly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.runtimeErr = fmt.Errorf("containerd is not reachable: %w", errdefs.ErrUnavailable) })
@@ -471,7 +472,7 @@ func TestMonitorSaysRuntimeDownAfterThirtySecondsOnly(t *testing.T) {
 }
 
 func TestMonitorQuotesTheRuntimesConditions(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: []*runtimeapi.RuntimeCondition{
 			{Type: runtimeapi.RuntimeReady, Status: true},
 			{Type: runtimeapi.NetworkReady, Reason: "NetworkPluginNotReady", Message: "cni plugin not initialized"},
@@ -494,7 +495,7 @@ func TestMonitorQuotesTheRuntimesConditions(t *testing.T) {
 }
 
 func TestMonitorPollsAnIdleMachineSparingly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		watch(t, r, nil)
 		time.Sleep(10*time.Minute + time.Second)
@@ -508,7 +509,7 @@ func TestMonitorPollsAnIdleMachineSparingly(t *testing.T) {
 }
 
 func TestMonitorTellsTheHostsTimeAndAddresses(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell(), skew: -time.Hour}
 		m := watch(t, r, nil)
 		if got := time.Until(m.HostTime()); got != -time.Hour {

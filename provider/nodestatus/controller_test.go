@@ -20,10 +20,11 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/provider/machine"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.after(time.Minute)
 		c.expectReady("before the host answered", "no node")
@@ -42,7 +43,7 @@ func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
 }
 
 func TestControllerSaysWhatItWaitsForOnceAMinute(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.start()
 		t.Cleanup(c.stop)
@@ -59,7 +60,7 @@ func TestControllerSaysWhatItWaitsForOnceAMinute(t *testing.T) {
 }
 
 func TestControllerRegistersAMachineWhoseRuntimeIsDownWithTheReason(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		known := testState()
 		state := machine.State{Target: known.Target, Facts: known.Facts, LastError: errRefused}
 		c := run(t, state)
@@ -86,7 +87,7 @@ func TestControllerRegistersAMachineWhoseRuntimeIsDownWithTheReason(t *testing.T
 }
 
 func TestControllerStaysAwayFromANodeUntilItKnowsMore(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
 		old.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: "KubeletReady"}}
@@ -99,7 +100,7 @@ func TestControllerStaysAwayFromANodeUntilItKnowsMore(t *testing.T) {
 }
 
 func TestControllerMarksAnOldNodeNotReadyWhenTheHostIsAwayAtStart(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
 		old.UID = "old-uid"
@@ -134,7 +135,7 @@ func TestControllerMarksAnOldNodeNotReadyWhenTheHostIsAwayAtStart(t *testing.T) 
 }
 
 func TestControllerSaysLinkDownAndBackAtOnceAndGoesOnRenewingTheLease(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -167,7 +168,7 @@ func TestControllerSaysLinkDownAndBackAtOnceAndGoesOnRenewingTheLease(t *testing
 }
 
 func TestControllerRenewsTheLeaseSoonAfterTheAPIComesBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
 		away, tried, longest := false, time.Time{}, time.Duration(0)
@@ -208,7 +209,7 @@ func TestControllerRenewsTheLeaseSoonAfterTheAPIComesBack(t *testing.T) {
 }
 
 func TestControllerWritesAnUnchangedStatusEveryFiveMinutesOnly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -220,7 +221,7 @@ func TestControllerWritesAnUnchangedStatusEveryFiveMinutesOnly(t *testing.T) {
 }
 
 func TestControllerDoesNotWriteForADiskWhoseSizeChangesALittleAllTheTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -246,7 +247,7 @@ func TestControllerDoesNotWriteForADiskWhoseSizeChangesALittleAllTheTime(t *test
 }
 
 func TestControllerWritesChangingMessagesEveryTenSecondsAtMost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -266,7 +267,7 @@ func TestControllerWritesChangingMessagesEveryTenSecondsAtMost(t *testing.T) {
 }
 
 func TestControllerWritesAgainWhatSomebodyElseChanged(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -286,7 +287,7 @@ func TestControllerWritesAgainWhatSomebodyElseChanged(t *testing.T) {
 }
 
 func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		was := c.node().UID
@@ -310,7 +311,7 @@ func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
 }
 
 func TestControllerRegistersANodeAgainThatWasDeletedWhileTheHostIsAway(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		config := testConfig()
 		old := config.describe(new(testState()))
 		old.UID = "old"
@@ -325,7 +326,7 @@ func TestControllerRegistersANodeAgainThatWasDeletedWhileTheHostIsAway(t *testin
 }
 
 func TestControllerSurvivesAnAPIThatIsAway(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
 		away := true
@@ -360,7 +361,7 @@ func TestControllerSurvivesAnAPIThatIsAway(t *testing.T) {
 }
 
 func TestControllerKeepsImagesOutOfTheCopyInTheAnnotation(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		state := testState()
 		state.Images = []*runtimeapi.Image{{Id: "i", Size: 7, RepoTags: []string{"docker.io/library/busybox:1.37"}}}
 		c := run(t, state)
@@ -384,7 +385,7 @@ func TestControllerKeepsImagesOutOfTheCopyInTheAnnotation(t *testing.T) {
 }
 
 func TestControllerStopsInTimeAndLeavesTheNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		c.start()
 		c.after(time.Minute)
@@ -398,7 +399,7 @@ func TestControllerStopsInTimeAndLeavesTheNode(t *testing.T) {
 }
 
 func TestRuntimeIsToldTheRangesOfTheNodesPodsWhenTheyChangeAndWhileThereIsNoNetwork(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		set := func(ranges ...string) {

@@ -24,6 +24,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clientgotesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMain(m *testing.M) {
@@ -71,7 +73,7 @@ func (w *countedWatch) Stop() {
 // inBubble runs body with Objects on an API of the given objects.
 func inBubble(t *testing.T, objects []runtime.Object, body func(t *testing.T, a *api, o *Objects)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{t: t, client: fake.NewClientset(objects...), lists: map[string]int{}}
 		a.client.PrependReactor("list", "*", a.list)
 		a.client.PrependReactor("create", "serviceaccounts", a.token)

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -22,6 +21,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var errAway = &url.Error{Op: "Get", URL: "https://api", Err: syscall.ECONNREFUSED}
@@ -310,7 +311,7 @@ func TestServicesAreThoseOfTheNamespace(t *testing.T) {
 }
 
 func TestServicesThatWereNeverReadAreAnErrorInTheKubeletsWords(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		o := New(Options{Client: fake.NewClientset(), Clock: clock.RealClock{}}) // and does not run
 		begin := time.Now()
 		if _, err := o.Services(t.Context(), "ns"); !errdefs.IsUnavailable(err) || time.Since(begin) != firstAnswer ||

@@ -32,6 +32,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMain(m *testing.M) {
@@ -134,7 +135,7 @@ func expect(t *testing.T, what string, s *Source, want ...string) {
 }
 
 func TestSourceIsNotSyncedWhileListsFail(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(&url.Error{Op: "Get", Err: syscall.ECONNREFUSED})
 		s := start(t, a)
@@ -149,14 +150,14 @@ func TestSourceIsNotSyncedWhileListsFail(t *testing.T) {
 }
 
 func TestSourceIsSyncedByAnEmptyList(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := start(t, &api{})
 		expect(t, "empty list", s, "synced")
 	})
 }
 
 func TestSourceFailedRelistRemovesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 0))
 		s := start(t, a)
@@ -174,7 +175,7 @@ func TestSourceFailedRelistRemovesNothing(t *testing.T) {
 }
 
 func TestSourceAsksForEachPodBeforeAListRemovesSeveral(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour), newPod("b", "u2", time.Hour), newPod("c", "u3", 0))
 		s := start(t, a, newPod("a", "u1", 0), newPod("b", "u9", 0)) // b was made anew, c is gone
@@ -201,7 +202,7 @@ func TestSourceAsksForEachPodBeforeAListRemovesSeveral(t *testing.T) {
 }
 
 func TestSourceKeepsDoubtfulPodsWhileTheAPIIsAway(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		var answers atomic.Bool
 		client.PrependReactor("list", "pods", func(clientgotesting.Action) (bool, runtime.Object, error) {
@@ -234,7 +235,7 @@ func TestSourceKeepsDoubtfulPodsWhileTheAPIIsAway(t *testing.T) {
 }
 
 func TestSourceComparesAcrossAGapInTheWatch(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("web-0", "u1", time.Hour), newPod("kept", "u2", time.Hour), newPod("label", "u3", time.Hour))
 		s := start(t, a)
@@ -254,7 +255,7 @@ func TestSourceComparesAcrossAGapInTheWatch(t *testing.T) {
 }
 
 func TestSourceFollowsTheWatch(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		s := start(t, a)
 		expect(t, "first list", s, "synced")
@@ -275,7 +276,7 @@ func TestSourceFollowsTheWatch(t *testing.T) {
 }
 
 func TestSourceLateDeletionOfTheOldPodKeepsTheNewOneOfItsName(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("web-0", "old", time.Hour))
 		s := start(t, a)
@@ -297,7 +298,7 @@ func TestSourceLateDeletionOfTheOldPodKeepsTheNewOneOfItsName(t *testing.T) {
 }
 
 func TestSourceCoalescesForASlowConsumerWithoutLosingTheLastState(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		s := start(t, a)
 		expect(t, "first list", s, "synced")
@@ -408,7 +409,7 @@ func TestPodsOfAListComeAfterTheRemovalOfThoseTheyReplace(t *testing.T) {
 }
 
 func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour))
 		s := start(t, a, newPod("a", "u1", 0)) // the API has it
@@ -422,7 +423,7 @@ func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
 
 // TestPodsAreNotHeldForOnesThatAreKnownToBeGone: the watch told of the end of the old pod before anybody asked for it.
 func TestPodsAreNotHeldForOnesThatAreKnownToBeGone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := &Source{store: newStore(), clock: clock.RealClock{}, logger: slog.New(slog.DiscardHandler)}
 		former, next := newPod("a", "u1", 0), newPod("a", "u2", 0)
 		for _, list := range [][]any{{former}, {next}} {

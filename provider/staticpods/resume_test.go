@@ -6,7 +6,6 @@ package staticpods
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // liveSource has one pod in the API.
@@ -27,7 +27,7 @@ func (s *liveSource) Live(context.Context, string, string) (*v1.Pod, error) { re
 
 // A process that starts anew takes over what the mirror pod shows of a static pod that runs.
 func TestStaticPodResumesTheStatusOfItsMirrorPod(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		pods, err := doc(web).pods("n")
 		if err != nil {
 			t.Fatal(err)

@@ -30,6 +30,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/provider/statussink"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const web = `
@@ -300,7 +301,7 @@ type world struct {
 
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := &world{
 			t: t, client: fake.NewClientset(), api: &fakeSource{events: make(chan lifecycle.PodEvent)}, origin: &scripted{text: web},
 		}

@@ -15,6 +15,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -56,7 +57,7 @@ func startContainer(
 }
 
 func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -77,7 +78,7 @@ func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
 }
 
 func TestStopThatLosesItsCallerDoesNotKill(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -102,7 +103,7 @@ func TestStopThatLosesItsCallerDoesNotKill(t *testing.T) {
 }
 
 func TestEarliestOfConcurrentStopsKills(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -132,7 +133,7 @@ func TestEarliestOfConcurrentStopsKills(t *testing.T) {
 }
 
 func TestCutEndsCallsInFlightAndMendRestores(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -266,7 +267,7 @@ func TestContainerEndsByItselfOnAFakeClock(t *testing.T) {
 }
 
 func TestWaitReturnsWhenTheConditionHolds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{Exits: true, ExitAfter: time.Minute})
 		start := time.Now()

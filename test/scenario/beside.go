@@ -8,12 +8,12 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -31,8 +31,8 @@ const lateMost = time.Second
 func beside(t *testing.T, seed uint64, o runOptions) (result Result) {
 	t.Helper()
 	var calm, troubled []Event
-	synctest.Test(t, func(t *testing.T) { calm, _ = live(t, seed, false, o) })
-	synctest.Test(t, func(t *testing.T) { troubled, result.Trace = live(t, seed, true, o) })
+	bubble.Test(t, func(t *testing.T) { calm, _ = live(t, seed, false, o) })
+	bubble.Test(t, func(t *testing.T) { troubled, result.Trace = live(t, seed, true, o) })
 	late := times(troubled)
 	for text, alone := range times(calm) {
 		for i, at := range alone {

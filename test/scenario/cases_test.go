@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestCases(t *testing.T) {
@@ -32,7 +33,7 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}
-			synctest.Test(t, func(t *testing.T) { runCase(t, c, only != "") })
+			bubble.Test(t, func(t *testing.T) { runCase(t, c, only != "") })
 		})
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -42,7 +42,7 @@ func TestPodsThatEndAtOnceAreToldOfInTimeBesideAHangingProbe(t *testing.T) {
 // crowdEnds returns, in order, how long after their common end each pod is told to have succeeded.
 func crowdEnds(t *testing.T, pods int, hanging bool) (told []time.Duration) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.Host.watches = true
 		w.mutate = func(o *lifecycle.Options) { o.MaxPods = pods + 1 }

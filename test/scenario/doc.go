@@ -16,7 +16,7 @@
 // # Running
 //
 //	go test ./test/scenario                                     # all cases and 10,000 random runs
-//	go test -short ./test/scenario                              # 500 random runs, as with -race
+//	go test -short ./test/scenario                              # 100 random runs, as with -race
 //	SCENARIO_RUNS=1000000 go test -timeout 0 -run Random ./test/scenario
 //	SCENARIO_SEED=1234 go test -run Random -v ./test/scenario   # one run again, with its trace
 //	SCENARIO_SEED=1234 SCENARIO_OPS=2,3,5 …                     # only these of its operations

@@ -14,6 +14,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -53,7 +55,7 @@ func hugePod() *v1.Pod {
 
 // TestHugePodRunsWithEveryByteOfItsValues is report B99: kubernetes/kubernetes#39341, #138380.
 func TestHugePodRunsWithEveryByteOfItsValues(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		watchers := w.guard()
 		w.StartNode()

@@ -6,13 +6,14 @@ package scenario
 import (
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // TestTrapsAreSetWhileCallsAreMade is for the race detector: a history sets traps while the node works.
 func TestTrapsAreSetWhileCallsAreMade(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.StartNode()
 		n := w.node

@@ -17,6 +17,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -37,7 +38,7 @@ type runOptions struct {
 // run plays a history in a bubble of its own, heals everything, waits until things settle and judges.
 func run(t *testing.T, h *History, o runOptions) (result Result) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newSkewedWorld(t, h.Skew)
 		w.Host.watches, w.mutate = h.Watches, o.mutate
 		if o.logger != nil {

@@ -13,13 +13,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // container writes a log as a runtime does.
@@ -113,7 +113,7 @@ func (c *container) follow(out *slow) {
 func TestFollowedLogGoesOnInTheNextFile(t *testing.T) {
 	for name, held := range map[string]string{"from the beginning": "one", "later": "three"} {
 		t.Run("a reader that is held up "+name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				c := newContainer(t)
 				c.print("one")
 				c.print("two")
@@ -140,7 +140,7 @@ func TestFollowedLogGoesOnInTheNextFile(t *testing.T) {
 }
 
 func TestNoLineOfAFollowedLogComesTwice(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		c.print("one")
 		time.AfterFunc(time.Minute, func() { c.print("two") })
@@ -159,7 +159,7 @@ func TestNoLineOfAFollowedLogComesTwice(t *testing.T) {
 }
 
 func TestLineThatIsWrittenInPartsComesWhole(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		long := strings.Repeat("x", 100<<10)
 		c.write("2026-05-01T12:00:00.5Z stdout F on")
@@ -179,7 +179,7 @@ func TestLineThatIsWrittenInPartsComesWhole(t *testing.T) {
 }
 
 func TestFollowingEndsWithItsContextAndWithItsReader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		c.print("one")
 		req := everything

@@ -1,0 +1,39 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package bubble
+
+import (
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+)
+
+// TestTimersThatAreDueAtOnceDoNotCrashTheRaceDetector fails by ending the process.
+func TestTimersThatAreDueAtOnceDoNotCrashTheRaceDetector(t *testing.T) {
+	Test(t, func(*testing.T) {
+		var wg sync.WaitGroup
+		for range 8 {
+			wg.Go(func() {
+				for range 20_000 {
+					<-time.After(0)
+				}
+			})
+		}
+		wg.Wait()
+	})
+}
+
+func TestProcessorsComeBackWhenTheLastHolderHasGone(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
+	var l limit
+	l.acquire()
+	l.acquire()
+	for _, want := range []int{1, 3} {
+		l.release()
+		if got := runtime.GOMAXPROCS(0); got != want {
+			t.Errorf("%d processors with %d holders, want %d", got, l.holders, want)
+		}
+	}
+}
