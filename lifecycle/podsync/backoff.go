@@ -80,7 +80,7 @@ func (l *crashLoop) admit(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 }
 
 // tried notes that it was started again after that end, or could not be: the next delay is longer. A try that the link cut short
-// says nothing of the container and is none.
+// before the start was asked for says nothing of the container and is none.
 func (l *crashLoop) tried(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStatus) {
 	if ended == nil {
 		return
@@ -99,6 +99,13 @@ func (l *crashLoop) started(uid types.UID, name, id string) {
 	defer l.mu.Unlock()
 	run := l.pod(uid).run(name)
 	run.startedID, run.startedAt = id, l.clock.Now()
+}
+
+// askedToStart says whether the container with the id is the last of its name that was noted as started.
+func (l *crashLoop) askedToStart(uid types.UID, name, id string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.pod(uid).run(name).startedID == id
 }
 
 // endOf returns when the record's container ended, by our clock.

@@ -15,22 +15,25 @@ import (
 // start makes the container run, or says why it waits.
 func (p *pass) start(ctx context.Context, c *v1.Container, containerType string) error {
 	newest := p.status.Newest(c.Name)
+	ended := newestEnded(p.status, c.Name)
+	if containerType == typeInit && ended != nil && ended.SandboxID != p.sandboxID {
+		ended = nil // it runs again for a new sandbox, not because it ended
+	}
 	if p.adoptable(c, newest) {
+		if !p.loops.askedToStart(p.pod.UID, c.Name, newest.ID) {
+			p.loops.tried(p.pod, c, ended)
+		}
 		if err := p.adopt(ctx, c, newest.ID); err != nil {
 			return err
 		}
 		return p.postStart(ctx, c, p.running(c, newest.ID), containerType)
-	}
-	ended := newestEnded(p.status, c.Name)
-	if containerType == typeInit && ended != nil && ended.SandboxID != p.sandboxID {
-		ended = nil // it runs again for a new sandbox, not because it ended
 	}
 	if err := p.crashLoop(c, ended); err != nil {
 		return err
 	}
 	p.metrics.started.WithLabelValues(containerType).Inc()
 	id, err := p.createAndStart(ctx, c, newest, containerType)
-	if err == nil || !untold(ctx, err) {
+	if id != "" || !untold(ctx, err) {
 		p.loops.tried(p.pod, c, ended)
 	}
 	if err != nil {
@@ -47,7 +50,7 @@ func (p *pass) running(c *v1.Container, id string) *cri.ContainerStatus {
 }
 
 // createAndStart pulls the image, creates the container and starts it. A new pod waits for its turn in between, so that
-// many of them do not slow each other down.
+// many of them do not slow each other down. The id comes with an error, too, if the start was asked for and its record stays.
 func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, containerType string) (string, error) {
 	ref, err := p.opts.Images.EnsureImage(ctx, p.pod, c, p.sandbox)
 	if err != nil {
@@ -73,9 +76,9 @@ func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.
 	if err := p.startCreated(ctx, c, id); err != nil {
 		if p.sandboxEnded(ctx, c, err) {
 			p.withdraw(ctx, id)
-			err = errSandboxEnded
+			return "", p.failed(ctx, c, containerType, reasonRun, errSandboxEnded)
 		}
-		return "", p.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
+		return id, p.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
 	}
 	return id, nil
 }
