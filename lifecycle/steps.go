@@ -218,7 +218,7 @@ func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.Po
 		return err
 	}
 	defer e.pleg.Hold(pod.UID)()
-	req := termination.Request{Pod: pod, Status: rs, Deadline: deadline}
+	req := termination.Request{Pod: pod, Status: rs, Deadline: deadline, Unstarted: e.sync.Unstarted(pod.UID)}
 	if pod.DeletionTimestamp == nil && podsync.Over(pod, rs) {
 		req.Notice = e.sync.Interrupts(pod)
 	}

@@ -19,10 +19,11 @@ func (p *pass) start(ctx context.Context, c *v1.Container, containerType string)
 	if containerType == typeInit && ended != nil && ended.SandboxID != p.sandboxID {
 		ended = nil // it runs again for a new sandbox, not because it ended
 	}
+	if newest != nil && newest.State == cri.ContainerCreated && p.loops.askedToStart(p.pod.UID, c.Name, newest.ID) {
+		ended = nil // the start that has not come has had its pause, and was counted for the next one
+	}
 	if p.adoptable(c, newest) {
-		if !p.loops.askedToStart(p.pod.UID, c.Name, newest.ID) {
-			p.loops.tried(p.pod, c, ended)
-		}
+		p.loops.tried(p.pod, c, ended)
 		if err := p.adopt(ctx, c, newest.ID); err != nil {
 			return err
 		}
@@ -71,6 +72,7 @@ func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.
 		return "", err
 	}
 	if err := ctx.Err(); err != nil {
+		p.unstarted.Store(p.pod.UID, id)
 		return "", err
 	}
 	if err := p.startCreated(ctx, c, id); err != nil {
@@ -96,6 +98,7 @@ func (p *pass) adopt(ctx context.Context, c *v1.Container, id string) error {
 // startCreated starts a container. It is not called off half way: whoever stops the pod next must see what runs.
 func (p *pass) startCreated(ctx context.Context, c *v1.Container, id string) error {
 	p.result.Acted = true
+	p.unstarted.Delete(p.pod.UID)
 	p.loops.started(p.pod.UID, c.Name, id)
 	if err := p.opts.Runtime.StartContainer(context.WithoutCancel(ctx), id); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -199,6 +200,7 @@ type Syncer struct {
 	interrupted *marks
 	cgroups     *cgroupMemory
 	gate        *gate
+	unstarted   sync.Map // types.UID → id of a container
 }
 
 // New returns a Syncer.
@@ -220,10 +222,19 @@ func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message
 	return w.reason, w.message, ok
 }
 
+// Unstarted returns the id of the container that a sync of the pod created before it was called off, "" if there is none or
+// anything was started since.
+func (s *Syncer) Unstarted(uid types.UID) string {
+	noted, _ := s.unstarted.Load(uid)
+	id, _ := noted.(string)
+	return id
+}
+
 // Forget drops what is remembered of a pod that is finished.
 func (s *Syncer) Forget(uid types.UID) {
 	s.reasons.forget(uid)
 	s.loops.forget(uid)
+	s.unstarted.Delete(uid)
 	s.hooks.forget(uid)
 	s.interrupted.forget(uid)
 	s.cgroups.forget(uid)

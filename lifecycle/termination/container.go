@@ -96,16 +96,21 @@ func (t *Terminator) Killing(uid types.UID, containerID string) KillReason {
 
 // kill ends one container.
 func (t *Terminator) kill(ctx context.Context, v victim, b budget) error {
-	deadline, first := t.memory.begin(v.uid, v.container.ID, b, t.clock.Now())
-	if first {
-		t.recorder.Event(v.object, v1.EventTypeNormal, "Killing", v.message)
-	}
+	deadline := t.memory.begin(v.uid, v.container.ID, b, t.clock.Now())
 	return t.stopInRound(ctx, v, deadline)
 }
 
 // attempt takes one container through its end. The order of its steps is the contract of this package: where containers
 // have to end in an order, the wait for a container's turn lies between its hook and its stop signal.
 func (t *Terminator) attempt(ctx context.Context, v victim, deadline time.Time) (err error) {
+	if v.container.State == cri.ContainerCreated {
+		if v.container, err = t.awaitStart(ctx, v, deadline); err != nil || !v.container.MayRun() {
+			return err
+		}
+	}
+	if t.memory.announce(v.uid, v.container.ID) {
+		t.recorder.Event(v.object, v1.EventTypeNormal, "Killing", v.message)
+	}
 	if err := t.runPreStop(ctx, v, deadline); err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@
 // All hooks begin at once. A sidecar's stop signal waits for the end of the regular containers and of the sidecars behind
 // it in the spec, at most until the deadline. The order is taken from the observation of each call, so that it also holds
 // after an error or in a new process; of an orphan nobody knows which containers were sidecars, so that all get their
-// signal at once.
+// signal at once. A container whose start may still be under way is waited for briefly, and has its place in that order.
 //
 // Every step may be done again: after an error or a cancellation the caller calls again with a fresh observation, and
 // what was done is not repeated. The hook belongs to the host (host.HookRunner runs it once per container and lets a

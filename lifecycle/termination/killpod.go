@@ -10,9 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -23,13 +21,16 @@ type Request struct {
 	// Pod is nil for an orphan: a pod that is known from the runtime only. Its hooks and
 	// grace period then come from the annotations of its containers.
 	Pod *v1.Pod
-	// Status is a fresh observation of the pod. What does not run in it gets neither hook nor signal.
+	// Status is a fresh observation of the pod. What has ended in it gets neither hook nor signal.
 	Status *cri.PodStatus
 	// Deadline is when the last container shall have been killed, by the Terminator's clock; hooks, stop signals and
 	// kills all happen before it, except that a container always has two seconds between signal and kill. Zero means
 	// the pod's own grace period from the first such call. The caller answers for a deadline that only moves closer; no
 	// deadline gives more time than a container has by itself (KillContainer).
 	Deadline time.Time
+	// Unstarted is the id of a container that was created and is known never to have been started, "" if there is none. Of any other
+	// that was only created the start may be under way, and is waited for.
+	Unstarted string
 	// Notice may be nil.
 	Notice Notice
 }
@@ -65,33 +66,9 @@ func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 	return errors.Join(errs...)
 }
 
-// startedLate returns the containers that had yet to start, as they are now, if one of them runs, and nil if none does. Their start was given up
-// with the work on the pod, but the host finishes what it has begun.
-func (t *Terminator) startedLate(ctx context.Context, status *cri.PodStatus) (*cri.PodStatus, error) {
-	now, started := *status, false
-	now.Containers, now.ExitHooks = nil, nil
-	for _, cs := range status.Containers {
-		if cs.State != cri.ContainerCreated {
-			continue
-		}
-		seen, err := t.runtime.ContainerStatus(ctx, cs.ID)
-		if err != nil && !errdefs.IsNotFound(err) {
-			return nil, fmt.Errorf("looking whether container %q was started meanwhile: %w", cs.Name, err)
-		}
-		if seen.GetState() == runtimeapi.ContainerState_CONTAINER_RUNNING {
-			cs.State, started = cri.ContainerRunning, true
-		}
-		now.Containers = append(now.Containers, cs)
-	}
-	if !started {
-		return nil, nil
-	}
-	return &now, nil
-}
-
 // stopContainers stops all containers of the pod in parallel and joins their errors.
 func (t *Terminator) stopContainers(ctx context.Context, req Request) error {
-	alive := aliveContainers(req.Status)
+	alive := append(aliveContainers(req.Status), startingContainers(req)...)
 	endings := make([]*ending, len(alive))
 	for i, cs := range alive {
 		endings[i] = newEnding(cs.Name)

@@ -22,6 +22,9 @@ type memory struct {
 
 // killing is the state of one container id. It is only read and changed through memory.
 type killing struct {
+	// begunAt is when it was first to be gone. announced says that the event Killing was recorded.
+	begunAt   time.Time
+	announced bool
 	// own is the earliest deadline that the container was given by itself, zero for none.
 	own time.Time
 	// lostAt is when a call first could not reach the host, zero if the last one could. late says that own was moved for that.
@@ -38,8 +41,8 @@ type killing struct {
 
 func newMemory() *memory { return &memory{pods: map[types.UID]map[string]*killing{}} }
 
-// begin notes that the container is to be gone. It returns by when, and whether this is the first time.
-func (m *memory) begin(uid types.UID, id string, b budget, now time.Time) (effective time.Time, first bool) {
+// begin notes that the container is to be gone. It returns by when.
+func (m *memory) begin(uid types.UID, id string, b budget, now time.Time) time.Time {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.pods[uid] == nil {
@@ -47,7 +50,7 @@ func (m *memory) begin(uid types.UID, id string, b budget, now time.Time) (effec
 	}
 	k, known := m.pods[uid][id]
 	if !known {
-		k = &killing{}
+		k = &killing{begunAt: now}
 		m.pods[uid][id] = k
 	}
 	k.own = earlier(k.own, b.own)
@@ -55,7 +58,7 @@ func (m *memory) begin(uid types.UID, id string, b budget, now time.Time) (effec
 		k.own, k.late = now.Add(left), true
 	}
 	k.lostAt = time.Time{}
-	return earlier(k.own, b.pods), !known
+	return earlier(k.own, b.pods)
 }
 
 // with lets do look at what is known of a container that is being killed, and change it. Of any other there is nothing.
@@ -65,6 +68,17 @@ func (m *memory) with(uid types.UID, id string, do func(k *killing)) {
 	if k := m.pods[uid][id]; k != nil {
 		do(k)
 	}
+}
+
+func (m *memory) begunAt(uid types.UID, id string) (at time.Time) {
+	m.with(uid, id, func(k *killing) { at = k.begunAt })
+	return at
+}
+
+// announce says whether it is still to be told that the container is killed, and notes that it was.
+func (m *memory) announce(uid types.UID, id string) (due bool) {
+	m.with(uid, id, func(k *killing) { due, k.announced = !k.announced, true })
+	return due
 }
 
 // lost notes that the host could not be reached.

@@ -56,6 +56,7 @@ func TestProcessesAndLinkComeAndGo(t *testing.T) {
 // TestManyPodsOutliveWhatBreaks is not run beside others: the pods that it starts at once take all of the processor for minutes.
 func TestManyPodsOutliveWhatBreaks(t *testing.T) {
 	runAlone(t, require(t).squall, []disturbance{
+		{"a container whose start outlives the node process and its pod is stopped in order", deletedDuringStartOfKilledNode},
 		{"a link that is cut while pods start, run hooks, are probed and end changes nothing", linkCutInTheMiddle},
 		{"both processes killed again and again while pods come and go", bothKilledWhilePodsComeAndGo},
 		{"containerd restarted again and again under thirty pods", containerdComesAndGoes},
