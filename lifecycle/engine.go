@@ -140,7 +140,7 @@ type Engine struct {
 	// tending are runtime pods that should not be there and are dealt with.
 	tending map[types.UID]struct{}
 	// strays are when to deal again with what the runtime has of pods that nobody wants, after that failed.
-	strays   map[types.UID]time.Time
+	strays   map[types.UID]strayRetry
 	loopSeen time.Time
 
 	// collecting holds a token for each orphan that is being collected, asking one for each of which the API is asked.
@@ -162,7 +162,7 @@ func New(o Options) (*Engine, error) {
 		opts: o, log: o.Logger, clock: o.Clock,
 		messages: newMessages(o.Host), shown: shown{last: map[types.UID]*cri.PodStatus{}, made: map[types.UID]bool{}}, refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
 		desired: map[types.UID]*v1.Pod{}, rejected: map[types.UID]struct{}{}, misplaced: map[types.UID]struct{}{}, seen: map[types.UID]struct{}{},
-		tending: map[types.UID]struct{}{}, strays: map[types.UID]time.Time{}, collecting: make(chan struct{}, collectParallel),
+		tending: map[types.UID]struct{}{}, strays: map[types.UID]strayRetry{}, collecting: make(chan struct{}, collectParallel),
 		asking: make(chan struct{}, collectParallel),
 	}
 	e.assemble()

@@ -57,11 +57,11 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 		_, wanted := desired[p.UID]
 		switch {
 		case p.Running && e.workers.Finished(p.UID):
-			if e.strayDue(p.UID) {
+			if e.strayDue(p) {
 				e.tend(wg, p.UID, func() { e.stopStray(ctx, p) })
 			}
 		case !wanted && !e.workers.Known(p.UID):
-			if e.strayDue(p.UID) {
+			if e.strayDue(p) {
 				e.tend(wg, p.UID, func() { e.orphan(ctx, p) })
 			}
 		}
@@ -148,13 +148,13 @@ func (e *Engine) tend(wg *sync.WaitGroup, uid types.UID, how func()) {
 func (e *Engine) orphan(ctx context.Context, p pleg.PodRecord) {
 	switch {
 	case !p.Running && e.hasSeen(p.UID):
-		e.collect(ctx, p.UID)
+		e.collect(ctx, p)
 	case !e.askedAndGone(ctx, p):
 	case p.Running:
 		e.killOrphan(p)
 	default:
 		e.see(p.UID)
-		e.collect(ctx, p.UID)
+		e.collect(ctx, p)
 	}
 }
 
@@ -175,24 +175,32 @@ func (e *Engine) stopStray(ctx context.Context, p pleg.PodRecord) {
 	stray := &podworker.RuntimePod{UID: p.UID, Namespace: p.Namespace, Name: p.Name}
 	if err := e.SyncTerminatingRuntimePod(ctx, stray, e.clock.Now().Add(removedGrace)); err != nil && ctx.Err() == nil {
 		log.Warn("cannot stop what the runtime started after the pod's end", "error", err, "again_in", strayPause)
-		e.pauseStray(p.UID, strayPause)
+		e.pauseStray(p, strayPause)
 	}
 }
 
+// strayRetry is when to deal with a pod again. It holds while the pod runs, or does not, as it did at the failure: that remains cannot be
+// removed is no reason to let a container run that comes late.
+type strayRetry struct {
+	at      time.Time
+	running bool
+}
+
 // pauseStray leaves alone for a while what the runtime has of a pod that nobody wants, and says whether it is the first time.
-func (e *Engine) pauseStray(uid types.UID, pause time.Duration) (first bool) {
+func (e *Engine) pauseStray(p pleg.PodRecord, pause time.Duration) (first bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	_, again := e.strays[uid]
-	e.strays[uid] = e.clock.Now().Add(pause)
+	_, again := e.strays[p.UID]
+	e.strays[p.UID] = strayRetry{at: e.clock.Now().Add(pause), running: p.Running}
 	return !again
 }
 
 // strayDue says whether to deal again with what the runtime has of a pod that nobody wants.
-func (e *Engine) strayDue(uid types.UID) bool {
+func (e *Engine) strayDue(p pleg.PodRecord) bool {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
-	return !e.clock.Now().Before(e.strays[uid])
+	retry := e.strays[p.UID]
+	return retry.running != p.Running || !e.clock.Now().Before(retry.at)
 }
 
 // askedAndGone asks for a few pods at a time, however many there are.
@@ -216,7 +224,7 @@ func (e *Engine) confirmGone(ctx context.Context, p pleg.PodRecord) bool {
 		return true
 	case err != nil:
 		level := slog.LevelDebug
-		if e.pauseStray(p.UID, askPause) {
+		if e.pauseStray(p, askPause) {
 			level = slog.LevelWarn
 		}
 		e.log.Log(ctx, level, "cannot confirm that a pod is gone; its containers stay", "pod", p.Namespace+"/"+p.Name,
@@ -256,7 +264,8 @@ func (e *Engine) orphanGrace(p pleg.PodRecord) time.Duration {
 }
 
 // collect removes what is left of a pod that has ended and that the API no longer has.
-func (e *Engine) collect(ctx context.Context, uid types.UID) {
+func (e *Engine) collect(ctx context.Context, p pleg.PodRecord) {
+	uid := p.UID
 	select {
 	case e.collecting <- struct{}{}:
 		defer func() { <-e.collecting }()
@@ -268,7 +277,7 @@ func (e *Engine) collect(ctx context.Context, uid types.UID) {
 	}
 	if err := e.gc.Collect(ctx, uid); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) { // that the host is away is told once
 		level := slog.LevelDebug
-		if e.pauseStray(uid, strayPause) {
+		if e.pauseStray(p, strayPause) {
 			level = slog.LevelWarn
 		}
 		e.log.Log(ctx, level, "the remains of a pod cannot be removed", "uid", uid, "error", err, "again_in", strayPause)
@@ -290,7 +299,7 @@ func (e *Engine) forget(pods []pleg.PodRecord, desired map[types.UID]struct{}) {
 			delete(e.seen, uid)
 		}
 	}
-	maps.DeleteFunc(e.strays, func(uid types.UID, _ time.Time) bool { _, ok := keep[uid]; return !ok })
+	maps.DeleteFunc(e.strays, func(uid types.UID, _ strayRetry) bool { _, ok := keep[uid]; return !ok })
 	e.mu.Unlock()
 	for _, uid := range gone {
 		e.messages.forget(uid)
