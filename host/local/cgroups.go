@@ -69,33 +69,37 @@ func (p *podCgroups) returned() []types.UID {
 	return out
 }
 
-// follow takes another manager if the runtime has another driver by now, as it may when it was started anew. Whoever holds the lock asks the
-// runtime itself.
-func (p *podCgroups) follow(driver string) {
-	if !p.mu.TryLock() {
-		return
-	}
+// follow returns the manager for the driver that the runtime has by now. It may have another one when it was started anew.
+func (p *podCgroups) follow(driver string) CgroupManager {
+	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.manager != nil && p.driver != driver {
+	if p.driver != driver {
 		p.driver, p.manager = driver, p.open(driver)
 	}
+	return p.manager
 }
 
 func openCgroups(driver string) CgroupManager { return podcgroup.New(driver) }
 
-// cgroups returns the manager for the driver that the runtime uses. It is NotImplemented if the runtime does not tell: a group
-// of the wrong driver would keep containers from starting.
+// currentCgroups asks the runtime for its driver and returns the manager for that. It is NotImplemented if the runtime does not tell: a group
+// of the wrong driver would keep containers from starting, or leave them outside the limits of their pod.
+func (h *Host) currentCgroups(ctx context.Context) (CgroupManager, error) {
+	driver, err := h.cgroupDriver(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return h.podCgroups.follow(driver), nil
+}
+
+// cgroups is currentCgroups, but content with what the runtime told last.
 func (h *Host) cgroups(ctx context.Context) (CgroupManager, error) {
 	h.podCgroups.mu.Lock()
-	defer h.podCgroups.mu.Unlock()
-	if h.podCgroups.manager == nil {
-		driver, err := h.cgroupDriver(ctx)
-		if err != nil {
-			return nil, err
-		}
-		h.podCgroups.driver, h.podCgroups.manager = driver, h.podCgroups.open(driver)
+	manager := h.podCgroups.manager
+	h.podCgroups.mu.Unlock()
+	if manager == nil {
+		return h.currentCgroups(ctx)
 	}
-	return h.podCgroups.manager, nil
+	return manager, nil
 }
 
 // EnsurePodCgroup makes the control group of a pod. It is removed with the pod's directory.
@@ -108,7 +112,7 @@ func (h *Host) EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (string,
 	default:
 		return "", fmt.Errorf("%q is no quality of service class: %w", pod.Class, errdefs.ErrInvalidArgument)
 	}
-	manager, err := h.cgroups(ctx)
+	manager, err := h.currentCgroups(ctx)
 	if err != nil {
 		return "", err
 	}

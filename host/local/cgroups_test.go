@@ -191,12 +191,24 @@ func TestControlGroupsFollowTheDriverOfTheRuntime(t *testing.T) {
 	h, rt := newTestHost(t, withCgroups(groups))
 	for _, driver := range []runtimeapi.CgroupDriver{runtimeapi.CgroupDriver_CGROUPFS, runtimeapi.CgroupDriver_SYSTEMD} {
 		rt.set(func(r *fakeRuntime) { r.driver = driver })
-		if _, err := h.Facts(t.Context()); err != nil { // a node asks for them every few seconds
-			t.Fatal(err)
-		}
 		_, err := h.EnsurePodCgroup(t.Context(), host.PodCgroup{UID: "u", Class: v1.PodQOSBurstable})
 		if want := strings.ToLower(driver.String()); err != nil || groups.driver != want {
 			t.Errorf("the groups are made for %q, want %q: %v", groups.driver, want, err)
+		}
+	}
+}
+
+func TestWeightsOfClassesFollowTheDriverThatTheFactsTell(t *testing.T) {
+	groups := newFakeCgroups()
+	h, rt := newTestHost(t, withCgroups(groups))
+	for _, driver := range []runtimeapi.CgroupDriver{runtimeapi.CgroupDriver_CGROUPFS, runtimeapi.CgroupDriver_SYSTEMD} {
+		rt.set(func(r *fakeRuntime) { r.driver = driver })
+		facts, err := h.Facts(t.Context()) // a node asks for them every few seconds
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := h.SetCgroupTiers(t.Context(), 7); err != nil || groups.driver != facts.CgroupDriver {
+			t.Errorf("the weights are set for %q, want %q: %v", groups.driver, facts.CgroupDriver, err)
 		}
 	}
 }

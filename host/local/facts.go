@@ -206,6 +206,8 @@ func (h *Host) askRuntime(ctx context.Context) (images, driver string) {
 	var asked sync.WaitGroup
 	asked.Go(func() { images = h.imagePath(ctx) })
 	asked.Go(func() {
+		ctx, cancel := context.WithTimeout(ctx, runtimeFactsTimeout)
+		defer cancel()
 		var err error
 		if driver, err = h.cgroupDriver(ctx); err != nil {
 			h.logger.Debug("the cgroup driver is not known", "error", err)
@@ -219,8 +221,6 @@ func (h *Host) askRuntime(ctx context.Context) (images, driver string) {
 
 // cgroupDriver asks the runtime which one it uses. It is NotImplemented by runtimes that do not tell.
 func (h *Host) cgroupDriver(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, runtimeFactsTimeout)
-	defer cancel()
 	config, err := h.runtime.RuntimeConfig(ctx)
 	if err != nil {
 		return "", fmt.Errorf("asking the runtime for its cgroup driver: %w", err)
