@@ -72,7 +72,7 @@ func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.
 		return "", err
 	}
 	if err := ctx.Err(); err != nil {
-		p.unstarted.Store(p.pod.UID, id)
+		p.unstarted.set(p.pod.UID, id)
 		return "", err
 	}
 	if err := p.startCreated(ctx, c, id); err != nil {
@@ -98,7 +98,7 @@ func (p *pass) adopt(ctx context.Context, c *v1.Container, id string) error {
 // startCreated starts a container. It is not called off half way: whoever stops the pod next must see what runs.
 func (p *pass) startCreated(ctx context.Context, c *v1.Container, id string) error {
 	p.result.Acted = true
-	p.unstarted.Delete(p.pod.UID)
+	p.unstarted.forget(p.pod.UID)
 	p.loops.started(p.pod.UID, c.Name, id)
 	if err := p.opts.Runtime.StartContainer(context.WithoutCancel(ctx), id); err != nil {
 		return err

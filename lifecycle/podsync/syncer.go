@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -200,7 +199,7 @@ type Syncer struct {
 	interrupted *marks
 	cgroups     *cgroupMemory
 	gate        *gate
-	unstarted   sync.Map // types.UID → id of a container
+	unstarted   notes[string] // ids of containers
 }
 
 // New returns a Syncer.
@@ -225,8 +224,7 @@ func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message
 // Unstarted returns the id of the container that a sync of the pod created before it was called off, "" if there is none or
 // anything was started since.
 func (s *Syncer) Unstarted(uid types.UID) string {
-	noted, _ := s.unstarted.Load(uid)
-	id, _ := noted.(string)
+	id, _ := s.unstarted.get(uid)
 	return id
 }
 
@@ -234,7 +232,7 @@ func (s *Syncer) Unstarted(uid types.UID) string {
 func (s *Syncer) Forget(uid types.UID) {
 	s.reasons.forget(uid)
 	s.loops.forget(uid)
-	s.unstarted.Delete(uid)
+	s.unstarted.forget(uid)
 	s.hooks.forget(uid)
 	s.interrupted.forget(uid)
 	s.cgroups.forget(uid)
