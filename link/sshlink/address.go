@@ -76,10 +76,15 @@ func isUser(text string) bool {
 // fourNumbers is what an IPv4 address looks like, right or wrong.
 var fourNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+\.\d+$`)
 
-// IsHost says whether text is an IP address or a DNS name. A name may be in any case and end with a dot.
+// zoneName is what the zone of an IPv6 address may be: the unreserved characters of RFC 3986. Package netip takes any bytes for
+// one, also those that end an address.
+var zoneName = regexp.MustCompile(`^[\w.~-]*$`)
+
+// IsHost says whether text is an IP address or a DNS name. An IPv6 address may name an interface, as fe80::1%eth0 does. A name may
+// be in any case and end with a dot.
 func IsHost(text string) bool {
-	if _, err := netip.ParseAddr(text); err == nil {
-		return true
+	if addr, err := netip.ParseAddr(text); err == nil {
+		return zoneName.MatchString(addr.Zone())
 	}
 	if fourNumbers.MatchString(text) {
 		return false // it was meant to be an address

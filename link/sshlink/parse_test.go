@@ -60,10 +60,22 @@ func TestParseAddress(t *testing.T) {
 	}
 }
 
+func TestZoneOfAnAddressIsTheNameOfAnInterface(t *testing.T) {
+	for zone, want := range map[string]bool{
+		"eth0": true, "2": true, "br-lan.10": true, "WG_0": true,
+		"": false, "eth0]:1": false, "[": false, "a%b": false, "a b": false, "a\n": false, "a/b": false, "a@b": false, "\xff": false,
+	} {
+		if got := IsHost("fe80::1%" + zone); got != want {
+			t.Errorf("zone %q: accepted is %v", zone, got)
+		}
+	}
+}
+
 func FuzzParseAddress(f *testing.F) {
 	for _, seed := range []string{"root@edge", "me@[::1]:22", "a@b@c:1", "@", "me@[::1", "me@fe80::1%eth0", "me@[fe80::1%eth0]:9"} {
 		f.Add(seed)
 	}
+	f.Add("e@[fe80::1%eth0]:1%eth0]") // a zone with the end of an address in it
 	f.Fuzz(func(t *testing.T, text string) {
 		address, err := ParseAddress(text)
 		if err != nil {
