@@ -35,6 +35,16 @@ func TestServerNameOverridesTheAddressInTheCertificate(t *testing.T) {
 	}
 }
 
+func TestZoneOfAnAddressIsNotLookedForInTheCertificate(t *testing.T) {
+	a := newAuthority(t)
+	target := serve(t, a.files(a.host(valid()))).target()
+	// This form has a zone and can be dialled on a machine without IPv6.
+	target.Address = "[::ffff:127.0.0.1%lo]" + strings.TrimPrefix(target.Address, "127.0.0.1")
+	if _, err := greet(t, newLink(t, target, a.files(a.node(valid())), &lines{})); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestChangedCertificatesAreReadAgain(t *testing.T) {
 	a, next := newAuthority(t), newAuthority(t)
 	hostFiles, nodeFiles := a.files(a.host(valid())), a.files(a.node(valid()))

@@ -84,5 +84,6 @@ func (t Target) serverName(asked string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("target %s: %w: %w", t, err, errdefs.ErrInvalidArgument)
 	}
+	host, _, _ = strings.Cut(host, "%") // the zone of an IPv6 address is an interface of this side, which no certificate names
 	return host, nil
 }

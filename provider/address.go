@@ -37,7 +37,7 @@ func fixedAddress(nodeIP netip.Addr, listen string) *address {
 		if err != nil || on.Addr().IsUnspecified() {
 			return nil
 		}
-		nodeIP = on.Addr().Unmap()
+		nodeIP = on.Addr().Unmap().WithZone("")
 	}
 	a := &address{}
 	a.current.Store(&nodeIP)

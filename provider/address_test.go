@@ -48,6 +48,7 @@ func TestAddressThatTheUserGaveStays(t *testing.T) {
 		"as the node's":                 {given, "0.0.0.0:10250", "192.0.2.1"},
 		"as the node's and to listen":   {given, "127.0.0.1:10250", "192.0.2.1"},
 		"to listen on":                  {netip.Addr{}, "192.0.2.2:10250", "192.0.2.2"},
+		"to listen on, with a zone":     {netip.Addr{}, "[fe80::1%eth0]:10250", "fe80::1"},
 		"to listen on, of this machine": {netip.Addr{}, "127.0.0.1:10250", "127.0.0.1"},
 	} {
 		a := fixedAddress(tc.nodeIP, tc.listen)

@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -321,13 +322,13 @@ func (o *nodeOptions) checkServing() (netip.Addr, []error) {
 		switch {
 		case err != nil:
 			problems = append(problems, fmt.Errorf("--node-ip %q: give one IP address", o.nodeIP))
-		case addr.IsUnspecified() || addr.IsMulticast():
+		case addr.IsUnspecified(), addr.IsMulticast(), addr.Zone() != "":
 			problems = append(problems, fmt.Errorf("--node-ip %q: give an address that the API server can connect to, or leave it out", o.nodeIP))
 		default:
 			nodeIP = addr.Unmap()
 		}
 	}
-	if _, err := netip.ParseAddr(o.address); err != nil {
+	if _, err := netip.ParseAddr(o.address); err != nil || !sshlink.IsHost(o.address) {
 		problems = append(problems, fmt.Errorf("--address %q: give one IP address, such as :: or 0.0.0.0", o.address))
 	}
 	if o.port < 1 || o.port > 65535 {
@@ -365,8 +366,8 @@ func (o *nodeOptions) checkPods() []error {
 func (o *nodeOptions) checkCluster() []error {
 	var problems []error
 	for _, server := range o.clusterDNS {
-		if _, err := netip.ParseAddr(server); err != nil {
-			problems = append(problems, fmt.Errorf("--cluster-dns %q: give IP addresses", server))
+		if addr, err := netip.ParseAddr(server); err != nil || addr.Zone() != "" {
+			problems = append(problems, fmt.Errorf("--cluster-dns %q: give IP addresses, without a zone", server))
 		}
 	}
 	if o.clusterDomain != "" {
