@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-func TestQuantile(t *testing.T) {
-	values := []int{5, 1, 4, 2, 3}
-	for q, want := range map[float64]int{0: 1, 0.5: 3, 1: 5} {
-		if got := quantile(values, q); got != want {
-			t.Errorf("quantile %v is %d, want %d", q, got, want)
+func TestMedianOfAnEvenNumberIsBetweenTheMiddleTwo(t *testing.T) {
+	values := []float64{5, 1, 4, 2, 9}
+	for n, want := range map[int]float64{1: 5, 2: 3, 3: 4, 4: 3, 5: 4} {
+		if got := median(values[:n]); got != want {
+			t.Errorf("the median of %v is %v, want %v", values[:n], got, want)
 		}
 	}
 	if values[0] != 5 {

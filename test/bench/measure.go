@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -85,8 +86,8 @@ func burst(ctx context.Context, t target, n int, idle time.Duration, measureIdle
 	if err != nil {
 		return fmt.Errorf("starting %d pods: %w", n, err)
 	}
-	into.sample(what+"start, median, ms", milliseconds(quantile(started, 0.5)))
-	into.sample(what+"start, last, ms", milliseconds(quantile(started, 1)))
+	into.sample(what+"start, median, ms", milliseconds(median(started)))
+	into.sample(what+"start, last, ms", milliseconds(slices.Max(started)))
 
 	var idleCPU time.Duration
 	if hasUsage && measureIdle {
@@ -98,8 +99,8 @@ func burst(ctx context.Context, t target, n int, idle time.Duration, measureIdle
 	if err != nil {
 		return fmt.Errorf("removing %d pods: %w", n, err)
 	}
-	into.sample(what+"delete, median, ms", milliseconds(quantile(removed, 0.5)))
-	into.sample(what+"delete, last, ms", milliseconds(quantile(removed, 1)))
+	into.sample(what+"delete, median, ms", milliseconds(median(removed)))
+	into.sample(what+"delete, last, ms", milliseconds(slices.Max(removed)))
 	if err := pause(ctx, settle); err != nil || !hasUsage {
 		return err
 	}

@@ -4,17 +4,16 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"text/tabwriter"
 )
 
-// quantile returns the value of which the share q is not larger; q is from 0 to 1 and the values are not empty.
-func quantile[T cmp.Ordered](values []T, q float64) T {
+// median returns the middle value, or the mean of the middle two. The values are not empty.
+func median[T ~int64 | ~float64](values []T) T {
 	sorted := slices.Sorted(slices.Values(values))
-	return sorted[int(q*float64(len(sorted)-1)+0.5)]
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
 // figures are what was measured: samples by target, with the order of targets and metrics.
@@ -73,9 +72,9 @@ func cell(values, base []float64) string {
 	if len(values) == 0 {
 		return "-"
 	}
-	text := fmt.Sprintf("%s [%s-%s]", number(quantile(values, 0.5)), number(slices.Min(values)), number(slices.Max(values)))
-	if len(base) > 0 && quantile(base, 0.5) > 0 {
-		text += fmt.Sprintf(" x%.2f", quantile(values, 0.5)/quantile(base, 0.5))
+	text := fmt.Sprintf("%s [%s-%s]", number(median(values)), number(slices.Min(values)), number(slices.Max(values)))
+	if len(base) > 0 && median(base) > 0 {
+		text += fmt.Sprintf(" x%.2f", median(values)/median(base))
 	}
 	return text
 }
