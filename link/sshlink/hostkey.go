@@ -46,7 +46,8 @@ func ParsePinnedKey(text string) (PinnedKey, error) {
 		if err != nil || len(sum) != sha256.Size {
 			return PinnedKey{}, fmt.Errorf("%q is no fingerprint: give what ssh-keygen -lf prints, SHA256: and 43 characters: %w", text, errdefs.ErrInvalidArgument)
 		}
-		return PinnedKey{fingerprint: fingerprintPrefix + strings.TrimRight(digest, "=")}, nil
+		// Not the text: it may have line breaks, which the decoder passes over.
+		return PinnedKey{fingerprint: fingerprintPrefix + base64.RawStdEncoding.EncodeToString(sum)}, nil
 	}
 	key, _, _, rest, err := ssh.ParseAuthorizedKey([]byte(text))
 	if err != nil || len(bytes.TrimSpace(rest)) > 0 {

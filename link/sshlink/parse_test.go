@@ -93,8 +93,8 @@ func FuzzParseAddress(f *testing.F) {
 
 func TestPinnedKeysAreFingerprintsOrKeys(t *testing.T) {
 	const fingerprint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"
-	for text, want := range map[string]string{fingerprint: fingerprint, fingerprint + "=": fingerprint} {
-		if pin, err := ParsePinnedKey(text); err != nil || pin.fingerprint != want {
+	for _, text := range []string{fingerprint, fingerprint + "=", fingerprint + "\n", fingerprint[:20] + "\r\n" + fingerprint[20:]} {
+		if pin, err := ParsePinnedKey(text); err != nil || pin.fingerprint != fingerprint {
 			t.Errorf("%q: %+v, %v", text, pin, err)
 		}
 	}
