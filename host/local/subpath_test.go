@@ -229,10 +229,15 @@ func FuzzResolve(f *testing.F) {
 		f.Add(part, "..")
 	}
 	f.Fuzz(func(t *testing.T, part, target string) {
-		if checkSubPath(testUID, partOf(part)) != nil {
+		const longest = 2048 // /proc cannot tell where a file is whose path has 4096 bytes
+		if len(part) > longest || checkSubPath(testUID, partOf(part)) != nil {
 			return
 		}
-		base := filepath.Join(t.TempDir(), "volume")
+		outer, err := filepath.EvalSymlinks(t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		base := filepath.Join(outer, "volume")
 		if err := os.MkdirAll(filepath.Join(base, "a"), 0o755); err != nil {
 			t.Fatal(err)
 		}

@@ -416,6 +416,7 @@ func FuzzWrite(f *testing.F) {
 	for _, name := range []string{"a", "a/b", "../x", "..", "/x", "a//b", "a/./b", "..data/x", " ", "\xff", "a/"} {
 		f.Add(name, []byte("x"))
 	}
+	f.Add(strings.Repeat(strings.Repeat("a", 254)+"/", 16)+"a", []byte("x")) // too long for a path with the directory before it
 	f.Fuzz(func(t *testing.T, name string, data []byte) {
 		outer := t.TempDir()
 		path := filepath.Join(outer, "volume")
@@ -433,7 +434,7 @@ func FuzzWrite(f *testing.F) {
 			t.Fatalf("Check says %v, Write says %v", refused, err)
 		}
 		if err == nil {
-			got, err := os.ReadFile(filepath.Join(path, name))
+			got, err := dir.ReadFile(filepath.Clean(name))
 			if err != nil || !bytes.Equal(got, data) {
 				t.Errorf("read back %q, %v", got, err)
 			}
