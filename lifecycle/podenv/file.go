@@ -64,7 +64,7 @@ func (r *resolver) fileKey(ctx context.Context, ref *v1.FileKeySelector) (value 
 var errUnreadable = errors.New("couldn't parse env file")
 
 // parseFile returns the first value that a file gives to a variable, "" if it gives none. Lines are NAME='value', where a value goes
-// on over lines until its closing quote; they may begin with blanks and end with a comment. A line NAME= with nothing or blanks
+// on over lines until its closing quote; they may begin with blanks and end with a comment. A line NAME= with a blank
 // behind it gives an empty value. Empty lines and those that begin with "#" say nothing. What comes after the variable is not
 // looked at.
 func parseFile(text, key string) (string, error) {

@@ -37,6 +37,7 @@ func TestParseFile(t *testing.T) {
 		"no name":                      {text: "='1'\nB='2'\n", fails: true},
 		"a blank before the sign":      {text: "A ='1'\nB='2'\n", fails: true},
 		"no quotes":                    {text: "A=1\nB='2'\n", fails: true},
+		"nothing behind the sign":      {text: "A=\nB='2'\n", fails: true},
 		"double quotes":                {text: "B=\"2\"\n", fails: true},
 		"no closing quote":             {text: "B='2\n", fails: true},
 		"something behind":             {text: "B='2'x\n", fails: true},
