@@ -23,12 +23,24 @@ FUZZTIME ?= 3000x
 # One thing after the other, also with -j: they would take each other's time and addresses.
 .NOTPARALLEL:
 
+GOFLAGS := $(shell go env GOFLAGS)
 # Git refuses the repository of another user, as after su or in a container, and Go neither builds nor lists then.
 ifneq ($(wildcard .git),)
 ifeq ($(shell git rev-parse --git-dir 2>/dev/null),)
-export GOFLAGS += -buildvcs=false
+GOFLAGS += -buildvcs=false
 endif
 endif
+
+# Where nothing is cached, most of the time is the compiler's. It makes the same code sooner without data for debuggers, and with a
+# first heap of 512 MiB, if it knows that setting. For a debugger or on a machine with little memory: make TOMBOLO_GCFLAGS=
+ifeq ($(origin TOMBOLO_GCFLAGS),undefined)
+export TOMBOLO_GCFLAGS := -dwarf=false $(if $(filter gcstart,$(shell go tool compile -d=help)),-d=gcstart=512)
+endif
+# Lint and tests compile as build does, so that they share what is compiled.
+export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
+# A program records its flags, and that of the image is to be the Dockerfile's to the byte.
+image image-dockerfile: GOFLAGS := $(GOFLAGS)
+export GOFLAGS += -trimpath '-gcflags=all=$(TOMBOLO_GCFLAGS)'
 
 .PHONY: help
 help: ## Show this help
@@ -63,8 +75,8 @@ test: lint unit fuzz e2e conformance-quick ## Lint, unit tests with the race det
 .PHONY: unit
 unit: ## Unit tests with the race detector (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) build unit
-	$(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -race -vet=off $(ARGS) $(PKG)
-	cd tools && $(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -race -vet=off ./...
+	$(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off $(ARGS) $(PKG)
+	cd tools && $(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off ./...
 
 .PHONY: fuzz
 fuzz: ## Fuzz what reads foreign bytes: paths, references, docker configurations, logs (FUZZTIME=1m FUZZ=./host/...)

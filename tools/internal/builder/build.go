@@ -18,6 +18,10 @@ import (
 	"time"
 )
 
+// gcflagsVariable names the environment variable with flags that make Go's compiler faster. They are no part of the key of what is
+// built, so they must leave its code as it is.
+const gcflagsVariable = "TOMBOLO_GCFLAGS"
+
 // Provide installs system packages by the names of Part.Needs; it does nothing for those present.
 type Provide func(ctx context.Context, packages []string) error
 
@@ -185,7 +189,7 @@ func goCommands(ctx context.Context, t target, output string) ([]*exec.Cmd, erro
 		cmd.Dir = t.folder
 		return cmd
 	}
-	flags := goArguments(t.Part, t.version)
+	flags := append(goArguments(t.Part, t.version), "-gcflags=all="+os.Getenv(gcflagsVariable))
 	// With -v the go command names each package it compiles: that is the progress shown.
 	build := append([]string{"build", "-v"}, flags...)
 	if !t.Test {
