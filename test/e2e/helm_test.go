@@ -149,7 +149,9 @@ func follow(t *testing.T, from, to *site) {
 			}
 			return nil
 		})
-		r.helm("uninstall", r.Name, "--namespace", r.Namespace, "--wait", "--timeout", helmTimeout)
+		r.helm("uninstall", r.Name, "--namespace", r.Namespace)
+		_, err := r.env.cluster.Kubectl(t.Context(), "wait", "--for=delete", "pod", "-n", r.Namespace, "-l", processes, "--timeout", helmTimeout)
+		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
 		if pids := to.hostProcesses(t); len(pids) > 0 {
