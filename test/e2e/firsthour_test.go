@@ -42,8 +42,8 @@ func TestFirstHour(t *testing.T) {
 			document.follow(g)
 		})
 	}
-	if followed < len(documents) {
-		return // only some were asked for
+	if followed < len(documents) || t.Failed() {
+		return // only some were asked for, or one was not followed to its end
 	}
 	for _, b := range g.left {
 		t.Errorf("%s: %q was not run", b.Name(), b.First())

@@ -238,7 +238,7 @@ func (g *guide) start(at *place, name, block string) *testbed.Process {
 	must(g.T, err)
 	g.Cleanup(func() {
 		if g.Failed() {
-			g.Logf("log of %s: %s\n%s", name, p.LogFile(), p.LogTail(10))
+			diagnosef(g.T, "log of %s: %s\n%s", name, p.LogFile(), p.LogTail(10))
 		}
 		if err := p.Kill(); err != nil {
 			g.Error(err)

@@ -356,16 +356,16 @@ func (r *release) pods(selector string) string {
 	return strings.TrimSpace(out)
 }
 
-// report prints what helps to understand a failure.
+// report keeps what helps to understand a failure.
 func (r *release) report(from *site) {
 	for _, args := range [][]string{
 		{"get", "pods", "-o", "yaml"}, {"get", "events", "--sort-by=.lastTimestamp"}, {"logs", "-l", processes, "--tail", "100"},
 	} {
 		out, err := r.env.cluster.Kubectl(context.Background(), append(args, "-n", r.Namespace)...)
-		r.Logf("$ kubectl %s\n%s%v", strings.Join(args, " "), out, err)
+		diagnosef(r.T, "$ kubectl %s\n%s%v", strings.Join(args, " "), out, err)
 	}
 	out, err := from.host.Crictl(context.Background(), "ps", "-a")
-	r.Logf("$ crictl ps -a\n%s%v", out, err)
+	diagnosef(r.T, "$ crictl ps -a\n%s%v", out, err)
 }
 
 // importImage assembles the image and puts it on the machine of a site.

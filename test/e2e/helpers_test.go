@@ -66,7 +66,7 @@ type tester struct {
 	dir string
 }
 
-// on makes a namespace and a folder for the test. When the test has failed, it prints what became of its pods.
+// on makes a namespace and a folder for the test. When the test has failed, it keeps what became of its pods.
 func on(t *testing.T, s *site) *tester {
 	t.Helper()
 	client := s.env.cluster.Client()
@@ -100,7 +100,7 @@ func (k *tester) part(t *testing.T) *tester {
 	return &tester{T: t, site: k.site, namespace: k.namespace, dir: k.dir}
 }
 
-// report prints what helps to understand a failure.
+// report keeps what helps to understand a failure.
 func (k *tester) report() {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
@@ -110,10 +110,10 @@ func (k *tester) report() {
 		{"describe", "node", k.name},
 	} {
 		out, err := k.env.cluster.Kubectl(ctx, args...)
-		k.Logf("$ kubectl %s\n%s%v", strings.Join(args, " "), out, err)
+		diagnosef(k.T, "$ kubectl %s\n%s%v", strings.Join(args, " "), out, err)
 	}
 	out, err := k.host.Crictl(ctx, "ps", "-a")
-	k.Logf("$ crictl ps -a\n%s%v", out, err)
+	diagnosef(k.T, "$ crictl ps -a\n%s%v", out, err)
 	k.Logf("logs of every part: %s", k.env.cluster.LogDir())
 }
 

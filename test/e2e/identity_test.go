@@ -162,7 +162,7 @@ func TestNodeSaysWhichRequestHasToBeApproved(t *testing.T) {
 		}
 		_ = e.cluster.Client().CoreV1().Nodes().Delete(context.Background(), s.name, metav1.DeleteOptions{})
 		if t.Failed() {
-			t.Logf("log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
+			diagnosef(t, "log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
 		}
 	})
 	var request string

@@ -80,6 +80,7 @@ func run(m *testing.M) int {
 	}
 	suite = e
 	code := m.Run()
+	e.printDiagnostics()
 	if err := e.tearDown(); err != nil {
 		fmt.Printf("tearing down the end-to-end tests: %v\n", err)
 		code = 1

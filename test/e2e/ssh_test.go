@@ -287,7 +287,7 @@ func (s *site) startLost(t *testing.T) {
 		}
 		_ = s.env.cluster.Client().CoreV1().Nodes().Delete(context.Background(), s.name, metav1.DeleteOptions{})
 		if t.Failed() {
-			t.Logf("log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
+			diagnosef(t, "log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
 		}
 	})
 }

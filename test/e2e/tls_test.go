@@ -210,7 +210,7 @@ func TestNodeSaysWhyItsHostIsNotReached(t *testing.T) {
 				}
 				_ = e.cluster.Client().CoreV1().Nodes().Delete(context.Background(), s.name, metav1.DeleteOptions{})
 				if t.Failed() {
-					t.Logf("log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
+					diagnosef(t, "log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
 				}
 			})
 			eventually(t, usual, "a line in the node's log that says why: "+tc.says, func() error {
