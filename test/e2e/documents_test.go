@@ -204,8 +204,8 @@ func withHelm(g *guide) {
 	g.values(g.setting(helmGuide, "# nodes.yaml"))
 	g.says(g.run(g.desk, g.block(helmGuide, "helm install shore")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
 	g.run(g.desk, g.block(helmGuide, "kubectl drain edge-1"))
-	if left := g.run(g.desk, "kubectl -n tombolo get pods -o name"); left != "" {
-		g.Errorf("the Node was deleted before its process was gone: %s", left)
+	if left := g.run(g.desk, "kubectl -n tombolo get pods -o name -l "+processes+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
+		g.Fatalf("the Node was deleted before its process was gone; there is %s", left)
 	}
 	must(g.T, host.Kill())
 	g.run(g.desk, "kubectl delete namespace tombolo")
