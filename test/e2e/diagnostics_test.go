@@ -18,7 +18,8 @@ func (e *environment) diagnosticsFile() string {
 }
 
 // diagnosef keeps what helps to understand a failure. That stays out of the test's own log, which thus ends with the reason of the
-// failure: of a run on another machine the last lines are often all that is shown. Tests may call it at the same time.
+// failure. make e2e repeats those logs at its end, which is often all that is shown of a run on another machine.
+// Tests may call it at the same time.
 func diagnosef(t *testing.T, format string, args ...any) {
 	t.Helper()
 	text := fmt.Sprintf(format, args...)

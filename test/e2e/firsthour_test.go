@@ -43,7 +43,7 @@ func TestFirstHour(t *testing.T) {
 		})
 	}
 	if followed < len(documents) || t.Failed() {
-		return // only some were asked for, or one was not followed to its end
+		return // only some were asked for, or one failed
 	}
 	for _, b := range g.left {
 		t.Errorf("%s: %q was not run", b.Name(), b.First())
