@@ -201,6 +201,7 @@ func TestUnsupportedChangeOfARunningPodIsToldAndKillsNothing(t *testing.T) {
 	pod := k.awaitPodReady(k.create(k.pod("steady", "exec sleep 1d")))
 	before := k.running(t, pod.UID)
 	changed := pod.DeepCopy()
+	changed.ResourceVersion = "" // the status may have been written since
 	changed.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{
 		Name: "debugger", Image: images.Busybox,
 		SecurityContext: &v1.SecurityContext{WindowsOptions: &v1.WindowsSecurityContextOptions{RunAsUserName: new("some")}},

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/retry"
 )
 
 func amounts(cpu, memory string) v1.ResourceList {
@@ -30,11 +31,15 @@ func resources(container int, requests, limits v1.ResourceList) func(*v1.Pod) {
 // resize changes the pod through its subresource.
 func (k *tester) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 	k.Helper()
-	pod, err := k.get(pod)
-	must(k.T, err)
-	edit(pod)
-	_, err = k.client().CoreV1().Pods(k.namespace).UpdateResize(k.Context(), pod.Name, pod, metav1.UpdateOptions{})
-	must(k.T, err)
+	must(k.T, retry.RetryOnConflict(retry.DefaultBackoff, func() error {
+		pod, err := k.get(pod)
+		if err != nil {
+			return err
+		}
+		edit(pod)
+		_, err = k.client().CoreV1().Pods(k.namespace).UpdateResize(k.Context(), pod.Name, pod, metav1.UpdateOptions{})
+		return err
+	}))
 }
 
 // resizing returns the message of the pod's condition about a resize, if it has one of this type and reason.

@@ -220,6 +220,7 @@ func testKubelet(t *testing.T, c *Cluster) {
 	}
 	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: c.Address().String()}}
 	node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(port)
+	node.ResourceVersion = "" // controllers write to a new Node at once
 	if _, err := nodes.UpdateStatus(t.Context(), node, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
