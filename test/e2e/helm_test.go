@@ -154,9 +154,12 @@ func follow(t *testing.T, from, to *site) {
 		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
-		if pids := to.hostProcesses(t); len(pids) > 0 {
-			t.Errorf("left running on the machine: %v", pids)
-		}
+		eventually(t, usual, "nothing is left running on the machine", func() error {
+			if pids := to.hostProcesses(t); len(pids) > 0 {
+				return fmt.Errorf("there are %v", pids)
+			}
+			return nil
+		})
 		if to.sshUser != "" {
 			to.requireNothingNew(t, before)
 		}

@@ -390,6 +390,17 @@ func (k *tester) kubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return k.env.cluster.KubectlCommand(ctx, append([]string{"-n", k.namespace}, args...)...)
 }
 
+// awaitOutput waits until kubectl logs shows just this text: the runtime writes a log a moment after the program did.
+func (k *tester) awaitOutput(want string, args ...string) {
+	k.Helper()
+	eventually(k.T, usual, "kubectl logs "+strings.Join(args, " "), func() error {
+		if got := k.kubectl(append([]string{"logs"}, args...)...); got != want {
+			return fmt.Errorf("got %q, want %q", got, want)
+		}
+		return nil
+	})
+}
+
 // awaitEvent waits for an event about the pod whose reason is as given and whose message contains the text.
 func (k *tester) awaitEvent(pod *v1.Pod, reason, text string) {
 	k.Helper()

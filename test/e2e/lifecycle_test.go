@@ -47,12 +47,8 @@ func TestPodUsesEverythingThatIsSupported(t *testing.T) {
 	pod = k.awaitPodReady(pod)
 	k.awaitMark("readonly")
 
-	if got, want := k.kubectl("logs", "whole", "-c", "main"), "hello islander, $(WHO), $(NOBODY) one\ntwo on lighthouse in /tmp\n"; got != want {
-		t.Errorf("main wrote %q, want %q", got, want)
-	}
-	if got, want := k.kubectl("logs", "whole", "-c", "side"), "a b $(X)\n"; got != want {
-		t.Errorf("side wrote %q, want %q", got, want)
-	}
+	k.awaitOutput("hello islander, $(WHO), $(NOBODY) one\ntwo on lighthouse in /tmp\n", "whole", "-c", "main")
+	k.awaitOutput("a b $(X)\n", "whole", "-c", "side")
 	ip, err := netip.ParseAddr(pod.Status.PodIP)
 	if err != nil || !k.host.PodCIDR().Contains(ip) {
 		t.Errorf("the pod's address %q is not of the host's %s", pod.Status.PodIP, k.host.PodCIDR())

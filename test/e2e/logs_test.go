@@ -22,21 +22,11 @@ func TestLogsAreSelected(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("talker", `for i in 1 2 3 4 5; do echo line $i; done; until [ -e /marks/go ]; do sleep 0.1; done; echo line 6; exec sleep 1d`)))
-	eventually(t, usual, "five lines", func() error {
-		if got := k.kubectl("logs", "talker"); got != "line 1\nline 2\nline 3\nline 4\nline 5\n" {
-			return fmt.Errorf("got %q", got)
-		}
-		return nil
-	})
+	k.awaitOutput("line 1\nline 2\nline 3\nline 4\nline 5\n", "talker")
 	time.Sleep(3 * time.Second) // so that --since can tell the last line from the others
 	since := time.Now()
 	k.put("go")
-	eventually(t, usual, "the sixth line", func() error {
-		if got := k.kubectl("logs", "talker", "--tail=1"); got != "line 6\n" {
-			return fmt.Errorf("got %q", got)
-		}
-		return nil
-	})
+	k.awaitOutput("line 6\n", "talker", "--tail=1")
 	if got := k.kubectl("logs", "talker", "--tail=2"); got != "line 5\nline 6\n" {
 		t.Errorf("--tail=2: %q", got)
 	}
@@ -116,7 +106,8 @@ func TestFollowedLogsComeAtOnceAndEndWithTheContainer(t *testing.T) {
 func TestLargeLogsAreRotatedAndLinkedForCollectors(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	pod := k.awaitPodReady(k.create(k.pod("chatty", `yes 'a line that says little' | head -c 12000000; until [ -e /marks/go ]; do sleep 0.1; done; echo the end; exec sleep 1d`)))
+	// With the runtime's prefix of each line that is 12 MiB: enough for one rotation, too little for a second.
+	pod := k.awaitPodReady(k.create(k.pod("chatty", `yes 'a line that says little' | head -c 4800000; until [ -e /marks/go ]; do sleep 0.1; done; echo the end; exec sleep 1d`)))
 	link := filepath.Join(filepath.Dir(k.logsDir()), "containers",
 		fmt.Sprintf("%s_%s_main-%s.log", pod.Name, pod.Namespace, strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")))
 	var log string
@@ -128,15 +119,11 @@ func TestLargeLogsAreRotatedAndLinkedForCollectors(t *testing.T) {
 		if aside, _ := filepath.Glob(log + ".*"); len(aside) != 1 {
 			return fmt.Errorf("%q", aside)
 		}
-		return nil
+		_, err := os.Stat(log) // the runtime has begun the next
+		return err
 	})
 	k.put("go")
-	eventually(t, usual, "kubectl logs shows the new file", func() error {
-		if got := k.kubectl("logs", pod.Name, "--tail=1"); got != "the end\n" {
-			return fmt.Errorf("got %q", got)
-		}
-		return nil
-	})
+	k.awaitOutput("the end\n", pod.Name, "--tail=1")
 	k.remove(pod)
 	eventually(t, usual, "the link is gone", func() error {
 		if _, err := os.Lstat(link); !errors.Is(err, fs.ErrNotExist) {

@@ -147,12 +147,7 @@ func TestPodOnANodeWithItsHostInProcess(t *testing.T) {
 		grace(20), preStop(`touch /marks/hook`), initContainer("first", `touch /marks/first`)))
 	pod = k.awaitPodReady(pod)
 	k.awaitMark("first")
-	eventually(t, usual, "its log", func() error {
-		if got := k.kubectl("logs", "ashore"); got != "running\n" {
-			return fmt.Errorf("%q", got)
-		}
-		return nil
-	})
+	k.awaitOutput("running\n", "ashore")
 	if got := k.kubectl("exec", "ashore", "--", "cat", "/proc/sys/kernel/hostname"); got != "ashore\n" {
 		t.Errorf("exec: %q", got)
 	}

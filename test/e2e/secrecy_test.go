@@ -46,7 +46,7 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 	must(t, err)
 	ref := v1.LocalObjectReference{Name: "settings"}
 	pod := k.awaitPodReady(k.create(k.pod("keeper", `test "$A" = "$(cat /secret/a)" && test "$(cat /part)" = "$A"
-		while :; do cat /secret/a /both/b > /dev/shm/seen; cp /both/token /marks/token; sleep 0.2; done`,
+		while :; do cat /secret/a /both/b > /dev/shm/seen; cp /both/token /marks/.token; mv /marks/.token /marks/token; sleep 0.2; done`,
 		volumes(map[string]v1.VolumeSource{"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}}, "both": tokenVolume("settings")}),
 		func(p *v1.Pod) {
 			c := &p.Spec.Containers[0]
@@ -69,6 +69,7 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 		}
 		return err
 	})
+	k.awaitMark("token")
 	token, err := os.ReadFile(k.mark("token"))
 	must(t, err)
 	signature := token[bytes.LastIndexByte(token, '.')+1:]
@@ -166,5 +167,5 @@ func TestTokensAndSecretsFollowAfterTheLinkWasCut(t *testing.T) {
 	if !review.Status.Authenticated || review.Status.User.Username != "system:serviceaccount:"+k.namespace+":default" {
 		t.Errorf("the new token is that of %+v", review.Status)
 	}
-	k.requireUntouched(pod)
+	k.requireUntouched(k.awaitPodReady(pod)) // the node controller calls pods of a node that is not ready unready
 }

@@ -84,6 +84,7 @@ func (k *tester) awaitMirror(name string, but types.UID) staticPod {
 // requireSame fails if a static pod was started more than once, told to stop, or is shown as if it had been.
 func (k *tester) requireSame(s staticPod, version string) {
 	k.Helper()
+	k.awaitLines(s.name+"-"+version, 1)
 	if starts, stops := k.lines(s.name+"-"+version), k.lines(s.name+"-term"); starts != 1 || stops != 0 {
 		k.Errorf("static pod %s was started %d times and told to stop %d times", s.name, starts, stops)
 	}
@@ -122,9 +123,8 @@ func staticPodsLiveAsTheirFilesDo(k *tester) {
 
 	write("still", "one")
 	still := k.awaitMirror("still", "")
-	if got := k.kubectl("logs", still.mirror.Name); got != "here I am\n" {
-		k.Errorf("kubectl logs: %q", got)
-	}
+	k.awaitOutput("here I am\n", still.mirror.Name)
+	k.awaitLines("still-one", 1)
 	if got := k.kubectl("exec", still.mirror.Name, "--", "cat", "/marks/still-one"); got != "x\n" {
 		k.Errorf("kubectl exec: %q", got)
 	}
@@ -154,6 +154,7 @@ func staticPodsLiveAsTheirFilesDo(k *tester) {
 	// Another version is another pod.
 	write("still", "two")
 	changed := k.awaitMirror("still", still.uid)
+	k.awaitLines("still-two", 1)
 	if stops, starts := k.lines("still-term"), k.lines("still-two"); stops != 1 || starts != 1 {
 		k.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
@@ -230,6 +231,7 @@ func staticPodLivesAsItsPageDoes(k *tester) {
 
 	page.set(http.StatusOK, string(k.manifest("paged", "two"))) // read within 20 s
 	changed := k.awaitMirror("paged", paged.uid)
+	k.awaitLines("paged-two", 1)
 	if stops, starts := k.lines("paged-term"), k.lines("paged-two"); stops != 1 || starts != 1 {
 		k.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
