@@ -69,7 +69,7 @@ func firstHour(g *guide) {
 	g.says(g.run(g.desk, "kubectl get nodes -o wide\n"), edgeName, "Ready", deskAddress, "containerd://2.")
 	g.Logf("until the node was Ready: %.1f s", time.Since(began).Seconds())
 
-	g.says(g.typed(g.desk, g.block(readme, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "up", "This is hello.")
+	g.says(g.typed(g.desk, g.block(readme, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
 	was := g.hello()
 	g.Logf("until the pod was seen from inside: %.1f s", time.Since(began).Seconds())
 

@@ -68,14 +68,18 @@ func TestPostStartHookRunsOnceBeforeTheContainerIsReady(t *testing.T) {
 			}
 			pod := k.create(k.pod(tc.name, `touch /marks/`+tc.name+`-up; exec sleep 1d`, edits...))
 			k.awaitMark(tc.name + "-up")
-			if got, err := k.get(pod); err != nil || tc.takes > 0 && (ready(got) == nil || got.Status.Phase != v1.PodPending) {
-				t.Errorf("before the end of the hook: %v, %+v", err, got.Status)
-			}
+			early, err := k.get(pod)
+			must(t, err)
+			looked := time.Now()
 			pod = k.awaitPodReady(pod)
 			// The mark may come long after the start, since its program has to get a processor; the API has whole seconds.
 			status := pod.Status.ContainerStatuses[len(pod.Status.ContainerStatuses)-1]
-			if state := status.State.Running; state == nil || time.Since(state.StartedAt.Time) < tc.takes {
-				t.Errorf("Ready too early: %+v", status)
+			state := status.State.Running
+			if state == nil || time.Since(state.StartedAt.Time) < tc.takes {
+				t.Fatalf("Ready too early: %+v", status)
+			}
+			if looked.Sub(state.StartedAt.Time) < tc.takes && (ready(early) == nil || early.Status.Phase != v1.PodPending) {
+				t.Errorf("before the end of the hook: %+v", early.Status)
 			}
 			if tc.name != "sleep" && k.lines(tc.name) != 1 {
 				t.Errorf("the hook ran %d times", k.lines(tc.name))

@@ -27,6 +27,7 @@ func TestLogsAreSelected(t *testing.T) {
 	since := time.Now()
 	k.put("go")
 	k.awaitOutput("line 6\n", "talker", "--tail=1")
+	seen := time.Now()
 	if got := k.kubectl("logs", "talker", "--tail=2"); got != "line 5\nline 6\n" {
 		t.Errorf("--tail=2: %q", got)
 	}
@@ -38,7 +39,7 @@ func TestLogsAreSelected(t *testing.T) {
 	}
 	stamp, text, _ := strings.Cut(k.kubectl("logs", "talker", "--timestamps", "--tail=1"), " ")
 	at, err := time.Parse(time.RFC3339Nano, stamp)
-	if err != nil || text != "line 6\n" || at.Sub(since).Abs() > 5*time.Second {
+	if err != nil || text != "line 6\n" || at.Before(since) || at.After(seen) {
 		t.Errorf("--timestamps: %q %q (%v)", stamp, text, err)
 	}
 	if _, err := k.tryKubectl(nil, "logs", "talker", "--previous"); err == nil || !strings.Contains(err.Error(), "previous terminated container") {

@@ -25,6 +25,8 @@ const (
 	toTell = 2 * time.Second
 	// atOnce is how much longer kubectl may take to fail than it took to succeed: much less than any deadline of the link.
 	atOnce = 2 * time.Second
+	// insisting is for how long kubectl logs -f is told to ask again. It is the deadline of its first request, too.
+	insisting = 3 * time.Second
 )
 
 // TestLostLinkIsNoticedAndTold: on every kind of link a cut that nothing tells of is noticed within 15 s. Condition, event and metrics say
@@ -51,7 +53,7 @@ func lostLink(k *tester) {
 	held := k.hold(k.create(k.pod("islander", `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`, everlasting)))
 	asked := [][]string{
 		{"exec", "islander", "--", "true"}, {"attach", "islander"}, {"port-forward", "islander", ":80"}, {"logs", "islander"},
-		{"logs", "-f", "--pod-running-timeout=1s", "islander"}, // for as long kubectl asks again
+		{"logs", "-f", "--pod-running-timeout=" + insisting.String(), "islander"},
 	}
 	began := time.Now()
 	k.kubectl(asked[0]...)
@@ -92,7 +94,11 @@ func lostLink(k *tester) {
 		if err == nil || !strings.Contains(err.Error(), words) {
 			k.Errorf("kubectl %s: %v, want %q", args[0], err, words)
 		}
-		if took > success+atOnce {
+		limit := success + atOnce
+		if slices.Contains(args, "-f") {
+			limit += insisting
+		}
+		if took > limit {
 			k.Errorf("kubectl %s failed after %s, and succeeded after %s", args[0], took, success)
 		}
 	}

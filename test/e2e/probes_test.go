@@ -150,7 +150,7 @@ func TestStartupProbeHoldsTheOthersBack(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("slow", `exec sleep 1d`, startup(probe(60, execHandler(`echo x >> /marks/startup; test -e /marks/started`))),
-		liveness(probe(1, execHandler(`echo x >> /marks/liveness; test -e /marks/started`)))))
+		liveness(patient(execHandler(`echo x >> /marks/liveness; test -e /marks/started`)))))
 	eventually(t, usual, "some tries of the startup probe", func() error {
 		if k.lines("startup") < 3 {
 			return errNotYet

@@ -81,7 +81,7 @@ func TestSidecarsOfAJobStartBeforeAndStopAfterIt(t *testing.T) {
 	pod := k.job(k.pod("batch", `touch /marks/main-up; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever), grace(30),
 		sidecar("one", serves("one", "sleep 2", "true"), startedBy("test -e /marks/one-ready")),
 		initContainer("between", `touch /marks/between; sleep 1; touch /marks/between-end`),
-		sidecar("two", serves("two", "true", "sleep 1"))))
+		sidecar("two", serves("two", "true", "sleep 1"), startedBy("test -e /marks/two-ready"))))
 	pod = k.awaitPhase(pod, v1.PodSucceeded)
 	k.kubectl("wait", "--for=condition=Complete", "job/batch", "--timeout=90s")
 	k.requireOrder("one-up", "one-ready", "between", "between-end", "two-up", "main-up", "main-end", "two-term", "two-end", "one-term", "one-end")
@@ -97,7 +97,9 @@ func TestSidecarsOfAJobStartBeforeAndStopAfterIt(t *testing.T) {
 func TestSidecarThatEndsIsStartedAgain(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	pod := k.job(k.pod("restless", `until [ $(cat /marks/starts | wc -l) -ge 3 ]; do sleep 0.2; done; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever), sidecar("side", `echo x >> /marks/starts; sleep 1`)))
+	// Each run lasts until the API has shown it: only the newest status is written.
+	pod := k.job(k.pod("restless", `until [ -e /marks/seen-3 ]; do sleep 0.2; done; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever),
+		sidecar("side", `echo x >> /marks/starts; until [ -e /marks/seen-$(wc -l < /marks/starts) ]; do sleep 0.2; done; sleep 1`)))
 	w, err := k.client().CoreV1().Pods(k.namespace).Watch(t.Context(), metav1.ListOptions{
 		FieldSelector: "metadata.name=" + pod.Name, TimeoutSeconds: new(int64(usual.Seconds())),
 	})
@@ -120,6 +122,7 @@ func TestSidecarThatEndsIsStartedAgain(t *testing.T) {
 			switch {
 			case c.State.Running != nil:
 				state = "running"
+				k.put(fmt.Sprintf("seen-%d", restarts+1))
 			case c.State.Terminated != nil:
 				state = "terminated"
 			}
