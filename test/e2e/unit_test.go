@@ -63,9 +63,7 @@ func TestHostNeedsNoOtherRightsThanItsUnitGives(t *testing.T) {
 			c.ReadinessProbe = &v1.Probe{PeriodSeconds: 1, ProbeHandler: v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{"test", "-f", "/memory/y"}}}}
 			c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"true"}}}}
 		})))
-	if out := k.kubectl("logs", pod.Name); !strings.Contains(out, "fine") {
-		t.Errorf("the log is %q", out)
-	}
+	k.awaitOutput("fine\n", pod.Name)
 	if out := k.kubectl("exec", pod.Name, "--", "id", "-u"); strings.TrimSpace(out) != "1234" {
 		t.Errorf("the user is %q", out)
 	}
