@@ -89,34 +89,33 @@ func (k *Keeper) link(l *links) error {
 		}
 	}
 	k.linked = linked
-	return errors.Join(append(errs, k.unlink(dir, l))...)
+	hasContainer := func(name, _ string) bool { return l.stay[name] }
+	return errors.Join(append(errs, k.unlink(dir, hasContainer))...)
 }
 
-// leave removes our links to logs that are gone.
+// leave removes the links to logs that are gone, without asking the runtime. One that is not known to be ours stays while the directory
+// of its log is there: whoever made it may be rotating that log.
 func (k *Keeper) leave() {
 	dir, err := os.OpenRoot(k.o.LinksDir)
 	if err != nil {
 		return // there are none
 	}
 	defer dir.Close()
-	for name, log := range k.linked {
-		if err := removeDangling(dir, name, log); err != nil {
-			k.o.Logger.Warn("a link to a log that is gone is left", "name", name, "error", err)
-		}
+	mayComeBack := func(name, log string) bool { return k.linked[name] != log && !isGone(filepath.Dir(log)) }
+	if err := k.unlink(dir, mayComeBack); err != nil {
+		k.o.Logger.Warn("links to logs that are gone are left", "error", err)
 	}
 }
 
-// removeDangling removes a link if what it leads to is gone.
-func removeDangling(dir *os.Root, name, target string) error {
-	if _, err := os.Lstat(target); !errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return dir.Remove(name)
+// isGone says whether it is certain that nothing is at a path.
+func isGone(path string) bool {
+	_, err := os.Lstat(path)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // linkOne makes a link once there is a log.
 func linkOne(dir *os.Root, name, log string) (made bool, err error) {
-	if _, err := os.Lstat(log); errors.Is(err, fs.ErrNotExist) {
+	if isGone(log) {
 		return false, nil
 	}
 	target, err := dir.Readlink(name)
@@ -134,17 +133,17 @@ func linkOne(dir *os.Root, name, log string) (made bool, err error) {
 	return err == nil, err
 }
 
-// unlink removes links into the directory of pod logs whose container and log are both gone, whoever made them.
-func (k *Keeper) unlink(dir *os.Root, l *links) error {
+// unlink removes links into the directory of pod logs whose log is gone, whoever made them, but for those that are spared.
+func (k *Keeper) unlink(dir *os.Root, spared func(name, log string) bool) error {
 	entries, err := fs.ReadDir(dir.FS(), ".")
 	errs := []error{err}
 	for _, e := range entries {
-		if l.stay[e.Name()] || e.Type() != fs.ModeSymlink {
+		if e.Type() != fs.ModeSymlink {
 			continue
 		}
-		target, err := dir.Readlink(e.Name())
-		if err == nil && strings.HasPrefix(target, k.o.Dir+string(filepath.Separator)) {
-			errs = append(errs, removeDangling(dir, e.Name(), target))
+		log, err := dir.Readlink(e.Name())
+		if err == nil && strings.HasPrefix(log, k.o.Dir+string(filepath.Separator)) && !spared(e.Name(), log) && isGone(log) {
+			errs = append(errs, dir.Remove(e.Name()))
 		}
 	}
 	return errors.Join(errs...)

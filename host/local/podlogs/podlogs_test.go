@@ -332,6 +332,7 @@ func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.pass()
+	m.keeper.leave()
 	if _, err := os.Lstat(link); err != nil {
 		t.Error(err)
 	}
@@ -351,5 +352,29 @@ func TestLinksToLogsThatWentAreRemovedAtTheEnd(t *testing.T) {
 	entries, err := os.ReadDir(m.keeper.o.LinksDir)
 	if len(entries) != 1 || entries[0].Name() != "web_shop_main-stays.log" {
 		t.Errorf("left %v, %v", entries, err)
+	}
+}
+
+func TestNoLinkOfARemovedPodIsLeftAtTheEnd(t *testing.T) {
+	for name, before := range map[string]func(*machine){
+		"a pass came between the container's removal and the log's": func(m *machine) {
+			m.containers = nil
+			m.pass()
+		},
+		"an earlier process made the link": func(m *machine) { m.keeper = New(m.keeper.o) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t, 5)
+			m.run("a", nil)
+			m.pass()
+			before(m)
+			if err := os.RemoveAll(filepath.Join(m.dir, "shop_web_uid")); err != nil {
+				t.Fatal(err)
+			}
+			m.keeper.leave()
+			if entries, err := os.ReadDir(m.keeper.o.LinksDir); len(entries) > 0 || err != nil {
+				t.Errorf("left %v, %v", entries, err)
+			}
+		})
 	}
 }
