@@ -149,6 +149,9 @@ func follow(t *testing.T, from, to *site) {
 			}
 			return nil
 		})
+		for _, u := range held {
+			k.part(t).awaitCollected(u.pod) // directories go after the sandbox
+		}
 		r.helm("uninstall", r.Name, "--namespace", r.Namespace)
 		_, err := r.env.cluster.Kubectl(t.Context(), "wait", "--for=delete", "pod", "-n", r.Namespace, "-l", processes, "--timeout", helmTimeout)
 		must(t, err)
