@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -34,6 +35,8 @@ const (
 	heldPods = 20
 	// helmTimeout is for a node to be Ready from nothing.
 	helmTimeout = "5m"
+	// hostEnds is for a host process to end with its connection: less than it would take to notice silence.
+	hostEnds = 10 * time.Second
 	// shownMemory is what the values say that the machine has.
 	shownMemory = "3Gi"
 	// linkSecret is the Secret of the link.
@@ -157,7 +160,7 @@ func follow(t *testing.T, from, to *site) {
 		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
-		eventually(t, usual, "nothing is left running on the machine", func() error {
+		eventually(t, hostEnds, "nothing is left running on the machine", func() error {
 			if pids := to.hostProcesses(t); len(pids) > 0 {
 				return fmt.Errorf("there are %v", pids)
 			}
