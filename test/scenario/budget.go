@@ -170,7 +170,7 @@ func (g *Guard) lateGiven(p *podFacts, c *containerFacts, e Event, before time.D
 	}
 	*lateIn = process
 	if !alone {
-		p.lateBy, p.lateAt = e.At+e.Grace, e.At
+		p.lateBy, p.lateAt = e.At+max(e.Grace, short), e.At // as in late, those that are stopped after it have the rest
 	}
 	return true
 }
