@@ -160,12 +160,7 @@ func follow(t *testing.T, from, to *site) {
 		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
-		eventually(t, hostEnds, "nothing is left running on the machine", func() error {
-			if pids := to.hostProcesses(t); len(pids) > 0 {
-				return fmt.Errorf("there are %v", pids)
-			}
-			return nil
-		})
+		to.awaitNoHostProcess(t, hostEnds)
 		if to.sshUser != "" {
 			to.requireNothingNew(t, before)
 		}

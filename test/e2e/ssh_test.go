@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,6 +48,17 @@ func (s *site) hostProcesses(t *testing.T) []int {
 		}
 	}
 	return pids
+}
+
+// awaitNoHostProcess waits until all of hostProcesses have ended.
+func (s *site) awaitNoHostProcess(t *testing.T, within time.Duration) {
+	t.Helper()
+	eventually(t, within, "the end of what ran on the host", func() error {
+		if pids := s.hostProcesses(t); len(pids) > 0 {
+			return fmt.Errorf("there are still %v", pids)
+		}
+		return nil
+	})
 }
 
 // sshSession is the process of sshd that carries the site's connection, 0 if there is none.
@@ -161,12 +173,7 @@ func TestHostWithNothingButSSHAndContainerd(t *testing.T) {
 	})
 	t.Run("the node stops", func(t *testing.T) {
 		must(t, s.nodeProc.Stop(t.Context()))
-		eventually(t, usual, "the end of what ran on the host", func() error {
-			if pids := s.hostProcesses(t); len(pids) > 0 {
-				return fmt.Errorf("there are still %v", pids)
-			}
-			return nil
-		})
+		s.awaitNoHostProcess(t, usual)
 		if running := s.running(t, held.pod.UID); running["main"] != held.running["main"] {
 			t.Errorf("the pod did not live on: %v, was %v", running, held.running)
 		}
