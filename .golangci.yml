@@ -83,8 +83,8 @@ linters:
           allow:
             - github.com/tombolo-dev/tombolo/cri
             - github.com/tombolo-dev/tombolo/host
-            - github.com/tombolo-dev/tombolo/link/calmlog # knows nothing of links
-            - github.com/tombolo-dev/tombolo/link/safetext # nor does this
+            - github.com/tombolo-dev/tombolo/internal
+            - github.com/tombolo-dev/tombolo/link/safetext # has no dependency on links
             - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
         link:
           list-mode: lax
@@ -93,6 +93,7 @@ linters:
             - pkg: github.com/tombolo-dev/tombolo
               desc: a link yields connections and does not know what goes over them
           allow:
+            - github.com/tombolo-dev/tombolo/internal
             - github.com/tombolo-dev/tombolo/link
             - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
         provider:

@@ -17,8 +17,8 @@ import (
 	"google.golang.org/grpc/credentials"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
-	"github.com/tombolo-dev/tombolo/link/guestlist"
+	"github.com/tombolo-dev/tombolo/internal/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -45,8 +45,8 @@ func (c *Certificates) ServerCredentials(o ServerOptions) credentials.TransportC
 	return &serverCredentials{
 		TransportCredentials: credentials.NewTLS(c.serverConfig(o.Nodes)),
 		logger:               o.Logger,
-		guests:               guestlist.New(maxHandshakes),
-		refused:              calmlog.New(o.Logger, clock.RealClock{}),
+		guests:               connlimit.New(maxHandshakes),
+		refused:              ratelog.New(o.Logger, clock.RealClock{}),
 		metrics:              newMetrics(o.Registerer, c),
 	}
 }
@@ -55,15 +55,15 @@ func (c *Certificates) ServerCredentials(o ServerOptions) credentials.TransportC
 type serverCredentials struct {
 	credentials.TransportCredentials
 	logger  *slog.Logger
-	guests  *guestlist.List
-	refused *calmlog.Log
+	guests  *connlimit.Limiter
+	refused *ratelog.Logger
 	metrics *metrics
 }
 
 // ServerHandshake secures a connection.
 func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	var busy atomic.Bool
-	known := s.guests.LetIn(raw.RemoteAddr(), func() {
+	known := s.guests.Add(raw.RemoteAddr(), func() {
 		busy.Store(true)
 		_ = raw.Close()
 	})

@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 // Self is the file of the running program, also after another one was put in its place.
@@ -46,7 +46,7 @@ type Heir struct {
 	program string
 	observe cri.Observer
 	clock   clock.WithTicker
-	log     *calmlog.Log
+	log     *ratelog.Logger
 
 	underWay sync.WaitGroup
 
@@ -67,7 +67,7 @@ func New(o Options) *Heir {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &Heir{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: calmlog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
+	return &Heir{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
 }
 
 // ExecSync runs a command in a container, which goes on when this process ends. Its answer is in the file then, once nobody has that file

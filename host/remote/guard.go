@@ -14,7 +14,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 // Policy judges what a node asks of the machine. A refusal is PermissionDenied and says what is in the way.
@@ -35,7 +35,7 @@ type Pins interface {
 type guard struct {
 	policy  Policy
 	pins    Pins
-	refused *calmlog.Log
+	refused *ratelog.Logger
 }
 
 func (g guard) sandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig) error {

@@ -26,7 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 // noPolicy refuses everything.
@@ -45,7 +45,7 @@ func (noPolicy) Volume(context.Context, host.Volume) (host.Volume, error) {
 // TestWhatThePolicyRefusesNeverReachesTheMachine: there is nothing behind the guard that could be called.
 func TestWhatThePolicyRefusesNeverReachesTheMachine(t *testing.T) {
 	var log bytes.Buffer
-	g := guard{policy: noPolicy{}, refused: calmlog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
+	g := guard{policy: noPolicy{}, refused: ratelog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
 	runtime, machine := &runtimeForwarder{guard: g}, &service{guard: g}
 	ctx := t.Context()
 	for what, call := range map[string]func() error{
@@ -128,7 +128,7 @@ func (f *fakePins) PinPath(_ context.Context, uid types.UID, p host.PinnedPath) 
 // TestRuntimeIsToldOfPinsOfWhatWasJudged: between the judgement and the runtime no name counts that a pod can change.
 func TestRuntimeIsToldOfPinsOfWhatWasJudged(t *testing.T) {
 	pins := &fakePins{}
-	g := guard{policy: linkPolicy{}, pins: pins, refused: calmlog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
+	g := guard{policy: linkPolicy{}, pins: pins, refused: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
 	create := func(mounts ...*runtimeapi.Mount) (*runtimeapi.CreateContainerRequest, error) {
 		judged, err := g.container(t.Context(), &runtimeapi.CreateContainerRequest{
 			PodSandboxId: "s", SandboxConfig: &runtimeapi.PodSandboxConfig{Metadata: &runtimeapi.PodSandboxMetadata{Uid: "u"}},
@@ -167,7 +167,7 @@ func TestRuntimeIsToldOfPinsOfWhatWasJudged(t *testing.T) {
 
 func TestRefusalsOfANodeThatGoesOnAskingDoNotFillTheLog(t *testing.T) {
 	var log bytes.Buffer
-	g := guard{policy: noPolicy{}, refused: calmlog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
+	g := guard{policy: noPolicy{}, refused: ratelog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
 	const asked = 1000
 	for range asked {
 		if err := g.sandbox(t.Context(), nil); status.Code(err) != codes.PermissionDenied {
@@ -192,7 +192,7 @@ func TestNodeOfAHostWithAPolicyGetsOnlyAtWhatNodesMade(t *testing.T) {
 		return stream.SendMsg(&emptypb.Empty{})
 	}}
 	runtime := runtimeapi.NewRuntimeServiceClient(startBackend(t, b))
-	calm := calmlog.New(slog.New(slog.DiscardHandler), clock.RealClock{})
+	calm := ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})
 	passes := func(o ownership, req any) bool {
 		t.Helper()
 		passed := false
@@ -239,7 +239,7 @@ func TestWhatTheHostDoesNotKnowIsRefusedUnderAPolicy(t *testing.T) {
 	security.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 1000, protowire.VarintType), 1))
 	req := &runtimeapi.CreateContainerRequest{Config: &runtimeapi.ContainerConfig{Linux: &runtimeapi.LinuxContainerConfig{SecurityContext: security}}}
 	const method = runtimeapi.RuntimeService_CreateContainer_FullMethodName
-	g := guard{policy: linkPolicy{}, refused: calmlog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
+	g := guard{policy: linkPolicy{}, refused: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
 	if err := g.understood(method, req); status.Code(err) != codes.PermissionDenied {
 		t.Errorf("a field that nobody judged passes: %v", err)
 	}

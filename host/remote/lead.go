@@ -24,7 +24,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
@@ -49,7 +49,7 @@ type lead struct {
 	file    string // has the leader, and since when it is awaited, for the next start; "" for none
 	clock   clock.PassiveClock
 	logger  *slog.Logger
-	refusal *calmlog.Log
+	refusal *ratelog.Logger
 
 	mu      sync.Mutex
 	leader  string
@@ -71,7 +71,7 @@ type caller struct {
 // newLead begins with the leader that the file tells of, as if it had been heard when the host started: it may not have noticed yet that the
 // host is there again. Where the host has started several times since, the first one counts.
 func newLead(file string, clk clock.PassiveClock, logger *slog.Logger) *lead {
-	l := &lead{file: file, clock: clk, logger: logger, refusal: calmlog.New(logger, clk)}
+	l := &lead{file: file, clock: clk, logger: logger, refusal: ratelog.New(logger, clk)}
 	if file == "" {
 		return l
 	}

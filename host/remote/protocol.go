@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -113,7 +113,7 @@ func tooOld(which string, node, host tongue, remedy string) *SkewError {
 // porter keeps nodes out that this host does not understand. What they would do with it is not known.
 type porter struct {
 	own tongue
-	log *calmlog.Log
+	log *ratelog.Logger
 
 	mu      sync.Mutex
 	refused string // the last refusal, which was told of

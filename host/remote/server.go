@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
@@ -89,9 +89,9 @@ func NewServer(o ServerOptions) *Server {
 	}
 	around := &interceptor{
 		logger: o.Logger, clock: o.Clock, metrics: newMetrics(o.Registerer),
-		porter: &porter{own: o.speaks, log: calmlog.New(o.Logger, o.Clock)}, lead: newLead(o.LeaderFile, o.Clock, o.Logger),
+		porter: &porter{own: o.speaks, log: ratelog.New(o.Logger, o.Clock)}, lead: newLead(o.LeaderFile, o.Clock, o.Logger),
 	}
-	guard := guard{policy: o.Policy, pins: o.Pins, refused: calmlog.New(o.Logger, o.Clock)}
+	guard := guard{policy: o.Policy, pins: o.Pins, refused: ratelog.New(o.Logger, o.Clock)}
 	runtime, images := runtimeapi.NewRuntimeServiceClient(o.Runtime), runtimeapi.NewImageServiceClient(o.Runtime)
 	s := &Server{
 		logger:  o.Logger,

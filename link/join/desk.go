@@ -15,7 +15,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -38,7 +38,7 @@ type DeskOptions struct {
 type Desk struct {
 	o       DeskOptions
 	asked   *prometheus.CounterVec
-	refused *calmlog.Log
+	refused *ratelog.Logger
 }
 
 // NewDesk returns a desk.
@@ -46,7 +46,7 @@ func NewDesk(o DeskOptions) *Desk {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Desk{o: o, asked: newMetrics(o.Registerer), refused: calmlog.New(o.Logger, o.Ledger.clock)}
+	return &Desk{o: o, asked: newMetrics(o.Registerer), refused: ratelog.New(o.Logger, o.Ledger.clock)}
 }
 
 // Check is that of the ledger.

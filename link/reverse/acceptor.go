@@ -20,8 +20,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
-	"github.com/tombolo-dev/tombolo/link/guestlist"
+	"github.com/tombolo-dev/tombolo/internal/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
@@ -69,13 +69,13 @@ type Options struct {
 type Acceptor struct {
 	o       Options
 	metrics *metrics
-	refused *calmlog.Log
+	refused *ratelog.Logger
 	arrived chan struct{} // has an element when there may be something in waiting
 	done    chan struct{}
 	cancel  context.CancelFunc
 	group   sync.WaitGroup
 
-	guests *guestlist.List
+	guests *connlimit.Limiter
 
 	mu      sync.Mutex
 	holder  claim
@@ -100,8 +100,8 @@ func Listen(o Options) *Acceptor {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	a := &Acceptor{
-		o: o, metrics: newMetrics(o.Registerer), refused: calmlog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
-		done: make(chan struct{}), cancel: cancel, guests: guestlist.New(maxHandshakes),
+		o: o, metrics: newMetrics(o.Registerer), refused: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
+		done: make(chan struct{}), cancel: cancel, guests: connlimit.New(maxHandshakes),
 	}
 	a.group.Go(func() { a.accept(ctx) })
 	if o.Check != nil {
@@ -174,7 +174,7 @@ func (a *Acceptor) accept(ctx context.Context) {
 // welcome lets peers in one after another, so that of a crowd those go that came first, not whoever was slow to be attended to.
 func (a *Acceptor) welcome(ctx context.Context, raw net.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
-	known := a.guests.LetIn(raw.RemoteAddr(), func() {
+	known := a.guests.Add(raw.RemoteAddr(), func() {
 		a.refuse(raw, refusedBusy, errBusy)
 		cancel()
 	})

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 // hostLog writes what the program on the host writes to standard error to our log: log lines in JSON with their level and
 // fields, anything else as it is.
 type hostLog struct {
-	log *calmlog.Log
+	log *ratelog.Logger
 
 	mu    sync.Mutex
 	begun []byte   // a line whose end did not come yet
@@ -34,7 +34,7 @@ type hostLog struct {
 	latest string
 }
 
-func newHostLog(log *calmlog.Log) *hostLog { return &hostLog{log: log} }
+func newHostLog(log *ratelog.Logger) *hostLog { return &hostLog{log: log} }
 
 // Write never fails.
 func (l *hostLog) Write(p []byte) (int, error) {

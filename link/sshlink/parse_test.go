@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 func pemText(block *pem.Block) string { return string(pem.EncodeToMemory(block)) }
@@ -176,7 +176,7 @@ func FuzzReadGreeting(f *testing.F) {
 
 func TestHostsLogKeepsItsLevelsAndFields(t *testing.T) {
 	var out lines
-	log := newHostLog(calmlog.NewBusy(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{}))
+	log := newHostLog(ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{}))
 	for _, part := range []string{
 		`{"time":"2026-01-02T03:04:05Z","level":"INFO","msg":"serving","pod":"a/b","n":3}` + "\n" + `{"level":"DEBUG","msg":"quiet"}` + "\n",
 		`{"level":"ERROR","msg":"bro`, `ken"}` + "\nplain\n\n", "Error: x",
@@ -200,7 +200,7 @@ func TestHostsLogKeepsItsLevelsAndFields(t *testing.T) {
 
 func TestHostThatGoesOnTalkingDoesNotFillTheLog(t *testing.T) {
 	var out lines
-	says := calmlog.NewBusy(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{})
+	says := ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{})
 	const connections, each = 20, 1000
 	for range connections {
 		log := newHostLog(says)
@@ -220,7 +220,7 @@ func FuzzHostLog(f *testing.F) {
 	f.Add([]byte(`{"level":"INFO","msg":"x","a":{"b":[1]}}`+"\n"), 3)
 	f.Add([]byte("{\"level\":1}\n\xff\x00\n"), 1)
 	f.Fuzz(func(t *testing.T, text []byte, step int) {
-		log := newHostLog(calmlog.NewBusy(slog.New(slog.DiscardHandler), clock.RealClock{}))
+		log := newHostLog(ratelog.NewTrusted(slog.New(slog.DiscardHandler), clock.RealClock{}))
 		for rest := text; len(rest) > 0; {
 			n := min(len(rest), max(1, step))
 			_, _ = log.Write(rest[:n])

@@ -18,7 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 // limits bound the steps on the way to the host.
@@ -78,8 +78,8 @@ type Dialer struct {
 	// dial opens the connection to the first server.
 	dial func(ctx context.Context, address string) (net.Conn, error)
 
-	says     *calmlog.Log // what the host does
-	once     sync.Mutex   // held by who puts the program on the host
+	says     *ratelog.Logger // what the host does
+	once     sync.Mutex      // held by who puts the program on the host
 	patience *patience
 }
 
@@ -101,7 +101,7 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 	if o.CacheDir == "" {
 		o.CacheDir = DefaultCacheDir
 	}
-	d := &Dialer{o: o, limits: usualLimits, dial: dial, says: calmlog.NewBusy(o.Logger, o.Clock), patience: newPatience(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
+	d := &Dialer{o: o, limits: usualLimits, dial: dial, says: ratelog.NewTrusted(o.Logger, o.Clock), patience: newPatience(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_host_keys_refused_total",
 		Help: "Host keys of SSH servers that were not accepted: unknown, changed or revoked ones.",
 	})}

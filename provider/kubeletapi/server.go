@@ -18,7 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/component-base/metrics/prometheus/slis"
 
-	"github.com/tombolo-dev/tombolo/link/calmlog"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
@@ -35,8 +35,8 @@ type Server struct {
 	o   Options
 	log *slog.Logger
 	// strangers and callers tell of those who are refused: strangers of whom nobody knows, callers of whom the cluster does.
-	strangers *calmlog.Log
-	callers   *calmlog.Log
+	strangers *ratelog.Logger
+	callers   *ratelog.Logger
 
 	auth    auth
 	tls     *tlsState
@@ -74,8 +74,8 @@ func New(o Options) (*Server, error) {
 	s := &Server{
 		o:         o,
 		log:       o.Logger,
-		strangers: calmlog.New(o.Logger, o.Clock),
-		callers:   calmlog.New(o.Logger, o.Clock),
+		strangers: ratelog.New(o.Logger, o.Clock),
+		callers:   ratelog.New(o.Logger, o.Clock),
 		auth:      auth,
 		tls:       tlsState,
 		metrics:   newMetrics(o.Registerer, o.NodeName),
@@ -246,7 +246,7 @@ func (s *Server) drain(ctx context.Context, server *http.Server) {
 }
 
 // complaints are what net/http has to say, mostly of handshakes that failed.
-type complaints struct{ log *calmlog.Log }
+type complaints struct{ log *ratelog.Logger }
 
 // Write takes one of them.
 func (c complaints) Write(line []byte) (int, error) {

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package calmlog
+package ratelog
 
 import (
 	"log/slog"
@@ -33,17 +33,17 @@ func TestFloodOfLinesIsLeftOutAndCounted(t *testing.T) {
 func TestWhoIsKnownMaySayMoreAtAnyLevel(t *testing.T) {
 	var out strings.Builder
 	clk := clocktesting.NewFakePassiveClock(time.Unix(1_800_000_000, 0))
-	l := NewBusy(slog.New(slog.NewTextHandler(&out, nil)), clk)
+	l := NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clk)
 	for range 10_000 {
 		l.Log(slog.LevelDebug, "not wanted")
 	}
 	for range 10_000 {
 		l.Log(slog.LevelInfo, "says", "text", "x")
 	}
-	if n := strings.Count(out.String(), "level=INFO msg=says text=x\n"); n != busyBurst || n != strings.Count(out.String(), "\n") {
+	if n := strings.Count(out.String(), "level=INFO msg=says text=x\n"); n != trustedBurst || n != strings.Count(out.String(), "\n") {
 		t.Errorf("%d lines", n)
 	}
-	clk.SetTime(clk.Now().Add(busyInterval))
+	clk.SetTime(clk.Now().Add(trustedInterval))
 	l.Log(slog.LevelError, "says")
 	if !strings.Contains(out.String(), "level=ERROR msg=says left_out=9500\n") {
 		t.Error("the next line does not tell what was left out")

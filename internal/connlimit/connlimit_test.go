@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package guestlist
+package connlimit
 
 import (
 	"net"
@@ -28,7 +28,7 @@ func TestCrowdOfOneSourceDrivesNobodyElseOut(t *testing.T) {
 			l := New(3)
 			var out []string
 			for _, from := range tc.come {
-				l.LetIn(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(from)), func() { out = append(out, from) })
+				l.Add(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(from)), func() { out = append(out, from) })
 			}
 			if !slices.Equal(out, tc.out) {
 				t.Errorf("%q had to go, want %q", out, tc.out)
@@ -39,14 +39,14 @@ func TestCrowdOfOneSourceDrivesNobodyElseOut(t *testing.T) {
 
 func TestWhoIsKnownIsNoGuest(t *testing.T) {
 	l := New(1)
-	first := l.LetIn(&net.UnixAddr{Name: "a"}, func() { t.Error("who was known had to go") })
+	first := l.Add(&net.UnixAddr{Name: "a"}, func() { t.Error("who was known had to go") })
 	first()
 	gone := 0
-	second := l.LetIn(&net.UnixAddr{Name: "b"}, func() { gone++ })
-	l.LetIn(&net.UnixAddr{Name: "c"}, func() {})
+	second := l.Add(&net.UnixAddr{Name: "b"}, func() { gone++ })
+	l.Add(&net.UnixAddr{Name: "c"}, func() {})
 	second() // although it is gone
 	first()
-	if gone != 1 || len(l.guests) != 1 {
-		t.Errorf("%d had to go, %d are there", gone, len(l.guests))
+	if gone != 1 || len(l.conns) != 1 {
+		t.Errorf("%d had to go, %d are there", gone, len(l.conns))
 	}
 }
