@@ -17,7 +17,7 @@ ARGS ?=
 # What make fuzz runs, and how many times each (or for how long: FUZZTIME=1m). Go may fail a target whose time is up while it is busy.
 # New inputs are hardly made smaller: Go takes a minute for each whose coverage varies, as that of goroutines does.
 # host/local/probe is left out: an answer that never ends takes as long as a probe may.
-FUZZ ?= ./host/heir ./host/local ./host/local/fileset ./host/policy ./lifecycle/image/... ./lifecycle/podenv ./cri ./link/sshlink
+FUZZ ?= ./internal/connholder ./host/local ./host/local/fileset ./host/policy ./lifecycle/image/... ./lifecycle/podenv ./cri ./link/sshlink
 FUZZTIME ?= 3000x
 
 # One thing after the other, also with -j: they would take each other's time and addresses.

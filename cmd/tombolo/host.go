@@ -21,10 +21,10 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/heir"
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -185,7 +185,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	defer hangUp()
 
 	operations := cri.NewMetrics(registry)
-	next := heir.New(heir.Options{Socket: o.containerd, Program: heir.Self, Observer: operations, Clock: p.clock, Logger: logger})
+	next := connholder.New(connholder.Options{Socket: o.containerd, Program: connholder.Self, Observer: operations, Clock: p.clock, Logger: logger})
 	defer next.Close()
 	parts := local.Options{
 		RootDir:    o.rootDir,

@@ -12,12 +12,12 @@ import (
 	// The image has no file of certificate authorities, nor have some hosts. Where the machine has any, those count.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
-	"github.com/tombolo-dev/tombolo/host/heir"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 )
 
 func main() {
-	if os.Args[0] == heir.Name {
-		heir.Main()
+	if os.Args[0] == connholder.Name {
+		connholder.Main()
 		return
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)

@@ -7,13 +7,13 @@ import (
 	"os"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host/heir"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 )
 
 // TestMain does as main: a test whose host starts a container has this program started as its heir, which must not run the tests again.
 func TestMain(m *testing.M) {
-	if os.Args[0] == heir.Name {
-		heir.Main()
+	if os.Args[0] == connholder.Name {
+		connholder.Main()
 		return
 	}
 	os.Exit(m.Run())

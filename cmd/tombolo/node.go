@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/spf13/cobra"
 
-	"github.com/tombolo-dev/tombolo/host/heir"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -111,6 +111,6 @@ func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Log
 		Target: o.host, Files: o.hostFiles, ServerName: o.serverName, Listen: o.hostListen,
 		Join: hostconn.Join{Dir: o.join.dir, Validity: o.join.validity}, RootDir: o.rootDir, PodLogsDir: o.podLogsDir,
 		Disk:    o.disk.disk(),
-		Program: heir.Self, SSH: ssh, Version: buildVersion(), Clock: p.clock, Logger: logger,
+		Program: connholder.Self, SSH: ssh, Version: buildVersion(), Clock: p.clock, Logger: logger,
 	}
 }

@@ -17,7 +17,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/heir"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 )
 
 const (
@@ -167,7 +167,7 @@ func (h *Host) readAnswer(key hookKey) (*runtimeapi.ExecSyncResponse, answerStat
 	} else if err != nil {
 		return nil, answerNone, err
 	}
-	answer, lost, err := heir.ReadAnswer(file)
+	answer, lost, err := connholder.ReadAnswer(file)
 	if lost {
 		return nil, answerLost, err
 	}

@@ -19,9 +19,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/heir"
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/connholder"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -53,7 +53,7 @@ type Options struct {
 	Version    string
 	// Disk is likewise.
 	Disk local.Disk
-	// Program is for unix://: see heir.Options.
+	// Program is for unix://: see connholder.Options.
 	Program string
 
 	// Clock is the real one by default.
@@ -174,7 +174,7 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	next := heir.New(heir.Options{Socket: target.Address, Program: o.Program, Clock: o.Clock, Logger: o.Logger})
+	next := connholder.New(connholder.Options{Socket: target.Address, Program: o.Program, Clock: o.Clock, Logger: o.Logger})
 	options := local.Options{
 		RootDir:    o.RootDir,
 		PodLogsDir: o.PodLogsDir,

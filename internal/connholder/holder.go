@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package heir
+package connholder
 
 import (
 	"context"
@@ -41,7 +41,7 @@ type Options struct {
 }
 
 // Heir is the other process, as this one has it. It is started when it is first needed, and again if it has ended.
-type Heir struct {
+type Holder struct {
 	socket  string
 	program string
 	observe cri.Observer
@@ -60,19 +60,19 @@ type Heir struct {
 }
 
 // New returns a Heir for the runtime that listens on a socket.
-func New(o Options) *Heir {
+func New(o Options) *Holder {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &Heir{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
+	return &Holder{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
 }
 
 // ExecSync runs a command in a container, which goes on when this process ends. Its answer is in the file then, once nobody has that file
 // open any more. The error has the class that a cri.Client gives it.
-func (h *Heir) ExecSync(ctx context.Context, id string, command []string, answer *os.File) (*runtimeapi.ExecSyncResponse, error) {
+func (h *Holder) ExecSync(ctx context.Context, id string, command []string, answer *os.File) (*runtimeapi.ExecSyncResponse, error) {
 	resp, err := cri.NewClient(commandConn{heir: h, answer: answer}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
 	if err != nil || answer == nil {
 		return resp, err
@@ -85,7 +85,7 @@ func (h *Heir) ExecSync(ctx context.Context, id string, command []string, answer
 
 type commandConn struct {
 	grpc.ClientConnInterface // nil: nothing else is called on it
-	heir                     *Heir
+	heir                     *Holder
 	answer                   *os.File
 }
 
@@ -95,7 +95,7 @@ func (c commandConn) Invoke(ctx context.Context, method string, args, reply any,
 }
 
 // Close leaves the calls that are under way to the other process, which ends if there are none. None may be made any more.
-func (h *Heir) Close() {
+func (h *Holder) Close() {
 	h.mu.Lock()
 	h.closed = true
 	left := slices.Collect(maps.Values(h.calls))
@@ -113,7 +113,7 @@ func (h *Heir) Close() {
 }
 
 // tell has the other process know of a call. Without it, the call ends with this process.
-func (h *Heir) tell(w will, fds ...int) {
+func (h *Holder) tell(w will, fds ...int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.child != nil {
@@ -142,7 +142,7 @@ func (h *Heir) tell(w will, fds ...int) {
 }
 
 // say sends a packet after those that did not get through. That a call has ended has to, or it would be kept for ever.
-func (h *Heir) say(w will, fds ...int) error {
+func (h *Holder) say(w will, fds ...int) error {
 	for len(h.unsaid) > 0 {
 		if err := h.unsaid[0].send(h.child.socket); err != nil {
 			return h.postpone(w, err)
@@ -152,7 +152,7 @@ func (h *Heir) say(w will, fds ...int) error {
 	return h.postpone(w, w.send(h.child.socket, fds...))
 }
 
-func (h *Heir) postpone(w will, err error) error {
+func (h *Holder) postpone(w will, err error) error {
 	if err != nil && w.Over {
 		h.unsaid = append(h.unsaid, w)
 	}

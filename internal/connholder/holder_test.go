@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package heir
+package connholder
 
 import (
 	"bytes"
@@ -260,7 +260,7 @@ func TestAnswerIsLostWithTheRuntime(t *testing.T) {
 }
 
 // execute runs a command, and returns how that ended for the caller.
-func execute(ctx context.Context, t *testing.T, h *Heir) <-chan error {
+func execute(ctx context.Context, t *testing.T, h *Holder) <-chan error {
 	t.Helper()
 	ended := make(chan error, 1)
 	go func() {
@@ -272,12 +272,12 @@ func execute(ctx context.Context, t *testing.T, h *Heir) <-chan error {
 
 func TestCallIsCalledOffByItsCallerAndNotByTheEndOfTheProcess(t *testing.T) {
 	for name, tc := range map[string]struct {
-		end    func(h *Heir, cancel context.CancelCauseFunc)
+		end    func(h *Holder, cancel context.CancelCauseFunc)
 		goesOn bool
 	}{
-		"called off":          {end: func(_ *Heir, cancel context.CancelCauseFunc) { cancel(errors.New("enough")) }},
-		"process stops":       {end: func(_ *Heir, cancel context.CancelCauseFunc) { cancel(host.ErrStopping) }, goesOn: true},
-		"process has stopped": {end: func(h *Heir, _ context.CancelCauseFunc) { h.Close() }, goesOn: true},
+		"called off":          {end: func(_ *Holder, cancel context.CancelCauseFunc) { cancel(errors.New("enough")) }},
+		"process stops":       {end: func(_ *Holder, cancel context.CancelCauseFunc) { cancel(host.ErrStopping) }, goesOn: true},
+		"process has stopped": {end: func(h *Holder, _ context.CancelCauseFunc) { h.Close() }, goesOn: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := startRuntime(t)

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package heir lets calls of the container runtime go on when this process ends, in whatever way. containerd takes a call whose client has
+// Package connholder lets calls of the container runtime go on when this process ends, in whatever way. containerd takes a call whose client has
 // gone for cancelled: it kills the container that it was starting, and the command that it was running in one. So each call that must not end
 // like that has a connection of its own, and a second, idle process of the same program, the heir, has that connection open as well. When this process is gone, the heir
 // waits for the answers, puts those that somebody will ask for into files, and ends.
@@ -14,4 +14,4 @@
 // # Concurrency
 //
 // A Heir may be used by any number of goroutines. Close waits for the calls that are under way, which end at once.
-package heir
+package connholder

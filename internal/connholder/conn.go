@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package heir
+package connholder
 
 import (
 	"context"
@@ -20,13 +20,13 @@ import (
 
 // Conn returns conn for a process that may be killed, and may follow one that was. Starts of sandboxes and containers go on when this process
 // ends. A call waits for the one that an earlier process made for the same, and that the runtime is still busy with or takes back, and has its result.
-func (h *Heir) Conn(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
+func (h *Holder) Conn(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
 	return lastingConn{ClientConnInterface: conn, heir: h}
 }
 
 type lastingConn struct {
 	grpc.ClientConnInterface
-	heir *Heir
+	heir *Holder
 }
 
 // Invoke makes a unary call.

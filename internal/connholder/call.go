@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package heir
+package connholder
 
 import (
 	"context"
@@ -23,7 +23,7 @@ import (
 
 // call is one call, on a connection of its own.
 type call struct {
-	heir   *Heir
+	heir   *Holder
 	id     uint64
 	answer *os.File
 	until  time.Time
@@ -35,7 +35,7 @@ type call struct {
 }
 
 // invoke makes a call that goes on if this process ends meanwhile, or is about to: ctx has the cause host.ErrStopping then.
-func (h *Heir) invoke(ctx context.Context, answer *os.File, method string, args, reply any, opts ...grpc.CallOption) error {
+func (h *Holder) invoke(ctx context.Context, answer *os.File, method string, args, reply any, opts ...grpc.CallOption) error {
 	c, err := h.begin(ctx, answer)
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func awaitReady(ctx context.Context, conn *grpc.ClientConn) bool {
 	}
 }
 
-func (h *Heir) begin(ctx context.Context, answer *os.File) (*call, error) {
+func (h *Holder) begin(ctx context.Context, answer *os.File) (*call, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed {
@@ -110,7 +110,7 @@ func (h *Heir) begin(ctx context.Context, answer *os.File) (*call, error) {
 
 var errStopping = errgrpc.ToGRPC(fmt.Errorf("%w: %w", host.ErrStopping, errdefs.ErrUnavailable))
 
-func (h *Heir) end(c *call) {
+func (h *Holder) end(c *call) {
 	defer h.underWay.Done()
 	c.mu.Lock()
 	left := c.left
