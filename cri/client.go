@@ -14,21 +14,21 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// DefaultTimeout is the kubelet's default runtimeRequestTimeout, the deadline of every unary call that has no other.
+// DefaultTimeout is the default timeout of unary RPCs. It equals the kubelet's default runtimeRequestTimeout.
 const DefaultTimeout = 2 * time.Minute
 
-// MaxMessageBytes is the largest message accepted from the runtime, as in the kubelet's own client (lists of a full
-// node do not fit gRPC's 4 MiB).
+// MaxMessageBytes is the largest response accepted from the runtime, as in the kubelet. List responses on a full node exceed
+// gRPC's default of 4 MiB.
 const MaxMessageBytes = 16 << 20
 
-// apiVersion is what the kubelet sends as its side's version; runtimes answer with theirs and do not compare.
+// apiVersion is the client version that the kubelet sends in a Version request. Runtimes ignore it.
 const apiVersion = "0.1.0"
 
 // Client calls the runtime and image services of one container runtime.
 //
-// Its errors carry the runtime's own text without a prefix, because events show it to users and because some runtimes
-// begin it with a reason ("SignatureValidationFailed: …"); the caller adds what it was doing. Their class is one of
-// github.com/containerd/errdefs, see OutcomeUnknown for those that leave open whether the call had an effect.
+// Errors carry the runtime's message without a prefix, because events show it to users and some runtimes start it with a
+// reason ("SignatureValidationFailed: …"); the caller adds context. Errors are classified with github.com/containerd/errdefs.
+// OutcomeUnknown identifies those after which the call may or may not have taken effect.
 type Client struct {
 	runtime  runtimeapi.RuntimeServiceClient
 	images   runtimeapi.ImageServiceClient
@@ -38,25 +38,25 @@ type Client struct {
 	clock    clock.PassiveClock
 }
 
-// Observer is told the kubelet's name of each finished operation (such as "run_podsandbox"), how long it took and how
-// it ended. It is called by the goroutine that made the call.
+// Observer receives the kubelet's operation name (such as "run_podsandbox"), the duration and the error of each finished RPC.
+// Observe runs on the goroutine that issued the RPC.
 type Observer interface {
 	Observe(operation string, took time.Duration, err error)
 }
 
-// ClientOptions are what a Client needs besides its connection.
+// ClientOptions configures a Client.
 type ClientOptions struct {
-	// Identity selects what lists return: nothing that another node or cluster owns.
+	// Identity restricts lists to the objects that this node of this cluster owns.
 	Identity Identity
-	// Timeout is the deadline of a unary call, DefaultTimeout if zero.
+	// Timeout bounds each unary RPC. It defaults to DefaultTimeout.
 	Timeout time.Duration
 	// Observer may be nil.
 	Observer Observer
-	// Clock measures how long calls take; the real clock if nil.
+	// Clock times the RPCs. It defaults to the real clock.
 	Clock clock.PassiveClock
 }
 
-// NewClient returns a Client on conn. The connection stays the caller's to close.
+// NewClient returns a Client that uses conn. The caller remains responsible for closing conn.
 func NewClient(conn grpc.ClientConnInterface, o ClientOptions) *Client {
 	c := &Client{
 		runtime:  runtimeapi.NewRuntimeServiceClient(conn),
@@ -80,30 +80,30 @@ func (c *Client) Version(ctx context.Context) (*runtimeapi.VersionResponse, erro
 	return call(ctx, c, "version", c.timeout, c.runtime.Version, &runtimeapi.VersionRequest{Version: apiVersion})
 }
 
-// Status returns the runtime's conditions and handlers, without the verbose part.
+// Status returns the runtime's conditions and runtime handlers, without verbose info.
 func (c *Client) Status(ctx context.Context) (*runtimeapi.StatusResponse, error) {
 	return call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{})
 }
 
-// RuntimeConfig returns what the runtime tells its client to use, such as the cgroup driver.
+// RuntimeConfig returns the settings that the runtime expects its client to use, such as the cgroup driver.
 func (c *Client) RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error) {
 	return call(ctx, c, "runtime_config", c.timeout, c.runtime.RuntimeConfig, &runtimeapi.RuntimeConfigRequest{})
 }
 
-// noDeadline as a timeout leaves the end of a call to the caller's context.
+// noDeadline is the timeout of an RPC that only the caller's context bounds.
 const noDeadline time.Duration = 0
 
-// early is how long before the caller's deadline the other side may say that it has passed: it has a clock and a timer of its own.
-const early = 100 * time.Millisecond
+// deadlineSlack is how early the server, which runs its own timer, may report that the caller's deadline was exceeded.
+const deadlineSlack = 100 * time.Millisecond
 
-// awaitEnd waits for the end of ctx if that is due now, so that it is not taken for the end of a call's own timeout.
-func (c *Client) awaitEnd(ctx context.Context) {
-	if deadline, ok := ctx.Deadline(); ok && deadline.Sub(c.clock.Now()) < early {
+// awaitDeadline waits for ctx to expire if its deadline is imminent, so that the expiry is not mistaken for the RPC's timeout.
+func (c *Client) awaitDeadline(ctx context.Context) {
+	if deadline, ok := ctx.Deadline(); ok && deadline.Sub(c.clock.Now()) < deadlineSlack {
 		<-ctx.Done()
 	}
 }
 
-// call makes one RPC: it bounds its time, accepts large answers, turns the error into a class and tells the observer.
+// call issues one RPC with a timeout and the raised message size limit, classifies the error and notifies the observer.
 func call[Req, Resp any](
 	ctx context.Context, c *Client, operation string, timeout time.Duration,
 	rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
@@ -117,12 +117,12 @@ func call[Req, Resp any](
 	start := c.clock.Now()
 	resp, err := rpc(callCtx, req, grpc.MaxCallRecvMsgSize(MaxMessageBytes))
 	if status.Code(err) == codes.DeadlineExceeded {
-		c.awaitEnd(ctx)
+		c.awaitDeadline(ctx)
 	}
-	if c.clock.Since(start)+early < timeout {
-		timeout = noDeadline // whatever time was up, it was not this call's
+	if c.clock.Since(start)+deadlineSlack < timeout {
+		timeout = noDeadline // too early for this RPC's own timeout to have expired
 	}
-	err = native(ctx, err, timeout)
+	err = classify(ctx, err, timeout)
 	if c.observe != nil {
 		c.observe.Observe(operation, c.clock.Since(start), err)
 	}

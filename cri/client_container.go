@@ -13,16 +13,9 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// ListContainers returns our containers in every state, those of one pod if uid is not empty.
+// ListContainers returns this node's containers in any state. A non-empty uid restricts the list to that pod.
 func (c *Client) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
-	req := &runtimeapi.ListContainersRequest{
-		Filter: &runtimeapi.ContainerFilter{LabelSelector: c.selector(uid)},
-	}
-	resp, err := call(ctx, c, "list_containers", c.timeout, c.runtime.ListContainers, req)
-	if err != nil {
-		return nil, err
-	}
-	return owned(resp.GetContainers(), req.GetFilter().GetLabelSelector()), nil
+	return c.SelectContainers(ctx, c.selector(uid))
 }
 
 // ContainerStatus returns the status of one container.
@@ -33,14 +26,13 @@ func (c *Client) ContainerStatus(ctx context.Context, id string) (*runtimeapi.Co
 		return nil, err
 	}
 	if resp.GetStatus() == nil {
-		return nil, fmt.Errorf("%w: the runtime answered with no status of container %q", errdefs.ErrInternal, id)
+		return nil, fmt.Errorf("%w: runtime returned no status for container %q", errdefs.ErrInternal, id)
 	}
 	return resp.GetStatus(), nil
 }
 
-// CreateContainer creates a container in a sandbox and returns its id; sandboxCfg is the configuration the sandbox was
-// created with. It is not idempotent, but metadata (name and attempt) makes a second one in the same sandbox an error
-// of the runtime.
+// CreateContainer creates a container and returns its ID. sandboxCfg is the config that the sandbox was created with.
+// The call is not idempotent, but the runtime rejects a second container with the same name and attempt in one sandbox.
 func (c *Client) CreateContainer(
 	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandboxCfg *runtimeapi.PodSandboxConfig,
 ) (string, error) {
@@ -50,7 +42,7 @@ func (c *Client) CreateContainer(
 		return "", err
 	}
 	if resp.GetContainerId() == "" {
-		return "", fmt.Errorf("%w: the runtime answered with no id for container %q", errdefs.ErrInternal, cfg.GetMetadata().GetName())
+		return "", fmt.Errorf("%w: runtime returned no ID for container %q", errdefs.ErrInternal, cfg.GetMetadata().GetName())
 	}
 	return resp.GetContainerId(), nil
 }
@@ -62,12 +54,12 @@ func (c *Client) StartContainer(ctx context.Context, id string) error {
 	return err
 }
 
-// StopContainer sends the container its stop signal and kills it after grace, which is rounded up to whole seconds; only
-// zero (or less) kills at once. It returns after the container stopped, at the latest grace plus the usual timeout from
-// now. A container that does not exist or does not run is a success.
+// StopContainer sends the stop signal and kills the container after grace, rounded up to whole seconds; grace <= 0 kills it
+// immediately. The call blocks until the container stops, for at most grace plus the client's timeout. Stopping a missing or
+// stopped container succeeds.
 //
-// When the call ends early, by ctx or because the link broke, the signal was sent and the kill was not: the caller
-// repeats the call with the time that remains, which does not signal again.
+// If ctx is canceled or the connection drops mid-call, the container has been signaled but not killed. The caller retries
+// with the remaining grace period; the runtime does not send the stop signal again.
 func (c *Client) StopContainer(ctx context.Context, id string, grace time.Duration) error {
 	grace = max(grace, 0)
 	req := &runtimeapi.StopContainerRequest{ContainerId: id, Timeout: wholeSeconds(grace)}
@@ -75,15 +67,14 @@ func (c *Client) StopContainer(ctx context.Context, id string, grace time.Durati
 	return ignoreNotFound(err)
 }
 
-// RemoveContainer removes a container record, and kills the container if it runs. It is idempotent, and a container
-// that does not exist is a success.
+// RemoveContainer removes a container, killing it if it is running. It is idempotent: removing a missing container succeeds.
 func (c *Client) RemoveContainer(ctx context.Context, id string) error {
 	req := &runtimeapi.RemoveContainerRequest{ContainerId: id}
 	_, err := call(ctx, c, "remove_container", c.timeout, c.runtime.RemoveContainer, req)
 	return ignoreNotFound(err)
 }
 
-// wholeSeconds rounds up, so that a grace period is never cut short and never becomes zero by rounding.
+// wholeSeconds rounds up, so that a grace period is never shortened or rounded to zero.
 func wholeSeconds(d time.Duration) int64 {
 	s := int64(d / time.Second)
 	if d%time.Second > 0 {
@@ -92,7 +83,7 @@ func wholeSeconds(d time.Duration) int64 {
 	return s
 }
 
-// ReopenContainerLog makes the runtime write the container's log to its path anew, after the file was renamed.
+// ReopenContainerLog has the runtime reopen the container's log file after the file was rotated.
 func (c *Client) ReopenContainerLog(ctx context.Context, id string) error {
 	_, err := call(ctx, c, "reopen_container_log", c.timeout, c.runtime.ReopenContainerLog, &runtimeapi.ReopenContainerLogRequest{ContainerId: id})
 	return err

@@ -14,22 +14,21 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// PullImage pulls an image and returns its reference, to be used when containers are created from it. It has no
-// deadline of its own: the runtime gives up when there is no progress, and then the error is Aborted. Cancelling ctx
-// stops the pull.
+// PullImage pulls an image and returns the reference to create containers from. The call has no deadline; canceling ctx stops
+// the pull. If the runtime abandons a pull for lack of progress, the error is Aborted.
 func (c *Client) PullImage(ctx context.Context, req *runtimeapi.PullImageRequest) (string, error) {
 	resp, err := call(ctx, c, "pull_image", noDeadline, c.pullImage, req)
 	if err != nil {
 		return "", err
 	}
 	if resp.GetImageRef() == "" {
-		return "", fmt.Errorf("%w: the runtime answered with no reference for image %q", errdefs.ErrInternal, req.GetImage().GetImage())
+		return "", fmt.Errorf("%w: runtime returned no reference for image %q", errdefs.ErrInternal, req.GetImage().GetImage())
 	}
 	return resp.GetImageRef(), nil
 }
 
-// pullImage tells a pull that the runtime called off by itself, as containerd does when no more of it arrives, from one that
-// ended with the connection. gRPC gives both the same code.
+// pullImage maps a pull that the runtime canceled (containerd's progress timeout) to Aborted. gRPC reports both that and a
+// closed connection as Canceled.
 func (c *Client) pullImage(
 	ctx context.Context, req *runtimeapi.PullImageRequest, opts ...grpc.CallOption,
 ) (*runtimeapi.PullImageResponse, error) {
@@ -40,7 +39,7 @@ func (c *Client) pullImage(
 	return resp, err
 }
 
-// ImageStatus returns the image of that name or reference, nil (and no error) if it is not present.
+// ImageStatus returns the image with the given name or reference, or nil and no error if the image is not present.
 func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Image, error) {
 	req := &runtimeapi.ImageStatusRequest{Image: &runtimeapi.ImageSpec{Image: image}}
 	resp, err := call(ctx, c, "image_status", c.timeout, c.images.ImageStatus, req)
@@ -48,23 +47,23 @@ func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Ima
 		return nil, ignoreNotFound(err)
 	}
 	if resp.GetImage() != nil && resp.GetImage().GetId() == "" {
-		return nil, fmt.Errorf("%w: the runtime answered with no id for image %q", errdefs.ErrInternal, image)
+		return nil, fmt.Errorf("%w: runtime returned no ID for image %q", errdefs.ErrInternal, image)
 	}
 	return resp.GetImage(), nil
 }
 
-// ListImages returns all images of the runtime, whoever pulled them.
+// ListImages returns all of the runtime's images, including those pulled by other clients.
 func (c *Client) ListImages(ctx context.Context) ([]*runtimeapi.Image, error) {
 	resp, err := call(ctx, c, "list_images", c.timeout, c.images.ListImages, &runtimeapi.ListImagesRequest{})
 	return resp.GetImages(), err
 }
 
-// ImageFsInfo returns the use of the file systems that hold images and writable layers.
+// ImageFsInfo returns the usage of the filesystems that hold images and writable layers.
 func (c *Client) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error) {
 	return call(ctx, c, "image_fs_info", c.timeout, c.images.ImageFsInfo, &runtimeapi.ImageFsInfoRequest{})
 }
 
-// RemoveImage removes an image with all its names. One that is gone is success.
+// RemoveImage removes an image and all its tags. Removing a missing image succeeds.
 func (c *Client) RemoveImage(ctx context.Context, id string) error {
 	_, err := call(ctx, c, "remove_image", c.timeout, c.images.RemoveImage, &runtimeapi.RemoveImageRequest{Image: &runtimeapi.ImageSpec{Image: id}})
 	return ignoreNotFound(err)

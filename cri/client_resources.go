@@ -13,36 +13,35 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// UpdateContainerResources changes the limits of a container that was created; what is zero stays as it is. It is
-// idempotent.
+// UpdateContainerResources updates the limits of an existing container; zero fields are left unchanged. It is idempotent.
 func (c *Client) UpdateContainerResources(ctx context.Context, id string, resources *runtimeapi.LinuxContainerResources) error {
 	req := &runtimeapi.UpdateContainerResourcesRequest{ContainerId: id, Linux: resources}
 	_, err := call(ctx, c, "update_container", c.timeout, c.runtime.UpdateContainerResources, req)
 	return err
 }
 
-// UpdateSandboxResources tells the runtime what the containers of a sandbox have together, and the sandbox's own overhead, nil for none. It is
-// idempotent. A runtime that has no such call is a success: few have a use for it.
+// UpdateSandboxResources reports a pod's total container resources and its overhead (nil for none) to the runtime. It is
+// idempotent. Few runtimes need this RPC, so an unimplemented one counts as success.
 func (c *Client) UpdateSandboxResources(ctx context.Context, id string, overhead, resources *runtimeapi.LinuxContainerResources) error {
 	req := &runtimeapi.UpdatePodSandboxResourcesRequest{PodSandboxId: id, Overhead: overhead, Resources: resources}
 	_, err := call(ctx, c, "update_podsandbox", c.timeout, c.runtime.UpdatePodSandboxResources, req)
-	// containerd 2.2 says it without a code.
+	// containerd 2.2 returns "not implemented" without a gRPC code.
 	if errdefs.IsNotImplemented(err) || errdefs.IsUnknown(err) && strings.Contains(err.Error(), "not implemented") {
 		return nil
 	}
 	return err
 }
 
-// SetPodRanges tells the runtime the ranges of addresses that the cluster gave the node for its pods. It makes a network configuration of them only
-// if its owner gave it a template and there is none yet.
-func (c *Client) SetPodRanges(ctx context.Context, ranges []string) error {
-	network := &runtimeapi.NetworkConfig{PodCidr: strings.Join(ranges, ",")}
+// SetPodCIDRs passes the node's pod CIDRs to the runtime. containerd generates a CNI config from them only if it has a config
+// template and no CNI config exists yet.
+func (c *Client) SetPodCIDRs(ctx context.Context, cidrs []string) error {
+	network := &runtimeapi.NetworkConfig{PodCidr: strings.Join(cidrs, ",")}
 	req := &runtimeapi.UpdateRuntimeConfigRequest{RuntimeConfig: &runtimeapi.RuntimeConfig{NetworkConfig: network}}
 	_, err := call(ctx, c, "update_runtime_config", c.timeout, c.runtime.UpdateRuntimeConfig, req)
 	return err
 }
 
-// ContainerStats measures one container that runs.
+// ContainerStats returns the resource usage of a running container.
 func (c *Client) ContainerStats(ctx context.Context, id string) (*runtimeapi.ContainerStats, error) {
 	req := &runtimeapi.ContainerStatsRequest{ContainerId: id}
 	resp, err := call(ctx, c, "container_stats", c.timeout, c.runtime.ContainerStats, req)
@@ -50,13 +49,13 @@ func (c *Client) ContainerStats(ctx context.Context, id string) (*runtimeapi.Con
 		return nil, err
 	}
 	if resp.GetStats() == nil {
-		return nil, fmt.Errorf("%w: the runtime answered with no stats of container %q", errdefs.ErrInternal, id)
+		return nil, fmt.Errorf("%w: runtime returned no stats for container %q", errdefs.ErrInternal, id)
 	}
 	return resp.GetStats(), nil
 }
 
-// UpdatedResources are CPU and memory of a container that runs, for UpdateContainerResources. No CPU limit lifts the one
-// the container has; no memory limit leaves it as it is.
+// UpdatedResources converts CPU and memory requirements for UpdateContainerResources. An unset CPU limit removes the
+// container's current CPU limit; an unset memory limit leaves the current one unchanged.
 func UpdatedResources(r v1.ResourceRequirements) *runtimeapi.LinuxContainerResources {
 	request := r.Limits.Cpu()
 	if _, ok := r.Requests[v1.ResourceCPU]; ok {

@@ -12,16 +12,9 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// ListSandboxes returns our sandboxes in every state, those of one pod if uid is not empty.
+// ListSandboxes returns this node's sandboxes in any state. A non-empty uid restricts the list to that pod.
 func (c *Client) ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeapi.PodSandbox, error) {
-	req := &runtimeapi.ListPodSandboxRequest{
-		Filter: &runtimeapi.PodSandboxFilter{LabelSelector: c.selector(uid)},
-	}
-	resp, err := call(ctx, c, "list_podsandbox", c.timeout, c.runtime.ListPodSandbox, req)
-	if err != nil {
-		return nil, err
-	}
-	return owned(resp.GetItems(), req.GetFilter().GetLabelSelector()), nil
+	return c.SelectSandboxes(ctx, c.selector(uid))
 }
 
 // SandboxStatus returns the status of one sandbox.
@@ -32,14 +25,13 @@ func (c *Client) SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodS
 		return nil, err
 	}
 	if resp.GetStatus() == nil {
-		return nil, fmt.Errorf("%w: the runtime answered with no status of sandbox %q", errdefs.ErrInternal, id)
+		return nil, fmt.Errorf("%w: runtime returned no status for sandbox %q", errdefs.ErrInternal, id)
 	}
 	return resp.GetStatus(), nil
 }
 
-// RunSandbox creates and starts a sandbox and returns its id. It is not idempotent, but metadata (name, namespace, uid
-// and attempt) makes a second one of the same attempt an error of the runtime. Its deadline is twice the usual one,
-// because the network is set up within.
+// RunSandbox creates and starts a sandbox and returns its ID. The call is not idempotent, but the runtime rejects a second
+// sandbox with the same name, namespace, UID and attempt. The timeout is doubled because the call includes network setup.
 func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (string, error) {
 	req := &runtimeapi.RunPodSandboxRequest{Config: cfg, RuntimeHandler: handler}
 	resp, err := call(ctx, c, "run_podsandbox", 2*c.timeout, c.runtime.RunPodSandbox, req)
@@ -47,28 +39,26 @@ func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfi
 		return "", err
 	}
 	if resp.GetPodSandboxId() == "" {
-		return "", fmt.Errorf("%w: the runtime answered with no id for the sandbox of %q", errdefs.ErrInternal, cfg.GetMetadata().GetName())
+		return "", fmt.Errorf("%w: runtime returned no sandbox ID for pod %q", errdefs.ErrInternal, cfg.GetMetadata().GetName())
 	}
 	return resp.GetPodSandboxId(), nil
 }
 
-// StopSandbox stops a sandbox. The runtime kills containers that still run in it at once. It is idempotent, and a
-// sandbox that does not exist is a success.
+// StopSandbox stops a sandbox and immediately kills its running containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) StopSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.StopPodSandboxRequest{PodSandboxId: id}
 	_, err := call(ctx, c, "stop_podsandbox", c.timeout, c.runtime.StopPodSandbox, req)
 	return ignoreNotFound(err)
 }
 
-// RemoveSandbox removes a sandbox and every container record in it. It is idempotent, and a sandbox that does not exist
-// is a success.
+// RemoveSandbox removes a sandbox and all its containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) RemoveSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.RemovePodSandboxRequest{PodSandboxId: id}
 	_, err := call(ctx, c, "remove_podsandbox", c.timeout, c.runtime.RemovePodSandbox, req)
 	return ignoreNotFound(err)
 }
 
-// selector returns the labels that an object of ours, and of the pod if uid is not empty, has.
+// selector returns the label selector for this node's CRI objects, restricted to one pod if uid is not empty.
 func (c *Client) selector(uid types.UID) map[string]string {
 	labels := c.identity.Labels()
 	if uid != "" {
@@ -77,7 +67,7 @@ func (c *Client) selector(uid types.UID) map[string]string {
 	return labels
 }
 
-// owned drops what a runtime that ignores label selectors returned too much: foreign objects are never touched.
+// owned reapplies the label selector in case the runtime ignored it, so that other owners' objects are never touched.
 func owned[T interface{ GetLabels() map[string]string }](items []T, selector map[string]string) []T {
 	out := make([]T, 0, len(items))
 	for _, item := range items {

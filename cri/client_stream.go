@@ -14,12 +14,12 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// ErrCommandTimedOut says that the runtime answered: it killed the command because its time was up.
+// ErrCommandTimedOut means that the runtime reported killing the command because its timeout expired.
 var ErrCommandTimedOut = errors.New("command timed out")
 
-// ExecSync runs a command in a container and returns its output and exit code. The runtime kills it after timeout,
-// rounded up to whole seconds, and the error is ErrCommandTimedOut then, which OutcomeUnknown is false for; with zero it may
-// run for ever and only ctx ends the call.
+// ExecSync runs a command in a container and returns its output and exit code. The runtime kills the command after timeout,
+// rounded up to whole seconds; the error is then ErrCommandTimedOut, for which OutcomeUnknown is false. With a zero timeout
+// only ctx bounds the call.
 func (c *Client) ExecSync(
 	ctx context.Context, id string, cmd []string, timeout time.Duration,
 ) (*runtimeapi.ExecSyncResponse, error) {
@@ -30,20 +30,20 @@ func (c *Client) ExecSync(
 	}
 	req := &runtimeapi.ExecSyncRequest{ContainerId: id, Cmd: cmd, Timeout: wholeSeconds(timeout)}
 	resp, err := call(ctx, c, "exec_sync", deadline, c.runtime.ExecSync, req)
-	if errdefs.IsDeadlineExceeded(err) && ctx.Err() == nil && toldTimeout(err, req.GetTimeout()) {
+	if errdefs.IsDeadlineExceeded(err) && ctx.Err() == nil && isExecTimeout(err, req.GetTimeout()) {
 		return nil, fmt.Errorf("%w after %ds", ErrCommandTimedOut, req.GetTimeout())
 	}
 	return resp, err
 }
 
-// toldTimeout says whether the error is containerd's answer that a command had its time. A call that was not answered in
-// time has the same class and only other words.
-func toldTimeout(err error, timeout int64) bool {
+// isExecTimeout reports whether err is containerd's response to a command timeout. An RPC timeout has the same error class,
+// so only the message distinguishes the two.
+func isExecTimeout(err error, timeout int64) bool {
 	return timeout > 0 && strings.Contains(err.Error(), fmt.Sprintf("timeout %s exceeded", time.Duration(timeout)*time.Second))
 }
 
-// Exec prepares a streaming exec and returns its URL on the runtime's streaming server. The URL is good for one use
-// within a minute.
+// Exec prepares a streaming exec and returns its URL on the runtime's streaming server. The URL is single-use and expires
+// after a minute.
 func (c *Client) Exec(ctx context.Context, req *runtimeapi.ExecRequest) (string, error) {
 	resp, err := call(ctx, c, "exec", c.timeout, c.runtime.Exec, req)
 	return resp.GetUrl(), err

@@ -309,7 +309,7 @@ func TestMetricsCountOperations(t *testing.T) {
 		t.Fatal("the status of nothing succeeded")
 	}
 	want := `
-# HELP kubelet_runtime_operations_errors_total Cumulative number of runtime operations that ended with an error, by operation type.
+# HELP kubelet_runtime_operations_errors_total Cumulative number of runtime operation errors by operation type.
 # TYPE kubelet_runtime_operations_errors_total counter
 kubelet_runtime_operations_errors_total{operation_type="container_status"} 1
 # HELP kubelet_runtime_operations_total Cumulative number of runtime operations by operation type.

@@ -15,7 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// SelectSandboxes returns the sandboxes with the given labels in every state, whoever owns them.
+// SelectSandboxes returns the sandboxes that match labels, in any state and regardless of owner.
 func (c *Client) SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error) {
 	req := &runtimeapi.ListPodSandboxRequest{Filter: &runtimeapi.PodSandboxFilter{LabelSelector: labels}}
 	resp, err := call(ctx, c, "list_podsandbox", c.timeout, c.runtime.ListPodSandbox, req)
@@ -25,7 +25,7 @@ func (c *Client) SelectSandboxes(ctx context.Context, labels map[string]string) 
 	return owned(resp.GetItems(), labels), nil
 }
 
-// SelectContainers returns the containers with the given labels in every state, whoever owns them.
+// SelectContainers returns the containers that match labels, in any state and regardless of owner.
 func (c *Client) SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error) {
 	req := &runtimeapi.ListContainersRequest{Filter: &runtimeapi.ContainerFilter{LabelSelector: labels}}
 	resp, err := call(ctx, c, "list_containers", c.timeout, c.runtime.ListContainers, req)
@@ -35,12 +35,12 @@ func (c *Client) SelectContainers(ctx context.Context, labels map[string]string)
 	return owned(resp.GetContainers(), labels), nil
 }
 
-// ListStats tells what our containers use.
+// ListStats returns the resource usage of this node's containers.
 func (c *Client) ListStats(ctx context.Context) ([]*runtimeapi.ContainerStats, error) {
 	return c.SelectStats(ctx, c.selector(""))
 }
 
-// SelectStats tells what the containers with the given labels use, whoever owns them.
+// SelectStats returns the resource usage of the containers that match labels, regardless of owner.
 func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error) {
 	req := &runtimeapi.ListContainerStatsRequest{Filter: &runtimeapi.ContainerStatsFilter{LabelSelector: labels}}
 	resp, err := call(ctx, c, "list_container_stats", c.timeout, c.runtime.ListContainerStats, req)
@@ -52,7 +52,7 @@ func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*
 	}), nil
 }
 
-// ListSandboxStats tells what our pods use, with what went over their networks.
+// ListSandboxStats returns the resource usage of this node's pods, including network traffic.
 func (c *Client) ListSandboxStats(ctx context.Context) ([]*runtimeapi.PodSandboxStats, error) {
 	labels := c.selector("")
 	req := &runtimeapi.ListPodSandboxStatsRequest{Filter: &runtimeapi.PodSandboxStatsFilter{LabelSelector: labels}}
@@ -65,21 +65,21 @@ func (c *Client) ListSandboxStats(ctx context.Context) ([]*runtimeapi.PodSandbox
 	}), nil
 }
 
-// ContainerEvents calls event for each event of the runtime, of anybody's containers, until ctx ends or the stream breaks.
-// It always returns an error. Events are hints: the runtime may leave some out, repeat them and send old ones. event must
-// not block, because runtimes exist that wait for their subscribers.
+// ContainerEvents calls event for every container event, regardless of owner, until ctx is canceled or the stream fails. It
+// always returns an error. Events are only hints: the runtime may drop, repeat or delay them. The callback must not block,
+// because some runtimes wait for their subscribers.
 func (c *Client) ContainerEvents(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error {
 	stream, err := c.runtime.GetContainerEvents(ctx, &runtimeapi.GetEventsRequest{}, grpc.MaxCallRecvMsgSize(MaxMessageBytes))
 	if err != nil {
-		return native(ctx, err, noDeadline)
+		return classify(ctx, err, noDeadline)
 	}
 	for {
 		message, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
-			return fmt.Errorf("%w: the runtime ended the stream of events", errdefs.ErrUnavailable)
+			return fmt.Errorf("%w: runtime closed the event stream", errdefs.ErrUnavailable)
 		}
 		if err != nil {
-			return native(ctx, err, noDeadline)
+			return classify(ctx, err, noDeadline)
 		}
 		event(message)
 	}

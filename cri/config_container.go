@@ -13,49 +13,48 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// ContainerInput is what a container's configuration is made of.
+// ContainerInput is the input to ContainerConfig.
 type ContainerInput struct {
 	Pod       *v1.Pod
 	Container *v1.Container
-	// RestartCount tells the containers of one name apart; it becomes the CRI's attempt.
+	// RestartCount distinguishes successive instances of one container. It becomes the CRI attempt.
 	RestartCount int32
-	// ImageRef is the runtime's reference of the image. Image is what the runtime says of it; it may be nil, but then
-	// runAsNonRoot cannot be checked without a runAsUser.
+	// ImageRef is the runtime's image reference and Image is the image's status. Image may be nil, but runAsNonRoot can then
+	// be verified only if runAsUser is set.
 	ImageRef string
 	Image    *runtimeapi.Image
-	// Env, Command and Args are final: variables are expanded.
+	// Env, Command and Args have their variable references already expanded.
 	Env     []*runtimeapi.KeyValue
 	Command []string
 	Args    []string
 	Mounts  []*runtimeapi.Mount
 	Devices []*runtimeapi.Device
-	// TargetID is the container whose processes this one sees, "" for none. It has no effect if the pod's containers share
-	// their processes anyhow.
+	// TargetID is the optional container whose PID namespace this one joins. hostPID and shareProcessNamespace override it.
 	TargetID string
-	// Identity owns the container.
+	// Identity is the node that owns the container.
 	Identity Identity
-	// NodeMemoryBytes is the memory of the machine, to which the pod's requests are related.
+	// NodeMemoryBytes is the node's memory capacity, used to compute the OOM score and the swap limit.
 	NodeMemoryBytes uint64
-	// NodeCPUIDs is more than the highest id of a processor of the machine.
+	// NodeCPUIDs is an exclusive upper bound on the node's CPU IDs.
 	NodeCPUIDs int
-	// CgroupVersion is that of the machine. With 2, all processes of a container die together when it runs out of memory.
+	// CgroupVersion is the node's cgroup version. With cgroup v2, an OOM kill terminates all of a container's processes.
 	CgroupVersion int
-	// HugePageSizes are the sizes in bytes of the huge pages that the machine knows, in ascending order.
+	// HugePageSizes are the node's huge page sizes in bytes, in ascending order.
 	HugePageSizes []int64
-	// Swap is the machine's swap and who may use it.
+	// Swap is the node's swap capacity and swap behavior.
 	Swap Swap
-	// IDs are the ids of the host that those of the pod's own user namespace stand for; nil if it has none.
+	// IDs is the UID and GID mapping of the pod's user namespace, or nil if the pod uses the host's.
 	IDs *runtimeapi.IDMapping
-	// ExitHook asks for the container that runs the preStop hook of Container after its end: it has a name and a log of its
-	// own, and says what it is.
+	// ExitHook selects the config of the exit hook container, which runs Container's preStop hook after Container has exited.
+	// That container has its own name and log file, and is labeled KindExitHook.
 	ExitHook bool
-	// SeccompDir is the directory on the host that localhost seccomp profiles are relative to; "" if there is none.
+	// SeccompDir is the host directory that Localhost seccomp profiles are relative to, or empty if there is none.
 	SeccompDir string
 }
 
-// ContainerConfig returns the configuration of a container. An error means that the pod asks for what cannot be done.
+// ContainerConfig returns the CRI config of a container. An error means that the pod is invalid or unsupported.
 func ContainerConfig(in ContainerInput) (*runtimeapi.ContainerConfig, error) {
-	if err := in.check(); err != nil {
+	if err := in.validate(); err != nil {
 		return nil, err
 	}
 	security, err := containerSecurity(in)
@@ -80,10 +79,10 @@ func ContainerConfig(in ContainerInput) (*runtimeapi.ContainerConfig, error) {
 	labels[LabelContainerName] = name
 	mounts := in.Mounts
 	if in.IDs != nil {
-		mounts = mapped(mounts, in.IDs)
+		mounts = idMappedMounts(mounts, in.IDs)
 	}
 	return &runtimeapi.ContainerConfig{
-		Metadata:    &runtimeapi.ContainerMetadata{Name: name, Attempt: uint32(in.RestartCount)}, //nolint:gosec // check refused negative ones
+		Metadata:    &runtimeapi.ContainerMetadata{Name: name, Attempt: uint32(in.RestartCount)}, //nolint:gosec // validate rejects negative counts
 		Image:       &runtimeapi.ImageSpec{Image: in.ImageRef, UserSpecifiedImage: c.Image},
 		Command:     in.Command,
 		Args:        in.Args,
@@ -105,11 +104,11 @@ func ContainerConfig(in ContainerInput) (*runtimeapi.ContainerConfig, error) {
 	}, nil
 }
 
-// check finds what the runtime would refuse with less of an explanation.
-func (in ContainerInput) check() error {
-	errs := []error{identified(in.Pod)}
+// validate rejects input that the runtime would reject with a less helpful error.
+func (in ContainerInput) validate() error {
+	errs := []error{validatePodMetadata(in.Pod)}
 	if in.Container.Name == "" {
-		errs = append(errs, errors.New("the name of the container is empty"))
+		errs = append(errs, errors.New("container name is empty"))
 	}
 	if in.ImageRef == "" {
 		errs = append(errs, fmt.Errorf("the image reference of container %q is empty", in.Container.Name))
@@ -119,15 +118,15 @@ func (in ContainerInput) check() error {
 	}
 	for _, m := range in.Mounts {
 		if m.GetContainerPath() == "" || (m.GetHostPath() == "" && m.GetImage() == nil) {
-			errs = append(errs, fmt.Errorf("a mount of container %q lacks a path: %q on the host, %q inside",
+			errs = append(errs, fmt.Errorf("a mount of container %q is missing a path: host path %q, container path %q",
 				in.Container.Name, m.GetHostPath(), m.GetContainerPath()))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// containerAnnotations writes down what is needed to terminate the container when its pod is no longer known. RestorePod
-// and ContainerFacts read it.
+// containerAnnotations records what is needed to terminate the container once its pod is gone from the API. RestorePod and
+// ContainerFacts read these annotations.
 func containerAnnotations(in ContainerInput) (map[string]string, error) {
 	c := in.Container
 	out := map[string]string{

@@ -12,12 +12,12 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// How CPU amounts become cgroup values, as in the kubelet: shares between the kernel's bounds, and a quota of at least a
-// millisecond in each period of 100 ms (cpuCFSQuotaPeriod).
+// Constants that convert CPU quantities to cgroup values, as in the kubelet: shares are clamped to the kernel's bounds, and the
+// CFS quota is at least 1 ms per 100 ms period (cpuCFSQuotaPeriod).
 const (
-	// CPUPeriodMicros is the period in microseconds that CPU quotas refer to.
+	// CPUPeriodMicros is the CFS quota period in microseconds.
 	CPUPeriodMicros = 100_000
-	// MinCPUShares is the least that the kernel takes for CPU shares.
+	// MinCPUShares is the kernel's minimum for CPU shares.
 	MinCPUShares = 2
 
 	sharesPerCPU     = 1024
@@ -27,18 +27,17 @@ const (
 	criticalPriority = "system-node-critical"
 )
 
-// The kubelet's oom_score_adj: what the kernel kills first when memory runs out.
+// The kubelet's oom_score_adj values by QoS class. The OOM killer picks higher scores first.
 const (
 	oomGuaranteed   = -997
 	oomBestEffort   = 1000
 	oomBurstableMin = 1000 + oomGuaranteed
 
-	// maxNodeMemory keeps the arithmetic within 64 bits.
+	// maxNodeMemory keeps the OOM score arithmetic from overflowing int64.
 	maxNodeMemory = 1 << 52
 )
 
-// containerResources are the limits of one container. What the container leaves open is limited by the pod's own limits,
-// if there are any.
+// containerResources returns a container's cgroup settings. Limits that the container omits default to the pod-level limits.
 func containerResources(in ContainerInput) *runtimeapi.LinuxContainerResources {
 	c := in.Container
 	cpuLimit, memoryLimit := c.Resources.Limits.Cpu(), c.Resources.Limits.Memory()
@@ -66,7 +65,7 @@ func containerResources(in ContainerInput) *runtimeapi.LinuxContainerResources {
 	return out
 }
 
-// podResources are the pod's totals without its overhead, for runtimes that size a virtual machine by them.
+// podResources returns the pod's total resources without overhead. VM-based runtimes size the sandbox from them.
 func podResources(pod *v1.Pod) *runtimeapi.LinuxContainerResources {
 	options := resourcehelper.PodResourcesOptions{ExcludeOverhead: true}
 	requests, limits := resourcehelper.PodRequests(pod, options), resourcehelper.PodLimits(pod, options)
@@ -77,7 +76,7 @@ func podResources(pod *v1.Pod) *runtimeapi.LinuxContainerResources {
 	return linuxResources(request, limits.Cpu(), limits.Memory())
 }
 
-// SandboxOverhead is the pod's overhead, which counts as request and limit; nil if it has none.
+// SandboxOverhead returns the pod's overhead as both request and limit, or nil if the pod has none.
 func SandboxOverhead(pod *v1.Pod) *runtimeapi.LinuxContainerResources {
 	if pod.Spec.Overhead == nil {
 		return nil
@@ -95,12 +94,12 @@ func linuxResources(cpuRequest, cpuLimit, memoryLimit *resource.Quantity) *runti
 	}
 }
 
-// CPUShares returns the weight of an amount of CPU in thousandths of a CPU.
+// CPUShares converts milliCPU to CPU shares.
 func CPUShares(milli int64) int64 {
 	return min(max(milli*sharesPerCPU/milliCPUsPerCPU, MinCPUShares), maxShares)
 }
 
-// CPUQuota returns how many microseconds of each period an amount of CPU is, given in thousandths of a CPU; 0 is unlimited.
+// CPUQuota converts milliCPU to a CFS quota in microseconds per period. Zero means unlimited.
 func CPUQuota(milli int64) int64 {
 	if milli == 0 {
 		return 0
@@ -108,8 +107,8 @@ func CPUQuota(milli int64) int64 {
 	return max(milli*CPUPeriodMicros/milliCPUsPerCPU, minQuotaMicros)
 }
 
-// oomScoreAdj relates what a burstable container requested to the memory of the machine: it should be killed the earlier
-// the more it uses beyond that. A pod's class is that of its status, which the API server sets when it is created.
+// oomScoreAdj returns a container's oom_score_adj. A Burstable container scores lower the larger its memory request is relative
+// to node capacity. The QoS class comes from the pod's status, which the API server sets at creation.
 func oomScoreAdj(pod *v1.Pod, c *v1.Container, nodeMemory uint64) int64 {
 	switch {
 	case pod.Spec.PriorityClassName == criticalPriority, pod.Status.QOSClass == v1.PodQOSGuaranteed:
@@ -129,8 +128,8 @@ func oomScoreAdj(pod *v1.Pod, c *v1.Container, nodeMemory uint64) int64 {
 	return min(max(adj, oomBurstableMin), oomBestEffort-1)
 }
 
-// unallocatedShare is what each container gets of the pod's own memory request beyond those of its containers. As with the kubelet, all
-// init containers have a share, those that have ended too.
+// unallocatedShare divides the part of the pod-level memory request that no container requests evenly among the containers.
+// As in the kubelet, all init containers count, even completed ones.
 func unallocatedShare(pod *v1.Pod) int64 {
 	if !resourcehelper.IsPodLevelRequestsSet(pod) {
 		return 0
@@ -141,7 +140,7 @@ func unallocatedShare(pod *v1.Pod) int64 {
 	return max(rest, 0) / int64(max(count, 1))
 }
 
-// isSidecar says that c is an init container of the pod that runs beside the others.
+// isSidecar reports whether c is a restartable init container of the pod.
 func isSidecar(pod *v1.Pod, c *v1.Container) bool {
 	if c.RestartPolicy == nil || *c.RestartPolicy != v1.ContainerRestartPolicyAlways {
 		return false
@@ -154,13 +153,13 @@ func isSidecar(pod *v1.Pod, c *v1.Container) bool {
 	return false
 }
 
-// smallestRequest is the least memory that a regular container of the pod requests.
+// smallestRequest returns the smallest memory request among the pod's regular containers.
 func smallestRequest(pod *v1.Pod) int64 {
-	var least int64
+	var smallest int64
 	for i := range pod.Spec.Containers {
-		if r := pod.Spec.Containers[i].Resources.Requests.Memory().Value(); i == 0 || r < least {
-			least = r
+		if r := pod.Spec.Containers[i].Resources.Requests.Memory().Value(); i == 0 || r < smallest {
+			smallest = r
 		}
 	}
-	return least
+	return smallest
 }

@@ -15,35 +15,34 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// Sizes in bytes of what a sandbox takes over of the annotations of its pod, of one value and of all together. Annotations
-// are there for runtimes and network plugins, whose are short. A full node's sandboxes must fit in one list, and an
-// object of the API may carry 256 KiB.
+// Limits on the pod annotations copied to a sandbox, per value and in total. An API object may carry 256 KiB of annotations,
+// but all sandboxes of a full node must fit in one list response. Runtimes and CNI plugins read only short annotations.
 const (
 	maxAnnotationBytes  = 4 << 10
 	maxAnnotationsBytes = 16 << 10
 )
 
-// SandboxInput is what a sandbox's configuration is made of.
+// SandboxInput is the input to SandboxConfig.
 type SandboxInput struct {
 	Pod *v1.Pod
-	// Attempt tells the sandboxes of one pod apart.
+	// Attempt distinguishes successive sandboxes of one pod.
 	Attempt  uint32
 	Identity Identity
-	// PodLogsDir is the directory on the host that holds the log directories of all pods.
+	// PodLogsDir is the host directory that contains every pod's log directory.
 	PodLogsDir string
-	// DNS is the result of DNSConfig, Hostname that of SandboxHostname.
+	// DNS is the result of DNSConfig, and Hostname is the result of SandboxHostname.
 	DNS      *runtimeapi.DNSConfig
 	Hostname string
-	// CgroupParent is the control group of the pod, "" for the runtime's own choice.
+	// CgroupParent is the pod's cgroup. If it is empty, the runtime chooses one.
 	CgroupParent string
-	// IDs are the ids of the host that those of the pod's own user namespace stand for; nil if it has none.
+	// IDs is the UID and GID mapping of the pod's user namespace, or nil if the pod uses the host's.
 	IDs *runtimeapi.IDMapping
 }
 
-// SandboxConfig returns the configuration of a pod's sandbox. An error means that the pod asks for what cannot be done.
+// SandboxConfig returns the CRI config of a pod's sandbox. An error means that the pod is invalid or unsupported.
 func SandboxConfig(in SandboxInput) (*runtimeapi.PodSandboxConfig, error) {
 	pod := in.Pod
-	if err := identified(pod); err != nil {
+	if err := validatePodMetadata(pod); err != nil {
 		return nil, err
 	}
 	security, err := sandboxSecurity(pod, in.IDs)
@@ -70,20 +69,20 @@ func SandboxConfig(in SandboxInput) (*runtimeapi.PodSandboxConfig, error) {
 	}, nil
 }
 
-// identified checks what every CRI object needs of its pod.
-func identified(pod *v1.Pod) error {
+// validatePodMetadata checks the pod fields that every CRI object requires.
+func validatePodMetadata(pod *v1.Pod) error {
 	var errs []error
 	for _, f := range []struct{ field, value string }{
 		{"metadata.uid", string(pod.UID)}, {"metadata.name", pod.Name}, {"metadata.namespace", pod.Namespace},
 	} {
 		if f.value == "" {
-			errs = append(errs, fmt.Errorf("%s of the pod is empty", f.field))
+			errs = append(errs, fmt.Errorf("pod %s is empty", f.field))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// podLabels adds the kubelet's keys and the identity to base, which they win over.
+// podLabels returns a copy of base with the kubelet's pod labels and the identity labels, which take precedence.
 func podLabels(pod *v1.Pod, identity Identity, base map[string]string) map[string]string {
 	labels := maps.Clone(base)
 	if labels == nil {
@@ -96,8 +95,9 @@ func podLabels(pod *v1.Pod, identity Identity, base map[string]string) map[strin
 	return labels
 }
 
-// podAnnotations takes over the pod's annotations as far as they are short, the shortest first, and all of them for a runtime of its own,
-// which may read long ones, such as a policy. What kubectl keeps there for itself is a copy of the whole pod, of use to nobody on the host.
+// podAnnotations returns the pod's annotations, shortest first, up to the size limits. A pod with a RuntimeClass is exempt from
+// the limits, because its runtime may read long annotations such as a policy. kubectl's last-applied-configuration, a copy of
+// the whole pod, is always dropped.
 func podAnnotations(pod *v1.Pod) map[string]string {
 	all := maps.Clone(pod.Annotations)
 	delete(all, v1.LastAppliedConfigAnnotation)
@@ -119,8 +119,8 @@ func podAnnotations(pod *v1.Pod) map[string]string {
 	return out
 }
 
-// portMappings has one entry for each port of each container that runs beside the others, also for those without a host port, which do
-// nothing: network plugins may look at them.
+// portMappings lists the ports of all regular and sidecar containers. Ports without a hostPort map nothing, but are included
+// because CNI plugins may read them.
 func portMappings(pod *v1.Pod) []*runtimeapi.PortMapping {
 	var out []*runtimeapi.PortMapping
 	add := func(ports []v1.ContainerPort) {
@@ -145,7 +145,7 @@ func portMappings(pod *v1.Pod) []*runtimeapi.PortMapping {
 	return out
 }
 
-// portKey tells the ports of a container apart: by name, or by everything else.
+// portKey identifies a port within a container: by name if it has one, otherwise by its remaining fields.
 func portKey(p v1.ContainerPort) string {
 	if p.Name != "" {
 		return p.Name
@@ -171,7 +171,7 @@ func protocolOf(p v1.Protocol) runtimeapi.Protocol {
 	}
 }
 
-// sysctls returns the pod's sysctls with their names in the dotted form that runtimes know.
+// sysctls returns the pod's sysctls with names in the dot-separated form that runtimes expect.
 func sysctls(pod *v1.Pod) map[string]string {
 	if pod.Spec.SecurityContext == nil || len(pod.Spec.SecurityContext.Sysctls) == 0 {
 		return nil
@@ -183,8 +183,8 @@ func sysctls(pod *v1.Pod) map[string]string {
 	return out
 }
 
-// dottedSysctl turns "net/ipv4/conf/eth0.1/x" into "net.ipv4.conf.eth0/1.x": whichever of the two signs comes first is
-// the separator, and the other stands for it within a part.
+// dottedSysctl converts "net/ipv4/conf/eth0.1/x" to "net.ipv4.conf.eth0/1.x". As in sysctl.d(5), whichever of "." and "/" comes
+// first is the separator, and the other character stands for it within a segment.
 func dottedSysctl(name string) string {
 	if i := strings.IndexAny(name, "./"); i < 0 || name[i] == '.' {
 		return name

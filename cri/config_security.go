@@ -15,8 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Paths that a container cannot read, and cannot write, unless its procMount is Unmasked: the kubelet's lists, to which throttle
-// adds.
+// The kubelet's default masked and read-only paths, applied unless procMount is Unmasked. See also thermalThrottlePaths.
 var (
 	maskedPaths = []string{
 		"/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats",
@@ -26,16 +25,16 @@ var (
 	readonlyPaths = []string{"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"}
 )
 
-// Hide adds the paths that a container cannot read, and cannot write, unless its procMount is Unmasked, to those that it names itself.
-func Hide(sc *runtimeapi.LinuxContainerSecurityContext) {
+// AddDefaultMaskedPaths adds the default masked and read-only paths to those that sc already lists.
+func AddDefaultMaskedPaths(sc *runtimeapi.LinuxContainerSecurityContext) {
 	sc.MaskedPaths, sc.ReadonlyPaths = union(sc.MaskedPaths, maskedPaths), union(sc.ReadonlyPaths, readonlyPaths)
 }
 
 func union(a, b []string) []string { return sets.List(sets.New(a...).Insert(b...)) }
 
-// throttle are the counters of each of the machine's processors that tell how busy its neighbours are. Runtimes pass over those
-// that a machine does not have.
-func throttle(ids int) []string {
+// thermalThrottlePaths returns the per-CPU throttle counters, which are masked because they reveal the load of other workloads.
+// Runtimes skip masked paths that do not exist.
+func thermalThrottlePaths(ids int) []string {
 	out := make([]string, 0, ids)
 	for n := range ids {
 		out = append(out, fmt.Sprintf("/sys/devices/system/cpu/cpu%d/thermal_throttle", n))
@@ -54,7 +53,7 @@ func sandboxSecurity(pod *v1.Pod, ids *runtimeapi.IDMapping) (*runtimeapi.LinuxS
 	}
 	sc := ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{})
 	if sc.RunAsUser == nil {
-		sc.RunAsGroup = nil // a runtime takes a group only beside a user, and the containers have their own
+		sc.RunAsGroup = nil // runtimes reject a group without a user; the containers still get runAsGroup
 	}
 	return &runtimeapi.LinuxSandboxSecurityContext{
 		NamespaceOptions:         namespaces,
@@ -105,16 +104,16 @@ func containerSecurity(in ContainerInput) (*runtimeapi.LinuxContainerSecurityCon
 	if out.RunAsUser == nil && in.Image != nil {
 		out.RunAsUser, out.RunAsUsername = in.Image.GetUid(), in.Image.GetUsername()
 		if out.RunAsUser == nil && out.RunAsUsername == "" {
-			out.RunAsUser = &runtimeapi.Int64Value{} // an image that names no user means root
+			out.RunAsUser = &runtimeapi.Int64Value{} // an image without a user runs as root
 		}
 	}
 	if ptr.Deref(sc.ProcMount, v1.DefaultProcMount) != v1.UnmaskedProcMount {
-		out.MaskedPaths, out.ReadonlyPaths = slices.Concat(maskedPaths, throttle(in.NodeCPUIDs)), slices.Clone(readonlyPaths)
+		out.MaskedPaths, out.ReadonlyPaths = slices.Concat(maskedPaths, thermalThrottlePaths(in.NodeCPUIDs)), slices.Clone(readonlyPaths)
 	}
 	return out, nil
 }
 
-// effectiveSecurity fills what the container leaves open from the pod.
+// effectiveSecurity returns the container's security context with unset fields taken from the pod's.
 func effectiveSecurity(pod *v1.Pod, c *v1.Container) v1.SecurityContext {
 	sc := ptr.Deref(c.SecurityContext, v1.SecurityContext{})
 	p := ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{})
@@ -132,7 +131,7 @@ func setDefault[T any](field **T, value *T) {
 	}
 }
 
-// checkNonRoot refuses a container that must not run as root and would, or might.
+// checkNonRoot rejects a runAsNonRoot container that would run as root or whose user cannot be verified.
 func checkNonRoot(in ContainerInput, sc v1.SecurityContext) error {
 	if !ptr.Deref(sc.RunAsNonRoot, false) {
 		return nil
@@ -145,7 +144,7 @@ func checkNonRoot(in ContainerInput, sc v1.SecurityContext) error {
 	case sc.RunAsUser != nil:
 		return nil
 	case in.Image == nil:
-		return fmt.Errorf("container has runAsNonRoot and the user of its image is not known, set runAsUser %s", where)
+		return fmt.Errorf("container has runAsNonRoot and the image user is unknown, set runAsUser %s", where)
 	case in.Image.GetUid() == nil && in.Image.GetUsername() != "":
 		return fmt.Errorf("container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is non-root %s",
 			in.Image.GetUsername(), where)
@@ -176,7 +175,7 @@ func namespaceOptions(pod *v1.Pod, ids *runtimeapi.IDMapping) (*runtimeapi.Names
 	return out, nil
 }
 
-// supplementalGroups are those of the pod, its fsGroup first.
+// supplementalGroups returns the pod's fsGroup followed by its supplementalGroups.
 func supplementalGroups(pod *v1.Pod) []int64 {
 	sc := pod.Spec.SecurityContext
 	if sc == nil {
@@ -201,7 +200,8 @@ func groupsPolicy(pod *v1.Pod) (runtimeapi.SupplementalGroupsPolicy, error) {
 	return runtimeapi.SupplementalGroupsPolicy(value), nil
 }
 
-// anyPrivileged counts ephemeral containers, too: the runtime asks the configuration of the sandbox that comes with each container.
+// anyPrivileged reports whether any of the pod's containers is privileged. Ephemeral containers count, because the runtime
+// checks the sandbox config that is sent with each CreateContainer request.
 func anyPrivileged(pod *v1.Pod) bool {
 	privileged := func(sc *v1.SecurityContext) bool { return sc != nil && ptr.Deref(sc.Privileged, false) }
 	container := func(c v1.Container) bool { return privileged(c.SecurityContext) }
@@ -209,7 +209,7 @@ func anyPrivileged(pod *v1.Pod) bool {
 		slices.ContainsFunc(pod.Spec.EphemeralContainers, func(c v1.EphemeralContainer) bool { return privileged(c.SecurityContext) })
 }
 
-// LocalhostSeccomp returns the path of the seccomp profile that a container names, "" if it names none.
+// LocalhostSeccomp returns the path of the container's Localhost seccomp profile, or "" if it does not use one.
 func LocalhostSeccomp(pod *v1.Pod, c *v1.Container) string {
 	sc := effectiveSecurity(pod, c)
 	if sc.SeccompProfile == nil || sc.SeccompProfile.Type != v1.SeccompProfileTypeLocalhost {
@@ -238,7 +238,7 @@ func seccompProfile(in ContainerInput, p *v1.SeccompProfile) (*runtimeapi.Securi
 			local, in.Container.Name)
 	}
 	if in.SeccompDir == "" {
-		return nil, fmt.Errorf("seccompProfile.type Localhost of container %q: no directory of profiles is set up on the host",
+		return nil, fmt.Errorf("seccompProfile.type Localhost of container %q: no seccomp profile directory is configured on the host",
 			in.Container.Name)
 	}
 	return &runtimeapi.SecurityProfile{
@@ -246,8 +246,8 @@ func seccompProfile(in ContainerInput, p *v1.SeccompProfile) (*runtimeapi.Securi
 	}, nil
 }
 
-// apparmorProfile is that of the container, of the older annotation for it, or of the pod. It is nil, which leaves it to the
-// runtime, if none of them says anything.
+// apparmorProfile returns the first AppArmor profile set by the container, its deprecated annotation or the pod. If none is
+// set, it returns nil and the runtime applies its default.
 func apparmorProfile(pod *v1.Pod, c *v1.Container) *runtimeapi.SecurityProfile {
 	p := ptr.Deref(c.SecurityContext, v1.SecurityContext{}).AppArmorProfile
 	setDefault(&p, annotatedAppArmor(pod.Annotations[v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]))

@@ -33,12 +33,12 @@ func TestContainerConfigErrors(t *testing.T) {
 		change    func(*ContainerInput)
 		want      string
 	}{
-		{desc: "a pod without identity", pod: &v1.Pod{}, container: good, want: "metadata.uid of the pod is empty"},
-		{desc: "a container without a name", container: v1.Container{}, want: "name of the container is empty"},
+		{desc: "a pod without identity", pod: &v1.Pod{}, container: good, want: "pod metadata.uid is empty"},
+		{desc: "a container without a name", container: v1.Container{}, want: "container name is empty"},
 		{desc: "no image reference", container: good, change: func(in *ContainerInput) { in.ImageRef = "" }, want: "image reference of container \"c\" is empty"},
 		{desc: "a negative restart count", container: good, change: func(in *ContainerInput) { in.RestartCount = -1 }, want: "restart count of container \"c\" is negative"},
 		{
-			desc: "a mount without a source", container: good, want: `lacks a path: "" on the host, "/x" inside`,
+			desc: "a mount without a source", container: good, want: `is missing a path: host path "", container path "/x"`,
 			change: func(in *ContainerInput) { in.Mounts = []*runtimeapi.Mount{{ContainerPath: "/x"}} },
 		},
 		{desc: "a user namespace", pod: somePod(v1.PodSpec{HostUsers: new(false)}), container: good, want: "can't set `spec.hostUsers: false`"},
@@ -63,7 +63,7 @@ func TestContainerConfigErrors(t *testing.T) {
 		},
 		{
 			desc: "an image that is not known although root is not allowed", container: v1.Container{Name: "c", SecurityContext: nonRoot},
-			want: "the user of its image is not known, set runAsUser",
+			want: "the image user is unknown, set runAsUser",
 		},
 		{desc: "a seccomp profile of no type", container: seccomp(v1.SeccompProfile{}), want: "use RuntimeDefault, Localhost or Unconfined"},
 		{
@@ -71,7 +71,7 @@ func TestContainerConfigErrors(t *testing.T) {
 			container: seccomp(v1.SeccompProfile{Type: v1.SeccompProfileTypeLocalhost, LocalhostProfile: new("../x")}),
 		},
 		{
-			desc: "a seccomp profile without a directory", want: "no directory of profiles is set up on the host",
+			desc: "a seccomp profile without a directory", want: "no seccomp profile directory is configured on the host",
 			container: seccomp(v1.SeccompProfile{Type: v1.SeccompProfileTypeLocalhost, LocalhostProfile: new("x")}),
 			change:    func(in *ContainerInput) { in.SeccompDir = "" },
 		},
@@ -93,7 +93,7 @@ func TestContainerConfigErrors(t *testing.T) {
 
 func TestSandboxConfigErrors(t *testing.T) {
 	for want, pod := range map[string]*v1.Pod{
-		"metadata.name of the pod is empty": {},
+		"pod metadata.name is empty": {},
 		"can't set `spec.hostUsers: false`": somePod(v1.PodSpec{HostUsers: new(false)}),
 		"unsupported supplementalGroupsPolicy": somePod(v1.PodSpec{
 			SecurityContext: &v1.PodSecurityContext{SupplementalGroupsPolicy: new(v1.SupplementalGroupsPolicy("Later"))},

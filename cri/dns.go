@@ -14,33 +14,33 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// Limits of a resolv.conf, as the kubelet and the API's validation know them.
+// The resolv.conf limits that the kubelet and API validation enforce.
 const (
 	maxNameservers  = 3
 	maxSearches     = 32
 	maxSearchLength = 2048
 )
 
-// DNSInput is what a pod's resolv.conf is made of.
+// DNSInput is the input to DNSConfig.
 type DNSInput struct {
 	Pod *v1.Pod
-	// ClusterDNS are the addresses of the cluster's DNS service, ClusterDomain is the domain of its names.
+	// ClusterDNS holds the IPs of the cluster DNS service. ClusterDomain is the cluster's DNS domain, such as cluster.local.
 	ClusterDNS    []string
 	ClusterDomain string
 	// ResolvConf is the content of the host's resolv.conf.
 	ResolvConf string
 }
 
-// Problem is something that was bent to make a pod run, to be told by a Warning event on the pod.
+// Problem describes a fallback or truncation applied so that a pod can run. The caller records it as a Warning event on the pod.
 type Problem struct {
 	Reason  string
 	Message string
-	// OfNode is told by a Warning event on the node as well, if it is not empty.
+	// OfNode, if not empty, is the message of an additional Warning event on the node.
 	OfNode string
 }
 
-// DNSConfig returns the pod's DNS configuration by its policy, cut to the limits of resolv.conf, and what had to be bent.
-// A result without any server or search domain makes the runtime copy the host's file.
+// DNSConfig returns the pod's DNS config according to its dnsPolicy, truncated to the resolv.conf limits, and any warnings.
+// If the config has no servers or search domains, the runtime copies the host's resolv.conf.
 func DNSConfig(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	cfg, problems := baseDNS(in)
 	if extra := in.Pod.Spec.DNSConfig; extra != nil {
@@ -67,7 +67,7 @@ func DNSConfig(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	return cfg, problems
 }
 
-// baseDNS is the configuration by the pod's policy alone.
+// baseDNS returns the config that dnsPolicy alone yields, before dnsConfig is merged in.
 func baseDNS(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	pod, host := in.Pod, parseResolvConf(in.ResolvConf)
 	cluster := pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet ||
@@ -90,14 +90,14 @@ func baseDNS(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	return &runtimeapi.DNSConfig{Servers: slices.Clone(in.ClusterDNS), Searches: searches, Options: []string{"ndots:5"}}, nil
 }
 
-// domainsOfCluster is how many search domains pods get in front of those of the host.
-const domainsOfCluster = 3
+// clusterSearchDomains is the number of cluster search domains that precede the host's in a pod's resolv.conf.
+const clusterSearchDomains = 3
 
-// ResolvConfProblem says, in the kubelet's words, why pods cannot get all search domains of a resolv.conf, "" if they can.
+// ResolvConfProblem returns the kubelet's warning if a resolv.conf's search line exceeds the limits for pods, and "" otherwise.
 func ResolvConfProblem(path, content, clusterDomain string) string {
 	searches, limit := parseResolvConf(content).GetSearches(), maxSearches
 	if clusterDomain != "" {
-		limit -= domainsOfCluster
+		limit -= clusterSearchDomains
 	}
 	switch {
 	case len(searches) > limit:
@@ -111,7 +111,7 @@ func ResolvConfProblem(path, content, clusterDomain string) string {
 	}
 }
 
-// OnlyLoopback says whether a resolv.conf names servers, and none that a pod with a network of its own reaches.
+// OnlyLoopback reports whether a resolv.conf has nameservers and all are loopback addresses, which only hostNetwork pods reach.
 func OnlyLoopback(content string) bool {
 	servers := parseResolvConf(content).GetServers()
 	return len(servers) > 0 && !slices.ContainsFunc(servers, func(s string) bool {
@@ -120,7 +120,7 @@ func OnlyLoopback(content string) bool {
 	})
 }
 
-// parseResolvConf reads what is understood of a resolv.conf and passes over the rest, as resolvers do.
+// parseResolvConf parses nameserver, search and options lines. Like a resolver, it ignores everything else.
 func parseResolvConf(content string) *runtimeapi.DNSConfig {
 	cfg := &runtimeapi.DNSConfig{}
 	for line := range strings.Lines(content) {
@@ -149,7 +149,7 @@ func parseResolvConf(content string) *runtimeapi.DNSConfig {
 	return cfg
 }
 
-// mergeOption adds an option "name" or "name:value" in place of one with the same name.
+// mergeOption adds a resolver option ("name" or "name:value"), replacing any option of the same name.
 func mergeOption(options []string, option string) []string {
 	name, _, _ := strings.Cut(option, ":")
 	for i, o := range options {
@@ -161,11 +161,10 @@ func mergeOption(options []string, option string) []string {
 	return append(options, option)
 }
 
-// limitSearches drops what resolvers do not take: too many domains, too long ones (glibc aborts on them), too long a
-// line.
+// limitSearches drops search domains that exceed the limits on count, domain length (glibc aborts on those) or line length.
 func limitSearches(searches []string) []string {
 	var kept []string
-	length := -1 // no blank before the first
+	length := -1 // the first domain has no leading space
 	for _, s := range searches[:min(len(searches), maxSearches)] {
 		if len(s) > validation.DNS1123SubdomainMaxLength {
 			continue

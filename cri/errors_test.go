@@ -18,7 +18,7 @@ func TestWhatTheRuntimeTriedInVainIsItsAnswer(t *testing.T) {
 		"failed to prepare extraction snapshot: socket is away":    false,
 		"failed to pull and unpack image: 503 Service Unavailable": false,
 	} {
-		err := native(t.Context(), status.Error(codes.Unavailable, text), 0)
+		err := classify(t.Context(), status.Error(codes.Unavailable, text), 0)
 		if OutcomeUnknown(err) != unknown {
 			t.Errorf("%v: outcome unknown: %v, want %v", err, !unknown, unknown)
 		}

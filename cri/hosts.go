@@ -12,11 +12,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// HostsPath is where containers have their hosts file.
+// HostsPath is the path of the hosts file inside a container.
 const HostsPath = "/etc/hosts"
 
-// The first lines of a hosts file, by which users know who wrote it, and what every file of a pod's own network has, all to
-// the letter the kubelet's.
+// The headers and default entries of a managed hosts file, identical to the kubelet's.
 const (
 	hostsHeader            = "# Kubernetes-managed hosts file.\n"
 	hostsHeaderHostNetwork = "# Kubernetes-managed hosts file (host network).\n"
@@ -29,13 +28,13 @@ const (
 		"fe00::2\tip6-allrouters\n"
 )
 
-// HostsInput is what a pod's hosts file is made of.
+// HostsInput is the input to HostsFile.
 type HostsInput struct {
 	Pod           *v1.Pod
 	ClusterDomain string
-	// IPs are the pod's addresses. They are of no use on the host's network.
+	// IPs are the pod IPs. They are ignored for hostNetwork pods.
 	IPs []string
-	// HostFile is the content of the host's own file, which pods on its network get.
+	// HostFile is the content of the host's /etc/hosts, which hostNetwork pods inherit.
 	HostFile string
 }
 
@@ -65,8 +64,8 @@ func HostsFile(in HostsInput) string {
 	return b.String()
 }
 
-// NeedsHostsFile says whether the container gets the pod's hosts file: not if it mounts something there itself, and not
-// before the pod has an address, unless it has those of the host.
+// NeedsHostsFile reports whether to mount the managed hosts file into the container: the pod must have an IP or use
+// hostNetwork, and the container must not mount a volume at /etc/hosts.
 func NeedsHostsFile(pod *v1.Pod, c *v1.Container, ips []string) bool {
 	own := func(m v1.VolumeMount) bool { return path.Join("/", m.MountPath) == HostsPath }
 	return (len(ips) > 0 || pod.Spec.HostNetwork) && !slices.ContainsFunc(c.VolumeMounts, own)

@@ -15,7 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// HugePageSize returns the size in bytes of the huge pages that a resource is of; ok is false if it is of none.
+// HugePageSize returns the page size in bytes of a hugepages-<size> resource. ok is false for any other resource.
 func HugePageSize(name v1.ResourceName) (size int64, ok bool) {
 	text, ok := strings.CutPrefix(string(name), v1.ResourceHugePagesPrefix)
 	if !ok {
@@ -25,7 +25,7 @@ func HugePageSize(name v1.ResourceName) (size int64, ok bool) {
 	return q.Value(), err == nil && q.Value() > 0
 }
 
-// HugePageName is the kernel's name of a size of huge pages, such as 2MB for 2 MiB.
+// HugePageName returns the kernel's name for a huge page size, such as 2MB for 2 MiB.
 func HugePageName(size int64) string {
 	units := []string{"B", "KB", "MB", "GB", "TB", "PB"}
 	for len(units) > 1 && size >= 1024 && size%1024 == 0 {
@@ -34,18 +34,18 @@ func HugePageName(size int64) string {
 	return strconv.FormatInt(size, 10) + units[0]
 }
 
-// HugePageResource is the resource of huge pages of a size in bytes.
+// HugePageResource returns the resource name for a huge page size in bytes.
 func HugePageResource(size int64) v1.ResourceName {
 	return v1.ResourceName(v1.ResourceHugePagesPrefix + resource.NewQuantity(size, resource.BinarySI).String())
 }
 
-// HugePageAmount is an amount of huge pages. Both are bytes.
+// HugePageAmount is a quantity of huge pages of one size. Both fields are in bytes.
 type HugePageAmount struct {
 	Size  int64
 	Bytes int64
 }
 
-// HugePages are the amounts of huge pages in a list, ordered by size.
+// HugePages returns the huge page quantities in list, sorted by page size.
 func HugePages(list v1.ResourceList) []HugePageAmount {
 	var out []HugePageAmount
 	for name, q := range list {
@@ -57,8 +57,7 @@ func HugePages(list v1.ResourceList) []HugePageAmount {
 	return out
 }
 
-// hugePageLimits has an entry for each size of pages of the machine: nothing unless the container asks for it, or its pod
-// does and the container leaves it open.
+// hugePageLimits returns a limit for each of the node's page sizes: the container's limit, else the pod-level limit, else zero.
 func hugePageLimits(in ContainerInput) []*runtimeapi.HugepageLimit {
 	limits := map[int64]int64{}
 	if resourcehelper.IsPodLevelResourcesSet(in.Pod) {

@@ -3,9 +3,8 @@
 
 package cri
 
-// Label and annotation keys that the kubelet writes on CRI objects. They are the only database of a node process:
-// after a restart every pod worker is rebuilt from them and from the API. The keys are the kubelet's own so that
-// log shippers, monitoring agents and people who read `crictl ps` find what they know.
+// Label and annotation keys that the kubelet sets on CRI objects. After a restart, the node rebuilds its pod workers from them
+// and from the API. Using the kubelet's keys keeps log shippers, monitoring agents and crictl working.
 const (
 	LabelPodName       = "io.kubernetes.pod.name"
 	LabelPodNamespace  = "io.kubernetes.pod.namespace"
@@ -22,28 +21,28 @@ const (
 	AnnotationPodDeletionGrace         = "io.kubernetes.pod.deletionGracePeriod"
 )
 
-// Labels that say whose a CRI object is. Objects without exactly our values are foreign and are never touched.
+// Labels that identify the owner of a CRI object. A node never touches objects whose values differ from its own.
 const (
 	LabelCluster = "tombolo.dev/cluster"
 	LabelNode    = "tombolo.dev/node"
 )
 
-// IsLabelled says whether labels are those of an object that some Tombolo node made.
+// IsLabelled reports whether labels mark a CRI object as created by any Tombolo node.
 func IsLabelled(labels map[string]string) bool {
 	return labels[LabelCluster] != "" && labels[LabelNode] != ""
 }
 
-// LabelContainerKind tells containers apart that are not in the pod's spec. Those that are have no such label.
+// LabelContainerKind marks containers that are not in the pod spec.
 const (
 	LabelContainerKind = "tombolo.dev/container-kind"
-	// KindExitHook is a container that runs the preStop hook of one that ended by itself, which AnnotationHookOf names.
+	// KindExitHook marks a container that runs the preStop hook of a container that exited on its own, named by AnnotationHookOf.
 	KindExitHook = "exit-hook"
 
 	AnnotationHookOf = "tombolo.dev/hook-of"
 )
 
-// Identity names the owner of CRI objects: one node of one cluster. It is written on every sandbox and container and
-// used as the selector of every list.
+// Identity is the owner of CRI objects: one node of one cluster. It is set as labels on every sandbox and container, and is the
+// label selector of the Client's List methods.
 type Identity struct {
 	// Cluster is a stable identifier of the cluster (by default the UID of the Service default/kubernetes).
 	Cluster string
@@ -51,7 +50,7 @@ type Identity struct {
 	Node string
 }
 
-// Labels returns a fresh map of the identity labels.
+// Labels returns the identity labels in a new map.
 func (i Identity) Labels() map[string]string {
 	return map[string]string{LabelCluster: i.Cluster, LabelNode: i.Node}
 }

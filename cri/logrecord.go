@@ -10,8 +10,8 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// ParseLogRecord takes a line of a container's log file apart: its time, the stream, tags and the text, with a space between them.
-// The text of one that goes on in the next has no end of line. ok is false for a line that is no record.
+// ParseLogRecord parses a line in the CRI log format, "<time> <stream> <tags> <text>". The text of a partial record is returned
+// without its trailing newline. ok is false if the line is malformed.
 func ParseLogRecord(line []byte) (at time.Time, stream runtimeapi.LogStreamType, text []byte, ok bool) {
 	fields := bytes.SplitN(line, []byte(" "), 4)
 	if len(fields) < 4 {

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Metrics counts and times calls to the runtime under the kubelet's names. It implements Observer.
+// Metrics is an Observer that records runtime operations under the kubelet's metric names.
 type Metrics struct {
 	total    *prometheus.CounterVec
 	errors   *prometheus.CounterVec
@@ -20,7 +20,7 @@ var _ Observer = (*Metrics)(nil)
 
 const labelOperationType = "operation_type"
 
-// NewMetrics returns Metrics that are registered with r unless it is nil. Registering twice with one registry panics.
+// NewMetrics returns Metrics and registers them with r unless r is nil. It panics if they are already registered.
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		total: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -29,12 +29,12 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		}, []string{labelOperationType}),
 		errors: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_runtime_operations_errors_total",
-			Help: "Cumulative number of runtime operations that ended with an error, by operation type.",
+			Help: "Cumulative number of runtime operation errors by operation type.",
 		}, []string{labelOperationType}),
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "kubelet_runtime_operations_duration_seconds",
 			Help: "Duration in seconds of runtime operations by operation type.",
-			// The kubelet's buckets: 14 of them from 5 ms, each 2.5 times the one before.
+			// The kubelet uses the same buckets.
 			Buckets: prometheus.ExponentialBuckets(.005, 2.5, 14),
 		}, []string{labelOperationType}),
 	}
@@ -44,7 +44,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	return m
 }
 
-// Observe counts one operation.
+// Observe records one operation.
 func (m *Metrics) Observe(operation string, took time.Duration, err error) {
 	m.total.WithLabelValues(operation).Inc()
 	m.duration.WithLabelValues(operation).Observe(took.Seconds())

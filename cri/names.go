@@ -15,17 +15,16 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Lengths of the kernel's host name: what fits with its end mark, and what fits without.
+// Hostname length limits. The kernel allows 64 bytes; a short hostname leaves room for the terminating NUL.
 const (
 	maxHostname = 63
 	maxFQDN     = 64
 )
 
-// ContainerHash returns the hash that tells whether a container was created from this definition. It covers name and
-// image only, because nothing else of a container that exists can change but its resources. It is written on every
-// container: another way to compute it restarts them all.
+// ContainerHash returns the hash used to detect a changed container spec. It covers only name and image, because apart from
+// resources nothing else is mutable. The hash is stored on every container, so changing the algorithm restarts them all.
 func ContainerHash(c *v1.Container) string {
-	// Marshalling a map of strings cannot fail, and sorts the keys.
+	// Marshaling a string map cannot fail, and sorts the keys.
 	b, _ := json.Marshal(map[string]string{"name": c.Name, "image": c.Image})
 	h := fnv.New32a()
 	_, _ = h.Write(b)
@@ -37,19 +36,19 @@ func LogDirectory(podLogsDir string, pod *v1.Pod) string {
 	return path.Join(podLogsDir, pod.Namespace+"_"+pod.Name+"_"+string(pod.UID))
 }
 
-// ContainerLogPath returns the path of a container's log file below the pod's log directory.
+// ContainerLogPath returns the path of a container's log file relative to the pod's log directory.
 func ContainerLogPath(container string, restartCount int32) string {
 	return path.Join(container, strconv.FormatInt(int64(restartCount), 10)+".log")
 }
 
-// ExitHookName returns the name in the runtime of the container that runs the preStop hook of the named one after its end.
-// No container of a spec can be called so: those names have no dots.
+// ExitHookName returns the CRI name of a container's exit hook container. It cannot collide with a name in the pod spec,
+// because those contain no dots.
 func ExitHookName(container string) string { return container + ".exit-hook" }
 
-// exitHookLogPath is beside the logs of the container, and none of them.
+// exitHookLogPath returns a path in the container's log directory that cannot collide with the container's own log files.
 func exitHookLogPath(container string) string { return path.Join(container, "exit-hook.log") }
 
-// Hostname returns the pod's host name without a domain, cut to what the kernel takes.
+// Hostname returns the pod's hostname without a domain, truncated to 63 characters.
 func Hostname(pod *v1.Pod) string {
 	name := pod.Name
 	switch {
@@ -64,8 +63,8 @@ func Hostname(pod *v1.Pod) string {
 	return name
 }
 
-// SandboxHostname returns the host name that a pod's sandbox gets: none on the host's network, and the fully qualified
-// one if the pod asks for it. That one is never cut; it is an error if the kernel does not take it.
+// SandboxHostname returns the sandbox's hostname: empty for a hostNetwork pod, and the FQDN if setHostnameAsFQDN is set.
+// An FQDN that exceeds the kernel's limit is an error; it is never truncated.
 func SandboxHostname(pod *v1.Pod, clusterDomain string) (string, error) {
 	if pod.Spec.HostNetwork {
 		return "", nil
@@ -78,12 +77,12 @@ func SandboxHostname(pod *v1.Pod, clusterDomain string) (string, error) {
 	fqdn := host + "." + domain
 	if len(fqdn) > maxFQDN {
 		return "", fmt.Errorf("failed to construct FQDN from pod hostname and cluster domain, FQDN %s is too long "+
-			"(%d characters is the max, %d characters requested)", fqdn, maxFQDN, len(fqdn)) // the kubelet's words
+			"(%d characters is the max, %d characters requested)", fqdn, maxFQDN, len(fqdn)) // same text as the kubelet
 	}
 	return fqdn, nil
 }
 
-// hostDomain returns the domain of the pod's host name, "" if it has none.
+// hostDomain returns the domain part of the pod's FQDN, or "" if the pod has none.
 func hostDomain(pod *v1.Pod, clusterDomain string) string {
 	if pod.Spec.Subdomain == "" || pod.Spec.HostnameOverride != nil {
 		return ""

@@ -13,12 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// RestorePod makes a pod out of what was written on its containers when they were created, for a pod whose API object is
-// gone: enough to terminate it with its own grace period and preStop hooks, never enough to run it. Its identity, grace
-// periods, host network and containers (name, image, ports, preStop, termination message) are set; init containers
-// cannot be told from others and are among them.
+// RestorePod reconstructs a pod that is gone from the API from its containers' annotations. The result is enough to terminate
+// the pod with its own grace period and preStop hooks, but not to run it. It has the pod's UID, name, namespace, grace periods,
+// hostNetwork and containers (name, image, ports, preStop, termination message). Init containers appear as regular containers.
 //
-// The pod is good to use whatever the error says: it names the annotations that could not be read, which are left out.
+// The pod is usable even if an error is returned; the error lists the invalid annotations that were skipped.
 func RestorePod(st *PodStatus) (*v1.Pod, error) {
 	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: st.UID, Name: st.Name, Namespace: st.Namespace}}
 	if len(st.Sandboxes) > 0 {
@@ -70,7 +69,7 @@ func restoreContainer(cs *ContainerStatus) (v1.Container, error) {
 	return c, errors.Join(preStopErr, portsErr)
 }
 
-// decode reads a JSON annotation. It is not found if it is missing or broken.
+// decode unmarshals a JSON annotation. found is false if the annotation is missing or invalid.
 func decode(cs *ContainerStatus, key string, into any) (found bool, err error) {
 	text, ok := cs.Annotations[key]
 	if !ok {

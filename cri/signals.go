@@ -11,7 +11,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// The CRI's names of signals have no signs.
+// CRI signal names start with signalPrefix and spell out "+" and "-".
 const signalPrefix = "SIGNAL_"
 
 var (
@@ -19,7 +19,7 @@ var (
 	signalFromCRI = strings.NewReplacer("PLUS", "+", "MINUS", "-")
 )
 
-// stopSignal is what the container is to be stopped with, the runtime's default if it names none.
+// stopSignal returns the container's lifecycle.stopSignal, or the runtime default if it is unset.
 func stopSignal(c *v1.Container) (runtimeapi.Signal, error) {
 	if c.Lifecycle == nil || c.Lifecycle.StopSignal == nil {
 		return runtimeapi.Signal_SIGNAL_RUNTIME_DEFAULT, nil
@@ -27,12 +27,12 @@ func stopSignal(c *v1.Container) (runtimeapi.Signal, error) {
 	name := string(*c.Lifecycle.StopSignal)
 	n, ok := runtimeapi.Signal_value[signalPrefix+signalToCRI.Replace(name)]
 	if !ok || !strings.HasPrefix(name, "SIG") {
-		return 0, fmt.Errorf("lifecycle.stopSignal of container %q: there is no signal %q", c.Name, name)
+		return 0, fmt.Errorf("lifecycle.stopSignal of container %q: unknown signal %q", c.Name, name)
 	}
 	return runtimeapi.Signal(n), nil
 }
 
-// signalName returns the API's name of a signal, "" if the runtime does not tell one.
+// signalName returns the API name of a CRI signal, or "" for the runtime default.
 func signalName(s runtimeapi.Signal) string {
 	if s == runtimeapi.Signal_SIGNAL_RUNTIME_DEFAULT {
 		return ""

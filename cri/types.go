@@ -12,8 +12,8 @@ import (
 // ContainerState is the state of a container as the runtime reports it.
 type ContainerState int
 
-// The states of a container. Created means that CreateContainer returned and StartContainer was not (successfully)
-// called; Unknown means that the runtime lost the container.
+// Container states. ContainerCreated means that the container was created but not successfully started. ContainerUnknown means
+// that the runtime lost track of it.
 const (
 	ContainerUnknown ContainerState = iota
 	ContainerCreated
@@ -35,49 +35,45 @@ func (s ContainerState) String() string {
 	}
 }
 
-// PodStatus is one complete observation of one pod in the runtime. It is immutable once published: readers share it and
-// never change it.
+// PodStatus is a complete snapshot of one pod in the runtime. Once published it is shared and must not be modified.
 type PodStatus struct {
 	UID       types.UID
 	Name      string
 	Namespace string
-	// IPs are those of the newest sandbox while it is ready, primary first. The pod cache keeps the last known ones
-	// after the sandbox stopped.
+	// IPs are the newest sandbox's IPs while it is ready, primary first. The pod cache keeps them after the sandbox stops.
 	IPs []string
-	// Sandboxes are sorted newest first (attempt, then creation time, then id).
+	// Sandboxes are sorted newest first (by attempt, then creation time, then ID).
 	Sandboxes []SandboxStatus
-	// Containers are all records of the pod's containers, running or not, sorted newest creation first.
+	// Containers holds every instance of the pod's containers, running or not, newest first.
 	Containers []ContainerStatus
-	// ExitHooks are the records of containers that run the preStop hook of one that ended by itself, sorted alike. They are
-	// not the pod's: nothing that is said of it counts them.
+	// ExitHooks holds the exit hook containers (see KindExitHook), newest first. They never count toward the pod's API status.
 	ExitHooks []ContainerStatus
-	// ObservedAt is the local time taken before the first RPC of the observation was issued.
+	// ObservedAt is the local time just before the snapshot's first RPC.
 	ObservedAt time.Time
 }
 
-// SandboxStatus is what the runtime says of one sandbox.
+// SandboxStatus is the status of one sandbox as reported by the runtime.
 type SandboxStatus struct {
 	ID        string
 	Attempt   uint32
 	Ready     bool
 	CreatedAt time.Time
-	// HostNetwork says that the sandbox shares the host's network namespace.
+	// HostNetwork is true if the sandbox shares the host's network namespace.
 	HostNetwork bool
-	// HasNetwork says that the runtime reported a network block at all.
+	// HasNetwork is true if the runtime reported a network status, even an empty one.
 	HasNetwork bool
 	IPs        []string
 }
 
-// ContainerStatus is what the runtime says of one container record. Times come from the host's clock; the zero time
-// means "not yet".
+// ContainerStatus is the runtime's status of one container instance. Times come from the host's clock and are zero until set.
 type ContainerStatus struct {
 	ID        string
 	Name      string
 	SandboxID string
 	State     ContainerState
-	// RestartCount is the number the container was created with (the annotation; the CRI attempt if it is missing).
+	// RestartCount comes from AnnotationRestartCount, or from the CRI attempt if the annotation is missing.
 	RestartCount int32
-	// Hash is the definition hash the container was created with, "" if it is missing.
+	// Hash is the ContainerHash that the container was created with, or empty if the annotation is missing.
 	Hash       string
 	CreatedAt  time.Time
 	StartedAt  time.Time
@@ -85,55 +81,55 @@ type ContainerStatus struct {
 	ExitCode   int32
 	Reason     string
 	Message    string
-	// Image is the image as the user named it, ImageID the runtime's reference (a repository digest if there is one).
+	// Image is the image name from the pod spec. ImageID is the runtime's reference, a repository digest if one exists.
 	Image   string
 	ImageID string
-	// ImageRef is what another container of the same image can be made from, whatever its name points to by now.
+	// ImageRef identifies the image for creating another container from it, even if its tag has moved since.
 	ImageRef string
 	// LogPath is the absolute path of the log file on the host.
 	LogPath string
-	// TerminationMessageHostPath is where the file mounted at the termination message path is on the host; "" if none.
+	// TerminationMessageHostPath is the host path of the file mounted at terminationMessagePath, or empty if there is none.
 	TerminationMessageHostPath string
-	// RecursiveReadOnly are the paths in the container at which mounts are read-only with all that is mounted below.
+	// RecursiveReadOnly lists the container paths of recursively read-only mounts.
 	RecursiveReadOnly []string
 	Annotations       map[string]string
-	// HookOf names the container whose preStop hook this one runs after its end, "" for a container of the pod's spec.
+	// HookOf is set only for an exit hook container, and names the container whose preStop hook it runs.
 	HookOf string
-	// Interrupted says that the container was stopped before its work was done, and that its end is told as that of one that was killed. The
-	// runtime does not know of it.
+	// Interrupted is true if the container was stopped before it completed and must be reported as killed. The node sets it;
+	// the runtime does not.
 	Interrupted bool
-	// User is the effective user, nil if the runtime does not tell.
+	// User is the effective user, or nil if the runtime does not report it.
 	User *LinuxUser
-	// Resources are those in effect, nil if the runtime does not tell.
+	// Resources are the resources in effect, or nil if the runtime does not report them.
 	Resources *LinuxResources
-	// StopSignal is the API's name of the signal that stops it, "" if the runtime does not tell.
+	// StopSignal is the API name of the container's stop signal, or empty if the runtime does not report it.
 	StopSignal string
 }
 
-// ExitKilled is the exit code of what SIGKILL ended, ReasonOOMKilled the runtime's reason if the kernel sent it for want of memory.
+// ExitKilled is the exit code after SIGKILL. ReasonOOMKilled is the runtime's reason if the OOM killer sent the signal.
 const (
 	ExitKilled      = 137
 	ReasonOOMKilled = "OOMKilled"
 )
 
-// WasKilled says whether something killed the container that is neither the kernel, for want of memory, nor known to be the node.
+// WasKilled reports whether the container died of a SIGKILL that is attributed to neither the OOM killer nor the node.
 func (c *ContainerStatus) WasKilled() bool {
 	return c.State == ContainerExited && c.ExitCode == ExitKilled && c.Reason != ReasonOOMKilled && !c.Interrupted
 }
 
-// MayRun says whether the container runs, for all the runtime can tell: one that it lost track of may.
+// MayRun reports whether the container may be running, that is, its state is running or unknown.
 func (c *ContainerStatus) MayRun() bool {
 	return c.State == ContainerRunning || c.State == ContainerUnknown
 }
 
-// LinuxUser is the user a container's first process was started as.
+// LinuxUser is the user that a container's first process was started as.
 type LinuxUser struct {
 	UID                int64
 	GID                int64
 	SupplementalGroups []int64
 }
 
-// Newest returns the newest record of the named container, nil if there is none. The result is shared.
+// Newest returns the newest instance of the named container, or nil. The result must not be modified.
 func (p *PodStatus) Newest(name string) *ContainerStatus {
 	if p == nil {
 		return nil
@@ -146,7 +142,7 @@ func (p *PodStatus) Newest(name string) *ContainerStatus {
 	return nil
 }
 
-// Running returns the container records that are running, newest first. The records are shared.
+// Running returns the running containers, newest first. They must not be modified.
 func (p *PodStatus) Running() []*ContainerStatus {
 	if p == nil {
 		return nil
@@ -160,8 +156,7 @@ func (p *PodStatus) Running() []*ContainerStatus {
 	return out
 }
 
-// ExitHook returns the record of the container that runs the preStop hook of the named one after its end, nil if there is
-// none. The result is shared.
+// ExitHook returns the exit hook container of the named container, or nil. The result must not be modified.
 func (p *PodStatus) ExitHook(name string) *ContainerStatus {
 	if p == nil {
 		return nil
@@ -182,8 +177,8 @@ func (p *PodStatus) ReadySandbox() *SandboxStatus {
 	return &p.Sandboxes[0]
 }
 
-// RuntimeName is the scheme of container ids in the API and of the node's runtime version.
+// RuntimeName is the scheme of container IDs in pod statuses and of the Node's containerRuntimeVersion.
 const RuntimeName = "containerd"
 
-// APIContainerID returns a container's id as it stands in the status of its pod.
+// APIContainerID formats a container ID for a pod status.
 func APIContainerID(id string) string { return RuntimeName + "://" + id }

@@ -13,32 +13,32 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// OwnUsers says whether the pod asks for a user namespace of its own.
-func OwnUsers(pod *v1.Pod) bool { return !ptr.Deref(pod.Spec.HostUsers, true) }
+// UsesUserNamespace reports whether the pod requests its own user namespace (hostUsers: false).
+func UsesUserNamespace(pod *v1.Pod) bool { return !ptr.Deref(pod.Spec.HostUsers, true) }
 
-// UsersUnsupported is the error about a pod that asks for a user namespace which the runtime's handler cannot make.
-func UsersUnsupported(handler string) error {
+// UserNamespaceError returns the kubelet's error for a pod whose runtime handler does not support user namespaces.
+func UserNamespaceError(handler string) error {
 	if handler == "" {
 		return errors.New("can't set `spec.hostUsers: false`, runtime does not support user namespaces")
 	}
 	return fmt.Errorf("can't set `spec.hostUsers: false`, RuntimeClass handler %q does not support user namespaces", handler)
 }
 
-// userNamespace is the pod's own, in which users and groups alike stand for others of the host, or that of the host.
+// userNamespace returns the pod's user namespace options. UIDs and GIDs share one mapping.
 func userNamespace(pod *v1.Pod, ids *runtimeapi.IDMapping) (*runtimeapi.UserNamespace, error) {
 	switch {
-	case !OwnUsers(pod):
+	case !UsesUserNamespace(pod):
 		return &runtimeapi.UserNamespace{Mode: runtimeapi.NamespaceMode_NODE}, nil
 	case ids == nil:
-		return nil, UsersUnsupported("")
+		return nil, UserNamespaceError("")
 	}
 	return &runtimeapi.UserNamespace{
 		Mode: runtimeapi.NamespaceMode_POD, Uids: []*runtimeapi.IDMapping{ids}, Gids: []*runtimeapi.IDMapping{ids},
 	}, nil
 }
 
-// mapped returns copies of mounts in which files belong to the ids inside that they belong to on the host.
-func mapped(mounts []*runtimeapi.Mount, ids *runtimeapi.IDMapping) []*runtimeapi.Mount {
+// idMappedMounts returns ID-mapped copies of mounts, so that files have the same owner IDs in the container as on the host.
+func idMappedMounts(mounts []*runtimeapi.Mount, ids *runtimeapi.IDMapping) []*runtimeapi.Mount {
 	out := make([]*runtimeapi.Mount, 0, len(mounts))
 	for _, m := range mounts {
 		m = proto.CloneOf(m)

@@ -16,8 +16,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// SandboxFacts reads the status of a sandbox. IPs are what the runtime reports, primary first; none at all if one of
-// them cannot be read.
+// SandboxFacts converts a CRI sandbox status. IPs lists the primary IP first, and is empty if any reported IP is invalid.
 func SandboxFacts(s *runtimeapi.PodSandboxStatus) SandboxStatus {
 	return SandboxStatus{
 		ID:          s.GetId(),
@@ -30,7 +29,7 @@ func SandboxFacts(s *runtimeapi.PodSandboxStatus) SandboxStatus {
 	}
 }
 
-// ContainerFacts reads the status of a container. SandboxID stays empty, because only the runtime's lists tell it.
+// ContainerFacts converts a CRI container status. SandboxID is left empty, because only ListContainers reports it.
 func ContainerFacts(s *runtimeapi.ContainerStatus) ContainerStatus {
 	return ContainerStatus{
 		ID:                         s.GetId(),
@@ -58,7 +57,7 @@ func ContainerFacts(s *runtimeapi.ContainerStatus) ContainerStatus {
 	}
 }
 
-// StateOf translates the CRI's container state.
+// StateOf converts a CRI container state.
 func StateOf(s runtimeapi.ContainerState) ContainerState {
 	switch s {
 	case runtimeapi.ContainerState_CONTAINER_CREATED:
@@ -72,8 +71,8 @@ func StateOf(s runtimeapi.ContainerState) ContainerState {
 	}
 }
 
-// AssemblePodStatus makes one observation of a pod out of its parts. It sorts them, and takes the pod's IPs from the
-// newest sandbox if that is ready. The slices become part of the result.
+// AssemblePodStatus builds a PodStatus from sandbox and container statuses. It sorts both slices in place and retains them.
+// The pod IPs are taken from the newest sandbox if that sandbox is ready.
 func AssemblePodStatus(
 	uid types.UID, name, namespace string, sandboxes []SandboxStatus, containers []ContainerStatus, observed time.Time,
 ) *PodStatus {
@@ -95,7 +94,7 @@ func AssemblePodStatus(
 	return status
 }
 
-// partition puts aside the containers that run hooks.
+// partition separates the pod's containers from its exit hook containers.
 func partition(all []ContainerStatus) (containers, hooks []ContainerStatus) {
 	containers = slices.DeleteFunc(slices.Clone(all), func(c ContainerStatus) bool { return c.HookOf != "" })
 	if len(containers) == len(all) {
@@ -104,8 +103,8 @@ func partition(all []ContainerStatus) (containers, hooks []ContainerStatus) {
 	return containers, slices.DeleteFunc(all, func(c ContainerStatus) bool { return c.HookOf == "" })
 }
 
-// effectiveCreation returns when the container was created, which is never before its predecessors, that have lower restart
-// counts: the host's clock may have jumped back, and the runtime does not tell it of a container that it could not load.
+// effectiveCreation returns a container's creation time, adjusted to be later than that of instances with lower restart counts.
+// The host's clock may have jumped back, and the runtime reports no creation time for a container that it failed to load.
 func effectiveCreation(c *ContainerStatus, all []ContainerStatus) time.Time {
 	created := c.CreatedAt
 	for i := range all {
@@ -117,7 +116,7 @@ func effectiveCreation(c *ContainerStatus, all []ContainerStatus) time.Time {
 	return created
 }
 
-// hostTime converts the CRI's nanoseconds. Zero means "not yet" and becomes the zero time.
+// hostTime converts a CRI timestamp. Zero means unset and becomes the zero time.
 func hostTime(nanoseconds int64) time.Time {
 	if nanoseconds == 0 {
 		return time.Time{}
@@ -151,7 +150,7 @@ func restartCount(s *runtimeapi.ContainerStatus) int32 {
 	return int32(n)
 }
 
-// hookOf returns which container's hook this one runs, "" if it is an ordinary one.
+// hookOf returns the name of the container that an exit hook container belongs to, or "" for any other container.
 func hookOf(s *runtimeapi.ContainerStatus) string {
 	if s.GetLabels()[LabelContainerKind] != KindExitHook {
 		return ""
