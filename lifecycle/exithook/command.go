@@ -16,10 +16,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// errGone says that the pod has nothing left to run the hook in.
-var errGone = errors.New("the pod's sandbox is gone, so it cannot run")
+var errNoSandbox = errors.New("the pod has no ready sandbox to run the hook in")
 
-// runCommand runs an exec hook in a container of its own, from where the record of that one says.
+// runCommand runs an exec hook in a dedicated container, resuming from that container's current state.
 func (j *job) runCommand(ctx context.Context) (result, error) {
 	runner := j.Hook.Runner
 	if runner == nil {
@@ -30,25 +29,25 @@ func (j *job) runCommand(ctx context.Context) (result, error) {
 		runner = &cri.ContainerStatus{ID: id, State: cri.ContainerCreated}
 	}
 	if runner.State == cri.ContainerCreated {
-		if res, over, err := j.start(ctx, runner.ID); over || err != nil {
+		if res, done, err := j.start(ctx, runner.ID); done || err != nil {
 			return res, err
 		}
 	}
 	return j.wait(ctx, runner)
 }
 
-// create makes the container of the hook. Without an id there is none, and the rest says what becomes of the hook.
+// create creates the hook container. If id is empty, no container was created, and res and err are the job's result.
 func (j *job) create(ctx context.Context) (id string, res result, err error) {
 	sandbox := j.status.ReadySandbox()
 	if sandbox == nil {
-		return "", result{notBegun, errGone}, nil
+		return "", result{notStarted, errNoSandbox}, nil
 	}
 	cfg, sandboxCfg, err := j.opts.Configure(ctx, j.pod, j.status, j.Container, j.Record, j.Container.Lifecycle.PreStop.Exec.Command)
 	if err == nil {
 		err = ctx.Err()
 	}
 	if err == nil {
-		// It is not called off half way, so that whoever comes next sees what there is.
+		// Ignore cancellation, so that the next caller sees whether the container exists.
 		id, err = j.opts.Runtime.CreateContainer(context.WithoutCancel(ctx), sandbox.ID, cfg, sandboxCfg)
 	}
 	if err != nil {
@@ -58,86 +57,86 @@ func (j *job) create(ctx context.Context) (id string, res result, err error) {
 	return id, result{}, nil
 }
 
-// start starts the created container. The hook is over if that cannot be done.
-func (j *job) start(ctx context.Context, id string) (res result, over bool, err error) {
+// start starts the hook container. done is true if it cannot be started, and res is then the hook's final result.
+func (j *job) start(ctx context.Context, id string) (res result, done bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return result{}, false, err
 	}
 	err = j.opts.Runtime.StartContainer(context.WithoutCancel(ctx), id)
 	switch {
 	case err == nil:
-		j.tell()
+		j.announce()
 		return result{}, false, nil
 	case errdefs.IsUnavailable(err):
 		return result{}, false, err
 	}
-	// The runtime refuses to start what a call of an earlier process has started.
-	status, lookErr := j.opts.Runtime.ContainerStatus(ctx, id)
+	// The runtime rejects the call if a previous node process already started the container.
+	status, statusErr := j.opts.Runtime.ContainerStatus(ctx, id)
 	switch {
-	case lookErr != nil && !errdefs.IsNotFound(lookErr):
-		return result{}, false, lookErr
+	case statusErr != nil && !errdefs.IsNotFound(statusErr):
+		return result{}, false, statusErr
 	case status.GetStartedAt() != 0 && status.GetState() != runtimeapi.ContainerState_CONTAINER_CREATED:
 		return result{}, false, nil
 	default:
-		return result{notBegun, err}, true, nil
+		return result{notStarted, err}, true, nil
 	}
 }
 
-// wait returns when the container of the hook has ended, at the latest when its time is up: then it is killed.
+// wait blocks until the hook container exits, and kills it if the hook times out.
 func (j *job) wait(ctx context.Context, runner *cri.ContainerStatus) (result, error) {
-	timed, cancel := context.WithTimeout(ctx, j.leftOf(runner))
+	timed, cancel := context.WithTimeout(ctx, j.remainingFor(runner))
 	defer cancel()
 	begin, seen := j.opts.Clock.Now(), j.status
 	for {
 		switch runner.State {
 		case cri.ContainerExited:
-			return judge(runner), nil
+			return resultOf(runner), nil
 		case cri.ContainerUnknown:
-			return j.kill(ctx, runner.ID, result{failed, errors.New("the runtime lost its container")})
+			return j.kill(ctx, runner.ID, result{failed, errors.New("the hook container is in an unknown state")})
 		}
 		next, err := j.opts.Cache.GetOther(timed, j.pod.UID, seen)
-		if err == nil && next.ExitHook(j.Container.Name) == nil { // it may be from before the container was made
+		if err == nil && next.ExitHook(j.Container.Name) == nil { // this runtime status may predate the container's creation
 			next, err = j.opts.Cache.GetNewerThan(timed, j.pod.UID, begin)
 		}
 		switch {
 		case ctx.Err() != nil:
 			return result{}, ctx.Err()
 		case timed.Err() != nil:
-			return j.kill(ctx, runner.ID, result{timedOut, errTime})
+			return j.kill(ctx, runner.ID, result{timedOut, errTimeout})
 		case err != nil:
 			return result{}, err
 		}
 		seen, runner = next, next.ExitHook(j.Container.Name)
 		if runner == nil {
-			return result{failed, errors.New("its container was removed")}, nil
+			return result{failed, errors.New("the hook container was removed")}, nil
 		}
 	}
 }
 
-// leftOf is how long the hook may run from now: one that an earlier process began had its time counted from then.
-func (j *job) leftOf(runner *cri.ContainerStatus) time.Duration {
-	left := j.left()
+// remainingFor returns the hook's remaining time. A hook started by a previous node process is timed from its original start.
+func (j *job) remainingFor(runner *cri.ContainerStatus) time.Duration {
+	remaining := j.remaining()
 	if runner.StartedAt.IsZero() {
-		return left
+		return remaining
 	}
 	end := runner.StartedAt.Add(-j.opts.ClockOffset()).Add(max(podrules.GracePeriod(j.pod, podrules.MinHook), podrules.MinHook))
-	return max(min(left, end.Sub(j.opts.Clock.Now())), 0)
+	return max(min(remaining, end.Sub(j.opts.Clock.Now())), 0)
 }
 
 func (j *job) kill(ctx context.Context, id string, res result) (result, error) {
 	if err := j.opts.Runtime.StopContainer(ctx, id, 0); err != nil {
-		return result{}, fmt.Errorf("killing its container %q: %w", id, err)
+		return result{}, fmt.Errorf("killing hook container %q: %w", id, err)
 	}
 	return res, nil
 }
 
-func judge(runner *cri.ContainerStatus) result {
+func resultOf(runner *cri.ContainerStatus) result {
 	switch {
 	case runner.ExitCode == 0:
 		return result{outcome: succeeded}
 	case runner.StartedAt.IsZero():
-		return result{notBegun, fmt.Errorf("its container could not be started: %s", runner.Message)}
+		return result{notStarted, fmt.Errorf("the hook container failed to start: %s", runner.Message)}
 	default:
-		return result{failed, fmt.Errorf("it ended with exit code %d", runner.ExitCode)}
+		return result{failed, fmt.Errorf("the hook exited with code %d", runner.ExitCode)}
 	}
 }

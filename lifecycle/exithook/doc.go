@@ -1,23 +1,22 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package exithook runs the preStop hooks of containers that ended by themselves, for pods that ask for it with the
-// annotation tombolo.dev/prestop-on-exit. It comes between the end of the last regular container and the stop of the
-// sandbox, and takes from the pod's grace period.
+// Package exithook runs the preStop hooks of containers that exited on their own, for pods that opt in with the
+// tombolo.dev/prestop-on-exit annotation. The hooks run after the last regular container exits and before the sandbox is
+// stopped, and count against the pod's grace period.
 //
-// An exec hook runs in a fresh container in the pod's sandbox (cri.ContainerInput.ExitHook). The record of that container
-// is the database: its name can be given only once, so whatever was lost of a process, the next one finds
+// An exec hook runs in a new container in the pod's sandbox (cri.ContainerInput.ExitHook). The runtime allows that container's
+// name only once, so its state records the hook's progress across restarts of the node process:
 //
-//	no record ─► create ─► created ─► start ─► running ─► wait ─► exited: done, never again
+//	absent ─► create ─► created ─► start ─► running ─► wait ─► exited: done, never rerun
 //
-// An httpGet or sleep hook is run by the host, which keeps the record. A container whose ordinary hook was ever begun, which
-// the host knows too, gets no second one.
+// The host runs and records httpGet and sleep hooks. It also records whether a container's normal preStop hook was started, in
+// which case the exit hook is skipped.
 //
-// It must not know how a pod's phase is computed or how containers are stopped. What is due (Due) is computed from
-// a pod and an observation alone; the rest is effects.
+// This package must not know how a pod's phase is computed or how containers are stopped. Due is pure; Runner has the side effects.
 //
 // # Concurrency
 //
-// A Runner may be used by any number of goroutines for different pods, and by one at a time for each pod UID, as a pod worker
-// does. Run joins its goroutines. A cancelled ctx leaves hooks running for the next call to join.
+// A Runner is safe for concurrent use on different pods; calls for one pod UID must be sequential, as in a pod worker. Run waits
+// for its goroutines. Canceling ctx leaves hooks running, and the next call joins them.
 package exithook

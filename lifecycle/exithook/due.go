@@ -15,85 +15,81 @@ import (
 // Annotation opts a pod in when it is "true".
 const Annotation = "tombolo.dev/prestop-on-exit"
 
-// wanted says whether the pod asks for preStop hooks after a natural end.
-func wanted(pod *v1.Pod) bool { return pod.Annotations[Annotation] == "true" }
+func optedIn(pod *v1.Pod) bool { return pod.Annotations[Annotation] == "true" }
 
-// NeedsClock says whether hooks of the pod may be due, by when its containers ended on the host's clock. As long as a regular
-// container may run, none is. Sidecars and debug containers run until the hooks have ended.
+// NeedsClock reports whether exit hooks may be due, so that the host's clock offset is needed to interpret exit times. It is
+// false while a regular container may be running. Sidecars and ephemeral containers keep running until the hooks finish.
 func NeedsClock(pod *v1.Pod, status *cri.PodStatus) bool {
-	if !wanted(pod) || status == nil {
+	if !optedIn(pod) || status == nil {
 		return false
 	}
 	for i := range pod.Spec.Containers {
-		if record := status.Newest(pod.Spec.Containers[i].Name); record != nil && record.MayRun() {
+		if instance := status.Newest(pod.Spec.Containers[i].Name); instance != nil && instance.MayRun() {
 			return false
 		}
 	}
 	return true
 }
 
-// Input is what Due decides by.
+// Input is the input of Due.
 type Input struct {
 	Pod *v1.Pod
-	// Status is the observation with which the pod's end begins, or a later one.
+	// Status is the runtime status at the start of the pod's termination, or a later one.
 	Status *cri.PodStatus
-	// Completed says that this process saw that every regular container ended for good before anybody ended the pod.
+	// Completed is set if this process saw all regular containers finish before termination was requested.
 	Completed bool
-	// ClockOffset is how far the host's clock is ahead of ours.
+	// ClockOffset is how far the host's clock is ahead of the node's.
 	ClockOffset time.Duration
 }
 
-// Hook is one hook that is due.
+// Hook is an exit hook that is due.
 type Hook struct {
 	Container *v1.Container
-	// Record is that of the container that ended.
+	// Record is the runtime status of the exited container.
 	Record *cri.ContainerStatus
-	// Runner is the record of the container that runs an exec hook, nil if there is none yet.
+	// Runner is the runtime status of the container that runs an exec hook, or nil if it has not been created.
 	Runner *cri.ContainerStatus
 }
 
-// Due returns the hooks of the regular containers that have ended, if the pod completed by itself. Those that have run are
-// among them: their records say so. A sidecar runs until the pod's end and is stopped then with its hook like any other
-// container that runs.
+// Due returns the hooks of the exited regular containers if the pod completed on its own. The result includes hooks that already
+// ran; Runner detects those. Sidecars are excluded, because normal termination stops them and runs their preStop hooks.
 func Due(in Input) []Hook {
-	if !NeedsClock(in.Pod, in.Status) || !byItself(in) {
+	if !NeedsClock(in.Pod, in.Status) || !completedOnItsOwn(in) {
 		return nil
 	}
 	var due []Hook
 	for i := range in.Pod.Spec.Containers {
 		c := &in.Pod.Spec.Containers[i]
-		record := in.Status.Newest(c.Name)
-		if c.Lifecycle == nil || c.Lifecycle.PreStop == nil || !ran(record) {
+		instance := in.Status.Newest(c.Name)
+		if c.Lifecycle == nil || c.Lifecycle.PreStop == nil || !ran(instance) {
 			continue
 		}
-		due = append(due, Hook{Container: c, Record: record, Runner: in.Status.ExitHook(c.Name)})
+		due = append(due, Hook{Container: c, Record: instance, Runner: in.Status.ExitHook(c.Name)})
 	}
 	return due
 }
 
-// ran says whether the container ran and has ended. One that could not be started has nothing to clean up.
-func ran(record *cri.ContainerStatus) bool {
-	return record != nil && record.State == cri.ContainerExited && !record.StartedAt.IsZero()
+// ran reports whether the container started and exited. A container that failed to start has nothing to clean up.
+func ran(instance *cri.ContainerStatus) bool {
+	return instance != nil && instance.State == cri.ContainerExited && !instance.StartedAt.IsZero()
 }
 
-// byItself says whether a pod whose regular containers do not run completed by itself. What this process saw counts first. After
-// a restart of the process, a hook that was begun says that an earlier one saw it; and of a pod that is being deleted, that every
-// container had ended for good before the deletion was asked for. A pod that another writer failed, or that was stopped while it
-// ran, did not.
-func byItself(in Input) bool {
-	return in.Completed || len(in.Status.ExitHooks) > 0 || endedBeforeDeletion(in)
+// completedOnItsOwn reports whether the pod's regular containers finished without being stopped. Either this process saw that,
+// or an existing hook container proves that a previous process did, or all containers exited before the pod's deletion was
+// requested. A pod that another writer marked as Failed does not qualify.
+func completedOnItsOwn(in Input) bool {
+	return in.Completed || len(in.Status.ExitHooks) > 0 || exitedBeforeDeletion(in)
 }
 
-// endedBeforeDeletion compares the host's clock with the API server's, whose timestamps have whole seconds: in doubt the
-// deletion came first.
-func endedBeforeDeletion(in Input) bool {
+// exitedBeforeDeletion compares host timestamps with the API server's, which are truncated to seconds. In a tie the deletion wins.
+func exitedBeforeDeletion(in Input) bool {
 	pod := in.Pod
 	if pod.DeletionTimestamp == nil || podrules.Terminal(pod.Status.Phase) || !podrules.WorkEnded(pod, in.Status) {
 		return false
 	}
-	asked := pod.DeletionTimestamp.Add(-podrules.GracePeriod(pod, 0))
+	requested := pod.DeletionTimestamp.Add(-podrules.GracePeriod(pod, 0))
 	for i := range pod.Spec.Containers {
-		if !in.Status.Newest(pod.Spec.Containers[i].Name).FinishedAt.Add(-in.ClockOffset).Before(asked) {
+		if !in.Status.Newest(pod.Spec.Containers[i].Name).FinishedAt.Add(-in.ClockOffset).Before(requested) {
 			return false
 		}
 	}

@@ -145,10 +145,10 @@ func TestOnlyAPodThatEndedForGoodIsComplete(t *testing.T) {
 			pod, st := somePod(), allEnded()
 			tc.change(pod, st)
 			r := New(Options{})
-			if got := r.Complete(pod, st); got != tc.want || r.memory.completed(pod.UID) != tc.want {
-				t.Errorf("complete %t and remembered %t, want %t", got, r.memory.completed(pod.UID), tc.want)
+			if got := r.Complete(pod, st); got != tc.want || r.tracker.completed(pod.UID) != tc.want {
+				t.Errorf("complete %t and remembered %t, want %t", got, r.tracker.completed(pod.UID), tc.want)
 			}
-			if r.Forget(pod.UID); r.memory.completed(pod.UID) {
+			if r.Forget(pod.UID); r.tracker.completed(pod.UID) {
 				t.Error("not forgotten")
 			}
 		})

@@ -18,29 +18,29 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// maxFailures is how often it is tried to begin a hook before that is given up.
+// maxFailures is the number of attempts to start a hook.
 const maxFailures = 3
 
-// outcome is how a hook ended, as counted in the metric.
+// outcome is the value of the hook metric's outcome label.
 type outcome string
 
 const (
 	succeeded   outcome = "succeeded"
 	failed      outcome = "failed"
 	timedOut    outcome = "timed_out"
-	notBegun    outcome = "not_begun"
-	interrupted outcome = "interrupted" // an earlier run was cut short on the host; it is not begun again
-	cutShort    outcome = "cut_short"   // a pause that was longer than its time
-	ranBefore   outcome = "ran_before"  // the ordinary hook was begun while the container ran
+	notStarted  outcome = "not_begun"
+	interrupted outcome = "interrupted" // an earlier run was interrupted on the host and is not retried
+	cutShort    outcome = "cut_short"   // a sleep hook exceeded the grace period
+	ranBefore   outcome = "ran_before"  // the normal preStop hook was started while the container was running
 )
 
-// result is how a hook ended. An error says what the user shall know.
+// result is the outcome of a hook. A non-nil err is reported to the user in an event.
 type result struct {
 	outcome outcome
 	err     error
 }
 
-// job is one hook in one call of Run.
+// job runs one hook during one call to Run.
 type job struct {
 	*Runner
 	Hook
@@ -49,31 +49,31 @@ type job struct {
 	deadline time.Time
 }
 
-// run carries the hook to its end and tells of a failure once.
+// run runs the hook to completion and reports its result once.
 func (j *job) run(ctx context.Context) error {
 	res, err := j.perform(ctx)
 	if err != nil {
 		return fmt.Errorf("running the preStop hook of finished container %q: %w", j.Container.Name, err)
 	}
-	if !j.memory.end(j.pod.UID, j.Record.ID) {
+	if !j.tracker.markDone(j.pod.UID, j.Record.ID) {
 		return nil
 	}
 	j.hooks.WithLabelValues(string(res.outcome)).Inc()
 	if res.err != nil {
 		j.event(v1.EventTypeWarning, "FailedPreStopHook", fmt.Sprintf("preStop hook of finished container %s failed: %v", j.Container.Name, res.err))
 	}
-	j.log.Info("the preStop hook of a finished container ended", "pod", j.pod.Namespace+"/"+j.pod.Name, "uid", j.pod.UID,
+	j.log.Info("Finished preStop hook of exited container", "pod", j.pod.Namespace+"/"+j.pod.Name, "uid", j.pod.UID,
 		"container", j.Container.Name, "outcome", string(res.outcome), "error", res.err)
 	return nil
 }
 
 func (j *job) perform(ctx context.Context) (result, error) {
 	if j.Hook.Runner == nil {
-		begun, err := j.ordinaryHookBegun(ctx)
+		started, err := j.normalHookStarted(ctx)
 		if err != nil {
 			return j.retry(ctx, err)
 		}
-		if begun {
+		if started {
 			return result{outcome: ranBefore}, nil
 		}
 	}
@@ -83,11 +83,11 @@ func (j *job) perform(ctx context.Context) (result, error) {
 	return j.runOnHost(ctx)
 }
 
-// ordinaryHookBegun says whether the container's hook was begun while it ran, because somebody stopped it.
-func (j *job) ordinaryHookBegun(ctx context.Context) (bool, error) {
-	answer, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
+// normalHookStarted reports whether an attempt to stop the running container already started its preStop hook.
+func (j *job) normalHookStarted(ctx context.Context) (bool, error) {
+	callCtx, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
 	defer cancel()
-	_, err := j.opts.Hooks.RunHook(answer, host.HookRequest{
+	_, err := j.opts.Hooks.RunHook(callCtx, host.HookRequest{
 		PodUID: j.pod.UID, ContainerID: j.Record.ID, Kind: host.HookPreStop, JoinOnly: true,
 	})
 	if errdefs.IsNotFound(err) {
@@ -96,22 +96,22 @@ func (j *job) ordinaryHookBegun(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// runOnHost lets the host make a request or a pause.
+// runOnHost runs an httpGet or sleep hook on the host.
 func (j *job) runOnHost(ctx context.Context) (result, error) {
 	req, err := podrules.HookRequest(j.pod, j.Container, host.HookPreStopOnExit, j.Record.ID, j.opts.PodIP(j.pod, j.status))
 	if err != nil {
-		return result{notBegun, err}, nil
+		return result{notStarted, err}, nil
 	}
-	req.Timeout = j.left()
-	answer, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookAnswer)
+	req.Timeout = j.remaining()
+	callCtx, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookResponseTimeout)
 	defer cancel()
-	j.tell()
-	got, err := j.opts.Hooks.RunHook(answer, req)
+	j.announce()
+	got, err := j.opts.Hooks.RunHook(callCtx, req)
 	switch {
 	case err == nil:
 		return classify(req, got), nil
-	case ctx.Err() == nil && answer.Err() != nil:
-		return result{timedOut, errors.New("the host did not say in time how it ended")}, nil
+	case ctx.Err() == nil && callCtx.Err() != nil:
+		return result{timedOut, errors.New("timed out waiting for the hook result from the host")}, nil
 	default:
 		return j.retry(ctx, err)
 	}
@@ -121,37 +121,38 @@ func classify(req host.HookRequest, r *host.HookResult) result {
 	switch {
 	case r.Interrupted:
 		return result{outcome: interrupted}
-	case r.TimedOut && req.Sleep != nil: // it is there to pass time, and all there was has passed
+	case r.TimedOut && req.Sleep != nil: // a sleep that uses up the grace period is not a failure
 		return result{outcome: cutShort}
 	case r.TimedOut:
-		return result{timedOut, errTime}
+		return result{timedOut, errTimeout}
 	case r.ExitCode != 0:
-		return result{failed, errors.New("the request could not be made")}
+		return result{failed, errors.New("the HTTP request failed")}
 	default:
 		return result{outcome: succeeded}
 	}
 }
 
-var errTime = errors.New("it was ended when its time was up")
+var errTimeout = errors.New("the hook timed out and was killed")
 
-// retry is for a call that failed: it is made again with a new observation, unless it was refused too often or the hook's
-// time is up. A host that does not answer, and a ctx that ended, say nothing about the hook.
+// retry handles a failed call. It returns err, so that the caller retries with a fresh runtime status, until maxFailures or the
+// deadline is reached. Cancellation and an unreachable host do not count as failures.
 func (j *job) retry(ctx context.Context, err error) (result, error) {
 	if ctx.Err() != nil || errdefs.IsUnavailable(err) {
 		return result{}, err
 	}
-	if j.memory.fail(j.pod.UID, j.Record.ID) < maxFailures && j.opts.Clock.Now().Before(j.deadline) {
+	if j.tracker.fail(j.pod.UID, j.Record.ID) < maxFailures && j.opts.Clock.Now().Before(j.deadline) {
 		return result{}, err
 	}
-	return result{notBegun, err}, nil
+	return result{notStarted, err}, nil
 }
 
-// left is how long the hook may run from now.
-func (j *job) left() time.Duration { return max(j.deadline.Sub(j.opts.Clock.Now()), podrules.MinHook) }
+func (j *job) remaining() time.Duration {
+	return max(j.deadline.Sub(j.opts.Clock.Now()), podrules.MinHook)
+}
 
-// tell tells the user, once, that the hook runs.
-func (j *job) tell() {
-	if j.memory.tell(j.pod.UID, j.Record.ID) {
+// announce records the PreStopOnExit event once per hook.
+func (j *job) announce() {
+	if j.tracker.announce(j.pod.UID, j.Record.ID) {
 		j.event(v1.EventTypeNormal, "PreStopOnExit", "Running preStop hook of finished container "+j.Container.Name)
 	}
 }

@@ -22,59 +22,59 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Runtime runs the containers of hooks. Each method has a deadline of its own and returns errors of the classes of
-// github.com/containerd/errdefs; after Unavailable the effect is unknown and is looked for.
+// Runtime runs hook containers. Each method applies its own timeout and returns github.com/containerd/errdefs error classes.
+// After Unavailable the call's effect is unknown, and the Runner checks the runtime's state.
 type Runtime interface {
-	// CreateContainer makes a container. A second one of the same pod, name and attempt is refused.
+	// CreateContainer creates a container. It rejects a duplicate for the same pod, name and attempt.
 	CreateContainer(ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (id string, err error)
-	// StartContainer starts a created container and refuses any other.
+	// StartContainer starts a container. It fails unless the container is in the created state.
 	StartContainer(ctx context.Context, id string) error
-	// StopContainer with no grace kills the container. It is idempotent.
+	// StopContainer kills the container if grace is zero. It is idempotent.
 	StopContainer(ctx context.Context, id string, grace time.Duration) error
-	// ContainerStatus is NotFound for a container that does not exist.
+	// ContainerStatus returns NotFound if the container does not exist.
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
-// Cache tells what runs.
+// Cache is the PLEG's cache of pod runtime statuses.
 type Cache interface {
-	// RequestRelist asks for a new observation of the pod.
+	// RequestRelist requests a relist of the pod.
 	RequestRelist(uid types.UID)
-	// GetNewerThan blocks until there is an observation that was begun after t.
+	// GetNewerThan blocks until it has a status from a relist that started after t.
 	GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error)
-	// GetOther blocks until there is another observation than seen.
+	// GetOther blocks until it has a status other than seen.
 	GetOther(ctx context.Context, uid types.UID, seen *cri.PodStatus) (*cri.PodStatus, error)
 }
 
-// Configure returns what the container is made of that runs command after the end of c, whose record is given, and the
-// configuration of the pod's newest sandbox. An error is about the pod, or Unavailable. It is idempotent.
+// Configure returns the config of a container that runs command after c (whose runtime status is record) has exited, and the
+// config of the pod's newest sandbox. It is idempotent. An error is either a problem with the pod or Unavailable.
 type Configure func(
 	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, record *cri.ContainerStatus, command []string,
 ) (*runtimeapi.ContainerConfig, *runtimeapi.PodSandboxConfig, error)
 
 var _ Runtime = (*cri.Client)(nil)
 
-// Options configure New. All fields are required but ClockOffset, Logger and Registerer.
+// Options configure New. All fields are required except ClockOffset, Logger and Registerer.
 type Options struct {
 	Runtime   Runtime
 	Hooks     host.HookRunner
 	Cache     Cache
 	Configure Configure
-	// PodIP returns where an httpGet hook goes that names no host, "" if it is not known.
+	// PodIP returns the target of an httpGet hook that does not set host, or "" if it is unknown.
 	PodIP    func(*v1.Pod, *cri.PodStatus) string
 	Clock    clock.Clock
 	Recorder record.EventRecorder
-	// ClockOffset returns how far the host's clock is ahead of ours; without it the clocks are taken for equal.
+	// ClockOffset returns how far the host's clock is ahead of the node's. If nil, the offset is zero.
 	ClockOffset func() time.Duration
 	Logger      *slog.Logger
 	Registerer  prometheus.Registerer
 }
 
-// Runner runs hooks of containers that ended by themselves.
+// Runner runs the preStop hooks of containers that exited on their own.
 type Runner struct {
-	opts   Options
-	log    *slog.Logger
-	hooks  *prometheus.CounterVec
-	memory *memory
+	opts    Options
+	log     *slog.Logger
+	hooks   *prometheus.CounterVec
+	tracker *tracker
 }
 
 // New returns a Runner.
@@ -85,33 +85,32 @@ func New(o Options) *Runner {
 	if o.ClockOffset == nil {
 		o.ClockOffset = func() time.Duration { return 0 }
 	}
-	return &Runner{opts: o, log: o.Logger, hooks: newHookCounter(o.Registerer), memory: newMemory()}
+	return &Runner{opts: o, log: o.Logger, hooks: newHookCounter(o.Registerer), tracker: newTracker()}
 }
 
-// Complete says whether the pod, which nobody has ended, has completed by itself and is to be ended with its hooks, and
-// notes that: from then on it counts, whatever becomes of the pod. It is false for pods that ask for no such hooks.
+// Complete reports whether an opted-in pod that is not terminating has completed on its own and must be terminated with its exit
+// hooks. The Runner remembers a true result, so a later deletion or failure of the pod does not cancel the hooks.
 func (r *Runner) Complete(pod *v1.Pod, status *cri.PodStatus) bool {
-	if !wanted(pod) || podrules.Terminal(pod.Status.Phase) || !podrules.WorkEnded(pod, status) {
+	if !optedIn(pod) || podrules.Terminal(pod.Status.Phase) || !podrules.WorkEnded(pod, status) {
 		return false
 	}
-	r.memory.complete(pod.UID)
+	r.tracker.complete(pod.UID)
 	return true
 }
 
-// Completed says whether Complete was true of the pod, in this process or, as a hook that was begun or the API tells, in one before it.
+// Completed reports whether Complete returned true for the pod, in this process or (as a hook container proves) in a previous one.
 func (r *Runner) Completed(pod *v1.Pod, status *cri.PodStatus) bool {
-	return r.memory.completed(pod.UID) || wanted(pod) && status != nil && len(status.ExitHooks) > 0
+	return r.tracker.completed(pod.UID) || optedIn(pod) && status != nil && len(status.ExitHooks) > 0
 }
 
-// Forget drops what is remembered of a pod that is finished.
-func (r *Runner) Forget(uid types.UID) { r.memory.forget(uid) }
+// Forget drops the cached state of a finished pod.
+func (r *Runner) Forget(uid types.UID) { r.tracker.forget(uid) }
 
-// Run runs the hooks that are due, all at once, and returns the newest observation when they have ended: by themselves, or
-// killed when their time was up. How they end does not stand in the way of the pod's end, so the error is that of ctx, or
-// says that something is to be tried again with a new observation.
+// Run runs the due hooks in parallel, killing those that time out, and then returns the latest runtime status. A hook failure
+// does not block termination. An error is the context's, or means that the caller must retry with a fresh runtime status.
 func (r *Runner) Run(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, deadline time.Time) (*cri.PodStatus, error) {
 	due := Due(Input{
-		Pod: pod, Status: status, Completed: r.memory.completed(pod.UID), ClockOffset: r.opts.ClockOffset(),
+		Pod: pod, Status: status, Completed: r.tracker.completed(pod.UID), ClockOffset: r.opts.ClockOffset(),
 	})
 	var (
 		wg    sync.WaitGroup
@@ -119,7 +118,7 @@ func (r *Runner) Run(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, de
 		acted bool
 	)
 	for i, hook := range due {
-		if r.memory.ended(pod.UID, hook.Record.ID) {
+		if r.tracker.isDone(pod.UID, hook.Record.ID) {
 			continue
 		}
 		acted = true

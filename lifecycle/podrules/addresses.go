@@ -9,8 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// PodIPs returns the pod's addresses, at most one of each family and the one of the host's primary family first: those that
-// the runtime gave its sandbox or, on the host's network, the host's.
+// PodIPs returns the sandbox's IPs, or the host's for a hostNetwork pod: at most one per family, the host's primary family first.
 func PodIPs(pod *v1.Pod, sandbox, host []string) []string {
 	from := sandbox
 	if pod.Spec.HostNetwork {
@@ -34,8 +33,7 @@ func PodIPs(pod *v1.Pod, sandbox, host []string) []string {
 	return append(primary, other...)
 }
 
-// PodIP returns the address at which a pod is asked, the first of PodIPs, "" if it is not known. Before the addresses of the host
-// are known, that of a pod on its network is the one that the API shows.
+// PodIP returns the first of PodIPs, or "" if it is unknown. Until the host's IPs are known, a hostNetwork pod uses status.podIP.
 func PodIP(pod *v1.Pod, sandbox, host []string) string {
 	if ips := PodIPs(pod, sandbox, host); len(ips) > 0 {
 		return ips[0]

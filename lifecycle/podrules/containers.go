@@ -9,10 +9,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// ContainerKind tells the kinds of a pod's containers apart.
+// ContainerKind is the role of a container in its pod.
 type ContainerKind int
 
-// The kinds of containers. NoContainer is that of a name the pod's spec does not have.
+// Container kinds. NoContainer is the kind of a name that is not in the pod spec.
 const (
 	NoContainer ContainerKind = iota
 	InitContainer
@@ -21,8 +21,8 @@ const (
 	EphemeralContainer
 )
 
-// Containers walks through all containers of the pod: init containers (sidecars among them), regular ones, ephemeral ones,
-// each in the order of the spec. The containers are the pod's own.
+// Containers iterates over the pod's init (including sidecar), regular and ephemeral containers, in that order and each in spec
+// order. The pointers refer into the pod.
 func Containers(pod *v1.Pod) iter.Seq2[ContainerKind, *v1.Container] {
 	return func(yield func(ContainerKind, *v1.Container) bool) {
 		for i := range pod.Spec.InitContainers {
@@ -47,7 +47,7 @@ func Containers(pod *v1.Pod) iter.Seq2[ContainerKind, *v1.Container] {
 	}
 }
 
-// Find returns the named container of the pod and its kind, nil and NoContainer if there is none.
+// Find returns the named container and its kind, or nil and NoContainer.
 func Find(pod *v1.Pod, name string) (*v1.Container, ContainerKind) {
 	for kind, c := range Containers(pod) {
 		if c.Name == name {
@@ -57,7 +57,7 @@ func Find(pod *v1.Pod, name string) (*v1.Container, ContainerKind) {
 	return nil, NoContainer
 }
 
-// AsContainer returns the ephemeral container as an ordinary one. It is the same memory.
+// AsContainer converts an ephemeral container to a *v1.Container without copying it.
 func AsContainer(ec *v1.EphemeralContainer) *v1.Container {
 	return (*v1.Container)(&ec.EphemeralContainerCommon)
 }

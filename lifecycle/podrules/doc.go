@@ -1,14 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podrules holds the small questions about a pod that several parts of the engine ask and must answer alike:
-// which containers it has, may an ended one start again, does the pod need a new sandbox, had it got past its init
-// containers, is its phase final, how long is its grace period, what is the host asked to do for a hook or a probe. What a
-// pod does (package podsync) and what is said of it (package status) differ as soon as one of these has two answers.
+// Package podrules holds the pod predicates that several lifecycle packages must evaluate identically: container kinds, restart
+// policy, whether a new sandbox is needed, init progress, terminal phases, grace periods, and the host requests for hooks and
+// probes. Sharing them keeps a pod's behavior (package podsync) consistent with its reported status (package status).
 //
-// It must not know who asks, or anything but a pod, one observation of it in the runtime, and what the host can be asked.
+// This package must not know its callers. It depends only on a pod, its runtime status and the host's request types.
 //
 // # Concurrency
 //
-// Every function is pure. None keeps or changes its arguments.
+// All functions are pure and neither retain nor modify their arguments.
 package podrules

@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	// MinHook is the least time a preStop hook gets, however late it is begun: one that could not be begun inside the
-	// budget, because the link was down, still runs. It is the kubelet's minimum grace period of a pod.
+	// MinHook is the minimum timeout of a preStop hook, so that a hook delayed past the grace period by a link outage still
+	// runs. It equals the kubelet's minimum pod grace period.
 	MinHook = time.Second
-	// HookAnswer is how long the host may take, after a hook's time is up, to end it and to say so.
-	HookAnswer = 5 * time.Second
+	// HookResponseTimeout is how long the host may take after a hook's timeout to kill the hook and respond.
+	HookResponseTimeout = 5 * time.Second
 )
 
-// HookRequest returns what the host shall do for the container's hook of that kind, which is one of package host and which
-// the container must have. It has no timeout. An error says why the hook cannot be run at all.
+// HookRequest builds the host request, without a timeout, for the container's hook. kind is one of the host.Hook* constants, and
+// the container must define that hook. An error means that the hook cannot be run.
 func HookRequest(pod *v1.Pod, container *v1.Container, kind, containerID, podIP string) (host.HookRequest, error) {
 	handler, field := container.Lifecycle.PreStop, "lifecycle.preStop"
 	if kind == host.HookPostStart {
@@ -40,12 +40,12 @@ func HookRequest(pod *v1.Pod, container *v1.Container, kind, containerID, podIP 
 	case handler.Sleep != nil:
 		req.Sleep = new(Seconds(handler.Sleep.Seconds))
 	default:
-		return req, fmt.Errorf("%s names no handler that can be run: use exec, httpGet or sleep", field)
+		return req, fmt.Errorf("%s has no supported handler: use exec, httpGet or sleep", field)
 	}
 	return req, nil
 }
 
-// HTTPFallback returns reason and message of the event that a hook's HTTPS request was answered in plain HTTP.
+// HTTPFallback returns the event reason and message for an HTTPS hook that fell back to plain HTTP.
 func HTTPFallback(req *host.HTTPRequest) (reason, message string) {
 	return "LifecycleHTTPFallback", fmt.Sprintf(
 		"request to HTTPS lifecycle hook %s got HTTP response, retry with HTTP succeeded", req.Host)

@@ -19,23 +19,21 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// What servers see as the client's name. Programs and their logs tell probes from users by it.
+// The kubelet's User-Agent values. Applications and their logs use them to distinguish probes from user traffic.
 const (
 	probeUserAgent = "kube-probe/1.37"
 	hookUserAgent  = "kube-lifecycle/1.37"
 )
 
-// errNoPodIP says that there is no address to go to yet.
-var errNoPodIP = errors.New("the pod has no IP address and the action names no host")
+var errNoPodIP = errors.New("the pod has no IP address and the action does not set host")
 
-// hookHTTPRequest returns the request of a hook as the kubelet would make it. An error names the field to mend and is of
-// class InvalidArgument, unless it says that the pod has no address.
+// hookHTTPRequest builds the request of an httpGet hook as the kubelet does. Errors are as for ProbeHTTPRequest.
 func hookHTTPRequest(pod *v1.Pod, container *v1.Container, action *v1.HTTPGetAction, podIP string) (*host.HTTPRequest, error) {
 	return httpRequest(pod, container, action, podIP, hookUserAgent)
 }
 
-// ProbeHTTPRequest returns the request of a probe, which may ask for HTTP/2, unlike that of a hook. Errors are those of
-// hookHTTPRequest.
+// ProbeHTTPRequest builds the request of an httpGet probe, which unlike a hook may use HTTP/2. An error names the field to fix
+// and is InvalidArgument, unless the cause is that the pod has no IP address yet.
 func ProbeHTTPRequest(pod *v1.Pod, container *v1.Container, action *v1.HTTPGetAction, podIP string) (*host.HTTPRequest, error) {
 	req, err := httpRequest(pod, container, action, podIP, probeUserAgent)
 	if err == nil && action.Protocol != nil && *action.Protocol == v1.HTTPProtocolHTTP2 && req.Scheme == "http" {
@@ -44,20 +42,20 @@ func ProbeHTTPRequest(pod *v1.Pod, container *v1.Container, action *v1.HTTPGetAc
 	return req, err
 }
 
-// ProbeTCPRequest returns the connection that a probe tries. Errors are those of hookHTTPRequest.
+// ProbeTCPRequest builds the request of a tcpSocket probe. Errors are as for ProbeHTTPRequest.
 func ProbeTCPRequest(pod *v1.Pod, container *v1.Container, action *v1.TCPSocketAction, podIP string) (*host.TCPRequest, error) {
 	address, port, err := target(container, action.Host, action.Port, podIP)
 	if err != nil {
-		return nil, inAction(pod, container, "tcpSocket", err)
+		return nil, actionError(pod, container, "tcpSocket", err)
 	}
 	return &host.TCPRequest{Host: address, Port: port}, nil
 }
 
-// ProbeGRPCRequest returns the question of a probe to a gRPC health service. Errors are those of hookHTTPRequest.
+// ProbeGRPCRequest builds the health check request of a grpc probe. Errors are as for ProbeHTTPRequest.
 func ProbeGRPCRequest(pod *v1.Pod, container *v1.Container, action *v1.GRPCAction, podIP string) (*host.GRPCRequest, error) {
 	address, port, err := target(container, "", intstr.FromInt32(action.Port), podIP)
 	if err != nil {
-		return nil, inAction(pod, container, "grpc", err)
+		return nil, actionError(pod, container, "grpc", err)
 	}
 	req := &host.GRPCRequest{
 		Host: address, Port: port, UserAgent: probeUserAgent, TLS: action.Mode != nil && *action.Mode == v1.GRPCProbeModeTLS,
@@ -73,7 +71,7 @@ func httpRequest(
 ) (*host.HTTPRequest, error) {
 	address, port, err := target(container, action.Host, action.Port, podIP)
 	if err != nil {
-		return nil, inAction(pod, container, "httpGet", err)
+		return nil, actionError(pod, container, "httpGet", err)
 	}
 	return &host.HTTPRequest{
 		Scheme: cmp.Or(strings.ToLower(string(action.Scheme)), "http"), Host: address, Port: port, Path: action.Path,
@@ -81,8 +79,8 @@ func httpRequest(
 	}, nil
 }
 
-// headers returns the given headers, in their order and as often as they are given, and behind them the defaults of those
-// that are not. A first Accept that is empty asks for a request without any.
+// headers returns the given headers, preserving order and duplicates, followed by defaults for User-Agent and Accept if they are
+// missing. If the first Accept header is empty, all Accept headers are dropped.
 func headers(given []v1.HTTPHeader, userAgent string) []host.Header {
 	out := make([]host.Header, 0, len(given)+2)
 	for _, h := range given {
@@ -103,7 +101,7 @@ func headers(given []v1.HTTPHeader, userAgent string) []host.Header {
 	return out
 }
 
-// target returns where an action goes.
+// target resolves the address and port of a probe or hook action.
 func target(container *v1.Container, address string, port intstr.IntOrString, podIP string) (string, int32, error) {
 	number, err := portNumber(container, port)
 	if err != nil {
@@ -116,7 +114,7 @@ func target(container *v1.Container, address string, port intstr.IntOrString, po
 	return address, number, nil
 }
 
-// portNumber resolves a port. A text is the name of one of the container's ports or else a number.
+// portNumber resolves a port. A string is looked up among the container's port names first, then parsed as a number.
 func portNumber(container *v1.Container, port intstr.IntOrString) (int32, error) {
 	number := int64(port.IntVal)
 	if port.Type == intstr.String {
@@ -137,6 +135,6 @@ func portNumber(container *v1.Container, port intstr.IntOrString) (int32, error)
 	return int32(number), nil
 }
 
-func inAction(pod *v1.Pod, container *v1.Container, field string, err error) error {
+func actionError(pod *v1.Pod, container *v1.Container, field string, err error) error {
 	return fmt.Errorf("%s of container %q in pod \"%s/%s\": %w", field, container.Name, pod.Namespace, pod.Name, err)
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/component-helpers/resource"
 )
 
-// Limited says whether the pod as a whole has a limit of a resource: its own, or those of all its containers.
+// Limited reports whether the pod has a pod-level limit for the resource, or all its init and regular containers have a limit.
 func Limited(pod *v1.Pod, name v1.ResourceName) bool {
 	if resource.IsPodLevelLimitsSet(pod) {
 		if own := pod.Spec.Resources.Limits[name]; !own.IsZero() {

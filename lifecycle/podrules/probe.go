@@ -3,28 +3,27 @@
 
 package podrules
 
-// ProbeKind is one of the three kinds of probes.
+// ProbeKind is the type of a probe: startup, liveness or readiness.
 type ProbeKind string
 
-// The kinds of probes, named as in the kubelet's metrics.
+// Probe kinds, named as in the kubelet's metrics.
 const (
 	StartupProbe   ProbeKind = "Startup"
 	LivenessProbe  ProbeKind = "Liveness"
 	ReadinessProbe ProbeKind = "Readiness"
 )
 
-// ProbeResult is what the tries of one probe add up to.
+// ProbeResult is the result of a probe after its success and failure thresholds are applied.
 type ProbeResult int
 
-// The results of a probe. Unknown is that of a container that has not been probed often enough yet.
+// Probe results. ProbeUnknown means that the probe has not reached either threshold yet.
 const (
 	ProbeUnknown ProbeResult = iota
 	ProbeSucceeded
 	ProbeFailed
 )
 
-// ProbeResults tells what the probes say of containers. It is asked with the id of the container, so that what one
-// container did is never held against the next of its name. Nothing in it blocks.
+// ProbeResults provides probe results by container ID, so that one instance's result never affects the next. It must not block.
 type ProbeResults interface {
 	ProbeResult(kind ProbeKind, containerID string) ProbeResult
 }

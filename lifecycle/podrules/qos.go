@@ -8,8 +8,7 @@ import (
 	"k8s.io/component-helpers/resource"
 )
 
-// QOSClass returns the quality of service class of a pod: the one in its status, which the API server sets at creation
-// and which never changes, else the one that follows from its resources.
+// QOSClass returns the immutable QoS class that the API server set in the pod's status, or computes it if that is unset.
 func QOSClass(pod *v1.Pod) v1.PodQOSClass {
 	if pod.Status.QOSClass != "" {
 		return pod.Status.QOSClass
@@ -26,7 +25,7 @@ func QOSClass(pod *v1.Pod) v1.PodQOSClass {
 	return joinClasses(class, "")
 }
 
-// requirementsClass is the class of one set of requirements: CPU and memory count, other resources do not.
+// requirementsClass returns the QoS class of one set of requirements. Only CPU and memory count.
 func requirementsClass(r *v1.ResourceRequirements) v1.PodQOSClass {
 	var class v1.PodQOSClass
 	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
@@ -43,8 +42,7 @@ func requirementsClass(r *v1.ResourceRequirements) v1.PodQOSClass {
 	return class
 }
 
-// joinClasses returns the class of parts of two classes: different ones make Burstable. "" is the class of nothing;
-// nothing at all is BestEffort.
+// joinClasses combines two QoS classes; different classes give Burstable. "" is neutral, and two empty classes give BestEffort.
 func joinClasses(a, b v1.PodQOSClass) v1.PodQOSClass {
 	switch {
 	case a == "" && b == "":

@@ -11,15 +11,15 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// IsSidecar says whether an init container is restartable: it runs beside the regular containers until they are done.
+// IsSidecar reports whether an init container is a sidecar (restartPolicy: Always).
 func IsSidecar(initContainer *v1.Container) bool {
 	return initContainer.RestartPolicy != nil && *initContainer.RestartPolicy == v1.ContainerRestartPolicyAlways
 }
 
-// Restartable says whether the pod's policies let the container start again after it ended with the exit code. The
-// container's own rules are asked first, then its own policy, then the pod's.
+// Restartable reports whether the container restarts after exiting with exitCode. Its restartPolicyRules take precedence over
+// its restartPolicy, which takes precedence over the pod's.
 func Restartable(pod *v1.Pod, container *v1.Container, exitCode int32) bool {
-	if asksForRestart(matchedRule(container, exitCode)) {
+	if requestsRestart(matchedRule(container, exitCode)) {
 		return true
 	}
 	if container.RestartPolicy != nil {
@@ -42,7 +42,7 @@ func Restartable(pod *v1.Pod, container *v1.Container, exitCode int32) bool {
 	}
 }
 
-// WorkEnded says whether every regular container has ended for good.
+// WorkEnded reports whether every regular container has exited and will not restart.
 func WorkEnded(pod *v1.Pod, status *cri.PodStatus) bool {
 	for i := range pod.Spec.Containers {
 		c := &pod.Spec.Containers[i]
@@ -54,8 +54,8 @@ func WorkEnded(pod *v1.Pod, status *cri.PodStatus) bool {
 	return true
 }
 
-// MayRetry says whether a container that was killed or got lost, so that its exit code means nothing, may start again:
-// its own policy, else the pod's, is not Never.
+// MayRetry reports whether a container without a meaningful exit code (killed, or in the unknown state) may restart: its
+// restartPolicy, or the pod's if it has none, is not Never.
 func MayRetry(pod *v1.Pod, container *v1.Container) bool {
 	if container.RestartPolicy != nil {
 		return *container.RestartPolicy != v1.ContainerRestartPolicyNever
@@ -63,14 +63,13 @@ func MayRetry(pod *v1.Pod, container *v1.Container) bool {
 	return pod.Spec.RestartPolicy != v1.RestartPolicyNever
 }
 
-// InitRestartable says whether a regular init container that failed (InitFailed) may start again: its rules are asked
-// for its exit code, then the policies.
-func InitRestartable(pod *v1.Pod, container *v1.Container, record *cri.ContainerStatus) bool {
-	return asksForRestart(matchedRule(container, record.ExitCode)) || MayRetry(pod, container)
+// InitRestartable reports whether restart rules or policies let a failed non-sidecar init container (see InitFailed) restart.
+func InitRestartable(pod *v1.Pod, container *v1.Container, instance *cri.ContainerStatus) bool {
+	return requestsRestart(matchedRule(container, instance.ExitCode)) || MayRetry(pod, container)
 }
 
-// ShouldRestart says whether the container must be started in the next sync, given its newest record (nil if it has
-// none). A pod that is being deleted starts nothing.
+// ShouldRestart reports whether the next sync must start the container, given its newest instance (nil for none). It is always
+// false for a pod that is being deleted.
 func ShouldRestart(pod *v1.Pod, container *v1.Container, newest *cri.ContainerStatus) bool {
 	if pod.DeletionTimestamp != nil {
 		return false
@@ -88,14 +87,12 @@ func ShouldRestart(pod *v1.Pod, container *v1.Container, newest *cri.ContainerSt
 	}
 }
 
-// InitFailed says whether an ended regular init container failed. One that the kernel killed for want of memory failed
-// whatever its exit code.
-func InitFailed(record *cri.ContainerStatus) bool {
-	return record.ExitCode != 0 || record.Reason == cri.ReasonOOMKilled
+// InitFailed reports whether an exited non-sidecar init container failed. An OOM kill is a failure regardless of the exit code.
+func InitFailed(instance *cri.ContainerStatus) bool {
+	return instance.ExitCode != 0 || instance.Reason == cri.ReasonOOMKilled
 }
 
-// matchedRule returns the first of the container's restart rules that matches the exit code, nil if there is none. Rules
-// of a container without a restart policy of its own are not asked.
+// matchedRule returns the first restart rule that matches exitCode, or nil. Rules apply only if the container sets restartPolicy.
 func matchedRule(c *v1.Container, exitCode int32) *v1.ContainerRestartRule {
 	if c.RestartPolicy == nil {
 		return nil
@@ -114,8 +111,8 @@ func matchedRule(c *v1.Container, exitCode int32) *v1.ContainerRestartRule {
 	return nil
 }
 
-// asksForRestart says whether the rule, which may be nil, is one of the known actions: both restart the container.
-func asksForRestart(rule *v1.ContainerRestartRule) bool {
+// requestsRestart reports whether the rule, which may be nil, has one of the two actions that restart the container.
+func requestsRestart(rule *v1.ContainerRestartRule) bool {
 	return rule != nil && (rule.Action == v1.ContainerRestartRuleActionRestart ||
 		rule.Action == v1.ContainerRestartRuleActionRestartAllContainers)
 }

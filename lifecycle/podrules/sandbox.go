@@ -9,7 +9,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Why a pod needs a new sandbox. They are the kubelet's messages of the condition PodReadyToStartContainers.
+// Reasons for a new sandbox, worded as the kubelet's messages for the PodReadyToStartContainers condition.
 const (
 	messageNoSandbox         = "no pod sandbox exists"
 	messageSeveralSandboxes  = "multiple pod sandboxes are ready and need to be reconciled"
@@ -18,18 +18,18 @@ const (
 	messageSandboxHasNoPodIP = "pod sandbox has no IP address"
 )
 
-// SandboxNeed says whether a pod needs a new sandbox.
+// SandboxNeed describes whether a pod needs a new sandbox.
 type SandboxNeed struct {
-	// New is set when a new sandbox is needed; Message then tells why.
+	// New is set if a new sandbox is needed. Message then gives the reason.
 	New     bool
 	Message string
-	// Attempt is the attempt number of the sandbox to make, or that of the present one if it will do.
+	// Attempt is the attempt number of the sandbox to create, or of the current one if it is usable.
 	Attempt uint32
-	// SandboxID is the newest sandbox, "" if the pod has none.
+	// SandboxID is the ID of the newest sandbox, or "" if the pod has none.
 	SandboxID string
 }
 
-// SandboxNeedOf compares the pod with its sandboxes in the runtime. A nil status is one without sandboxes.
+// SandboxNeedOf compares the pod spec with its sandboxes, like the kubelet's PodSandboxChanged. A nil status has no sandboxes.
 func SandboxNeedOf(pod *v1.Pod, status *cri.PodStatus) SandboxNeed {
 	if status == nil || len(status.Sandboxes) == 0 {
 		return SandboxNeed{New: true, Message: messageNoSandbox}
@@ -51,28 +51,26 @@ func SandboxNeedOf(pod *v1.Pod, status *cri.PodStatus) SandboxNeed {
 	return need
 }
 
-// PastInit says whether the pod's initialisation is over in the ready sandbox: any regular container has a record in
-// it. Without a ready sandbox there is nothing to be past.
+// PastInit reports whether the pod has a ready sandbox that holds a regular container, so that initialization is complete in it.
 func PastInit(pod *v1.Pod, status *cri.PodStatus) bool {
 	sandbox := status.ReadySandbox()
-	return sandbox != nil && hasRegularRecord(pod, status, sandbox.ID)
+	return sandbox != nil && hasRegularInstance(pod, status, sandbox.ID)
 }
 
-// RegularEverCreated says whether any regular container has a record, in whatever sandbox. It proves that the regular
-// init containers once were done.
+// RegularEverCreated reports whether any sandbox holds a regular container, which proves that the init containers completed once.
 func RegularEverCreated(pod *v1.Pod, status *cri.PodStatus) bool {
-	return status != nil && hasRegularRecord(pod, status, "")
+	return status != nil && hasRegularInstance(pod, status, "")
 }
 
-// hasRegularRecord looks for a record of a regular container, in the given sandbox if it is not "".
-func hasRegularRecord(pod *v1.Pod, status *cri.PodStatus, sandboxID string) bool {
+// hasRegularInstance reports whether a regular container exists in the given sandbox, or in any sandbox if sandboxID is "".
+func hasRegularInstance(pod *v1.Pod, status *cri.PodStatus, sandboxID string) bool {
 	for i := range status.Containers {
-		record := &status.Containers[i]
-		if sandboxID != "" && record.SandboxID != sandboxID {
+		instance := &status.Containers[i]
+		if sandboxID != "" && instance.SandboxID != sandboxID {
 			continue
 		}
 		for j := range pod.Spec.Containers {
-			if pod.Spec.Containers[j].Name == record.Name {
+			if pod.Spec.Containers[j].Name == instance.Name {
 				return true
 			}
 		}

@@ -5,13 +5,13 @@ package podrules
 
 import "time"
 
-// longest is as long as anybody waits, and short enough to be added to others.
-const longest = 100 * 365 * 24 * time.Hour
+// maxDuration is effectively infinite, but small enough that adding durations to it does not overflow.
+const maxDuration = 100 * 365 * 24 * time.Hour
 
-// Seconds returns a number of seconds of the API as a duration. The API sets no bound to some of them, which would come out negative.
+// Seconds converts an API field in seconds to a duration. It caps the result, because some fields are unbounded and would overflow.
 func Seconds(n int64) time.Duration {
-	if n > int64(longest/time.Second) {
-		return longest
+	if n > int64(maxDuration/time.Second) {
+		return maxDuration
 	}
 	return time.Duration(n) * time.Second
 }

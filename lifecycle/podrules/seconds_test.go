@@ -10,7 +10,7 @@ import (
 )
 
 func TestSecondsNeverComeOutNegative(t *testing.T) {
-	for n, want := range map[int64]time.Duration{0: 0, 30: 30 * time.Second, 9_999_999_999: longest, math.MaxInt64: longest} {
+	for n, want := range map[int64]time.Duration{0: 0, 30: 30 * time.Second, 9_999_999_999: maxDuration, math.MaxInt64: maxDuration} {
 		if got := Seconds(n); got != want {
 			t.Errorf("%d: %s, want %s", n, got, want)
 		}

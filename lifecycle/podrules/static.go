@@ -9,13 +9,13 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// AnnotationSource is the kubelet's annotation that says where a pod comes from: api, file or http.
+// AnnotationSource is the kubelet's annotation for a pod's source: api, file or http.
 const AnnotationSource = cri.AnnotationSource
 
-// Static says whether a pod does not come from the API. Pod sources see to it that a pod of the API cannot claim so.
+// Static reports whether the pod is a static pod. Pod sources ensure that a pod from the API server cannot pose as one.
 func Static(pod *v1.Pod) bool { return cri.Static(pod) }
 
-// StaticLabel is the value of the label "static" of the kubelet's metrics.
+// StaticLabel returns the value of the kubelet's "static" metric label.
 func StaticLabel(static bool) string {
 	if static {
 		return "true"

@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// FindStatus returns the status of the named container, nil if there is none. It is not copied.
+// FindStatus returns a pointer to the named container's entry in statuses, or nil.
 func FindStatus(statuses []v1.ContainerStatus, name string) *v1.ContainerStatus {
 	for i := range statuses {
 		if statuses[i].Name == name {
@@ -21,14 +21,14 @@ func FindStatus(statuses []v1.ContainerStatus, name string) *v1.ContainerStatus 
 	return nil
 }
 
-// Published returns what the API's status says of an init container or a regular one, nil if that is nothing. It is not copied.
+// Published returns a pointer to the named init or regular container's entry in pod.Status, or nil.
 func Published(pod *v1.Pod, name string) *v1.ContainerStatus {
 	return cmp.Or(FindStatus(pod.Status.InitContainerStatuses, name), FindStatus(pod.Status.ContainerStatuses, name))
 }
 
-// OwnEnd returns how the run that a container's status is about ended, nil if it did not or if nobody knows. One that waits to
-// start again has its end in the last state.
-func OwnEnd(st *v1.ContainerStatus) *v1.ContainerStateTerminated {
+// InstanceTermination returns the terminated state of the instance that st.ContainerID names, or nil if it has not exited or
+// the state is unknown. For a container that is waiting to restart, that state is in lastState.
+func InstanceTermination(st *v1.ContainerStatus) *v1.ContainerStateTerminated {
 	if st.State.Terminated != nil {
 		return st.State.Terminated
 	}
@@ -39,11 +39,11 @@ func OwnEnd(st *v1.ContainerStatus) *v1.ContainerStateTerminated {
 	return nil
 }
 
-// IsHistory says whether the newest record there is of a container, nil for none, belongs to a run before the one that its
-// status tells of, whose own record was removed. Numbers tell, and not the host's clock, which may have been set.
-func IsHistory(newest *cri.ContainerStatus, told *v1.ContainerStatus) bool {
-	if newest == nil || newest.State == cri.ContainerRunning || told == nil || told.State.Running == nil && OwnEnd(told) == nil {
+// IsHistory reports whether the runtime's newest instance of a container (nil for none) predates the instance in the reported
+// status, which the runtime has since removed. It compares restart counts, because the host's clock may have been stepped.
+func IsHistory(newest *cri.ContainerStatus, reported *v1.ContainerStatus) bool {
+	if newest == nil || newest.State == cri.ContainerRunning || reported == nil || reported.State.Running == nil && InstanceTermination(reported) == nil {
 		return false
 	}
-	return told.ContainerID != "" && told.ContainerID != cri.APIContainerID(newest.ID) && newest.RestartCount < told.RestartCount
+	return reported.ContainerID != "" && reported.ContainerID != cri.APIContainerID(newest.ID) && newest.RestartCount < reported.RestartCount
 }

@@ -13,101 +13,93 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
-// KillReason says why a container is killed while its pod lives on.
+// KillReason is why a container is killed while its pod keeps running.
 type KillReason = termination.KillReason
 
-// The reasons for which a sync kills a container.
+// Reasons for which a sync kills a container.
 const (
-	// KillDefinitionChanged is a container that was created from another definition than the pod's present one.
+	// KillDefinitionChanged means that the container's spec changed since it was created.
 	KillDefinitionChanged KillReason = "DefinitionChanged"
-	// KillUnknown is a container that the runtime lost; it may run.
+	// KillUnknown means that the runtime reports the container's state as unknown, so it may still be running.
 	KillUnknown KillReason = "Unknown"
-	// KillStray is a container that runs beside a newer one of its name or outside the pod's sandbox.
+	// KillStray means that the container runs alongside a newer instance, or outside the pod's current sandbox.
 	KillStray KillReason = "Stray"
-	// KillLivenessFailed and KillStartupFailed are containers whose probe failed.
+	// KillLivenessFailed and KillStartupFailed mean that the corresponding probe failed.
 	KillLivenessFailed = termination.KillLivenessFailed
 	KillStartupFailed  = termination.KillStartupFailed
-	// KillPostStartFailed is a container whose postStart hook failed.
+	// KillPostStartFailed means that the container's postStart hook failed.
 	KillPostStartFailed KillReason = "PostStartFailed"
-	// KillResize is a container whose resources changed and whose policy asks for a restart then.
+	// KillResize means that the container was resized and its resizePolicy requires a restart.
 	KillResize KillReason = "Resize"
-	// KillRestartAll is a container that goes because all of the pod are restarted. It gets no hook and no grace period.
+	// KillRestartAll means that a RestartAllContainers rule fired. The container gets no preStop hook and no grace period.
 	KillRestartAll KillReason = "RestartAllContainers"
 )
 
-// ContainerKill is a container to kill. Message is that of its Killing event.
+// ContainerKill is a container to kill. Message is the message of its Killing event.
 type ContainerKill struct {
 	Container *cri.ContainerStatus
 	Reason    KillReason
 	Message   string
 }
 
-// Actions are what a sync has to do, in the order of the fields. Containers to start are given by their index in the spec.
+// Actions is the plan of one sync, executed in field order. Containers to start are identified by their index in the spec.
 type Actions struct {
-	// KillPod asks for the end of everything of the pod that runs, sandboxes included. CreateSandbox asks for a new
-	// sandbox after that.
+	// KillPod stops all containers and sandboxes of the pod. CreateSandbox creates a new sandbox afterwards.
 	KillPod       bool
 	CreateSandbox bool
-	// SandboxID is the sandbox to use, "" if it has to be made. Attempt is the attempt number of the one or the other.
+	// SandboxID is the sandbox to use, or "" if one must be created. Attempt is that sandbox's attempt number.
 	SandboxID string
 	Attempt   uint32
-	// ToKill are single containers to kill. It is empty if the whole pod is killed.
+	// ToKill lists individual containers to kill. It is empty if KillPod is set.
 	ToKill []ContainerKill
-	// ToRemove are the records to remove one after the other, logs kept, because all containers are restarted: the next
-	// sync begins with the init containers. With it nothing is started.
+	// ToRemove lists the containers to remove, in order and keeping their logs, for a RestartAllContainers rule. Such a sync
+	// starts nothing; the next one begins with the init containers.
 	ToRemove []*cri.ContainerStatus
-	// ToHook are running containers whose postStart hook is not known to have ended.
+	// ToHook lists running containers whose postStart hook is not known to have finished.
 	ToHook []*cri.ContainerStatus
-	// EphemeralToStart, InitToStart and ToStart are ephemeral, init (sidecars among them) and regular containers to start,
-	// in the order of the spec.
+	// EphemeralToStart, InitToStart (including sidecars) and ToStart (regular) list the containers to start, in spec order.
 	EphemeralToStart []int
 	InitToStart      []int
 	ToStart          []int
 }
 
-// starts says whether anything is made or started.
 func (a *Actions) starts() bool {
 	return a.CreateSandbox || len(a.EphemeralToStart) > 0 || len(a.InitToStart) > 0 || len(a.ToStart) > 0
 }
 
-// Input is what actions are computed from. Only Pod is required.
+// Input is the input for computing Actions. Only Pod is required.
 type Input struct {
 	Pod *v1.Pod
-	// Status is an observation of the pod in the runtime; nil is one of nothing.
+	// Status is the pod's runtime status. Nil is equivalent to an empty status.
 	Status *cri.PodStatus
-	// Probes are asked about containers that have a probe. Without them the result of every probe is unknown.
+	// Probes provides probe results. If nil, every result is unknown.
 	Probes podrules.ProbeResults
-	// AwaitsPostStart says of a running container whose definition has a postStart hook whether that is not known to have
-	// ended well. Without it no hook is awaited.
+	// AwaitsPostStart reports whether a running container's postStart hook has yet to succeed. If nil, no hook is awaited.
 	AwaitsPostStart func(cs *cri.ContainerStatus) bool
-	// ResizeRestarts says of a running container whether its resources changed in such a way that it must be restarted.
-	// Without it none must.
+	// ResizeRestarts reports whether a resize requires a restart of the running container. If nil, none does.
 	ResizeRestarts func(c *v1.Container, cs *cri.ContainerStatus) bool
-	// Killing returns why a running container is being killed since an earlier sync, "" if it is not: what was begun is finished,
-	// also if the reason has passed. It may be nil.
+	// Killing returns the reason of a kill that an earlier sync began, or "". Such a kill is completed even if its reason no
+	// longer applies. Optional.
 	Killing func(id string) KillReason
-	// StartedBefore says whether this process has started the named container. What it does not know of, the pod's status in
-	// the API may tell. It may be nil.
+	// StartedBefore reports whether this process started the named container. The API status covers earlier starts. Optional.
 	StartedBefore func(container string) bool
-	// Known is the newest status of the pod's containers, which may be newer than the one in Pod. It may be empty.
+	// Known holds the latest generated container statuses, which may be newer than Pod.Status. Optional.
 	Known []v1.ContainerStatus
 }
 
-// isNew says whether nothing of the pod ever ran. If all its containers are restarted, the runtime has no record of them, but the
-// pod's status knows.
+// isNew reports whether no container of the pod ever ran. After RestartAllContainers only the API status shows earlier runs.
 func (in *Input) isNew() bool {
 	if len(in.Status.Containers) > 0 {
 		return false
 	}
-	told := slices.Concat(in.Known, in.Pod.Status.InitContainerStatuses, in.Pod.Status.ContainerStatuses)
-	return !slices.ContainsFunc(told, func(status v1.ContainerStatus) bool { return ran(&status) })
+	statuses := slices.Concat(in.Known, in.Pod.Status.InitContainerStatuses, in.Pod.Status.ContainerStatuses)
+	return !slices.ContainsFunc(statuses, func(status v1.ContainerStatus) bool { return ran(&status) })
 }
 
-// computeActions compares a pod with an observation of it. It keeps neither, but the result refers to records of the
-// observation.
+// computeActions compares a pod's spec with its runtime status. The result points into in.Status.
 //
-// A pod that is being deleted gets no action: its end is not a matter of a sync. A container is only ever started when
-// every other record of its name that runs, or may run, is killed in the same actions.
+// A pod that is being deleted gets no actions, because package termination stops it. A container is started only if the same
+// actions kill every other instance of it that may be running.
 func computeActions(in Input) Actions {
 	if in.Status == nil {
 		in.Status = &cri.PodStatus{UID: in.Pod.UID}
@@ -117,7 +109,7 @@ func computeActions(in Input) Actions {
 	}
 	need := podrules.SandboxNeedOf(in.Pod, in.Status)
 	p := plan{Input: in, actions: Actions{SandboxID: need.SandboxID, Attempt: need.Attempt}}
-	if podrules.RestartAllTriggered(in.Pod, in.Status) { // without records, a pod that runs only once gets a new sandbox, too
+	if podrules.RestartAllTriggered(in.Pod, in.Status) { // once its containers are removed, even a run-once pod can get a new sandbox
 		p.restartAll()
 		return p.actions
 	}
@@ -126,7 +118,7 @@ func computeActions(in Input) Actions {
 	}
 	p.killStrays()
 	p.ephemeral()
-	if p.initialise() {
+	if p.planInit() {
 		p.regular()
 	}
 	if p.actions.KillPod {
@@ -135,8 +127,8 @@ func computeActions(in Input) Actions {
 	return p.actions
 }
 
-// newSandboxActions are those for a pod without a usable sandbox. What runs is in a sandbox that will not do, so
-// everything goes, and then the pod begins again, with its init containers, unless it must not run again.
+// newSandboxActions plans the sync of a pod without a usable sandbox: kill everything, then start over from the first init
+// container, unless the pod must not run again.
 func newSandboxActions(in Input, need podrules.SandboxNeed) Actions {
 	pod, status := in.Pod, in.Status
 	a := Actions{
@@ -149,7 +141,7 @@ func newSandboxActions(in Input, need podrules.SandboxNeed) Actions {
 	var start []int
 	for i := range pod.Spec.Containers {
 		c := &pod.Spec.Containers[i]
-		if !in.endedForGood(c, status.Newest(c.Name)) {
+		if !in.finished(c, status.Newest(c.Name)) {
 			start = append(start, i)
 		}
 	}
@@ -165,28 +157,27 @@ func newSandboxActions(in Input, need podrules.SandboxNeed) Actions {
 	return a
 }
 
-// Over says whether the pod will never run again, whatever its containers' statuses say: it runs only once, and its sandbox
-// ended after it had begun to. A container that was to start later never will. A kubelet shows such a pod as Pending for ever.
-func Over(pod *v1.Pod, status *cri.PodStatus) bool {
+// CannotRunAgain reports whether a pod with restartPolicy Never lost its sandbox after it began to run. Its remaining containers
+// will never start, regardless of their statuses. The kubelet leaves such a pod Pending forever.
+func CannotRunAgain(pod *v1.Pod, status *cri.PodStatus) bool {
 	return podrules.SandboxNeedOf(pod, status).New && runsOnce(pod, status) && !podrules.RestartAllTriggered(pod, status)
 }
 
-// runsOnce says whether the pod must not run in another sandbox.
+// runsOnce reports whether the pod's restartPolicy forbids running it in another sandbox.
 func runsOnce(pod *v1.Pod, status *cri.PodStatus) bool {
 	return pod.Spec.RestartPolicy == v1.RestartPolicyNever && hasRun(pod, status)
 }
 
-// hasRun says whether a pod that runs only once has had its run. A container that was created and never started has
-// not run; init containers that succeeded may run again, for their pod would otherwise never get beyond them. What was
-// debugged meanwhile does not count.
+// hasRun reports whether a run-once pod has used its run. Containers that never started and ephemeral containers do not count.
+// Neither do succeeded init containers: they must be able to rerun, or the pod would never get past them.
 func hasRun(pod *v1.Pod, status *cri.PodStatus) bool {
 	for i := range status.Containers {
-		record := &status.Containers[i]
+		instance := &status.Containers[i]
 		switch {
-		case record.State == cri.ContainerCreated, kindOf(pod, record.Name) == podrules.EphemeralContainer:
-		case isRegular(pod, record.Name):
+		case instance.State == cri.ContainerCreated, kindOf(pod, instance.Name) == podrules.EphemeralContainer:
+		case isRegular(pod, instance.Name):
 			return true
-		case record.State != cri.ContainerExited || podrules.InitFailed(record):
+		case instance.State != cri.ContainerExited || podrules.InitFailed(instance):
 			return true
 		}
 	}

@@ -17,19 +17,17 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// The back-off of a container that ends again and again: it starts with the first and doubles with each start up to the
-// second, the kubelet's crash-loop back-off. It starts anew after a container ran for twice the maximum.
+// The kubelet's CrashLoopBackOff: the delay doubles with each restart, and resets after a container ran for twice maxBackoff.
 const (
 	initialBackoff = 10 * time.Second
 	maxBackoff     = 300 * time.Second
 )
 
-// crashLoop delays the restarts of containers. It measures by our clock alone. The host's clock, which the runtime's
-// times come from, may be an hour off: where it can, it uses only the difference of two of its times, namely how long a
-// container ran.
+// crashLoop implements CrashLoopBackOff on the node's clock. Runtime timestamps come from the host's clock, which may be
+// skewed, so where possible crashLoop uses only their difference: how long a container ran.
 type crashLoop struct {
 	clock clock.Clock
-	// offset is how far the host's clock is ahead of ours.
+	// offset returns how far the host's clock is ahead of the node's.
 	offset func() time.Duration
 	delay  *flowcontrol.Backoff
 
@@ -38,13 +36,12 @@ type crashLoop struct {
 }
 
 type podLoop struct {
-	// keys are all that the pod has in delay.
+	// keys are the pod's entries in crashLoop.delay.
 	keys map[string]bool
 	runs map[string]*lastRun // by container name
 }
 
-// lastRun is what our clock says of the last run of a container: when the container with the one id was started by us,
-// and when the container with the other id ended.
+// lastRun holds a container's last start by this process and its last exit, on the node's clock. The two IDs may differ.
 type lastRun struct {
 	startedID string
 	startedAt time.Time
@@ -61,8 +58,8 @@ func newCrashLoop(c clock.Clock, offset func() time.Duration) *crashLoop {
 	return &crashLoop{clock: c, offset: offset, delay: delay, pods: map[types.UID]*podLoop{}}
 }
 
-// admit says whether the container may be started again after the end of its newest ended record (nil if there is none,
-// which never delays). If not, it returns when it may and how long the delay is.
+// admit reports whether the container may restart, given its newest exited instance (nil never delays). If it may not, admit
+// returns the end and the length of the backoff.
 func (l *crashLoop) admit(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStatus) (until time.Time, delay time.Duration, ok bool) {
 	if ended == nil {
 		return time.Time{}, 0, true
@@ -71,7 +68,7 @@ func (l *crashLoop) admit(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pod(pod.UID)
-	at := p.run(c.Name).endOf(ended, l.clock.Now(), l.offset())
+	at := p.run(c.Name).exitTime(ended, l.clock.Now(), l.offset())
 	if l.delay.IsInBackOffSince(key, at) {
 		delay = l.delay.Get(key)
 		return at.Add(delay), delay, false
@@ -79,8 +76,8 @@ func (l *crashLoop) admit(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 	return time.Time{}, 0, true
 }
 
-// tried notes that it was started again after that end, or could not be: the next delay is longer. A try that the link cut short
-// before the start was asked for says nothing of the container and is none.
+// tried records a restart attempt, successful or not, and increases the backoff. Callers skip it if a link outage aborted the
+// attempt before StartContainer, because that is not the container's failure.
 func (l *crashLoop) tried(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStatus) {
 	if ended == nil {
 		return
@@ -90,10 +87,9 @@ func (l *crashLoop) tried(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 	defer l.mu.Unlock()
 	p := l.pod(pod.UID)
 	p.keys[key] = true
-	l.delay.Next(key, p.run(c.Name).endOf(ended, l.clock.Now(), l.offset()))
+	l.delay.Next(key, p.run(c.Name).exitTime(ended, l.clock.Now(), l.offset()))
 }
 
-// started notes that the container with the id is being started now.
 func (l *crashLoop) started(uid types.UID, name, id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -101,21 +97,21 @@ func (l *crashLoop) started(uid types.UID, name, id string) {
 	run.startedID, run.startedAt = id, l.clock.Now()
 }
 
-// askedToStart says whether the container with the id is the last of its name that was noted as started.
-func (l *crashLoop) askedToStart(uid types.UID, name, id string) bool {
+// startRequested reports whether id is the instance for which this process last called StartContainer.
+func (l *crashLoop) startRequested(uid types.UID, name, id string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.pod(uid).run(name).startedID == id
 }
 
-// endOf returns when the record's container ended, by our clock.
-func (l *crashLoop) endOf(uid types.UID, ended *cri.ContainerStatus) time.Time {
+// exitTime returns when the instance exited, on the node's clock.
+func (l *crashLoop) exitTime(uid types.UID, ended *cri.ContainerStatus) time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.pod(uid).run(ended.Name).endOf(ended, l.clock.Now(), l.offset())
+	return l.pod(uid).run(ended.Name).exitTime(ended, l.clock.Now(), l.offset())
 }
 
-// everStarted says whether the named container was started by us.
+// everStarted reports whether this process started the named container.
 func (l *crashLoop) everStarted(uid types.UID, name string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -123,7 +119,6 @@ func (l *crashLoop) everStarted(uid types.UID, name string) bool {
 	return p != nil && p.runs[name] != nil && p.runs[name].startedID != ""
 }
 
-// forget drops all of a pod.
 func (l *crashLoop) forget(uid types.UID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -135,7 +130,7 @@ func (l *crashLoop) forget(uid types.UID) {
 	}
 }
 
-// pod returns the entry of a pod. The lock is held.
+// pod returns the pod's entry, creating it if needed. The caller must hold l.mu.
 func (l *crashLoop) pod(uid types.UID) *podLoop {
 	if l.pods[uid] == nil {
 		l.pods[uid] = &podLoop{keys: map[string]bool{}, runs: map[string]*lastRun{}}
@@ -150,29 +145,28 @@ func (p *podLoop) run(name string) *lastRun {
 	return p.runs[name]
 }
 
-// endOf returns when the record's container ended. It gives the same answer every time for one record.
-func (r *lastRun) endOf(record *cri.ContainerStatus, now time.Time, offset time.Duration) time.Time {
-	if r.endedID == record.ID {
+// exitTime returns when the instance exited. It caches the result, so that repeated calls agree.
+func (r *lastRun) exitTime(instance *cri.ContainerStatus, now time.Time, offset time.Duration) time.Time {
+	if r.endedID == instance.ID {
 		return r.endedAt
 	}
 	var started time.Time
-	if r.startedID == record.ID {
+	if r.startedID == instance.ID {
 		started = r.startedAt
 	}
-	r.endedID, r.endedAt = record.ID, endedAt(record, started, now, offset)
+	r.endedID, r.endedAt = instance.ID, endedAt(instance, started, now, offset)
 	return r.endedAt
 }
 
-// endedAt translates the end of a container to our clock. started is when we started it, zero if another process did:
-// then there is nothing better than the host's own time and how far it was last seen ahead of ours. An end in the
-// future is now.
-func endedAt(record *cri.ContainerStatus, started, now time.Time, offset time.Duration) time.Time {
-	end := record.FinishedAt.Add(-offset)
+// endedAt converts a container's exit time to the node's clock, capped at now. started is when this process started the
+// container. It is zero if another process did, and endedAt then falls back to the host's timestamp minus the clock offset.
+func endedAt(instance *cri.ContainerStatus, started, now time.Time, offset time.Duration) time.Time {
+	end := instance.FinishedAt.Add(-offset)
 	if !started.IsZero() {
 		end = started
-		// One that could not be started ended when it began.
-		if !record.StartedAt.IsZero() && record.FinishedAt.After(record.StartedAt) {
-			end = started.Add(record.FinishedAt.Sub(record.StartedAt))
+		// A container that failed to start has no run time to add.
+		if !instance.StartedAt.IsZero() && instance.FinishedAt.After(instance.StartedAt) {
+			end = started.Add(instance.FinishedAt.Sub(instance.StartedAt))
 		}
 	}
 	if end.After(now) {
@@ -181,18 +175,18 @@ func endedAt(record *cri.ContainerStatus, started, now time.Time, offset time.Du
 	return end
 }
 
-// backoffKey changes with whatever may mend a container that cannot run: its image and its resources.
+// backoffKey includes the image and resources, so that a change that may fix a crashing container resets its backoff.
 func backoffKey(pod *v1.Pod, c *v1.Container) string {
-	resources, _ := json.Marshal(c.Resources) // plain quantities: it cannot fail
+	resources, _ := json.Marshal(c.Resources) // cannot fail for quantities
 	return fmt.Sprintf("%s/%s/%s/%s", pod.UID, c.Name, c.Image, resources)
 }
 
-// newestEnded returns the newest record of the container that has ended, nil if there is none.
-func newestEnded(status *cri.PodStatus, name string) *cri.ContainerStatus {
+// newestExited returns the newest exited instance of the named container, or nil.
+func newestExited(status *cri.PodStatus, name string) *cri.ContainerStatus {
 	for i := range status.Containers {
-		record := &status.Containers[i]
-		if record.Name == name && record.State == cri.ContainerExited {
-			return record
+		instance := &status.Containers[i]
+		if instance.Name == name && instance.State == cri.ContainerExited {
+			return instance
 		}
 	}
 	return nil

@@ -18,61 +18,59 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Cgroups makes the control group of a pod and changes its resources. It is idempotent. NotImplemented means that the machine
-// has none for pods; the runtime then makes its own.
+// Cgroups creates and updates pod cgroups. EnsurePodCgroup is idempotent. NotImplemented means that the host does not manage
+// pod cgroups, and the runtime creates its own.
 type Cgroups interface {
 	EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (parent string, err error)
 }
 
-// cgroupMemory is what this process made of control groups. It may be lost: what is not in it is done again.
-type cgroupMemory struct {
-	pods notes[madeCgroup]
-	// sandboxes are what the runtime was told of them.
-	sandboxes notes[toldSandbox]
+// cgroupCache holds the cgroup settings that this process applied. A missing entry only causes them to be applied again.
+type cgroupCache struct {
+	pods podMap[appliedCgroup]
+	// sandboxes holds the resources last sent to the runtime for each pod's sandbox.
+	sandboxes podMap[sandboxUpdate]
 }
 
-func (m *cgroupMemory) forget(uid types.UID) {
+func (m *cgroupCache) forget(uid types.UID) {
 	m.pods.forget(uid)
 	m.sandboxes.forget(uid)
 }
 
-// madeCgroup is a control group as it was made last.
-type madeCgroup struct {
+type appliedCgroup struct {
 	resources host.CgroupResources
 	parent    string
 }
 
-// notes are of pods, one of each.
-type notes[T any] struct {
+// podMap is a map keyed by pod UID that is safe for concurrent use.
+type podMap[T any] struct {
 	mu    sync.Mutex
 	byUID map[types.UID]T
 }
 
-func (n *notes[T]) get(uid types.UID) (note T, known bool) {
+func (n *podMap[T]) get(uid types.UID) (value T, known bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	note, known = n.byUID[uid]
-	return note, known
+	value, known = n.byUID[uid]
+	return value, known
 }
 
-func (n *notes[T]) set(uid types.UID, note T) {
+func (n *podMap[T]) set(uid types.UID, value T) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.byUID == nil {
 		n.byUID = map[types.UID]T{}
 	}
-	n.byUID[uid] = note
+	n.byUID[uid] = value
 }
 
-func (n *notes[T]) forget(uid types.UID) {
+func (n *podMap[T]) forget(uid types.UID) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	delete(n.byUID, uid)
 }
 
-// cgroupFor returns the control group that a pod shall have: its shares follow from all that it requests, and it is limited
-// as a whole if each of its containers is, or it is by itself. Of processes each pod may have as many, of huge pages what it
-// asks for.
+// cgroupFor returns the desired pod cgroup. CPU shares follow from the pod's total requests, and huge page limits from its total
+// limits. CPU and memory are limited only if the pod has a pod-level limit or every container has a limit.
 func cgroupFor(pod *v1.Pod, maxPIDs int64) host.PodCgroup {
 	out := host.PodCgroup{UID: pod.UID, Class: podrules.QOSClass(pod), Resources: host.CgroupResources{CPUShares: cri.MinCPUShares, PIDs: maxPIDs}}
 	requests := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
@@ -93,7 +91,7 @@ func cgroupFor(pod *v1.Pod, maxPIDs int64) host.PodCgroup {
 	return out
 }
 
-// widest returns resources that have room for either of two, of which only the second has huge pages that can change.
+// widest returns limits that accommodate both a and b. Huge pages are not resizable and come from b.
 func widest(a, b host.CgroupResources) host.CgroupResources {
 	return host.CgroupResources{
 		CPUShares: max(a.CPUShares, b.CPUShares), CPUQuota: wider(a.CPUQuota, b.CPUQuota), MemoryBytes: wider(a.MemoryBytes, b.MemoryBytes),
@@ -101,7 +99,7 @@ func widest(a, b host.CgroupResources) host.CgroupResources {
 	}
 }
 
-// wider returns the greater of two limits, of which zero is none.
+// wider returns the higher of two limits, where zero means unlimited.
 func wider(a, b int64) int64 {
 	if a == 0 || b == 0 {
 		return 0
@@ -109,48 +107,47 @@ func wider(a, b int64) int64 {
 	return max(a, b)
 }
 
-// inEffect returns the pod with the limits that its status tells of. As long as a resize cannot be done, they are others than the
-// allocated ones.
+// inEffect returns a copy of the pod with the limits from its status, which differ from the allocated ones during a resize.
 func inEffect(pod *v1.Pod) *v1.Pod {
 	out := pod.DeepCopy()
-	if told := pod.Status.Resources; told != nil && out.Spec.Resources != nil {
-		out.Spec.Resources.Limits = told.Limits
+	if reported := pod.Status.Resources; reported != nil && out.Spec.Resources != nil {
+		out.Spec.Resources.Limits = reported.Limits
 	}
 	for _, c := range podrules.Containers(out) {
-		if told := podrules.Published(pod, c.Name); told != nil && told.Resources != nil {
-			c.Resources.Limits = told.Resources.Limits
+		if reported := podrules.Published(pod, c.Name); reported != nil && reported.Resources != nil {
+			c.Resources.Limits = reported.Resources.Limits
 		}
 	}
 	return out
 }
 
-// widenCgroup makes the pod's control group with room for what its containers have and for what they shall have. Nothing
-// runs in that of a pod that gets a new sandbox.
+// widenCgroup creates or updates the pod cgroup so that it fits both the current and the desired container resources. With a
+// new sandbox the cgroup is empty, so it gets the desired resources directly.
 func (p *pass) widenCgroup(ctx context.Context) error {
 	if p.opts.Cgroups == nil {
 		return nil
 	}
 	want := p.cgroup
-	made, known := p.cgroups.pods.get(p.pod.UID)
+	applied, known := p.cgroups.pods.get(p.pod.UID)
 	switch {
 	case p.actions.CreateSandbox:
-	case known && made.resources.Equal(want.Resources):
-		p.cgroupParent = made.parent
+	case known && applied.resources.Equal(want.Resources):
+		p.cgroupParent = applied.parent
 		return nil
 	case known:
-		want.Resources = widest(made.resources, want.Resources)
-	default: // an earlier process made it
+		want.Resources = widest(applied.resources, want.Resources)
+	default: // a previous node process created the cgroup
 		want.Resources = widest(cgroupFor(inEffect(p.pod), p.opts.MaxPIDs).Resources, want.Resources)
 	}
 	return p.setCgroup(ctx, want)
 }
 
-// settleCgroup gives the pod's control group what its containers have now.
+// settleCgroup sets the pod cgroup to the desired resources once the containers have been resized.
 func (p *pass) settleCgroup(ctx context.Context) error {
 	if p.opts.Cgroups == nil {
 		return nil
 	}
-	if made, known := p.cgroups.pods.get(p.pod.UID); !known || made.resources.Equal(p.cgroup.Resources) {
+	if applied, known := p.cgroups.pods.get(p.pod.UID); !known || applied.resources.Equal(p.cgroup.Resources) {
 		return nil
 	}
 	return p.setCgroup(ctx, p.cgroup)
@@ -164,12 +161,12 @@ func (p *pass) setCgroup(ctx context.Context, want host.PodCgroup) error {
 	case errdefs.IsNotImplemented(err):
 		return nil
 	case err != nil:
-		if !untold(ctx, err) {
+		if !unreportable(ctx, err) {
 			p.event(v1.EventTypeWarning, "FailedCreatePodContainer", fmt.Sprintf("unable to ensure pod container exists: %v", err))
 		}
-		return fmt.Errorf("making the control group of the pod: %w", err)
+		return fmt.Errorf("ensuring the pod cgroup: %w", err)
 	}
 	p.cgroupParent = parent
-	p.cgroups.pods.set(p.pod.UID, madeCgroup{want.Resources, parent})
+	p.cgroups.pods.set(p.pod.UID, appliedCgroup{want.Resources, parent})
 	return nil
 }

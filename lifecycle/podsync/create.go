@@ -20,25 +20,25 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// create makes the next container of the name and returns its id.
+// create creates the next instance of the container and returns its ID.
 func (p *pass) create(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, ref, containerType string) (string, error) {
 	if newest != nil && newest.State == cri.ContainerCreated {
-		// It is of no use, holds the number that the next one gets, and must not be started by a call that is on its way.
+		// Remove the stale created instance: it occupies the next attempt number, and an in-flight call could still start it.
 		if err := p.opts.Runtime.RemoveContainer(ctx, newest.ID); err != nil {
 			return "", p.failed(ctx, c, containerType, reasonCreate, withoutID(err, newest.ID, c.Name))
 		}
 	}
 	cfg, err := p.containerConfig(ctx, c, newest, ref)
 	if err != nil {
-		return "", p.failed(ctx, c, containerType, reasonConfig, unanswered(err))
+		return "", p.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(err))
 	}
 	if err := ctx.Err(); err != nil {
 		return "", err
 	}
 	id, err := p.opts.Runtime.CreateContainer(context.WithoutCancel(ctx), p.sandboxID, cfg, p.sandbox)
 	if err != nil {
-		if p.sandboxEnded(ctx, c, err) {
-			err = errSandboxEnded
+		if p.sandboxStopped(ctx, c, err) {
+			err = errSandboxStopped
 		}
 		return "", p.failed(ctx, c, containerType, reasonCreate, err)
 	}
@@ -50,7 +50,6 @@ func (p *pass) create(ctx context.Context, c *v1.Container, newest *cri.Containe
 	return id, nil
 }
 
-// containerConfig puts together what the container is made of.
 func (p *pass) containerConfig(
 	ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, imageRef string,
 ) (*runtimeapi.ContainerConfig, error) {
@@ -67,7 +66,6 @@ func (p *pass) containerConfig(
 	return cri.ContainerConfig(in)
 }
 
-// containerInput gathers what the configuration of a container is made of.
 func (p *pass) containerInput(ctx context.Context, c *v1.Container, number int32, imageRef string) (cri.ContainerInput, error) {
 	env, err := p.environment(ctx, c)
 	if err != nil {
@@ -78,7 +76,7 @@ func (p *pass) containerInput(ctx context.Context, c *v1.Container, number int32
 		return cri.ContainerInput{}, err
 	}
 	mounts, err := p.opts.Volumes.Mounts(ctx, volume.MountInput{
-		Pod: p.pod, Container: c, RestartCount: number, Env: env.Env, Images: p.images, WholeImages: p.wholeImages(), RecursiveReadOnly: recursive,
+		Pod: p.pod, Container: c, RestartCount: number, Env: env.Env, Images: p.images, WholeImages: p.ignoresImageSubPath(), RecursiveReadOnly: recursive,
 	})
 	if err != nil {
 		return cri.ContainerInput{}, err
@@ -120,29 +118,29 @@ func hugePageSizes(facts *host.Facts) []int64 {
 	return out
 }
 
-// reachReferences waits for what the variables of a container refer to, so that nobody waits for it who has a turn. They are
-// resolved anew, from what is known by then, when the container is made.
-func (p *pass) reachReferences(ctx context.Context, c *v1.Container) error {
+// prefetchEnv waits for the objects that the container's environment refers to, so that the pod does not wait for them while it
+// holds a start slot. The environment is resolved again when the container is created.
+func (p *pass) prefetchEnv(ctx context.Context, c *v1.Container) error {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
 	_, err := p.environment(timed, c)
 	return err
 }
 
-// environment resolves the variables of a container as things are now.
+// environment resolves the container's environment variables, command and arguments from the current state.
 func (p *pass) environment(ctx context.Context, c *v1.Container) (*podenv.Output, error) {
 	in := podenv.Input{Pod: p.pod, Container: c, Objects: p.opts.Objects, Files: p.opts.Volumes, HostIPs: p.hostIPs()}
 	in.PodIPs = podrules.PodIPs(p.pod, p.ips, in.HostIPs)
 	in.Node = p.node()
 	out, err := podenv.Resolve(ctx, in)
-	var away *podenv.HostError
-	if err != nil && ctx.Err() == nil && !errors.As(err, &away) {
+	var hostErr *podenv.HostError
+	if err != nil && ctx.Err() == nil && !errors.As(err, &hostErr) {
 		return nil, &referenceError{err}
 	}
 	return out, err
 }
 
-// targetOf returns the id of the container whose processes the named ephemeral container shall see, "" if it has none.
+// targetOf returns the ID of the named ephemeral container's target container, or "" if it has no target.
 func targetOf(pod *v1.Pod, status *cri.PodStatus, name string) (string, error) {
 	for i := range pod.Spec.EphemeralContainers {
 		ec := &pod.Spec.EphemeralContainers[i]
@@ -158,28 +156,28 @@ func targetOf(pod *v1.Pod, status *cri.PodStatus, name string) (string, error) {
 	return "", nil
 }
 
-// restartNumber returns the number of the next container of the name.
+// restartNumber returns the restart count for the next instance of the container.
 func (p *pass) restartNumber(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus) (int32, error) {
-	var told v1.PodStatus
+	var cached v1.PodStatus
 	if p.opts.Status != nil {
-		told, _ = p.opts.Status(p.pod.UID)
+		cached, _ = p.opts.Status(p.pod.UID)
 	}
-	published := publishedRestarts(p.pod, told, c.Name)
+	published := publishedRestarts(p.pod, cached, c.Name)
 	var logs int32
 	if logsNeeded(newest, published) {
 		var err error
 		if logs, err = p.opts.Logs.RestartCount(ctx, p.hostPod(), c.Name); err != nil {
-			return 0, fmt.Errorf("looking for log files of container %q: %w", c.Name, err)
+			return 0, fmt.Errorf("listing log files of container %q: %w", c.Name, err)
 		}
 	}
 	return restartNumber(newest, published, logs), nil
 }
 
-// imageUser asks the runtime for the user of the image if the pod leaves that to it. It must be told: what a runtime makes of an image's
-// user by itself includes the image's group, which a container has only if the pod says so.
+// imageUser returns the image's status if runAsUser is unset. The image's user must be passed explicitly: the runtime's default
+// would also apply the image's group, which a container gets only if the pod requests it.
 func (p *pass) imageUser(ctx context.Context, c *v1.Container, ref string) (*runtimeapi.Image, error) {
-	own, whole := ptr.Deref(c.SecurityContext, v1.SecurityContext{}), ptr.Deref(p.pod.Spec.SecurityContext, v1.PodSecurityContext{})
-	if own.RunAsUser != nil || whole.RunAsUser != nil {
+	own, podContext := ptr.Deref(c.SecurityContext, v1.SecurityContext{}), ptr.Deref(p.pod.Spec.SecurityContext, v1.PodSecurityContext{})
+	if own.RunAsUser != nil || podContext.RunAsUser != nil {
 		return nil, nil
 	}
 	return p.opts.Runtime.ImageStatus(ctx, ref)

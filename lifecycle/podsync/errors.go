@@ -13,19 +13,19 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// errNoFacts ends by itself as soon as the host has answered for the first time.
-var errNoFacts = fmt.Errorf("the facts of the host are not known yet: %w", errdefs.ErrUnavailable)
+// errNoFacts is transient: it clears with the host's first response.
+var errNoFacts = fmt.Errorf("the host's machine information is not available yet: %w", errdefs.ErrUnavailable)
 
-// untold says that an error is nothing to tell the user of the pod: the sync was called off, or the host did not answer,
-// or the sandbox ended, which says nothing about the container.
-func untold(ctx context.Context, err error) bool {
+// unreportable reports whether err must not appear in events or waiting reasons because the container is not at fault: the sync
+// was canceled, the host did not respond, or the sandbox stopped.
+func unreportable(ctx context.Context, err error) bool {
 	var reference *referenceError
-	return ctx.Err() != nil || errors.Is(err, errSandboxEnded) || errdefs.IsUnavailable(err) && !errors.As(err, &reference)
+	return ctx.Err() != nil || errors.Is(err, errSandboxStopped) || errdefs.IsUnavailable(err) && !errors.As(err, &reference)
 }
 
-// unanswered gives an error that says that the host did not answer in time the class of one that says that it did not answer at all: neither is
-// about the pod. What the API did not answer is told.
-func unanswered(err error) error {
+// timeoutAsUnavailable reclassifies a host timeout as Unavailable, so that it is not blamed on the pod. An API server timeout
+// (referenceError) is returned unchanged and is reported to the user.
+func timeoutAsUnavailable(err error) error {
 	var reference *referenceError
 	if !errdefs.IsDeadlineExceeded(err) || errors.As(err, &reference) {
 		return err
@@ -33,48 +33,47 @@ func unanswered(err error) error {
 	return fmt.Errorf("%w: %w", errdefs.ErrUnavailable, err)
 }
 
-// referenceError says that something cannot be had that the pod refers to. If it is Unavailable, it is the API that did not
-// answer and not the host, which is told.
+// referenceError is a failure to resolve an object that the pod refers to. It is reported to the user even if it is Unavailable,
+// because the API server is then the one that did not respond, not the host.
 type referenceError struct{ error }
 
-// Unwrap returns why.
+// Unwrap returns the cause.
 func (e *referenceError) Unwrap() error { return e.error }
 
-// startError is why a container could not be started, in terms of the user.
+// startError is a failed container start, with the waiting reason shown to the user.
 type startError struct {
 	container string
 	waiting
 	cause error
 }
 
-// Error returns reason and message.
+// Error returns the container name with the waiting reason and message.
 func (e *startError) Error() string {
 	return fmt.Sprintf("starting container %q: %s: %s", e.container, e.reason, e.message)
 }
 
-// Unwrap returns what went wrong.
+// Unwrap returns the cause.
 func (e *startError) Unwrap() error { return e.cause }
 
-// retryError says that there is more to do at a time that is known.
+// retryError requests another sync at a known time.
 type retryError struct {
 	until time.Time
 	why   string
 }
 
-// Error says why, and when.
-func (e *retryError) Error() string { return e.why + "; on " + e.until.Format(time.RFC3339) }
+// Error returns the reason and the retry time.
+func (e *retryError) Error() string { return e.why + "; retrying at " + e.until.Format(time.RFC3339) }
 
-// imageReason returns the waiting reason of an error about an image; ok is false for any other error.
+// imageReason returns the waiting reason of an image error. ok is false for any other error.
 func imageReason(err error) (reason string, ok bool) {
-	var about interface{ WaitingReason() string }
-	if !errors.As(err, &about) {
+	var imageErr interface{ WaitingReason() string }
+	if !errors.As(err, &imageErr) {
 		return "", false
 	}
-	return about.WaitingReason(), true
+	return imageErr.WaitingReason(), true
 }
 
-// idError replaces a container's id by its name in the text of an error, so that the events of successive containers are
-// the same event.
+// idError replaces a container's ID with its name in an error message, so that events of successive instances are aggregated.
 type idError struct {
 	error
 	text string
@@ -84,8 +83,8 @@ func withoutID(err error, id, name string) error {
 	return &idError{error: err, text: strings.ReplaceAll(err.Error(), id, name)}
 }
 
-// Error returns the text without the id.
+// Error returns the message without the container ID.
 func (e *idError) Error() string { return e.text }
 
-// Unwrap returns the error with the id.
+// Unwrap returns the original error.
 func (e *idError) Unwrap() error { return e.error }

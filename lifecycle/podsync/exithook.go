@@ -14,12 +14,12 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// ExitHookConfig returns the configuration of a container that runs command after the end of the given one, and that of
-// the pod's newest sandbox, in which it is to be made. The container has the image of the record, and the environment,
-// mounts, resources and security context of c; it has no ports, no terminal and no termination message. The pod's volumes
-// are made ready if they are not. An error is about the pod, or Unavailable.
+// ExitHookConfig returns the config of a container that runs command after c has exited, and the config of the pod's newest
+// sandbox, in which to create it. The hook container uses the exited instance's image and c's environment, mounts, resources and
+// security context. It has no ports, TTY or termination message. ExitHookConfig sets up the pod's volumes if needed. An error
+// is either a problem with the pod or Unavailable.
 func (s *Syncer) ExitHookConfig(
-	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, record *cri.ContainerStatus, command []string,
+	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, instance *cri.ContainerStatus, command []string,
 ) (*runtimeapi.ContainerConfig, *runtimeapi.PodSandboxConfig, error) {
 	p := &pass{Syncer: s, pod: pod, status: status, ips: status.IPs, facts: s.opts.Facts()}
 	if p.facts == nil {
@@ -43,7 +43,7 @@ func (s *Syncer) ExitHookConfig(
 	}
 	timed, cancelTimed := context.WithTimeout(ctx, hostTimeout)
 	defer cancelTimed()
-	in, err := p.containerInput(timed, exitHookOf(c), 0, record.ImageRef)
+	in, err := p.containerInput(timed, exitHookOf(c), 0, instance.ImageRef)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -52,7 +52,7 @@ func (s *Syncer) ExitHookConfig(
 	return config, sandbox, err
 }
 
-// exitHookOf is the container without what belongs to its own run only.
+// exitHookOf returns a copy of the container without the fields that do not apply to its exit hook.
 func exitHookOf(c *v1.Container) *v1.Container {
 	hook := c.DeepCopy()
 	hook.Lifecycle, hook.Ports, hook.TerminationMessagePath = nil, nil, ""

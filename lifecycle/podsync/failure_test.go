@@ -97,8 +97,8 @@ func TestFailuresOfAStart(t *testing.T) {
 			name:    "log files",
 			reason:  "CreateContainerConfigError",
 			breakIt: func(b *bench) { b.logs.err = errors.New("I/O error") },
-			message: `looking for log files of container "web": I/O error`,
-			events:  []string{"Failed" + web + `Error: looking for log files of container "web": I/O error`},
+			message: `listing log files of container "web": I/O error`,
+			events:  []string{"Failed" + web + `Error: listing log files of container "web": I/O error`},
 		},
 		{
 			name:   "root by policy",

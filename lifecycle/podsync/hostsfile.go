@@ -13,8 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// withHostsFile adds the pod's hosts file to the mounts of a container that has none of its own. The file is written anew at
-// each start, as the kubelet does: what containers wrote into it is gone then.
+// withHostsFile adds the pod's /etc/hosts to the mounts of a container that does not mount its own. As in the kubelet, each
+// container start rewrites the file and discards changes made by containers.
 func (p *pass) withHostsFile(ctx context.Context, c *v1.Container, mounts []*runtimeapi.Mount) ([]*runtimeapi.Mount, error) {
 	if !cri.NeedsHostsFile(p.pod, c, p.ips) {
 		return mounts, nil

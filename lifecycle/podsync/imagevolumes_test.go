@@ -80,7 +80,7 @@ func TestContainerdThatWouldMountAllOfAnImageIsKnownByItsVersion(t *testing.T) {
 			b.syncer.opts.Node = func() *v1.Node {
 				return &v1.Node{Status: v1.NodeStatus{NodeInfo: v1.NodeSystemInfo{ContainerRuntimeVersion: version}}}
 			}
-			if got := p.wholeImages(); got != want {
+			if got := p.ignoresImageSubPath(); got != want {
 				t.Errorf("%q: %t", version, got)
 			}
 		}

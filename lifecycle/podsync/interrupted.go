@@ -16,44 +16,45 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
-// What is told of a container whose work a sync cut short, beside the exit code of one that was killed.
+// Termination reason and message of an interrupted container. The message must not change: publishedAsInterrupted matches it
+// in statuses written by earlier versions.
 const (
 	reasonInterrupted  = "Error"
 	messageInterrupted = "It was stopped before its work was done, and then ended with exit code 0."
 )
 
-// Interrupts notes which containers of a pod that nobody deleted are stopped before their work was done. If nobody can tell, work that may be
-// done again is, and other work counts for what its exit code says.
+// Interrupts returns a Notice that flags containers that are stopped before completion although their pod was not deleted. If
+// the outcome is unknown, a container that may be retried is flagged, and any other is judged by its exit code.
 func (s *Syncer) Interrupts(pod *v1.Pod) termination.Notice {
-	return func(ctx context.Context, record *cri.ContainerStatus) (stopped func(error)) {
-		c, _ := podrules.Find(pod, record.Name)
-		if !endsWithZero(pod, record.Name) {
+	return func(ctx context.Context, instance *cri.ContainerStatus) (stopped func(error)) {
+		c, _ := podrules.Find(pod, instance.Name)
+		if !completesOnSuccess(pod, instance.Name) {
 			return func(error) {}
 		}
 		retry := podrules.MayRetry(pod, c)
-		now, err := s.opts.Runtime.ContainerStatus(ctx, record.ID)
+		now, err := s.opts.Runtime.ContainerStatus(ctx, instance.ID)
 		if err == nil && now.GetState() == runtimeapi.ContainerState_CONTAINER_EXITED || err != nil && !retry {
 			return func(error) {}
 		}
-		s.interrupted.set(pod.UID, record.ID, true)
+		s.interrupted.set(pod.UID, instance.ID, true)
 		return func(err error) {
 			if err != nil && (!retry || !cri.OutcomeUnknown(err)) {
-				s.interrupted.set(pod.UID, record.ID, false)
+				s.interrupted.set(pod.UID, instance.ID, false)
 			}
 		}
 	}
 }
 
-// Interpret returns an observation as everybody is to understand it, and leaves the one it is given as it is. Many programs end with exit code 0
-// when they are told to stop. Where that would be the end of their work, and a sync had stopped them although the pod goes on, they have failed:
-// a Job would be complete whose work was not done.
+// Interpret returns the runtime status with interrupted containers marked as failed; it does not modify its argument. Many
+// processes exit with code 0 on the stop signal. If the node stopped such a container in a pod that was not deleted, the exit code
+// must not count as success, or a Job would complete without having done its work.
 func (s *Syncer) Interpret(pod *v1.Pod, status *cri.PodStatus) *cri.PodStatus {
 	if status == nil {
 		return nil
 	}
 	out := status
 	for i := range status.Containers {
-		if !s.cutShort(pod, &status.Containers[i]) {
+		if !s.wasInterrupted(pod, &status.Containers[i]) {
 			continue
 		}
 		if out == status {
@@ -61,33 +62,33 @@ func (s *Syncer) Interpret(pod *v1.Pod, status *cri.PodStatus) *cri.PodStatus {
 			copied.Containers = slices.Clone(status.Containers)
 			out = &copied
 		}
-		record := &out.Containers[i]
-		record.ExitCode, record.Reason, record.Message = cri.ExitKilled, reasonInterrupted, messageInterrupted
-		record.Interrupted = true
+		instance := &out.Containers[i]
+		instance.ExitCode, instance.Reason, instance.Message = cri.ExitKilled, reasonInterrupted, messageInterrupted
+		instance.Interrupted = true
 	}
 	return out
 }
 
-// cutShort says whether the exit code of an ended container would be taken for that of its work, and is not.
-func (s *Syncer) cutShort(pod *v1.Pod, record *cri.ContainerStatus) bool {
-	return record.State == cri.ContainerExited && record.ExitCode == 0 && endsWithZero(pod, record.Name) &&
-		(s.interrupted.get(pod.UID, record.ID) || toldInterrupted(pod, record))
+// wasInterrupted reports whether the instance's exit code 0 would be mistaken for successful completion.
+func (s *Syncer) wasInterrupted(pod *v1.Pod, instance *cri.ContainerStatus) bool {
+	return instance.State == cri.ContainerExited && instance.ExitCode == 0 && completesOnSuccess(pod, instance.Name) &&
+		(s.interrupted.get(pod.UID, instance.ID) || publishedAsInterrupted(pod, instance))
 }
 
-// endsWithZero says whether the container's work is done when it ends with exit code 0.
-func endsWithZero(pod *v1.Pod, name string) bool {
+// completesOnSuccess reports whether exit code 0 completes the container instead of restarting it.
+func completesOnSuccess(pod *v1.Pod, name string) bool {
 	c, kind := podrules.Find(pod, name)
 	return kind == podrules.InitContainer || kind == podrules.RegularContainer && !podrules.Restartable(pod, c, 0)
 }
 
-// toldInterrupted says whether an earlier process has told that the container was interrupted.
-func toldInterrupted(pod *v1.Pod, record *cri.ContainerStatus) bool {
-	status := podrules.Published(pod, record.Name)
+// publishedAsInterrupted reports whether the API status, possibly from a previous node process, shows the instance as interrupted.
+func publishedAsInterrupted(pod *v1.Pod, instance *cri.ContainerStatus) bool {
+	status := podrules.Published(pod, instance.Name)
 	if status == nil {
 		return false
 	}
-	told := func(t *v1.ContainerStateTerminated) bool {
-		return t != nil && t.ContainerID == cri.APIContainerID(record.ID) && strings.HasPrefix(t.Message, messageInterrupted)
+	matches := func(t *v1.ContainerStateTerminated) bool {
+		return t != nil && t.ContainerID == cri.APIContainerID(instance.ID) && strings.HasPrefix(t.Message, messageInterrupted)
 	}
-	return told(status.State.Terminated) || told(status.LastTerminationState.Terminated)
+	return matches(status.State.Terminated) || matches(status.LastTerminationState.Terminated)
 }

@@ -11,14 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Container types as the kubelet's metrics call them.
+// Values of the kubelet's container_type metric label.
 const (
 	typeRegular   = "container"
 	typeInit      = "init_container"
 	typeEphemeral = "ephemeral_container"
 )
 
-// typeOf is the kind of a container in the kubelet's metrics.
 func typeOf(kind podrules.ContainerKind) string {
 	switch kind {
 	case podrules.InitContainer, podrules.Sidecar:
@@ -37,44 +36,44 @@ const (
 )
 
 type metrics struct {
-	startedPods      prometheus.Counter
-	failedPods       prometheus.Counter
-	started          *prometheus.CounterVec
-	failed           *prometheus.CounterVec
-	sandboxDuration  *prometheus.HistogramVec
-	sandboxesRefused *prometheus.CounterVec
+	startedPods     prometheus.Counter
+	failedPods      prometheus.Counter
+	started         *prometheus.CounterVec
+	failed          *prometheus.CounterVec
+	sandboxDuration *prometheus.HistogramVec
+	sandboxErrors   *prometheus.CounterVec
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		startedPods: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_started_pods_total",
-			Help: "Cumulative number of pods for which a sandbox was asked for.",
+			Help: "Cumulative number of pod sandbox creation attempts.",
 		}),
 		failedPods: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_started_pods_errors_total",
-			Help: "Cumulative number of sandboxes that could not be made. Lost answers are not counted.",
+			Help: "Cumulative number of failed pod sandbox creations, excluding calls that got no response.",
 		}),
 		started: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_started_containers_total",
-			Help: "Cumulative number of container starts begun, by type of container.",
+			Help: "Cumulative number of container start attempts, by container type.",
 		}, []string{labelContainerType}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_started_containers_errors_total",
-			Help: "Cumulative number of containers that could not be started, by type of container and waiting reason.",
+			Help: "Cumulative number of failed container starts, by container type and waiting reason.",
 		}, []string{labelContainerType, labelCode}),
 		sandboxDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_run_podsandbox_duration_seconds",
-			Help:    "Duration in seconds of making a sandbox, by runtime handler.",
+			Help:    "Duration in seconds of RunPodSandbox calls, by runtime handler.",
 			Buckets: prometheus.DefBuckets,
 		}, []string{labelHandler}),
-		sandboxesRefused: prometheus.NewCounterVec(prometheus.CounterOpts{
+		sandboxErrors: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_run_podsandbox_errors_total",
-			Help: "Cumulative number of errors of making a sandbox, lost answers included, by runtime handler.",
+			Help: "Cumulative number of RunPodSandbox errors, including calls that got no response, by runtime handler.",
 		}, []string{labelHandler}),
 	}
 	if r != nil {
-		r.MustRegister(m.startedPods, m.failedPods, m.started, m.failed, m.sandboxDuration, m.sandboxesRefused)
+		r.MustRegister(m.startedPods, m.failedPods, m.started, m.failed, m.sandboxDuration, m.sandboxErrors)
 	}
 	return m
 }
@@ -82,6 +81,6 @@ func newMetrics(r prometheus.Registerer) *metrics {
 func (m *metrics) ranSandbox(handler string, took time.Duration, err error) {
 	m.sandboxDuration.WithLabelValues(handler).Observe(took.Seconds())
 	if err != nil {
-		m.sandboxesRefused.WithLabelValues(handler).Inc()
+		m.sandboxErrors.WithLabelValues(handler).Inc()
 	}
 }

@@ -14,46 +14,45 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// willRestart is added to the message of the Killing event of a regular container that is started again.
+// willRestart is appended to the Killing event message of a regular container that will be restarted.
 const willRestart = ", will be restarted"
 
-// needsRestart is why a container is killed whose resources cannot change while it runs.
+// needsRestart is the Killing event text for a resize that cannot be applied in place.
 const needsRestart = "resize requires restart"
 
-// plan computes the actions of a pod whose sandbox will do.
+// plan computes the actions for a pod whose sandbox is usable.
 type plan struct {
 	Input
 	actions Actions
-	// dying are the ids in actions.ToKill.
-	dying map[string]bool
+	// killed indexes actions.ToKill by container ID.
+	killed map[string]bool
 }
 
-func (p *plan) kill(record *cri.ContainerStatus, reason KillReason, message string) {
-	if p.dying[record.ID] {
+func (p *plan) kill(instance *cri.ContainerStatus, reason KillReason, message string) {
+	if p.killed[instance.ID] {
 		return
 	}
-	if p.dying == nil {
-		p.dying = map[string]bool{}
+	if p.killed == nil {
+		p.killed = map[string]bool{}
 	}
-	p.dying[record.ID] = true
-	p.actions.ToKill = append(p.actions.ToKill, ContainerKill{Container: record, Reason: reason, Message: message})
+	p.killed[instance.ID] = true
+	p.actions.ToKill = append(p.actions.ToKill, ContainerKill{Container: instance, Reason: reason, Message: message})
 }
 
-// killStrays kills what runs, or may run, of the pod's containers and is not the newest record of its name in the
-// sandbox.
+// killStrays kills every possibly running container that is outside the current sandbox or has a newer instance.
 func (p *plan) killStrays() {
 	newest := map[string]bool{}
 	for i := range p.Status.Containers {
-		record := &p.Status.Containers[i]
-		current := !newest[record.Name] && record.SandboxID == p.actions.SandboxID
-		newest[record.Name] = true
-		if !current && record.MayRun() {
-			p.kill(record, KillStray, fmt.Sprintf("Container %s runs beside its replacement", record.Name))
+		instance := &p.Status.Containers[i]
+		current := !newest[instance.Name] && instance.SandboxID == p.actions.SandboxID
+		newest[instance.Name] = true
+		if !current && instance.MayRun() {
+			p.kill(instance, KillStray, fmt.Sprintf("Container %s has been replaced but is still running", instance.Name))
 		}
 	}
 }
 
-// regular decides about the regular containers of a pod that has been initialised.
+// regular plans the regular containers of an initialized pod.
 func (p *plan) regular() {
 	kept := 0
 	for i := range p.Pod.Spec.Containers {
@@ -61,12 +60,12 @@ func (p *plan) regular() {
 		newest := p.Status.Newest(c.Name)
 		switch {
 		case newest != nil && newest.State == cri.ContainerRunning:
-			if p.keep(i, c, newest) {
+			if p.keepRunning(i, c, newest) {
 				kept++
 			}
 		case newest != nil && newest.State == cri.ContainerUnknown:
-			p.lost(i, c, newest)
-		case p.endedForGood(c, newest):
+			p.replaceUnknown(i, c, newest)
+		case p.finished(c, newest):
 		case podrules.ShouldRestart(p.Pod, c, newest):
 			p.actions.ToStart = append(p.actions.ToStart, i)
 		}
@@ -74,16 +73,16 @@ func (p *plan) regular() {
 	if kept > 0 || len(p.actions.ToStart) > 0 {
 		return
 	}
-	// A container that goes for its probe has the probe's grace period, and the rest of the pod ends in the next sync.
+	// A container that failed a probe is killed on its own, so that the probe's grace period applies. The next sync kills the pod.
 	p.actions.KillPod = !slices.ContainsFunc(p.actions.ToKill, func(k ContainerKill) bool {
 		return k.Reason == KillLivenessFailed || k.Reason == KillStartupFailed
 	})
 	p.actions.InitToStart, p.actions.EphemeralToStart = nil, nil
 }
 
-// endedForGood says whether a regular container, of which newest is the newest record, has ended and does not start again. If the runtime has no
-// record of its last instance, its status knows. In a pod that may restart all its containers that status may be older than their restart.
-func (in *Input) endedForGood(c *v1.Container, newest *cri.ContainerStatus) bool {
+// finished reports whether a regular container has exited and will not restart. If the runtime no longer has its last instance,
+// the API status decides, except in a pod with a RestartAllContainers rule, where that status may predate the restart.
+func (in *Input) finished(c *v1.Container, newest *cri.ContainerStatus) bool {
 	status := cmp.Or(podrules.FindStatus(in.Known, c.Name), podrules.FindStatus(in.Pod.Status.ContainerStatuses, c.Name))
 	if newest != nil && !podrules.IsHistory(newest, status) {
 		return newest.State == cri.ContainerExited && !podrules.Restartable(in.Pod, c, newest.ExitCode)
@@ -94,29 +93,29 @@ func (in *Input) endedForGood(c *v1.Container, newest *cri.ContainerStatus) bool
 	return status != nil && status.State.Terminated != nil && !podrules.Restartable(in.Pod, c, status.State.Terminated.ExitCode)
 }
 
-// lost decides about the i-th regular container, which may run although the runtime cannot tell. It is killed before
-// another takes its place; where the policies know no retry it may have done its work, and none does.
-func (p *plan) lost(i int, c *v1.Container, record *cri.ContainerStatus) {
-	message := fmt.Sprintf("Container is in %q state, try killing it", record.State)
+// replaceUnknown kills the i-th regular container, which is in the unknown state and may be running. It restarts the container
+// only if the restart policy allows a retry, because the container may already have done its work.
+func (p *plan) replaceUnknown(i int, c *v1.Container, instance *cri.ContainerStatus) {
+	message := fmt.Sprintf("Container is in %q state, try killing it", instance.State)
 	if podrules.MayRetry(p.Pod, c) {
 		message += " before restart"
 		p.actions.ToStart = append(p.actions.ToStart, i)
 	}
-	p.kill(record, KillUnknown, message)
+	p.kill(instance, KillUnknown, message)
 }
 
-// keep says whether the i-th regular container, which runs, goes on running. If not, it is killed and, where the policies
-// let it, started again. Exit codes are not asked, for its own is not that of its program.
-func (p *plan) keep(i int, c *v1.Container, record *cri.ContainerStatus) bool {
-	if p.dying[record.ID] {
-		return true // a stray: its end decides what follows
+// keepRunning reports whether the i-th regular container keeps running. Otherwise it plans a kill and, if the restart policy
+// allows, a restart. Exit code rules are not consulted, because the exit code will come from the kill.
+func (p *plan) keepRunning(i int, c *v1.Container, instance *cri.ContainerStatus) bool {
+	if p.killed[instance.ID] {
+		return true // a stray container: the next sync acts on its exit
 	}
-	reason, what := p.fault(c, record)
+	reason, what := p.shouldKill(c, instance)
 	if reason == "" {
-		p.hook(c, record)
+		p.hook(c, instance)
 		return true
 	}
-	// A changed definition has not run yet, and resources were changed for the sake of what runs, whatever the policies say.
+	// A spec change or a resize restarts the container regardless of the restart policy: the new spec has not run yet.
 	message := killMessage("Container", c, reason, what)
 	if reason == KillDefinitionChanged || reason == KillResize || podrules.MayRetry(p.Pod, c) {
 		p.actions.ToStart = append(p.actions.ToStart, i)
@@ -124,11 +123,11 @@ func (p *plan) keep(i int, c *v1.Container, record *cri.ContainerStatus) bool {
 			message += willRestart
 		}
 	}
-	p.kill(record, reason, message)
+	p.kill(instance, reason, message)
 	return false
 }
 
-// killMessage is that of the Killing event. For a resize it is the same whatever kind of container it is.
+// killMessage formats the Killing event message. The resize message is the same for all kinds of containers.
 func killMessage(kind string, c *v1.Container, reason KillReason, what string) string {
 	if reason == KillResize {
 		kind = "Container"
@@ -136,61 +135,60 @@ func killMessage(kind string, c *v1.Container, reason KillReason, what string) s
 	return fmt.Sprintf("%s %s %s", kind, c.Name, what)
 }
 
-// fault tells why a running container must not go on, and what that is called; "" if there is no reason.
-func (p *plan) fault(c *v1.Container, record *cri.ContainerStatus) (reason KillReason, what string) {
+// shouldKill returns why a running container must be killed and the text for its event. reason is "" if it may keep running.
+func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reason KillReason, what string) {
 	switch {
-	case record.Hash != "" && record.Hash != cri.ContainerHash(c):
+	case instance.Hash != "" && instance.Hash != cri.ContainerHash(c):
 		return KillDefinitionChanged, "definition changed"
-	case p.probe(podrules.LivenessProbe, c.LivenessProbe, record) == podrules.ProbeFailed:
+	case p.probe(podrules.LivenessProbe, c.LivenessProbe, instance) == podrules.ProbeFailed:
 		return KillLivenessFailed, "failed liveness probe"
-	case p.probe(podrules.StartupProbe, c.StartupProbe, record) == podrules.ProbeFailed:
+	case p.probe(podrules.StartupProbe, c.StartupProbe, instance) == podrules.ProbeFailed:
 		return KillStartupFailed, "failed startup probe"
-	case p.resizeRestarts(c, record):
+	case p.resizeRestarts(c, instance):
 		return KillResize, needsRestart
 	default:
-		return p.beingKilled(record), "is being stopped"
+		return p.beingKilled(instance), "is being stopped"
 	}
 }
 
-// beingKilled is why a container is being killed since an earlier sync, "" if it is not. One whose postStart hook failed is left to who awaits hooks.
-func (p *plan) beingKilled(record *cri.ContainerStatus) KillReason {
+// beingKilled returns the reason of a kill that an earlier sync began, or "". awaitHooks handles kills after a postStart failure.
+func (p *plan) beingKilled(instance *cri.ContainerStatus) KillReason {
 	if p.Killing == nil {
 		return ""
 	}
-	why := p.Killing(record.ID)
+	why := p.Killing(instance.ID)
 	if why == KillPostStartFailed {
 		return ""
 	}
 	return why
 }
 
-func (p *plan) resizeRestarts(c *v1.Container, record *cri.ContainerStatus) bool {
-	return p.ResizeRestarts != nil && p.ResizeRestarts(c, record)
+func (p *plan) resizeRestarts(c *v1.Container, instance *cri.ContainerStatus) bool {
+	return p.ResizeRestarts != nil && p.ResizeRestarts(c, instance)
 }
 
-// probe returns what a probe says of a running container. One that the container does not have is content with it.
-func (p *plan) probe(kind podrules.ProbeKind, probe *v1.Probe, record *cri.ContainerStatus) podrules.ProbeResult {
+// probe returns the probe result of a running container. A probe that is not defined counts as succeeded.
+func (p *plan) probe(kind podrules.ProbeKind, probe *v1.Probe, instance *cri.ContainerStatus) podrules.ProbeResult {
 	switch {
 	case probe == nil:
 		return podrules.ProbeSucceeded
 	case p.Probes == nil:
 		return podrules.ProbeUnknown
 	default:
-		return p.Probes.ProbeResult(kind, record.ID)
+		return p.Probes.ProbeResult(kind, instance.ID)
 	}
 }
 
-// hook notes that the running container's postStart hook is awaited, and says so.
-func (p *plan) hook(c *v1.Container, record *cri.ContainerStatus) bool {
-	if postStartOf(c) == nil || p.AwaitsPostStart == nil || !p.AwaitsPostStart(record) {
+// hook adds the running container to ToHook if its postStart hook is pending, and reports whether it did.
+func (p *plan) hook(c *v1.Container, instance *cri.ContainerStatus) bool {
+	if postStartOf(c) == nil || p.AwaitsPostStart == nil || !p.AwaitsPostStart(instance) {
 		return false
 	}
-	p.actions.ToHook = append(p.actions.ToHook, record)
+	p.actions.ToHook = append(p.actions.ToHook, instance)
 	return true
 }
 
-// ephemeral decides about ephemeral containers: each is started once in its life. The runtime may have forgotten one that
-// ran.
+// ephemeral plans ephemeral containers. Each is started only once, even if the runtime no longer lists it.
 func (p *plan) ephemeral() {
 	for i := range p.Pod.Spec.EphemeralContainers {
 		name := p.Pod.Spec.EphemeralContainers[i].Name
@@ -202,7 +200,7 @@ func (p *plan) ephemeral() {
 	}
 }
 
-// ranEphemeral says whether the ephemeral container was started, as this process or the API's status knows.
+// ranEphemeral reports whether this process or the API status knows that the ephemeral container was started.
 func (p *plan) ranEphemeral(name string) bool {
 	if p.StartedBefore != nil && p.StartedBefore(name) {
 		return true
@@ -214,12 +212,12 @@ func ran(status *v1.ContainerStatus) bool {
 	return status != nil && (status.State.Running != nil || status.State.Terminated != nil || status.LastTerminationState.Terminated != nil)
 }
 
-// inSandbox returns the newest record of the container in the pod's sandbox.
+// inSandbox returns the newest instance of the named container in the current sandbox, or nil.
 func (p *plan) inSandbox(name string) *cri.ContainerStatus {
 	for i := range p.Status.Containers {
-		record := &p.Status.Containers[i]
-		if record.Name == name && record.SandboxID == p.actions.SandboxID {
-			return record
+		instance := &p.Status.Containers[i]
+		if instance.Name == name && instance.SandboxID == p.actions.SandboxID {
+			return instance
 		}
 	}
 	return nil

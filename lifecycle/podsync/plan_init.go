@@ -13,116 +13,115 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// initWalk looks at the init containers from the last to the first, for the first record found tells how far the pod has
-// come: what is before it is done, if it is not a sidecar.
+// initWalk visits init containers from last to first. The first instance it finds shows the pod's progress: all non-sidecar
+// init containers before that one have completed.
 type initWalk struct {
 	*plan
-	// past says that what is looked at next has been initialised once.
-	past bool
-	// done says that the regular containers may run.
+	// initialized is set once the init containers that remain to be visited are known to have completed or started.
+	initialized bool
+	// done is set when the regular containers may run.
 	done bool
 }
 
-// initialise decides about init containers and sidecars. It returns true when the regular containers may run.
-func (p *plan) initialise() bool {
+// planInit plans init containers and sidecars, and reports whether the regular containers may run.
+func (p *plan) planInit() bool {
 	inits := p.Pod.Spec.InitContainers
 	if len(inits) == 0 {
 		return true
 	}
-	past := podrules.PastInit(p.Pod, p.Status)
-	w := initWalk{plan: p, past: past, done: past}
+	initialized := podrules.PastInit(p.Pod, p.Status)
+	w := initWalk{plan: p, initialized: initialized, done: initialized}
 	for i, c := range slices.Backward(inits) {
-		w.look(i, &c)
+		w.visit(i, &c)
 		if p.actions.KillPod {
 			return false
 		}
 	}
-	if !w.past {
+	if !w.initialized {
 		p.actions.InitToStart = []int{0}
 	}
 	slices.Sort(p.actions.InitToStart)
 	return w.done
 }
 
-// look decides about the i-th init container.
-func (w *initWalk) look(i int, c *v1.Container) {
-	record, sidecar := w.inSandbox(c.Name), podrules.IsSidecar(c)
+func (w *initWalk) visit(i int, c *v1.Container) {
+	instance, sidecar := w.inSandbox(c.Name), podrules.IsSidecar(c)
 	switch {
-	case w.past && !sidecar:
+	case w.initialized && !sidecar:
 		return
-	case record == nil && w.past:
-		w.start(i) // the record of a sidecar that ran is gone
+	case instance == nil && w.initialized:
+		w.start(i) // the sidecar ran, but its container was removed
 		return
-	case record == nil:
+	case instance == nil:
 		return
-	case w.dying[record.ID]:
-		// A stray: its end decides what follows.
-	case record.State == cri.ContainerCreated:
+	case w.killed[instance.ID]:
+		// A stray container: the next sync acts on its exit.
+	case instance.State == cri.ContainerCreated:
 		w.start(i)
 	case sidecar:
-		w.sidecar(i, c, record)
+		w.sidecar(i, c, instance)
 	default:
-		w.initContainer(i, c, record)
+		w.initContainer(i, c, instance)
 	}
-	w.past = true
+	w.initialized = true
 }
 
-// initContainer decides what follows from the record of a regular init container.
-func (w *initWalk) initContainer(i int, c *v1.Container, record *cri.ContainerStatus) {
+// initContainer plans a non-sidecar init container from its newest instance.
+func (w *initWalk) initContainer(i int, c *v1.Container, instance *cri.ContainerStatus) {
 	switch {
-	case record.State == cri.ContainerRunning:
-		if w.resizeRestarts(c, record) {
-			w.kill(record, KillResize, killMessage("Init container", c, KillResize, needsRestart))
+	case instance.State == cri.ContainerRunning:
+		if w.resizeRestarts(c, instance) {
+			w.kill(instance, KillResize, killMessage("Init container", c, KillResize, needsRestart))
 			w.start(i)
 		}
-	case record.State == cri.ContainerExited && !podrules.InitFailed(record):
+	case instance.State == cri.ContainerExited && !podrules.InitFailed(instance):
 		w.next(i)
-	case record.State == cri.ContainerExited && podrules.InitRestartable(w.Pod, c, record):
+	case instance.State == cri.ContainerExited && podrules.InitRestartable(w.Pod, c, instance):
 		w.start(i)
-	case record.State == cri.ContainerUnknown && podrules.MayRetry(w.Pod, c):
-		w.killUnknown(record)
+	case instance.State == cri.ContainerUnknown && podrules.MayRetry(w.Pod, c):
+		w.killUnknown(instance)
 		w.start(i)
 	default:
 		w.actions.KillPod = true
 	}
 }
 
-// sidecar decides what follows from the record of a sidecar. It always runs, whatever the pod's policy.
-func (w *initWalk) sidecar(i int, c *v1.Container, record *cri.ContainerStatus) {
-	switch record.State {
+// sidecar plans a sidecar from its newest instance. Sidecars restart regardless of the pod's restartPolicy.
+func (w *initWalk) sidecar(i int, c *v1.Container, instance *cri.ContainerStatus) {
+	switch instance.State {
 	case cri.ContainerRunning:
-		w.runningSidecar(i, c, record)
+		w.runningSidecar(i, c, instance)
 	case cri.ContainerExited:
 		w.start(i)
 	default:
-		w.killUnknown(record)
+		w.killUnknown(instance)
 		w.start(i)
 	}
 }
 
-// runningSidecar lets the next init container start when the sidecar has started, and restarts the sidecar if it must not
-// go on. Whether it is alive does not hold up the next one.
-func (w *initWalk) runningSidecar(i int, c *v1.Container, record *cri.ContainerStatus) {
-	if w.hook(c, record) {
+// runningSidecar unblocks the next init container once the sidecar has started, and restarts the sidecar if it must be killed.
+// A failed liveness probe does not block the next init container.
+func (w *initWalk) runningSidecar(i int, c *v1.Container, instance *cri.ContainerStatus) {
+	if w.hook(c, instance) {
 		return
 	}
-	switch w.probe(podrules.StartupProbe, c.StartupProbe, record) {
+	switch w.probe(podrules.StartupProbe, c.StartupProbe, instance) {
 	case podrules.ProbeUnknown:
 		return
 	case podrules.ProbeSucceeded:
-		if !w.past {
+		if !w.initialized {
 			w.next(i)
 		}
 	}
-	if reason, what := w.fault(c, record); reason != "" {
-		w.kill(record, reason, killMessage("Init container", c, reason, what))
+	if reason, what := w.shouldKill(c, instance); reason != "" {
+		w.kill(instance, reason, killMessage("Init container", c, reason, what))
 		w.start(i)
 	}
 }
 
 func (w *initWalk) start(i int) { w.actions.InitToStart = append(w.actions.InitToStart, i) }
 
-// next goes on after the i-th init container is done for the first time.
+// next advances past the i-th init container when it first completes (or starts, for a sidecar).
 func (w *initWalk) next(i int) {
 	if i+1 == len(w.Pod.Spec.InitContainers) {
 		w.done = true
@@ -131,6 +130,6 @@ func (w *initWalk) next(i int) {
 	w.start(i + 1)
 }
 
-func (w *initWalk) killUnknown(record *cri.ContainerStatus) {
-	w.kill(record, KillUnknown, fmt.Sprintf("Init container is in %q state, try killing it before restart", record.State))
+func (w *initWalk) killUnknown(instance *cri.ContainerStatus) {
+	w.kill(instance, KillUnknown, fmt.Sprintf("Init container is in %q state, try killing it before restart", instance.State))
 }

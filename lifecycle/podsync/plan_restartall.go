@@ -10,36 +10,35 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// restartAll removes every record of the pod's init and regular containers: first those of the containers that only have
-// to follow, then those of the ones that asked for it, whose newest records go last of all. So a removal that is cut short
-// is seen and goes on in the next sync. Ephemeral containers stay.
+// restartAll plans the removal of all init and regular containers; ephemeral containers stay. Containers that triggered the
+// RestartAllContainers rule go last, their newest instances at the very end, so the next sync resumes an interrupted removal.
 func (p *plan) restartAll() {
 	type rank struct {
-		order  int
-		record *cri.ContainerStatus
+		order    int
+		instance *cri.ContainerStatus
 	}
 	var all []rank
 	for i := range p.Status.Containers {
-		record := &p.Status.Containers[i]
-		if order, ok := p.removalOrder(record); ok {
-			all = append(all, rank{order, record})
+		instance := &p.Status.Containers[i]
+		if order, ok := p.removalOrder(instance); ok {
+			all = append(all, rank{order, instance})
 		}
 	}
-	// Records come newest first; the oldest of a container goes first.
+	// The runtime status lists instances newest first; remove the oldest first.
 	slices.Reverse(all)
 	slices.SortStableFunc(all, func(a, b rank) int { return a.order - b.order })
 	for _, r := range all {
-		if r.record.MayRun() {
-			p.kill(r.record, KillRestartAll, "killing")
+		if r.instance.MayRun() {
+			p.kill(r.instance, KillRestartAll, "killing")
 		}
-		p.actions.ToRemove = append(p.actions.ToRemove, r.record)
+		p.actions.ToRemove = append(p.actions.ToRemove, r.instance)
 	}
 }
 
-// removalOrder returns the place of a record among those to be removed; ok is false for one that stays.
-func (p *plan) removalOrder(record *cri.ContainerStatus) (order int, ok bool) {
+// removalOrder returns the instance's sort key for removal. ok is false if the instance is not removed.
+func (p *plan) removalOrder(instance *cri.ContainerStatus) (order int, ok bool) {
 	const newestSource = 4
-	c, kind := podrules.Find(p.Pod, record.Name)
+	c, kind := podrules.Find(p.Pod, instance.Name)
 	switch kind {
 	case podrules.NoContainer, podrules.EphemeralContainer:
 		return 0, false
@@ -48,7 +47,7 @@ func (p *plan) removalOrder(record *cri.ContainerStatus) (order int, ok bool) {
 	}
 	if podrules.IsRestartAllSource(p.Status, c) {
 		order += 2
-		if record == p.Status.Newest(c.Name) {
+		if instance == p.Status.Newest(c.Name) {
 			order += newestSource
 		}
 	}

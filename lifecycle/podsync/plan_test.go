@@ -15,14 +15,14 @@ import (
 )
 
 // mark changes containers of a pod: "proxy:sidecar web:liveness web:startup web:never web:all42 web:restart42 web:hook".
-func mark(t *testing.T, pod *v1.Pod, marks string) {
+func mark(t *testing.T, pod *v1.Pod, containerFlags string) {
 	t.Helper()
 	rule := func(action v1.ContainerRestartRuleAction) []v1.ContainerRestartRule {
 		return []v1.ContainerRestartRule{{Action: action, ExitCodes: &v1.ContainerRestartRuleOnExitCodes{
 			Operator: v1.ContainerRestartRuleOnExitCodesOpIn, Values: []int32{42},
 		}}}
 	}
-	for m := range strings.FieldsSeq(marks) {
+	for m := range strings.FieldsSeq(containerFlags) {
 		name, what, _ := strings.Cut(m, ":")
 		c, _ := podrules.Find(pod, name)
 		switch what {
@@ -68,18 +68,18 @@ func results(t *testing.T, text string) fakeProbes {
 }
 
 type planCase struct {
-	name       string
-	policy     v1.RestartPolicy
-	containers string
-	marks      string
-	records    []string
-	probes     string
-	want       string
+	name           string
+	policy         v1.RestartPolicy
+	containers     string
+	containerFlags string
+	records        []string
+	probes         string
+	want           string
 }
 
 func (tc planCase) run(t *testing.T) {
 	pod := testPod(tc.policy, tc.containers)
-	mark(t, pod, tc.marks)
+	mark(t, pod, tc.containerFlags)
 	status := testStatus(t, pod, "0+", tc.records...)
 	got := summary(pod, computeActions(Input{
 		Pod: pod, Status: status, Probes: results(t, tc.probes),
@@ -240,11 +240,11 @@ func TestContainerThatTheAPISaysIsDoneIsNotRunAgain(t *testing.T) {
 		return []v1.ContainerStatus{{Name: "web", State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{ExitCode: code}}}}
 	}
 	for _, tc := range []struct {
-		name     string
-		policy   v1.RestartPolicy
-		marks    string
-		statuses []v1.ContainerStatus
-		want     string
+		name           string
+		policy         v1.RestartPolicy
+		containerFlags string
+		statuses       []v1.ContainerStatus
+		want           string
 	}{
 		{"never told", never, "", nil, "start web"},
 		{"runs again", never, "", []v1.ContainerStatus{{Name: "web", State: v1.ContainerState{Running: &v1.ContainerStateRunning{}}}}, "start web"},
@@ -256,8 +256,8 @@ func TestContainerThatTheAPISaysIsDoneIsNotRunAgain(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			pod := testPod(tc.policy, "web,log")
-			if tc.marks != "" {
-				mark(t, pod, tc.marks)
+			if tc.containerFlags != "" {
+				mark(t, pod, tc.containerFlags)
 			}
 			pod.Status.ContainerStatuses = tc.statuses
 			status := testStatus(t, pod, "0+", "log@0 running")
@@ -282,11 +282,11 @@ func TestWorkThatWasDoneIsNotDoneAgainForTheRecordOfAFailureBefore(t *testing.T)
 
 func TestKillMessagesOfProbesAndSidecars(t *testing.T) {
 	for _, tc := range []struct {
-		policy  v1.RestartPolicy
-		marks   string
-		records string
-		probes  string
-		want    string
+		policy         v1.RestartPolicy
+		containerFlags string
+		records        string
+		probes         string
+		want           string
 	}{
 		{always, "web:liveness", "web@0 running", "web#0:liveness-", "Container web failed liveness probe, will be restarted"},
 		{always, "web:startup", "web@0 running", "web#0:startup-", "Container web failed startup probe, will be restarted"},
@@ -299,7 +299,7 @@ func TestKillMessagesOfProbesAndSidecars(t *testing.T) {
 	} {
 		t.Run(tc.want, func(t *testing.T) {
 			pod := testPod(tc.policy, "proxy|web,side")
-			mark(t, pod, "proxy:sidecar "+tc.marks)
+			mark(t, pod, "proxy:sidecar "+tc.containerFlags)
 			a := computeActions(Input{Pod: pod, Status: testStatus(t, pod, "0+", tc.records, "side@0 running"), Probes: results(t, tc.probes)})
 			var got []string
 			for _, k := range a.ToKill {

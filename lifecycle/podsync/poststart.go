@@ -18,18 +18,17 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// HookRunner runs hooks. The run belongs to the host: the same request again joins it or returns its recorded result.
-// FailedPrecondition and NotFound say that the container does not run any more and the hook was not begun, Unavailable
-// that no answer came.
+// HookRunner runs lifecycle hooks on the host. A repeated request joins the running hook or returns its recorded result.
+// FailedPrecondition and NotFound mean that the container is no longer running and the hook was not started. Unavailable means
+// that no response arrived.
 type HookRunner interface {
 	RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error)
 }
 
 var _ HookRunner = host.HookRunner(nil)
 
-// AwaitsPostStart says whether the running container's postStart hook is not known to have ended well. Such a container
-// has not started yet for anybody outside: it is to be shown as waiting, and not to be probed. What the API already shows
-// as running is past its hook, because that is shown only afterwards.
+// AwaitsPostStart reports whether the running container's postStart hook is not yet known to have succeeded. Such a container
+// must be reported as waiting and must not be probed. A Running state in the API therefore implies that the hook succeeded.
 func (s *Syncer) AwaitsPostStart(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	c, _ := podrules.Find(pod, cs.Name)
 	return c != nil && postStartOf(c) != nil && cs.State == cri.ContainerRunning &&
@@ -43,53 +42,53 @@ func postStartOf(c *v1.Container) *v1.LifecycleHandler {
 	return c.Lifecycle.PostStart
 }
 
-// publishedAsRunning says whether the API's status shows the very container as running. In a pod that is being deleted it is shown so before
-// its hook has ended, and as not started.
+// publishedAsRunning reports whether the API status shows this instance as running and past its postStart hook. In a pod that is
+// being deleted, a container is shown as running, with started=false, before its hook finishes.
 func publishedAsRunning(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	status := podrules.Published(pod, cs.Name)
 	return status != nil && status.State.Running != nil && status.ContainerID == cri.APIContainerID(cs.ID) &&
 		(pod.DeletionTimestamp == nil || ptr.Deref(status.Started, false))
 }
 
-// awaitHooks runs the hooks of containers that an earlier sync started, or joins them.
+// awaitHooks runs or joins the postStart hooks of containers that an earlier sync started.
 func (p *pass) awaitHooks(ctx context.Context) error {
-	for _, record := range p.actions.ToHook {
+	for _, instance := range p.actions.ToHook {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		c, kind := podrules.Find(p.pod, record.Name)
-		err := p.postStart(ctx, c, record, typeOf(kind))
+		c, kind := podrules.Find(p.pod, instance.Name)
+		err := p.postStart(ctx, c, instance, typeOf(kind))
 		if err == nil {
-			// The runtime shows nothing new, so nothing but this makes the pod's status show it.
-			err = &retryError{until: p.opts.Clock.Now(), why: fmt.Sprintf("the postStart hook of container %q ended", c.Name)}
+			// The hook causes no runtime event, so request another sync to update the pod status.
+			err = &retryError{until: p.opts.Clock.Now(), why: fmt.Sprintf("the postStart hook of container %q completed", c.Name)}
 		}
 		p.result.add(err)
 	}
 	return nil
 }
 
-// postStart runs the container's postStart hook, if it has one, and returns when that ended. A container whose hook failed
-// is killed. A cancelled ctx ends the wait, not the hook.
-func (p *pass) postStart(ctx context.Context, c *v1.Container, record *cri.ContainerStatus, containerType string) error {
+// postStart runs the container's postStart hook, if any, and kills the container if the hook fails. Canceling ctx stops the
+// wait but not the hook.
+func (p *pass) postStart(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string) error {
 	if postStartOf(c) == nil {
 		return nil
 	}
-	p.result.Acted = true // as long as it took, much may have changed
-	req, err := podrules.HookRequest(p.pod, c, host.HookPostStart, record.ID, p.podIP())
+	p.result.Acted = true // the runtime state may change while the hook runs
+	req, err := podrules.HookRequest(p.pod, c, host.HookPostStart, instance.ID, p.podIP())
 	if err != nil {
-		return p.postStartFailed(ctx, c, record, containerType, err)
+		return p.postStartFailed(ctx, c, instance, containerType, err)
 	}
 	result, err := p.opts.Hooks.RunHook(ctx, req)
 	switch {
-	case err != nil && untold(ctx, err):
+	case err != nil && unreportable(ctx, err):
 		return fmt.Errorf("running the postStart hook of container %q: %w", c.Name, err)
 	case err != nil:
-		return p.postStartFailed(ctx, c, record, containerType, err)
+		return p.postStartFailed(ctx, c, instance, containerType, err)
 	}
 	if err := hookFailure(postStartOf(c), result); err != nil {
-		return p.postStartFailed(ctx, c, record, containerType, err)
+		return p.postStartFailed(ctx, c, instance, containerType, err)
 	}
-	if p.hooks.set(p.pod.UID, record.ID, true) && result.HTTPFallback {
+	if p.hooks.set(p.pod.UID, instance.ID, true) && result.HTTPFallback {
 		reason, message := podrules.HTTPFallback(req.HTTPGet)
 		p.containerEvent(c, v1.EventTypeWarning, reason, message)
 	}
@@ -97,7 +96,7 @@ func (p *pass) postStart(ctx context.Context, c *v1.Container, record *cri.Conta
 	return nil
 }
 
-// podIP is where the pod is asked, in the sandbox that containers are started in.
+// podIP returns the primary IP of the pod's current sandbox, the default target of httpGet hooks.
 func (p *pass) podIP() string { return podrules.PodIP(p.pod, p.ips, p.hostIPs()) }
 
 func (p *pass) hostIPs() []string {
@@ -107,20 +106,20 @@ func (p *pass) hostIPs() []string {
 	return p.opts.HostIPs()
 }
 
-// hookError is why a hook failed that has run.
+// hookError is the failure of a hook that ran, with its output.
 type hookError struct {
 	error
 	output string
 }
 
-// hookFailure returns why the hook failed, nil if it did not. An interrupted one may have done half of its work.
+// hookFailure returns why the hook failed, or nil. An interrupted hook counts as failed because it may have run only partly.
 func hookFailure(h *v1.LifecycleHandler, r *host.HookResult) error {
 	output := strings.TrimSpace(r.Output)
 	switch {
 	case r.Interrupted:
-		return &hookError{errors.New("the hook was interrupted and its end is not known"), output}
+		return &hookError{errors.New("the hook was interrupted and its result is unknown"), output}
 	case r.TimedOut:
-		return &hookError{errors.New("the hook was killed when its time was up"), output}
+		return &hookError{errors.New("the hook timed out and was killed"), output}
 	case r.ExitCode != 0 && h.Exec != nil:
 		return &hookError{fmt.Errorf("command '%s' exited with %d: %s", strings.Join(h.Exec.Command, " "), r.ExitCode, output), output}
 	case r.ExitCode != 0:
@@ -130,7 +129,7 @@ func hookFailure(h *v1.LifecycleHandler, r *host.HookResult) error {
 	}
 }
 
-// hookMessage is what the kubelet says of a postStart hook that failed.
+// hookMessage formats the kubelet's message for a failed postStart hook.
 func hookMessage(pod *v1.Pod, c *v1.Container, cause error) string {
 	failed := fmt.Sprintf("for Container %q in Pod %q failed - error: %v", c.Name, fullName(pod), cause)
 	switch h := postStartOf(c); {
@@ -149,19 +148,19 @@ func hookMessage(pod *v1.Pod, c *v1.Container, cause error) string {
 	}
 }
 
-// postStartFailed tells of the failure once and kills the container, unless it is gone already.
+// postStartFailed reports the hook failure once and kills the container, unless it has already exited.
 func (p *pass) postStartFailed(
-	ctx context.Context, c *v1.Container, record *cri.ContainerStatus, containerType string, cause error,
+	ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string, cause error,
 ) error {
-	if p.hooks.set(p.pod.UID, record.ID, false) {
+	if p.hooks.set(p.pod.UID, instance.ID, false) {
 		p.containerEvent(c, v1.EventTypeWarning, "FailedPostStartHook", "PostStartHook failed")
 		p.metrics.failed.WithLabelValues(containerType, reasonPostStart).Inc()
 	}
-	err := p.waits(c, waiting{reasonPostStart, hookMessage(p.pod, c, withoutID(cause, record.ID, c.Name))}, cause)
+	err := p.setWaiting(c, waiting{reasonPostStart, hookMessage(p.pod, c, withoutID(cause, instance.ID, c.Name))}, cause)
 	if errdefs.IsNotFound(cause) || errdefs.IsFailedPrecondition(cause) {
 		return err
 	}
 	return errors.Join(err, p.killOne(ctx, ContainerKill{
-		Container: record, Reason: KillPostStartFailed, Message: "FailedPostStartHook",
+		Container: instance, Reason: KillPostStartFailed, Message: "FailedPostStartHook",
 	}))
 }

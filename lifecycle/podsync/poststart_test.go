@@ -148,13 +148,13 @@ func TestFailedPostStartKillsTheContainer(t *testing.T) {
 		gone    bool
 	}{
 		{name: "exit code", plan: hookPlan{result: host.HookResult{ExitCode: 3, Output: "no\n"}}, message: `command 'true' exited with 3: no, message: "no"`},
-		{name: "interrupted", plan: hookPlan{result: host.HookResult{Interrupted: true, ExitCode: -1}}, message: `the hook was interrupted and its end is not known, message: ""`},
-		{name: "timed out", plan: hookPlan{result: host.HookResult{TimedOut: true, ExitCode: -1}}, message: `the hook was killed when its time was up, message: ""`},
+		{name: "interrupted", plan: hookPlan{result: host.HookResult{Interrupted: true, ExitCode: -1}}, message: `the hook was interrupted and its result is unknown, message: ""`},
+		{name: "timed out", plan: hookPlan{result: host.HookResult{TimedOut: true, ExitCode: -1}}, message: `the hook timed out and was killed, message: ""`},
 		{name: "refused", plan: hookPlan{err: errors.New("no shell")}, message: `no shell, message: ""`},
 		{name: "container gone", plan: hookPlan{err: errdefs.ErrFailedPrecondition}, message: `failed precondition, message: ""`, gone: true},
 		{
 			name: "tcpSocket", handler: &v1.LifecycleHandler{TCPSocket: &v1.TCPSocketAction{}},
-			message: "lifecycle.postStart names no handler that can be run: use exec, httpGet or sleep",
+			message: "lifecycle.postStart has no supported handler: use exec, httpGet or sleep",
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -12,16 +12,15 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// prune removes the records of earlier runs of init containers, with their logs. What cannot be removed is left for the
-// next sync or the garbage collector: it stands in nobody's way.
+// prune removes old instances of init containers and their logs. Failures are left to the next sync or the garbage collector.
 func (p *pass) prune(ctx context.Context) error {
 	if !p.actions.starts() {
 		return nil
 	}
-	for _, record := range prunable(p.pod, p.status) {
-		if err := p.remove(ctx, record); err != nil {
-			p.log.Warn("removing an old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
-				"container", record.Name, "id", record.ID, "error", err)
+	for _, instance := range prunable(p.pod, p.status) {
+		if err := p.remove(ctx, instance); err != nil {
+			p.log.Warn("Failed to remove old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
+				"container", instance.Name, "id", instance.ID, "error", err)
 			continue
 		}
 		p.result.Acted = true
@@ -29,34 +28,34 @@ func (p *pass) prune(ctx context.Context) error {
 	return nil
 }
 
-// remove removes an ended container's record and, before it, its logs: without the record nobody would find them.
-func (p *pass) remove(ctx context.Context, record *cri.ContainerStatus) error {
+// remove removes an exited container. It removes the logs first, because only the container's status holds their path.
+func (p *pass) remove(ctx context.Context, instance *cri.ContainerStatus) error {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
-	if record.LogPath != "" {
-		if err := p.opts.Logs.RemoveLogs(timed, record.LogPath); err != nil {
-			return fmt.Errorf("removing the logs of container %q: %w", record.ID, err)
+	if instance.LogPath != "" {
+		if err := p.opts.Logs.RemoveLogs(timed, instance.LogPath); err != nil {
+			return fmt.Errorf("removing the logs of container %q: %w", instance.ID, err)
 		}
 	}
-	if err := p.opts.Runtime.RemoveContainer(ctx, record.ID); err != nil {
-		return fmt.Errorf("removing container %q: %w", record.ID, err)
+	if err := p.opts.Runtime.RemoveContainer(ctx, instance.ID); err != nil {
+		return fmt.Errorf("removing container %q: %w", instance.ID, err)
 	}
 	return nil
 }
 
-// prunable are the ended records of init containers but the newest of each name. What runs, or may run, is not among
-// them, and neither is what was never started: it has no logs and may be being started.
+// prunable returns the exited instances of init containers, except the newest of each. Created instances are excluded because
+// they have no logs and their start may be in flight.
 func prunable(pod *v1.Pod, status *cri.PodStatus) []*cri.ContainerStatus {
 	var out []*cri.ContainerStatus
 	for i := range pod.Spec.InitContainers {
 		kept := false
 		for j := range status.Containers {
-			record := &status.Containers[j]
-			if record.Name != pod.Spec.InitContainers[i].Name || record.State != cri.ContainerExited {
+			instance := &status.Containers[j]
+			if instance.Name != pod.Spec.InitContainers[i].Name || instance.State != cri.ContainerExited {
 				continue
 			}
 			if kept {
-				out = append(out, record)
+				out = append(out, instance)
 			}
 			kept = true
 		}

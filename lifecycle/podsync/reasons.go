@@ -9,8 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Waiting reasons of a container that could not be started, as they appear in state.waiting.reason. Those about images
-// come from the Images.
+// Values of state.waiting.reason for a container that failed to start. Images provides the reasons for image errors.
 const (
 	reasonConfig    = "CreateContainerConfigError"
 	reasonCreate    = "CreateContainerError"
@@ -19,10 +18,10 @@ const (
 	reasonCrashLoop = "CrashLoopBackOff"
 )
 
-// waiting is why a container could not be started the last time.
+// waiting is the reason and message of a container's last failed start.
 type waiting struct{ reason, message string }
 
-// reasonCache remembers why containers wait, until they start or their pod is forgotten.
+// reasonCache holds a container's waiting reason until the container starts or its pod is forgotten.
 type reasonCache struct {
 	mu   sync.RWMutex
 	pods map[types.UID]map[string]waiting

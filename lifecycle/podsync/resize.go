@@ -11,14 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// resize gives the containers that go on running the resources that they were allocated. What is to be started does not wait
-// for those that cannot have them yet.
+// resize actuates the allocated resources of containers that keep running. A failure does not block container starts.
 func (p *pass) resize(ctx context.Context) error {
 	a := &p.actions
 	if p.opts.Resizer == nil || p.pod.DeletionTimestamp != nil || a.KillPod || a.CreateSandbox || len(a.ToRemove) > 0 {
 		return nil
 	}
-	acted, err := p.resizeWhole(ctx)
+	acted, err := p.resizePod(ctx)
 	p.result.Acted = p.result.Acted || acted
 	p.result.Resized = acted
 	if err == nil {
@@ -28,46 +27,46 @@ func (p *pass) resize(ctx context.Context) error {
 	return nil
 }
 
-// resizeWhole resizes the pod's own control group and its containers. The group grows before its containers and shrinks after them, and the
-// runtime is told of each step beforehand. It is told to take a step back that could not be done.
-func (p *pass) resizeWhole(ctx context.Context) (acted bool, err error) {
-	before, known := p.toldResources()
-	if err := p.tellRoom(ctx); err != nil {
-		return false, p.refused(ctx, err)
+// resizePod resizes the pod cgroup and its containers. The cgroup grows before the containers and shrinks after them. Each cgroup
+// change is first sent to the runtime (UpdateSandboxResources), and is rolled back there if it fails.
+func (p *pass) resizePod(ctx context.Context) (acted bool, err error) {
+	before, known := p.lastSandboxResources()
+	if err := p.widenSandbox(ctx); err != nil {
+		return false, p.reportResizeError(ctx, err)
 	}
 	if err := p.widenCgroup(ctx); err != nil {
-		return false, p.takeBack(ctx, before, known, err)
+		return false, p.rollBack(ctx, before, known, err)
 	}
 	if acted, err = p.opts.Resizer.Apply(ctx, p.pod, p.without(p.actions.ToKill)); err != nil {
 		return acted, err
 	}
-	before, known = p.toldResources()
-	if err := p.tellSandbox(ctx, p.cgroup.Resources); err != nil {
-		return acted, p.refused(ctx, err)
+	before, known = p.lastSandboxResources()
+	if err := p.updateSandbox(ctx, p.cgroup.Resources); err != nil {
+		return acted, p.reportResizeError(ctx, err)
 	}
 	if err := p.settleCgroup(ctx); err != nil {
-		return acted, p.takeBack(ctx, before, known, err)
+		return acted, p.rollBack(ctx, before, known, err)
 	}
 	return acted, nil
 }
 
-// refused has the user told that the runtime refuses a resize.
-func (p *pass) refused(ctx context.Context, err error) error {
-	if !untold(ctx, err) {
+// reportResizeError reports to the user that the runtime rejected a resize, and returns err.
+func (p *pass) reportResizeError(ctx context.Context, err error) error {
+	if !unreportable(ctx, err) {
 		p.opts.Resizer.Failed(p.pod, err)
 	}
 	return err
 }
 
-// takeBack tells the runtime what the sandbox had before something went wrong, which it returns with what went wrong thereby.
-func (p *pass) takeBack(ctx context.Context, before host.CgroupResources, known bool, err error) error {
+// rollBack restores the sandbox's previous resources in the runtime. It returns err joined with any rollback error.
+func (p *pass) rollBack(ctx context.Context, before host.CgroupResources, known bool, err error) error {
 	if !known {
 		return err
 	}
-	return errors.Join(err, p.tellSandbox(ctx, before))
+	return errors.Join(err, p.updateSandbox(ctx, before))
 }
 
-// without is the observation without the containers that were killed since.
+// without returns the runtime status without the containers that this sync killed.
 func (p *pass) without(killed []ContainerKill) *cri.PodStatus {
 	if len(killed) == 0 {
 		return p.status
@@ -79,8 +78,8 @@ func (p *pass) without(killed []ContainerKill) *cri.PodStatus {
 	left := *p.status
 	left.Containers = make([]cri.ContainerStatus, 0, len(p.status.Containers))
 	for i := range p.status.Containers {
-		if record := &p.status.Containers[i]; !dead[record.ID] {
-			left.Containers = append(left.Containers, *record)
+		if instance := &p.status.Containers[i]; !dead[instance.ID] {
+			left.Containers = append(left.Containers, *instance)
 		}
 	}
 	return &left

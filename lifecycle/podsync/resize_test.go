@@ -78,10 +78,10 @@ func TestContainerWhoseResizeNeedsARestartIsRestartedInOneSync(t *testing.T) {
 }
 
 func TestInitContainersAreRestartedForTheirResources(t *testing.T) {
-	for name, marks := range map[string]string{"sidecar": "first:sidecar", "init container": ""} {
+	for name, containerFlags := range map[string]string{"sidecar": "first:sidecar", "init container": ""} {
 		t.Run(name, func(t *testing.T) {
 			resizing(t, "first|web", func(t *testing.T, b *bench, f *fakeResizer) {
-				mark(t, b.pod, marks)
+				mark(t, b.pod, containerFlags)
 				b.mustSync(t)
 				f.restarts[b.newest(t, "first").ID] = true
 				b.mustSync(t)

@@ -10,20 +10,20 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// restartAll removes the records of all containers one after the other. Their logs stay: they tell the restart counts.
+// restartAll removes the containers in ToRemove, in order. It keeps their logs, from which restart counts are recovered.
 func (p *pass) restartAll(ctx context.Context) error {
-	for _, record := range p.actions.ToRemove {
+	for _, instance := range p.actions.ToRemove {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := p.opts.Runtime.RemoveContainer(ctx, record.ID); err != nil {
-			return fmt.Errorf("removing container %q to restart all: %w", record.Name, err)
+		if err := p.opts.Runtime.RemoveContainer(ctx, instance.ID); err != nil {
+			return fmt.Errorf("removing container %q for RestartAllContainers: %w", instance.Name, err)
 		}
 		p.result.Acted = true
-		p.reasons.set(p.pod.UID, record.Name, waiting{podrules.ReasonRestartingAll, podrules.MessageRestartingAll})
+		p.reasons.set(p.pod.UID, instance.Name, waiting{podrules.ReasonRestartingAll, podrules.MessageRestartingAll})
 	}
 	if len(p.actions.ToRemove) > 0 {
-		p.result.add(&retryError{until: p.opts.Clock.Now(), why: "all containers were removed to be started anew"})
+		p.result.add(&retryError{until: p.opts.Clock.Now(), why: "all containers were removed for RestartAllContainers"})
 	}
 	return nil
 }

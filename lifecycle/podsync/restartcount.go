@@ -10,12 +10,11 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// restartNumber is the number the next container of a name is created with. It never falls (whatever the runtime
-// forgot, the API's status knows) and never names a log file that exists.
+// restartNumber returns the restart count for a container's next instance. The count never decreases, even if the runtime lost
+// containers, and never collides with an existing log file. An instance that was created but never started passes on its count.
 //
-// newest is the newest record of the name, nil if there is none. A record that was created and never started keeps its
-// number. published is the restart count in the API's status. logs is one more than the highest number of a log file;
-// it is only needed, and may be zero otherwise, when logsNeeded says so.
+// newest is the newest instance or nil, published is the count in the API status, and logs is the result of Logs.RestartCount
+// (it may be zero unless logsNeeded).
 func restartNumber(newest *cri.ContainerStatus, published, logs int32) int32 {
 	n := max(published, logs)
 	switch {
@@ -28,14 +27,14 @@ func restartNumber(newest *cri.ContainerStatus, published, logs int32) int32 {
 	}
 }
 
-// logsNeeded says whether the log files have to be looked at, because the runtime has lost records.
+// logsNeeded reports whether the runtime may have lost instances, so that the log files must be checked.
 func logsNeeded(newest *cri.ContainerStatus, published int32) bool {
 	return newest == nil || newest.RestartCount < published
 }
 
-// publishedRestarts is the container's highest restart count in the API's status and in what this process has told since, 0 if it has none.
-func publishedRestarts(pod *v1.Pod, told v1.PodStatus, container string) (n int32) {
-	for _, status := range []*v1.ContainerStatus{podrules.Published(pod, container), podrules.Published(&v1.Pod{Status: told}, container)} {
+// publishedRestarts returns the container's highest restart count in the API status and the cached status, or 0.
+func publishedRestarts(pod *v1.Pod, cached v1.PodStatus, container string) (n int32) {
+	for _, status := range []*v1.ContainerStatus{podrules.Published(pod, container), podrules.Published(&v1.Pod{Status: cached}, container)} {
 		if status != nil {
 			n = max(n, status.RestartCount)
 		}

@@ -15,10 +15,10 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// classTimeout bounds the question for a runtime class.
+// classTimeout bounds a RuntimeClass lookup.
 const classTimeout = 10 * time.Second
 
-// ensureSandbox finds or makes the sandbox that containers are started in.
+// ensureSandbox selects or creates the sandbox to start containers in.
 func (p *pass) ensureSandbox(ctx context.Context) error {
 	if !p.actions.starts() {
 		return nil
@@ -28,7 +28,7 @@ func (p *pass) ensureSandbox(ctx context.Context) error {
 	}
 	cfg, err := p.sandboxConfig(ctx)
 	if err != nil {
-		if !untold(ctx, err) {
+		if !unreportable(ctx, err) {
 			p.sandboxFailed(err)
 		}
 		return fmt.Errorf("configuring the sandbox: %w", err)
@@ -66,12 +66,12 @@ func (p *pass) sandboxConfig(ctx context.Context) (*runtimeapi.PodSandboxConfig,
 	})
 }
 
-// createSandbox makes a sandbox and makes sure that it lives.
+// createSandbox creates a sandbox and verifies that it is ready.
 func (p *pass) createSandbox(ctx context.Context) error {
-	if err := p.turn.enter(ctx); err != nil {
+	if err := p.ticket.acquire(ctx); err != nil {
 		return err
 	}
-	defer p.turn.leave()
+	defer p.ticket.release()
 	p.metrics.startedPods.Inc()
 	handler, err := p.runtimeHandler(ctx)
 	if err != nil {
@@ -84,20 +84,20 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	id, err := p.opts.Runtime.RunSandbox(ctx, p.sandbox, handler)
 	p.metrics.ranSandbox(handler, p.opts.Clock.Since(begin), err)
 	if err != nil {
-		if !untold(ctx, err) {
+		if !unreportable(ctx, err) {
 			p.sandboxFailed(err)
 		}
 		return fmt.Errorf("running the sandbox: %w", err)
 	}
 	p.result.Acted = true
 	p.sandboxID = id
-	p.cgroups.sandboxes.set(p.pod.UID, toldSandbox{id, p.cgroup.Resources})
+	p.cgroups.sandboxes.set(p.pod.UID, sandboxUpdate{id, p.cgroup.Resources})
 	status, err := p.opts.Runtime.SandboxStatus(ctx, id)
 	if err == nil && status.GetState() != runtimeapi.PodSandboxState_SANDBOX_READY {
-		err = fmt.Errorf("sandbox %q ended as soon as it was made", id)
+		err = fmt.Errorf("sandbox %q stopped immediately after creation", id)
 	}
 	if err != nil {
-		if !untold(ctx, err) {
+		if !unreportable(ctx, err) {
 			p.event(v1.EventTypeWarning, "FailedPodSandBoxStatus", fmt.Sprintf("Unable to get pod sandbox status: %v", err))
 		}
 		return fmt.Errorf("inspecting the new sandbox: %w", err)
@@ -109,14 +109,14 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	return nil
 }
 
-// runtimeHandler is that of the pod's runtime class, "" for the runtime's own choice.
+// runtimeHandler returns the handler of the pod's RuntimeClass, or "" for the runtime's default.
 func (p *pass) runtimeHandler(ctx context.Context) (string, error) {
 	class := ptr.Deref(p.pod.Spec.RuntimeClassName, "")
 	switch {
 	case class == "":
 		return "", nil
 	case p.opts.RuntimeClasses == nil:
-		return "", fmt.Errorf("failed to lookup RuntimeClass %s: this node knows no runtime classes", class)
+		return "", fmt.Errorf("failed to lookup RuntimeClass %s: RuntimeClasses are not available on this node", class)
 	}
 	timed, cancel := context.WithTimeout(ctx, classTimeout)
 	defer cancel()

@@ -14,46 +14,46 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// toldSandbox is what the runtime was told last that all containers of a sandbox have together.
-type toldSandbox struct {
+// sandboxUpdate holds the pod-wide resources last sent to the runtime for a sandbox.
+type sandboxUpdate struct {
 	id        string
 	resources host.CgroupResources
 }
 
-// toldResources returns what the runtime knows of the pod's sandbox; false if this process has not told it anything yet.
-func (p *pass) toldResources() (host.CgroupResources, bool) {
+// lastSandboxResources returns the resources last sent for the current sandbox, or false if this process sent none.
+func (p *pass) lastSandboxResources() (host.CgroupResources, bool) {
 	last, known := p.cgroups.sandboxes.get(p.pod.UID)
 	return last.resources, known && last.id == p.actions.SandboxID
 }
 
-// tellRoom tells the runtime of the room that a resize needs while it is under way.
-func (p *pass) tellRoom(ctx context.Context) error {
-	last, known := p.toldResources()
+// widenSandbox sends the runtime sandbox resources that fit both the old and the new size while a resize is in progress.
+func (p *pass) widenSandbox(ctx context.Context) error {
+	last, known := p.lastSandboxResources()
 	if !known {
 		return nil
 	}
-	return p.tellSandbox(ctx, widest(last, p.cgroup.Resources))
+	return p.updateSandbox(ctx, widest(last, p.cgroup.Resources))
 }
 
-// tellSandbox tells the runtime what the control group of the pod is about to have, for it may make a virtual machine of that size, and may
-// refuse. What it knows is not told again.
-func (p *pass) tellSandbox(ctx context.Context, want host.CgroupResources) error {
+// updateSandbox sends the pod cgroup's next resources to the runtime, unless they are unchanged. A VM-based runtime may resize
+// the VM accordingly, or reject the change.
+func (p *pass) updateSandbox(ctx context.Context, want host.CgroupResources) error {
 	id := p.actions.SandboxID
-	if last, known := p.toldResources(); id == "" || p.opts.Cgroups == nil || known && last.Equal(want) {
+	if last, known := p.lastSandboxResources(); id == "" || p.opts.Cgroups == nil || known && last.Equal(want) {
 		return nil
 	}
 	err := p.opts.Runtime.UpdateSandboxResources(ctx, id, cri.SandboxOverhead(p.pod), p.sandboxResources(want))
 	switch {
 	case errdefs.IsNotFound(err):
-		return nil // it ended meanwhile; the next one is made with what is allocated
+		return nil // the sandbox is gone; its replacement is created with the allocated resources
 	case err != nil:
 		return fmt.Errorf("updating the resources of sandbox %q: %w", id, err)
 	}
-	p.cgroups.sandboxes.set(p.pod.UID, toldSandbox{id, want})
+	p.cgroups.sandboxes.set(p.pod.UID, sandboxUpdate{id, want})
 	return nil
 }
 
-// sandboxResources are those of a control group without the pod's overhead, in the runtime's words.
+// sandboxResources converts pod cgroup resources to their CRI form and subtracts the pod overhead.
 func (p *pass) sandboxResources(r host.CgroupResources) *runtimeapi.LinuxContainerResources {
 	overhead := p.pod.Spec.Overhead
 	out := &runtimeapi.LinuxContainerResources{

@@ -18,8 +18,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// profilesVolume is the volume that holds the profiles that were brought to the host for a pod: a name that none of its own
-// volumes has, or what the pod writes into that would be its profile.
+// profilesVolume names the volume for seccomp profiles copied to the host. The name must differ from all of the pod's volumes,
+// or the pod could write its own profile.
 func profilesVolume(pod *v1.Pod) string {
 	name := "tombolo-seccomp"
 	for slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == name }) {
@@ -28,23 +28,23 @@ func profilesVolume(pod *v1.Pod) string {
 	return name
 }
 
-// profileMode is that of a profile on the host: the runtime reads it as root.
+// profileMode is the file mode of a copied seccomp profile. The runtime reads it as root.
 const profileMode = 0o600
 
-// Profiles has seccomp profiles beside the node.
+// Profiles provides seccomp profiles that are stored with the node process instead of on the host.
 type Profiles interface {
-	// Seccomp returns a profile by its path, NotFound if there is none.
+	// Seccomp returns the profile at the given path, or NotFound.
 	Seccomp(name string) ([]byte, error)
 }
 
-// FileSets writes files of pods on the host.
+// FileSets writes pod files on the host.
 type FileSets interface {
-	// WriteFiles is host.Volumes's. It is idempotent.
+	// WriteFiles is the method of host.Volumes. It is idempotent.
 	WriteFiles(ctx context.Context, uid types.UID, set host.FileSet) (path string, err error)
 }
 
-// seccompDir returns the directory on the host to which the container's localhost profile is relative: the host's own, unless
-// the profile is beside the node. Then all that the pod names and the node has are brought to the host.
+// seccompDir returns the host directory that the container's Localhost profile is relative to. If the node side has the profile,
+// seccompDir copies all of the pod's node-side profiles to the host; otherwise it returns the host's seccomp directory.
 func (p *pass) seccompDir(ctx context.Context, c *v1.Container) (string, error) {
 	own := path.Join(p.facts.RootDir, "seccomp")
 	if p.opts.Profiles == nil {
@@ -60,12 +60,12 @@ func (p *pass) seccompDir(ctx context.Context, c *v1.Container) (string, error) 
 	}
 	dir, err := p.opts.FileSets.WriteFiles(ctx, p.pod.UID, host.FileSet{Volume: profilesVolume(p.pod), Kind: host.ConfigMapVolume, Files: files})
 	if err != nil {
-		return "", fmt.Errorf("bringing the seccomp profile of container %q to the host: %w", c.Name, err)
+		return "", fmt.Errorf("copying the seccomp profile of container %q to the host: %w", c.Name, err)
 	}
 	return dir, nil
 }
 
-// profiles are those that the pod names and the node has.
+// profiles returns the pod's Localhost seccomp profiles that exist on the node side.
 func (p *pass) profiles() ([]host.File, error) {
 	var files []host.File
 	for _, c := range podrules.Containers(p.pod) {

@@ -12,15 +12,15 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// start makes the container run, or says why it waits.
+// start starts the container and runs its postStart hook, or returns why the container is waiting.
 func (p *pass) start(ctx context.Context, c *v1.Container, containerType string) error {
 	newest := p.status.Newest(c.Name)
-	ended := newestEnded(p.status, c.Name)
+	ended := newestExited(p.status, c.Name)
 	if containerType == typeInit && ended != nil && ended.SandboxID != p.sandboxID {
-		ended = nil // it runs again for a new sandbox, not because it ended
+		ended = nil // a rerun in a new sandbox is not a crash restart
 	}
-	if newest != nil && newest.State == cri.ContainerCreated && p.loops.askedToStart(p.pod.UID, c.Name, newest.ID) {
-		ended = nil // the start that has not come has had its pause, and was counted for the next one
+	if newest != nil && newest.State == cri.ContainerCreated && p.loops.startRequested(p.pod.UID, c.Name, newest.ID) {
+		ended = nil // this start already waited out its backoff and was counted
 	}
 	if p.adoptable(c, newest) {
 		p.loops.tried(p.pod, c, ended)
@@ -34,7 +34,7 @@ func (p *pass) start(ctx context.Context, c *v1.Container, containerType string)
 	}
 	p.metrics.started.WithLabelValues(containerType).Inc()
 	id, err := p.createAndStart(ctx, c, newest, containerType)
-	if id != "" || !untold(ctx, err) {
+	if id != "" || !unreportable(ctx, err) {
 		p.loops.tried(p.pod, c, ended)
 	}
 	if err != nil {
@@ -43,15 +43,15 @@ func (p *pass) start(ctx context.Context, c *v1.Container, containerType string)
 	return p.postStart(ctx, c, p.running(c, id), containerType)
 }
 
-// running is what is known of a container that was just started.
+// running synthesizes the status of a container that was just started.
 func (p *pass) running(c *v1.Container, id string) *cri.ContainerStatus {
 	return &cri.ContainerStatus{
 		ID: id, Name: c.Name, SandboxID: p.sandboxID, State: cri.ContainerRunning, Hash: cri.ContainerHash(c),
 	}
 }
 
-// createAndStart pulls the image, creates the container and starts it. A new pod waits for its turn in between, so that
-// many of them do not slow each other down. The id comes with an error, too, if the start was asked for and its record stays.
+// createAndStart pulls the image, then creates and starts the container; a new pod acquires a start slot after the pull. The
+// container ID is returned with an error if StartContainer was called and the container was not removed.
 func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, containerType string) (string, error) {
 	ref, err := p.opts.Images.EnsureImage(ctx, p.pod, c, p.sandbox)
 	if err != nil {
@@ -60,13 +60,13 @@ func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.
 	if err := p.ensureImageVolumes(ctx, c); err != nil {
 		return "", p.imageFailed(ctx, c, containerType, err)
 	}
-	if err := p.reachReferences(ctx, c); err != nil {
+	if err := p.prefetchEnv(ctx, c); err != nil {
 		return "", p.failed(ctx, c, containerType, reasonConfig, err)
 	}
-	if err := p.turn.enter(ctx); err != nil {
+	if err := p.ticket.acquire(ctx); err != nil {
 		return "", err
 	}
-	defer p.turn.leave()
+	defer p.ticket.release()
 	id, err := p.create(ctx, c, newest, ref, containerType)
 	if err != nil {
 		return "", err
@@ -76,26 +76,25 @@ func (p *pass) createAndStart(ctx context.Context, c *v1.Container, newest *cri.
 		return "", err
 	}
 	if err := p.startCreated(ctx, c, id); err != nil {
-		if p.sandboxEnded(ctx, c, err) {
-			p.withdraw(ctx, id)
-			return "", p.failed(ctx, c, containerType, reasonRun, errSandboxEnded)
+		if p.sandboxStopped(ctx, c, err) {
+			p.removeUnstarted(ctx, id)
+			return "", p.failed(ctx, c, containerType, reasonRun, errSandboxStopped)
 		}
 		return id, p.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
 	}
 	return id, nil
 }
 
-// adopt starts a record that was created and not started, because this process or the link died in between: it was made
-// for this very start. An error is told to nobody, since the start that was cut short may have gone on by itself:
-// the next observation shows what came of it.
+// adopt starts a container that was created but not started because the node process or the link failed in between. An error
+// causes no event: the interrupted start may have completed on the host, which the next relist shows.
 func (p *pass) adopt(ctx context.Context, c *v1.Container, id string) error {
 	if err := p.startCreated(ctx, c, id); err != nil {
-		return fmt.Errorf("starting container %q, which was created earlier: %w", c.Name, err)
+		return fmt.Errorf("starting previously created container %q: %w", c.Name, err)
 	}
 	return nil
 }
 
-// startCreated starts a container. It is not called off half way: whoever stops the pod next must see what runs.
+// startCreated starts a container. It ignores cancellation, so that a subsequent termination sees the container running.
 func (p *pass) startCreated(ctx context.Context, c *v1.Container, id string) error {
 	p.result.Acted = true
 	p.unstarted.forget(p.pod.UID)
@@ -108,13 +107,13 @@ func (p *pass) startCreated(ctx context.Context, c *v1.Container, id string) err
 	return nil
 }
 
-// adoptable says whether the container's newest record is one that only has to be started.
+// adoptable reports whether the newest instance was created from the current spec in the current sandbox and only needs a start.
 func (p *pass) adoptable(c *v1.Container, newest *cri.ContainerStatus) bool {
 	return newest != nil && newest.State == cri.ContainerCreated && newest.SandboxID == p.sandboxID &&
 		newest.Hash == cri.ContainerHash(c)
 }
 
-// crashLoop makes the container wait if it ended too recently for how often it did.
+// crashLoop returns a CrashLoopBackOff error if the container's restart backoff has not elapsed.
 func (p *pass) crashLoop(c *v1.Container, ended *cri.ContainerStatus) error {
 	until, delay, ok := p.loops.admit(p.pod, c, ended)
 	if ok {
@@ -122,11 +121,11 @@ func (p *pass) crashLoop(c *v1.Container, ended *cri.ContainerStatus) error {
 	}
 	pod := fullName(p.pod)
 	p.containerEvent(c, v1.EventTypeWarning, "BackOff", fmt.Sprintf("Back-off restarting failed container %s in pod %s", c.Name, pod))
-	return p.waits(c, waiting{
+	return p.setWaiting(c, waiting{
 		reason:  reasonCrashLoop,
 		message: fmt.Sprintf("back-off %s restarting failed container=%s pod=%s", delay, c.Name, pod),
 	}, &retryError{until: until, why: "back-off"})
 }
 
-// fullName is what the kubelet calls a pod in messages.
+// fullName formats a pod's name as in kubelet messages.
 func fullName(pod *v1.Pod) string { return fmt.Sprintf("%s_%s(%s)", pod.Name, pod.Namespace, pod.UID) }

@@ -19,51 +19,51 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
-// hostTimeout bounds every question to the host but that for volumes; it is the kubelet's runtimeRequestTimeout.
+// hostTimeout bounds every host request except volume setup. It matches the kubelet's runtimeRequestTimeout.
 const hostTimeout = cri.DefaultTimeout
 
-// pass is one sync of one pod.
+// pass holds the state of one sync of one pod.
 type pass struct {
 	*Syncer
 	pod     *v1.Pod
 	status  *cri.PodStatus
 	actions Actions
 	facts   *host.Facts
-	// sandboxID and sandbox are the sandbox to start containers in, known from the step that makes or finds it on.
+	// sandboxID and sandbox identify the sandbox to start containers in. ensureSandbox sets them.
 	sandboxID string
 	sandbox   *runtimeapi.PodSandboxConfig
-	// sandboxStays says that the end of the sandbox was waited for in vain.
-	sandboxStays bool
-	// cgroup is what the control group of the pod shall be, if we make it; cgroupParent is its name, "" if it has none of ours.
+	// sandboxStillReady records that sandboxStopped already timed out during this sync.
+	sandboxStillReady bool
+	// cgroup is the desired pod cgroup. cgroupParent is its name, or "" if Tombolo does not manage the pod's cgroup.
 	cgroup       host.PodCgroup
 	cgroupParent string
-	// ids are those of the host that stand for the pod's; nil if they are the same.
+	// ids is the ID mapping of the pod's user namespace, or nil if the pod uses the host's.
 	ids *runtimeapi.IDMapping
-	// images are the references of the images that are mounted, by volume, and noImages why others cannot be.
-	images   map[string]string
-	noImages map[string]error
-	// ips are the pod's addresses in that sandbox.
+	// images and imageErrs hold the pull results of image volumes, by volume name.
+	images    map[string]string
+	imageErrs map[string]error
+	// ips are the pod IPs of the current sandbox.
 	ips []string
-	// turn is the pod's part in the gate of starts; nil if it has been started before.
-	turn   *turn
+	// ticket is the pod's handle on the start limiter, or nil if the pod has run before.
+	ticket *ticket
 	result Result
 }
 
-// Sync does what brings the pod closer to its spec. status must be an observation made after the end of the last call.
+// Sync reconciles the pod with its spec. status must have been taken after the previous call for this pod returned.
 func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) Result {
 	if status == nil {
 		status = &cri.PodStatus{UID: pod.UID, Name: pod.Name, Namespace: pod.Namespace}
 	}
-	s.hooks.keep(pod.UID, status)
-	s.interrupted.keep(pod.UID, status)
+	s.hooks.retain(pod.UID, status)
+	s.interrupted.retain(pod.UID, status)
 	in := s.input(pod, status)
 	p := &pass{Syncer: s, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}
 	if s.opts.Cgroups != nil {
 		p.cgroup = cgroupFor(pod, s.opts.MaxPIDs)
 	}
 	if in.isNew() {
-		p.turn = s.gate.newTurn()
-		defer p.turn.leave()
+		p.ticket = s.startLimiter.newTicket()
+		defer p.ticket.release()
 	}
 	for _, step := range []func(context.Context) error{
 		p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize, p.awaitHooks, p.startEphemeral, p.startInit, p.startRegular,
@@ -97,7 +97,7 @@ func (s *Syncer) input(pod *v1.Pod, status *cri.PodStatus) Input {
 	return in
 }
 
-// kill stops what must not run. Containers are stopped at once: one that was told to end before the link was lost has no time to wait for others.
+// kill stops containers in parallel, because one that was signaled before a link outage has no grace time left to wait for others.
 func (p *pass) kill(ctx context.Context) error {
 	if p.actions.KillPod {
 		return p.killPod(ctx)
@@ -138,7 +138,7 @@ func (p *pass) killPod(ctx context.Context) error {
 	return nil
 }
 
-// startEphemeral starts ephemeral containers. Nothing waits for one that cannot be started.
+// startEphemeral starts ephemeral containers. A failure does not block other containers.
 func (p *pass) startEphemeral(ctx context.Context) error {
 	for _, i := range p.actions.EphemeralToStart {
 		if err := ctx.Err(); err != nil {
@@ -149,7 +149,7 @@ func (p *pass) startEphemeral(ctx context.Context) error {
 	return nil
 }
 
-// startInit starts init containers and sidecars, one after the other until a regular init container fails.
+// startInit starts init containers and sidecars in order, and stops at the first non-sidecar that fails to start.
 func (p *pass) startInit(ctx context.Context) error {
 	for _, i := range p.actions.InitToStart {
 		if err := ctx.Err(); err != nil {
@@ -165,7 +165,7 @@ func (p *pass) startInit(ctx context.Context) error {
 	return nil
 }
 
-// startRegular starts regular containers. One that cannot be started does not stand in the way of the others.
+// startRegular starts regular containers. A failure does not block other containers.
 func (p *pass) startRegular(ctx context.Context) error {
 	for _, i := range p.actions.ToStart {
 		if err := ctx.Err(); err != nil {
@@ -184,7 +184,6 @@ func (p *pass) containerEvent(c *v1.Container, eventType, reason, message string
 	p.opts.Recorder.Event(podref.Container(p.pod, c.Name), eventType, reason, message)
 }
 
-// hostPod names the pod to the host.
 func (p *pass) hostPod() host.Pod {
 	return host.Pod{UID: p.pod.UID, Namespace: p.pod.Namespace, Name: p.pod.Name}
 }

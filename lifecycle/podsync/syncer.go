@@ -25,101 +25,99 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// Runtime is what a sync needs of the container runtime. Each method has a deadline of its own and returns errors of the
-// classes of github.com/containerd/errdefs; Unavailable means that no answer came and says nothing about the pod.
+// Runtime is the part of the container runtime that a sync uses. Each method applies its own timeout and returns
+// github.com/containerd/errdefs error classes. Unavailable means that no response arrived, not that the pod has a problem.
 type Runtime interface {
 	Sandboxes
 	Containers
 }
 
-// Sandboxes makes sandboxes.
+// Sandboxes creates and updates pod sandboxes.
 type Sandboxes interface {
-	// RunSandbox makes and starts a sandbox. A second one of the same pod and attempt is refused.
+	// RunSandbox creates and starts a sandbox. It rejects a duplicate for the same pod and attempt.
 	RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (id string, err error)
 	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
-	// UpdateSandboxResources tells what the containers of a sandbox have together, and the overhead of the sandbox, nil for none. A runtime
-	// that does not want to know is a success. It is idempotent.
+	// UpdateSandboxResources passes the sum of the containers' resources and the pod overhead (nil for none) to the runtime.
+	// It is idempotent, and succeeds if the runtime does not implement the call.
 	UpdateSandboxResources(ctx context.Context, id string, overhead, resources *runtimeapi.LinuxContainerResources) error
 }
 
-// Containers makes containers.
+// Containers creates, starts and removes containers.
 type Containers interface {
-	// CreateContainer makes a container. A second one of the same pod, name and attempt is refused.
+	// CreateContainer creates a container. It rejects a duplicate for the same pod, name and attempt.
 	CreateContainer(ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (id string, err error)
-	// StartContainer starts a created container and refuses any other.
+	// StartContainer starts a container. It fails unless the container is in the created state.
 	StartContainer(ctx context.Context, id string) error
-	// RemoveContainer removes a record; one that does not exist is a success.
+	// RemoveContainer removes a container. It succeeds if the container does not exist.
 	RemoveContainer(ctx context.Context, id string) error
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 	// ImageStatus returns nil and no error if the image is not present.
 	ImageStatus(ctx context.Context, image string) (*runtimeapi.Image, error)
 }
 
-// Images makes the image of a container available.
+// Images pulls container images.
 type Images interface {
-	// EnsureImage returns the reference to create the container from. It tells the user by events how it went. An error
-	// about the image has a method WaitingReason() string; every other one says that the runtime could not be asked. It
-	// has no deadline but ctx and is idempotent.
+	// EnsureImage returns the image reference to create the container from, and records pull events. An image error has a
+	// WaitingReason() string method; any other error means that the runtime could not be queried. EnsureImage is idempotent
+	// and has no timeout other than ctx.
 	EnsureImage(ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (ref string, err error)
-	// Forget drops what is remembered of a pod.
+	// Forget drops the cached state of a pod.
 	Forget(uid types.UID)
 }
 
-// Volumes makes the volumes of a pod available on the host. All methods are idempotent. A *volume.UnmountedError is about
-// the volumes themselves.
+// Volumes sets up pod volumes on the host. All methods are idempotent. Per-volume failures are a *volume.UnmountedError.
 type Volumes interface {
 	podenv.Files
-	// Prepare makes the pod's directories, its log directories included, and its volumes; anew those that were made before, too.
+	// Prepare creates the pod's directories, log directories and volumes. If anew is set, it also sets up existing volumes again.
 	Prepare(ctx context.Context, pod *v1.Pod, anew bool) error
-	// Refresh brings the contents of volumes up to date that were made before.
+	// Refresh updates the contents of volumes that are already set up.
 	Refresh(ctx context.Context, pod *v1.Pod) error
-	// Mounts returns the mounts of a container, its termination message file included.
+	// Mounts returns the mounts of a container, including its termination message file.
 	Mounts(ctx context.Context, in volume.MountInput) ([]*runtimeapi.Mount, error)
-	// Devices returns the disks that a container gets.
+	// Devices returns the block devices of a container.
 	Devices(pod *v1.Pod, c *v1.Container) ([]*runtimeapi.Device, error)
 }
 
-// Files makes files that are mounted into containers.
+// Files writes files that are mounted into containers.
 type Files interface {
-	// EnsureHostsFile gives the pod's hosts file its content and returns its path on the host. It is idempotent.
+	// EnsureHostsFile writes the pod's /etc/hosts file and returns its path on the host. It is idempotent.
 	EnsureHostsFile(ctx context.Context, uid types.UID, content []byte) (path string, err error)
 }
 
-// RuntimeClasses knows the runtime classes of the cluster.
+// RuntimeClasses resolves the cluster's RuntimeClasses.
 type RuntimeClasses interface {
-	// RuntimeHandler returns the handler of the class. The text of an error is told to the user of the pod, and the class is
-	// asked for again later.
+	// RuntimeHandler returns the handler of the class. An error appears in a pod event, and a later sync retries the lookup.
 	RuntimeHandler(ctx context.Context, class string) (handler string, err error)
 }
 
-// Killer stops what runs. After an error it is called again in the next sync; what was done is not repeated.
+// Killer stops containers and pods. After an error the next sync calls it again, and it does not repeat completed steps.
 type Killer interface {
 	KillContainer(ctx context.Context, k termination.ContainerKill) error
 	KillPod(ctx context.Context, req termination.Request) error
-	// Killing returns why a container is being killed, "" if it is not.
+	// Killing returns the reason of a kill that is in progress for the container, or "" if there is none.
 	Killing(uid types.UID, containerID string) KillReason
 }
 
-// Resizer changes the resources of containers that run. The pod is always the one with what it was allocated.
+// Resizer resizes running containers in place. The pod argument always carries the allocated resources.
 type Resizer interface {
-	// Restarts says whether a running container has to be restarted because its resources changed.
+	// Restarts reports whether the resize requires a restart of the running container.
 	Restarts(pod *v1.Pod, c *v1.Container, cs *cri.ContainerStatus) bool
-	// Apply gives running containers the resources that they were allocated, except those that have to be restarted. It has
-	// the deadlines of its calls and goes on where it ended when it is called again.
+	// Apply actuates the allocated resources of running containers that need no restart. Each runtime call has its own
+	// timeout. After an error, the next call resumes with the remaining changes.
 	Apply(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) (acted bool, err error)
-	// Settled notes that the pod's control group has what the pod was allocated. It returns false if that was known.
+	// Settled records that the pod cgroup has the allocated resources. It returns false if that was already recorded.
 	Settled(pod *v1.Pod) (changed bool)
-	// Failed tells the user that the pod could not be given what it was allocated.
+	// Failed reports to the user that the allocated resources could not be actuated.
 	Failed(pod *v1.Pod, err error)
-	// Created notes that a container was made with the resources that the pod's spec has.
+	// Created records that a container was created with the resources in the pod's spec.
 	Created(pod *v1.Pod, c *v1.Container, id string)
 }
 
-// Logs looks after the log files of containers. Both methods are idempotent.
+// Logs manages container log files. Both methods are idempotent.
 type Logs interface {
-	// RestartCount returns one more than the highest number of the container's log files, 0 if there is none.
+	// RestartCount returns the highest restart count among the container's log file names plus one, or 0 if it has no logs.
 	RestartCount(ctx context.Context, pod host.Pod, container string) (int32, error)
-	// RemoveLogs removes the log files of one container record; a missing file is a success.
+	// RemoveLogs removes the log files of one container instance. Missing files are not an error.
 	RemoveLogs(ctx context.Context, path string) error
 }
 
@@ -133,51 +131,50 @@ var (
 	_ Volumes = (*volume.Manager)(nil)
 )
 
-// Options configure New. All fields are required but Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
+// Options configure New. All fields are required except Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
 // SandboxReady, ClockOffset, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
 	Images  Images
 	Volumes Volumes
 	Files   Files
-	// Profiles has the seccomp profiles that are beside the node, which FileSets brings to the host. Without it they are the host's.
+	// Profiles provides node-side seccomp profiles, which FileSets copies to the host. If nil, only the host's profiles are used.
 	Profiles Profiles
 	FileSets FileSets
 	Users    Users
 	Killer   Killer
 	Logs     Logs
 	Hooks    HookRunner
-	// Objects are what the variables of containers refer to.
+	// Objects provides the API objects that container environment variables refer to.
 	Objects  podenv.Objects
 	Identity cri.Identity
-	// Probes are asked about containers that have a probe. Without them every result is unknown.
+	// Probes provides probe results. If nil, every result is unknown.
 	Probes podrules.ProbeResults
-	// Cgroups makes the control groups of pods. Without it the runtime makes them.
+	// Cgroups creates pod cgroups. If nil, the runtime creates them.
 	Cgroups Cgroups
-	// MaxPIDs is how many processes and threads a pod may have; zero is no limit.
+	// MaxPIDs is the PID limit per pod. Zero means unlimited.
 	MaxPIDs int64
-	// LimitedSwap gives burstable containers a share of the host's swap, see cri.Swap.
+	// LimitedSwap gives Burstable containers a share of the host's swap; see cri.Swap.
 	LimitedSwap bool
-	// Resizer is asked about containers that run. Without it they keep the resources that they were made with.
+	// Resizer resizes running containers. If nil, containers keep the resources they were created with.
 	Resizer Resizer
-	// Status returns the newest status of a pod that is known; without it that of its object counts.
+	// Status returns the status manager's latest status of a pod. If nil, only the status in the pod object is used.
 	Status func(types.UID) (v1.PodStatus, bool)
 	// SandboxReady is called when a new sandbox of the pod is ready, before any image is pulled. It must not block.
 	SandboxReady func(pod *v1.Pod)
-	// ClockOffset returns how far the host's clock is ahead of ours, as last measured; without it the clocks are taken for
-	// equal.
+	// ClockOffset returns the last measured offset of the host's clock (positive if it is ahead). If nil, the offset is zero.
 	ClockOffset func() time.Duration
-	// MaxParallelStarts is how many new pods may be started at once; zero is DefaultParallelStarts.
+	// MaxParallelStarts limits how many new pods start concurrently. Zero means DefaultParallelStarts.
 	MaxParallelStarts int
-	// RuntimeClasses gives pods their handler; without it a pod with a class cannot start.
+	// RuntimeClasses resolves runtime handlers. If nil, a pod that sets runtimeClassName cannot start.
 	RuntimeClasses RuntimeClasses
-	// HostIPs returns the addresses of the node, the primary one first, which are those of pods on its network, and Node the
-	// node as last known, nil before. Without them variables that show such values cannot be made.
+	// HostIPs returns the node's IPs, primary first; hostNetwork pods share them. Node returns the last known Node, or nil if
+	// there is none yet. Downward API variables that expose these values need both functions.
 	HostIPs func() []string
 	Node    func() *v1.Node
-	// Facts returns the newest known facts of the machine, nil before the first.
+	// Facts returns the latest machine information, or nil until the host has reported it.
 	Facts func() *host.Facts
-	// ClusterDNS and ClusterDomain are the kubelet's settings of these names.
+	// ClusterDNS and ClusterDomain correspond to the kubelet settings of the same names.
 	ClusterDNS    []string
 	ClusterDomain string
 	Clock         clock.Clock
@@ -193,20 +190,20 @@ type Syncer struct {
 	metrics *metrics
 	reasons *reasonCache
 	loops   *crashLoop
-	// hooks say whether a postStart hook ended well. It may be lost: the API's status and the host's records stand behind it.
-	hooks *marks
-	// interrupted are the containers that a sync stopped although their pod goes on.
-	interrupted *marks
-	cgroups     *cgroupMemory
-	gate        *gate
-	unstarted   notes[string] // ids of containers
+	// hooks records whether each postStart hook succeeded. It is a cache: the API status and the host's hook records back it.
+	hooks *containerFlags
+	// interrupted flags containers that were stopped before completion although their pod was not deleted.
+	interrupted  *containerFlags
+	cgroups      *cgroupCache
+	startLimiter *startLimiter
+	unstarted    podMap[string] // container IDs; see Unstarted
 }
 
 // New returns a Syncer.
 func New(o Options) *Syncer {
 	s := &Syncer{
 		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), reasons: newReasonCache(), loops: newCrashLoop(o.Clock, o.ClockOffset),
-		hooks: newMarks(), interrupted: newMarks(), cgroups: &cgroupMemory{}, gate: newGate(o.Clock, o.MaxParallelStarts),
+		hooks: newContainerFlags(), interrupted: newContainerFlags(), cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
 	}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
@@ -214,21 +211,20 @@ func New(o Options) *Syncer {
 	return s
 }
 
-// WaitingReason returns why the container could not be started the last time it was tried. ok is false if it could, or
-// was not tried yet.
+// WaitingReason returns why the container's last start attempt failed. ok is false if it succeeded or none was made.
 func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message string, ok bool) {
 	w, ok := s.reasons.get(uid, container)
 	return w.reason, w.message, ok
 }
 
-// Unstarted returns the id of the container that a sync of the pod created before it was called off, "" if there is none or
-// anything was started since.
+// Unstarted returns the ID of a container that a canceled sync created but did not start. It returns "" if there is none, or if
+// any container of the pod was started since.
 func (s *Syncer) Unstarted(uid types.UID) string {
 	id, _ := s.unstarted.get(uid)
 	return id
 }
 
-// Forget drops what is remembered of a pod that is finished.
+// Forget drops the cached state of a finished pod.
 func (s *Syncer) Forget(uid types.UID) {
 	s.reasons.forget(uid)
 	s.loops.forget(uid)
@@ -239,21 +235,19 @@ func (s *Syncer) Forget(uid types.UID) {
 	s.opts.Images.Forget(uid)
 }
 
-// Result is how a sync ended.
+// Result is the outcome of a sync.
 type Result struct {
-	// Acted says that something was changed in the runtime, so that a new observation is worth making at once.
+	// Acted reports that the sync changed runtime state, so the caller should relist the pod immediately.
 	Acted bool
-	// Resized says that resources of containers that run were changed, which no event of the runtime tells of.
+	// Resized reports that running containers were resized. The runtime emits no event for a resize.
 	Resized bool
-	// Err is why the pod is not yet as its spec asks for; the sync is to be repeated. It is the error of ctx if that
-	// ended, and Unavailable if the host did not answer.
+	// Err is why the pod does not match its spec yet; the caller must sync again. It is the context's error after a
+	// cancellation, and Unavailable if the host did not respond.
 	Err error
-	// BackoffUntil is the earliest time at which there is more to do, if Err holds one that is known: the end of a crash-loop
-	// back-off, or now. Zero if there is none.
+	// BackoffUntil is the earliest retry time that Err carries (the end of a crash-loop backoff, or now), or zero if it has none.
 	BackoffUntil time.Time
 }
 
-// add joins an error to the result.
 func (r *Result) add(err error) {
 	if err == nil {
 		return

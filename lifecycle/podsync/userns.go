@@ -18,16 +18,15 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// Users gives pods ids of their own on the host.
+// Users allocates host UID and GID ranges for pods with user namespaces.
 type Users interface {
-	// EnsureIDRange returns the pod's range, which no other pod of the host has. It is idempotent.
+	// EnsureIDRange returns the pod's ID range, which is unique on the host. It is idempotent.
 	EnsureIDRange(ctx context.Context, uid types.UID) (host.IDRange, error)
 }
 
 var _ Users = host.UserNamespaces(nil)
 
-// ensureIDs finds out which ids of the host stand for those of the pod, if it has a user namespace of its own. A sandbox that
-// exists shows that the runtime can make one.
+// ensureIDs sets the ID mapping of a pod with hostUsers=false. An existing sandbox proves runtime support, so only a new one is checked.
 func (p *pass) ensureIDs(ctx context.Context) error {
 	if !cri.OwnUsers(p.pod) {
 		return nil
@@ -41,13 +40,13 @@ func (p *pass) ensureIDs(ctx context.Context) error {
 	defer cancel()
 	ids, err := p.opts.Users.EnsureIDRange(timed, p.pod.UID)
 	if err != nil {
-		return fmt.Errorf("create user namespace: %w", unanswered(err))
+		return fmt.Errorf("create user namespace: %w", timeoutAsUnavailable(err))
 	}
 	p.ids = &runtimeapi.IDMapping{HostId: ids.First, Length: ids.Length}
 	return nil
 }
 
-// checkHandler refuses a handler that does not say it can make user namespaces.
+// checkHandler rejects a runtime handler that does not advertise user namespace support.
 func (p *pass) checkHandler(ctx context.Context) error {
 	handler, features, err := p.handlerFeatures(ctx)
 	if err != nil {
@@ -59,7 +58,7 @@ func (p *pass) checkHandler(ctx context.Context) error {
 	return nil
 }
 
-// node returns the pod's node as it is known now, nil if it is not.
+// node returns the last known Node, or nil.
 func (p *pass) node() *v1.Node {
 	if p.opts.Node == nil {
 		return nil
@@ -67,8 +66,8 @@ func (p *pass) node() *v1.Node {
 	return p.opts.Node()
 }
 
-// handlerFeatures are what the handler of the pod's runtime class says it can do, by the status of the node. One that says nothing
-// can do nothing. Unavailable means that the node is not known yet.
+// handlerFeatures returns the pod's runtime handler and the features that the node status lists for it (none if it is not
+// listed). Unavailable means that the Node is not known yet.
 func (p *pass) handlerFeatures(ctx context.Context) (handler string, features v1.NodeRuntimeHandlerFeatures, err error) {
 	handler, err = p.runtimeHandler(ctx)
 	if err != nil {
@@ -76,7 +75,7 @@ func (p *pass) handlerFeatures(ctx context.Context) (handler string, features v1
 	}
 	node := p.node()
 	if node == nil {
-		return "", features, fmt.Errorf("the handlers of the runtime are not known yet: %w", errdefs.ErrUnavailable)
+		return "", features, fmt.Errorf("the node's runtime handlers are not known yet: %w", errdefs.ErrUnavailable)
 	}
 	i := slices.IndexFunc(node.Status.RuntimeHandlers, func(h v1.NodeRuntimeHandler) bool {
 		return h.Name == handler && h.Features != nil

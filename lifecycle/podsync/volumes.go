@@ -13,12 +13,11 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// prepare makes ready what a start needs. It comes before the kills: what runs is not stopped as long as nothing could
-// take its place.
+// prepare sets up volumes. It runs before the kills, so that a container is not stopped while its replacement cannot start.
 func (p *pass) prepare(ctx context.Context) error {
 	timed, cancel := context.WithTimeout(ctx, volume.Timeout)
 	defer cancel()
-	if !p.actions.CreateSandbox { // also before the first container, which may have waited long for its image or a Secret
+	if !p.actions.CreateSandbox { // also before the first container starts, which may have waited a long time for an image or a Secret
 		p.refresh(timed)
 	}
 	if !p.actions.starts() {
@@ -31,23 +30,23 @@ func (p *pass) prepare(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	p.tellUnmounted(ctx, err)
+	p.reportMountErrors(ctx, err)
 	return fmt.Errorf("preparing volumes: %w", err)
 }
 
-// refresh brings the contents of the pod's volumes up to date. Whatever goes wrong, containers go on with what there is.
+// refresh updates the contents of the pod's volumes. After a failure, containers keep running with the old contents.
 func (p *pass) refresh(ctx context.Context) {
 	err := p.opts.Volumes.Refresh(ctx, p.pod)
 	if err == nil {
 		return
 	}
-	p.tellUnmounted(ctx, err)
-	p.result.add(fmt.Errorf("bringing volumes up to date: %w", err))
+	p.reportMountErrors(ctx, err)
+	p.result.add(fmt.Errorf("refreshing volumes: %w", err))
 }
 
-// tellUnmounted tells what is wrong with each volume.
-func (p *pass) tellUnmounted(ctx context.Context, err error) {
-	if untold(ctx, err) {
+// reportMountErrors records a warning event for each volume that failed.
+func (p *pass) reportMountErrors(ctx context.Context, err error) {
+	if unreportable(ctx, err) {
 		return
 	}
 	var unmounted *volume.UnmountedError

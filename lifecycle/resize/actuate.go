@@ -15,34 +15,33 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Runtime changes containers that run. Both methods have a deadline of their own, are idempotent and return errors of the
-// classes of github.com/containerd/errdefs.
+// Runtime updates running containers. Both methods apply their own timeout, are idempotent, and return
+// github.com/containerd/errdefs error classes.
 type Runtime interface {
-	// UpdateContainerResources sets what is not zero.
+	// UpdateContainerResources applies the non-zero fields of resources.
 	UpdateContainerResources(ctx context.Context, id string, resources *runtimeapi.LinuxContainerResources) error
-	// ContainerStats measures one container.
+	// ContainerStats returns the resource usage of a container.
 	ContainerStats(ctx context.Context, id string) (*runtimeapi.ContainerStats, error)
 }
 
-// change is one resource of one container that the runtime has to be told of.
+// change is a pending update of one resource of one container.
 type change struct {
 	container *v1.Container
-	record    *cri.ContainerStatus
+	instance  *cri.ContainerStatus
 	resource  v1.ResourceName
 	want      amounts
 	grows     bool
 }
 
-// Restarts says whether a change of the running container's resources asks for its restart, by its resizePolicy. The
-// pod is the allocated one.
-func (m *Manager) Restarts(pod *v1.Pod, c *v1.Container, record *cri.ContainerStatus) bool {
+// Restarts reports whether the running container's resizePolicy requires a restart to actuate the allocated resources in pod.
+func (m *Manager) Restarts(pod *v1.Pod, c *v1.Container, instance *cri.ContainerStatus) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.pods[pod.UID]
-	if s == nil || s.recovered || record.State != cri.ContainerRunning {
+	if s == nil || s.recovered || instance.State != cri.ContainerRunning {
 		return false
 	}
-	return restarts(pod, c, s.actual(pod, c, record))
+	return restarts(pod, c, s.actual(pod, c, instance))
 }
 
 func restarts(pod *v1.Pod, c *v1.Container, have amounts) bool {
@@ -55,12 +54,12 @@ func restarts(pod *v1.Pod, c *v1.Container, have amounts) bool {
 	return false
 }
 
-// Apply tells the runtime of every change that needs no restart: memory before CPU, and of each resource what shrinks
-// before what grows. A failure ends it; it is told by condition and event, and the next call goes on where it ended.
+// Apply actuates all changes that need no restart: memory before CPU, and decreases before increases. It stops at the first
+// failure and reports it in a condition and an event. The next call resumes with the remaining changes.
 func (m *Manager) Apply(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) (acted bool, err error) {
 	changes := m.changes(pod, status)
-	if err = m.wholeMemoryInUse(ctx, pod, status); err == nil {
-		err = m.memoryInUse(ctx, changes)
+	if err = m.checkPodMemoryUsage(ctx, pod, status); err == nil {
+		err = m.checkMemoryUsage(ctx, changes)
 	}
 	if err == nil {
 		for _, c := range changes {
@@ -86,12 +85,12 @@ func (m *Manager) changes(pod *v1.Pod, status *cri.PodStatus) []change {
 	var out []change
 	for _, name := range []v1.ResourceName{v1.ResourceMemory, v1.ResourceCPU} {
 		var grow []change
-		running(pod, status, func(c *v1.Container, record *cri.ContainerStatus) {
-			have, want := s.actual(pod, c, record), amountsOf(effective(pod, c))
+		running(pod, status, func(c *v1.Container, instance *cri.ContainerStatus) {
+			have, want := s.actual(pod, c, instance), amountsOf(effective(pod, c))
 			if !have.differ(want, name) || restarts(pod, c, have) {
 				return
 			}
-			next := change{container: c, record: record, resource: name, want: want, grows: have.grows(want, name)}
+			next := change{container: c, instance: instance, resource: name, want: want, grows: have.grows(want, name)}
 			if next.grows {
 				grow = append(grow, next)
 			} else {
@@ -103,25 +102,25 @@ func (m *Manager) changes(pod *v1.Pod, status *cri.PodStatus) []change {
 	return out
 }
 
-// memoryInUse refuses the changes if one of them takes away memory that a container uses: the kernel would kill it.
-func (m *Manager) memoryInUse(ctx context.Context, changes []change) error {
+// checkMemoryUsage rejects the changes if one sets a memory limit below the container's usage, which would cause an OOM kill.
+func (m *Manager) checkMemoryUsage(ctx context.Context, changes []change) error {
 	var errs []error
 	for _, c := range changes {
 		limit := c.want.memoryLimit
 		if c.resource != v1.ResourceMemory || c.grows || limit == 0 {
 			continue
 		}
-		stats, err := m.runtime.ContainerStats(ctx, c.record.ID)
+		stats, err := m.runtime.ContainerStats(ctx, c.instance.ID)
 		if errdefs.IsNotFound(err) {
-			continue // it ended meanwhile
+			continue // the container is gone
 		}
 		if err != nil {
-			return fmt.Errorf("measuring container %q: %w", c.container.Name, err)
+			return fmt.Errorf("getting stats of container %q: %w", c.container.Name, err)
 		}
 		switch usage := stats.GetMemory().GetUsageBytes(); {
 		case usage == nil:
 			errs = append(errs, fmt.Errorf("missing container %q memory usage", c.container.Name))
-		case usage.Value >= uint64(limit): //nolint:gosec // a limit is not negative: the API refuses it.
+		case usage.Value >= uint64(limit): //nolint:gosec // API validation rejects negative limits.
 			errs = append(errs, belowUsage(c.container.Name, limit, usage.Value))
 		}
 	}
@@ -131,7 +130,7 @@ func (m *Manager) memoryInUse(ctx context.Context, changes []change) error {
 	return nil
 }
 
-// update tells the runtime one resource of a container, with the others as it was told them last.
+// update sends one changed resource of a container to the runtime, with the last actuated value of the other resource.
 func (m *Manager) update(ctx context.Context, pod *v1.Pod, c change) error {
 	m.mu.Lock()
 	s := m.pods[pod.UID]
@@ -139,22 +138,22 @@ func (m *Manager) update(ctx context.Context, pod *v1.Pod, c change) error {
 		m.mu.Unlock()
 		return nil
 	}
-	next := s.actual(pod, c.container, c.record).with(c.want, c.resource)
+	next := s.actual(pod, c.container, c.instance).with(c.want, c.resource)
 	m.mu.Unlock()
-	err := m.runtime.UpdateContainerResources(ctx, c.record.ID, cri.UpdatedResources(next.requirements()))
+	err := m.runtime.UpdateContainerResources(ctx, c.instance.ID, cri.UpdatedResources(next.requirements()))
 	if errdefs.IsNotFound(err) {
-		return nil // it ended meanwhile; the next one is made with what is allocated
+		return nil // the container is gone; its replacement is created with the allocated resources
 	}
 	if err != nil {
 		return fmt.Errorf("updating resources of container %q: %w", c.container.Name, err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	s.actuated[c.record.ID] = next
+	s.actuated[c.instance.ID] = next
 	return nil
 }
 
-// Failed tells by condition and event that the runtime could not follow.
+// Failed reports an actuation error in the PodResizeInProgress condition and in an event.
 func (m *Manager) Failed(pod *v1.Pod, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -172,7 +171,7 @@ func (m *Manager) Failed(pod *v1.Pod, err error) {
 	}
 }
 
-// Actuated returns what the runtime was last told of a container; ok is false if nothing is known.
+// Actuated returns the resources last sent to the runtime for a container. ok is false if they are unknown.
 func (m *Manager) Actuated(pod *v1.Pod, id string) (r v1.ResourceRequirements, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -10,13 +10,13 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// allocation is what the node agreed to give each container of a pod, by name, and the pod as a whole if that asks for something.
+// allocation holds the resources that the node admitted for a pod, by container name and under podLevelKey.
 type allocation map[string]v1.ResourceRequirements
 
-// wholePod is the name under which an allocation has what the pod asks for by itself. No container has it.
-const wholePod = ""
+// podLevelKey is the allocation key of pod-level resources. It is not a valid container name.
+const podLevelKey = ""
 
-// containers calls visit for every container that can be resized: all but the ephemeral ones.
+// containers visits every resizable (non-ephemeral) container.
 func containers(pod *v1.Pod, visit func(*v1.Container)) {
 	for kind, c := range podrules.Containers(pod) {
 		if kind != podrules.EphemeralContainer {
@@ -29,32 +29,32 @@ func allocationOf(pod *v1.Pod) allocation {
 	out := allocation{}
 	containers(pod, func(c *v1.Container) { out[c.Name] = c.Resources })
 	if pod.Spec.Resources != nil {
-		out[wholePod] = *pod.Spec.Resources
+		out[podLevelKey] = *pod.Spec.Resources
 	}
 	return out
 }
 
-// effective is what a container gets: what it asks for, and the limits of its pod where it has none, as it is made with.
+// effective returns the container's resources, with missing limits inherited from the pod level as at container creation.
 func effective(pod *v1.Pod, c *v1.Container) v1.ResourceRequirements {
 	if !resource.IsPodLevelLimitsSet(pod) {
 		return c.Resources
 	}
 	out := *c.Resources.DeepCopy()
 	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
-		own, whole := out.Limits[name], pod.Spec.Resources.Limits[name]
-		if !own.IsZero() || whole.IsZero() {
+		own, podLimit := out.Limits[name], pod.Spec.Resources.Limits[name]
+		if !own.IsZero() || podLimit.IsZero() {
 			continue
 		}
 		if out.Limits == nil {
 			out.Limits = v1.ResourceList{}
 		}
-		out.Limits[name] = whole
+		out.Limits[name] = podLimit
 	}
 	return out
 }
 
-// recovered is what an earlier process allocated. That is what the spec asks for if that process saw this generation of it
-// and did not say that it waits.
+// recovered returns the allocation of a previous node process. It equals the spec if that process observed the current
+// generation and did not set PodResizePending; otherwise it comes from the status.
 func recovered(pod *v1.Pod) allocation {
 	out := allocationOf(pod)
 	if conditionOf(pod, v1.PodResizePending) == nil && pod.Status.ObservedGeneration >= pod.Generation {
@@ -68,22 +68,22 @@ func recovered(pod *v1.Pod) allocation {
 				continue
 			}
 			limits := st.Resources.Limits
-			if resource.IsPodLevelLimitsSet(pod) { // of which those that the container leaves open are the pod's
+			if resource.IsPodLevelLimitsSet(pod) { // ignore the limits that the container inherited from the pod
 				limits = only(limits, r.Limits)
 			}
 			r.Requests, r.Limits = replaced(r.Requests, st.AllocatedResources), replaced(r.Limits, limits)
 			out[st.Name] = r
 		}
 	}
-	if r, known := out[wholePod]; known && pod.Status.Resources != nil {
-		r.Requests = replaced(r.Requests, without(only(pod.Status.AllocatedResources, r.Requests), pod.Spec.Overhead))
+	if r, known := out[podLevelKey]; known && pod.Status.Resources != nil {
+		r.Requests = replaced(r.Requests, withoutOverhead(only(pod.Status.AllocatedResources, r.Requests), pod.Spec.Overhead))
 		r.Limits = replaced(r.Limits, only(pod.Status.Resources.Limits, r.Limits))
-		out[wholePod] = r
+		out[podLevelKey] = r
 	}
 	return out
 }
 
-// only returns a list without what another has not.
+// only returns the entries of list whose resource names are in names.
 func only(list, names v1.ResourceList) v1.ResourceList {
 	out := v1.ResourceList{}
 	for name, q := range list {
@@ -94,7 +94,7 @@ func only(list, names v1.ResourceList) v1.ResourceList {
 	return out
 }
 
-// replaced returns a list with its CPU and memory taken from another.
+// replaced returns a copy of list with the CPU and memory entries of from.
 func replaced(list, from v1.ResourceList) v1.ResourceList {
 	out := list.DeepCopy()
 	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
@@ -111,8 +111,7 @@ func replaced(list, from v1.ResourceList) v1.ResourceList {
 	return out
 }
 
-// apply returns the pod with the allocated CPU and memory in its spec: the pod itself if they are what it asks for, else
-// a copy.
+// apply returns the pod with the allocated CPU and memory in its spec. It copies the pod only if they differ from the spec.
 func (a allocation) apply(pod *v1.Pod) *v1.Pod {
 	if !a.differs(pod) {
 		return pod
@@ -124,16 +123,16 @@ func (a allocation) apply(pod *v1.Pod) *v1.Pod {
 			c.Resources.Limits = replaced(c.Resources.Limits, r.Limits)
 		}
 	})
-	if r := a[wholePod]; out.Spec.Resources != nil && amountsOf(r) != amountsOf(*out.Spec.Resources) {
+	if r := a[podLevelKey]; out.Spec.Resources != nil && amountsOf(r) != amountsOf(*out.Spec.Resources) {
 		out.Spec.Resources.Requests = replaced(out.Spec.Resources.Requests, r.Requests)
 		out.Spec.Resources.Limits = replaced(out.Spec.Resources.Limits, r.Limits)
 	}
 	return out
 }
 
-// differs says whether the pod asks for other amounts.
+// differs reports whether the pod's desired CPU or memory differs from the allocation.
 func (a allocation) differs(pod *v1.Pod) bool {
-	found := pod.Spec.Resources != nil && amountsOf(a[wholePod]) != amountsOf(*pod.Spec.Resources)
+	found := pod.Spec.Resources != nil && amountsOf(a[podLevelKey]) != amountsOf(*pod.Spec.Resources)
 	containers(pod, func(c *v1.Container) {
 		if r, ok := a[c.Name]; ok && amountsOf(r) != amountsOf(c.Resources) {
 			found = true
@@ -142,7 +141,7 @@ func (a allocation) differs(pod *v1.Pod) bool {
 	return found
 }
 
-// increases says whether the pod as desired requests more of CPU or memory than as allocated.
+// increases reports whether the desired pod requests more CPU or memory than the allocated pod.
 func increases(desired, allocated *v1.Pod) bool {
 	want, have := resource.PodRequests(desired, resource.PodResourcesOptions{}), resource.PodRequests(allocated, resource.PodResourcesOptions{})
 	return want.Cpu().Cmp(*have.Cpu()) > 0 || want.Memory().Cmp(*have.Memory()) > 0

@@ -10,8 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// amounts are the resources of one container that can be changed while it runs: CPU in thousandths, memory in bytes. Zero
-// is none.
+// amounts holds the resizable resources of a container or pod: CPU in millicores and memory in bytes. Zero means unset.
 type amounts struct {
 	cpuRequest, cpuLimit, memoryRequest, memoryLimit int64
 }
@@ -23,7 +22,7 @@ func amountsOf(r v1.ResourceRequirements) amounts {
 	}
 }
 
-// differ says whether the amounts of one resource differ.
+// differ reports whether the request or limit of the named resource differs.
 func (a amounts) differ(b amounts, name v1.ResourceName) bool {
 	if name == v1.ResourceCPU {
 		return a.cpuRequest != b.cpuRequest || a.cpuLimit != b.cpuLimit
@@ -31,7 +30,7 @@ func (a amounts) differ(b amounts, name v1.ResourceName) bool {
 	return a.memoryRequest != b.memoryRequest || a.memoryLimit != b.memoryLimit
 }
 
-// with returns the amounts with those of one resource taken from another.
+// with returns a with the named resource's request and limit taken from b.
 func (a amounts) with(b amounts, name v1.ResourceName) amounts {
 	if name == v1.ResourceCPU {
 		a.cpuRequest, a.cpuLimit = b.cpuRequest, b.cpuLimit
@@ -41,7 +40,7 @@ func (a amounts) with(b amounts, name v1.ResourceName) amounts {
 	return a
 }
 
-// grows says whether the resource's limit, or its request where the limit stays, is larger in b. No limit is the largest.
+// grows reports whether b has a higher limit for the resource (unset is highest), or the same limit and a higher request.
 func (a amounts) grows(b amounts, name v1.ResourceName) bool {
 	request, from, to := b.cpuRequest-a.cpuRequest, a.cpuLimit, b.cpuLimit
 	if name == v1.ResourceMemory {
@@ -53,7 +52,7 @@ func (a amounts) grows(b amounts, name v1.ResourceName) bool {
 	return to == 0 || from != 0 && to > from
 }
 
-// requirements writes the amounts as the API does. Zero amounts are left out.
+// requirements converts the amounts to the API type, omitting zero values.
 func (a amounts) requirements() v1.ResourceRequirements {
 	out := v1.ResourceRequirements{Requests: v1.ResourceList{}, Limits: v1.ResourceList{}}
 	for _, x := range []struct {
@@ -71,7 +70,7 @@ func (a amounts) requirements() v1.ResourceRequirements {
 	return out
 }
 
-// belowUsage is the kubelet's refusal to take memory away that is in use.
+// belowUsage returns the kubelet's error for a memory limit below current usage.
 func belowUsage(container string, limit int64, usage uint64) error {
 	return fmt.Errorf("attempting to set container %q memory limit (%d) below current usage (%d)", container, limit, usage)
 }

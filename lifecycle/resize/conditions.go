@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// conditionOf returns a copy of the condition that the API has, nil if it has none.
+// conditionOf returns a copy of the condition in the pod's status, or nil.
 func conditionOf(pod *v1.Pod, conditionType v1.PodConditionType) *v1.PodCondition {
 	for i := range pod.Status.Conditions {
 		if pod.Status.Conditions[i].Type == conditionType {
@@ -20,7 +20,7 @@ func conditionOf(pod *v1.Pod, conditionType v1.PodConditionType) *v1.PodConditio
 	return nil
 }
 
-// newCondition follows an old condition of its type, which may be nil. Its transition time is that of its reason.
+// newCondition builds the successor of old, which may be nil. The transition time changes only when the reason does.
 func newCondition(
 	conditionType v1.PodConditionType, old *v1.PodCondition, reason, message string, generation int64, now time.Time,
 ) *v1.PodCondition {

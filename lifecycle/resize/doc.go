@@ -1,24 +1,23 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package resize changes CPU and memory of containers that run. It keeps three views of each pod apart: what is desired
-// (the spec in the API), what is allocated (what the node agreed to, which the rest of the engine works with in place of the
-// spec) and what is actuated (what the runtime was told last).
+// Package resize implements in-place resize of container CPU and memory. It tracks three views of each pod: desired (the spec
+// in the API), allocated (admitted by the node; the rest of the engine uses this in place of the spec) and actuated (last sent
+// to the runtime).
 //
-//	spec changes ─► fits on the node? ─no─► PodResizePending, asked again later
+//	spec changes ─► fits on the node? ─no─► PodResizePending, retried later
 //	                      │ yes
 //	                      ▼
-//	                 allocated, PodResizeInProgress ─► update or restart of containers ─► actuated = allocated: done
+//	                 allocated, PodResizeInProgress ─► update or restart containers ─► actuated = allocated: done
 //
-// The kubelet keeps the last two in files. Here the status in the API is the file: allocatedResources and resources of
-// each container status, and of the pod's where the pod asks for something as a whole, from which both are recovered after a
-// restart. What containers leave open is limited by their pod, so that a change of the pod's own limits changes them, too.
+// The kubelet checkpoints the last two views in files. Tombolo recovers them after a restart from allocatedResources and
+// resources in the container statuses, and in the pod status for pod-level resources. A container without a limit inherits the
+// pod-level limit, so resizing the pod also resizes that container.
 //
-// It must not know how a container is restarted, who changes the control group of a pod, pod workers, or how a status
-// reaches the API.
+// This package must not know about container restarts, pod cgroup updates, pod workers, or how a status is written to the API.
 //
 // # Concurrency
 //
-// A Manager may be used by any number of goroutines; no method blocks but Apply, which asks the runtime. All other
-// functions are pure. Pods are shared and never changed: a pod with other resources is a copy.
+// A Manager is safe for concurrent use. Only Apply blocks, on runtime calls. Pods are shared and never modified; a pod with
+// different resources is a copy.
 package resize

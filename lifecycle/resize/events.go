@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// The kubelet's reasons of events about a resize.
+// The kubelet's event reasons for a resize.
 const (
 	eventDeferred   = "ResizeDeferred"
 	eventInfeasible = "ResizeInfeasible"
@@ -18,7 +18,7 @@ const (
 	eventError      = "ResizeError"
 )
 
-// summary is the machine-readable part of an event's message, in the kubelet's form.
+// summary is the JSON part of a resize event's message, in the kubelet's format.
 type summary struct {
 	InitContainers []containerSummary `json:"initContainers,omitempty"`
 	Containers     []containerSummary `json:"containers,omitempty"`
@@ -31,7 +31,7 @@ type containerSummary struct {
 	Resources v1.ResourceRequirements `json:"resources"`
 }
 
-// message joins what happened and the resources it is about.
+// message formats a resize event's message: the description, followed by the JSON summary.
 func message(what string, pod *v1.Pod, generation int64, failure string) string {
 	s := summary{Generation: generation, Error: failure}
 	for i := range pod.Spec.InitContainers {

@@ -12,18 +12,19 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Fits says whether the node has room for the pod beside all others with what they have been allocated, which allocated
-// tells of each of them, and of the pod as it is now. The reason is "" if it has; else it is v1.PodReasonDeferred, or
-// v1.PodReasonInfeasible if it never will, and the message says what is lacking. It must not call the Manager.
+// Fits checks whether the pod's desired resources fit on the node; allocated maps any pod to its current allocation. It returns
+// an empty reason if they fit. Otherwise the reason is v1.PodReasonDeferred, or v1.PodReasonInfeasible if they can never fit,
+// and the message names the insufficient resource. Fits must not call the Manager.
 type Fits func(pod *v1.Pod, allocated func(*v1.Pod) *v1.Pod) (reason, message string)
 
-// messageUndecided is that of a change which was found at a time when not all pods of the node were known.
-const messageUndecided = "It is not known yet what else runs on the node"
+// messageUndecided is the PodResizePending message for a resize that arrived before all of the node's pods were known.
+const messageUndecided = "Waiting for the node's pod list to sync"
 
 // Options configure New. All fields are required.
 type Options struct {
@@ -33,7 +34,7 @@ type Options struct {
 	Runtime Runtime
 }
 
-// Manager knows what each pod of the node was allocated and what of that the runtime was told.
+// Manager tracks the allocated and actuated resources of the node's pods.
 type Manager struct {
 	clock    clock.PassiveClock
 	recorder record.EventRecorder
@@ -43,49 +44,48 @@ type Manager struct {
 	pods map[types.UID]*state
 }
 
-// state is what is known of one pod.
+// state is the resize state of one pod.
 type state struct {
 	desired   *v1.Pod
 	allocated allocation
-	// actuated is what the runtime was told, by container id; whole is what the pod's control group was given of what the pod asks
-	// for by itself, nil if that is not known.
-	actuated map[string]amounts
-	whole    *amounts
-	// pending and progress are the conditions of these names, nil for none.
+	// actuated is keyed by container ID. podActuated holds the pod-level resources applied to the pod cgroup, or nil if unknown.
+	actuated    map[string]amounts
+	podActuated *amounts
+	// pending and progress are the PodResizePending and PodResizeInProgress conditions, or nil.
 	pending, progress *v1.PodCondition
-	// recovered says that an earlier process may have allocated, and done, more than the API shows. Until the change is
-	// tried, nothing is made of what is allocated.
+	// recovered means that a previous node process may have allocated and actuated more than the API status shows. Nothing is
+	// actuated until the resize has gone through admission again.
 	recovered bool
 }
 
-// New returns a Manager that knows of no pod.
+// New returns an empty Manager.
 func New(o Options) *Manager {
 	return &Manager{clock: o.Clock, recorder: o.Recorder, runtime: o.Runtime, pods: map[types.UID]*state{}}
 }
 
-// Add takes a pod that the node has accepted, as the API has it, and returns it with what an earlier process allocated. If
-// it asks for something else, it waits (Retry).
+// Add registers an admitted pod and returns it with the allocation recovered from its status. If the spec differs from that
+// allocation, the resize is deferred until Retry.
 func (m *Manager) Add(pod *v1.Pod) *v1.Pod { return m.Desire(pod, nil) }
 
-// Desire takes a new version of a pod and returns it with what is allocated to it, which is what it asks for if that fits
-// the node. If it does not, the pod waits (Retry). It also does without fits, which is for times when nobody knows.
+// Desire records a new version of a pod, allocates its desired resources if they fit, and returns the pod with its allocation.
+// A resize that does not fit is deferred until Retry. So is any resize if fits is nil, meaning that the node's pods are not known yet.
 func (m *Manager) Desire(pod *v1.Pod, fits Fits) *v1.Pod {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	s := m.of(pod)
+	s := m.stateOf(pod)
 	s.desired = pod
 	m.try(s, fits)
 	return s.allocated.apply(pod)
 }
 
-// Allocated returns the pod with what is allocated to it; the pod itself if nothing is known of it.
+// Allocated returns the pod with its allocated resources in the spec, or the pod itself if the Manager does not track it.
 func (m *Manager) Allocated(pod *v1.Pod) *v1.Pod {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.allocatedTo(pod)
 }
 
-// allocatedTo is Allocated with the lock held.
+// allocatedTo implements Allocated. The caller must hold m.mu.
 func (m *Manager) allocatedTo(pod *v1.Pod) *v1.Pod {
 	if s, ok := m.pods[pod.UID]; ok {
 		return s.allocated.apply(pod)
@@ -93,7 +93,7 @@ func (m *Manager) allocatedTo(pod *v1.Pod) *v1.Pod {
 	return pod
 }
 
-// Retry tries the changes that wait, the most promising first, and returns the pods of which something changed.
+// Retry retries deferred resizes in priority order and returns the pods whose allocation or pending condition changed.
 func (m *Manager) Retry(fits Fits) []types.UID {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -107,7 +107,7 @@ func (m *Manager) Retry(fits Fits) []types.UID {
 	return out
 }
 
-// Waiting says whether a change waits.
+// Waiting reports whether any resize is deferred.
 func (m *Manager) Waiting() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -119,7 +119,7 @@ func (m *Manager) Waiting() bool {
 	return false
 }
 
-// Conditions returns the pod's conditions about resizes.
+// Conditions returns the pod's PodResizePending and PodResizeInProgress conditions, if set.
 func (m *Manager) Conditions(uid types.UID) []v1.PodCondition {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -136,15 +136,15 @@ func (m *Manager) Conditions(uid types.UID) []v1.PodCondition {
 	return out
 }
 
-// Forget drops a pod.
+// Forget drops the state of a pod.
 func (m *Manager) Forget(uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.pods, uid)
 }
 
-// of returns the state of a pod, recovered from the API when it is seen for the first time.
-func (m *Manager) of(pod *v1.Pod) *state {
+// stateOf returns the pod's state, recovering it from the API status on first use.
+func (m *Manager) stateOf(pod *v1.Pod) *state {
 	s := m.pods[pod.UID]
 	if s == nil {
 		s = &state{
@@ -157,8 +157,7 @@ func (m *Manager) of(pod *v1.Pod) *state {
 	return s
 }
 
-// try allocates what the pod asks for if it fits, and says whether the allocation changed. A pod that is being deleted gets
-// nothing new.
+// try allocates the desired resources if they fit and the pod is not being deleted. It reports whether the allocation changed.
 func (m *Manager) try(s *state, fits Fits) bool {
 	pod := s.desired
 	switch {
@@ -172,11 +171,11 @@ func (m *Manager) try(s *state, fits Fits) bool {
 		return false
 	}
 	s.recovered = false
-	if reason, lacking := fits(pod, m.allocatedTo); reason != "" {
-		m.wait(s, reason, lacking)
+	if reason, detail := fits(pod, m.allocatedTo); reason != "" {
+		m.setPending(s, reason, detail)
 		return false
 	}
-	s.wholeInEffect(s.allocated.apply(pod))
+	s.actuatedPodLevel(s.allocated.apply(pod))
 	s.allocated = allocationOf(pod)
 	s.pending = nil
 	s.progress = newCondition(v1.PodResizeInProgress, nil, "", "", pod.Generation, m.clock.Now())
@@ -184,8 +183,8 @@ func (m *Manager) try(s *state, fits Fits) bool {
 	return true
 }
 
-// undecided notes that the pod's wish has to be tried. The condition is there before the API can show that this generation
-// of the pod was seen: without it, the next process would take the wish for granted.
+// undecided defers a resize that cannot be checked yet. The condition must be set before the status shows this generation as
+// observed, or the next node process would assume that the resize was allocated.
 func (m *Manager) undecided(s *state) {
 	if s.pending == nil || s.pending.ObservedGeneration != s.desired.Generation {
 		s.pending = newCondition(v1.PodResizePending, s.pending, v1.PodReasonDeferred, messageUndecided,
@@ -194,16 +193,16 @@ func (m *Manager) undecided(s *state) {
 	s.recovered = s.recovered && deferred(s)
 }
 
-// wait notes that the pod's wish does not fit.
-func (m *Manager) wait(s *state, reason, lacking string) {
+// setPending reports a resize that does not fit in the PodResizePending condition and in an event.
+func (m *Manager) setPending(s *state, reason, detail string) {
 	pod, old := s.desired, s.pending
-	s.pending = newCondition(v1.PodResizePending, old, reason, lacking, pod.Generation, m.clock.Now())
+	s.pending = newCondition(v1.PodResizePending, old, reason, detail, pod.Generation, m.clock.Now())
 	if old == nil || old.Reason != s.pending.Reason || old.ObservedGeneration != s.pending.ObservedGeneration {
 		event := eventDeferred
 		if reason == v1.PodReasonInfeasible {
 			event = eventInfeasible
 		}
-		m.recorder.Event(pod, v1.EventTypeWarning, event, message("Pod resize "+reason, pod, pod.Generation, lacking))
+		m.recorder.Event(pod, v1.EventTypeWarning, event, message("Pod resize "+reason, pod, pod.Generation, detail))
 	}
 }
 
@@ -218,8 +217,8 @@ func sameReason(a, b *v1.PodCondition) bool {
 	return a.Reason == b.Reason && a.Message == b.Message
 }
 
-// waiting returns the pods whose change waits, in the kubelet's order: those that do not grow, then by priority, then
-// guaranteed before burstable, then those that wait longest.
+// waiting returns the pods with a deferred resize in the kubelet's order: resizes that increase no request, then higher
+// priority, then Guaranteed before Burstable, then longest pending.
 func (m *Manager) waiting() []*state {
 	var out []*state
 	for _, s := range m.pods {
@@ -229,9 +228,9 @@ func (m *Manager) waiting() []*state {
 	}
 	slices.SortFunc(out, func(a, b *state) int {
 		return cmp.Or(
-			cmp.Compare(number(increases(a.desired, a.allocated.apply(a.desired))), number(increases(b.desired, b.allocated.apply(b.desired)))),
+			cmp.Compare(boolToInt(increases(a.desired, a.allocated.apply(a.desired))), boolToInt(increases(b.desired, b.allocated.apply(b.desired)))),
 			cmp.Compare(priority(b.desired), priority(a.desired)),
-			cmp.Compare(number(!guaranteed(a.desired)), number(!guaranteed(b.desired))),
+			cmp.Compare(boolToInt(!guaranteed(a.desired)), boolToInt(!guaranteed(b.desired))),
 			a.pending.LastTransitionTime.Compare(b.pending.LastTransitionTime.Time),
 			cmp.Compare(a.desired.UID, b.desired.UID),
 		)
@@ -239,23 +238,18 @@ func (m *Manager) waiting() []*state {
 	return out
 }
 
-func number(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-func priority(pod *v1.Pod) int32 {
-	if pod.Spec.Priority == nil {
-		return 0
-	}
-	return *pod.Spec.Priority
-}
+func priority(pod *v1.Pod) int32 { return ptr.Deref(pod.Spec.Priority, 0) }
 
 func guaranteed(pod *v1.Pod) bool { return pod.Status.QOSClass == v1.PodQOSGuaranteed }
 
-// Created notes that a container was made with what the pod has been allocated: pod is the one it was made from.
+// Created records that a container was created with the resources in the given pod's spec.
 func (m *Manager) Created(pod *v1.Pod, c *v1.Container, id string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -264,7 +258,7 @@ func (m *Manager) Created(pod *v1.Pod, c *v1.Container, id string) {
 	}
 }
 
-// Observe compares what runs with what is allocated and tells when a change is done. The pod is the allocated one.
+// Observe compares the actuated resources with the allocated ones in pod, and reports the completion of a resize.
 func (m *Manager) Observe(pod *v1.Pod, status *cri.PodStatus) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -273,7 +267,7 @@ func (m *Manager) Observe(pod *v1.Pod, status *cri.PodStatus) {
 		return
 	}
 	s.retain(status)
-	if s.recovered || s.allocated.differs(pod) { // the step had begun before that was allocated
+	if s.recovered || s.allocated.differs(pod) { // the caller's pod predates the current allocation
 		return
 	}
 	if s.unfinished(pod, status) {
@@ -289,38 +283,37 @@ func (m *Manager) Observe(pod *v1.Pod, status *cri.PodStatus) {
 	}
 }
 
-// unfinished says whether a container runs with other resources than are allocated, or the pod as a whole has others.
+// unfinished reports whether the actuated resources of the pod or of a running container differ from the allocated ones.
 func (s *state) unfinished(pod *v1.Pod, status *cri.PodStatus) bool {
-	found := s.wholeInEffect(pod) != wholeOf(pod)
-	running(pod, status, func(c *v1.Container, record *cri.ContainerStatus) {
-		if s.actual(pod, c, record) != amountsOf(effective(pod, c)) {
+	found := s.actuatedPodLevel(pod) != podLevelOf(pod)
+	running(pod, status, func(c *v1.Container, instance *cri.ContainerStatus) {
+		if s.actual(pod, c, instance) != amountsOf(effective(pod, c)) {
 			found = true
 		}
 	})
 	return found
 }
 
-// actual is what the runtime was told of a container that runs: as far as this process knows, else as the API says, else
-// as the runtime says. What none of them says is what is allocated, for every container is made with that. The API says nothing of limits that a
-// container has from its pod.
-func (s *state) actual(pod *v1.Pod, c *v1.Container, record *cri.ContainerStatus) amounts {
-	id := record.ID
+// actual returns a running container's actuated resources from the first source that has them: this process, the API status,
+// the runtime, or the allocation (which every container is created with). The API status omits limits inherited from the pod.
+func (s *state) actual(pod *v1.Pod, c *v1.Container, instance *cri.ContainerStatus) amounts {
+	id := instance.ID
 	if a, ok := s.actuated[id]; ok {
 		return a
 	}
-	a := amountsOf(record.Resources.In(effective(pod, c)))
+	a := amountsOf(instance.Resources.In(effective(pod, c)))
 	if st := podrules.Published(pod, c.Name); st != nil && st.ContainerID == cri.APIContainerID(id) && st.Resources != nil {
-		told := amountsOf(*st.Resources)
+		reported := amountsOf(*st.Resources)
 		if st.Resources.Limits == nil {
-			told.cpuLimit, told.memoryLimit = a.cpuLimit, a.memoryLimit
+			reported.cpuLimit, reported.memoryLimit = a.cpuLimit, a.memoryLimit
 		}
-		a = told
+		a = reported
 	}
 	s.actuated[id] = a
 	return a
 }
 
-// retain drops what is known of containers that are gone.
+// retain drops the actuated resources of containers that no longer exist.
 func (s *state) retain(status *cri.PodStatus) {
 	for id := range s.actuated {
 		if !slices.ContainsFunc(status.Containers, func(c cri.ContainerStatus) bool { return c.ID == id }) {
@@ -329,11 +322,11 @@ func (s *state) retain(status *cri.PodStatus) {
 	}
 }
 
-// running visits the containers that can be resized and run, with their newest record.
+// running visits each running resizable container with its newest instance.
 func running(pod *v1.Pod, status *cri.PodStatus, visit func(*v1.Container, *cri.ContainerStatus)) {
 	containers(pod, func(c *v1.Container) {
-		if record := status.Newest(c.Name); record != nil && record.State == cri.ContainerRunning {
-			visit(c, record)
+		if instance := status.Newest(c.Name); instance != nil && instance.State == cri.ContainerRunning {
+			visit(c, instance)
 		}
 	})
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// setAddresses fills in the addresses of the host and of the pod. Those of the pod outlive its sandbox, so that who
-// looks at a completed pod still sees where it was. On the host's network they are the host's, for as long as the pod lives.
-func (g *generation) setAddresses(status *v1.PodStatus) {
+// setAddresses sets the host and pod IPs. Pod IPs outlive the sandbox, so a completed pod still shows them.
+func (g *generator) setAddresses(status *v1.PodStatus) {
 	status.HostIP, status.HostIPs = g.old.HostIP, g.old.HostIPs
 	if len(g.in.HostIPs) > 0 {
 		status.HostIP = g.in.HostIPs[0]
@@ -30,8 +29,8 @@ func (g *generation) setAddresses(status *v1.PodStatus) {
 	}
 }
 
-// podIPs are the addresses that the runtime gave the pod.
-func (g *generation) podIPs() []v1.PodIP {
+// podIPs returns the sandbox's IPs, or the previously reported ones if it has none.
+func (g *generator) podIPs() []v1.PodIP {
 	var ips []v1.PodIP
 	if g.in.Runtime != nil {
 		for _, ip := range podrules.PodIPs(g.in.Pod, g.in.Runtime.IPs, g.in.HostIPs) {
@@ -44,9 +43,8 @@ func (g *generation) podIPs() []v1.PodIP {
 	return ips
 }
 
-// hostNetworkIPs are the addresses that the host has now: they change with a lease of DHCP, and Services lead to them. A pod that has ended keeps
-// those that it had.
-func (g *generation) hostNetworkIPs() []v1.PodIP {
+// hostNetworkIPs returns the host's current IPs, so that Service endpoints follow a DHCP change. A terminal pod keeps its last IPs.
+func (g *generator) hostNetworkIPs() []v1.PodIP {
 	now := podrules.PodIPs(g.in.Pod, nil, g.in.HostIPs)
 	if ended := g.in.Terminal || podrules.Terminal(g.old.Phase); len(now) == 0 || ended && len(g.old.PodIPs) > 0 {
 		return g.old.PodIPs

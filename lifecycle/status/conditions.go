@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// isOwned says whether a condition is ours alone to write.
+// isOwned reports whether only the node writes the condition.
 func isOwned(t v1.PodConditionType) bool {
 	switch t {
 	case v1.PodScheduled, v1.PodReadyToStartContainers, v1.PodInitialized, v1.ContainersReady, v1.PodReady,
@@ -25,26 +25,25 @@ func isOwned(t v1.PodConditionType) bool {
 	}
 }
 
-// isOurs says whether a condition is among those that we write.
-func isOurs(t v1.PodConditionType) bool {
+// isNodeWritten reports whether the node writes the condition, exclusively or not.
+func isNodeWritten(t v1.PodConditionType) bool {
 	return isOwned(t) || isShared(t)
 }
 
-// isResize says whether a condition is about changes of the pod's resources.
 func isResize(t v1.PodConditionType) bool {
 	return t == v1.PodResizePending || t == v1.PodResizeInProgress
 }
 
-// isShared says whether a condition is written by us and by others.
+// isShared reports whether both the node and other components write the condition.
 func isShared(t v1.PodConditionType) bool {
 	return t == v1.DisruptionTarget
 }
 
-// conditions are those of others as the API has them, then ours.
-func (g *generation) conditions(status *v1.PodStatus) []v1.PodCondition {
+// conditions returns the other writers' conditions from the API status, followed by the node's.
+func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 	var list []v1.PodCondition
 	for i := range g.in.Pod.Status.Conditions {
-		if c := &g.in.Pod.Status.Conditions[i]; !isOurs(c.Type) {
+		if c := &g.in.Pod.Status.Conditions[i]; !isNodeWritten(c.Type) {
 			list = append(list, *c)
 		}
 	}
@@ -76,8 +75,8 @@ func (g *generation) conditions(status *v1.PodStatus) []v1.PodCondition {
 	return list
 }
 
-// readyToStart tells whether the pod has a sandbox to start containers in. Nobody knows before the first observation.
-func (g *generation) readyToStart() v1.PodCondition {
+// readyToStart computes PodReadyToStartContainers. It keeps the previous condition if the runtime status is missing or stale.
+func (g *generator) readyToStart() v1.PodCondition {
 	if known := condition(g.old.Conditions, v1.PodReadyToStartContainers); known != nil && (g.in.Runtime == nil || g.in.SandboxMade) {
 		return *known
 	}
@@ -88,9 +87,8 @@ func (g *generation) readyToStart() v1.PodCondition {
 	return isTrue(v1.PodReadyToStartContainers)
 }
 
-// initialized tells whether the pod is past its init containers. It is once a regular container has started, and stays
-// so when a new sandbox makes them run again.
-func (g *generation) initialized(status *v1.PodStatus) v1.PodCondition {
+// initialized computes the Initialized condition. It stays true once set, even if a new sandbox reruns the init containers.
+func (g *generator) initialized(status *v1.PodStatus) v1.PodCondition {
 	if status.Phase == v1.PodSucceeded {
 		return v1.PodCondition{Type: v1.PodInitialized, Status: v1.ConditionTrue, Reason: reasonPodCompleted}
 	}
@@ -119,8 +117,8 @@ func (g *generation) initialized(status *v1.PodStatus) v1.PodCondition {
 	return isTrue(v1.PodInitialized)
 }
 
-// containersReady tells whether every sidecar and regular container is ready.
-func (g *generation) containersReady(status *v1.PodStatus) v1.PodCondition {
+// containersReady computes the ContainersReady condition from all sidecars and regular containers.
+func (g *generator) containersReady(status *v1.PodStatus) v1.PodCondition {
 	if podrules.Terminal(status.Phase) {
 		return notTrue(v1.ContainersReady, terminalReason(status.Phase), "")
 	}
@@ -128,7 +126,7 @@ func (g *generation) containersReady(status *v1.PodStatus) v1.PodCondition {
 		return notTrue(v1.ContainersReady, reasonUnknownContainers, "")
 	}
 	var unknown, unready []string
-	look := func(c *v1.Container, statuses []v1.ContainerStatus) {
+	check := func(c *v1.Container, statuses []v1.ContainerStatus) {
 		switch st := podrules.FindStatus(statuses, c.Name); {
 		case st == nil:
 			unknown = append(unknown, c.Name)
@@ -138,11 +136,11 @@ func (g *generation) containersReady(status *v1.PodStatus) v1.PodCondition {
 	}
 	for i := range g.in.Pod.Spec.InitContainers {
 		if c := &g.in.Pod.Spec.InitContainers[i]; podrules.IsSidecar(c) {
-			look(c, status.InitContainerStatuses)
+			check(c, status.InitContainerStatuses)
 		}
 	}
 	for i := range g.in.Pod.Spec.Containers {
-		look(&g.in.Pod.Spec.Containers[i], status.ContainerStatuses)
+		check(&g.in.Pod.Spec.Containers[i], status.ContainerStatuses)
 	}
 	if message := namesMessage(unknown, unready, "unready"); message != "" {
 		return notTrue(v1.ContainersReady, reasonNotReady, message)
@@ -150,8 +148,8 @@ func (g *generation) containersReady(status *v1.PodStatus) v1.PodCondition {
 	return isTrue(v1.ContainersReady)
 }
 
-// ready is ContainersReady and every readiness gate, whose conditions others write.
-func (g *generation) ready(containersReady v1.PodCondition, others []v1.PodCondition) v1.PodCondition {
+// ready computes the Ready condition from ContainersReady and the readiness gate conditions, which other components write.
+func (g *generator) ready(containersReady v1.PodCondition, others []v1.PodCondition) v1.PodCondition {
 	if containersReady.Status != v1.ConditionTrue {
 		return notTrue(v1.PodReady, containersReady.Reason, containersReady.Message)
 	}
@@ -170,20 +168,18 @@ func (g *generation) ready(containersReady v1.PodCondition, others []v1.PodCondi
 	return isTrue(v1.PodReady)
 }
 
-// ReadyIsStale says whether the Ready condition in the API does not say what follows from the conditions there of the
-// pod's containers and of its readiness gates, which others write.
+// ReadyIsStale reports whether the pod's Ready condition disagrees with its ContainersReady and readiness gate conditions.
 func ReadyIsStale(pod *v1.Pod) bool {
 	containers := condition(pod.Status.Conditions, v1.ContainersReady)
 	if containers == nil || len(pod.Spec.ReadinessGates) == 0 {
 		return false
 	}
-	g := generation{in: Input{Pod: pod}, old: &pod.Status}
+	g := generator{in: Input{Pod: pod}, old: &pod.Status}
 	want := g.ready(*containers, pod.Status.Conditions)
 	return !sameCondition(&want, condition(pod.Status.Conditions, v1.PodReady))
 }
 
-// WithSandbox returns the status with the news that the pod has a sandbox to start containers in. It is told before the
-// images of the containers are pulled, which may take long.
+// WithSandbox returns a copy of last with PodReadyToStartContainers set to true, for publishing before a possibly slow image pull.
 func WithSandbox(pod *v1.Pod, last v1.PodStatus, now time.Time) v1.PodStatus {
 	status := *last.DeepCopy()
 	c := isTrue(v1.PodReadyToStartContainers)
@@ -193,12 +189,12 @@ func WithSandbox(pod *v1.Pod, last v1.PodStatus, now time.Time) v1.PodStatus {
 	return status
 }
 
-// keepTransitionTimes gives each of our conditions the time at which its status last changed: that of the old condition
-// if it says the same, else now, unless the new one brings a time of its own, as those about resizes do.
+// keepTransitionTimes sets lastTransitionTime on the node's conditions: the old time if the status is unchanged, otherwise now,
+// unless the condition carries its own new time. Resize conditions manage their own times.
 func keepTransitionTimes(list, old []v1.PodCondition, now time.Time) {
 	for i := range list {
 		c := &list[i]
-		if !isOurs(c.Type) || isResize(c.Type) {
+		if !isNodeWritten(c.Type) || isResize(c.Type) {
 			continue
 		}
 		before := condition(old, c.Type)
@@ -237,7 +233,7 @@ func terminalReason(p v1.PodPhase) string {
 	return reasonPodCompleted
 }
 
-// condition returns the condition of a type, nil if there is none. It is not copied.
+// condition returns a pointer to the condition of type t in list, or nil.
 func condition(list []v1.PodCondition, t v1.PodConditionType) *v1.PodCondition {
 	for i := range list {
 		if list[i].Type == t {

@@ -89,7 +89,7 @@ func TestConditionsOfContainers(t *testing.T) {
 		},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			g := generation{in: Input{Pod: pod}, old: &v1.PodStatus{Conditions: tt.old}}
+			g := generator{in: Input{Pod: pod}, old: &v1.PodStatus{Conditions: tt.old}}
 			tt.initialized.Type = v1.PodInitialized
 			if d := cmp.Diff(tt.initialized, g.initialized(&tt.status)); d != "" {
 				t.Errorf("Initialized -want +got:\n%s", d)
@@ -109,7 +109,7 @@ func TestConditionsOfContainers(t *testing.T) {
 
 func TestReadinessGatesHoldReadyBack(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{ReadinessGates: []v1.PodReadinessGate{{ConditionType: "x/one"}, {ConditionType: "x/two"}}}}
-	g := generation{in: Input{Pod: pod}}
+	g := generator{in: Input{Pod: pod}}
 	ready := v1.PodCondition{Type: v1.ContainersReady, Status: v1.ConditionTrue}
 	for _, tt := range []struct {
 		desc   string

@@ -15,27 +15,27 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// kind is what a container is to its pod.
+// kind identifies the pod spec's container list that a container belongs to.
 type kind int
 
 const (
 	regular kind = iota
-	initial
+	initKind
 	ephemeral
 )
 
-// initContainers are in the order of the spec.
-func (g *generation) initContainers() []v1.ContainerStatus {
-	return g.each(initial, g.in.Pod.Spec.InitContainers, g.old.InitContainerStatuses, g.in.Pod.Status.InitContainerStatuses)
+// initContainers returns the init container statuses in spec order.
+func (g *generator) initContainers() []v1.ContainerStatus {
+	return g.each(initKind, g.in.Pod.Spec.InitContainers, g.old.InitContainerStatuses, g.in.Pod.Status.InitContainerStatuses)
 }
 
-// containers are sorted by name, as the kubelet sorts them.
-func (g *generation) containers() []v1.ContainerStatus {
+// containers returns the regular container statuses sorted by name, as in the kubelet.
+func (g *generator) containers() []v1.ContainerStatus {
 	return g.each(regular, g.in.Pod.Spec.Containers, g.old.ContainerStatuses, g.in.Pod.Status.ContainerStatuses)
 }
 
-// ephemeralContainers are sorted by name.
-func (g *generation) ephemeralContainers() []v1.ContainerStatus {
+// ephemeralContainers returns the ephemeral container statuses sorted by name.
+func (g *generator) ephemeralContainers() []v1.ContainerStatus {
 	specs := make([]v1.Container, 0, len(g.in.Pod.Spec.EphemeralContainers))
 	for i := range g.in.Pod.Spec.EphemeralContainers {
 		specs = append(specs, v1.Container(g.in.Pod.Spec.EphemeralContainers[i].EphemeralContainerCommon))
@@ -43,17 +43,17 @@ func (g *generation) ephemeralContainers() []v1.ContainerStatus {
 	return g.each(ephemeral, specs, g.old.EphemeralContainerStatuses, g.in.Pod.Status.EphemeralContainerStatuses)
 }
 
-func (g *generation) each(k kind, specs []v1.Container, old, api []v1.ContainerStatus) []v1.ContainerStatus {
+func (g *generator) each(k kind, specs []v1.Container, old, api []v1.ContainerStatus) []v1.ContainerStatus {
 	var statuses []v1.ContainerStatus
 	for i := range specs {
 		st := g.container(k, &specs[i], podrules.FindStatus(old, specs[i].Name))
-		// A count is never lowered, whoever raised it.
+		// Never lower the restart count in the API, even if another writer raised it.
 		if known := podrules.FindStatus(api, specs[i].Name); known != nil {
 			st.RestartCount = max(st.RestartCount, known.RestartCount)
 		}
 		statuses = append(statuses, st)
 	}
-	if k != initial {
+	if k != initKind {
 		sortByName(statuses)
 	}
 	return statuses
@@ -63,9 +63,9 @@ func sortByName(statuses []v1.ContainerStatus) {
 	slices.SortStableFunc(statuses, func(a, b v1.ContainerStatus) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// container makes the status of one container from its two newest records and from what was said of it before.
-func (g *generation) container(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
-	newest, second := g.records(c.Name)
+// container builds a container's status from its two newest instances and its previous status.
+func (g *generator) container(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
+	newest, second := g.instances(c.Name)
 	if k != ephemeral && newest == nil && g.removedToRestart(c, old) {
 		st := g.restarted(c, old)
 		g.setStarted(k, c, nil, &st, old)
@@ -78,15 +78,15 @@ func (g *generation) container(k kind, c *v1.Container, old *v1.ContainerStatus)
 	}
 	var st v1.ContainerStatus
 	if current == nil {
-		st = g.withoutRecord(k, c, old)
+		st = g.withoutInstance(k, c, old)
 	} else {
-		st = g.withRecord(current, old)
+		st = g.withInstance(current, old)
 		setStopSignal(c, current, &st)
 	}
 	if current != nil || k != ephemeral && condition(g.in.Resize, v1.PodResizePending) != nil {
 		g.setResources(c, current, &st)
 	}
-	st.LastTerminationState = v1.ContainerState{Terminated: g.lastEnd(&st, old, second)}
+	st.LastTerminationState = v1.ContainerState{Terminated: g.lastTermination(&st, old, second)}
 
 	switch {
 	case g.inferredInit(k, c, newest, &st):
@@ -95,16 +95,16 @@ func (g *generation) container(k kind, c *v1.Container, old *v1.ContainerStatus)
 		}}
 	case g.mayStart(k, c, newest, &st):
 		g.applyWaitingReason(c, &st)
-	case g.endsHere():
-		settle(&st)
+	case g.terminating():
+		cancelRestart(&st)
 	}
 	g.setStarted(k, c, newest, &st, old)
 	st.VolumeMounts = volumeMounts(c, newest)
 	return st
 }
 
-// records returns the two newest records of a container.
-func (g *generation) records(name string) (newest, second *cri.ContainerStatus) {
+// instances returns the two newest instances of the named container. Either may be nil.
+func (g *generator) instances(name string) (newest, second *cri.ContainerStatus) {
 	if g.in.Runtime == nil {
 		return nil, nil
 	}
@@ -121,9 +121,9 @@ func (g *generation) records(name string) (newest, second *cri.ContainerStatus) 
 	return newest, nil
 }
 
-// withoutRecord is the status of a container that the runtime knows nothing of. How it ended stays known. If it was
-// running, its end was missed.
-func (g *generation) withoutRecord(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
+// withoutInstance builds the status of a container that the runtime does not list. A known terminated state is kept. If the
+// container was running, its exit was missed.
+func (g *generator) withoutInstance(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
 	st := v1.ContainerStatus{Name: c.Name, Image: c.Image}
 	if old != nil {
 		if old.State.Terminated != nil || g.in.Runtime == nil {
@@ -131,13 +131,13 @@ func (g *generation) withoutRecord(k kind, c *v1.Container, old *v1.ContainerSta
 		}
 		st.RestartCount = old.RestartCount
 		st.ContainerID, st.ImageID = old.ContainerID, old.ImageID
-		if k == ephemeral && old.State.Running != nil { // it is never made again
+		if k == ephemeral && old.State.Running != nil { // ephemeral containers are never recreated
 			st.Image, st.User = old.Image, old.User.DeepCopy()
-			st.State.Terminated = guess(messageNotFoundTerminated, old.ContainerID)
+			st.State.Terminated = syntheticExit(messageNotFoundTerminated, old.ContainerID)
 			return st
 		}
 		if old.State.Running != nil {
-			// The instance is gone and is counted here, for the next one may be made from records that do not know of it.
+			// Count the vanished instance here, because the runtime's remaining instances do not reflect it.
 			st.ContainerID, st.ImageID = "", ""
 			if g.in.Pod.DeletionTimestamp == nil {
 				st.RestartCount++
@@ -148,16 +148,16 @@ func (g *generation) withoutRecord(k kind, c *v1.Container, old *v1.ContainerSta
 	return st
 }
 
-// waiting is the state of a container of which nothing is known but that it does not run yet.
-func (g *generation) waiting() *v1.ContainerStateWaiting {
+// waiting returns the default state of a container that has not started yet.
+func (g *generator) waiting() *v1.ContainerStateWaiting {
 	if len(g.in.Pod.Spec.InitContainers) > 0 {
 		return &v1.ContainerStateWaiting{Reason: reasonPodInitializing}
 	}
 	return &v1.ContainerStateWaiting{Reason: reasonContainerCreating}
 }
 
-// withRecord is the status of a container of which r is the newest record.
-func (g *generation) withRecord(r *cri.ContainerStatus, old *v1.ContainerStatus) v1.ContainerStatus {
+// withInstance builds the status of a container from its newest instance r.
+func (g *generator) withInstance(r *cri.ContainerStatus, old *v1.ContainerStatus) v1.ContainerStatus {
 	st := v1.ContainerStatus{
 		Name:         r.Name,
 		Image:        r.Image,
@@ -168,28 +168,28 @@ func (g *generation) withRecord(r *cri.ContainerStatus, old *v1.ContainerStatus)
 	}
 	switch r.State {
 	case cri.ContainerRunning:
-		if !g.endsHere() && g.starting(r) {
+		if !g.terminating() && g.starting(r) {
 			st.State.Waiting = g.waiting()
 			break
 		}
 		st.State.Running = &v1.ContainerStateRunning{StartedAt: apiTime(r.StartedAt)}
 	case cri.ContainerExited:
-		st.State.Terminated = g.terminated(r, knownEnd(old, st.ContainerID))
+		st.State.Terminated = g.terminated(r, knownTermination(old, st.ContainerID))
 	case cri.ContainerCreated:
 		st.State.Waiting = &v1.ContainerStateWaiting{}
 	default:
-		g.setLost(&st, old)
+		g.setUnknown(&st, old)
 	}
 	return st
 }
 
-// starting says whether the container runs and its postStart hook is not known to have ended well.
-func (g *generation) starting(r *cri.ContainerStatus) bool {
+// starting reports whether the container is running and its postStart hook is not known to have succeeded.
+func (g *generator) starting(r *cri.ContainerStatus) bool {
 	return r != nil && r.State == cri.ContainerRunning && g.in.Starting != nil && g.in.Starting(r)
 }
 
-// setStopSignal tells what the container is stopped with if it asks for a signal: an API server that drops the wish would
-// drop the answer, too, and it would be written again and again.
+// setStopSignal reports the stop signal only if the spec sets one. An API server that drops the spec field (feature gate off)
+// also drops the status field, which would cause endless status updates.
 func setStopSignal(c *v1.Container, r *cri.ContainerStatus, st *v1.ContainerStatus) {
 	if c.Lifecycle == nil || c.Lifecycle.StopSignal == nil || r.StopSignal == "" {
 		return
@@ -197,75 +197,73 @@ func setStopSignal(c *v1.Container, r *cri.ContainerStatus, st *v1.ContainerStat
 	st.StopSignal = new(v1.Signal(r.StopSignal))
 }
 
-// setLost is for a container of which the runtime has a record but no state. If it was running, it must have ended;
-// saying that it waits could make a pod that runs once run again.
-func (g *generation) setLost(st, old *v1.ContainerStatus) {
+// setUnknown handles a container in the runtime's unknown state. One that was running is reported as terminated, because a
+// waiting state could make a run-once pod run again.
+func (g *generator) setUnknown(st, old *v1.ContainerStatus) {
 	switch {
 	case old != nil && old.State.Terminated != nil && old.ContainerID == st.ContainerID:
 		st.State.Terminated = old.State.Terminated.DeepCopy()
 	case old != nil && old.State.Running != nil:
-		st.State.Terminated = guess(messageNotFoundTerminated, st.ContainerID)
+		st.State.Terminated = syntheticExit(messageNotFoundTerminated, st.ContainerID)
 		st.RestartCount = max(st.RestartCount, old.RestartCount+1)
 	default:
 		st.State.Waiting = &v1.ContainerStateWaiting{}
 	}
 }
 
-// restartCount is the number of the record. Records may have been lost: a number never falls, and an instance that
-// follows one that ran has at least the next number.
+// restartCount returns the instance's restart count. Even if the runtime lost instances, the count never decreases, and the
+// successor of an instance that ran gets at least the next count.
 func restartCount(r *cri.ContainerStatus, old *v1.ContainerStatus) int32 {
 	if old == nil {
 		return r.RestartCount
 	}
 	before := old.RestartCount
-	ran := old.State.Running != nil || podrules.OwnEnd(old) != nil
-	counted := isGuess(old.State.Terminated) || r.RestartCount == old.RestartCount // an end that was guessed counts by itself, also when it is known later
+	ran := old.State.Running != nil || podrules.InstanceTermination(old) != nil
+	counted := isSynthetic(old.State.Terminated) || r.RestartCount == old.RestartCount // a synthetic exit is already counted, even if later corrected
 	if ran && old.ContainerID != "" && old.ContainerID != containerID(r) && !counted {
 		before++
 	}
 	return max(r.RestartCount, before)
 }
 
-// mayStart says whether the container will be started in the next sync, as far as is known: only then the reason that
-// keeps it waiting is told.
-func (g *generation) mayStart(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
+// mayStart reports whether the next sync is expected to start the container. Only then is its waiting reason shown.
+func (g *generator) mayStart(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
 	switch {
-	case g.in.Runtime == nil || g.endsHere():
+	case g.in.Runtime == nil || g.terminating():
 		return false
 	case k == ephemeral && (newest != nil && newest.State != cri.ContainerCreated || st.State.Terminated != nil):
-		return false // it is started once
+		return false // ephemeral containers start only once
 	case newest == nil && st.State.Terminated != nil:
 		return podrules.Restartable(g.in.Pod, c, st.State.Terminated.ExitCode)
 	case newest != nil && newest.State == cri.ContainerUnknown:
 		return podrules.MayRetry(g.in.Pod, c)
-	case k == initial && !podrules.IsSidecar(c) && newest != nil && newest.State == cri.ContainerExited && !podrules.InitFailed(newest):
+	case k == initKind && !podrules.IsSidecar(c) && newest != nil && newest.State == cri.ContainerExited && !podrules.InitFailed(newest):
 		return g.runsAgain(c, newest)
 	default:
 		return podrules.ShouldRestart(g.in.Pod, c, newest)
 	}
 }
 
-// runsAgain says whether an init container that has succeeded is to do so again, in a sandbox that is new.
-func (g *generation) runsAgain(c *v1.Container, newest *cri.ContainerStatus) bool {
+// runsAgain reports whether a succeeded init container will rerun because the pod has a new sandbox.
+func (g *generator) runsAgain(c *v1.Container, newest *cri.ContainerStatus) bool {
 	sandbox := g.in.Runtime.ReadySandbox()
 	return sandbox != nil && newest.SandboxID != sandbox.ID && !podrules.PastInit(g.in.Pod, g.in.Runtime) &&
 		podrules.Restartable(g.in.Pod, c, newest.ExitCode)
 }
 
-// endsHere says that no container of the pod will be started any more.
-func (g *generation) endsHere() bool {
+// terminating reports whether the pod is terminal or being deleted, so that no more containers will start.
+func (g *generator) terminating() bool {
 	return g.in.Terminal || g.in.Pod.DeletionTimestamp != nil
 }
 
-// inferredInit says whether an init container of which nothing is known must have succeeded, since a regular container
-// was made after it.
-func (g *generation) inferredInit(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
-	return k == initial && !podrules.IsSidecar(c) && newest == nil && st.State.Waiting != nil &&
+// inferredInit reports whether an init container with no known state must have succeeded, because a regular container exists.
+func (g *generator) inferredInit(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
+	return k == initKind && !podrules.IsSidecar(c) && newest == nil && st.State.Waiting != nil &&
 		podrules.RegularEverCreated(g.in.Pod, g.in.Runtime)
 }
 
-// applyWaitingReason shows why a container does not start. Without a reason its last state is more informative.
-func (g *generation) applyWaitingReason(c *v1.Container, st *v1.ContainerStatus) {
+// applyWaitingReason shows why the container is not starting. Without a known reason, the existing state is more informative.
+func (g *generator) applyWaitingReason(c *v1.Container, st *v1.ContainerStatus) {
 	if g.in.WaitingReason == nil {
 		return
 	}
@@ -279,7 +277,7 @@ func (g *generation) applyWaitingReason(c *v1.Container, st *v1.ContainerStatus)
 	st.State = v1.ContainerState{Waiting: &v1.ContainerStateWaiting{Reason: reason, Message: message}}
 }
 
-// volumeMounts tells of the mounts of a container what its definition says, and what the runtime was told for its newest record.
+// volumeMounts builds the mount statuses from the spec, and takes the recursive read-only mode from the newest instance.
 func volumeMounts(c *v1.Container, newest *cri.ContainerStatus) []v1.VolumeMountStatus {
 	var mounts []v1.VolumeMountStatus
 	for i := range c.VolumeMounts {
@@ -297,7 +295,7 @@ func volumeMounts(c *v1.Container, newest *cri.ContainerStatus) []v1.VolumeMount
 	return mounts
 }
 
-// user is left out if an API server would refuse its numbers, and with them the whole status.
+// user converts the container's user. It returns nil for out-of-range IDs, for which the API server would reject the whole status.
 func user(u *cri.LinuxUser) *v1.ContainerUser {
 	if u == nil || slices.ContainsFunc(append([]int64{u.UID, u.GID}, u.SupplementalGroups...), func(id int64) bool { return id < 0 || id > math.MaxInt32 }) {
 		return nil

@@ -49,7 +49,7 @@ func ran(second int) v1.ContainerState {
 	return v1.ContainerState{Running: &v1.ContainerStateRunning{StartedAt: metav1.NewTime(at(second))}}
 }
 
-func wait() v1.ContainerState {
+func waitingState() v1.ContainerState {
 	return v1.ContainerState{Waiting: &v1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 }
 
@@ -61,7 +61,7 @@ func over(number, code int32, second int) v1.ContainerState {
 }
 
 func guessed(number int32) v1.ContainerState {
-	return v1.ContainerState{Terminated: guess("", fmt.Sprintf("containerd://c%d", number))}
+	return v1.ContainerState{Terminated: syntheticExit("", fmt.Sprintf("containerd://c%d", number))}
 }
 
 // brief is a container status in a line: state, last state, restart count.
@@ -72,7 +72,7 @@ func brief(st v1.ContainerStatus) string {
 			return "running"
 		case s.Waiting != nil:
 			return "waiting"
-		case s.Terminated != nil && isGuess(s.Terminated):
+		case s.Terminated != nil && isSynthetic(s.Terminated):
 			return fmt.Sprintf("unknown(%d)", s.Terminated.ExitCode)
 		case s.Terminated != nil:
 			return fmt.Sprintf("%s ended(%d)", strings.TrimPrefix(s.Terminated.ContainerID, "containerd://"), s.Terminated.ExitCode)
@@ -107,7 +107,7 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "running again after back-off, the earlier record is gone", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5)},
-			old: told(0, wait(), over(0, 3, 1)), want: "running, last c0 ended(3), restarts 1",
+			old: told(0, waitingState(), over(0, 3, 1)), want: "running, last c0 ended(3), restarts 1",
 		},
 		{
 			desc: "running again with all records lost", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerRunning, CreatedAt: at(9)}},
@@ -119,7 +119,7 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "made but not started twice is no restart", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerCreated}},
-			old: told(0, wait(), none), want: "waiting, last -, restarts 0",
+			old: told(0, waitingState(), none), want: "waiting, last -, restarts 0",
 		},
 		{desc: "ran and is gone", old: told(2, ran(1), none), want: "waiting, last unknown(137), restarts 3"},
 		{desc: "ran and is gone while the pod is deleted", deleted: true, old: told(2, ran(1), none), want: "waiting, last unknown(137), restarts 2"},
@@ -130,14 +130,14 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "running again after it was gone", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerRunning, RestartCount: 1, CreatedAt: at(9)}},
-			old: &v1.ContainerStatus{Name: "a", RestartCount: 3, State: wait(), LastTerminationState: guessed(2)}, want: "running, last unknown(137), restarts 3",
+			old: &v1.ContainerStatus{Name: "a", RestartCount: 3, State: waitingState(), LastTerminationState: guessed(2)}, want: "running, last unknown(137), restarts 3",
 		},
 		{desc: "ended and is gone", old: told(2, over(2, 6, 1), none), want: "c2 ended(6), last -, restarts 2"},
 		{desc: "ended, is gone and is held back", reason: true, old: told(2, over(2, 6, 1), none), want: "waiting, last c2 ended(6), restarts 2"},
-		{desc: "held back and gone", old: told(2, wait(), over(2, 6, 1)), want: "waiting, last c2 ended(6), restarts 2"},
+		{desc: "held back and gone", old: told(2, waitingState(), over(2, 6, 1)), want: "waiting, last c2 ended(6), restarts 2"},
 		{
 			desc: "held back, gone, and the pod is deleted", deleted: true, reason: true,
-			old: told(2, wait(), over(2, 6, 1)), want: "c2 ended(6), last -, restarts 2",
+			old: told(2, waitingState(), over(2, 6, 1)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "ended for good, is gone, and is held back", policy: v1.RestartPolicyNever, reason: true,
@@ -145,7 +145,7 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "held back, and the pod was stopped for good", over: true, reason: true, records: []cri.ContainerStatus{exited(2, 6, 9)},
-			old: told(2, wait(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "the last instance's code is lost, an earlier one is known", records: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 9), lost(1, 5)},
@@ -153,11 +153,11 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "held back, then shown as it is", records: []cri.ContainerStatus{exited(2, 6, 9)},
-			old: told(2, wait(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "held back, then shown as it is beside an earlier record", records: []cri.ContainerStatus{exited(2, 6, 9), exited(1, 0, 1)},
-			old: told(2, wait(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "and again", records: []cri.ContainerStatus{exited(2, 6, 9), exited(1, 0, 1)},
@@ -182,7 +182,7 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "held back, the newest record is gone and an older one is not", records: []cri.ContainerStatus{exited(1, 3, 1)}, reason: true,
-			old: told(2, wait(), over(2, 6, 5)), want: "waiting, last c2 ended(6), restarts 2",
+			old: told(2, waitingState(), over(2, 6, 5)), want: "waiting, last c2 ended(6), restarts 2",
 		},
 		{
 			desc: "the record between two is gone", records: []cri.ContainerStatus{rec(3, cri.ContainerRunning, 20), exited(1, 3, 1)},
@@ -300,7 +300,7 @@ func TestEphemeralContainersAreNeverReady(t *testing.T) {
 
 // TestContainerThatNeverBeganHasTheKubeletsTime: the API shows no time as the year one otherwise.
 func TestContainerThatNeverBeganHasTheKubeletsTime(t *testing.T) {
-	g := &generation{}
+	g := &generator{}
 	got := g.terminated(&cri.ContainerStatus{ID: "c", State: cri.ContainerExited, ExitCode: 128, Reason: "StartError", FinishedAt: at(5)}, nil)
 	if got.StartedAt.Unix() != 0 {
 		t.Errorf("started at %v, want 1970", got.StartedAt)

@@ -161,7 +161,7 @@ func TestStatusThatTheAPIRefusesDoesNotKeepADeletedPod(t *testing.T) {
 	run(t, api, func(t *testing.T, b *bench) {
 		b.Set(pod, v1.PodStatus{Phase: v1.PodRunning, ContainerStatuses: list(running("a"))})
 		b.Finish(pod)
-		pass(firstPause) // the status may be sent, and refused, before the pod has finished
+		pass(initialBackoff) // the status may be sent, and refused, before the pod has finished
 		if b.api.read("web") != nil {
 			t.Error("the pod is still there")
 		}

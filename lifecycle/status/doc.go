@@ -1,18 +1,17 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package status says what is told of a pod and brings it to the API: Generate makes a PodStatus of a pod and of one
-// observation of it in the runtime, Manager keeps the newest status of each pod and writes it until it is accepted. At
-// the very end of a pod's life the Manager also deletes the API object.
+// Package status generates pod statuses and writes them to the API server. Generate builds a PodStatus from a pod and its runtime
+// status. Manager, the counterpart of the kubelet's status manager, caches each pod's latest status, retries until the API server
+// accepts it, and finally deletes the Pod object.
 //
-// It must not know how a container is started or stopped, nor what kind of client is behind its Sink. It never decides
-// that a pod ends: it reports what it is given, with three exceptions that keep what was reported true. A terminal
-// phase is final, a restart count never falls, and an exit code that was known is never replaced by a guess.
+// This package must not know how containers are started or stopped, or which client implements Sink. It never decides to
+// terminate a pod. It reports its input, subject to three invariants: a terminal phase is final, a restart count never
+// decreases, and a known exit code is never replaced by a synthetic one.
 //
 // # Concurrency
 //
-// Generate and the other functions are pure: they take time as an argument and neither keep nor change what they are
-// given. A Manager may be used by any number of goroutines; none of its methods but Run blocks, and none waits for the
-// API. Run owns all goroutines of the Manager and joins them before it returns. At most one call to the API is under
-// way for one pod, and a call that hangs for one pod does not delay another.
+// Generate and the other functions are pure: they take the time as an argument and neither retain nor modify their input. A
+// Manager is safe for concurrent use, and only Run blocks. Run owns the Manager's goroutines and waits for them before returning.
+// At most one API call per pod is in flight, and a hung call for one pod does not delay others.
 package status

@@ -11,14 +11,14 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// final turns the last status of a pod into the one that stays: the phase is terminal, and every container that may
-// have run has ended. Where nobody saw how, that is said.
+// final derives a pod's final status from its last one: the phase is terminal, and every container that may have run is
+// terminated, with ContainerStatusUnknown if its exit was not observed.
 func final(pod *v1.Pod, last *v1.PodStatus, now time.Time) v1.PodStatus {
 	status := *last.DeepCopy()
 	if wasInitialized(pod, &status) {
-		closeAll(status.ContainerStatuses)
+		terminateAll(status.ContainerStatuses)
 	}
-	closeAll(status.InitContainerStatuses[:startedInit(status.InitContainerStatuses)])
+	terminateAll(status.InitContainerStatuses[:startedInit(status.InitContainerStatuses)])
 	if !podrules.Terminal(status.Phase) {
 		status.Phase = v1.PodFailed
 	}
@@ -27,8 +27,9 @@ func final(pod *v1.Pod, last *v1.PodStatus, now time.Time) v1.PodStatus {
 	return status
 }
 
-// EndIsTold says whether the API shows that a pod has ended. While its phase is withheld, a condition does.
-func EndIsTold(pod *v1.Pod) bool {
+// CompletionReported reports whether the API status shows that the pod has succeeded or failed. While the terminal phase is
+// withheld, the reason of the ContainersReady condition shows it.
+func CompletionReported(pod *v1.Pod) bool {
 	if podrules.Terminal(pod.Status.Phase) {
 		return true
 	}
@@ -36,21 +37,21 @@ func EndIsTold(pod *v1.Pod) bool {
 	return c != nil && (c.Reason == reasonPodFailed || c.Reason == reasonPodCompleted)
 }
 
-// successIsTold says whether the API shows that a pod has succeeded, which no deadline makes it do.
-func successIsTold(pod *v1.Pod) bool {
+// successReported reports whether the API status shows that the pod succeeded, which activeDeadlineSeconds never causes.
+func successReported(pod *v1.Pod) bool {
 	c := condition(pod.Status.Conditions, v1.ContainersReady)
 	return pod.Status.Phase == v1.PodSucceeded || c != nil && c.Reason == reasonPodCompleted
 }
 
-// closeAll gives every container an end: the one that is known of its newest instance, else a guess.
-func closeAll(statuses []v1.ContainerStatus) {
+// terminateAll marks every container as terminated, with its newest instance's known exit or else a synthetic one.
+func terminateAll(statuses []v1.ContainerStatus) {
 	for i := range statuses {
 		st := &statuses[i]
-		settle(st)
+		cancelRestart(st)
 		if st.State.Terminated != nil {
 			continue
 		}
-		st.State = v1.ContainerState{Terminated: guess(messageNotFoundTerminated, st.ContainerID)}
+		st.State = v1.ContainerState{Terminated: syntheticExit(messageNotFoundTerminated, st.ContainerID)}
 		stopped := false
 		st.Ready = false
 		if st.Started != nil {
@@ -59,7 +60,7 @@ func closeAll(statuses []v1.ContainerStatus) {
 	}
 }
 
-// wasInitialized says whether there is any sign that the pod got past its init containers.
+// wasInitialized reports whether the status has any evidence that the pod got past its init containers.
 func wasInitialized(pod *v1.Pod, status *v1.PodStatus) bool {
 	if len(pod.Spec.InitContainers) == 0 {
 		return true
@@ -84,7 +85,7 @@ func succeeded(t *v1.ContainerStateTerminated) bool {
 	return t != nil && t.ExitCode == 0
 }
 
-// startedInit returns how many init containers ever began, at least the first.
+// startedInit returns how many init containers were ever started. The first one always counts.
 func startedInit(statuses []v1.ContainerStatus) int {
 	for i := len(statuses) - 1; i > 0; i-- {
 		if statuses[i].State.Waiting == nil || statuses[i].LastTerminationState.Terminated != nil {

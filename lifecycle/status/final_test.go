@@ -20,7 +20,7 @@ func words(statuses []v1.ContainerStatus) []string {
 		switch {
 		case st.State.Running != nil:
 			word = "running"
-		case st.State.Terminated != nil && isGuess(st.State.Terminated):
+		case st.State.Terminated != nil && isSynthetic(st.State.Terminated):
 			word = "unknown 137"
 		case st.State.Terminated != nil:
 			word = map[int32]string{0: "ended 0", 6: "ended 6"}[st.State.Terminated.ExitCode]

@@ -13,59 +13,55 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Input is what a status is made from. Nothing in it is changed or kept.
+// Input is the input of Generate, which neither modifies nor retains it.
 type Input struct {
-	// Pod is the newest version from the API, with the status that the API holds and the resources that it was allocated.
+	// Pod is the latest version from the API server, including its status, with the allocated resources in its spec.
 	Pod *v1.Pod
-	// Runtime is one complete observation of the pod. Nil means that there was none: what was known of the containers
-	// is then kept.
+	// Runtime is the pod's complete runtime status. If nil, the previous container statuses are kept.
 	Runtime *cri.PodStatus
-	// SandboxMade says that the pod got a sandbox since that observation.
+	// SandboxMade is set if a sandbox was created after Runtime was taken.
 	SandboxMade bool
-	// Ended says that a container that ran then is known to have ended since. How it ended is told with the next observation. Nil knows none.
+	// Ended reports whether a container that Runtime shows as running has exited since. The next relist provides the details. Optional.
 	Ended func(*cri.ContainerStatus) bool
-	// Cached is the status generated last, nil after a restart of this process. It comes before Pod.Status.
+	// Cached is the last generated status, or nil after a restart of the node process. It takes precedence over Pod.Status.
 	Cached *v1.PodStatus
-	// WaitingReason tells why the last attempt to start a container failed or has to wait. Nil knows no reason.
+	// WaitingReason returns why a container's last start attempt failed or is in backoff. Optional.
 	WaitingReason func(container string) (reason, message string, ok bool)
-	// TerminationMessage returns what an ended container left in its message file, or in its log if it asked for that;
-	// any bytes will do. It is put behind the runtime's own message. "" means nothing or not known any more: what was told
-	// before then stays. Nil knows none.
+	// TerminationMessage returns an exited container's termination message (or log tail, with FallbackToLogsOnError), which may
+	// be any bytes. It is appended to the runtime's message. If it is "", a previously reported message is kept. Optional.
 	TerminationMessage func(*cri.ContainerStatus) string
-	// Probes tells what the probes say of containers. A result that is unknown leaves what was said of the same container
-	// before, so that a restart of this process makes nothing unready. Nil knows none.
+	// Probes provides probe results. An unknown result keeps the instance's previous state, so that a restart of the node
+	// process does not make pods unready. Optional.
 	Probes podrules.ProbeResults
-	// Starting says of a running container that its postStart hook is not known to have ended well: it is shown as one that
-	// still waits. Nil means that none has to.
+	// Starting reports whether a running container's postStart hook has yet to succeed; it is then shown as waiting. Optional.
 	Starting func(*cri.ContainerStatus) bool
-	// Resize are the pod's conditions about changes of its resources, complete: those that are not among them are gone.
+	// Resize is the complete set of the pod's resize conditions. Resize conditions that it omits are removed.
 	Resize []v1.PodCondition
-	// Actuated returns the resources that the runtime was last told of a container that runs; ok is false if nothing is
-	// known. Nil knows none.
+	// Actuated returns the resources last sent to the runtime for a running container; ok is false if they are unknown. Optional.
 	Actuated func(*cri.ContainerStatus) (r v1.ResourceRequirements, ok bool)
-	// Completed says that the pod is known to have ended by itself: its active deadline is not about what follows.
+	// Completed is set if the pod is known to have completed on its own, so that activeDeadlineSeconds no longer applies.
 	Completed bool
-	// Failure, if it is set, is why the node itself ends the pod.
+	// Failure, if set, is why the node is failing the pod.
 	Failure *Failure
-	// Whole are the resources that the pod as a whole has of what it asks for by itself; nil if that is not known.
+	// Whole holds the actuated pod-level resources, or nil if they are unknown.
 	Whole *v1.ResourceRequirements
-	// Terminal says that the pod was stopped for good: nothing of it runs or will run.
+	// Terminal is set once the pod has been terminated: none of its containers runs or will run.
 	Terminal bool
-	// HostIPs are the node's addresses, primary first, at most one of each family.
+	// HostIPs are the node's IPs, primary first, at most one per family.
 	HostIPs []string
-	// Now becomes the time of conditions that change, and the start time of a pod that has none.
+	// Now is used as the transition time of changed conditions, and as the start time of a pod that has none.
 	Now time.Time
 }
 
-// Failure is why the node ends a pod, as its status tells.
+// Failure is the status reason and message of a pod that the node fails.
 type Failure struct {
 	Reason, Message string
 }
 
-// Generate makes the status of a pod. Times have seconds and termination messages have their final length, so that
-// equal states give equal statuses. Conditions of others are those of Pod.Status.
+// Generate builds a pod's status. It truncates times and termination messages as they will be stored, so that equal states give
+// equal statuses. Other writers' conditions are copied from Pod.Status.
 func Generate(in Input) v1.PodStatus {
-	g := generation{in: in, old: in.Cached}
+	g := generator{in: in, old: in.Cached}
 	if g.old == nil {
 		g.old = &in.Pod.Status
 	}
@@ -85,14 +81,14 @@ func Generate(in Input) v1.PodStatus {
 	return status
 }
 
-// generation is one run of Generate.
-type generation struct {
+// generator holds the state of one call to Generate.
+type generator struct {
 	in Input
-	// old is what was last said of the pod.
+	// old is the pod's previous status: Input.Cached, or else Pod.Status.
 	old *v1.PodStatus
 }
 
-func (g *generation) startTime() *metav1.Time {
+func (g *generator) startTime() *metav1.Time {
 	for _, known := range []*v1.PodStatus{g.old, &g.in.Pod.Status} {
 		if known.StartTime != nil && !known.StartTime.IsZero() {
 			return known.StartTime.DeepCopy()
@@ -101,9 +97,8 @@ func (g *generation) startTime() *metav1.Time {
 	return &metav1.Time{Time: g.in.Now}
 }
 
-// setPhase computes the phase, its reason and its message from the container statuses. A phase that was terminal stays,
-// that of the API before all.
-func (g *generation) setPhase(status *v1.PodStatus) {
+// setPhase sets the phase, reason and message. A terminal phase is kept, and the API's takes precedence over the cached one.
+func (g *generator) setPhase(status *v1.PodStatus) {
 	api := &g.in.Pod.Status
 	switch {
 	case podrules.Terminal(api.Phase):
@@ -114,7 +109,7 @@ func (g *generation) setPhase(status *v1.PodStatus) {
 		status.Phase = v1.PodFailed
 		status.Reason, status.Message = g.in.Failure.Reason, g.in.Failure.Message
 		return
-	case !g.in.Completed && PastDeadline(g.in.Pod, status.StartTime, g.in.Now) && !g.endedByItself(status):
+	case !g.in.Completed && PastDeadline(g.in.Pod, status.StartTime, g.in.Now) && !g.completedOnItsOwn(status):
 		status.Phase = v1.PodFailed
 		status.Reason = ReasonDeadlineExceeded
 		status.Message = MessageDeadlineExceeded
@@ -138,23 +133,23 @@ func (g *generation) setPhase(status *v1.PodStatus) {
 	}
 }
 
-// endedByItself says whether the pod's work was over before anybody said that its time was up.
-func (g *generation) endedByItself(status *v1.PodStatus) bool {
-	return (!EndIsTold(g.in.Pod) || successIsTold(g.in.Pod)) && IsDone(g.in.Pod, status) && !g.restartsAll()
+// completedOnItsOwn reports whether the pod's containers finished before the pod was reported as failed for its active deadline.
+func (g *generator) completedOnItsOwn(status *v1.PodStatus) bool {
+	return (!CompletionReported(g.in.Pod) || successReported(g.in.Pod)) && IsDone(g.in.Pod, status) && !g.restartsAll()
 }
 
-// restartsAll says whether the pod's containers are about to start again, however they have ended.
-func (g *generation) restartsAll() bool {
+// restartsAll reports whether a RestartAllContainers rule is about to restart the pod's containers.
+func (g *generator) restartsAll() bool {
 	return !g.in.Terminal && g.in.Runtime != nil && podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime)
 }
 
-// PastDeadline says whether a pod that started at the given time has been active for longer than its spec allows.
+// PastDeadline reports whether a pod that started at the given time has exceeded its activeDeadlineSeconds.
 func PastDeadline(pod *v1.Pod, started *metav1.Time, now time.Time) bool {
 	deadline, ok := Deadline(pod, started)
 	return ok && !now.Before(deadline)
 }
 
-// Deadline returns when the active deadline of a pod that started at the given time passes; ok is false if it has none.
+// Deadline returns when activeDeadlineSeconds expires for a pod that started at the given time. ok is false if it has no deadline.
 func Deadline(pod *v1.Pod, started *metav1.Time) (at time.Time, ok bool) {
 	if pod.Spec.ActiveDeadlineSeconds == nil || started == nil {
 		return time.Time{}, false

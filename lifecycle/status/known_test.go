@@ -145,7 +145,7 @@ func TestVersionsThatBeginAnewAreFollowed(t *testing.T) {
 		b.Finish(backup)
 		pass(time.Minute)
 		b.Observe(b.api.restored(backup))
-		pass(2 * catchUp)
+		pass(2 * maxWatchLag)
 		expectPhase(t, b, "job", v1.PodSucceeded)
 		b.api.taken()
 		b.Set(backup, v1.PodStatus{Phase: v1.PodSucceeded, PodIP: "10.0.0.1"})
@@ -166,7 +166,7 @@ func TestDeletionAfterVersionsBeganAnewIsSeen(t *testing.T) {
 		pass(time.Minute)
 		b.api.restored(b.api.read("job")) // it is as it was, so that nobody tells of it
 		b.Observe(b.api.put(deleting(b.api.read("job"))))
-		pass(catchUp)
+		pass(maxWatchLag)
 		if b.api.read("job") != nil {
 			t.Error("the object is still there")
 		}
@@ -180,7 +180,7 @@ func TestWatchThatCatchesUpCostsNoRead(t *testing.T) {
 		pass(0)
 		b.api.taken()
 		b.Observe(first)
-		pass(catchUp / 2)
+		pass(maxWatchLag / 2)
 		b.Observe(b.api.read("web"))
 		pass(time.Minute)
 		expectCalls(t, b)

@@ -435,7 +435,7 @@ func TestImpossibleStatusThatDoesNotGoAwayIsTaken(t *testing.T) {
 		}
 		b.Set(pod, done)
 		b.Set(pod, impossible)
-		pass(refuseFor - time.Second)
+		pass(maxDropDuration - time.Second)
 		b.Set(pod, impossible)
 		if taken() {
 			t.Fatal("the status was taken too early")
@@ -446,19 +446,19 @@ func TestImpossibleStatusThatDoesNotGoAwayIsTaken(t *testing.T) {
 		if taken() {
 			t.Fatal("the status was taken, although a possible one was set meanwhile")
 		}
-		pass(refuseFor)
+		pass(maxDropDuration)
 		b.Set(pod, impossible)
 		if !taken() {
 			t.Error("the status is refused for ever")
 		}
-		if len(b.refused) != 0 {
-			t.Errorf("%v is still noted as refused", b.refused)
+		if len(b.invalidSince) != 0 {
+			t.Errorf("%v is still noted as refused", b.invalidSince)
 		}
 		b.Set(pod, done)
 		b.Set(pod, impossible)
 		b.Retain(nil)
-		if len(b.refused) != 0 {
-			t.Errorf("a pod that is gone is still noted as refused: %v", b.refused)
+		if len(b.invalidSince) != 0 {
+			t.Errorf("a pod that is gone is still noted as refused: %v", b.invalidSince)
 		}
 	})
 }
@@ -500,10 +500,10 @@ func TestMetrics(t *testing.T) {
 		}
 		pass(time.Minute)
 		if err := testutil.GatherAndCompare(b.metrics, strings.NewReader(`
-# HELP kubelet_terminated_containers_total Containers seen to have ended, by type, exit code and reason.
+# HELP kubelet_terminated_containers_total Cumulative number of container terminations, by container type, exit code and reason.
 # TYPE kubelet_terminated_containers_total counter
 kubelet_terminated_containers_total{container_type="container",exit_code="3",reason=""} 1
-# HELP kubelet_pod_status_sync_duration_seconds Time in seconds from the first change of a pod's status that the API does not have yet until it has accepted the newest.
+# HELP kubelet_pod_status_sync_duration_seconds Duration in seconds from the first unwritten change of a pod's status until the API server accepts the latest status.
 # TYPE kubelet_pod_status_sync_duration_seconds histogram
 kubelet_pod_status_sync_duration_seconds_bucket{le="0.01"} 1
 kubelet_pod_status_sync_duration_seconds_bucket{le="0.05"} 1

@@ -15,9 +15,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// merge makes the status to send: what the API has, with our part replaced by what we have. Conditions and fields of
-// others stay. As long as containers of the pod could run, a phase that became terminal is withheld, together with its
-// reason and message, and withheld is true.
+// merge overlays the node's fields and conditions on the API status and keeps those of other writers. While containers could
+// still be running, it withholds a new terminal phase with its reason and message, and returns withheld as true.
 func merge(api *v1.PodStatus, ours *v1.PodStatus, couldRun bool, now time.Time) (merged *v1.PodStatus, withheld bool) {
 	merged = api.DeepCopy()
 	ours = ours.DeepCopy()
@@ -35,7 +34,7 @@ func merge(api *v1.PodStatus, ours *v1.PodStatus, couldRun bool, now time.Time) 
 		case isOwned(c.Type):
 			merged.Conditions = append(merged.Conditions, c)
 		case isShared(c.Type) && ends && !withheld:
-			c.LastTransitionTime = metav1.Time{} // it takes effect now, not when it was decided
+			c.LastTransitionTime = metav1.Time{} // the transition happens at this write, not when the condition was set
 			merged.Conditions = replaceCondition(merged.Conditions, c)
 		}
 	}
@@ -51,14 +50,14 @@ func merge(api *v1.PodStatus, ours *v1.PodStatus, couldRun bool, now time.Time) 
 	return merged, withheld
 }
 
-// onlyPhase is what the API has, with the phase that a status has and what belongs to it.
+// onlyPhase returns a copy of api with the phase, reason, message and conditions of to.
 func onlyPhase(api, to *v1.PodStatus) *v1.PodStatus {
 	out := api.DeepCopy()
 	out.Phase, out.Reason, out.Message, out.Conditions = to.Phase, to.Reason, to.Message, to.Conditions
 	return out
 }
 
-// notReady makes sure that no terminal pod is said to be ready. What it changes has no transition time yet.
+// notReady sets a terminal pod's Ready and ContainersReady conditions to false, and clears the transition time of those it changes.
 func notReady(conditions []v1.PodCondition, phase v1.PodPhase) {
 	for i := range conditions {
 		c := &conditions[i]
@@ -77,11 +76,11 @@ func replaceCondition(list []v1.PodCondition, c v1.PodCondition) []v1.PodConditi
 	return append(list, c)
 }
 
-// patch returns the strategic merge patch that turns one status into the other, nil if there is nothing to change.
+// patch returns the strategic merge patch between two statuses, or nil if they are equal.
 func patch(from, to *v1.PodStatus) ([]byte, error) {
 	before, err := json.Marshal(from)
 	if err != nil {
-		return nil, fmt.Errorf("encoding the status in the API: %w", err)
+		return nil, fmt.Errorf("encoding the old status: %w", err)
 	}
 	after, err := json.Marshal(to)
 	if err != nil {
@@ -89,7 +88,7 @@ func patch(from, to *v1.PodStatus) ([]byte, error) {
 	}
 	diff, err := strategicpatch.CreateTwoWayMergePatch(before, after, v1.PodStatus{})
 	if err != nil {
-		return nil, fmt.Errorf("comparing the new status with that in the API: %w", err)
+		return nil, fmt.Errorf("creating the status patch: %w", err)
 	}
 	if string(diff) == "{}" {
 		return nil, nil

@@ -141,7 +141,7 @@ func TestEndThatAnAPIServerTakesForFinalIsTold(t *testing.T) {
 			Status: v1.PodStatus{InitContainerStatuses: list(tt.told)},
 		}
 		merged := &v1.PodStatus{InitContainerStatuses: list(again)}
-		more := keepEnds(pod, merged)
+		more := keepTerminated(pod, merged)
 		if d := cmp.Diff(list(tt.want), merged.InitContainerStatuses); d != "" || more {
 			t.Errorf("%s: more to tell: %v, -want +got:\n%s", name, more, d)
 		}

@@ -8,11 +8,10 @@ import (
 	"unicode/utf8"
 )
 
-// maxMessagesPod is what the termination messages of a pod's containers share, in bytes: each may have its part of it.
-// It is the kubelet's limit.
+// maxMessagesPod is the kubelet's limit in bytes for a pod's termination messages, divided evenly among its containers.
 const maxMessagesPod = 12 * 1024
 
-// joinMessages puts what the container left behind what the runtime said.
+// joinMessages appends the container's termination message to the runtime's message.
 func joinMessages(fromRuntime, fromContainer string) string {
 	if fromRuntime != "" && fromContainer != "" {
 		return fromRuntime + ": " + fromContainer
@@ -20,8 +19,7 @@ func joinMessages(fromRuntime, fromContainer string) string {
 	return fromRuntime + fromContainer
 }
 
-// validMessage makes any bytes acceptable to the API, which takes only UTF-8, and cuts them to a length without
-// cutting a character in two.
+// validMessage converts s to valid UTF-8, which the API requires, and truncates it to limit bytes at a rune boundary.
 func validMessage(s string, limit int) string {
 	s = strings.ToValidUTF8(s, string(utf8.RuneError))
 	if len(s) <= limit {

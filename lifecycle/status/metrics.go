@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Values of the label container_type, the kubelet's.
+// Values of the kubelet's container_type metric label.
 const (
 	typeInit      = "init_container"
 	typeRegular   = "container"
@@ -29,23 +29,21 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		syncDuration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "kubelet_pod_status_sync_duration_seconds",
-			Help: "Time in seconds from the first change of a pod's status that the API does not have yet until it has accepted " +
-				"the newest.",
+			Name:    "kubelet_pod_status_sync_duration_seconds",
+			Help:    "Duration in seconds from the first unwritten change of a pod's status until the API server accepts the latest status.",
 			Buckets: []float64{0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20, 30, 45, 60},
 		}),
 		apiErrors: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_pod_status_api_errors_total",
-			Help: "Calls for a pod's status that failed and will be repeated, by operation (get, patch, delete). A pod that " +
-				"is gone is not a failure.",
+			Help: "Cumulative number of failed pod status API calls, by operation (get, patch, delete). NotFound is not counted.",
 		}, []string{"operation"}),
 		refused: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_pod_status_refused_total",
-			Help: "Statuses that were not kept because a container that ended for good would have come back to life.",
+			Help: "Cumulative number of pod statuses dropped because they revived a terminated container that cannot restart.",
 		}),
 		terminated: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_terminated_containers_total",
-			Help: "Containers seen to have ended, by type, exit code and reason.",
+			Help: "Cumulative number of container terminations, by container type, exit code and reason.",
 		}, []string{"container_type", "exit_code", "reason"}),
 	}
 	if reg != nil {
@@ -54,8 +52,8 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-// countEnds counts the containers that have ended in the new status and had not in the old one.
-func (m *metrics) countEnds(old, status *v1.PodStatus) {
+// countTerminations counts the containers that are terminated in status but not in old.
+func (m *metrics) countTerminations(old, status *v1.PodStatus) {
 	for _, lists := range []struct {
 		containerType string
 		old, status   []v1.ContainerStatus

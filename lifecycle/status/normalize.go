@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// normalize brings a status to the form in which it comes back from the API, which keeps seconds, and in which it can
-// be accepted: messages are valid text of bounded length. Container statuses are put in order.
+// normalize converts a status to the form that the API server accepts and returns: times in whole seconds, messages as valid
+// UTF-8 of bounded length, and container statuses sorted.
 func normalize(pod *v1.Pod, status *v1.PodStatus) {
 	containers := len(pod.Spec.InitContainers) + len(pod.Spec.Containers) + len(pod.Spec.EphemeralContainers)
 	messageLimit := maxMessagesPod / max(containers, 1)
@@ -61,16 +61,15 @@ func truncate(t *metav1.Time) {
 	*t = t.Rfc3339Copy()
 }
 
-// equal says whether two normalised statuses say the same in the parts that are ours. When a condition last changed is
-// not looked at, nor is anything that others write.
+// equal reports whether two normalized statuses agree in the node's fields and conditions, ignoring condition timestamps.
 func equal(a, b *v1.PodStatus) bool {
 	for _, c := range a.Conditions {
-		if other := condition(b.Conditions, c.Type); isOurs(c.Type) && !sameCondition(&c, other) {
+		if other := condition(b.Conditions, c.Type); isNodeWritten(c.Type) && !sameCondition(&c, other) {
 			return false
 		}
 	}
 	for _, c := range b.Conditions {
-		if isOurs(c.Type) && condition(a.Conditions, c.Type) == nil {
+		if isNodeWritten(c.Type) && condition(a.Conditions, c.Type) == nil {
 			return false
 		}
 	}
@@ -82,7 +81,7 @@ func sameCondition(a, b *v1.PodCondition) bool {
 	return a != nil && b != nil && a.Status == b.Status && a.Reason == b.Reason && a.Message == b.Message
 }
 
-// owned returns the fields of a status that are ours to write, except for conditions. They are shared with it.
+// owned returns a shallow copy of the status fields that the node writes, except conditions.
 func owned(s *v1.PodStatus) v1.PodStatus {
 	return v1.PodStatus{
 		ObservedGeneration:         s.ObservedGeneration,
@@ -103,7 +102,7 @@ func owned(s *v1.PodStatus) v1.PodStatus {
 	}
 }
 
-// setOwned overwrites the fields of a status that are ours to write, except for conditions.
+// setOwned overwrites the status fields that the node writes, except conditions.
 func setOwned(s *v1.PodStatus, ours v1.PodStatus) {
 	s.ObservedGeneration = ours.ObservedGeneration
 	s.Phase, s.Reason, s.Message = ours.Phase, ours.Reason, ours.Message

@@ -102,7 +102,7 @@ func TestMessageOfTheRuntimeComesFirst(t *testing.T) {
 		{desc: "nothing was told", left: "file", known: told(""), want: "runtime: file"},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			g := generation{in: Input{TerminationMessage: func(*cri.ContainerStatus) string { return tt.left }}}
+			g := generator{in: Input{TerminationMessage: func(*cri.ContainerStatus) string { return tt.left }}}
 			if got := g.terminated(record, tt.known).Message; got != tt.want {
 				t.Errorf("the message is %q, want %q", got, tt.want)
 			}

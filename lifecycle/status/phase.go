@@ -10,20 +10,20 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// tally counts the containers of a pod by what their statuses say.
+// tally counts a pod's containers by state.
 type tally struct {
-	// Regular init containers: those that have yet to end, and those that failed and may not start again.
+	// Non-sidecar init containers that have not exited yet, and those that failed and will not restart.
 	pendingInit, failedInit int
-	// Sidecars that have yet to be started.
+	// Sidecars that have not started yet.
 	pendingSidecars int
 	// Sidecars and regular containers.
 	unknown, running, waiting int
-	// Regular containers that ended; some of them for good, some with exit code 0.
-	stopped, stoppedForGood, succeeded int
+	// Regular containers that exited: all of them, those that will not restart, and those with exit code 0.
+	stopped, finished, succeeded int
 }
 
-// phase is the phase that follows from the container statuses alone. terminal says that the pod was stopped for good,
-// pastInit that a regular container has been made in the present sandbox.
+// phase computes the pod phase from the container statuses. terminal is set if the pod has been terminated, and pastInit if a
+// regular container exists in the current sandbox.
 func phase(pod *v1.Pod, status *v1.PodStatus, terminal, pastInit bool) v1.PodPhase {
 	t := count(pod, status)
 	switch {
@@ -40,11 +40,10 @@ func phase(pod *v1.Pod, status *v1.PodStatus, terminal, pastInit bool) v1.PodPha
 	}
 }
 
-// stoppedPhase is the phase of a pod of which nothing runs. As long as the pod lives, a container that will start again
-// keeps it Running.
+// stoppedPhase returns the phase of a pod with no running containers. A pending restart keeps a non-terminated pod Running.
 func stoppedPhase(t tally, terminal bool) v1.PodPhase {
 	switch {
-	case !terminal && t.stopped != t.stoppedForGood:
+	case !terminal && t.stopped != t.finished:
 		return v1.PodRunning
 	case t.stopped == t.succeeded:
 		return v1.PodSucceeded
@@ -53,10 +52,10 @@ func stoppedPhase(t tally, terminal bool) v1.PodPhase {
 	}
 }
 
-// IsDone says whether the work of a pod is over, well or not: no regular container will run any more. Sidecars may still have to stop.
+// IsDone reports whether no regular container will run again, after either success or failure. Sidecars may still be running.
 func IsDone(pod *v1.Pod, status *v1.PodStatus) bool {
 	t := count(pod, status)
-	return t.failedInit > 0 || t.stoppedForGood == len(pod.Spec.Containers)
+	return t.failedInit > 0 || t.finished == len(pod.Spec.Containers)
 }
 
 func count(pod *v1.Pod, status *v1.PodStatus) tally {
@@ -78,18 +77,18 @@ func count(pod *v1.Pod, status *v1.PodStatus) tally {
 }
 
 func (t *tally) countInit(pod *v1.Pod, c *v1.Container, st *v1.ContainerStatus) {
-	ended := end(st)
+	ended := lastExit(st)
 	if ended == nil {
 		t.pendingInit++
 		return
 	}
-	record := cri.ContainerStatus{ExitCode: ended.ExitCode, Reason: ended.Reason}
-	if podrules.InitFailed(&record) && ended.Reason != podrules.ReasonRestartingAll && !podrules.InitRestartable(pod, c, &record) {
+	instance := cri.ContainerStatus{ExitCode: ended.ExitCode, Reason: ended.Reason}
+	if podrules.InitFailed(&instance) && ended.Reason != podrules.ReasonRestartingAll && !podrules.InitRestartable(pod, c, &instance) {
 		t.failedInit++
 	}
 }
 
-// countSidecar leaves out a sidecar that ended: it will start again or the pod is over, and neither changes the phase.
+// countSidecar ignores an exited sidecar: either it restarts or the pod is finishing, and neither affects the phase.
 func (t *tally) countSidecar(st *v1.ContainerStatus) {
 	switch {
 	case st == nil:
@@ -99,7 +98,7 @@ func (t *tally) countSidecar(st *v1.ContainerStatus) {
 		if st.Started == nil || !*st.Started {
 			t.pendingSidecars++
 		}
-	case end(st) != nil:
+	case lastExit(st) != nil:
 	case st.State.Waiting != nil:
 		t.waiting++
 		t.pendingSidecars++
@@ -110,7 +109,7 @@ func (t *tally) countSidecar(st *v1.ContainerStatus) {
 }
 
 func (t *tally) countRegular(pod *v1.Pod, c *v1.Container, st *v1.ContainerStatus) {
-	ended := end(st)
+	ended := lastExit(st)
 	switch {
 	case st == nil:
 		t.unknown++
@@ -119,9 +118,9 @@ func (t *tally) countRegular(pod *v1.Pod, c *v1.Container, st *v1.ContainerStatu
 	case ended != nil:
 		t.stopped++
 		if ended.Reason != podrules.ReasonRestartingAll && !podrules.Restartable(pod, c, ended.ExitCode) {
-			t.stoppedForGood++
+			t.finished++
 		}
-		// A container that waits to start again has not succeeded, however its last run ended.
+		// A container that is waiting to restart has not succeeded, regardless of its last exit code.
 		if st.State.Terminated != nil && ended.ExitCode == 0 {
 			t.succeeded++
 		}
@@ -132,9 +131,8 @@ func (t *tally) countRegular(pod *v1.Pod, c *v1.Container, st *v1.ContainerStatu
 	}
 }
 
-// end returns how a container that does not run ended: now, or the last time if it waits to start again. Nil if it runs
-// or never ended.
-func end(st *v1.ContainerStatus) *v1.ContainerStateTerminated {
+// lastExit returns the container's terminated state, or its lastState if it is waiting. It is nil if the container runs or never exited.
+func lastExit(st *v1.ContainerStatus) *v1.ContainerStateTerminated {
 	switch {
 	case st == nil || st.State.Running != nil:
 		return nil

@@ -3,23 +3,23 @@
 
 package status
 
-// ReasonStatusUnknown is the reason of an end that nobody saw.
+// ReasonStatusUnknown is the termination reason of a container whose exit was not observed.
 const ReasonStatusUnknown = "ContainerStatusUnknown"
 
-// Reasons and messages are the kubelet's, to the letter: scripts and dashboards match on them.
+// These reasons and messages must match the kubelet's exactly, because scripts and dashboards depend on them.
 const (
-	// Waiting reasons of a container of which nothing else is known.
+	// Default waiting reasons.
 	reasonContainerCreating = "ContainerCreating"
 	reasonPodInitializing   = "PodInitializing"
 
-	// Reasons of terminated containers that are not the runtime's.
+	// Termination reasons and messages that do not come from the runtime.
 	reasonCompleted = "Completed"
 
 	messageNotFoundTerminated = "The container could not be located when the pod was terminated"
 	messageNotFoundDeleted    = "The container could not be located when the pod was deleted.  The container used to be Running"
 	messageInitInferred       = "Unable to get init container status from container runtime and pod has been initialized, treat it as exited normally"
 
-	// Reasons of conditions.
+	// Condition reasons and messages.
 	reasonSandboxNotReady   = "PodSandboxNotReady"
 	reasonUnknownContainers = "UnknownContainerStatuses"
 	reasonNotInitialized    = "ContainersNotInitialized"
@@ -30,18 +30,18 @@ const (
 	reasonPodCompleted      = "PodCompleted"
 	reasonPodFailed         = "PodFailed"
 
-	// ReasonDeadlineExceeded is the reason of a pod that outlived its activeDeadlineSeconds, and of the event that says so.
+	// ReasonDeadlineExceeded is the status and event reason for a pod that exceeded its activeDeadlineSeconds.
 	ReasonDeadlineExceeded = "DeadlineExceeded"
-	// MessageDeadlineExceeded is the message of both.
+	// MessageDeadlineExceeded is the message that accompanies ReasonDeadlineExceeded.
 	MessageDeadlineExceeded = "Pod was active on the node longer than the specified deadline"
 
 	messageRejectedPrefix = "Pod was rejected: "
 )
 
-// exitCodeUnknown is reported for a container whose end nobody saw: that of a process ended by SIGKILL.
+// exitCodeUnknown (128+SIGKILL) is reported for a container whose exit was not observed.
 const exitCodeUnknown = 137
 
-// What containerd reports for a container whose task was gone when containerd came back: its own guess.
+// The synthetic reason and exit code that containerd reports for a task that disappeared while containerd was down.
 const (
 	runtimeReasonUnknown   = "Unknown"
 	runtimeExitCodeUnknown = 255

@@ -12,9 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Reject sets the status of a pod that was not admitted: Failed, with the reason, and the message behind the kubelet's
-// words for it. Nothing of it ever ran here, so whatever its status says of containers is kept. When the pod is deleted,
-// Finish lets its object go.
+// Reject sets the status of a pod that failed admission to Failed, with the kubelet's prefix on the message. It keeps existing
+// container statuses, because nothing ran on this node. When the pod is deleted, call Finish to allow removal of the Pod object.
 func (m *Manager) Reject(pod *v1.Pod, reason, message string) {
 	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus { return rejected(pod, reason, message, m.clock.Now()) }, m.enqueue)
 }

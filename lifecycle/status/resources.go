@@ -12,22 +12,22 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// setResources tells what a container was allocated and, while it runs, what is in effect. While a change waits it is told of
-// every container, for the spec does not tell it then and the next process of the node has to learn it from somewhere.
-func (g *generation) setResources(c *v1.Container, record *cri.ContainerStatus, st *v1.ContainerStatus) {
+// setResources sets a container's allocated resources and, while it runs, its actual ones. During a pending resize it is also
+// called for containers without an instance, because a restarted node process can then recover the allocation only from the status.
+func (g *generator) setResources(c *v1.Container, instance *cri.ContainerStatus, st *v1.ContainerStatus) {
 	st.AllocatedResources = maps.Clone(c.Resources.Requests)
 	st.Resources = c.Resources.DeepCopy()
-	if record == nil || record.State != cri.ContainerRunning {
+	if instance == nil || instance.State != cri.ContainerRunning {
 		return
 	}
-	told := c.Resources
+	requested := c.Resources
 	if g.in.Actuated != nil {
-		if actuated, ok := g.in.Actuated(record); ok {
-			told = withActuated(c.Resources, actuated)
+		if actuated, ok := g.in.Actuated(instance); ok {
+			requested = withActuated(c.Resources, actuated)
 		}
 	}
-	inEffect := record.Resources.In(told)
-	if c.Resources.Limits == nil { // what it has then is from the pod's own
+	inEffect := instance.Resources.In(requested)
+	if c.Resources.Limits == nil { // any limits in effect are inherited from the pod level
 		inEffect.Limits = nil
 	}
 	if c.Resources.Requests == nil {
@@ -36,8 +36,8 @@ func (g *generation) setResources(c *v1.Container, record *cri.ContainerStatus, 
 	st.Resources = &inEffect
 }
 
-// setPodResources tells what the pod was allocated, and what is in effect if it asks for resources as a whole.
-func (g *generation) setPodResources(status *v1.PodStatus) {
+// setPodResources sets the pod's allocated resources and, if the spec has pod-level resources, its actual ones.
+func (g *generator) setPodResources(status *v1.PodStatus) {
 	pod := g.in.Pod
 	if allocated := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}); len(allocated) > 0 {
 		status.AllocatedResources = allocated
@@ -55,14 +55,14 @@ func (g *generation) setPodResources(status *v1.PodStatus) {
 	status.Resources = &inEffect
 }
 
-// withActuated returns what a container was allocated, with CPU and memory as the runtime was told of them.
+// withActuated returns a copy of the allocated resources with the actuated CPU and memory.
 func withActuated(allocated, actuated v1.ResourceRequirements) v1.ResourceRequirements {
 	out := *allocated.DeepCopy()
 	out.Requests, out.Limits = replaced(out.Requests, actuated.Requests), replaced(out.Limits, actuated.Limits)
 	return out
 }
 
-// replaced sets CPU and memory in a list to those in another, without a change where they are equal in other words.
+// replaced sets CPU and memory in list to the values in from. Equal quantities keep their original notation.
 func replaced(list, from v1.ResourceList) v1.ResourceList {
 	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
 		was, had := list[name]

@@ -9,16 +9,16 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// removedToRestart says whether a container that has no record any more was removed by us, because all containers of its
-// pod are started anew. Either that goes on, or the last that was said is that it did, or the reason is still known.
-func (g *generation) removedToRestart(c *v1.Container, old *v1.ContainerStatus) bool {
-	if old == nil || g.in.Runtime == nil || g.endsHere() || podrules.Terminal(g.old.Phase) || !podrules.HasRestartAllRule(g.in.Pod) {
+// removedToRestart reports whether a container without an instance was removed for a RestartAllContainers rule: the rule is
+// still triggered, the previous status has the AllContainersRestarting condition, or the container's waiting reason shows it.
+func (g *generator) removedToRestart(c *v1.Container, old *v1.ContainerStatus) bool {
+	if old == nil || g.in.Runtime == nil || g.terminating() || podrules.Terminal(g.old.Phase) || !podrules.HasRestartAllRule(g.in.Pod) {
 		return false
 	}
 	if podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime) {
 		return true
 	}
-	if told := condition(g.old.Conditions, v1.AllContainersRestarting); told != nil && told.Status == v1.ConditionTrue {
+	if published := condition(g.old.Conditions, v1.AllContainersRestarting); published != nil && published.Status == v1.ConditionTrue {
 		return true
 	}
 	if g.in.WaitingReason == nil {
@@ -28,9 +28,9 @@ func (g *generation) removedToRestart(c *v1.Container, old *v1.ContainerStatus) 
 	return ok && reason == podrules.ReasonRestartingAll
 }
 
-// restarted is the status of a container that was removed by us to be started anew. The instance is counted here, for
-// the runtime forgets it. Its end is not told as it was: whatever the exit code, the container starts again.
-func (g *generation) restarted(c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
+// restarted builds the status of a container removed for a RestartAllContainers rule. It counts the removed instance, which the
+// runtime no longer lists, and replaces its exit code, because the container restarts regardless of that code.
+func (g *generator) restarted(c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
 	st := v1.ContainerStatus{
 		Name: c.Name, Image: c.Image, RestartCount: old.RestartCount,
 		State: v1.ContainerState{Waiting: &v1.ContainerStateWaiting{
@@ -38,7 +38,7 @@ func (g *generation) restarted(c *v1.Container, old *v1.ContainerStatus) v1.Cont
 		}},
 		LastTerminationState: *old.LastTerminationState.DeepCopy(),
 	}
-	ended := podrules.OwnEnd(old)
+	ended := podrules.InstanceTermination(old)
 	if old.State.Running == nil && ended == nil {
 		return st
 	}
@@ -51,9 +51,8 @@ func (g *generation) restarted(c *v1.Container, old *v1.ContainerStatus) v1.Cont
 	return st
 }
 
-// allRestarting tells whether all containers of the pod are being removed to be started anew. Only a pod with a rule for
-// that has the condition.
-func (g *generation) allRestarting(phase v1.PodPhase) v1.PodCondition {
+// allRestarting computes the AllContainersRestarting condition, which only pods with a RestartAllContainers rule have.
+func (g *generator) allRestarting(phase v1.PodPhase) v1.PodCondition {
 	known := condition(g.old.Conditions, v1.AllContainersRestarting)
 	switch {
 	case podrules.Terminal(phase):

@@ -9,21 +9,21 @@ import (
 	"time"
 )
 
-// Run writes statuses until ctx ends. It returns when no call to the Sink is under way any more.
+// Run writes statuses until ctx is done, and then waits for in-flight Sink calls.
 func (m *Manager) Run(ctx context.Context) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	slots := make(chan struct{}, m.parallel)
-	pass := m.clock.NewTicker(passPeriod)
-	defer pass.Stop()
-	timer := m.clock.NewTimer(passPeriod)
+	resync := m.clock.NewTicker(resyncPeriod)
+	defer resync.Stop()
+	timer := m.clock.NewTimer(resyncPeriod)
 	defer timer.Stop()
 	for {
 		for e := m.next(slots); e != nil; e = m.next(slots) {
 			calls.Go(func() {
 				m.sync(ctx, e)
 				<-slots
-				m.poke()
+				m.wakeUp()
 			})
 		}
 		timer.Reset(m.untilDue())
@@ -33,13 +33,13 @@ func (m *Manager) Run(ctx context.Context) {
 		case <-m.wake:
 		case <-timer.C():
 			m.enqueueDue()
-		case <-pass.C():
+		case <-resync.C():
 			m.enqueueDiffering()
 		}
 	}
 }
 
-// next takes a slot and the pod whose turn it is. It returns nil if there is none of either.
+// next dequeues a pod and takes a slot for it. It returns nil if the queue is empty or no slot is free.
 func (m *Manager) next(slots chan struct{}) *entry {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -62,7 +62,7 @@ func (m *Manager) next(slots chan struct{}) *entry {
 	return nil
 }
 
-// enqueue gives a pod its turn: now, or after the sync under way, or after the pause that follows a failure.
+// enqueue queues a sync of the pod: immediately, after the sync in flight, or after the current backoff.
 func (m *Manager) enqueue(e *entry) {
 	switch {
 	case e.gone || e.queued:
@@ -72,12 +72,12 @@ func (m *Manager) enqueue(e *entry) {
 	default:
 		e.queued, e.due = true, time.Time{}
 		m.ready = append(m.ready, e.uid)
-		m.poke()
+		m.wakeUp()
 	}
 }
 
-// plan gives a pod its turn after a while, unless it has one earlier.
-func (m *Manager) plan(e *entry, after time.Duration) {
+// schedule schedules a sync of the pod after a delay, unless an earlier one is pending.
+func (m *Manager) schedule(e *entry, after time.Duration) {
 	at := m.clock.Now().Add(after)
 	if e.queued || !e.due.IsZero() && e.due.Before(at) {
 		return
@@ -85,21 +85,21 @@ func (m *Manager) plan(e *entry, after time.Duration) {
 	e.due = at
 }
 
-// untilDue returns how long it is until the first pod that has a planned turn.
+// untilDue returns the time until the next scheduled sync, at most resyncPeriod.
 func (m *Manager) untilDue() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	wait := passPeriod
+	delay := resyncPeriod
 	now := m.clock.Now()
 	for _, e := range m.pods {
 		if !e.due.IsZero() {
-			wait = min(wait, max(e.due.Sub(now), 0))
+			delay = min(delay, max(e.due.Sub(now), 0))
 		}
 	}
-	return wait
+	return delay
 }
 
-// enqueueDue gives their turn to the pods whose planned time has come.
+// enqueueDue enqueues the pods whose scheduled sync is due.
 func (m *Manager) enqueueDue() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -112,8 +112,7 @@ func (m *Manager) enqueueDue() {
 	}
 }
 
-// enqueueDiffering is the full pass: it gives a turn to every pod of which the API does not have the newest status or
-// has it otherwise, or whose object may be deleted.
+// enqueueDiffering is the periodic resync. It enqueues every pod whose API status is outdated or whose object may be deleted.
 func (m *Manager) enqueueDiffering() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -124,8 +123,7 @@ func (m *Manager) enqueueDiffering() {
 	}
 }
 
-// poke wakes Run.
-func (m *Manager) poke() {
+func (m *Manager) wakeUp() {
 	select {
 	case m.wake <- struct{}{}:
 	default:

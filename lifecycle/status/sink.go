@@ -10,16 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Sink is the API as the Manager needs it. Errors are classes of github.com/containerd/errdefs. The Manager repeats what
-// failed, so every call must be right when it is made again after its answer was lost.
+// Sink is the Manager's API server client. It returns github.com/containerd/errdefs error classes. The Manager retries failed
+// calls, so each call must be safe to repeat after a lost response.
 type Sink interface {
-	// GetPod reads the pod past every cache. NotFound means that it does not exist.
+	// GetPod reads the pod, bypassing all caches. It returns NotFound if the pod does not exist.
 	GetPod(ctx context.Context, namespace, name string) (*v1.Pod, error)
-	// PatchPodStatus applies a strategic merge patch to the status of the pod and returns the pod as it is then. If the
-	// pod of that name has another UID, or another resource version than the one that is given, nothing is changed and the
-	// error is Conflict. Without a version any will do.
+	// PatchPodStatus applies a strategic merge patch to the pod's status and returns the updated pod. It returns Conflict, and
+	// changes nothing, if the UID or the resourceVersion does not match. An empty version matches any.
 	PatchPodStatus(ctx context.Context, pod types.NamespacedName, uid types.UID, version string, patch []byte) (*v1.Pod, error)
-	// DeletePod removes the pod's object without a grace period. If the pod of that name has another UID nothing is
-	// removed and the error is Conflict.
+	// DeletePod deletes the Pod object with a zero grace period. It returns Conflict, and deletes nothing, if the UID does not match.
 	DeletePod(ctx context.Context, pod types.NamespacedName, uid types.UID) error
 }

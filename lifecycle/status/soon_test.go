@@ -14,7 +14,7 @@ func TestWhatIsSetSoonIsWrittenWithTheNextStatus(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		pod := b.api.read("web")
 		b.SetSoon(pod, v1.PodStatus{Phase: v1.PodPending, PodIP: "10.0.0.1"})
-		pass(soon - time.Millisecond)
+		pass(batchDelay - time.Millisecond)
 		expectCalls(t, b)
 		b.Set(pod, v1.PodStatus{Phase: v1.PodRunning, PodIP: "10.0.0.1"})
 		pass(0)
@@ -27,7 +27,7 @@ func TestWhatIsSetSoonIsWrittenWithTheNextStatus(t *testing.T) {
 func TestWhatIsSetSoonIsWrittenAfterAWhileIfNothingFollows(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		b.SetSoon(b.api.read("web"), inPhase(v1.PodRunning))
-		pass(soon)
+		pass(batchDelay)
 		expectPhase(t, b, "web", v1.PodRunning)
 	})
 }
@@ -40,7 +40,7 @@ func TestWhatIsSetSoonDuringAWriteIsWrittenAfterAWhile(t *testing.T) {
 		pass(0)
 		b.SetSoon(pod, v1.PodStatus{Phase: v1.PodRunning, PodIP: "10.0.0.1"})
 		close(held)
-		pass(soon - time.Millisecond)
+		pass(batchDelay - time.Millisecond)
 		expectCalls(t, b, "patch web")
 		pass(time.Millisecond)
 		expectCalls(t, b, "patch web")

@@ -10,41 +10,39 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// setStarted says whether a container has started and is ready. One that runs has started once its startup probe has
-// succeeded, and is ready once its readiness probe has too; a probe that it does not have holds nothing back, and its postStart hook does. A
-// regular init container is ready when it has succeeded.
-func (g *generation) setStarted(k kind, c *v1.Container, newest *cri.ContainerStatus, st, old *v1.ContainerStatus) {
+// setStarted sets the started and ready fields. A running container is started once its postStart hook and startup probe have
+// succeeded, and ready once its readiness probe has too. A non-sidecar init container is ready once it has succeeded.
+func (g *generator) setStarted(k kind, c *v1.Container, newest *cri.ContainerStatus, st, old *v1.ContainerStatus) {
 	running := st.State.Running != nil
 	switch {
 	case k == ephemeral:
 		st.Started, st.Ready = nil, false
-	case k == initial && !podrules.IsSidecar(c):
+	case k == initKind && !podrules.IsSidecar(c):
 		st.Started = &running
 		st.Ready = st.State.Terminated != nil && st.State.Terminated.ExitCode == 0
 	default:
-		started, ready := saidOf(st, old)
+		started, ready := previousFlags(st, old)
 		started = running && !g.starting(newest) && g.passed(podrules.StartupProbe, c.StartupProbe, st, started)
 		st.Started = &started
-		st.Ready = started && !g.ended(newest) && g.passed(podrules.ReadinessProbe, c.ReadinessProbe, st, ready)
+		st.Ready = started && !g.exitedSince(newest) && g.passed(podrules.ReadinessProbe, c.ReadinessProbe, st, ready)
 	}
 }
 
-// ended says whether a container that is still shown as running is known to have ended since.
-func (g *generation) ended(r *cri.ContainerStatus) bool {
+// exitedSince reports whether a container that the runtime status shows as running is known to have exited since.
+func (g *generator) exitedSince(r *cri.ContainerStatus) bool {
 	return r != nil && g.in.Ended != nil && g.in.Ended(r)
 }
 
-// saidOf returns what was said of the same instance, if it was said to run.
-func saidOf(st, old *v1.ContainerStatus) (started, ready bool) {
+// previousFlags returns the started and ready fields of the previous status, if it showed the same instance as running.
+func previousFlags(st, old *v1.ContainerStatus) (started, ready bool) {
 	if old == nil || old.State.Running == nil || old.ContainerID == "" || old.ContainerID != st.ContainerID {
 		return false, false
 	}
 	return old.Started != nil && *old.Started, old.Ready
 }
 
-// passed says whether a probe lets the container pass. before is what was said of the same instance before, which holds
-// as long as the probe has no result.
-func (g *generation) passed(kind podrules.ProbeKind, probe *v1.Probe, st *v1.ContainerStatus, before bool) bool {
+// passed reports whether a probe is undefined or has succeeded. While the result is unknown it returns before, the previous value.
+func (g *generator) passed(kind podrules.ProbeKind, probe *v1.Probe, st *v1.ContainerStatus, before bool) bool {
 	switch {
 	case probe == nil:
 		return true

@@ -12,14 +12,15 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// snapshot is what one sync works with.
+// snapshot is the copy of an entry that one sync uses without the lock.
 type snapshot struct {
 	uid  types.UID
 	name types.NamespacedName
-	// seen is the newest copy of the object that was observed, known the same if it can be compared with.
+	// seen is the latest observed copy of the Pod. known is the same copy if a patch can be based on it, and nil otherwise.
 	seen, known *v1.Pod
 	behind      time.Time
 	status      v1.PodStatus
@@ -28,19 +29,19 @@ type snapshot struct {
 	finished    bool
 }
 
-// result is how a sync ended. If err is nil the API has the version of the snapshot, unless gone.
+// result is the outcome of a sync. If err is nil and gone is false, the API server has accepted the snapshot's version.
 type result struct {
-	// api is the object as the API has it, nil if it was not read.
+	// api is the Pod as stored in the API server, or nil if it was not read.
 	api      *v1.Pod
 	withheld bool
-	// more says that something was left out that the API takes only now.
+	// more is set if part of the status was held back for a follow-up write; see keepTerminated.
 	more bool
-	// gone says that there is no object with the UID any more, deleted that this sync removed it.
+	// gone is set if no Pod with the UID exists, and deleted if this sync deleted it.
 	gone, deleted bool
 	err           error
 }
 
-// sync brings one pod's status to the API, and deletes the object if its time has come.
+// sync writes one pod's status to the API server, and deletes the Pod object if it may be deleted.
 func (m *Manager) sync(ctx context.Context, e *entry) {
 	m.mu.Lock()
 	s := snapshot{
@@ -62,12 +63,12 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 	log := m.log.With("pod", e.name.String(), "uid", e.uid)
 	switch {
 	case r.deleted:
-		log.Info("object deleted")
+		log.Info("Deleted pod from the API server")
 		delete(m.pods, e.uid)
 	case r.gone && e.api != s.seen:
-		m.enqueue(e) // it was made meanwhile: a mirror pod, of which the API says that it is not there until it is
+		m.enqueue(e) // the object appeared during the sync, as a mirror pod does after an initial NotFound
 	case r.gone:
-		log.Debug("object is gone")
+		log.Debug("Pod does not exist on the API server")
 		e.gone = true
 	case r.err != nil:
 		if !s.changed.IsZero() {
@@ -80,18 +81,18 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 			m.enqueue(e)
 		}
 		if !e.behind.IsZero() {
-			m.plan(e, catchUp)
+			m.schedule(e, maxWatchLag)
 		}
 	}
 }
 
-// accepted notes what the API has now.
+// accepted updates the entry after a successful write.
 func (m *Manager) accepted(e *entry, s snapshot, r result) {
 	if e.failures > 1 {
-		m.log.Info("status accepted again", "pod", e.name.String(), "uid", e.uid, "failures", e.failures)
+		m.log.Info("Updated pod status after retries", "pod", e.name.String(), "uid", e.uid, "failures", e.failures)
 	}
 	e.failures = 0
-	if e.api == s.seen || !isOlder(r.api, e.api) { // an answer is newer than what was seen before, whatever its version says
+	if e.api == s.seen || !isOlder(r.api, e.api) { // a response supersedes the copy seen before the call, regardless of resourceVersion
 		e.api = r.api
 	}
 	if r.api != s.known && e.behind.Equal(s.behind) {
@@ -104,32 +105,31 @@ func (m *Manager) accepted(e *entry, s snapshot, r result) {
 		m.metrics.syncDuration.Observe(m.clock.Since(s.changed).Seconds())
 	}
 	if r.more || e.differs() {
-		m.plan(e, observeDelay)
+		m.schedule(e, observeDelay)
 	}
 }
 
-// retry plans the next attempt after a failure. Only the first of a row is loud, and none if another writer was faster.
+// retry schedules the next attempt with backoff. Only the first failure in a series is a warning, and only if it is not a conflict.
 func (m *Manager) retry(e *entry, err error) {
+	if e.failures == 0 {
+		e.backoff = backoff.Exponential(initialBackoff, maxBackoff)
+	}
 	e.failures++
-	pause := longestPause
-	if shift := e.failures - 1; shift < 16 {
-		pause = min(firstPause<<shift, longestPause)
-	}
-	log := m.log.With("pod", e.name.String(), "uid", e.uid, "failures", e.failures, "pause", pause, "error", err)
+	delay := e.backoff.Step()
+	log := m.log.With("pod", e.name.String(), "uid", e.uid, "failures", e.failures, "pause", delay, "error", err)
 	if e.failures == 1 && !errdefs.IsConflict(err) {
-		log.Warn("status not accepted, trying again")
+		log.Warn("Failed to update pod status, retrying")
 	} else {
-		log.Debug("status not accepted, trying again")
+		log.Debug("Failed to update pod status, retrying")
 	}
-	e.due = m.clock.Now().Add(pause)
+	e.due = m.clock.Now().Add(delay)
 }
 
-// write sends what differs from the object as it is known, provided that it still is that version. Only if it is not, or
-// none is known, the object is read.
+// write patches the status based on the cached Pod. It reads the pod only if there is no usable copy or the copy is stale.
 func (m *Manager) write(ctx context.Context, s snapshot) result {
 	if s.known != nil {
 		r := m.send(ctx, s, s.known)
-		// A refusal may be about another pod of the name, which is not on this node.
+		// PermissionDenied may mean that the pod was replaced by one of the same name on another node.
 		if !errdefs.IsConflict(r.err) && !errdefs.IsPermissionDenied(r.err) {
 			return r
 		}
@@ -144,16 +144,16 @@ func (m *Manager) write(ctx context.Context, s snapshot) result {
 	return m.send(ctx, s, api)
 }
 
-// send sends what differs from a copy of the object, if the API still has that version, and deletes the object if it may go. A
-// change of another writer between the two would look like one of ours.
+// send patches the status and then deletes the Pod object if it may be deleted. The patch is conditional on api's
+// resourceVersion; otherwise a concurrent change by another writer would be mistaken for the node's own.
 func (m *Manager) send(ctx context.Context, s snapshot, api *v1.Pod) result {
 	couldRun := m.couldRun(s.uid)
 	merged, withheld := merge(&api.Status, &s.status, couldRun, m.clock.Now())
-	more := keepEnds(api, merged)
+	more := keepTerminated(api, merged)
 	patched, err := m.patch(ctx, s, api, merged)
 	if errdefs.IsInvalidArgument(err) && s.finished && podrules.Terminal(merged.Phase) {
-		// What the API does not take must not keep a deleted pod there for ever, nor have a Job wait.
-		m.log.Warn("the API refuses the status of a pod that has ended, telling it the phase only", "pod", s.name.String(), "uid", s.uid, "error", err)
+		// A rejected status must not block the pod's deletion or a Job's completion forever.
+		m.log.Warn("API server rejected the status of a finished pod, sending only the phase", "pod", s.name.String(), "uid", s.uid, "error", err)
 		patched, err = m.patch(ctx, s, api, onlyPhase(&api.Status, merged))
 	}
 	if err != nil {
@@ -162,15 +162,15 @@ func (m *Manager) send(ctx context.Context, s snapshot, api *v1.Pod) result {
 	api = patched
 	if s.finished && !couldRun && api.DeletionTimestamp != nil && podrules.Terminal(api.Status.Phase) {
 		if err := m.delete(ctx, s); err != nil {
-			return m.failed("delete", fmt.Errorf("deleting the object: %w", err))
+			return m.failed("delete", fmt.Errorf("deleting the pod: %w", err))
 		}
 		return result{deleted: true}
 	}
 	return result{api: api, withheld: withheld, more: more}
 }
 
-// failed tells an object that is gone from a call that has to be repeated. A conflict is repeated: the next attempt
-// reads the object and sees whether it is another one.
+// failed classifies an API error: NotFound means that the pod is gone, and anything else is retried. After a conflict, the retry
+// reads the pod and detects a changed UID.
 func (m *Manager) failed(operation string, err error) result {
 	if errdefs.IsNotFound(err) {
 		return result{gone: true}
@@ -185,7 +185,7 @@ func (m *Manager) get(ctx context.Context, s snapshot) (*v1.Pod, error) {
 	return m.sink.GetPod(ctx, s.name.Namespace, s.name.Name)
 }
 
-// patch gives the object another status, if it still has the version of api. It returns the object as it is then.
+// patch sets the pod's status, conditional on api's resourceVersion, and returns the updated pod.
 func (m *Manager) patch(ctx context.Context, s snapshot, api *v1.Pod, to *v1.PodStatus) (*v1.Pod, error) {
 	diff, err := patch(&api.Status, to)
 	if diff == nil || err != nil {

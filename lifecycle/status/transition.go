@@ -13,36 +13,35 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// refuseFor is for how long impossible statuses of a pod are refused: a slip of ours is over by then, and what is still
-// said is the truth. A guard that could keep the API wrong for ever would be worse than what it guards against.
-const refuseFor = 10 * time.Second
+// maxDropDuration is how long invalid statuses of a pod are dropped. A transient bug clears within it, and a status that persists
+// is taken as true, so that the guard cannot keep the API status wrong forever.
+const maxDropDuration = 10 * time.Second
 
-// refuse says whether an impossible status is to be dropped. m.mu is held.
-func (m *Manager) refuse(pod *v1.Pod, last, next *v1.PodStatus) bool {
+// dropInvalid reports whether to drop a status because of an invalid container state transition. The caller must hold m.mu.
+func (m *Manager) dropInvalid(pod *v1.Pod, last, next *v1.PodStatus) bool {
 	err := checkTransition(pod, last, next)
 	if err == nil {
-		delete(m.refused, pod.UID)
+		delete(m.invalidSince, pod.UID)
 		return false
 	}
 	log := m.log.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
-	since, again := m.refused[pod.UID]
-	if again && m.clock.Since(since) >= refuseFor {
-		delete(m.refused, pod.UID)
-		log.Error("taking an impossible status, for it does not go away")
+	since, again := m.invalidSince[pod.UID]
+	if again && m.clock.Since(since) >= maxDropDuration {
+		delete(m.invalidSince, pod.UID)
+		log.Error("Accepted pod status with a persistent invalid container state transition")
 		return false
 	}
 	if !again {
-		m.refused[pod.UID] = m.clock.Now()
+		m.invalidSince[pod.UID] = m.clock.Now()
 	}
 	m.metrics.refused.Inc()
-	log.Error("dropping an impossible status")
+	log.Error("Dropped pod status with an invalid container state transition")
 	return true
 }
 
-// checkTransition tells of a status in which a container that has ended for good has not ended: it would be a mistake of
-// ours. A container that the policies let start again may leave its end, a sidecar always, and one of a pod that may
-// restart all its containers whatever its policy. An end that was guessed binds nobody, and another instance that runs is
-// a fact.
+// checkTransition returns an error if a non-restartable container leaves the terminated state, which indicates a bug in Tombolo.
+// It allows the transition for sidecars, in pods with a RestartAllContainers rule, after a synthetic exit, and if a different
+// instance is actually running.
 func checkTransition(pod *v1.Pod, old, status *v1.PodStatus) error {
 	if podrules.HasRestartAllRule(pod) && !podrules.Terminal(old.Phase) {
 		return nil
@@ -53,10 +52,10 @@ func checkTransition(pod *v1.Pod, old, status *v1.PodStatus) error {
 			return nil
 		}
 		another := after.State.Running != nil && after.ContainerID != before.ContainerID
-		if another || isGuess(before.State.Terminated) || mayStartAgain(pod, kind, c, before.State.Terminated) {
+		if another || isSynthetic(before.State.Terminated) || mayStartAgain(pod, kind, c, before.State.Terminated) {
 			return nil
 		}
-		return fmt.Errorf("container %q ended with exit code %d and may not start again, but is said not to have ended",
+		return fmt.Errorf("container %q exited with code %d and cannot restart, but the new status is not terminated",
 			c.Name, before.State.Terminated.ExitCode)
 	}
 	for kind, c := range podrules.Containers(pod) {
@@ -76,15 +75,15 @@ func checkTransition(pod *v1.Pod, old, status *v1.PodStatus) error {
 	return nil
 }
 
-// mayStartAgain says whether a container of the kind may start again after an end that was told. An ephemeral one never
-// does; an init container that the kernel killed has failed whatever its exit code.
+// mayStartAgain reports whether a container may restart after the given exit. Ephemeral containers never do, and an OOM-killed
+// init container counts as failed regardless of its exit code.
 func mayStartAgain(pod *v1.Pod, kind podrules.ContainerKind, c *v1.Container, ended *v1.ContainerStateTerminated) bool {
-	record := cri.ContainerStatus{ExitCode: ended.ExitCode, Reason: ended.Reason}
+	instance := cri.ContainerStatus{ExitCode: ended.ExitCode, Reason: ended.Reason}
 	switch {
 	case kind == podrules.EphemeralContainer:
 		return false
-	case kind == podrules.InitContainer && podrules.InitFailed(&record):
-		return podrules.InitRestartable(pod, c, &record)
+	case kind == podrules.InitContainer && podrules.InitFailed(&instance):
+		return podrules.InitRestartable(pod, c, &instance)
 	default:
 		return podrules.Restartable(pod, c, ended.ExitCode)
 	}

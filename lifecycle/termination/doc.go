@@ -1,29 +1,26 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package termination stops containers with care: the preStop hook once, then the stop signal, then the kill, all inside
-// one budget that ends at an absolute deadline and never grows by being tried again. When every container of a pod has stopped, and
-// not before, it stops the pod's sandboxes.
+// Package termination stops containers gracefully: it runs the preStop hook once, sends the stop signal, and then kills the
+// container, all before an absolute deadline that retries do not extend. A pod's sandboxes are stopped after all its containers.
 //
 //	Killing event ─► preStop hook ─► stop signal … kill ─┐
-//	Killing event ─► preStop hook ─► stop signal … kill ─┼─► StopSandbox, one after the other
-//	                (all containers at once)             ─┘
+//	Killing event ─► preStop hook ─► stop signal … kill ─┼─► StopSandbox, sequentially
+//	              (all containers in parallel)           ─┘
 //
-// All hooks begin at once. A sidecar's stop signal waits for the end of the regular containers and of the sidecars behind
-// it in the spec, at most until the deadline. The order is taken from the observation of each call, so that it also holds
-// after an error or in a new process; of an orphan nobody knows which containers were sidecars, so that all get their
-// signal at once. A container whose start may still be under way is waited for briefly, and has its place in that order.
+// All hooks start in parallel. A sidecar's stop signal waits, until the deadline at most, for the regular containers and the
+// later sidecars in the spec to exit. Each call derives this order from the runtime status, so it survives errors and restarts
+// of the node process. An orphaned pod's sidecars cannot be identified, so all its containers are signaled together. A container
+// whose start may be in flight is awaited briefly and keeps its place in the order.
 //
-// Every step may be done again: after an error or a cancellation the caller calls again with a fresh observation, and
-// what was done is not repeated. The hook belongs to the host (host.HookRunner runs it once per container and lets a
-// second call join it), the signal and the kill are idempotent in the runtime. A call does so by itself for a container about which the
-// host did not answer, while it stops others.
+// Every step is idempotent: after an error or a cancellation the caller retries with a fresh runtime status, and completed steps
+// are not repeated. host.HookRunner runs a hook once per container and lets later calls join it. While other containers of the pod
+// are still stopping, a call retries on its own for a container whose request got no response from the host.
 //
-// It must not know why a pod ends, when a call that failed is worth making again, or anything of the pod's status in the API.
+// This package must not know why a pod terminates, when to retry a failed call, or anything about the pod's API status.
 //
 // # Concurrency
 //
-// A Terminator may be used by any number of goroutines. For one container, and for a whole pod, calls are made one after the
-// other, as a pod worker does. Goroutines are joined before a call returns. Cancelling ctx ends a call early: hooks
-// and stopping containers are left as they are on the host for the next call to join.
+// A Terminator is safe for concurrent use. Calls for one container, or for a whole pod, must be sequential, as in a pod worker.
+// A call waits for its goroutines. Canceling ctx makes it return early; hooks and stops continue on the host for the next call to join.
 package termination

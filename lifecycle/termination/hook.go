@@ -17,25 +17,24 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// outcome is how a hook ended, as counted in the metric.
+// outcome is the value of the hook metric's outcome label.
 type outcome string
 
 const (
 	hookSucceeded   outcome = "succeeded"
 	hookFailed      outcome = "failed"
 	hookTimedOut    outcome = "timed_out"
-	hookInterrupted outcome = "interrupted" // the host does not know how it ended, and does not begin it again
+	hookInterrupted outcome = "interrupted" // the host does not know the hook's result and does not rerun it
 	hookGone        outcome = "container_gone"
 	hookUnsupported outcome = "unsupported"
-	hookCutShort    outcome = "cut_short" // a pause that was longer than the budget
+	hookCutShort    outcome = "cut_short" // a sleep hook exceeded the grace period
 )
 
-// failed says whether the user must be told.
+// failed reports whether the outcome causes a FailedPreStopHook event.
 func (o outcome) failed() bool {
 	return o == hookFailed || o == hookTimedOut || o == hookInterrupted || o == hookUnsupported
 }
 
-// preStopOf returns the container's preStop hook, nil if there is none.
 func preStopOf(pod *v1.Pod, container string) *v1.LifecycleHandler {
 	if c, _ := podrules.Find(pod, container); c != nil && c.Lifecycle != nil {
 		return c.Lifecycle.PreStop
@@ -43,26 +42,24 @@ func preStopOf(pod *v1.Pod, container string) *v1.LifecycleHandler {
 	return nil
 }
 
-// runPreStop runs the container's preStop hook, or joins it if it runs, and returns nil when the container may be
-// stopped: the hook's own failure does not stand in the way. An error means that the hook's end is not known because
-// ctx was cancelled or the link was lost.
-func (t *Terminator) runPreStop(ctx context.Context, v victim, deadline time.Time) error {
+// runPreStop runs or joins the container's preStop hook. It returns nil when the container may be stopped, even if the hook
+// failed. An error means that the hook's result is unknown because ctx was canceled or the link was lost.
+func (t *Terminator) runPreStop(ctx context.Context, v target, deadline time.Time) error {
 	id := v.container.ID
-	// Only what was seen running has something to prepare for its end.
-	if v.preStop == nil || v.container.State != cri.ContainerRunning || t.memory.hookDone(v.uid, id) {
+	// Only a container that is known to be running gets its preStop hook.
+	if v.preStop == nil || v.container.State != cri.ContainerRunning || t.tracker.hookDone(v.uid, id) {
 		return nil
 	}
 	result, err := t.runHook(ctx, v, deadline)
-	if errors.Is(err, errNoAnswer) {
-		// The budget is used up, so the container is stopped; but whether the hook has run is not known, so should that
-		// fail, the next call asks again.
+	if errors.Is(err, errNoHookResult) {
+		// The grace period is over, so stop the container. Do not mark the hook as done: if the stop fails, the retry requests it again.
 		t.warnHook(v, hookResult{hookTimedOut, err})
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	t.memory.setHookDone(v.uid, id)
+	t.tracker.setHookDone(v.uid, id)
 	t.metrics.hooks.WithLabelValues(string(result.outcome)).Inc()
 	if result.outcome == hookCutShort {
 		t.metrics.cutShort.Inc()
@@ -73,35 +70,34 @@ func (t *Terminator) runPreStop(ctx context.Context, v victim, deadline time.Tim
 	return nil
 }
 
-// warnHook tells the user, once per container, that its hook failed.
-func (t *Terminator) warnHook(v victim, result hookResult) {
-	if !t.memory.warnHook(v.uid, v.container.ID) {
+// warnHook reports a hook failure once per container.
+func (t *Terminator) warnHook(v target, result hookResult) {
+	if !t.tracker.warnHook(v.uid, v.container.ID) {
 		return
 	}
 	t.recorder.Event(v.object, v1.EventTypeWarning, "FailedPreStopHook", "PreStopHook failed")
-	t.log.Warn("a preStop hook failed", "uid", v.uid, "container", v.container.Name, "id", v.container.ID,
+	t.log.Warn("Failed to run preStop hook", "uid", v.uid, "container", v.container.Name, "id", v.container.ID,
 		"outcome", string(result.outcome), "error", result.detail)
 }
 
-// hookResult is how a hook ended. detail is for the log and never holds output of the hook.
+// hookResult is the outcome of a preStop hook. detail is logged and never contains the hook's output.
 type hookResult struct {
 	outcome outcome
 	detail  error
 }
 
-// errNoAnswer says that the host did not tell in time how a hook ended.
-var errNoAnswer = errors.New("the host did not say in time how the hook ended")
+var errNoHookResult = errors.New("timed out waiting for the hook result from the host")
 
-func (t *Terminator) runHook(ctx context.Context, v victim, deadline time.Time) (hookResult, error) {
+func (t *Terminator) runHook(ctx context.Context, v target, deadline time.Time) (hookResult, error) {
 	c, _ := podrules.Find(v.pod, v.container.Name)
 	req, err := podrules.HookRequest(v.pod, c, host.HookPreStop, v.container.ID, v.podIP)
 	if err != nil {
 		return hookResult{hookUnsupported, err}, nil
 	}
 	req.Timeout = hookTime(deadline, t.clock.Now())
-	answerCtx, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookAnswer)
+	callCtx, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookResponseTimeout)
 	defer cancel()
-	got, err := t.hooks.RunHook(answerCtx, req)
+	got, err := t.hooks.RunHook(callCtx, req)
 	switch {
 	case err == nil:
 		if got.HTTPFallback {
@@ -111,13 +107,13 @@ func (t *Terminator) runHook(ctx context.Context, v victim, deadline time.Time) 
 		return classify(req, got), nil
 	case ctx.Err() != nil:
 		return hookResult{}, fmt.Errorf("running the preStop hook of container %q: %w", v.container.Name, ctx.Err())
-	case answerCtx.Err() != nil || errdefs.IsDeadlineExceeded(err):
-		return hookResult{}, errNoAnswer
+	case callCtx.Err() != nil || errdefs.IsDeadlineExceeded(err):
+		return hookResult{}, errNoHookResult
 	case errdefs.IsNotFound(err):
 		return hookResult{hookGone, err}, nil
 	case errdefs.IsUnavailable(err):
 		return hookResult{}, fmt.Errorf("running the preStop hook of container %q: %w", v.container.Name, err)
-	case t.ended(ctx, v.container.ID):
+	case t.exited(ctx, v.container.ID):
 		return hookResult{hookGone, err}, nil
 	default:
 		return hookResult{hookFailed, err}, nil
@@ -127,15 +123,15 @@ func (t *Terminator) runHook(ctx context.Context, v victim, deadline time.Time) 
 func classify(req host.HookRequest, r *host.HookResult) hookResult {
 	switch {
 	case r.Interrupted:
-		return hookResult{hookInterrupted, errors.New("the host process or the runtime ended while the hook ran")}
-	case r.ContainerEnded: // it had nothing left to prepare
+		return hookResult{hookInterrupted, errors.New("the host process or the runtime exited while the hook was running")}
+	case r.ContainerEnded: // the container exited first, so the hook has no purpose left
 		return hookResult{outcome: hookGone}
-	case r.TimedOut && req.Sleep != nil: // it is there to pass time, and all there was has passed
+	case r.TimedOut && req.Sleep != nil: // a sleep that uses up the grace period is not a failure
 		return hookResult{outcome: hookCutShort}
 	case r.TimedOut:
-		return hookResult{hookTimedOut, errors.New("the hook was killed when its time was up")}
+		return hookResult{hookTimedOut, errors.New("the hook timed out and was killed")}
 	case r.ExitCode != 0:
-		return hookResult{hookFailed, fmt.Errorf("the hook ended with exit code %d", r.ExitCode)}
+		return hookResult{hookFailed, fmt.Errorf("the hook exited with code %d", r.ExitCode)}
 	default:
 		return hookResult{outcome: hookSucceeded}
 	}

@@ -16,33 +16,31 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Request says which pod to stop, and by when.
+// Request specifies a pod to stop and its deadline.
 type Request struct {
-	// Pod is nil for an orphan: a pod that is known from the runtime only. Its hooks and
-	// grace period then come from the annotations of its containers.
+	// Pod is nil for an orphaned pod, which only the runtime knows. Its hooks and grace period come from container annotations.
 	Pod *v1.Pod
-	// Status is a fresh observation of the pod. What has ended in it gets neither hook nor signal.
+	// Status is a fresh runtime status of the pod. Containers that it shows as exited get no hook and no signal.
 	Status *cri.PodStatus
-	// Deadline is when the last container shall have been killed, by the Terminator's clock; hooks, stop signals and
-	// kills all happen before it, except that a container always has two seconds between signal and kill. Zero means
-	// the pod's own grace period from the first such call. The caller answers for a deadline that only moves closer; no
-	// deadline gives more time than a container has by itself (KillContainer).
+	// Deadline, on the Terminator's clock, bounds all hooks, stop signals and kills, except that a container always gets two
+	// seconds between signal and kill. Zero means the pod's grace period, counted from the first such call. The caller must
+	// never move Deadline later. It does not extend a deadline that KillContainer already set for a container.
 	Deadline time.Time
-	// Unstarted is the id of a container that was created and is known never to have been started, "" if there is none. Of any other
-	// that was only created the start may be under way, and is waited for.
+	// Unstarted is the ID of a created container that is known never to have been started, or "". KillPod waits for any other
+	// container in the created state, because its start may be in flight.
 	Unstarted string
 	// Notice may be nil.
 	Notice Notice
 }
 
-// KillPod stops every container of the pod, sidecars after what they serve, and then its sandboxes. It returns nil when nothing of the pod runs.
-// On any error the caller observes anew and calls again; what was done is not repeated. When ctx is cancelled, as a pod
-// worker does when the deadline moved closer, it returns early and the next call goes on with the new deadline.
+// KillPod stops all containers of the pod, sidecars last, and then its sandboxes. It returns nil once nothing of the pod runs.
+// After an error the caller retries with a fresh runtime status; completed steps are not repeated. If ctx is canceled, as the pod
+// worker does when the deadline is shortened, KillPod returns early and the next call continues with the new deadline.
 func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 	if req.Pod == nil {
 		pod, err := cri.RestorePod(req.Status)
 		if err != nil {
-			t.log.Warn("parts of an orphan cannot be restored", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+			t.log.Warn("Failed to fully restore the spec of an orphaned pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 		}
 		req.Pod = pod
 	}
@@ -55,7 +53,7 @@ func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 			return err
 		}
 	}
-	// The sandbox holds the network, which hooks and dying containers still use: it goes last.
+	// Stop sandboxes last, because hooks and terminating containers still use the pod network.
 	var errs []error
 	for i := range req.Status.Sandboxes {
 		id := req.Status.Sandboxes[i].ID
@@ -69,33 +67,33 @@ func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 // stopContainers stops all containers of the pod in parallel and joins their errors.
 func (t *Terminator) stopContainers(ctx context.Context, req Request) error {
 	alive := append(aliveContainers(req.Status), startingContainers(req)...)
-	endings := make([]*ending, len(alive))
+	results := make([]*stopResult, len(alive))
 	for i, cs := range alive {
-		endings[i] = newEnding(cs.Name)
+		results[i] = newStopResult(cs.Name)
 	}
 	before := predecessors(req.Pod, alive)
 	r := newRound(len(alive))
 	var wg sync.WaitGroup
 	for i, cs := range alive {
-		v := newVictim(req.Pod, cs, "Stopping container "+cs.Name, t.podIP(req.Pod, req.Status))
+		v := newTarget(req.Pod, cs, "Stopping container "+cs.Name, t.podIP(req.Pod, req.Status))
 		v.notice, v.round = req.Notice, r
 		if req.Deadline.IsZero() && podGrace(req.Pod) == 0 {
 			v.preStop = nil
 		}
 		for _, j := range before[i] {
-			v.after = append(v.after, endings[j])
+			v.after = append(v.after, results[j])
 		}
-		wg.Go(func() { endings[i].set(t.kill(ctx, v, t.budget(v, req.Deadline))) })
+		wg.Go(func() { results[i].set(t.kill(ctx, v, t.deadlines(v, req.Deadline))) })
 	}
 	wg.Wait()
-	return joined(endings)
+	return joinErrors(results)
 }
 
-// joined returns the errors of all that ended with one, with the first loss of the host if there was any.
-func joined(endings []*ending) error {
-	errs := make([]error, len(endings))
+// joinErrors joins the errors of all stops. If any saw a host outage, the result is a LossError with the earliest outage start.
+func joinErrors(results []*stopResult) error {
+	errs := make([]error, len(results))
 	var lost time.Time
-	for i, e := range endings {
+	for i, e := range results {
 		errs[i] = e.err
 		if loss, ok := errors.AsType[*podrules.LossError](e.err); ok {
 			lost = earlier(lost, loss.Since)
@@ -107,15 +105,15 @@ func joined(endings []*ending) error {
 	return &podrules.LossError{Since: lost, Err: errors.Join(errs...)}
 }
 
-// budget is when the container has to be gone by what is asked of the pod.
-func (t *Terminator) budget(v victim, deadline time.Time) budget {
+// deadlines converts a Request's deadline to the deadlines of one container.
+func (t *Terminator) deadlines(v target, deadline time.Time) deadlines {
 	if deadline.IsZero() {
-		return budget{own: t.clock.Now().Add(podGrace(v.pod))}
+		return deadlines{container: t.clock.Now().Add(podGrace(v.pod))}
 	}
-	return budget{pods: deadline}
+	return deadlines{pod: deadline}
 }
 
-// aliveContainers are the containers that run, or may run for all the runtime can tell, those of hooks included.
+// aliveContainers returns the containers that are running or in the unknown state, including exit hook containers.
 func aliveContainers(status *cri.PodStatus) []*cri.ContainerStatus {
 	var out []*cri.ContainerStatus
 	for _, containers := range [][]cri.ContainerStatus{status.Containers, status.ExitHooks} {

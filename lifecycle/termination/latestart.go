@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	// startPatience is how long the end of a pod waits for a start that may be under way. CRI shows such a container as created, just as one
-	// whose start never reached the host: so this is also what the deletion of that one is late by.
-	startPatience = 10 * time.Second
-	// startPeriod is how often it is looked meanwhile.
-	startPeriod = 200 * time.Millisecond
+	// startTimeout bounds how long termination waits for a start that may be in flight. CRI cannot distinguish such a container
+	// from one whose start request never reached the host, so the latter delays pod deletion by this long.
+	startTimeout = 10 * time.Second
+	// startPollInterval is how often the container's state is checked during that wait.
+	startPollInterval = 200 * time.Millisecond
 )
 
-// startingContainers are those whose start may be under way. It was given up with the link or with an earlier process, but the host finishes
-// what it has begun.
+// startingContainers returns the containers whose start may be in flight. The host completes a start even after the link or the
+// node process that requested it is gone.
 func startingContainers(req Request) []*cri.ContainerStatus {
 	sandbox := req.Status.ReadySandbox()
 	if sandbox == nil {
@@ -37,10 +37,10 @@ func startingContainers(req Request) []*cri.ContainerStatus {
 	return out
 }
 
-// awaitStart returns the container as it is when it is no longer only created, or when that has been waited for long enough.
-func (t *Terminator) awaitStart(ctx context.Context, v victim, deadline time.Time) (*cri.ContainerStatus, error) {
+// awaitStart polls until the container leaves the created state, or startTimeout or the deadline passes, and returns its status.
+func (t *Terminator) awaitStart(ctx context.Context, v target, deadline time.Time) (*cri.ContainerStatus, error) {
 	cs := *v.container
-	until := earlier(deadline, t.memory.begunAt(v.uid, cs.ID).Add(startPatience))
+	until := earlier(deadline, t.tracker.startedAt(v.uid, cs.ID).Add(startTimeout))
 	for {
 		err := t.refresh(ctx, &cs)
 		left := until.Sub(t.clock.Now())
@@ -50,13 +50,13 @@ func (t *Terminator) awaitStart(ctx context.Context, v victim, deadline time.Tim
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-t.clock.After(min(left, startPeriod)):
+		case <-t.clock.After(min(left, startPollInterval)):
 		}
 	}
 }
 
-// startedLate returns the containers that had yet to start, as they are now, if one of them runs, and nil if none does. It finds the starts that took
-// longer than they were waited for, and ended while other containers were stopped.
+// startedLate catches starts that outlasted awaitStart and completed while other containers were stopping. If a container that
+// status shows as created may be running, it returns the current state of all such containers; otherwise it returns nil.
 func (t *Terminator) startedLate(ctx context.Context, status *cri.PodStatus) (*cri.PodStatus, error) {
 	now, started := *status, false
 	now.Containers, now.ExitHooks = nil, nil
@@ -76,13 +76,13 @@ func (t *Terminator) startedLate(ctx context.Context, status *cri.PodStatus) (*c
 	return &now, nil
 }
 
-// refresh gives a container that was only created the state that it has now. One that is gone has ended.
+// refresh updates cs.State from the runtime. A container that no longer exists counts as exited.
 func (t *Terminator) refresh(ctx context.Context, cs *cri.ContainerStatus) error {
 	switch seen, err := t.runtime.ContainerStatus(ctx, cs.ID); {
 	case errdefs.IsNotFound(err):
 		cs.State = cri.ContainerExited
 	case err != nil:
-		return fmt.Errorf("looking whether container %q was started meanwhile: %w", cs.Name, err)
+		return fmt.Errorf("checking whether container %q has started: %w", cs.Name, err)
 	default:
 		cs.State = cri.StateOf(seen.GetState())
 	}

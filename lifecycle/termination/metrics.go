@@ -14,11 +14,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		hooks: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_prestop_hooks_total",
-			Help: "Cumulative number of preStop hooks that ended, by how they ended. A hook that was joined counts once.",
+			Help: "Cumulative number of finished preStop hooks, by outcome. A hook that is joined by a retry counts once.",
 		}, []string{"outcome"}),
 		cutShort: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_sleep_action_terminated_early_total",
-			Help: "Cumulative number of sleep hooks that were cut short because the grace period ended.",
+			Help: "Cumulative number of sleep hooks that were terminated early because the grace period expired.",
 		}),
 	}
 	if r != nil {

@@ -15,28 +15,28 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// ending tells others of the end of a container.
-type ending struct {
+// stopResult publishes the result of stopping a container to the containers that wait for it.
+type stopResult struct {
 	container string
-	// over is closed when the stop of the container returned; err is then how.
-	over chan struct{}
+	// done is closed when the stop has returned, after err is set.
+	done chan struct{}
 	err  error
 }
 
-func newEnding(container string) *ending {
-	return &ending{container: container, over: make(chan struct{})}
+func newStopResult(container string) *stopResult {
+	return &stopResult{container: container, done: make(chan struct{})}
 }
 
-func (e *ending) set(err error) {
+func (e *stopResult) set(err error) {
 	e.err = err
-	close(e.over)
+	close(e.done)
 }
 
-// unordered is the rank of containers that neither wait nor are waited for.
+// unordered is the rank of containers that are outside the sidecar termination order.
 const unordered = -1
 
-// rank places a container in the order of stop signals: sidecars by their place in the spec, regular containers behind
-// them, and nobody else. A container waits for those of higher ranks.
+// rank returns a container's position in the termination order: the spec index for a sidecar, and the maximum for a regular
+// container. A container is signaled after all containers of a higher rank have exited.
 func rank(pod *v1.Pod, container string) int {
 	for i := range pod.Spec.InitContainers {
 		if c := &pod.Spec.InitContainers[i]; c.Name == container && podrules.IsSidecar(c) {
@@ -49,15 +49,14 @@ func rank(pod *v1.Pod, container string) int {
 	return unordered
 }
 
-// predecessors tells, for each of the containers to stop, the indices of those whose end its stop signal waits for: a
-// sidecar serves the regular containers and the sidecars behind it in the spec for as long as they run. What does not
-// run is not among the victims, so it holds nobody up.
-func predecessors(pod *v1.Pod, victims []*cri.ContainerStatus) [][]int {
-	ranks := make([]int, len(victims))
-	for i, cs := range victims {
+// predecessors returns, for each container to stop, the indices of those that must exit before it is signaled. A sidecar waits
+// for the regular containers and the later sidecars in the spec. Exited containers are not in targets, so they block nothing.
+func predecessors(pod *v1.Pod, targets []*cri.ContainerStatus) [][]int {
+	ranks := make([]int, len(targets))
+	for i, cs := range targets {
 		ranks[i] = rank(pod, cs.Name)
 	}
-	out := make([][]int, len(victims))
+	out := make([][]int, len(targets))
 	for i, mine := range ranks {
 		for j, other := range ranks {
 			if mine != unordered && other > mine {
@@ -68,9 +67,9 @@ func predecessors(pod *v1.Pod, victims []*cri.ContainerStatus) [][]int {
 	return out
 }
 
-// awaitTurn returns nil when the victim may get its stop signal: what it waits for has ended, or the budget has. Where
-// a stop failed, the next call tries that again, and until then it is not the victim's turn.
-func (t *Terminator) awaitTurn(ctx context.Context, v victim, deadline time.Time) error {
+// awaitPredecessors returns nil once the target's predecessors have exited or the deadline has passed. If stopping a predecessor
+// failed, it returns that error, so that the target is not signaled before the retry.
+func (t *Terminator) awaitPredecessors(ctx context.Context, v target, deadline time.Time) error {
 	left := deadline.Sub(t.clock.Now())
 	if len(v.after) == 0 || left <= 0 {
 		return nil
@@ -85,10 +84,10 @@ func (t *Terminator) awaitTurn(ctx context.Context, v victim, deadline time.Time
 			return fmt.Errorf("waiting to stop container %q after %q: %w", v.container.Name, other.container, ctx.Err())
 		case <-timer.C():
 			return nil
-		case <-other.over:
+		case <-other.done:
 		}
 		if other.err != nil && t.clock.Now().Before(deadline) {
-			return fmt.Errorf("container %q is stopped after %q: %w", v.container.Name, other.container, other.err)
+			return fmt.Errorf("waiting to stop container %q after %q: %w", v.container.Name, other.container, other.err)
 		}
 	}
 	return nil

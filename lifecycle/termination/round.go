@@ -13,25 +13,25 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// askAgain is how long after a call without an answer it is made again in the same round.
-const askAgain = time.Second
+// retryInterval is the delay before a call that got no response is retried within the same round.
+const retryInterval = time.Second
 
-// round is one attempt to stop the containers of a pod. Where the host could not be asked about one of them, that is tried again while others are
-// being stopped: they may have the whole grace period for that, of which the one would have nothing left.
+// round is one attempt to stop a pod's containers. A container whose request got no response is retried while others are still
+// stopping, because waiting for them could use up its whole grace period.
 type round struct {
 	mu sync.Mutex
-	// busy counts the containers that the host is being asked about. Those that wait for others are not among them.
+	// busy counts the containers with a host request in flight. Containers that wait for predecessors are not counted.
 	busy int
-	// idle is closed when there are none left.
+	// idle is closed when busy drops to zero.
 	idle chan struct{}
 }
 
-// newRound begins with all containers that there are.
+// newRound returns a round in which all containers start out busy.
 func newRound(containers int) *round {
 	return &round{busy: containers, idle: make(chan struct{})}
 }
 
-// begin notes that the host is asked again about a container.
+// begin marks a container as busy again.
 func (r *round) begin() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -40,7 +40,7 @@ func (r *round) begin() {
 	}
 }
 
-// end notes that the host is not asked about a container any more.
+// end marks a container as no longer busy.
 func (r *round) end() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -49,16 +49,16 @@ func (r *round) end() {
 	}
 }
 
-// ended returns a channel that is closed when the host is asked about nothing any more.
+// ended returns a channel that is closed when no container is busy.
 func (r *round) ended() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.idle
 }
 
-// stopInRound is attempt, made again while the round goes on, of which the container is a part. After the deadline it is for the caller to say how
-// much time there is, who is told since when the host has been away (podrules.LossError).
-func (t *Terminator) stopInRound(ctx context.Context, v victim, deadline time.Time) error {
+// stopInRound calls attempt, and retries after Unavailable until the round ends or the deadline passes. It then returns a
+// podrules.LossError with the start of the outage, so that the caller can decide how much grace time remains.
+func (t *Terminator) stopInRound(ctx context.Context, v target, deadline time.Time) error {
 	var lost time.Time
 	for {
 		begun := t.clock.Now()
@@ -67,24 +67,24 @@ func (t *Terminator) stopInRound(ctx context.Context, v victim, deadline time.Ti
 		if !errdefs.IsUnavailable(err) {
 			return err
 		}
-		// A try during which something was heard begins a new loss.
-		if since := podrules.LostSince(begun, t.clock.Now(), t.heard); lost.IsZero() || since.Sub(begun) >= askAgain {
+		// Traffic from the host during this attempt means that a new outage began.
+		if since := podrules.LostSince(begun, t.clock.Now(), t.lastSeen); lost.IsZero() || since.Sub(begun) >= retryInterval {
 			lost = since
 		}
-		if !t.goesOn(ctx, v.round, deadline) {
-			t.memory.lost(v.uid, v.container.ID, lost)
+		if !t.awaitRetry(ctx, v.round, deadline) {
+			t.tracker.lost(v.uid, v.container.ID, lost)
 			return &podrules.LossError{Since: lost, Err: err}
 		}
 		v.round.begin()
 	}
 }
 
-// goesOn waits, and says whether the round has not ended meanwhile.
-func (t *Terminator) goesOn(ctx context.Context, r *round, deadline time.Time) bool {
-	if t.clock.Now().Add(askAgain).After(deadline) {
+// awaitRetry waits for retryInterval. It returns false if the round ends, ctx is done or the deadline would pass first.
+func (t *Terminator) awaitRetry(ctx context.Context, r *round, deadline time.Time) bool {
+	if t.clock.Now().Add(retryInterval).After(deadline) {
 		return false
 	}
-	timer := t.clock.NewTimer(askAgain)
+	timer := t.clock.NewTimer(retryInterval)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():

@@ -309,7 +309,7 @@ func TestHookIsCountedOnceHoweverOftenItsContainerIsStopped(t *testing.T) {
 		}
 		mustStop(t, b, time.Now().Add(time.Minute))
 		want := `
-# HELP tombolo_prestop_hooks_total Cumulative number of preStop hooks that ended, by how they ended. A hook that was joined counts once.
+# HELP tombolo_prestop_hooks_total Cumulative number of finished preStop hooks, by outcome. A hook that is joined by a retry counts once.
 # TYPE tombolo_prestop_hooks_total counter
 tombolo_prestop_hooks_total{outcome="failed"} 1
 `
@@ -619,8 +619,8 @@ func TestKillContainerUsesThePodsOwnGraceAcrossAttempts(t *testing.T) {
 			t.Errorf("running %v, want the other container untouched", got)
 		}
 		wantEvents(t, b, "Killing default/shop spec.containers{main}: Container main definition changed, will be restarted")
-		if len(b.term.memory.pods) != 0 {
-			t.Errorf("memory keeps %d pods after the container ended", len(b.term.memory.pods))
+		if len(b.term.tracker.pods) != 0 {
+			t.Errorf("memory keeps %d pods after the container ended", len(b.term.tracker.pods))
 		}
 	})
 }
@@ -690,11 +690,11 @@ func TestForgetDropsEverythingOfThePod(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, map[string]bool{"main": true}, "main", "other")
 		mustStop(t, b, time.Now().Add(5*time.Second))
-		if len(b.term.memory.pods[podUID]) == 0 {
+		if len(b.term.tracker.pods[podUID]) == 0 {
 			t.Fatal("nothing is remembered, so the test proves nothing")
 		}
 		b.term.Forget(podUID)
-		if len(b.term.memory.pods) != 0 {
+		if len(b.term.tracker.pods) != 0 {
 			t.Error("the pod is still remembered")
 		}
 	})

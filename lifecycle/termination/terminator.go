@@ -19,16 +19,15 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// Runtime stops things in the container runtime. Each method has a deadline of its own, is idempotent, and returns
-// errors of the classes of github.com/containerd/errdefs. Unavailable means that no answer came: the effect is unknown
-// and the call is made again.
+// Runtime stops containers and sandboxes. Each method applies its own timeout, is idempotent, and returns
+// github.com/containerd/errdefs error classes. Unavailable means that no response arrived: the effect is unknown and the call is retried.
 type Runtime interface {
-	// StopContainer sends the stop signal and kills the container after grace. It returns when the container stopped. A
-	// call with a shorter grace while another one waits takes precedence.
+	// StopContainer sends the stop signal, kills the container after grace, and returns once it has stopped. Of concurrent
+	// calls, the one with the shorter grace takes precedence.
 	StopContainer(ctx context.Context, id string, grace time.Duration) error
-	// StopSandbox tears down the sandbox and its network, and kills what still runs in it.
+	// StopSandbox tears down the sandbox and its network, and kills any containers left in it.
 	StopSandbox(ctx context.Context, id string) error
-	// ContainerStatus is NotFound for a container that does not exist.
+	// ContainerStatus returns NotFound if the container does not exist.
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
@@ -36,11 +35,11 @@ type Runtime interface {
 type Options struct {
 	Runtime Runtime
 	Hooks   host.HookRunner
-	// PodIP returns where an httpGet hook goes that names no host, "" if it is not known.
+	// PodIP returns the target of an httpGet hook that does not set host, or "" if it is unknown.
 	PodIP func(*v1.Pod, *cri.PodStatus) string
-	// Heard returns when anything last came from the host. It may be nil: then a loss is as old as the failure that shows it.
+	// Heard returns the time of the last traffic from the host. If nil, an outage is dated from the call failure that reveals it.
 	Heard func() time.Time
-	// Clock is the clock that deadlines are measured by.
+	// Clock measures deadlines.
 	Clock    clock.Clock
 	Recorder record.EventRecorder
 	// Logger may be nil.
@@ -55,18 +54,18 @@ type Terminator struct {
 	hooks    host.HookRunner
 	podIP    func(*v1.Pod, *cri.PodStatus) string
 	clock    clock.Clock
-	heard    func() time.Time
+	lastSeen func() time.Time
 	recorder record.EventRecorder
 	log      *slog.Logger
 	metrics  *metrics
-	memory   *memory
+	tracker  *tracker
 }
 
 // New returns a Terminator.
 func New(o Options) *Terminator {
 	t := &Terminator{
-		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, heard: o.Heard, recorder: o.Recorder, log: o.Logger,
-		metrics: newMetrics(o.Registerer), memory: newMemory(),
+		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.Heard, recorder: o.Recorder, log: o.Logger,
+		metrics: newMetrics(o.Registerer), tracker: newTracker(),
 	}
 	if t.log == nil {
 		t.log = slog.New(slog.DiscardHandler)
@@ -74,5 +73,5 @@ func New(o Options) *Terminator {
 	return t
 }
 
-// Forget drops what is remembered of a pod whose containers have all stopped.
-func (t *Terminator) Forget(uid types.UID) { t.memory.forgetPod(uid) }
+// Forget drops the cached state of a pod whose containers have all stopped.
+func (t *Terminator) Forget(uid types.UID) { t.tracker.forgetPod(uid) }

@@ -62,7 +62,7 @@ func TestPodGrace(t *testing.T) {
 }
 
 func TestDeadlineOnlyMovesCloser(t *testing.T) {
-	m := newMemory()
+	m := newTracker()
 	for i, step := range []struct {
 		ask, want time.Duration
 		first     bool
@@ -72,15 +72,15 @@ func TestDeadlineOnlyMovesCloser(t *testing.T) {
 		{10 * time.Second, 10 * time.Second, false},
 		{20 * time.Second, 10 * time.Second, false},
 	} {
-		got, first := m.begin("u", "c", budget{own: noon.Add(step.ask)}, noon), m.announce("u", "c")
+		got, first := m.begin("u", "c", deadlines{container: noon.Add(step.ask)}, noon), m.announce("u", "c")
 		if !got.Equal(noon.Add(step.want)) || first != step.first {
 			t.Errorf("step %d: begin = %s first %t, want %s first %t", i, got.Sub(noon), first, step.want, step.first)
 		}
 	}
-	if got := m.begin("u", "c", budget{pods: noon.Add(time.Hour)}, noon); !got.Equal(noon.Add(10 * time.Second)) {
+	if got := m.begin("u", "c", deadlines{pod: noon.Add(time.Hour)}, noon); !got.Equal(noon.Add(10 * time.Second)) {
 		t.Errorf("the pod's deadline moved the container's own to %s", got.Sub(noon))
 	}
-	if got, first := m.begin("u", "other", budget{pods: noon.Add(time.Minute)}, noon), m.announce("u", "other"); !got.Equal(noon.Add(time.Minute)) || !first {
+	if got, first := m.begin("u", "other", deadlines{pod: noon.Add(time.Minute)}, noon), m.announce("u", "other"); !got.Equal(noon.Add(time.Minute)) || !first {
 		t.Error("another container must have a deadline of its own")
 	}
 }

@@ -25,21 +25,21 @@ import (
 
 // gateTest notes who is let in, and when.
 type gateTest struct {
-	gate  *gate
-	begin time.Time
-	wg    sync.WaitGroup
-	mu    sync.Mutex
-	log   []string
+	startLimiter *startLimiter
+	begin        time.Time
+	wg           sync.WaitGroup
+	mu           sync.Mutex
+	log          []string
 }
 
 func newGateTest(size int) *gateTest {
-	return &gateTest{gate: newGate(clock.RealClock{}, size), begin: time.Now()}
+	return &gateTest{startLimiter: newStartLimiter(clock.RealClock{}, size), begin: time.Now()}
 }
 
 // start enters in its own goroutine and stays for the time. Calls are in order.
-func (g *gateTest) start(ctx context.Context, t *turn, name string, stay time.Duration) {
+func (g *gateTest) start(ctx context.Context, t *ticket, name string, stay time.Duration) {
 	g.wg.Go(func() {
-		err := t.enter(ctx)
+		err := t.acquire(ctx)
 		g.mu.Lock()
 		entry := fmt.Sprintf("%s@%s", name, time.Since(g.begin))
 		if err != nil {
@@ -51,7 +51,7 @@ func (g *gateTest) start(ctx context.Context, t *turn, name string, stay time.Du
 			return
 		}
 		time.Sleep(stay)
-		t.leave()
+		t.release()
 	})
 	synctest.Wait()
 }
@@ -62,8 +62,8 @@ func (g *gateTest) want(t *testing.T, want ...string) {
 	if diff := cmp.Diff(want, g.log); diff != "" {
 		t.Errorf("let in (-want +got):\n%s", diff)
 	}
-	if len(g.gate.inside)+len(g.gate.begun)+len(g.gate.fresh) != 0 {
-		t.Errorf("somebody is left: %v %v %v", g.gate.inside, g.gate.begun, g.gate.fresh)
+	if len(g.startLimiter.active)+len(g.startLimiter.inProgress)+len(g.startLimiter.notStarted) != 0 {
+		t.Errorf("somebody is left: %v %v %v", g.startLimiter.active, g.startLimiter.inProgress, g.startLimiter.notStarted)
 	}
 }
 
@@ -71,7 +71,7 @@ func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
-			g.start(t.Context(), g.gate.newTurn(), name, time.Second)
+			g.start(t.Context(), g.startLimiter.newTicket(), name, time.Second)
 		}
 		g.wg.Wait()
 		slices.Sort(g.log[:2])
@@ -83,10 +83,10 @@ func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
 func TestGatePrefersWhoHasBegun(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
-		old := g.gate.newTurn()
+		old := g.startLimiter.newTicket()
 		g.start(t.Context(), old, "old", 0)
-		g.start(t.Context(), g.gate.newTurn(), "a", time.Second)
-		g.start(t.Context(), g.gate.newTurn(), "b", time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "a", time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "b", time.Second)
 		g.start(t.Context(), old, "old again", time.Second)
 		g.want(t, "old@0s", "a@0s", "old again@1s", "b@2s")
 	})
@@ -95,9 +95,9 @@ func TestGatePrefersWhoHasBegun(t *testing.T) {
 func TestGateDoesNotWaitForAStartThatHangs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
-		g.start(t.Context(), g.gate.newTurn(), "hangs", time.Hour)
-		g.start(t.Context(), g.gate.newTurn(), "a", 20*time.Second)
-		g.start(t.Context(), g.gate.newTurn(), "b", time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "hangs", time.Hour)
+		g.start(t.Context(), g.startLimiter.newTicket(), "a", 20*time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "b", time.Second)
 		g.want(t, "hangs@0s", "a@15s", "b@30s")
 	})
 }
@@ -106,7 +106,7 @@ func TestGateLetsNotEverybodyInWhereAllStartsTakeLong(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
-			g.start(t.Context(), g.gate.newTurn(), name, time.Minute)
+			g.start(t.Context(), g.startLimiter.newTicket(), name, time.Minute)
 		}
 		g.wg.Wait()
 		slices.Sort(g.log[:2])
@@ -119,29 +119,29 @@ func TestGateForgetsWhoGivesUp(t *testing.T) {
 		g := newGateTest(1)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		g.start(t.Context(), g.gate.newTurn(), "a", 2*time.Second)
-		g.start(ctx, g.gate.newTurn(), "gives up", time.Second)
-		g.start(t.Context(), g.gate.newTurn(), "b", time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "a", 2*time.Second)
+		g.start(ctx, g.startLimiter.newTicket(), "gives up", time.Second)
+		g.start(t.Context(), g.startLimiter.newTicket(), "b", time.Second)
 		g.want(t, "a@0s", "gives up@1s context deadline exceeded", "b@2s")
 	})
 }
 
 func TestGateHasADefaultSizeAndLetsOldPodsPass(t *testing.T) {
-	if g := newGate(clock.RealClock{}, 0); g.size != DefaultParallelStarts {
+	if g := newStartLimiter(clock.RealClock{}, 0); g.size != DefaultParallelStarts {
 		t.Errorf("size %d", g.size)
 	}
-	var old *turn
-	if err := old.enter(t.Context()); err != nil {
+	var old *ticket
+	if err := old.acquire(t.Context()); err != nil {
 		t.Error(err)
 	}
-	old.leave()
+	old.release()
 }
 
 // fill takes every place of the gate for good.
 func (b *bench) fill(t *testing.T) {
 	t.Helper()
-	for range b.syncer.gate.size {
-		if err := b.syncer.gate.newTurn().enter(t.Context()); err != nil {
+	for range b.syncer.startLimiter.size {
+		if err := b.syncer.startLimiter.newTicket().acquire(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -216,9 +216,9 @@ func TestGateIsFreeDuringPullsAndHooks(t *testing.T) {
 				go func() { done <- b.syncer.Sync(ctx, b.pod, nil) }()
 				synctest.Wait()
 				time.Sleep(time.Second)
-				b.syncer.gate.mu.Lock()
-				n := len(b.syncer.gate.inside)
-				b.syncer.gate.mu.Unlock()
+				b.syncer.startLimiter.mu.Lock()
+				n := len(b.syncer.startLimiter.active)
+				b.syncer.startLimiter.mu.Unlock()
 				if n != 0 {
 					t.Errorf("%d inside", n)
 				}

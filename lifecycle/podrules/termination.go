@@ -9,11 +9,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Terminal says whether a phase is final.
+// Terminal reports whether the phase is Succeeded or Failed.
 func Terminal(p v1.PodPhase) bool { return p == v1.PodSucceeded || p == v1.PodFailed }
 
-// GracePeriod returns the grace period of the pod's deletion, else that of its spec, else fallback, as it was asked for:
-// it may be zero.
+// GracePeriod returns deletionGracePeriodSeconds, else terminationGracePeriodSeconds, else fallback. It applies no minimum.
 func GracePeriod(pod *v1.Pod, fallback time.Duration) time.Duration {
 	switch {
 	case pod.DeletionGracePeriodSeconds != nil:

@@ -48,7 +48,7 @@ func TestResizeOfAPodChangesItsOpenContainersAndWaitsForItsControlGroup(t *testi
 	if got := b.condition("u", v1.PodResizeInProgress); got != "gen=2" {
 		t.Errorf("the control group is not settled: %s", got)
 	}
-	if whole, ok := b.WholePod(allocated); !ok || whole.Limits.Cpu().Value() != 2 {
+	if whole, ok := b.ActuatedPodResources(allocated); !ok || whole.Limits.Cpu().Value() != 2 {
 		t.Errorf("in effect before it is settled: %v, %v", whole, ok)
 	}
 	if !b.Settled(allocated) || b.Settled(allocated) {
@@ -58,7 +58,7 @@ func TestResizeOfAPodChangesItsOpenContainersAndWaitsForItsControlGroup(t *testi
 	if got := b.condition("u", v1.PodResizeInProgress); got != "none" {
 		t.Errorf("in progress after the end: %s", got)
 	}
-	if whole, _ := b.WholePod(allocated); whole.Limits.Cpu().Value() != 3 || whole.Limits.Memory().Value() != 400<<20 {
+	if whole, _ := b.ActuatedPodResources(allocated); whole.Limits.Cpu().Value() != 3 || whole.Limits.Memory().Value() != 400<<20 {
 		t.Errorf("in effect at the end: %v", whole)
 	}
 	if diff := cmp.Diff([]string{"ResizeStarted", "ResizeCompleted"}, b.reasons()); diff != "" {
@@ -112,7 +112,7 @@ func TestResizeOfAPodThatDoesNotFitWaits(t *testing.T) {
 	b := newBed()
 	b.Add(wholePodOf(1, "1 2 100Mi 200Mi"))
 	got := b.Desire(wholePodOf(2, "9 9 100Mi 200Mi"), never)
-	if wholeOf(got).cpuRequest != 1000 {
+	if podLevelOf(got).cpuRequest != 1000 {
 		t.Errorf("was allocated %v", got.Spec.Resources)
 	}
 	if got := b.condition("u", v1.PodResizePending); got != "Deferred no room gen=2" {
@@ -140,7 +140,7 @@ func TestResizeOfAPodIsRecoveredFromItsStatus(t *testing.T) {
 		pod = told(pod, "1 - - 200Mi")
 		pod.Status.ObservedGeneration = 2
 		pod.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Reason: v1.PodReasonDeferred}}
-		if got := wholeOf(b.Add(pod)); got.cpuRequest != 1000 || got.memoryLimit != 200<<20 || got.memoryRequest != 0 {
+		if got := podLevelOf(b.Add(pod)); got.cpuRequest != 1000 || got.memoryLimit != 200<<20 || got.memoryRequest != 0 {
 			t.Errorf("allocated %+v", got)
 		}
 	})

@@ -13,9 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// terminated is how the container of a record ended. known is what was said of the end of the same instance before: a
-// runtime that lost the exit code in the meantime does not overwrite it, nor does a message get lost with its file.
-func (g *generation) terminated(r *cri.ContainerStatus, known *v1.ContainerStateTerminated) *v1.ContainerStateTerminated {
+// terminated builds the terminated state of an exited instance. known is its previously reported state, if any, which preserves
+// the exit code if the runtime has lost it and the termination message if the file is gone.
+func (g *generator) terminated(r *cri.ContainerStatus, known *v1.ContainerStateTerminated) *v1.ContainerStateTerminated {
 	t := &v1.ContainerStateTerminated{
 		ExitCode:    r.ExitCode,
 		Reason:      r.Reason,
@@ -24,37 +24,36 @@ func (g *generation) terminated(r *cri.ContainerStatus, known *v1.ContainerState
 		FinishedAt:  apiTime(r.FinishedAt),
 		ContainerID: containerID(r),
 	}
-	if known != nil && isGuess(t) && !isGuess(known) {
+	if known != nil && isSynthetic(t) && !isSynthetic(known) {
 		return known.DeepCopy()
 	}
-	var left string
+	var fromContainer string
 	if g.in.TerminationMessage != nil {
-		left = g.in.TerminationMessage(r)
+		fromContainer = g.in.TerminationMessage(r)
 	}
-	t.Message = joinMessages(r.Message, left)
-	// What was told is the whole message already, and is all there is if the file is gone.
-	if known != nil && known.Message != "" && !isGuess(known) && (left == "" || left == known.Message) {
+	t.Message = joinMessages(r.Message, fromContainer)
+	// The previously reported message is already complete, and is the only source once the file is gone.
+	if known != nil && known.Message != "" && !isSynthetic(known) && (fromContainer == "" || fromContainer == known.Message) {
 		t.Message = known.Message
 	}
 	return t
 }
 
-// lastEnd is how the instance before the present one ended. It comes from the second newest record, or from what was
-// known before that record was removed. Of an instance that is known already, so is the end before it: one that gave way to
-// a later end is not told again, for how it was understood may be forgotten. Which is the later one follows from where it is told, and not from
-// the host's clock, which may have been set.
-func (g *generation) lastEnd(st, old *v1.ContainerStatus, second *cri.ContainerStatus) *v1.ContainerStateTerminated {
+// lastTermination returns the container's lastState.terminated, from the second newest instance or, if that was removed, from the
+// previous status. While the current instance is unchanged, a superseded exit is not reported again, because its interpretation
+// may have been lost. Exits are ordered by their position in the status, because the host's clock may have been stepped.
+func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.ContainerStatus) *v1.ContainerStateTerminated {
 	var recorded *v1.ContainerStateTerminated
 	follows := old == nil || old.ContainerID != st.ContainerID
 	if second != nil && second.State == cri.ContainerExited {
-		if known := knownEnd(old, containerID(second)); known != nil || follows {
+		if known := knownTermination(old, containerID(second)); known != nil || follows {
 			recorded = g.terminated(second, known)
 		}
 	}
 	if old == nil {
 		return recorded
 	}
-	var ends []*v1.ContainerStateTerminated // the latest first
+	var ends []*v1.ContainerStateTerminated // newest first
 	if follows && second != nil && (second.RestartCount >= old.RestartCount || containerID(second) == old.ContainerID) {
 		ends = append(ends, recorded)
 	}
@@ -66,15 +65,15 @@ func (g *generation) lastEnd(st, old *v1.ContainerStatus, second *cri.ContainerS
 	}
 	last := latest(append(ends, recorded))
 	if isSame(last, recorded) {
-		last = recorded // which has more to tell
+		last = recorded // the runtime's version has more detail
 	}
 	if last == nil && old.State.Running != nil && follows {
-		last = guess(messageNotFoundDeleted, old.ContainerID)
+		last = syntheticExit(messageNotFoundDeleted, old.ContainerID)
 	}
 	return last.DeepCopy()
 }
 
-// latest returns the first of some ends, any of which may be nil. Our own guess has no time and gives way.
+// latest returns the first state that has a finish time, or else the first non-nil one, so real exits win over synthetic ones.
 func latest(ends []*v1.ContainerStateTerminated) (found *v1.ContainerStateTerminated) {
 	for _, end := range ends {
 		if end != nil && !end.FinishedAt.IsZero() {
@@ -87,8 +86,8 @@ func latest(ends []*v1.ContainerStateTerminated) (found *v1.ContainerStateTermin
 	return found
 }
 
-// knownEnd returns what was said of the end of the given instance, nil if nothing was.
-func knownEnd(old *v1.ContainerStatus, id string) *v1.ContainerStateTerminated {
+// knownTermination returns the previously reported terminated state of the given instance, or nil.
+func knownTermination(old *v1.ContainerStatus, id string) *v1.ContainerStateTerminated {
 	if old == nil {
 		return nil
 	}
@@ -100,12 +99,12 @@ func knownEnd(old *v1.ContainerStatus, id string) *v1.ContainerStateTerminated {
 	return nil
 }
 
-// settle shows a container that waited to start again, and now will not, as what it is: ended.
-func settle(st *v1.ContainerStatus) {
+// cancelRestart reports a container as terminated if it was waiting for a restart that will not happen.
+func cancelRestart(st *v1.ContainerStatus) {
 	if st.State.Waiting == nil {
 		return
 	}
-	if ended := podrules.OwnEnd(st); ended != nil {
+	if ended := podrules.InstanceTermination(st); ended != nil {
 		st.State = v1.ContainerState{Terminated: ended}
 		st.LastTerminationState = v1.ContainerState{}
 	}
@@ -115,20 +114,20 @@ func isSame(a, b *v1.ContainerStateTerminated) bool {
 	return a != nil && b != nil && a.ContainerID != "" && a.ContainerID == b.ContainerID
 }
 
-// guess is the end of a container whose exit code nobody saw.
-func guess(message, id string) *v1.ContainerStateTerminated {
+// syntheticExit returns the terminated state of a container whose exit code was never observed.
+func syntheticExit(message, id string) *v1.ContainerStateTerminated {
 	return &v1.ContainerStateTerminated{
 		Reason: ReasonStatusUnknown, Message: message, ExitCode: exitCodeUnknown, ContainerID: id,
 	}
 }
 
-// isGuess says whether an exit code is not what the process ended with, but what we or the runtime made up for it.
-func isGuess(t *v1.ContainerStateTerminated) bool {
+// isSynthetic reports whether Tombolo or the runtime substituted the exit code because the real one is unknown.
+func isSynthetic(t *v1.ContainerStateTerminated) bool {
 	return t != nil && (t.Reason == ReasonStatusUnknown ||
 		t.Reason == runtimeReasonUnknown && t.ExitCode == runtimeExitCodeUnknown)
 }
 
-// startTime is when a container that has ended began. One that could not be started began at the beginning of time, as with a kubelet.
+// startTime returns an exited container's start time. As in the kubelet, a container that failed to start gets the Unix epoch.
 func startTime(r *cri.ContainerStatus) metav1.Time {
 	if r.StartedAt.IsZero() && !r.FinishedAt.IsZero() {
 		return metav1.Unix(0, 0)
@@ -136,7 +135,7 @@ func startTime(r *cri.ContainerStatus) metav1.Time {
 	return apiTime(r.StartedAt)
 }
 
-// apiTime converts a time to what the API keeps of it: seconds.
+// apiTime truncates a time to seconds, the precision of the API.
 func apiTime(t time.Time) metav1.Time {
 	if t.IsZero() {
 		return metav1.Time{}

@@ -1,0 +1,16 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package podrules
+
+import v1 "k8s.io/api/core/v1"
+
+// HookAnswer is an alias of HookResponseTimeout.
+//
+// Deprecated: Use HookResponseTimeout.
+const HookAnswer = HookResponseTimeout
+
+// OwnEnd calls InstanceTermination.
+//
+// Deprecated: Use InstanceTermination.
+func OwnEnd(st *v1.ContainerStatus) *v1.ContainerStateTerminated { return InstanceTermination(st) }

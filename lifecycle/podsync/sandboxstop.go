@@ -1,0 +1,62 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package podsync
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+)
+
+// The runtime kills a stopping sandbox's containers first and reports the sandbox as ready until it has stopped.
+// sandboxStopTimeout bounds both the wait for that stop and the age of a container exit that may be attributed to it.
+const (
+	sandboxStopTimeout  = 2 * time.Second
+	sandboxPollInterval = 250 * time.Millisecond
+)
+
+// errSandboxStopped means that a container failed to start in a stopping sandbox. It causes no event; the next sync recreates the sandbox.
+var errSandboxStopped = errors.New("the pod sandbox stopped during the sync")
+
+// sandboxStopped reports whether a recently killed container failed to restart because its sandbox is stopping. It waits for the
+// sandbox to stop at most once per sync.
+func (p *pass) sandboxStopped(ctx context.Context, c *v1.Container, why error) bool {
+	ended := newestExited(p.status, c.Name)
+	if errdefs.IsUnavailable(why) || p.sandboxStillReady || ended == nil || ended.SandboxID != p.sandboxID || !ended.WasKilled() ||
+		p.opts.Clock.Since(p.loops.exitTime(p.pod.UID, ended)) > sandboxStopTimeout {
+		return false
+	}
+	timed, cancel := context.WithTimeout(ctx, sandboxStopTimeout)
+	defer cancel()
+	for timed.Err() == nil {
+		status, err := p.opts.Runtime.SandboxStatus(timed, p.sandboxID)
+		if errdefs.IsNotFound(err) || err == nil && status.GetState() != runtimeapi.PodSandboxState_SANDBOX_READY {
+			return true
+		}
+		select {
+		case <-timed.Done():
+		case <-p.opts.Clock.After(sandboxPollInterval):
+		}
+	}
+	p.sandboxStillReady = true
+	return false
+}
+
+// removeUnstarted removes a container that failed to start in a stopped sandbox, so that it does not count as a run.
+func (p *pass) removeUnstarted(ctx context.Context, id string) {
+	status, err := p.opts.Runtime.ContainerStatus(ctx, id)
+	if err == nil {
+		err = p.remove(ctx, &cri.ContainerStatus{ID: id, LogPath: status.GetLogPath()})
+	}
+	if err != nil && !errdefs.IsNotFound(err) {
+		p.log.Warn("Failed to remove unstarted container of a stopped sandbox", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
+			"id", id, "error", err)
+	}
+}
