@@ -18,7 +18,7 @@ type tracker struct {
 type podProgress struct {
 	completed bool
 	// hooks is keyed by the ID of the exited container.
-	hooks map[string]*progress
+	hooks map[string]progress
 }
 
 // progress is the state of one hook. tracker.mu guards it.
@@ -33,19 +33,22 @@ func newTracker() *tracker { return &tracker{pods: map[types.UID]*podProgress{}}
 func (m *tracker) pod(uid types.UID) *podProgress {
 	p := m.pods[uid]
 	if p == nil {
-		p = &podProgress{hooks: map[string]*progress{}}
+		p = &podProgress{hooks: map[string]progress{}}
 		m.pods[uid] = p
 	}
 	return p
 }
 
-// hook returns the hook's entry, creating it if needed. The caller must hold m.mu.
-func (m *tracker) hook(uid types.UID, id string) *progress {
-	p := m.pod(uid)
-	if p.hooks[id] == nil {
-		p.hooks[id] = &progress{}
-	}
-	return p.hooks[id]
+// update calls change under the lock with the hook's entry, creating it if needed. It returns the entry's previous value.
+func (m *tracker) update(uid types.UID, id string, change func(*progress)) (before progress) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	hooks := m.pod(uid).hooks
+	before = hooks[id]
+	after := before
+	change(&after)
+	hooks[id] = after
+	return before
 }
 
 func (m *tracker) complete(uid types.UID) {
@@ -63,37 +66,23 @@ func (m *tracker) completed(uid types.UID) bool {
 
 // markDone marks the hook as finished, with any outcome, and reports whether it was not marked before.
 func (m *tracker) markDone(uid types.UID, id string) (first bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	h := m.hook(uid, id)
-	first = !h.done
-	h.done = true
-	return first
+	return !m.update(uid, id, func(h *progress) { h.done = true }).done
 }
 
 func (m *tracker) isDone(uid types.UID, id string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.hook(uid, id).done
+	return m.pod(uid).hooks[id].done
 }
 
 // announce marks the hook's start event as recorded, and reports whether it was not marked before.
 func (m *tracker) announce(uid types.UID, id string) (first bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	h := m.hook(uid, id)
-	first = !h.announced
-	h.announced = true
-	return first
+	return !m.update(uid, id, func(h *progress) { h.announced = true }).announced
 }
 
 // fail counts a failed attempt to start the hook and returns the total.
 func (m *tracker) fail(uid types.UID, id string) int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	h := m.hook(uid, id)
-	h.failures++
-	return h.failures
+	return m.update(uid, id, func(h *progress) { h.failures++ }).failures + 1
 }
 
 func (m *tracker) forget(uid types.UID) {

@@ -6,6 +6,7 @@ package podsync
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
@@ -71,16 +72,9 @@ func (p *pass) without(killed []ContainerKill) *cri.PodStatus {
 	if len(killed) == 0 {
 		return p.status
 	}
-	dead := map[string]bool{}
-	for _, k := range killed {
-		dead[k.Container.ID] = true
-	}
 	left := *p.status
-	left.Containers = make([]cri.ContainerStatus, 0, len(p.status.Containers))
-	for i := range p.status.Containers {
-		if instance := &p.status.Containers[i]; !dead[instance.ID] {
-			left.Containers = append(left.Containers, *instance)
-		}
-	}
+	left.Containers = slices.DeleteFunc(slices.Clone(left.Containers), func(c cri.ContainerStatus) bool {
+		return slices.ContainsFunc(killed, func(k ContainerKill) bool { return k.Container.ID == c.ID })
+	})
 	return &left
 }

@@ -68,8 +68,8 @@ type Images interface {
 // Volumes sets up pod volumes on the host. All methods are idempotent. Per-volume failures are a *volume.UnmountedError.
 type Volumes interface {
 	podenv.Files
-	// Prepare creates the pod's directories, log directories and volumes. If anew is set, it also sets up existing volumes again.
-	Prepare(ctx context.Context, pod *v1.Pod, anew bool) error
+	// Prepare creates the pod's directories, log directories and volumes. With force, it also sets up existing volumes again.
+	Prepare(ctx context.Context, pod *v1.Pod, force bool) error
 	// Refresh updates the contents of volumes that are already set up.
 	Refresh(ctx context.Context, pod *v1.Pod) error
 	// Mounts returns the mounts of a container, including its termination message file.
@@ -188,12 +188,12 @@ type Syncer struct {
 	opts    Options
 	log     *slog.Logger
 	metrics *metrics
-	reasons *reasonCache
+	reasons *containerMap[waiting] // by container name; kept until the container starts
 	loops   *crashLoop
 	// hooks records whether each postStart hook succeeded. It is a cache: the API status and the host's hook records back it.
-	hooks *containerFlags
+	hooks *containerMap[bool]
 	// interrupted flags containers that were stopped before completion although their pod was not deleted.
-	interrupted  *containerFlags
+	interrupted  *containerMap[bool]
 	cgroups      *cgroupCache
 	startLimiter *startLimiter
 	unstarted    podMap[string] // container IDs; see Unstarted
@@ -202,8 +202,9 @@ type Syncer struct {
 // New returns a Syncer.
 func New(o Options) *Syncer {
 	s := &Syncer{
-		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), reasons: newReasonCache(), loops: newCrashLoop(o.Clock, o.ClockOffset),
-		hooks: newContainerFlags(), interrupted: newContainerFlags(), cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
+		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), loops: newCrashLoop(o.Clock, o.ClockOffset),
+		reasons: newContainerMap[waiting](), hooks: newContainerMap[bool](), interrupted: newContainerMap[bool](),
+		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
 	}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
@@ -213,8 +214,8 @@ func New(o Options) *Syncer {
 
 // WaitingReason returns why the container's last start attempt failed. ok is false if it succeeded or none was made.
 func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message string, ok bool) {
-	w, ok := s.reasons.get(uid, container)
-	return w.reason, w.message, ok
+	w := s.reasons.get(uid, container)
+	return w.reason, w.message, w != waiting{}
 }
 
 // Unstarted returns the ID of a container that a canceled sync created but did not start. It returns "" if there is none, or if

@@ -219,7 +219,8 @@ func restartCount(r *cri.ContainerStatus, old *v1.ContainerStatus) int32 {
 	}
 	before := old.RestartCount
 	ran := old.State.Running != nil || podrules.InstanceTermination(old) != nil
-	counted := isSynthetic(old.State.Terminated) || r.RestartCount == old.RestartCount // a synthetic exit is already counted, even if later corrected
+	// A synthetic exit is already counted, even if the real exit code arrives later.
+	counted := isSynthetic(old.State.Terminated) || r.RestartCount == old.RestartCount
 	if ran && old.ContainerID != "" && old.ContainerID != containerID(r) && !counted {
 		before++
 	}

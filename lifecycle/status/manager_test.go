@@ -418,7 +418,7 @@ func TestImpossibleStatusIsDropped(t *testing.T) {
 		if got, _ := b.Get(pod.UID); got.PodIP != "" || got.ContainerStatuses[0].State.Terminated == nil {
 			t.Errorf("the status was taken: %+v", got)
 		}
-		if got := testutil.ToFloat64(b.Manager.metrics.refused); got != 1 {
+		if got := testutil.ToFloat64(b.Manager.metrics.dropped); got != 1 {
 			t.Errorf("%v refused statuses were counted, want 1", got)
 		}
 	})

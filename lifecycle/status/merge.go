@@ -20,8 +20,8 @@ import (
 func merge(api *v1.PodStatus, ours *v1.PodStatus, couldRun bool, now time.Time) (merged *v1.PodStatus, withheld bool) {
 	merged = api.DeepCopy()
 	ours = ours.DeepCopy()
-	ends := !podrules.Terminal(api.Phase) && podrules.Terminal(ours.Phase)
-	withheld = ends && couldRun
+	becomesTerminal := !podrules.Terminal(api.Phase) && podrules.Terminal(ours.Phase)
+	withheld = becomesTerminal && couldRun
 
 	merged.Conditions = nil
 	for _, c := range api.Conditions {
@@ -33,7 +33,7 @@ func merge(api *v1.PodStatus, ours *v1.PodStatus, couldRun bool, now time.Time) 
 		switch {
 		case isOwned(c.Type):
 			merged.Conditions = append(merged.Conditions, c)
-		case isShared(c.Type) && ends && !withheld:
+		case isShared(c.Type) && becomesTerminal && !withheld:
 			c.LastTransitionTime = metav1.Time{} // the transition happens at this write, not when the condition was set
 			merged.Conditions = replaceCondition(merged.Conditions, c)
 		}

@@ -22,7 +22,7 @@ const (
 type metrics struct {
 	syncDuration prometheus.Histogram
 	apiErrors    *prometheus.CounterVec
-	refused      prometheus.Counter
+	dropped      prometheus.Counter
 	terminated   *prometheus.CounterVec
 }
 
@@ -37,7 +37,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "tombolo_pod_status_api_errors_total",
 			Help: "Cumulative number of failed pod status API calls, by operation (get, patch, delete). NotFound is not counted.",
 		}, []string{"operation"}),
-		refused: prometheus.NewCounter(prometheus.CounterOpts{
+		dropped: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_pod_status_refused_total",
 			Help: "Cumulative number of pod statuses dropped because they revived a terminated container that cannot restart.",
 		}),
@@ -47,7 +47,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}, []string{"container_type", "exit_code", "reason"}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.syncDuration, m.apiErrors, m.refused, m.terminated)
+		reg.MustRegister(m.syncDuration, m.apiErrors, m.dropped, m.terminated)
 	}
 	return m
 }

@@ -82,24 +82,9 @@ func sameCondition(a, b *v1.PodCondition) bool {
 }
 
 // owned returns a shallow copy of the status fields that the node writes, except conditions.
-func owned(s *v1.PodStatus) v1.PodStatus {
-	return v1.PodStatus{
-		ObservedGeneration:         s.ObservedGeneration,
-		Phase:                      s.Phase,
-		Reason:                     s.Reason,
-		Message:                    s.Message,
-		HostIP:                     s.HostIP,
-		HostIPs:                    s.HostIPs,
-		PodIP:                      s.PodIP,
-		PodIPs:                     s.PodIPs,
-		StartTime:                  s.StartTime,
-		QOSClass:                   s.QOSClass,
-		AllocatedResources:         s.AllocatedResources,
-		Resources:                  s.Resources,
-		InitContainerStatuses:      s.InitContainerStatuses,
-		ContainerStatuses:          s.ContainerStatuses,
-		EphemeralContainerStatuses: s.EphemeralContainerStatuses,
-	}
+func owned(s *v1.PodStatus) (out v1.PodStatus) {
+	setOwned(&out, *s)
+	return out
 }
 
 // setOwned overwrites the status fields that the node writes, except conditions.

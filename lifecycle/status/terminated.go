@@ -53,17 +53,17 @@ func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.Con
 	if old == nil {
 		return recorded
 	}
-	var ends []*v1.ContainerStateTerminated // newest first
+	var exits []*v1.ContainerStateTerminated // newest first
 	if follows && second != nil && (second.RestartCount >= old.RestartCount || containerID(second) == old.ContainerID) {
-		ends = append(ends, recorded)
+		exits = append(exits, recorded)
 	}
 	if follows {
-		ends = append(ends, old.State.Terminated)
+		exits = append(exits, old.State.Terminated)
 	}
 	if !isSame(old.LastTerminationState.Terminated, st.State.Terminated) {
-		ends = append(ends, old.LastTerminationState.Terminated)
+		exits = append(exits, old.LastTerminationState.Terminated)
 	}
-	last := latest(append(ends, recorded))
+	last := latest(append(exits, recorded))
 	if isSame(last, recorded) {
 		last = recorded // the runtime's version has more detail
 	}
@@ -74,13 +74,13 @@ func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.Con
 }
 
 // latest returns the first state that has a finish time, or else the first non-nil one, so real exits win over synthetic ones.
-func latest(ends []*v1.ContainerStateTerminated) (found *v1.ContainerStateTerminated) {
-	for _, end := range ends {
-		if end != nil && !end.FinishedAt.IsZero() {
-			return end
+func latest(exits []*v1.ContainerStateTerminated) (found *v1.ContainerStateTerminated) {
+	for _, exit := range exits {
+		if exit != nil && !exit.FinishedAt.IsZero() {
+			return exit
 		}
 		if found == nil {
-			found = end
+			found = exit
 		}
 	}
 	return found

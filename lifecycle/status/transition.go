@@ -34,7 +34,7 @@ func (m *Manager) dropInvalid(pod *v1.Pod, last, next *v1.PodStatus) bool {
 	if !again {
 		m.invalidSince[pod.UID] = m.clock.Now()
 	}
-	m.metrics.refused.Inc()
+	m.metrics.dropped.Inc()
 	log.Error("Dropped pod status with an invalid container state transition")
 	return true
 }
