@@ -11,35 +11,35 @@ import (
 	"strings"
 )
 
-// others are the bits of a mode that are neither the owner's nor the group's. A group is given a key on purpose, as by fsGroup in a pod.
-const others fs.FileMode = 0o007
+// otherBits are the permission bits for other users. Group access is not reported because it is deliberate, as with fsGroup.
+const otherBits fs.FileMode = 0o007
 
-// Exposure is a file or directory of keys that everybody on the machine may use.
+// Exposure is a key file or key directory that every local user can access.
 type Exposure struct{ What, Remedy string }
 
-// String says what it is and what to do.
+// String returns the problem and its remedy.
 func (e Exposure) String() string { return e.What + ": " + e.Remedy }
 
-// Exposed finds out which of those files and directories everybody may read or write. Those that are not there, and empty paths, are none.
+// Exposed returns the paths that other users can access. It skips empty and missing paths, and files in Secret volumes.
 func Exposed(paths ...string) (found []Exposure) {
 	for _, path := range paths {
 		info, err := os.Stat(path)
-		if err != nil || info.Mode()&others == 0 || isVolumeOfPod(path) {
+		if err != nil || info.Mode()&otherBits == 0 || inSecretVolume(path) {
 			continue
 		}
 		found = append(found, Exposure{
-			What:   fmt.Sprintf("everybody on this machine may use the keys in %s (mode %04o)", path, info.Mode().Perm()),
+			What:   fmt.Sprintf("the keys in %s are accessible to all users of this machine (mode %04o)", path, info.Mode().Perm()),
 			Remedy: "chmod o-rwx " + path,
 		})
 	}
 	return found
 }
 
-// KeysIn are the files of keys in a directory such as that of a Store.
+// KeysIn returns the paths of the *.key files in dir.
 func KeysIn(dir string) (paths []string) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil // who reads the keys will say so
+		return nil // loading the keys reports the error
 	}
 	for _, entry := range entries {
 		if filepath.Ext(entry.Name()) == keySuffix {
@@ -49,13 +49,13 @@ func KeysIn(dir string) (paths []string) {
 	return paths
 }
 
-// isVolumeOfPod says whether a file comes from a Secret. The kubelet gives it mode 0644 unless it is told otherwise, in a volume that only
-// the pod has, and leads there by a link to a directory whose name begins with two dots.
-func isVolumeOfPod(path string) bool {
+// inSecretVolume reports whether path is in a Secret volume, whose files are private to the pod despite their default mode of 0644.
+// The kubelet projects such files through a symlink to a directory whose name starts with "..".
+func inSecretVolume(path string) bool {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
 		return false
 	}
-	behind, err := filepath.EvalSymlinks(absolute)
-	return err == nil && strings.Contains(behind, "/..")
+	resolved, err := filepath.EvalSymlinks(absolute)
+	return err == nil && strings.Contains(resolved, "/..")
 }

@@ -29,9 +29,9 @@ var (
 	testLife = Lifetime{From: testTime, Validity: 24 * time.Hour}
 )
 
-func newTestAuthority(t *testing.T) *Authority {
+func newTestAuthority(t *testing.T) *CA {
 	t.Helper()
-	a, err := NewAuthority("test", Lifetime{From: testTime, Validity: 240 * time.Hour})
+	a, err := NewCA("test", Lifetime{From: testTime, Validity: 240 * time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func parse(t *testing.T, certPEM []byte) *x509.Certificate {
 	return cert
 }
 
-func verify(a *Authority, cert *x509.Certificate, usage x509.ExtKeyUsage, name string) error {
+func verify(a *CA, cert *x509.Certificate, usage x509.ExtKeyUsage, name string) error {
 	roots := x509.NewCertPool()
 	roots.AddCert(a.cert)
 	_, err := cert.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{usage}, DNSName: name, CurrentTime: testTime})
@@ -119,7 +119,7 @@ func TestIssuedCertificateCannotSignOthers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ParseAuthority(pair.CertificatePEM, pair.KeyPEM); !errdefs.IsInvalidArgument(err) {
+	if _, err := ParseCA(pair.CertificatePEM, pair.KeyPEM); !errdefs.IsInvalidArgument(err) {
 		t.Errorf("a node's certificate is taken for an authority: %v", err)
 	}
 }
@@ -138,14 +138,14 @@ func TestBadRequestsAreRefusedByName(t *testing.T) {
 		"longer than its authority": {func() error {
 			_, err := a.IssueNode("n", Lifetime{From: testTime, Validity: 1000 * time.Hour})
 			return err
-		}, "longer than its authority"},
-		"authority without a name": {func() error { _, err := NewAuthority("", testLife); return err }, "name of the authority"},
+		}, "after its CA"},
+		"authority without a name": {func() error { _, err := NewCA("", testLife); return err }, "CA name is empty"},
 		"key of another authority": {func() error {
-			_, err := ParseAuthority(a.Pair().CertificatePEM, other.Pair().KeyPEM)
+			_, err := ParseCA(a.Pair().CertificatePEM, other.Pair().KeyPEM)
 			return err
-		}, "does not belong"},
-		"certificate is not PEM": {func() error { _, err := ParseAuthority([]byte("x"), a.Pair().KeyPEM); return err }, "no PEM block"},
-		"key is not PEM":         {func() error { _, err := ParseAuthority(a.Pair().CertificatePEM, []byte("x")); return err }, "no PEM block"},
+		}, "does not match"},
+		"certificate is not PEM": {func() error { _, err := ParseCA([]byte("x"), a.Pair().KeyPEM); return err }, "no PEM block"},
+		"key is not PEM":         {func() error { _, err := ParseCA(a.Pair().CertificatePEM, []byte("x")); return err }, "no PEM block"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := test.do()
@@ -259,14 +259,14 @@ func TestIssuingWithoutAnAuthorityIsNotFound(t *testing.T) {
 }
 
 func FuzzParseAuthority(f *testing.F) {
-	a, err := NewAuthority("test", testLife)
+	a, err := NewCA("test", testLife)
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(a.Pair().CertificatePEM, a.Pair().KeyPEM)
 	f.Add([]byte("-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n"), []byte{})
 	f.Fuzz(func(t *testing.T, certPEM, keyPEM []byte) {
-		a, err := ParseAuthority(certPEM, keyPEM)
+		a, err := ParseCA(certPEM, keyPEM)
 		if (a == nil) == (err == nil) {
 			t.Errorf("authority %v with error %v", a, err)
 		}
@@ -307,7 +307,7 @@ func TestKeyThatWouldTakeLongToCheckIsRefusedByItsKind(t *testing.T) {
 	}
 	der[len(der)-1]++ // the signature is wrong as well, which nobody is to find out
 	_, err = ParseRequest(pem.EncodeToMemory(&pem.Block{Type: pemRequest, Bytes: der}))
-	if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "not an ECDSA P-256 one") {
+	if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "not an ECDSA P-256 key") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -15,10 +15,10 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// maxFileBytes is more than all public authorities together take.
+// maxFileBytes is larger than a bundle of all public CAs.
 const maxFileBytes = 4 << 20
 
-// NamedFile is a file and what errors call it, such as the flag that names it.
+// NamedFile is a file path and the name that errors use for it, such as its flag.
 type NamedFile struct{ Name, Path string }
 
 func (f NamedFile) read() ([]byte, error) {
@@ -29,8 +29,8 @@ func (f NamedFile) read() ([]byte, error) {
 	return data, nil
 }
 
-// ReadPair reads a certificate and its key. An error has a line for each file that cannot be read, and is InvalidArgument if the two are no
-// pair.
+// ReadPair reads a certificate and its key. The error has one line per unreadable file, or is InvalidArgument if the files are not
+// a valid key pair.
 func ReadPair(certificate, key NamedFile) (tls.Certificate, error) {
 	certificatePEM, err := certificate.read()
 	keyPEM, keyErr := key.read()
@@ -44,21 +44,21 @@ func ReadPair(certificate, key NamedFile) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// ReadAuthorities reads the certificates that those of others must come from. Without one of an authority there is an error, which is
-// InvalidArgument and ends with the remedy: with the certificate of a host or a node in its place, nobody but that one would be believed.
+// ReadAuthorities reads the CA bundle that verifies peers. A bundle without a CA certificate is an InvalidArgument error that
+// includes remedy, because a leaf certificate used as a root would trust only that one peer.
 func ReadAuthorities(file NamedFile, remedy string) (*x509.CertPool, error) {
 	data, err := file.read()
 	if err != nil {
 		return nil, err
 	}
-	pool, err := parseAuthorities(data)
+	pool, err := parseCABundle(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w: %s: %w", file.Name, file.Path, err, remedy, errdefs.ErrInvalidArgument)
 	}
 	return pool, nil
 }
 
-// ReadFile reads a file of certificates or keys. An error names it.
+// ReadFile reads a certificate or key file of bounded size. Errors include the path.
 func ReadFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -67,21 +67,21 @@ func ReadFile(path string) ([]byte, error) {
 	defer file.Close()
 	data, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
 	if err == nil && len(data) > maxFileBytes {
-		err = fmt.Errorf("%s is larger than %d bytes: it has no certificates or keys", path, maxFileBytes)
+		err = fmt.Errorf("%s is larger than %d bytes, too large for a certificate or key file", path, maxFileBytes)
 	}
 	return data, err
 }
 
-func parseAuthorities(data []byte) (*x509.CertPool, error) {
+func parseCABundle(data []byte) (*x509.CertPool, error) {
 	pool, authorities, other := x509.NewCertPool(), 0, ""
-	var damaged error
+	var parseErr error
 	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != pemCertificate {
 			continue
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			damaged = err // of many authorities, one may be such that this program does not read it
+			parseErr = err // a bundle may contain a CA that crypto/x509 cannot parse
 			continue
 		}
 		pool.AddCert(cert)
@@ -95,15 +95,15 @@ func parseAuthorities(data []byte) (*x509.CertPool, error) {
 	case authorities > 0:
 		return pool, nil
 	case other != "":
-		return nil, fmt.Errorf("it has the certificate of %q and none of an authority", other)
-	case damaged != nil:
-		return nil, fmt.Errorf("the certificate in it is damaged: %w", damaged)
+		return nil, fmt.Errorf("the file contains the certificate %q but no CA certificate", other)
+	case parseErr != nil:
+		return nil, fmt.Errorf("the file contains a malformed certificate: %w", parseErr)
 	default:
-		return nil, errors.New("there is no certificate in it")
+		return nil, errors.New("the file contains no certificate")
 	}
 }
 
-// IsAuthority says whether a certificate may be the issuer of others. Before version 3 none says so.
+// IsAuthority reports whether cert can act as a CA. Certificates before X.509 v3 have no basic constraints and always can.
 func IsAuthority(cert *x509.Certificate) bool {
 	return cert.Version < 3 || cert.BasicConstraintsValid && cert.IsCA
 }

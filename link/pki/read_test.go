@@ -16,7 +16,7 @@ import (
 
 func TestAuthoritiesAreReadAndWhatIsNoneIsRefusedWithTheRemedy(t *testing.T) {
 	life := Lifetime{From: time.Now(), Validity: time.Hour}
-	authority, err := NewAuthority("test", life)
+	authority, err := NewCA("test", life)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,10 +34,10 @@ func TestAuthoritiesAreReadAndWhatIsNoneIsRefusedWithTheRemedy(t *testing.T) {
 		"with a chain":         {slices.Concat(host.CertificatePEM, ca), ""},
 		"beside a damaged one": {slices.Concat([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), ca), ""},
 		"with its key":         {slices.Concat(authority.Pair().KeyPEM, ca), ""},
-		"certificate of host":  {host.CertificatePEM, "it has the certificate of \"CN=edge-1,O=tombolo:hosts\" and none of an authority: give another"},
-		"key":                  {host.KeyPEM, "there is no certificate in it: give another"},
-		"empty":                {nil, "there is no certificate in it: give another"},
-		"damaged":              {[]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), "the certificate in it is damaged"},
+		"certificate of host":  {host.CertificatePEM, "the file contains the certificate \"CN=edge-1,O=tombolo:hosts\" but no CA certificate: give another"},
+		"key":                  {host.KeyPEM, "the file contains no certificate: give another"},
+		"empty":                {nil, "the file contains no certificate: give another"},
+		"damaged":              {[]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), "the file contains a malformed certificate"},
 		"endless":              {make([]byte, maxFileBytes+1), "is larger than"},
 	} {
 		if err := os.WriteFile(path, tc.data, 0o600); err != nil {

@@ -4,6 +4,7 @@
 package pki
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,166 +15,162 @@ import (
 
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/atomicfile"
 )
 
-// Names of the authority's files in a store.
+// File names in a Store.
 const (
-	authorityCertFile = "ca.crt"
-	authorityKeyFile  = "ca" + keySuffix
+	caCertFile      = "ca.crt"
+	caKeyFile       = "ca" + keySuffix
+	keySuffix       = ".key"
+	nodePrefix      = "node-"
+	temporaryPrefix = ".tmp-"
 )
 
-// keySuffix ends the names of files of keys.
-const keySuffix = ".key"
+// ErrDamaged means that the CA's files exist but are invalid.
+var ErrDamaged = errors.New("damaged CA")
 
-// temporaryPrefix begins the names of files that are being written.
-const temporaryPrefix = ".tmp-"
-
-// nodePrefix begins the names of a node's files.
-const nodePrefix = "node-"
-
-// ErrDamaged is that the files of an authority are there and cannot be used.
-var ErrDamaged = errors.New("damaged authority")
-
-// Files are where a certificate and its key were written.
+// Files holds the paths of a certificate and its key.
 type Files struct {
 	CertFile string
 	KeyFile  string
 }
 
-// Store keeps an authority and what it issued as files of one directory: ca.crt, ca.key and, for each host and node,
-// host-NAME.crt, host-NAME.key, node-NAME.crt, node-NAME.key. The directory is made with mode 0700 and every file has
-// mode 0600.
+// Store keeps a CA and the certificates it issued in one directory: ca.crt, ca.key, host-NAME.crt, host-NAME.key, node-NAME.crt
+// and node-NAME.key. It creates the directory with mode 0700 and the files with mode 0600.
 type Store struct {
 	dir       string
 	overwrite bool
 }
 
-// NewStore returns the store in dir, which need not exist yet. With overwrite, files that exist are replaced; else that is
-// refused as AlreadyExists.
+// NewStore returns the store in dir, which need not exist yet. Unless overwrite is set, replacing a file fails with AlreadyExists.
 func NewStore(dir string, overwrite bool) *Store {
 	return &Store{dir: dir, overwrite: overwrite}
 }
 
-// Init makes a new authority in the store.
+// Init creates a new CA in the store.
 func (s *Store) Init(name string, life Lifetime) (*Files, error) {
-	authority, err := NewAuthority(name, life)
+	ca, err := NewCA(name, life)
 	if err != nil {
 		return nil, err
 	}
-	return s.write(&Files{CertFile: s.AuthorityFile(), KeyFile: filepath.Join(s.dir, authorityKeyFile)}, authority.Pair())
+	return s.write(&Files{CertFile: s.AuthorityFile(), KeyFile: filepath.Join(s.dir, caKeyFile)}, ca.Pair())
 }
 
-// IssueHost makes the certificate of a host in the store.
+// IssueHost issues a host certificate and writes it to the store.
 func (s *Store) IssueHost(name string, addresses []string, life Lifetime) (*Files, error) {
-	return s.issue("host-", name, func(a *Authority) (*Pair, error) { return a.IssueHost(name, addresses, life) })
+	return s.issue("host-", name, func(a *CA) (*Pair, error) { return a.IssueHost(name, addresses, life) })
 }
 
-// IssueNode makes the certificate of a node in the store.
+// IssueNode issues a node certificate and writes it to the store.
 func (s *Store) IssueNode(name string, life Lifetime) (*Files, error) {
-	return s.issue(nodePrefix, name, func(a *Authority) (*Pair, error) { return a.IssueNode(name, life) })
+	return s.issue(nodePrefix, name, func(a *CA) (*Pair, error) { return a.IssueNode(name, life) })
 }
 
-// NodeFiles are the files of a node in the store, whether or not they were made.
+// NodeFiles returns the paths of a node's certificate and key, which need not exist.
 func (s *Store) NodeFiles(name string) *Files { return s.files(nodePrefix + name) }
 
 func (s *Store) files(base string) *Files {
 	return &Files{CertFile: filepath.Join(s.dir, base+".crt"), KeyFile: filepath.Join(s.dir, base+keySuffix)}
 }
 
-// AuthorityFile is the path of the authority's certificate, which every host and node needs a copy of.
-func (s *Store) AuthorityFile() string { return filepath.Join(s.dir, authorityCertFile) }
+// AuthorityFile returns the path of the CA certificate. Every host and node needs a copy of it.
+func (s *Store) AuthorityFile() string { return filepath.Join(s.dir, caCertFile) }
 
-func (s *Store) issue(prefix, name string, sign func(*Authority) (*Pair, error)) (*Files, error) {
-	authority, err := s.Authority()
+func (s *Store) issue(prefix, name string, sign func(*CA) (*Pair, error)) (*Files, error) {
+	ca, err := s.Authority()
 	if err != nil {
 		return nil, err
 	}
-	pair, err := sign(authority)
+	pair, err := sign(ca)
 	if err != nil {
 		return nil, err
 	}
 	return s.write(s.files(prefix+name), *pair)
 }
 
-// Authority reads the authority of the store. NotFound if there is none yet.
-func (s *Store) Authority() (*Authority, error) {
+// Authority loads the store's CA. It returns NotFound if the store has none.
+func (s *Store) Authority() (*CA, error) {
 	certPEM, err := ReadFile(s.AuthorityFile())
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no authority in %s yet: %w", s.dir, errdefs.ErrNotFound)
+		return nil, fmt.Errorf("no CA found in %s: %w", s.dir, errdefs.ErrNotFound)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the authority's certificate: %w", err)
+		return nil, fmt.Errorf("reading the CA certificate: %w", err)
 	}
-	keyPEM, err := ReadFile(filepath.Join(s.dir, authorityKeyFile))
+	keyPEM, err := ReadFile(filepath.Join(s.dir, caKeyFile))
 	if err != nil {
-		return nil, fmt.Errorf("reading the authority's key: %w", err)
+		return nil, fmt.Errorf("reading the CA key: %w", err)
 	}
-	authority, err := ParseAuthority(certPEM, keyPEM)
+	ca, err := ParseCA(certPEM, keyPEM)
 	if err != nil {
 		return nil, fmt.Errorf("%w in %s: %w", ErrDamaged, s.dir, err)
 	}
-	return authority, nil
+	return ca, nil
 }
 
-// write puts a pair into the store. Nothing is replaced before both files are written.
+// write stores a key pair, unless that would replace a file without s.overwrite.
 func (s *Store) write(files *Files, pair Pair) (*Files, error) {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
-		return nil, fmt.Errorf("making directory %s: %w", s.dir, err)
+		return nil, fmt.Errorf("creating directory %s: %w", s.dir, err)
 	}
-	unlock, err := lockDirectory(s.dir)
-	if err != nil {
-		return nil, err
-	}
-	defer unlock()
-	if !s.overwrite {
+	err := withLockedDir(s.dir, func(root *os.Root) error {
 		for _, path := range []string{files.CertFile, files.KeyFile} {
-			if _, err := os.Lstat(path); err == nil {
-				return nil, fmt.Errorf("%s is there already: %w", path, errdefs.ErrAlreadyExists)
+			if _, err := os.Lstat(path); err == nil && !s.overwrite {
+				return fmt.Errorf("refusing to overwrite %s: %w", path, errdefs.ErrAlreadyExists)
 			}
 		}
-	}
-	key, err := prepareFile(files.KeyFile, pair.KeyPEM)
+		return writePair(root, files, pair)
+	})
 	if err != nil {
 		return nil, err
 	}
-	cert, err := prepareFile(files.CertFile, pair.CertificatePEM)
-	if err != nil {
-		return nil, errors.Join(err, os.Remove(key))
-	}
-	// The key comes last: a former one cannot be had again.
-	if err := os.Rename(cert, files.CertFile); err != nil {
-		return nil, errors.Join(fmt.Errorf("writing %s: %w", files.CertFile, err), os.Remove(cert), os.Remove(key))
-	}
-	if err := os.Rename(key, files.KeyFile); err != nil {
-		return nil, errors.Join(fmt.Errorf("writing %s: %w", files.KeyFile, err), os.Remove(key))
-	}
-	return files, syncDirectory(s.dir)
+	return files, nil
 }
 
-// WriteFile replaces a file in one step, which has happened for good when it returns. Its mode is 0600. Its owner is the former one's:
-// what root replaces stays with the process that it belongs to.
+// writePair stages both files before it replaces either. It replaces the key last, because the old key cannot be recovered.
+func writePair(root *os.Root, files *Files, pair Pair) error {
+	key, cert := temporaryName(), temporaryName()
+	if err := atomicfile.Stage(root, key, pair.KeyPEM, 0o600); err != nil {
+		return fmt.Errorf("writing %s: %w", files.KeyFile, err)
+	}
+	if err := atomicfile.Stage(root, cert, pair.CertificatePEM, 0o600); err != nil {
+		return errors.Join(fmt.Errorf("writing %s: %w", files.CertFile, err), root.Remove(key))
+	}
+	// Commit would sync the directory between the two renames, prolonging the time in which certificate and key do not match.
+	if err := root.Rename(cert, filepath.Base(files.CertFile)); err != nil {
+		return errors.Join(fmt.Errorf("writing %s: %w", files.CertFile, err), root.Remove(cert), root.Remove(key))
+	}
+	if err := atomicfile.Commit(root, filepath.Base(files.KeyFile), key); err != nil {
+		return fmt.Errorf("writing %s: %w", files.KeyFile, err)
+	}
+	return nil
+}
+
+// WriteFile replaces a file atomically and durably, with mode 0600. It preserves the owner, so that an unprivileged process can
+// still read its file after root has replaced it.
 func WriteFile(path string, data []byte) error {
-	unlock, err := lockDirectory(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	tmp, err := prepareFile(path, data)
-	if err != nil {
-		return err
-	}
-	if err = keepOwner(tmp, path); err == nil {
-		err = os.Rename(tmp, path)
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("writing %s: %w", path, err), os.Remove(tmp))
-	}
-	return syncDirectory(filepath.Dir(path))
+	return withLockedDir(filepath.Dir(path), func(root *os.Root) error {
+		temp := temporaryName()
+		if err := atomicfile.Stage(root, temp, data, 0o600); err != nil {
+			return fmt.Errorf("writing %s: %w", path, err)
+		}
+		if err := copyOwner(root, temp, path); err != nil {
+			return errors.Join(fmt.Errorf("writing %s: %w", path, err), root.Remove(temp))
+		}
+		if err := atomicfile.Commit(root, filepath.Base(path), temp); err != nil {
+			return fmt.Errorf("writing %s: %w", path, err)
+		}
+		return nil
+	})
 }
 
-// keepOwner gives a file the owner of the one that it is to replace, if there is one.
-func keepOwner(name, former string) error {
-	info, err := os.Stat(former)
+func temporaryName() string { return temporaryPrefix + rand.Text() }
+
+// copyOwner sets the owner of temp to the owner of the file at path, if that file exists.
+func copyOwner(root *os.Root, temp, path string) error {
+	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -184,41 +181,31 @@ func keepOwner(name, former string) error {
 	if !ok || int(owner.Uid) == os.Geteuid() {
 		return nil
 	}
-	return os.Chown(name, int(owner.Uid), int(owner.Gid))
+	return root.Chown(temp, int(owner.Uid), int(owner.Gid))
 }
 
-// syncDirectory makes what was renamed in a directory last.
-func syncDirectory(path string) error {
-	dir, err := os.Open(path)
+// withLockedDir calls do with the directory locked, after removing temporary files of killed writers, which may contain keys.
+func withLockedDir(path string, do func(*os.Root) error) error {
+	root, err := os.OpenRoot(path)
 	if err != nil {
-		return fmt.Errorf("making directory %s last: %w", path, err)
+		return fmt.Errorf("locking directory %s: %w", path, err)
+	}
+	defer root.Close()
+	dir, err := root.Open(".")
+	if err != nil {
+		return fmt.Errorf("locking directory %s: %w", path, err)
 	}
 	defer dir.Close()
-	if err := dir.Sync(); err != nil {
-		return fmt.Errorf("making directory %s last: %w", path, err)
+	// Some network filesystems cannot lock directories. There, a temporary file may belong to an active writer and must be kept.
+	if flock(dir) {
+		if err := removeTemporary(root, dir); err != nil {
+			return fmt.Errorf("removing stale temporary files in %s: %w", path, err)
+		}
 	}
-	return nil
+	return do(root)
 }
 
-// lockDirectory waits until nobody else writes to a directory, and removes what a process that was killed left half done there: it may be
-// a key.
-func lockDirectory(path string) (unlock func(), err error) {
-	dir, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("locking directory %s: %w", path, err)
-	}
-	unlock = func() { _ = dir.Close() }
-	if !flock(dir) {
-		return unlock, nil // some network file systems lock no directories: there it has to stay, for it may be that of somebody at work
-	}
-	if err := removeTemporary(dir); err != nil {
-		unlock()
-		return nil, fmt.Errorf("removing what was left half done: %w", err)
-	}
-	return unlock, nil
-}
-
-// flock says whether a file could be locked, once nobody else has the lock. It ends with the file.
+// flock waits for an exclusive lock on file and reports whether it was acquired. Closing the file releases the lock.
 func flock(file *os.File) bool {
 	for {
 		if err := unix.Flock(int(file.Fd()), unix.LOCK_EX); !errors.Is(err, unix.EINTR) {
@@ -227,31 +214,15 @@ func flock(file *os.File) bool {
 	}
 }
 
-func removeTemporary(dir *os.File) error {
+func removeTemporary(root *os.Root, dir *os.File) error {
 	names, err := dir.Readdirnames(-1)
 	if err != nil {
 		return err
 	}
 	for _, name := range names {
 		if strings.HasPrefix(name, temporaryPrefix) {
-			err = errors.Join(err, os.Remove(filepath.Join(dir.Name(), name)))
+			err = errors.Join(err, root.Remove(name))
 		}
 	}
 	return err
-}
-
-// prepareFile writes what is to become a file in one step, and returns its name until then. CreateTemp makes it with mode 0600.
-func prepareFile(path string, data []byte) (name string, err error) {
-	tmp, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix+"*")
-	if err != nil {
-		return "", fmt.Errorf("writing %s: %w", path, err)
-	}
-	_, err = tmp.Write(data)
-	if err == nil {
-		err = tmp.Sync()
-	}
-	if err = errors.Join(err, tmp.Close()); err != nil {
-		return "", errors.Join(fmt.Errorf("writing %s: %w", path, err), os.Remove(tmp.Name()))
-	}
-	return tmp.Name(), nil
 }

@@ -19,13 +19,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Organizations say in a certificate's subject what its holder is.
+// The subject organization of a certificate identifies its holder as a host or a node.
 const (
 	OrganizationHost = "tombolo:hosts"
 	OrganizationNode = "tombolo:nodes"
 )
 
-// backdating is how far before its making a certificate begins, so that it is valid on machines whose clock is behind.
+// backdating moves NotBefore into the past, so that a new certificate is valid on machines whose clock is behind.
 const backdating = 5 * time.Minute
 
 const (
@@ -33,37 +33,37 @@ const (
 	pemPrivateKey  = "PRIVATE KEY"
 )
 
-// Pair is a certificate and its key, both in PEM.
+// Pair is a PEM-encoded certificate and its private key.
 type Pair struct {
 	CertificatePEM []byte
 	KeyPEM         []byte
 	NotAfter       time.Time
 }
 
-// Authority signs certificates. It is immutable.
-type Authority struct {
+// CA is an immutable certificate authority.
+type CA struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 	pair Pair
 }
 
-// Lifetime is when a certificate is made and how long it is valid from then.
+// Lifetime is a certificate's issue time and validity period.
 type Lifetime struct {
 	From     time.Time
 	Validity time.Duration
 }
 
-// NewAuthority makes a self-signed authority with a fresh key. The name is for people who look at the certificate.
-func NewAuthority(name string, life Lifetime) (*Authority, error) {
+// NewCA creates a self-signed CA with a new key. The name becomes the common name and is informational only.
+func NewCA(name string, life Lifetime) (*CA, error) {
 	if name == "" {
-		return nil, fmt.Errorf("the name of the authority is empty: %w", errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("the CA name is empty: %w", errdefs.ErrInvalidArgument)
 	}
 	template, err := newTemplate(pkix.Name{CommonName: name}, life)
 	if err != nil {
 		return nil, err
 	}
 	template.IsCA = true
-	template.MaxPathLenZero = true // signs hosts and nodes, never another authority
+	template.MaxPathLenZero = true // no intermediate CAs
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
 	key, err := newKey()
 	if err != nil {
@@ -73,38 +73,38 @@ func NewAuthority(name string, life Lifetime) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Authority{cert: cert, key: key, pair: *pair}, nil
+	return &CA{cert: cert, key: key, pair: *pair}, nil
 }
 
-// ParseAuthority reads an authority back from its PEM form.
-func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
+// ParseCA parses a CA from its PEM-encoded certificate and key.
+func ParseCA(certPEM, keyPEM []byte) (*CA, error) {
 	block, _ := pem.Decode(certPEM)
 	if block == nil || block.Type != pemCertificate {
-		return nil, fmt.Errorf("no PEM block %q in the authority's certificate: %w", pemCertificate, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("no PEM block %q in the CA certificate: %w", pemCertificate, errdefs.ErrInvalidArgument)
 	}
 	cert, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
-		return nil, fmt.Errorf("parsing the authority's certificate: %w: %w", err, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("parsing the CA certificate: %w: %w", err, errdefs.ErrInvalidArgument)
 	}
 	if !cert.IsCA {
-		return nil, fmt.Errorf("the certificate of %q is not that of an authority: %w", cert.Subject.CommonName, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("certificate %q is not a CA certificate: %w", cert.Subject.CommonName, errdefs.ErrInvalidArgument)
 	}
 	key, err := parseKey(keyPEM)
 	if err != nil {
-		return nil, fmt.Errorf("the authority's key: %w", err)
+		return nil, fmt.Errorf("loading the CA key: %w", err)
 	}
 	if !key.PublicKey.Equal(cert.PublicKey) {
-		return nil, fmt.Errorf("the authority's key does not belong to its certificate: %w", errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("the CA key does not match the CA certificate: %w", errdefs.ErrInvalidArgument)
 	}
-	return &Authority{cert: cert, key: key, pair: Pair{CertificatePEM: certPEM, KeyPEM: keyPEM, NotAfter: cert.NotAfter}}, nil
+	return &CA{cert: cert, key: key, pair: Pair{CertificatePEM: certPEM, KeyPEM: keyPEM, NotAfter: cert.NotAfter}}, nil
 }
 
-// Pair returns the authority's own certificate and key. The bytes are shared and must not be changed.
-func (a *Authority) Pair() Pair { return a.pair }
+// Pair returns the CA's certificate and key. The caller must not modify the bytes.
+func (a *CA) Pair() Pair { return a.pair }
 
-// IssueHost makes the certificate of a host. It is good for serving only, under the host's name and at the given DNS
-// names and IP addresses.
-func (a *Authority) IssueHost(name string, addresses []string, life Lifetime) (*Pair, error) {
+// IssueHost issues a host certificate, valid for server authentication only. Its SANs are name and the given DNS names and IP
+// addresses.
+func (a *CA) IssueHost(name string, addresses []string, life Lifetime) (*Pair, error) {
 	template, err := hostTemplate(name, addresses, life)
 	if err != nil {
 		return nil, err
@@ -124,7 +124,7 @@ func hostTemplate(name string, addresses []string, life Lifetime) (*x509.Certifi
 			continue
 		}
 		if problems := validation.IsDNS1123Subdomain(address); len(problems) > 0 {
-			return nil, fmt.Errorf("address %q is neither an IP address nor a DNS name (no port belongs here): %w", address, errdefs.ErrInvalidArgument)
+			return nil, fmt.Errorf("address %q must be an IP address or a DNS name, without a port: %w", address, errdefs.ErrInvalidArgument)
 		}
 		if address != name {
 			dnsNames = append(dnsNames, address)
@@ -141,8 +141,8 @@ func hostTemplate(name string, addresses []string, life Lifetime) (*x509.Certifi
 	return template, nil
 }
 
-// IssueNode makes the certificate of a node, good for calling hosts only.
-func (a *Authority) IssueNode(name string, life Lifetime) (*Pair, error) {
+// IssueNode issues a node certificate, valid for client authentication only.
+func (a *CA) IssueNode(name string, life Lifetime) (*Pair, error) {
 	if err := checkName("node", name); err != nil {
 		return nil, err
 	}
@@ -155,17 +155,17 @@ func (a *Authority) IssueNode(name string, life Lifetime) (*Pair, error) {
 	return a.issue(template)
 }
 
-// outlives refuses what would be valid for longer than the authority.
-func (a *Authority) outlives(template *x509.Certificate) error {
+// checkExpiry rejects a certificate that would expire after the CA.
+func (a *CA) checkExpiry(template *x509.Certificate) error {
 	if template.NotAfter.After(a.cert.NotAfter) {
-		return fmt.Errorf("the certificate would be valid until %s, longer than its authority (%s); choose a shorter validity: %w",
+		return fmt.Errorf("the certificate would expire at %s, after its CA (%s); choose a shorter validity: %w",
 			template.NotAfter.Format(time.RFC3339), a.cert.NotAfter.Format(time.RFC3339), errdefs.ErrInvalidArgument)
 	}
 	return nil
 }
 
-func (a *Authority) issue(template *x509.Certificate) (*Pair, error) {
-	if err := a.outlives(template); err != nil {
+func (a *CA) issue(template *x509.Certificate) (*Pair, error) {
+	if err := a.checkExpiry(template); err != nil {
 		return nil, err
 	}
 	key, err := newKey()
@@ -176,7 +176,7 @@ func (a *Authority) issue(template *x509.Certificate) (*Pair, error) {
 	return pair, err
 }
 
-// sign makes a certificate from the template for key, signed by the parent's key.
+// sign creates a certificate for key, signed by parentKey, and also returns the certificate and key as a Pair.
 func sign(template, parent *x509.Certificate, key, parentKey *ecdsa.PrivateKey) (*x509.Certificate, *Pair, error) {
 	cert, err := create(template, parent, &key.PublicKey, parentKey)
 	if err != nil {
@@ -193,7 +193,6 @@ func sign(template, parent *x509.Certificate, key, parentKey *ecdsa.PrivateKey) 
 	}, nil
 }
 
-// create does the same without knowing the private key.
 func create(template, parent *x509.Certificate, key *ecdsa.PublicKey, parentKey *ecdsa.PrivateKey) (*x509.Certificate, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key, parentKey)
 	if err != nil {
@@ -201,7 +200,7 @@ func create(template, parent *x509.Certificate, key *ecdsa.PublicKey, parentKey 
 	}
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
-		return nil, fmt.Errorf("reading back the certificate of %q: %w", template.Subject.CommonName, err)
+		return nil, fmt.Errorf("parsing the issued certificate of %q: %w", template.Subject.CommonName, err)
 	}
 	return cert, nil
 }
@@ -225,7 +224,7 @@ func parseKey(keyPEM []byte) (*ecdsa.PrivateKey, error) {
 	}
 	key, ok := parsed.(*ecdsa.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("it is a %T, not an ECDSA key: %w", parsed, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("key type %T is not ECDSA: %w", parsed, errdefs.ErrInvalidArgument)
 	}
 	return key, nil
 }
@@ -233,7 +232,7 @@ func parseKey(keyPEM []byte) (*ecdsa.PrivateKey, error) {
 func newKey() (*ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("making a key: %w", err)
+		return nil, fmt.Errorf("generating a key: %w", err)
 	}
 	return key, nil
 }
@@ -244,7 +243,7 @@ func newTemplate(subject pkix.Name, life Lifetime) (*x509.Certificate, error) {
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, fmt.Errorf("choosing a serial number: %w", err)
+		return nil, fmt.Errorf("generating a serial number: %w", err)
 	}
 	return &x509.Certificate{
 		SerialNumber:          serial,
@@ -255,7 +254,7 @@ func newTemplate(subject pkix.Name, life Lifetime) (*x509.Certificate, error) {
 	}, nil
 }
 
-// checkName refuses names that could not be a host or node name. They become file names as well.
+// checkName requires a DNS subdomain, as for a Node name. That also makes the name safe to use in a file name.
 func checkName(what, name string) error {
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
 		return fmt.Errorf("%s name %q: %s: %w", what, name, problems[0], errdefs.ErrInvalidArgument)
