@@ -13,7 +13,7 @@ import (
 )
 
 // Join asks the node at an address for a certificate with a token, through a proxy if there is one.
-func Join(ctx context.Context, address string, proxy *url.URL, token join.Token, wish join.Wish) (*join.Identity, error) {
+func Join(ctx context.Context, address string, proxy *url.URL, token join.Token, wish join.Request) (*join.Identity, error) {
 	serverName, dial, err := wayTo(address, proxy)
 	if err != nil {
 		return nil, err

@@ -28,13 +28,13 @@ import (
 type haven struct {
 	*shore
 	dir    string
-	ledger *join.Ledger
+	ledger *join.Store
 }
 
 func newHaven(t *testing.T, validity time.Duration) *haven {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "join")
-	ledger, err := join.MakeLedger(dir, "edge-1", clock.RealClock{})
+	ledger, err := join.EnsureStore(dir, "edge-1", clock.RealClock{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func newHaven(t *testing.T, validity time.Duration) *haven {
 	}
 	h.Link, err = New(Options{
 		Target: Target{Scheme: SchemeReverse, Address: "edge-1"}, Certificates: certificates, Listen: "127.0.0.1:0",
-		Desk:  join.NewDesk(join.DeskOptions{Ledger: ledger, Validity: validity, Logger: h.log.logger(), Registerer: h.metrics}),
+		Desk:  join.NewServer(join.ServerOptions{Ledger: ledger, Validity: validity, Logger: h.log.logger(), Registerer: h.metrics}),
 		Clock: clock.RealClock{}, Logger: h.log.logger(), Registerer: h.metrics,
 	})
 	if err != nil {
@@ -91,7 +91,7 @@ func joinAt(t *testing.T, address string, token join.Token) (Files, join.Files) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	id, err := Join(t.Context(), address, nil, token, join.Wish{Name: "edge-1", Key: key})
+	id, err := Join(t.Context(), address, nil, token, join.Request{Name: "edge-1", Key: key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,13 +102,13 @@ func joinAt(t *testing.T, address string, token join.Token) (Files, join.Files) 
 }
 
 // wish is for a key of its own.
-func wish(t *testing.T, name string) join.Wish {
+func wish(t *testing.T, name string) join.Request {
 	t.Helper()
 	key, err := pki.NewKey()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return join.Wish{Name: name, Key: key}
+	return join.Request{Name: name, Key: key}
 }
 
 func TestHostJoinsConnectsRenewsWithoutALossAndIsRevoked(t *testing.T) {
@@ -149,7 +149,7 @@ func TestHostJoinsConnectsRenewsWithoutALossAndIsRevoked(t *testing.T) {
 	if got := h.refusals(t)["revoked"]; got < 2 {
 		t.Errorf("counted %v", h.refusals(t))
 	}
-	if _, err := b.o.Certificates.Renew(t.Context(), h.address(), nil, "edge-1"); err == nil || !strings.Contains(err.Error(), "the node refuses: certificate ") || h.asked(t, "refused_certificate") != 1 {
+	if _, err := b.o.Certificates.Renew(t.Context(), h.address(), nil, "edge-1"); err == nil || !strings.Contains(err.Error(), "the node rejected the request: certificate ") || h.asked(t, "refused_certificate") != 1 {
 		t.Errorf("renewing after the revocation: %v", err)
 	}
 	// The same machine may join anew.
@@ -171,12 +171,12 @@ func TestJoiningIsRefusedAndBothEndsSayWhy(t *testing.T) {
 		host         string
 		result, want string
 	}{
-		"replayed":     {used, "", "refused_token", "the token was used already"},
-		"deleted":      {deleted, "", "refused_token", "the token is not known here"},
-		"another name": {h.token(t), "edge-2", "refused_name", `the host asks for another name: it is for "edge-2", and this node is for "edge-1"`},
+		"replayed":     {used, "", "refused_token", "the token was already used"},
+		"deleted":      {deleted, "", "refused_token", "unknown token"},
+		"another name": {h.token(t), "edge-2", "refused_name", `host name mismatch: the CSR is for "edge-2", but this node's host is "edge-1"`},
 	} {
 		before := h.asked(t, tc.result)
-		if _, err := Join(t.Context(), h.address(), nil, tc.token, wish(t, tc.host)); err == nil || !strings.Contains(err.Error(), "the node refuses: "+tc.want) {
+		if _, err := Join(t.Context(), h.address(), nil, tc.token, wish(t, tc.host)); err == nil || !strings.Contains(err.Error(), "the node rejected the request: "+tc.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if h.asked(t, tc.result) != before+1 || len(h.log.with(tc.want[:20])) == 0 {
@@ -184,7 +184,7 @@ func TestJoiningIsRefusedAndBothEndsSayWhy(t *testing.T) {
 		}
 	}
 	// A token of one node leads to no other one, and its secret does not get there.
-	if _, err := Join(t.Context(), h.address(), nil, other.token(t), wish(t, "")); err == nil || !strings.Contains(err.Error(), "is not the node that made the token, nothing was sent to it") {
+	if _, err := Join(t.Context(), h.address(), nil, other.token(t), wish(t, "")); err == nil || !strings.Contains(err.Error(), "CA does not match the token, so the token was not sent") {
 		t.Errorf("another node: %v", err)
 	}
 	a := newAuthority(t)
@@ -225,7 +225,7 @@ func TestStrangerWithTheAuthoritysCertificateOfAHostDoesNotPassForTheNode(t *tes
 		n, _ := io.Copy(io.Discard, conn)
 		got <- int(n)
 	}()
-	if _, err := Join(t.Context(), listener.Addr().String(), nil, token, wish(t, "")); err == nil || !strings.Contains(err.Error(), "nothing was sent to it") {
+	if _, err := Join(t.Context(), listener.Addr().String(), nil, token, wish(t, "")); err == nil || !strings.Contains(err.Error(), "the token was not sent") {
 		t.Errorf("got %v", err)
 	}
 	if n := <-got; n != 0 {

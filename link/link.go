@@ -38,7 +38,7 @@ type Options struct {
 	// Listen is the address:port to which the host connects. Required for SchemeReverse.
 	Listen string
 	// Desk is for SchemeReverse, and lets hosts join at the same port. Default: none can.
-	Desk *join.Desk
+	Desk *join.Server
 	// Recognize gets what the other end says first, FirstWords or more, and says why that is not the one that is looked for. Default: it is,
 	// whatever it says.
 	Recognize func(said []byte) error

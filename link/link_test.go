@@ -60,12 +60,12 @@ func (l *lines) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, n
 // authority issues certificates as files of a test.
 type authority struct {
 	t  *testing.T
-	ca *pki.Authority
+	ca *pki.CA
 }
 
 func newAuthority(t *testing.T) authority {
 	t.Helper()
-	ca, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now().Add(-time.Hour), Validity: 10 * time.Hour})
+	ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now().Add(-time.Hour), Validity: 10 * time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}

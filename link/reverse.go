@@ -43,7 +43,7 @@ func newReverse(o Options, t *tracker) (*reverse.Acceptor, error) {
 
 // acceptConfig is for the node's end of handshakes that hosts begin. A host's name is not looked at. With a desk, those that want to
 // join may do so without a certificate.
-func (c *Certificates) acceptConfig(desk *join.Desk) *tls.Config {
+func (c *Certificates) acceptConfig(desk *join.Server) *tls.Config {
 	base := &tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		NextProtos:             []string{reverse.Protocol},

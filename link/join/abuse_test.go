@@ -19,12 +19,12 @@ import (
 )
 
 func TestAnswerThatWasLostIsGivenAgainForTheSameKeyOnly(t *testing.T) {
-	l, clk := testLedger(t)
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
+	l, clk := testStore(t)
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	token := create(t, l)
 	key := newKey(t)
 	ask := func(key []byte) (string, error) {
-		cert, _, err := d.decide(t.Context(), question{TokenID: token.ID, Secret: token.secret[:], Request: requestFor(t, key, "")}, nil, "")
+		cert, _, err := d.handle(t.Context(), wireRequest{TokenID: token.ID, Secret: token.secret[:], Request: requestFor(t, key, "")}, nil, "")
 		if err != nil {
 			return "", err
 		}
@@ -59,29 +59,29 @@ func TestAnswerThatWasLostIsGivenAgainForTheSameKeyOnly(t *testing.T) {
 }
 
 func TestStrangersLearnNothingAndCostLittle(t *testing.T) {
-	l, _ := testLedger(t)
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
-	for name, asked := range map[string]question{
+	l, _ := testStore(t)
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	for name, asked := range map[string]wireRequest{
 		"another name":          {TokenID: "0123456789ab", Secret: []byte("x"), Request: request(t, "edge-2")},
 		"a request to parse":    {TokenID: "0123456789ab", Secret: []byte("x"), Request: []byte("x")},
 		"the secret of nothing": {TokenID: create(t, l).ID, Request: []byte("x")},
 	} {
-		if _, _, err := d.decide(t.Context(), asked, nil, ""); !errors.Is(err, errUnknownToken) {
+		if _, _, err := d.handle(t.Context(), asked, nil, ""); !errors.Is(err, errUnknownToken) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if err := os.Remove(l.dir + "/" + ledgerFile); err != nil {
+	if err := os.Remove(l.dir + "/" + storeFile); err != nil {
 		t.Fatal(err)
 	}
-	_, _, err := d.decide(t.Context(), question{TokenID: "0123456789ab"}, nil, "")
-	if err == nil || strings.Contains(tellable(err), l.dir) {
-		t.Errorf("a stranger is told %q", tellable(err))
+	_, _, err := d.handle(t.Context(), wireRequest{TokenID: "0123456789ab"}, nil, "")
+	if err == nil || strings.Contains(publicReason(err), l.dir) {
+		t.Errorf("a stranger is told %q", publicReason(err))
 	}
 }
 
-func TestRenewalsWithoutEndDoNotMakeTheLedgerLarge(t *testing.T) {
-	l, _ := testLedger(t)
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
+func TestRenewalsWithoutEndDoNotMakeTheStoreLarge(t *testing.T) {
+	l, _ := testStore(t)
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestRenewalsWithoutEndDoNotMakeTheLedgerLarge(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 3 * maxCertificates {
-		if renewed, _, err = d.decide(t.Context(), question{Request: request(t, "")}, renewed, ""); err != nil {
+		if renewed, _, err = d.handle(t.Context(), wireRequest{Request: request(t, "")}, renewed, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -101,7 +101,7 @@ func TestRenewalsWithoutEndDoNotMakeTheLedgerLarge(t *testing.T) {
 	}
 	cert = renewed
 	for range 3 * maxCertificates {
-		newest, _, err := d.decide(t.Context(), question{Request: request(t, "")}, cert, "")
+		newest, _, err := d.handle(t.Context(), wireRequest{Request: request(t, "")}, cert, "")
 		if err == nil {
 			_, err = l.Check(newest)
 		}
@@ -118,7 +118,7 @@ func TestRenewalsWithoutEndDoNotMakeTheLedgerLarge(t *testing.T) {
 }
 
 func TestClockThatIsWrongForAWhileLocksNobodyOut(t *testing.T) {
-	l, clk := testLedger(t)
+	l, clk := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -136,38 +136,38 @@ func TestClockThatIsWrongForAWhileLocksNobodyOut(t *testing.T) {
 }
 
 func TestLastCertificatesOfAnAuthorityEndWithIt(t *testing.T) {
-	l, clk := testLedger(t)
-	clk.Step(authorityValidity - 10*time.Minute)
+	l, clk := testStore(t)
+	clk.Step(caValidity - 10*time.Minute)
 	cert, err := l.join(t, create(t, l), "")
-	if err != nil || cert.NotAfter.After(l.authority.Certificate().NotAfter) {
+	if err != nil || cert.NotAfter.After(l.ca.Certificate().NotAfter) {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestKeeperRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
+func TestRenewerRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
 	for name, skew := range map[string]time.Duration{"behind": -40 * 24 * time.Hour, "ahead": 25 * 24 * time.Hour, "far ahead": 4000 * 24 * time.Hour} {
 		dir := t.TempDir()
 		bubble.Test(t, func(t *testing.T) {
 			const validity = 30 * 24 * time.Hour
-			authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now().Add(-8000 * 24 * time.Hour), Validity: 16000 * 24 * time.Hour})
+			ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now().Add(-8000 * 24 * time.Hour), Validity: 16000 * 24 * time.Hour})
 			if err != nil {
 				t.Fatal(err)
 			}
 			// The node's clock is off by the skew, in the other direction.
-			issue := func() *Identity { return issuedAt(t, authority, time.Now().Add(-skew), validity) }
+			issue := func() *Identity { return issuedAt(t, ca, time.Now().Add(-skew), validity) }
 			files := Files{Dir: dir, Clock: clock.RealClock{}}
 			if err := files.Write(t.Context(), issue()); err != nil {
 				t.Fatal(err)
 			}
 			renewals := 0
-			k := NewKeeper(KeeperOptions{Files: files, Renew: func(context.Context, string) (*Identity, error) {
+			k := NewRenewer(RenewerOptions{Files: files, Renew: func(context.Context, string) (*Identity, error) {
 				renewals++
 				return issue(), nil
 			}})
 			ctx, cancel := context.WithTimeout(t.Context(), validity)
 			defer cancel()
 			k.Run(ctx)
-			if renewals == 0 || renewals > renewalsPerLife+1 {
+			if renewals == 0 || renewals > maxRenewalsPerLifetime+1 {
 				t.Errorf("%s: %d renewals", name, renewals)
 			}
 		})
@@ -176,9 +176,9 @@ func TestKeeperRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
 
 func TestReasonsForTheHostAreTold(t *testing.T) {
 	for err, told := range map[error]bool{
-		fmt.Errorf("%w, long ago", errUsedToken): true, errOtherName: true, errRevoked: true, errNothingShown: true, errors.New("disk full"): false, context.Canceled: false,
+		fmt.Errorf("%w, long ago", errUsedToken): true, errNameMismatch: true, errRevoked: true, errNoCredential: true, errors.New("disk full"): false, context.Canceled: false,
 	} {
-		if got := strings.Contains(tellable(err), err.Error()); got != told {
+		if got := strings.Contains(publicReason(err), err.Error()); got != told {
 			t.Errorf("%v is told: %v", err, got)
 		}
 	}

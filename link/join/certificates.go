@@ -16,26 +16,25 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// errRevoked is why a certificate is not good although the authority issued it.
-var errRevoked = fmt.Errorf("the certificate was revoked, or its record is lost: %w", errdefs.ErrPermissionDenied)
+// errRevoked rejects a certificate that the CA issued but the store does not list.
+var errRevoked = fmt.Errorf("the certificate was revoked or is missing from the join store: %w", errdefs.ErrPermissionDenied)
 
-// errOtherName is why a host does not get a certificate.
-var errOtherName = errors.New("the host asks for another name")
+var errNameMismatch = errors.New("host name mismatch")
 
 func serialOf(cert *x509.Certificate) string { return cert.SerialNumber.Text(16) }
 
-// Check says whether a certificate is one that is good, and which host it is of. PermissionDenied if it is not good.
-func (l *Ledger) Check(cert *x509.Certificate) (lineage string, err error) {
-	content, err := l.Read()
+// Check returns the lineage of cert (see CertificateRecord), or PermissionDenied if the store does not list cert.
+func (s *Store) Check(cert *x509.Certificate) (lineage string, err error) {
+	content, err := s.Read()
 	if err != nil {
 		return "", err
 	}
 	return content.check(cert)
 }
 
-// Until says until when a host has a certificate that is good, whichever it was that it showed. PermissionDenied if it has none.
-func (l *Ledger) Until(lineage string) (time.Time, error) {
-	content, err := l.Read()
+// Until returns the latest expiry time of the certificates in a lineage, or PermissionDenied if the store lists none.
+func (s *Store) Until(lineage string) (time.Time, error) {
+	content, err := s.Read()
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -46,7 +45,7 @@ func (l *Ledger) Until(lineage string) (time.Time, error) {
 		}
 	}
 	if until.IsZero() {
-		return until, fmt.Errorf("the host's connection: %w: join again with a new token (tombolo token create)", errRevoked)
+		return until, fmt.Errorf("revalidating the host's connection: %w: join again with a new token (tombolo token create)", errRevoked)
 	}
 	return until, nil
 }
@@ -60,9 +59,9 @@ func (c *Content) check(cert *x509.Certificate) (lineage string, err error) {
 	return c.Certificates[i].Lineage, nil
 }
 
-// Revoke makes every certificate of the host bad, and every token that was not used yet. It returns how many of each.
-func (l *Ledger) Revoke(ctx context.Context) (certificates, tokens int, err error) {
-	err = l.change(ctx, func(c *Content, now time.Time) error {
+// Revoke revokes all host certificates and unused tokens, and returns how many of each were still valid.
+func (s *Store) Revoke(ctx context.Context) (certificates, tokens int, err error) {
+	err = s.update(ctx, func(c *Content, now time.Time) error {
 		certificates = len(c.Good(now))
 		c.Certificates = nil
 		c.Tokens = slices.DeleteFunc(c.Tokens, func(t TokenRecord) bool {
@@ -80,70 +79,69 @@ func (l *Ledger) Revoke(ctx context.Context) (certificates, tokens int, err erro
 	return certificates, tokens, err
 }
 
-// ground is what entitles a host to a certificate: a token that was made for it, or a certificate that is good.
-type ground struct {
-	token *TokenRecord
-	shown string // the serial of the certificate
-	// lineage is that of the new certificate.
+// grant is the credential that authorizes a certificate request: a join token or a valid certificate.
+type grant struct {
+	token  *TokenRecord
+	serial string // of the presented certificate
+	// lineage is the lineage of the new certificate.
 	lineage string
 }
 
-func (g ground) String() string {
+func (g grant) String() string {
 	if g.token != nil {
 		return "token " + g.token.ID
 	}
-	return "certificate " + g.shown
+	return "certificate " + g.serial
 }
 
-// groundOf finds out why a host may have a certificate.
-func (c *Content) groundOf(asked question, shown *x509.Certificate) (ground, error) {
+// authorize validates the request's token or, without a token, the presented certificate.
+func (c *Content) authorize(message wireRequest, presented *x509.Certificate) (grant, error) {
 	switch {
-	case asked.TokenID != "":
-		t, err := c.token(asked.TokenID, asked.Secret)
-		return ground{token: t, lineage: asked.TokenID}, err
-	case shown == nil:
-		return ground{}, errNothingShown
-	case shown.Subject.CommonName != c.Host:
-		return ground{}, fmt.Errorf("%w: its certificate is for %q, and this node is for %q", errOtherName, shown.Subject.CommonName, c.Host)
+	case message.TokenID != "":
+		t, err := c.token(message.TokenID, message.Secret)
+		return grant{token: t, lineage: message.TokenID}, err
+	case presented == nil:
+		return grant{}, errNoCredential
+	case presented.Subject.CommonName != c.Host:
+		return grant{}, fmt.Errorf("%w: the certificate is for %q, but this node's host is %q", errNameMismatch, presented.Subject.CommonName, c.Host)
 	}
-	lineage, err := c.check(shown)
-	return ground{shown: serialOf(shown), lineage: lineage}, err
+	lineage, err := c.check(presented)
+	return grant{serial: serialOf(presented), lineage: lineage}, err
 }
 
-// issue signs what a host asks for and makes it good. Somebody with neither a token nor a certificate is sent away before anything that
-// costs time.
-func (l *Ledger) issue(ctx context.Context, asked question, shown *x509.Certificate, validity time.Duration, peer string) (*x509.Certificate, error) {
-	content, err := l.Read()
+// issue signs a CSR and records the certificate. It rejects unauthorized requests before it parses the CSR or takes the lock.
+func (s *Store) issue(ctx context.Context, message wireRequest, presented *x509.Certificate, validity time.Duration, peer string) (*x509.Certificate, error) {
+	content, err := s.Read()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := content.groundOf(asked, shown); err != nil {
+	if _, err := content.authorize(message, presented); err != nil {
 		return nil, err
 	}
-	request, err := pki.ParseRequest(asked.Request)
+	request, err := pki.ParseRequest(message.Request)
 	if err != nil {
 		return nil, err
 	}
 	var cert *x509.Certificate
-	err = l.change(ctx, func(c *Content, now time.Time) error {
-		why, err := c.groundOf(asked, shown)
+	err = s.update(ctx, func(c *Content, now time.Time) error {
+		granted, err := c.authorize(message, presented)
 		if err != nil {
 			return err
 		}
 		if name := request.Subject.CommonName; name != "" && name != c.Host {
-			return fmt.Errorf("%w: it is for %q, and this node is for %q: %w", errOtherName, name, c.Host, errdefs.ErrPermissionDenied)
+			return fmt.Errorf("%w: the CSR is for %q, but this node's host is %q: %w", errNameMismatch, name, c.Host, errdefs.ErrPermissionDenied)
 		}
-		if why.token != nil {
-			if err := why.token.redeem(request, now, peer); err != nil {
+		if granted.token != nil {
+			if err := granted.token.redeem(request, now, peer); err != nil {
 				return err
 			}
 		}
-		life := pki.Lifetime{From: now, Validity: min(validity, l.authority.Certificate().NotAfter.Sub(now))}
-		cert, err = l.authority.SignHost(c.Host, request, life)
+		life := pki.Lifetime{From: now, Validity: min(validity, s.ca.Certificate().NotAfter.Sub(now))}
+		cert, err = s.ca.SignHost(c.Host, request, life)
 		if err != nil {
 			return err
 		}
-		c.add(CertificateRecord{Serial: serialOf(cert), Issued: now, NotAfter: cert.NotAfter, By: why.String(), Lineage: why.lineage}, why.shown)
+		c.add(CertificateRecord{Serial: serialOf(cert), Issued: now, NotAfter: cert.NotAfter, By: granted.String(), Lineage: granted.lineage}, granted.serial)
 		return nil
 	})
 	if err != nil {

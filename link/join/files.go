@@ -20,30 +20,30 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// Files are where a host keeps what it got: a directory with mode 0700.
+// Files stores a host's identity in a directory with mode 0700.
 type Files struct {
 	Dir   string
 	Clock clock.Clock
 }
 
-// Authority is the file of the node's authority, in PEM.
+// Authority returns the path of the node's PEM-encoded CA certificate.
 func (f Files) Authority() string { return filepath.Join(f.Dir, "ca.crt") }
 
-// Pair is the file of the host's certificate and its key. They are in one, so that no moment exists in which they do not fit.
+// Pair returns the path of the host's certificate and key. They share one file, so that they are replaced atomically.
 func (f Files) Pair() string { return filepath.Join(f.Dir, "host.pem") }
 
-// wishKey is the file of the key for which a certificate was asked, until there is one.
-func (f Files) wishKey() string { return filepath.Join(f.Dir, "asked.key") }
+// requestKeyFile holds the key of a pending join request.
+func (f Files) requestKeyFile() string { return filepath.Join(f.Dir, "asked.key") }
 
-// token is the file of the ID of the token that the host joined with.
-func (f Files) token() string { return filepath.Join(f.Dir, "token") }
+// tokenIDFile holds the ID of the token that the host joined with.
+func (f Files) tokenIDFile() string { return filepath.Join(f.Dir, "token") }
 
-// WishKey is the key to ask a certificate for, in PEM. It stays the same until Write: if the answer is lost, or this process ends before
-// it is kept, the same token gives another one for it.
-func (f Files) WishKey(ctx context.Context) ([]byte, error) {
+// RequestKey returns the PEM-encoded key for a join request. The key persists until Write, so that the host can retry with the
+// same token after a lost response or a crash.
+func (f Files) RequestKey(ctx context.Context) ([]byte, error) {
 	var key []byte
 	err := f.locked(ctx, func() (err error) {
-		if key, err = os.ReadFile(f.wishKey()); err == nil {
+		if key, err = os.ReadFile(f.requestKeyFile()); err == nil {
 			if _, err = pki.NewRequest(key, ""); err == nil {
 				return nil
 			}
@@ -51,31 +51,31 @@ func (f Files) WishKey(ctx context.Context) ([]byte, error) {
 		if key, err = pki.NewKey(); err != nil {
 			return err
 		}
-		return pki.WriteFile(f.wishKey(), key)
+		return pki.WriteFile(f.requestKeyFile(), key)
 	})
 	return key, err
 }
 
-// Write keeps what a token gave.
+// Write stores the identity that a join returned.
 func (f Files) Write(ctx context.Context, id *Identity) error {
 	return f.locked(ctx, func() error {
 		if err := f.write(id); err != nil {
 			return err
 		}
-		if err := pki.WriteFile(f.token(), []byte(id.TokenID+"\n")); err != nil {
+		if err := pki.WriteFile(f.tokenIDFile(), []byte(id.TokenID+"\n")); err != nil {
 			return err
 		}
-		if err := os.Remove(f.wishKey()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("removing the key of the request: %w", err)
+		if err := os.Remove(f.requestKeyFile()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("removing the key of the join request: %w", err)
 		}
 		return nil
 	})
 }
 
-// Renew keeps what was given for a former certificate, unless the host has another one by now because it joined anew.
-func (f Files) Renew(ctx context.Context, id *Identity, former *x509.Certificate) error {
+// Renew stores the renewal of the certificate previous. It does nothing if the host has since joined again.
+func (f Files) Renew(ctx context.Context, id *Identity, previous *x509.Certificate) error {
 	return f.locked(ctx, func() error {
-		if now, err := f.Leaf(); err != nil || !now.Equal(former) {
+		if now, err := f.Leaf(); err != nil || !now.Equal(previous) {
 			return err
 		}
 		return f.write(id)
@@ -91,16 +91,16 @@ func (f Files) write(id *Identity) error {
 
 func (f Files) locked(ctx context.Context, do func() error) error {
 	if err := os.MkdirAll(f.Dir, 0o700); err != nil {
-		return fmt.Errorf("making the directory of the host's certificate: %w", err)
+		return fmt.Errorf("creating the host's certificate directory: %w", err)
 	}
 	return locked(ctx, f.Clock, filepath.Join(f.Dir, lockFile), do)
 }
 
-// Leaf reads the certificate. NotFound if the host has not joined.
+// Leaf reads the host's certificate. It returns NotFound if the host has not joined.
 func (f Files) Leaf() (*x509.Certificate, error) {
 	cert, err := readCertificate(f.Pair())
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("this host has not joined a node, %s is not there: %w", f.Pair(), errdefs.ErrNotFound)
+		return nil, fmt.Errorf("this host has not joined a node: %s does not exist: %w", f.Pair(), errdefs.ErrNotFound)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading the host's certificate in %s: %w", f.Pair(), err)
@@ -108,7 +108,7 @@ func (f Files) Leaf() (*x509.Certificate, error) {
 	return cert, nil
 }
 
-// readCertificate reads the first certificate of a file.
+// readCertificate parses the first PEM block of a file.
 func readCertificate(path string) (*x509.Certificate, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -116,7 +116,7 @@ func readCertificate(path string) (*x509.Certificate, error) {
 	}
 	block, _ := pem.Decode(data)
 	if block == nil {
-		return nil, fmt.Errorf("there is no certificate: %w", errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("no PEM block found: %w", errdefs.ErrInvalidArgument)
 	}
 	return x509.ParseCertificate(block.Bytes)
 }

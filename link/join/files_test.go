@@ -21,20 +21,20 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-func testFiles(t *testing.T) (Files, *pki.Authority) {
+func testFiles(t *testing.T) (Files, *pki.CA) {
 	t.Helper()
-	authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+	ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Files{Dir: filepath.Join(t.TempDir(), "link"), Clock: clock.RealClock{}}, authority
+	return Files{Dir: filepath.Join(t.TempDir(), "link"), Clock: clock.RealClock{}}, ca
 }
 
 func TestKeyIsTheSameUntilItsCertificateIsKept(t *testing.T) {
-	files, authority := testFiles(t)
+	files, ca := testFiles(t)
 	wish := func() []byte {
 		t.Helper()
-		key, err := files.WishKey(t.Context())
+		key, err := files.RequestKey(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,20 +44,20 @@ func TestKeyIsTheSameUntilItsCertificateIsKept(t *testing.T) {
 	if again := wish(); !bytes.Equal(first, again) {
 		t.Error("who is interrupted asks with another key")
 	}
-	if err := files.Write(t.Context(), issued(t, authority, time.Hour)); err != nil {
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	second := wish()
 	if bytes.Equal(first, second) {
 		t.Error("a key is used for two certificates")
 	}
-	if err := os.WriteFile(files.wishKey(), second[:20], 0o600); err != nil {
+	if err := os.WriteFile(files.requestKeyFile(), second[:20], 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if third := wish(); len(third) < 100 {
 		t.Errorf("half a key is used: %q", third)
 	}
-	for path, mode := range map[string]os.FileMode{files.Dir: 0o700, files.Pair(): 0o600, files.wishKey(): 0o600, files.Authority(): 0o600} {
+	for path, mode := range map[string]os.FileMode{files.Dir: 0o700, files.Pair(): 0o600, files.requestKeyFile(): 0o600, files.Authority(): 0o600} {
 		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
 			t.Errorf("%s: %v, %v", path, info, err)
 		}
@@ -65,15 +65,15 @@ func TestKeyIsTheSameUntilItsCertificateIsKept(t *testing.T) {
 }
 
 func TestNoMomentExistsInWhichCertificateAndKeyDoNotFit(t *testing.T) {
-	files, authority := testFiles(t)
-	if err := files.Write(t.Context(), issued(t, authority, time.Hour)); err != nil {
+	files, ca := testFiles(t)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for range 100 {
-			if err := files.Write(t.Context(), issued(t, authority, time.Hour)); err != nil {
+			if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 				t.Error(err)
 			}
 		}
@@ -95,23 +95,23 @@ func TestNoMomentExistsInWhichCertificateAndKeyDoNotFit(t *testing.T) {
 }
 
 func TestRenewalDoesNotReplaceWhatTheHostJoinedWithMeanwhile(t *testing.T) {
-	files, authority := testFiles(t)
-	if err := files.Write(t.Context(), issued(t, authority, time.Hour)); err != nil {
+	files, ca := testFiles(t)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	former, err := files.Leaf()
+	previous, err := files.Leaf()
 	if err != nil {
 		t.Fatal(err)
 	}
-	renewed := issued(t, authority, time.Hour)
-	if err := files.Write(t.Context(), issued(t, authority, time.Hour)); err != nil {
+	renewed := issued(t, ca, time.Hour)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	joined, err := files.Leaf()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := files.Renew(t.Context(), renewed, former); err != nil {
+	if err := files.Renew(t.Context(), renewed, previous); err != nil {
 		t.Fatal(err)
 	}
 	if now, err := files.Leaf(); err != nil || !now.Equal(joined) {
@@ -120,7 +120,7 @@ func TestRenewalDoesNotReplaceWhatTheHostJoinedWithMeanwhile(t *testing.T) {
 }
 
 func TestLockThatIsNotGivenBackIsNamed(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	l.clock = clock.RealClock{}
 	path := filepath.Join(l.dir, lockFile)
 	held, err := os.Open(path)
@@ -143,35 +143,35 @@ func TestLockThatIsNotGivenBackIsNamed(t *testing.T) {
 }
 
 func TestAnswerIsTakenByAHostWhoseClockIsBehind(t *testing.T) {
-	_, authority := testFiles(t)
+	_, ca := testFiles(t)
 	key := newKey(t)
 	asked, err := pki.ParseRequest(requestFor(t, key, ""))
 	if err != nil {
 		t.Fatal(err)
 	}
-	cert, err := authority.SignHost("edge-1", asked, pki.Lifetime{From: time.Now().Add(48 * time.Hour), Validity: time.Hour})
+	cert, err := ca.SignHost("edge-1", asked, pki.Lifetime{From: time.Now().Add(48 * time.Hour), Validity: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := answer{Certificate: pki.EncodeCertificate(cert), Authority: authority.Pair().CertificatePEM}
-	if id, err := newIdentity(said, Wish{Name: "edge-1", Key: key}); err != nil || id.Name != "edge-1" {
+	said := wireResponse{Certificate: pki.EncodeCertificate(cert), Authority: ca.Pair().CertificatePEM}
+	if id, err := newIdentity(said, Request{Name: "edge-1", Key: key}); err != nil || id.Name != "edge-1" {
 		t.Errorf("%v, %v", id, err)
 	}
-	if _, err := newIdentity(said, Wish{Name: "edge-2", Key: key}); err == nil {
+	if _, err := newIdentity(said, Request{Name: "edge-2", Key: key}); err == nil {
 		t.Error("another name")
 	}
-	if _, err := newIdentity(said, Wish{Key: newKey(t)}); err == nil {
+	if _, err := newIdentity(said, Request{Key: newKey(t)}); err == nil {
 		t.Error("another key")
 	}
 	_, other := testFiles(t)
 	said.Authority = other.Pair().CertificatePEM
-	if _, err := newIdentity(said, Wish{Key: key}); err == nil {
+	if _, err := newIdentity(said, Request{Key: key}); err == nil {
 		t.Error("another authority")
 	}
 }
 
 func TestTokenThatWasUsedIsNotDeleted(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	token := create(t, l)
 	if _, err := l.join(t, token, ""); err != nil {
 		t.Fatal(err)
@@ -182,12 +182,12 @@ func TestTokenThatWasUsedIsNotDeleted(t *testing.T) {
 }
 
 func TestHostKnowsWhetherItHasJoinedWithAToken(t *testing.T) {
-	files, authority := testFiles(t)
-	token, err := newToken(authority.Certificate())
+	files, ca := testFiles(t)
+	token, err := newToken(ca.Certificate())
 	if err != nil {
 		t.Fatal(err)
 	}
-	another, err := newToken(authority.Certificate())
+	another, err := newToken(ca.Certificate())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -203,7 +203,7 @@ func TestHostKnowsWhetherItHasJoinedWithAToken(t *testing.T) {
 		}
 	}
 	expect("before", token, false, false)
-	id := issued(t, authority, time.Hour)
+	id := issued(t, ca, time.Hour)
 	id.TokenID = token.ID
 	if err := files.Write(t.Context(), id); err != nil {
 		t.Fatal(err)
@@ -211,11 +211,11 @@ func TestHostKnowsWhetherItHasJoinedWithAToken(t *testing.T) {
 	expect("the same token", token, true, true)
 	expect("another token of the node", another, true, false)
 	expect("a token of another node", elsewhere, false, false)
-	former, err := files.Leaf()
+	previous, err := files.Leaf()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := files.Renew(t.Context(), issued(t, authority, time.Hour), former); err != nil {
+	if err := files.Renew(t.Context(), issued(t, ca, time.Hour), previous); err != nil {
 		t.Fatal(err)
 	}
 	expect("after a renewal", token, true, true)

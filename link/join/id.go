@@ -12,8 +12,8 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// ParseID reads the ID of a token, or finds it in the token itself, with or without the node to join. An error is InvalidArgument and has
-// nothing that is long enough for a secret.
+// ParseID returns the token ID from an ID, a token or TOKEN@host:port. Errors are InvalidArgument and never quote input that is
+// long enough to be a secret.
 func ParseID(text string) (string, error) {
 	id := text
 	if rest, ok := strings.CutPrefix(text, tokenPrefix+"."); ok {
@@ -23,9 +23,9 @@ func ParseID(text string) (string, error) {
 		return id, nil
 	}
 	if len(id) > hex.EncodedLen(idBytes) {
-		return "", fmt.Errorf("that is no ID of a token: give one of tombolo token list: %w", errdefs.ErrInvalidArgument)
+		return "", fmt.Errorf("invalid token ID: use an ID from tombolo token list: %w", errdefs.ErrInvalidArgument)
 	}
-	return "", fmt.Errorf("there is no token %q: give an ID of tombolo token list: %w", id, errdefs.ErrInvalidArgument)
+	return "", fmt.Errorf("invalid token ID %q: use an ID from tombolo token list: %w", id, errdefs.ErrInvalidArgument)
 }
 
 func isID(text string) bool {
@@ -33,8 +33,8 @@ func isID(text string) bool {
 	return err == nil && len(id) == idBytes && strings.ToLower(text) == text
 }
 
-// tokens are those in a text, whole or in part.
-var tokens = regexp.MustCompile(`\b(` + tokenPrefix + `\.[0-9a-f]*)\.[A-Za-z0-9_.-]+`)
+// tokenPattern matches complete and truncated tokens.
+var tokenPattern = regexp.MustCompile(`\b(` + tokenPrefix + `\.[0-9a-f]*)\.[A-Za-z0-9_.-]+`)
 
-// Redact takes the secrets of tokens out of a text that is shown to people.
-func Redact(text string) string { return tokens.ReplaceAllString(text, "$1.…") }
+// Redact removes the secret part of every join token in text.
+func Redact(text string) string { return tokenPattern.ReplaceAllString(text, "$1.…") }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestIDOfATokenIsFoundAndItsSecretIsNotShown(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	token := create(t, l)
 	text := token.Text()
 	secret := strings.Split(text, ".")[2]

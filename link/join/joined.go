@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// Joined returns the certificate that this host has from the node that made a token, and whether it got it by this very token. It is nil
-// unless the host can use it: with its key, and in time by this machine's clock. Whether the node has revoked it is not known here.
+// Joined returns the host's certificate if the CA that token pins issued it, and reports whether the host joined with this token.
+// cert is nil if its key is missing or it has expired by the local clock. Joined cannot detect revocation.
 func (f Files) Joined(token Token) (cert *x509.Certificate, byToken bool) {
-	authority, err := readCertificate(f.Authority())
-	if err != nil || hashOf(authority) != token.authority {
+	ca, err := readCertificate(f.Authority())
+	if err != nil || hashOf(ca) != token.caHash {
 		return nil, false
 	}
 	data, err := os.ReadFile(f.Pair())
@@ -22,9 +22,9 @@ func (f Files) Joined(token Token) (cert *x509.Certificate, byToken bool) {
 		return nil, false
 	}
 	pair, err := tls.X509KeyPair(data, data)
-	if err != nil || pair.Leaf.CheckSignatureFrom(authority) != nil || f.Clock.Now().After(pair.Leaf.NotAfter) {
+	if err != nil || pair.Leaf.CheckSignatureFrom(ca) != nil || f.Clock.Now().After(pair.Leaf.NotAfter) {
 		return nil, false
 	}
-	id, err := os.ReadFile(f.token())
+	id, err := os.ReadFile(f.tokenIDFile())
 	return pair.Leaf, err == nil && strings.TrimSpace(string(id)) == token.ID
 }

@@ -15,18 +15,18 @@ import (
 )
 
 const (
-	// lockTimeout is how long another process may have the lock: one that hangs must not keep everybody waiting for ever.
-	lockTimeout = 10 * time.Second
-	lockPause   = 20 * time.Millisecond
+	// lockTimeout bounds the wait for the lock, so that a hung process cannot block the others forever.
+	lockTimeout      = 10 * time.Second
+	lockPollInterval = 20 * time.Millisecond
 )
 
-// locked runs do while no other process, and no other caller in this one, has the lock.
+// locked calls do while holding an exclusive flock on path, which excludes other processes and other goroutines.
 func locked(ctx context.Context, clk clock.Clock, path string, do func() error) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("locking %s: %w", path, err)
 	}
-	defer file.Close() // and with it the lock ends
+	defer file.Close() // releases the lock
 	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	for {
@@ -37,12 +37,12 @@ func locked(ctx context.Context, clk clock.Clock, path string, do func() error) 
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			return fmt.Errorf("locking %s: %w", path, err)
 		}
-		timer := clk.NewTimer(lockPause)
+		timer := clk.NewTimer(lockPollInterval)
 		select {
 		case <-timer.C():
 		case <-ctx.Done():
 			timer.Stop()
-			return fmt.Errorf("another process has the lock %s and does not give it back: %w", path, ctx.Err())
+			return fmt.Errorf("waiting for another process to release the lock %s: %w", path, ctx.Err())
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Results of what hosts ask.
+// Values of the result label.
 const (
 	resultJoined             = "joined"
 	resultRenewed            = "renewed"
@@ -20,27 +20,27 @@ const (
 )
 
 func newMetrics(registerer prometheus.Registerer) *prometheus.CounterVec {
-	asked := prometheus.NewCounterVec(prometheus.CounterOpts{
+	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_node_joins_total",
-		Help: "Hosts that asked for a certificate, by result. Those that begin with refused_ deserve a look.",
+		Help: "Number of join and renewal requests from hosts, by result. Results that start with refused_ should be investigated.",
 	}, []string{"result"})
 	for _, result := range []string{resultJoined, resultRenewed, resultRefusedToken, resultRefusedName, resultRefusedCertificate, resultFailed} {
-		asked.WithLabelValues(result)
+		requests.WithLabelValues(result)
 	}
 	if registerer != nil {
-		registerer.MustRegister(asked)
+		registerer.MustRegister(requests)
 	}
-	return asked
+	return requests
 }
 
-// resultOf is what a refusal counts as.
+// resultOf returns the result label for a failed request.
 func resultOf(err error) string {
 	switch {
 	case errors.Is(err, errUnknownToken), errors.Is(err, errUsedToken), errors.Is(err, errExpiredToken):
 		return resultRefusedToken
-	case errors.Is(err, errOtherName):
+	case errors.Is(err, errNameMismatch):
 		return resultRefusedName
-	case errors.Is(err, errRevoked), errors.Is(err, errNothingShown):
+	case errors.Is(err, errRevoked), errors.Is(err, errNoCredential):
 		return resultRefusedCertificate
 	}
 	return resultFailed

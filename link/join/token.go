@@ -19,60 +19,60 @@ const (
 	tokenPrefix = "tombolo1"
 	idBytes     = 6
 	secretBytes = 24
-	// form is what a token looks like, for errors.
-	form = "tombolo1.ID.SECRET.HASH, as tombolo token create prints it"
+	// tokenFormat describes a token in error messages.
+	tokenFormat = "tombolo1.ID.SECRET.HASH, as tombolo token create prints it"
 )
 
 var encoding = base64.RawURLEncoding
 
-// Token is what a host joins with. Its text form has a secret and must not be logged.
+// Token is a single-use join token. Its Text contains the secret and must not be logged.
 type Token struct {
-	// ID may be logged.
+	// ID is safe to log.
 	ID     string
 	secret [secretBytes]byte
-	// authority is the hash of the public key of the authority to believe.
-	authority [sha256.Size]byte
+	// caHash pins the public key of the node's CA.
+	caHash [sha256.Size]byte
 }
 
-// newToken makes a token that leads to an authority.
-func newToken(authority *x509.Certificate) (Token, error) {
+// newToken generates a token that pins a CA.
+func newToken(ca *x509.Certificate) (Token, error) {
 	var id [idBytes]byte
-	t := Token{authority: hashOf(authority)}
+	t := Token{caHash: hashOf(ca)}
 	for _, b := range [][]byte{id[:], t.secret[:]} {
 		if _, err := rand.Read(b); err != nil {
-			return Token{}, fmt.Errorf("making a token: %w", err)
+			return Token{}, fmt.Errorf("generating a token: %w", err)
 		}
 	}
-	t.ID = hex.EncodeToString(id[:]) // never looks like a flag
+	t.ID = hex.EncodeToString(id[:]) // hex cannot start with "-" and be parsed as a flag
 	return t, nil
 }
 
-func hashOf(authority *x509.Certificate) [sha256.Size]byte {
-	return sha256.Sum256(authority.RawSubjectPublicKeyInfo)
+func hashOf(ca *x509.Certificate) [sha256.Size]byte {
+	return sha256.Sum256(ca.RawSubjectPublicKeyInfo)
 }
 
-// Text is the token as it is carried to the host.
+// Text returns the complete token, including the secret.
 func (t Token) Text() string {
-	return strings.Join([]string{tokenPrefix, t.ID, encoding.EncodeToString(t.secret[:]), encoding.EncodeToString(t.authority[:])}, ".")
+	return strings.Join([]string{tokenPrefix, t.ID, encoding.EncodeToString(t.secret[:]), encoding.EncodeToString(t.caHash[:])}, ".")
 }
 
-// String does not have the secret.
+// String returns the token's prefix and ID, without the secret.
 func (t Token) String() string { return tokenPrefix + "." + t.ID }
 
-// ParseToken reads a token. An error is InvalidArgument and does not have the secret.
+// ParseToken parses a token. Errors are InvalidArgument and never contain the secret.
 func ParseToken(text string) (Token, error) {
 	var t Token
 	parts := strings.Split(text, ".")
 	if len(parts) != 4 || parts[0] != tokenPrefix {
-		return t, fmt.Errorf("that is no token: give %s: %w", form, errdefs.ErrInvalidArgument)
+		return t, fmt.Errorf("not a join token: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
 	}
 	if !isID(parts[1]) {
-		return t, fmt.Errorf("the token is not whole: give %s: %w", form, errdefs.ErrInvalidArgument)
+		return t, fmt.Errorf("the token is truncated or malformed: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
 	}
-	for i, into := range [][]byte{t.secret[:], t.authority[:]} {
+	for i, into := range [][]byte{t.secret[:], t.caHash[:]} {
 		data, err := encoding.Strict().DecodeString(parts[i+2])
 		if err != nil || len(data) != len(into) {
-			return Token{}, fmt.Errorf("the token is not whole: give %s: %w", form, errdefs.ErrInvalidArgument)
+			return Token{}, fmt.Errorf("the token is truncated or malformed: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
 		}
 		copy(into, data)
 	}
@@ -80,11 +80,11 @@ func ParseToken(text string) (Token, error) {
 	return t, nil
 }
 
-// ParseInvitation reads TOKEN@host:port.
+// ParseInvitation splits TOKEN@host:port into the token and the node's address.
 func ParseInvitation(text string) (Token, string, error) {
 	token, endpoint, ok := strings.Cut(text, "@")
 	if !ok || endpoint == "" {
-		return Token{}, "", fmt.Errorf("there is no node to join: give TOKEN@host:port: %w", errdefs.ErrInvalidArgument)
+		return Token{}, "", fmt.Errorf("the node address is missing: must be TOKEN@host:port: %w", errdefs.ErrInvalidArgument)
 	}
 	t, err := ParseToken(token)
 	return t, endpoint, err

@@ -19,11 +19,11 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func testToken(t testing.TB) Token {
 	t.Helper()
-	authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: time.Hour})
+	ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, err := newToken(authority.Certificate())
+	token, err := newToken(ca.Certificate())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,23 +11,22 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// Protocol is what both ends name as their application protocol (ALPN). After the handshake the host sends one question and the
-// node one answer, both JSON.
+// Protocol is the ALPN name of the join protocol. After the handshake, the host sends one JSON request and the node one response.
 const Protocol = "tombolo-join/1"
 
-// maxMessage bounds a question and an answer.
+// maxMessage is the size limit of a request or response, in bytes.
 const maxMessage = 32 << 10
 
-// question is what a host asks. Without a token it shows a certificate that is to be renewed.
-type question struct {
+// wireRequest is a join request or, without a token, a renewal request that the host's TLS certificate authenticates.
+type wireRequest struct {
 	TokenID string `json:"tokenID,omitempty"`
 	Secret  []byte `json:"secret,omitempty"`
-	// Request is the certificate request in PEM.
+	// Request is the PEM-encoded CSR.
 	Request []byte `json:"request"`
 }
 
-// answer has a certificate in PEM and that of its authority, or else says why not.
-type answer struct {
+// wireResponse holds the PEM-encoded certificate and CA certificate, or the reason for the rejection.
+type wireResponse struct {
 	Certificate []byte `json:"certificate,omitempty"`
 	Authority   []byte `json:"authority,omitempty"`
 	Refusal     string `json:"refusal,omitempty"`
@@ -42,14 +41,14 @@ func send(w io.Writer, message any) error {
 	return err
 }
 
-// receive reads one message. What it is not made for is InvalidArgument.
+// receive reads one message. Errors are InvalidArgument. Unknown fields are ignored, because the peer may run a newer release.
 func receive(r io.Reader, into any) error {
 	limited := &io.LimitedReader{R: r, N: maxMessage}
 	decoder := json.NewDecoder(limited)
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(into); err != nil {
 		if limited.N == 0 {
-			return fmt.Errorf("a message of more than %d bytes: %w", maxMessage, errdefs.ErrInvalidArgument)
+			return fmt.Errorf("the message has more than %d bytes: %w", maxMessage, errdefs.ErrInvalidArgument)
 		}
 		return fmt.Errorf("reading a message: %w: %w", err, errdefs.ErrInvalidArgument)
 	}

@@ -33,7 +33,7 @@ type review struct {
 func newReview(t *testing.T, until func(string) (time.Time, error)) *review {
 	t.Helper()
 	life := pki.Lifetime{From: time.Now(), Validity: time.Hour}
-	authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 2 * time.Hour})
+	authority, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 2 * time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ func TestPeerIsBelievedByAClockThatIsCertainlyWrong(t *testing.T) {
 		"a clock that is behind, and a peer that had expired then": {now.Add(3 * year), now.Add(year), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			authority, err := pki.NewAuthority("test", pki.Lifetime{From: now.Add(-10 * year), Validity: 20 * year})
+			authority, err := pki.NewCA("test", pki.Lifetime{From: now.Add(-10 * year), Validity: 20 * year})
 			if err != nil {
 				t.Fatal(err)
 			}

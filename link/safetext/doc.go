@@ -1,11 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package safetext makes what the other end of a link says fit to be shown to people.
+// Package safetext sanitizes and truncates untrusted text from a peer, so that it is safe in logs, terminals and API objects.
 //
-// It must not know who says it nor where it is shown.
-//
-// # Concurrency
-//
-// The functions and errors have no state that changes.
+// The package does not know the text's source or destination. It is stateless and safe for concurrent use.
 package safetext

@@ -6,16 +6,16 @@ package safetext
 import "strings"
 
 const (
-	// maxExcerpt is how many bytes Excerpt leaves: room for a line of known_hosts with an RSA key of 8192 bits, and next to nothing of
-	// the 256 KiB that an object may have in all of its annotations.
+	// maxExcerpt is the byte limit of Excerpt. It fits a known_hosts line with an 8192-bit RSA key, and is small compared with
+	// the 256 KiB limit on an object's annotations.
 	maxExcerpt = 2 << 10
-	// excerptEnd is how many of them are the end of the text.
+	// excerptEnd is the number of bytes that Excerpt keeps from the end of the text.
 	excerptEnd = 300
 	gap        = " … "
 )
 
-// Excerpt is the beginning and the end of a text, printable. Errors that were wrapped have what was done at their beginning, and often
-// what to do at their end.
+// Excerpt applies Printable and cuts the middle out of a long text. Both ends are kept because a wrapped error starts with the
+// operation and often ends with the remedy.
 func Excerpt(text string) string {
 	if len(text) > maxExcerpt {
 		begin, end := text[:maxExcerpt-excerptEnd-len(gap)], text[len(text)-excerptEnd:]
@@ -24,33 +24,32 @@ func Excerpt(text string) string {
 	return Printable(text)
 }
 
-// ShortError is an error with the Short text of another one, which it is in all other respects. One that is short and printable is
-// returned as it is.
-func ShortError(err error) error { return say(err, Short) }
+// ShortError wraps err in an error whose message is sanitized by Short. It returns err itself if the message needs no change.
+func ShortError(err error) error { return sanitize(err, Short) }
 
-// ExcerptError does the same with Excerpt.
-func ExcerptError(err error) error { return say(err, Excerpt) }
+// ExcerptError is like ShortError but uses Excerpt.
+func ExcerptError(err error) error { return sanitize(err, Excerpt) }
 
-func say(err error, what func(string) string) error {
+func sanitize(err error, clean func(string) string) error {
 	if err == nil {
 		return nil
 	}
 	full := err.Error()
-	text := what(full)
+	text := clean(full)
 	if text == full {
 		return err
 	}
-	return &said{text: text, err: err}
+	return &sanitizedError{text: text, err: err}
 }
 
-// said is an error in other words.
-type said struct {
+// sanitizedError replaces the message of the error that it wraps.
+type sanitizedError struct {
 	text string
 	err  error
 }
 
-// Error returns these words.
-func (s *said) Error() string { return s.text }
+// Error returns the sanitized message.
+func (s *sanitizedError) Error() string { return s.text }
 
-// Unwrap returns the error.
-func (s *said) Unwrap() error { return s.err }
+// Unwrap returns the original error.
+func (s *sanitizedError) Unwrap() error { return s.err }

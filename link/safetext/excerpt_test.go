@@ -25,9 +25,9 @@ func TestExcerptLeavesTheBeginningAndTheEnd(t *testing.T) {
 
 func TestErrorInOtherWordsIsTheSameError(t *testing.T) {
 	long := fmt.Errorf("%s: %w", strings.Repeat("x", 100_000), io.ErrUnexpectedEOF)
-	for what, got := range map[string]error{"short": ShortError(long), "excerpt": ExcerptError(long)} {
+	for clean, got := range map[string]error{"short": ShortError(long), "excerpt": ExcerptError(long)} {
 		if !errors.Is(got, io.ErrUnexpectedEOF) || len(got.Error()) > maxExcerpt {
-			t.Errorf("%s: %d bytes: %v", what, len(got.Error()), got)
+			t.Errorf("%s: %d bytes: %v", clean, len(got.Error()), got)
 		}
 	}
 	if got := ExcerptError(fmt.Errorf("a\nb: %w", io.EOF)); got.Error() != "a b: EOF" || !errors.Is(got, io.EOF) {

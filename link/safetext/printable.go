@@ -8,27 +8,27 @@ import (
 	"unicode"
 )
 
-// maxShort is how many bytes Short leaves.
+// maxShort is the number of bytes that Short keeps.
 const maxShort = 300
 
-// Printable puts a blank in place of everything that could end a line or confuse a terminal or a log.
-func Printable(text string) string { return only(unicode.IsPrint, text) }
+// Printable replaces each non-printable character, such as a newline or a terminal escape, with a space.
+func Printable(text string) string { return replaceUnless(unicode.IsPrint, text) }
 
-// ASCII does the same with everything that a header of HTTP cannot have.
+// ASCII is like Printable but also replaces non-ASCII characters, which are not allowed in an HTTP header.
 func ASCII(text string) string {
-	return only(func(r rune) bool { return r <= unicode.MaxASCII && unicode.IsPrint(r) }, text)
+	return replaceUnless(func(r rune) bool { return r <= unicode.MaxASCII && unicode.IsPrint(r) }, text)
 }
 
-func only(fit func(rune) bool, text string) string {
+func replaceUnless(allowed func(rune) bool, text string) string {
 	return strings.Map(func(r rune) rune {
-		if !fit(r) {
+		if !allowed(r) {
 			return ' '
 		}
 		return r
 	}, text)
 }
 
-// Short is the beginning of a text, printable: enough to be understood, and too little to fill a log or a message with.
+// Short applies Printable and truncates the text, so that a peer cannot flood a log or a message.
 func Short(text string) string {
 	if len(text) > maxShort {
 		text = strings.ToValidUTF8(text[:maxShort], "") + "…"

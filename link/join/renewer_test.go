@@ -23,35 +23,35 @@ import (
 )
 
 // issued makes what a host gets at a time.
-func issued(t *testing.T, authority *pki.Authority, validity time.Duration) *Identity {
+func issued(t *testing.T, ca *pki.CA, validity time.Duration) *Identity {
 	t.Helper()
-	return issuedAt(t, authority, time.Now(), validity)
+	return issuedAt(t, ca, time.Now(), validity)
 }
 
-func issuedAt(t *testing.T, authority *pki.Authority, from time.Time, validity time.Duration) *Identity {
+func issuedAt(t *testing.T, ca *pki.CA, from time.Time, validity time.Duration) *Identity {
 	t.Helper()
 	key := newKey(t)
 	asked, err := pki.ParseRequest(requestFor(t, key, "edge-1"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	cert, err := authority.SignHost("edge-1", asked, pki.Lifetime{From: from, Validity: validity})
+	cert, err := ca.SignHost("edge-1", asked, pki.Lifetime{From: from, Validity: validity})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Identity{Authority: authority.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Name: "edge-1", NotAfter: cert.NotAfter}
+	return &Identity{Authority: ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Name: "edge-1", NotAfter: cert.NotAfter}
 }
 
-func TestKeeperRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
+func TestRenewerRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)
 		}
 		files := Files{Dir: dir, Clock: clock.RealClock{}}
 		const validity = 30 * time.Hour
-		if err := files.Write(t.Context(), issued(t, authority, validity)); err != nil {
+		if err := files.Write(t.Context(), issued(t, ca, validity)); err != nil {
 			t.Fatal(err)
 		}
 		var fail atomic.Bool
@@ -60,7 +60,7 @@ func TestKeeperRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
 		times := func() []time.Duration { mu.Lock(); defer mu.Unlock(); return slices.Clone(asked) }
 		var log strings.Builder
 		begin := time.Now()
-		k := NewKeeper(KeeperOptions{Files: files, Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		k := NewRenewer(RenewerOptions{Files: files, Logger: slog.New(slog.NewTextHandler(&log, nil)),
 			Renew: func(_ context.Context, name string) (*Identity, error) {
 				mu.Lock()
 				asked = append(asked, time.Since(begin))
@@ -71,7 +71,7 @@ func TestKeeperRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
 				if fail.Load() {
 					return nil, errors.New("away")
 				}
-				return issued(t, authority, validity), nil
+				return issued(t, ca, validity), nil
 			}})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
@@ -93,7 +93,7 @@ func TestKeeperRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
 		}
 		cancel()
 		<-done
-		if !strings.Contains(log.String(), "was not renewed") || !strings.Contains(log.String(), "tombolo host join with a new token") {
+		if !strings.Contains(log.String(), "Failed to renew") || !strings.Contains(log.String(), "tombolo host join with a new token") {
 			t.Error(log.String())
 		}
 	})
@@ -107,23 +107,23 @@ type jumping struct {
 
 func (j jumping) Now() time.Time { return j.RealClock.Now().Add(time.Duration(j.by.Load())) }
 
-func TestKeeperNoticesThatTheClockWasPutForward(t *testing.T) {
+func TestRenewerNoticesThatTheClockWasPutForward(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
-		authority, err := pki.NewAuthority("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)
 		}
 		clk := jumping{by: &atomic.Int64{}}
 		files := Files{Dir: dir, Clock: clk}
 		const validity = 30 * 24 * time.Hour
-		if err := files.Write(t.Context(), issued(t, authority, validity)); err != nil {
+		if err := files.Write(t.Context(), issued(t, ca, validity)); err != nil {
 			t.Fatal(err)
 		}
 		var asked atomic.Int64
-		k := NewKeeper(KeeperOptions{Files: files, Renew: func(context.Context, string) (*Identity, error) {
+		k := NewRenewer(RenewerOptions{Files: files, Renew: func(context.Context, string) (*Identity, error) {
 			asked.Add(1)
-			return issuedAt(t, authority, clk.Now(), validity), nil
+			return issuedAt(t, ca, clk.Now(), validity), nil
 		}})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})

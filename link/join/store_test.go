@@ -22,10 +22,10 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-func testLedger(t *testing.T) (*Ledger, *clocktesting.FakeClock) {
+func testStore(t *testing.T) (*Store, *clocktesting.FakeClock) {
 	t.Helper()
 	clk := clocktesting.NewFakeClock(time.Now())
-	l, err := MakeLedger(filepath.Join(t.TempDir(), "join"), "edge-1", clk)
+	l, err := EnsureStore(filepath.Join(t.TempDir(), "join"), "edge-1", clk)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,14 +56,14 @@ func newKey(t *testing.T) []byte {
 }
 
 // join uses a token as a host would.
-func (l *Ledger) join(t *testing.T, token Token, name string) (*x509.Certificate, error) {
+func (l *Store) join(t *testing.T, token Token, name string) (*x509.Certificate, error) {
 	t.Helper()
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
-	cert, _, err := d.decide(t.Context(), question{TokenID: token.ID, Secret: token.secret[:], Request: request(t, name)}, nil, "192.0.2.1:1")
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	cert, _, err := d.handle(t.Context(), wireRequest{TokenID: token.ID, Secret: token.secret[:], Request: request(t, name)}, nil, "192.0.2.1:1")
 	return cert, err
 }
 
-func create(t *testing.T, l *Ledger) Token {
+func create(t *testing.T, l *Store) Token {
 	t.Helper()
 	token, err := l.CreateToken(t.Context(), time.Hour)
 	if err != nil {
@@ -72,36 +72,36 @@ func create(t *testing.T, l *Ledger) Token {
 	return token
 }
 
-func TestLedgerIsMadeOnceAndReadableOnlyByItsOwner(t *testing.T) {
-	l, clk := testLedger(t)
+func TestStoreIsMadeOnceAndReadableOnlyByItsOwner(t *testing.T) {
+	l, clk := testStore(t)
 	ca, cert, key := NodeFiles(l.dir, "edge-1")
 	before, err := os.ReadFile(ca)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := MakeLedger(l.dir, "edge-1", clk); err != nil {
+	if _, err := EnsureStore(l.dir, "edge-1", clk); err != nil {
 		t.Fatal(err)
 	}
 	if after, err := os.ReadFile(ca); err != nil || string(after) != string(before) {
 		t.Errorf("the authority was made anew: %v", err)
 	}
-	if _, err := MakeLedger(l.dir, "edge-2", clk); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), `for the host "edge-1" and not for "edge-2"`) {
+	if _, err := EnsureStore(l.dir, "edge-2", clk); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), `belongs to host "edge-1", not "edge-2"`) {
 		t.Errorf("of another host: %v", err)
 	}
-	for path, mode := range map[string]os.FileMode{l.dir: 0o700, ca: 0o600, cert: 0o600, key: 0o600, filepath.Join(l.dir, "ca.key"): 0o600, filepath.Join(l.dir, ledgerFile): 0o600} {
+	for path, mode := range map[string]os.FileMode{l.dir: 0o700, ca: 0o600, cert: 0o600, key: 0o600, filepath.Join(l.dir, "ca.key"): 0o600, filepath.Join(l.dir, storeFile): 0o600} {
 		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
 			t.Errorf("%s: %v, %v", path, info, err)
 		}
 	}
-	if _, err := OpenLedger(t.TempDir(), clk); !errdefs.IsNotFound(err) || !strings.Contains(err.Error(), "start tombolo node with it first") {
+	if _, err := OpenStore(t.TempDir(), clk); !errdefs.IsNotFound(err) || !strings.Contains(err.Error(), "start tombolo node with it first") {
 		t.Errorf("an empty directory: %v", err)
 	}
 }
 
 func TestTokenIsGoodForOneCertificateOfTheNodesOwnHost(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	token := create(t, l)
-	if _, err := l.join(t, token, "edge-2"); !errors.Is(err, errOtherName) || resultOf(err) != resultRefusedName {
+	if _, err := l.join(t, token, "edge-2"); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
 		t.Errorf("another name: %v", err)
 	}
 	// That did not use it up.
@@ -122,7 +122,7 @@ func TestTokenIsGoodForOneCertificateOfTheNodesOwnHost(t *testing.T) {
 }
 
 func TestTokensThatAreWrongExpiredOrDeletedAreRefused(t *testing.T) {
-	l, clk := testLedger(t)
+	l, clk := testStore(t)
 	good, forged := create(t, l), create(t, l)
 	forged.secret[0]++
 	deleted := create(t, l)
@@ -143,7 +143,7 @@ func TestTokensThatAreWrongExpiredOrDeletedAreRefused(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	clk.Step(rememberUsed)
+	clk.Step(tokenRetention)
 	_ = create(t, l)
 	if content, err := l.Read(); err != nil || len(content.Tokens) != 1 {
 		t.Errorf("old tokens stay: %+v, %v", content, err)
@@ -151,14 +151,14 @@ func TestTokensThatAreWrongExpiredOrDeletedAreRefused(t *testing.T) {
 }
 
 func TestTokenThatManyUseAtOnceIsGoodForOne(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	l.clock = clock.RealClock{} // they wait for each other
 	token := create(t, l)
 	var wg sync.WaitGroup
 	got := make(chan error, 20)
 	for range cap(got) {
 		wg.Go(func() {
-			again := &Ledger{dir: l.dir, clock: l.clock, authority: l.authority} // as another process would
+			again := &Store{dir: l.dir, clock: l.clock, ca: l.ca} // as another process would
 			_, err := again.join(t, token, "")
 			got <- err
 		})
@@ -179,14 +179,14 @@ func TestTokenThatManyUseAtOnceIsGoodForOne(t *testing.T) {
 }
 
 func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
-	l, clk := testLedger(t)
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
+	l, clk := testStore(t)
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	first, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	clk.Step(time.Minute)
-	second, result, err := d.decide(t.Context(), question{Request: request(t, "edge-1")}, first, "")
+	second, result, err := d.handle(t.Context(), wireRequest{Request: request(t, "edge-1")}, first, "")
 	if err != nil || result != resultRenewed || !second.NotAfter.After(first.NotAfter) {
 		t.Fatalf("%v, %s, %v", second, result, err)
 	}
@@ -208,7 +208,7 @@ func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
 		if _, err := l.Check(cert); !errdefs.IsPermissionDenied(err) || !strings.Contains(err.Error(), "join again with a new token") {
 			t.Errorf("after the revocation: %v", err)
 		}
-		if _, _, err := d.decide(t.Context(), question{Request: request(t, "")}, cert, ""); !errors.Is(err, errRevoked) || resultOf(err) != resultRefusedCertificate {
+		if _, _, err := d.handle(t.Context(), wireRequest{Request: request(t, "")}, cert, ""); !errors.Is(err, errRevoked) || resultOf(err) != resultRefusedCertificate {
 			t.Errorf("a renewal after the revocation: %v", err)
 		}
 	}
@@ -225,7 +225,7 @@ func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
 }
 
 func TestRevocationEndsWhatTheHostHas(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -246,42 +246,42 @@ func TestRevocationEndsWhatTheHostHas(t *testing.T) {
 }
 
 func TestRenewalIsForTheSameNameAndNeedsACertificate(t *testing.T) {
-	l, _ := testLedger(t)
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
+	l, _ := testStore(t)
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := d.decide(t.Context(), question{Request: request(t, "edge-2")}, cert, ""); !errors.Is(err, errOtherName) {
+	if _, _, err := d.handle(t.Context(), wireRequest{Request: request(t, "edge-2")}, cert, ""); !errors.Is(err, errNameMismatch) {
 		t.Errorf("a renewal for another name: %v", err)
 	}
-	if _, _, err := d.decide(t.Context(), question{Request: request(t, "")}, nil, ""); !errors.Is(err, errNothingShown) || resultOf(err) != resultRefusedCertificate {
+	if _, _, err := d.handle(t.Context(), wireRequest{Request: request(t, "")}, nil, ""); !errors.Is(err, errNoCredential) || resultOf(err) != resultRefusedCertificate {
 		t.Errorf("without a certificate: %v", err)
 	}
 }
 
 func TestCertificateOfAnotherHostIsNotRenewed(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	asked, err := pki.ParseRequest(request(t, ""))
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := l.authority.SignHost("edge-2", asked, pki.Lifetime{From: time.Now(), Validity: time.Hour})
+	other, err := l.ca.SignHost("edge-2", asked, pki.Lifetime{From: time.Now(), Validity: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
-	if _, _, err := d.decide(t.Context(), question{Request: request(t, "")}, other, ""); !errors.Is(err, errOtherName) || resultOf(err) != resultRefusedName {
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	if _, _, err := d.handle(t.Context(), wireRequest{Request: request(t, "")}, other, ""); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestRequestsThatProveNothingAreRefused(t *testing.T) {
-	l, _ := testLedger(t)
+	l, _ := testStore(t)
 	token := create(t, l)
 	for _, asked := range [][]byte{nil, []byte("x"), request(t, "")[:200]} {
-		d := NewDesk(DeskOptions{Ledger: l, Validity: time.Hour})
-		if _, _, err := d.decide(t.Context(), question{TokenID: token.ID, Secret: token.secret[:], Request: asked}, nil, ""); !errdefs.IsInvalidArgument(err) || resultOf(err) != resultFailed {
+		d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+		if _, _, err := d.handle(t.Context(), wireRequest{TokenID: token.ID, Secret: token.secret[:], Request: asked}, nil, ""); !errdefs.IsInvalidArgument(err) || resultOf(err) != resultFailed {
 			t.Errorf("%q: %v", asked, err)
 		}
 	}
@@ -290,13 +290,13 @@ func TestRequestsThatProveNothingAreRefused(t *testing.T) {
 	}
 }
 
-func TestLedgerThatCannotBeReadRefusesEverybody(t *testing.T) {
-	l, _ := testLedger(t)
+func TestStoreThatCannotBeReadRefusesEverybody(t *testing.T) {
+	l, _ := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(l.dir, ledgerFile), []byte("{"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(l.dir, storeFile), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := l.Check(cert); err == nil || errdefs.IsPermissionDenied(err) {
@@ -308,14 +308,14 @@ func TestLedgerThatCannotBeReadRefusesEverybody(t *testing.T) {
 }
 
 func FuzzReceiveQuestion(f *testing.F) {
-	seed, err := json.Marshal(question{TokenID: "a", Secret: []byte("b"), Request: []byte("c")})
+	seed, err := json.Marshal(wireRequest{TokenID: "a", Secret: []byte("b"), Request: []byte("c")})
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(string(seed))
 	f.Add(`{"x":1}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		var asked question
+		var asked wireRequest
 		if err := receive(strings.NewReader(text), &asked); err != nil && !errdefs.IsInvalidArgument(err) {
 			t.Errorf("%q: %v", text, err)
 		}
@@ -323,7 +323,7 @@ func FuzzReceiveQuestion(f *testing.F) {
 }
 
 func TestMessageThatIsTooLongIsRefused(t *testing.T) {
-	var asked question
+	var asked wireRequest
 	err := receive(strings.NewReader(`{"request":"`+strings.Repeat("A", maxMessage)+`"}`), &asked)
 	if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "more than") {
 		t.Errorf("got %v", err)
@@ -331,12 +331,12 @@ func TestMessageThatIsTooLongIsRefused(t *testing.T) {
 }
 
 func TestDamagedDirectoryIsNamedWithTheRemedy(t *testing.T) {
-	for _, name := range []string{ledgerFile, "ca.crt", "ca.key"} {
-		l, _ := testLedger(t)
+	for _, name := range []string{storeFile, "ca.crt", "ca.key"} {
+		l, _ := testStore(t)
 		if err := os.Truncate(filepath.Join(l.dir, name), 10); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := OpenLedger(l.dir, l.clock); err == nil || !strings.Contains(err.Error(), l.dir+" is damaged: restore it") {
+		if _, err := OpenStore(l.dir, l.clock); err == nil || !strings.Contains(err.Error(), l.dir+" is damaged: restore it") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -354,7 +354,7 @@ func TestDirectoryWithKeysOfOthersIsLeftAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if _, err := MakeLedger(dir, "edge-1", clock.RealClock{}); !errdefs.IsInvalidArgument(err) {
+		if _, err := EnsureStore(dir, "edge-1", clock.RealClock{}); !errdefs.IsInvalidArgument(err) {
 			t.Errorf("got %v", err)
 		}
 	}

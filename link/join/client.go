@@ -1,0 +1,144 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// requestTimeout bounds a certificate request, from dialing to the response.
+const requestTimeout = 30 * time.Second
+
+// Dial opens a raw connection to the node, before any TLS handshake.
+type Dial func(ctx context.Context) (net.Conn, error)
+
+// Identity holds the PEM-encoded credentials of a host that has joined.
+type Identity struct {
+	Authority, Certificate, Key []byte
+	// Name is the host's name. NotAfter is the certificate's expiry time.
+	Name     string
+	NotAfter time.Time
+	// TokenID identifies the join token that was used. It is empty for a renewal.
+	TokenID string
+}
+
+// ErrRefused means that the node responded but did not issue a certificate.
+var ErrRefused = errors.New("the node rejected the request")
+
+// Request describes the certificate that a host requests.
+type Request struct {
+	// Name is the expected host name. If it is empty, the host accepts the name that the node assigns.
+	Name string
+	// Key is the PEM-encoded private key. If the response is lost, a retry with the same token and key succeeds.
+	Key []byte
+}
+
+// Ask requests a certificate with a join token. serverName is sent as SNI, for routing only.
+func Ask(ctx context.Context, dial Dial, serverName string, token Token, request Request) (*Identity, error) {
+	config := &tls.Config{
+		MinVersion: tls.VersionTLS13, NextProtos: []string{Protocol}, ServerName: serverName,
+		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection trusts only the CA that the token pins
+		VerifyConnection:   func(state tls.ConnectionState) error { return verifyByHash(state, token) },
+	}
+	return exchange(ctx, dial, config, request, wireRequest{TokenID: token.ID, Secret: token.secret[:]})
+}
+
+// Renew requests a certificate for a new key. config must present the host's valid certificate and verify the node's.
+func Renew(ctx context.Context, dial Dial, config *tls.Config, name string) (*Identity, error) {
+	key, err := pki.NewKey()
+	if err != nil {
+		return nil, err
+	}
+	return exchange(ctx, dial, config, Request{Name: name, Key: key}, wireRequest{})
+}
+
+// verifyByHash accepts a node whose client-auth certificate was issued by the CA that the token pins.
+func verifyByHash(state tls.ConnectionState, token Token) error {
+	if state.NegotiatedProtocol != Protocol {
+		return errors.New("the peer is not a node that accepts joins: check that the node runs with --join-dir")
+	}
+	chain := state.PeerCertificates
+	for _, cert := range chain[1:] {
+		if !cert.IsCA || hashOf(cert) != token.caHash {
+			continue
+		}
+		roots := x509.NewCertPool()
+		roots.AddCert(cert)
+		_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+		return err
+	}
+	return errors.New("the peer's CA does not match the token, so the token was not sent: check the address, and check for a TLS-intercepting proxy or a man-in-the-middle attack")
+}
+
+// exchange adds a CSR to message, sends it to the node and validates the response.
+func exchange(ctx context.Context, dial Dial, config *tls.Config, request Request, message wireRequest) (*Identity, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	csr, err := pki.NewRequest(request.Key, request.Name)
+	if err != nil {
+		return nil, err
+	}
+	message.Request = csr
+	raw, err := dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer raw.Close()
+	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
+	secured := tls.Client(raw, config)
+	if err := secured.HandshakeContext(ctx); err != nil {
+		return nil, fmt.Errorf("performing the TLS handshake: %w", err)
+	}
+	if err := send(secured, message); err != nil {
+		return nil, fmt.Errorf("sending the certificate request: %w", errors.Join(ctx.Err(), err))
+	}
+	var response wireResponse
+	if err := receive(secured, &response); err != nil {
+		return nil, fmt.Errorf("waiting for the node's response: %w", errors.Join(ctx.Err(), err))
+	}
+	if response.Refusal != "" {
+		return nil, fmt.Errorf("%w: %s", ErrRefused, safetext.Printable(response.Refusal))
+	}
+	id, err := newIdentity(response, request)
+	if err != nil {
+		return nil, err
+	}
+	id.TokenID = message.TokenID
+	return id, nil
+}
+
+// newIdentity verifies that the issued certificate matches the requested key and name, and chains to the returned CA.
+func newIdentity(response wireResponse, request Request) (*Identity, error) {
+	if _, err := tls.X509KeyPair(response.Certificate, request.Key); err != nil {
+		return nil, fmt.Errorf("invalid response from the node: %w", err)
+	}
+	block, _ := pem.Decode(response.Certificate)
+	cert, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return nil, fmt.Errorf("invalid response from the node: %w", err)
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(response.Authority) {
+		return nil, errors.New("invalid response from the node: no CA certificate")
+	}
+	// The node's clock determines the validity period, so verification must not depend on the host's clock.
+	options := x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, CurrentTime: cert.NotAfter}
+	if _, err := cert.Verify(options); err != nil {
+		return nil, fmt.Errorf("invalid response from the node: %w", err)
+	}
+	if request.Name != "" && cert.Subject.CommonName != request.Name {
+		return nil, fmt.Errorf("the node issued a certificate for %q instead of %q", cert.Subject.CommonName, request.Name)
+	}
+	return &Identity{Authority: response.Authority, Certificate: response.Certificate, Key: request.Key, Name: cert.Subject.CommonName, NotAfter: cert.NotAfter}, nil
+}

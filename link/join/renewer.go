@@ -1,0 +1,112 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"context"
+	"crypto/x509"
+	"log/slog"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+const (
+	// minRenewInterval is the minimum time between renewal attempts, and retryInterval the delay after a failure. Jitter adds up
+	// to 50% to both.
+	minRenewInterval = 10 * time.Second
+	retryInterval    = 2 * time.Minute
+	renewJitter      = 0.5
+	// maxSleep bounds the time between checks of the wall clock, because timers ignore system suspend and clock corrections.
+	maxSleep = time.Hour
+	// maxRenewalsPerLifetime prevents a renewal loop when a wrong clock makes every new certificate appear due.
+	maxRenewalsPerLifetime = 32
+)
+
+// RenewerOptions configures a Renewer.
+type RenewerOptions struct {
+	Files Files
+	// Renew requests a new certificate for name.
+	Renew func(ctx context.Context, name string) (*Identity, error)
+	// Logger is optional.
+	Logger *slog.Logger
+}
+
+// Renewer renews a host's certificate before it expires.
+type Renewer struct{ o RenewerOptions }
+
+// NewRenewer returns a Renewer. Call Run to start it.
+func NewRenewer(o RenewerOptions) *Renewer {
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	return &Renewer{o: o}
+}
+
+// Run renews the certificate until ctx is canceled. Open connections are unaffected; the next connection uses the new files.
+func (r *Renewer) Run(ctx context.Context) {
+	delay := minRenewInterval // the remaining minimum delay since the last attempt
+	for {
+		cert, err := r.o.Files.Leaf()
+		var left time.Duration
+		if err != nil {
+			r.o.Logger.Error("Failed to read the host certificate for renewal", "error", err)
+			left = retryInterval
+		} else {
+			left = max(delay, r.untilRenewal(cert))
+		}
+		step := min(left, maxSleep)
+		if !r.sleep(ctx, wait.Jitter(step, renewJitter)) {
+			return
+		}
+		delay = max(0, delay-step)
+		switch {
+		case cert == nil, step < left:
+		case r.renew(ctx, cert):
+			delay = max(minRenewInterval, lifetimeOf(cert)/maxRenewalsPerLifetime)
+		default:
+			delay = retryInterval
+		}
+	}
+}
+
+// sleep returns false if ctx is canceled before the duration elapses.
+func (r *Renewer) sleep(ctx context.Context, duration time.Duration) bool {
+	timer := r.o.Files.Clock.NewTimer(duration)
+	defer timer.Stop()
+	select {
+	case <-timer.C():
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func lifetimeOf(cert *x509.Certificate) time.Duration { return cert.NotAfter.Sub(cert.NotBefore) }
+
+// untilRenewal returns the time until a third of the certificate's lifetime remains. If the clock is before NotBefore, the age is
+// unknown and renewal is due immediately.
+func (r *Renewer) untilRenewal(cert *x509.Certificate) time.Duration {
+	now := r.o.Files.Clock.Now()
+	if now.Before(cert.NotBefore) {
+		return 0
+	}
+	return cert.NotAfter.Add(-lifetimeOf(cert) / 3).Sub(now)
+}
+
+func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
+	id, err := r.o.Renew(ctx, cert.Subject.CommonName)
+	if err == nil {
+		err = r.o.Files.Renew(ctx, id, cert)
+	}
+	if err != nil {
+		if ctx.Err() == nil {
+			r.o.Logger.Warn("Failed to renew the host certificate", "not_after", cert.NotAfter, "error", err,
+				"remedy", "if the certificate is revoked or expires, run tombolo host join with a new token")
+		}
+		return false
+	}
+	r.o.Logger.Info("Renewed the host certificate", "not_after", id.NotAfter)
+	return true
+}
