@@ -160,10 +160,11 @@ func (s *Store) Read() (*Content, error) {
 		return nil, fmt.Errorf("reading the join store: %w", err)
 	}
 	content := &Content{}
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(content); err != nil {
+	if err := json.NewDecoder(bytes.NewReader(data)).Decode(content); err != nil {
 		return nil, s.damaged(fmt.Errorf("reading %s: %w", storeFile, err))
+	}
+	if content.Host == "" { // an unrelated JSON object must not pass for an empty store
+		return nil, s.damaged(fmt.Errorf("reading %s: the host field is missing", storeFile))
 	}
 	return content, nil
 }

@@ -362,3 +362,64 @@ func TestDirectoryWithKeysOfOthersIsLeftAlone(t *testing.T) {
 		t.Errorf("the authority has another key now, %v", err)
 	}
 }
+
+// After a rollback, the store may contain fields that a newer release added.
+func TestStoreIgnoresUnknownFields(t *testing.T) {
+	s, clk := testStore(t)
+	cert, err := s.join(t, create(t, s), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	unused := create(t, s)
+	path := filepath.Join(s.dir, storeFile)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Add a field to the top-level object and to every record.
+	if err := os.WriteFile(path, bytes.ReplaceAll(data, []byte("{"), []byte(`{"added":{"x":[1]},`)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if s, err = EnsureStore(s.dir, "edge-1", clk); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Check(cert); err != nil {
+		t.Errorf("checking an existing certificate: %v", err)
+	}
+	if _, err := s.join(t, unused, ""); err != nil {
+		t.Errorf("joining with an existing token: %v", err)
+	}
+}
+
+func TestCorruptStoreIsRejectedAndLeftUnchanged(t *testing.T) {
+	s, clk := testStore(t)
+	path := filepath.Join(s.dir, storeFile)
+	for _, content := range []string{"", "\x00\x00", `{"host":"edge-1"`, "null", "[]", "{}", `{"kind":"Pod"}`, `{"host":"edge-1","tokens":1}`} {
+		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := EnsureStore(s.dir, "edge-1", clk); err == nil || !strings.Contains(err.Error(), s.dir+" is damaged") {
+			t.Errorf("opening %q: %v", content, err)
+		}
+		if _, err := s.CreateToken(t.Context(), time.Hour); err == nil {
+			t.Errorf("created a token in %q", content)
+		}
+		if after, err := os.ReadFile(path); err != nil || string(after) != content {
+			t.Errorf("%q was changed to %q, %v", content, after, err)
+		}
+	}
+}
+
+func TestMessagesIgnoreUnknownFields(t *testing.T) {
+	var req wireRequest
+	if err := receive(strings.NewReader(`{"added":{"x":1},"tokenID":"a"}`), &req); err != nil || req.TokenID != "a" {
+		t.Errorf("request %+v, %v", req, err)
+	}
+	var resp wireResponse
+	if err := receive(strings.NewReader(`{"added":true,"refusal":"no"}`), &resp); err != nil || resp.Refusal != "no" {
+		t.Errorf("response %+v, %v", resp, err)
+	}
+	if err := receive(strings.NewReader(`{"tokenID":1}`), &req); !errdefs.IsInvalidArgument(err) {
+		t.Errorf("a field of the wrong type: %v", err)
+	}
+}

@@ -44,9 +44,7 @@ func send(w io.Writer, message any) error {
 // receive reads one message. Errors are InvalidArgument. Unknown fields are ignored, because the peer may run a newer release.
 func receive(r io.Reader, into any) error {
 	limited := &io.LimitedReader{R: r, N: maxMessage}
-	decoder := json.NewDecoder(limited)
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
+	if err := json.NewDecoder(limited).Decode(into); err != nil {
 		if limited.N == 0 {
 			return fmt.Errorf("the message has more than %d bytes: %w", maxMessage, errdefs.ErrInvalidArgument)
 		}
