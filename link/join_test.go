@@ -172,7 +172,7 @@ func TestJoiningIsRefusedAndBothEndsSayWhy(t *testing.T) {
 		result, want string
 	}{
 		"replayed":     {used, "", "refused_token", "the token was already used"},
-		"deleted":      {deleted, "", "refused_token", "unknown token"},
+		"deleted":      {deleted, "", "refused_token", "unknown token: it belongs to another node"},
 		"another name": {h.token(t), "edge-2", "refused_name", `host name mismatch: the CSR is for "edge-2", but this node's host is "edge-1"`},
 	} {
 		before := h.asked(t, tc.result)
