@@ -11,47 +11,44 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// PodCgroup is the control group of a pod.
+// PodCgroup is the desired state of a pod's cgroup.
 type PodCgroup struct {
 	UID       types.UID
 	Class     v1.PodQOSClass
 	Resources CgroupResources
 }
 
-// CgroupResources are what a control group gets.
+// CgroupResources are the CPU weight and the limits of a cgroup.
 type CgroupResources struct {
-	// CPUShares is the weight against groups beside it, in the unit of cgroup v1, of which a CPU has 1024.
+	// CPUShares is the weight relative to sibling cgroups, in cgroup v1 shares (1024 per CPU).
 	CPUShares int64
-	// CPUQuota is how many microseconds of CPU it gets in each period of cri.CPUPeriodMicros; zero is no limit.
+	// CPUQuota is the CFS quota in microseconds per cri.CPUPeriodMicros. Zero means unlimited.
 	CPUQuota int64
-	// MemoryBytes is how much memory it may use; zero is no limit.
+	// MemoryBytes is the memory limit. Zero means unlimited.
 	MemoryBytes int64
-	// HugePages are how much of huge pages it may use, ordered by size. Of sizes that are not among them it may use none, as
-	// far as the host can limit them.
+	// HugePages are the hugetlb limits, ordered by page size. Unlisted sizes get a limit of zero if the host can enforce it.
 	HugePages []HugePageLimit
-	// PIDs is how many processes and threads it may have; zero is no limit.
+	// PIDs limits the number of processes and threads. Zero means unlimited.
 	PIDs int64
 }
 
-// HugePageLimit limits the use of huge pages of one size. Both are bytes.
+// HugePageLimit is the hugetlb limit for one page size.
 type HugePageLimit struct {
 	PageBytes int64
 	Bytes     int64
 }
 
-// Equal says whether two groups get the same.
+// Equal reports whether r and other have the same weight and limits.
 func (r CgroupResources) Equal(other CgroupResources) bool {
 	return r.CPUShares == other.CPUShares && r.CPUQuota == other.CPUQuota && r.MemoryBytes == other.MemoryBytes &&
 		r.PIDs == other.PIDs && slices.Equal(r.HugePages, other.HugePages)
 }
 
-// PodCgroups makes control groups of pods. Each is removed with the pod's directory, by PodDirs.RemovePod. Both methods are
-// idempotent. Unimplemented means that the host is of a version that has none: the runtime then makes its own.
+// PodCgroups manages pod and QoS cgroups. PodDirs.RemovePod removes a pod's cgroup. Both methods are idempotent. A host version
+// without pod cgroups returns Unimplemented, and the runtime then creates its own cgroups.
 type PodCgroups interface {
-	// EnsurePodCgroup makes the pod's group below that of its class, gives it its resources, and returns the parent for the
-	// configuration of its sandbox.
+	// EnsurePodCgroup creates the pod's cgroup under its QoS cgroup, applies the resources, and returns the sandbox's cgroup parent.
 	EnsurePodCgroup(ctx context.Context, pod PodCgroup) (parent string, err error)
-	// SetCgroupTiers sets what the pods of the burstable class weigh together against the guaranteed ones, in CPU shares.
-	// Those of the best effort class weigh the least.
+	// SetCgroupTiers sets the CPU shares of the Burstable QoS cgroup. The BestEffort QoS cgroup gets the minimum.
 	SetCgroupTiers(ctx context.Context, burstableShares int64) error
 }

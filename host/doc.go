@@ -1,15 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package host says what must happen on the machine itself because CRI has no words for it: facts of the machine, pod
-// directories, log files, hooks that must run exactly once, and byte streams to the runtime's streaming server. The interfaces
-// stand here because three sides share them: package host/local does the work on the machine the process runs on, host/remote
-// carries it over gRPC, and the lifecycle engine asks for it.
+// Package host defines the operations on a host that CRI does not cover: machine info, pod directories, volumes, logs,
+// exactly-once lifecycle hooks, probes, and connections to the runtime's streaming server. Package host/local implements the
+// interfaces on the local machine, host/remote carries them over gRPC, and the lifecycle engine calls them.
 //
-// It must not know the Kubernetes API beyond its identifiers, and it never decides anything about a pod.
+// This package must not depend on the Kubernetes API beyond its identifiers, and it makes no decisions about pods.
 //
 // # Concurrency
 //
-// Every implementation may be used by any number of goroutines. Every method is idempotent: after an answer was lost,
-// the same call again is right.
+// Implementations are safe for concurrent use. Every method is idempotent, so a caller may retry after a lost response.
 package host

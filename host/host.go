@@ -13,10 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// ErrStopping is the cause of a context that ends because this process does: what the runtime was told to do goes on where it can.
+// ErrStopping is the cancellation cause of a context when the process shuts down. In-flight runtime calls continue where possible.
 var ErrStopping = errors.New("this process is stopping")
 
-// Facts are what a node object tells of its machine. Sizes are bytes.
+// Facts is the machine info that the Node object reports. Sizes are in bytes.
 type Facts struct {
 	MachineID     string
 	SystemUUID    string
@@ -27,12 +27,12 @@ type Facts struct {
 	KernelVersion string
 	OSImage       string
 
-	CPUs int // that are online
-	// CPUIDs is one more than the highest id of a processor, online or not. Older hosts do not tell.
+	CPUs int // online CPUs
+	// CPUIDs is the highest CPU ID plus one, including offline CPUs. Older hosts leave it zero.
 	CPUIDs int
-	// CPUTime is the processor time that was used since the machine's start, by everything on it.
+	// CPUTime is the machine's cumulative CPU usage since boot.
 	CPUTime time.Duration
-	// BootedAt is when the machine was started, by its own clock. Older hosts do not tell.
+	// BootedAt is the boot time by the host's clock. Older hosts leave it zero.
 	BootedAt        time.Time
 	MemoryBytes     uint64
 	MemoryAvailable uint64
@@ -41,40 +41,40 @@ type Facts struct {
 	PIDsRunning     uint64
 	Filesystems     []Filesystem
 
-	// Clock is the host's wall clock when the answer was made.
+	// Clock is the host's wall-clock time when the facts were read.
 	Clock time.Time
-	// HugePages are the sizes of huge pages that the kernel knows, with how many of each it has, ordered by size.
+	// HugePages lists the page sizes that the kernel supports and their page counts, ordered by size.
 	HugePages []HugePages
-	// SwapControl says that the use of swap can be limited for each control group.
+	// SwapControl reports whether swap can be limited per cgroup.
 	SwapControl bool
 
-	// AppArmor says that the kernel enforces AppArmor profiles.
+	// AppArmor reports whether the kernel enforces AppArmor profiles.
 	AppArmor bool
 	// CgroupVersion is 1 or 2 (a hybrid hierarchy counts as 1). CgroupDriver is "cgroupfs" or "systemd".
 	CgroupVersion int
 	CgroupDriver  string
-	// Controllers are the control group controllers that there are, ordered by name.
+	// Controllers are the available cgroup controllers, sorted by name.
 	Controllers []string
-	// Addresses are the global unicast addresses of the host, that of the default route first. Those of bridges are not among them.
+	// Addresses are the host's global unicast addresses, excluding bridges. The address of the default route comes first.
 	Addresses []string
-	// ResolvConf and Hosts are the contents of the host's /etc/resolv.conf, or what systemd-resolved has instead of it, and /etc/hosts.
+	// ResolvConf and Hosts are the contents of /etc/resolv.conf (or its systemd-resolved replacement) and /etc/hosts.
 	ResolvConf string
 	Hosts      string
 
-	// RootDir is the directory that holds everything the host part creates. PodLogsDir is where pod log directories are.
+	// RootDir holds the state that Tombolo creates on the host. PodLogsDir holds the pod log directories.
 	RootDir    string
 	PodLogsDir string
 	// Version is the version of the host process.
 	Version string
 }
 
-// Purposes of file systems, in the kubelet's words.
+// Values of Filesystem.Purpose, named as in the kubelet.
 const (
 	NodeFS  = "nodefs"  // holds RootDir
 	ImageFS = "imagefs" // holds the runtime's images
 )
 
-// Filesystem returns the file system of that purpose, nil if its size is not known. The facts may be nil.
+// Filesystem returns the filesystem with the given purpose, or nil if its capacity is unknown. f may be nil.
 func (f *Facts) Filesystem(purpose string) *Filesystem {
 	if f == nil {
 		return nil
@@ -87,29 +87,29 @@ func (f *Facts) Filesystem(purpose string) *Filesystem {
 	return nil
 }
 
-// With a smaller share free of the file system of pods, of that of images, or of the inodes of either, a node is under DiskPressure: the
-// kubelet's default hard eviction thresholds.
+// The kubelet's default hard eviction thresholds. A node has DiskPressure when the free fraction of nodefs, of imagefs, or of the
+// inodes of either is lower.
 const (
 	EvictNodeFS  = 0.10
 	EvictImageFS = 0.15
 	EvictInodes  = 0.05
 )
 
-// FewInodes says whether the node is under DiskPressure for want of inodes. Some file systems have no number of them.
+// FewInodes reports whether the free inodes are below EvictInodes. It is false for a filesystem that reports no inode count.
 func (f *Filesystem) FewInodes() bool {
 	return float64(f.InodesAvailable) < EvictInodes*float64(f.Inodes)
 }
 
-// DiskPressure says whether the disks of the machine are nearly full. What the host does not know is no pressure.
+// DiskPressure reports whether nodefs or imagefs is below an eviction threshold. A filesystem without stats causes no pressure.
 func (f *Facts) DiskPressure() bool {
-	return scarce(f.Filesystem(NodeFS), EvictNodeFS) || scarce(f.Filesystem(ImageFS), EvictImageFS)
+	return belowThreshold(f.Filesystem(NodeFS), EvictNodeFS) || belowThreshold(f.Filesystem(ImageFS), EvictImageFS)
 }
 
-func scarce(fs *Filesystem, fraction float64) bool {
+func belowThreshold(fs *Filesystem, fraction float64) bool {
 	return fs != nil && (float64(fs.AvailableBytes) < fraction*float64(fs.CapacityBytes) || fs.FewInodes())
 }
 
-// Filesystem is the state of one file system of the host.
+// Filesystem holds the stats of one host filesystem.
 type Filesystem struct {
 	// Purpose is NodeFS or ImageFS.
 	Purpose         string
@@ -120,49 +120,23 @@ type Filesystem struct {
 	InodesAvailable uint64
 }
 
-// HugePages are the huge pages of one size.
+// HugePages is the number of preallocated huge pages of one size.
 type HugePages struct {
 	PageBytes uint64
 	Count     uint64
 }
 
-// FactsReader tells the facts of the machine.
+// FactsReader reads machine info.
 type FactsReader interface {
-	// Facts reads them anew. A fact that cannot be read is left zero; an error means that no answer came at all.
+	// Facts returns current machine info. Fields that cannot be read stay zero; an error means that the host did not respond.
 	Facts(ctx context.Context) (*Facts, error)
 }
 
-// Pod identifies a pod for directory and log names. All fields are checked on the host: none may contain a path
-// separator or be a dot name.
-type Pod struct {
-	UID       types.UID
-	Namespace string
-	Name      string
-}
-
-// PodDirs owns the directory of each pod below RootDir, and its log directory below PodLogsDir.
-type PodDirs interface {
-	// EnsurePod makes the pod's directory (0750, with volumes, plugins and containers below it) and its log directory
-	// (0755) with one sub-directory per named container.
-	EnsurePod(ctx context.Context, pod Pod, containers []string) error
-	// EnsureVolume makes the named volume ready and returns its path on the host.
-	EnsureVolume(ctx context.Context, uid types.UID, volume Volume) (ReadyVolume, error)
-	// EnsureTerminationLog makes an empty file (0666) for the container's termination message and returns its path.
-	// restartCount tells the files of successive containers apart.
-	EnsureTerminationLog(ctx context.Context, uid types.UID, container string, restartCount int32) (path string, err error)
-	// RemovePod removes the pod's control group, with what is left in it, its directory, and what is mounted below that, by whomever. Missing
-	// is success. It refuses (FailedPrecondition) while something cannot be unmounted. removeLogs says whether the pod's log directories
-	// go too; what is empty of them always does.
-	RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error
-	// ListPods returns the UIDs of which RemovePod would remove something: a directory, or a control group that came back.
-	ListPods(ctx context.Context) ([]types.UID, error)
-}
-
-// LogRequest selects a part of a container's log. It has the meaning of the API's PodLogOptions.
+// LogRequest selects part of a container log, with the semantics of PodLogOptions.
 type LogRequest struct {
-	// Path is the log file, absolute, as in the container's CRI status. It must be below PodLogsDir.
+	// Path is the absolute log path from the container's CRI status. It must be under PodLogsDir.
 	Path string
-	// ContainerID is asked of the runtime to know when following ends.
+	// ContainerID identifies the container whose exit ends Follow.
 	ContainerID string
 	Follow      bool
 	Timestamps  bool
@@ -173,85 +147,83 @@ type LogRequest struct {
 	Since time.Time
 }
 
-// LogReader reads container logs and other small files that belong to a container.
+// LogReader reads container logs and termination messages.
 type LogReader interface {
-	// ReadLog writes the selected part to stdout and stderr and returns when it is complete: at the end of the file, or
-	// when following, after the container ended and its log was drained. A nil writer leaves its stream out, which then does
-	// not count against LimitBytes. When ctx ends, the error is ctx's.
+	// ReadLog writes the selected log lines to stdout and stderr. It returns at the end of the file or, with Follow, once the
+	// container has exited and its log is drained. A nil writer omits that stream, which then does not count against
+	// LimitBytes. If ctx is done, ReadLog returns ctx.Err().
 	ReadLog(ctx context.Context, req LogRequest, stdout, stderr io.Writer) error
-	// ReadTail returns at most the last limit bytes of a termination message file below RootDir or of a log file below
-	// PodLogsDir. NotFound if it does not exist.
+	// ReadTail returns up to the last limit bytes of a termination message file under RootDir or a log file under PodLogsDir.
+	// A missing file is NotFound.
 	ReadTail(ctx context.Context, path string, limit int64) ([]byte, error)
-	// RestartCount returns one more than the highest restart number among the log files of the container, or 0. It
-	// keeps logs from being overwritten after the runtime lost its records.
+	// RestartCount returns the highest restart number among the container's log files plus one, or 0 if there are none. It
+	// prevents logs from being overwritten after the runtime lost its state.
 	RestartCount(ctx context.Context, pod Pod, container string) (int32, error)
-	// RemoveLogs removes the log files of one restart of a container. Missing is success.
+	// RemoveLogs removes the log files of one container instance. Missing files are not an error.
 	RemoveLogs(ctx context.Context, path string) error
 }
 
-// Kinds of hooks.
+// Values of HookRequest.Kind.
 const (
 	HookPreStop   = "preStop"
 	HookPostStart = "postStart"
-	// HookPreStopOnExit is the preStop hook of a container that ended by itself. The container is never looked at, so it
-	// cannot be a command.
+	// HookPreStopOnExit is the preStop hook of a container that exited on its own. It cannot be an exec hook.
 	HookPreStopOnExit = "preStopOnExit"
 )
 
-// HookRequest names one run of a hook: exactly one of Command, HTTPGet and Sleep is set, or none with JoinOnly.
+// HookRequest describes one run of a lifecycle hook. Exactly one of Command, HTTPGet and Sleep is set, or none with JoinOnly.
 type HookRequest struct {
 	PodUID      types.UID
 	ContainerID string
-	// Kind tells the hooks of one container apart: HookPreStop, HookPostStart or HookPreStopOnExit.
+	// Kind is HookPreStop, HookPostStart or HookPreStopOnExit.
 	Kind    string
 	Command []string
-	// HTTPGet is a request that is made from the host. Every answer is a success, whatever its status code.
+	// HTTPGet is sent from the host. Any response is a success, regardless of its status code.
 	HTTPGet *HTTPRequest
-	// Sleep is a pause that the hook consists of; nil for none. It may be zero.
+	// Sleep is the duration of a sleep hook, which may be zero. It is nil for other hooks.
 	Sleep *time.Duration
-	// Timeout is how long the hook may run, from now; it is cut short then. Zero is no limit.
+	// Timeout limits the hook's run time, counted from this request. Zero means unlimited.
 	Timeout time.Duration
-	// JoinOnly begins nothing: the answer is that of the run that is going on or on record, and NotFound if there is none.
+	// JoinOnly returns the result of an in-flight or recorded run, or NotFound, and never starts the hook.
 	JoinOnly bool
 }
 
-// HookResult is how a hook ended.
+// HookResult is the outcome of a lifecycle hook.
 type HookResult struct {
-	// ExitCode is that of the process; -1 if there is none: it was killed, interrupted or could not be started.
+	// ExitCode is the command's exit code, or -1 if the hook was killed, was interrupted or failed to start.
 	ExitCode int32
-	// Output is the beginning of its combined output, for events and logs, or why it could not be started.
+	// Output is the beginning of the hook's combined output, or the reason why it failed to start. It is used in events and logs.
 	Output string
-	// TimedOut says that it was killed when its time was up.
+	// TimedOut reports that the hook was killed at its deadline.
 	TimedOut bool
-	// Interrupted says that the hook was begun and its end is not known: the host process died, or the runtime went away and there was no
-	// time for another run. It is not begun again.
+	// Interrupted reports that the hook started but its outcome is unknown: the host process died, or the runtime went down and
+	// no time was left for another run. The hook is not run again.
 	Interrupted bool
-	// ContainerEnded says that the container ended before its hook did, which ended the hook.
+	// ContainerEnded reports that the hook was cut short because its container exited.
 	ContainerEnded bool
-	// HTTPFallback says that an HTTPS request met a server of plain HTTP and succeeded when it was made again without
-	// encryption and credentials.
+	// HTTPFallback reports that an HTTPS request reached a plain HTTP server and succeeded when retried without TLS and credentials.
 	HTTPFallback bool
 }
 
-// HookRunner runs hooks exactly once per (pod, container id, kind), also when the caller or the link dies in the
-// middle: the run belongs to the host, and the same request again joins it or returns its recorded result. Only a preStop hook of which
-// the runtime left nothing when it was restarted is begun once more.
+// HookRunner runs a lifecycle hook exactly once per (pod, container ID, kind), even if the caller or the link fails meanwhile. The
+// host owns the run, and a repeated request joins it or returns the recorded result. The one exception: a preStop hook is run a
+// second time if a runtime restart left no trace of it.
 type HookRunner interface {
-	// RunHook returns when the hook ended, at the latest shortly after its container did. When it is called again while the
-	// hook runs, the shorter of the two deadlines holds. A cancelled ctx leaves the hook running. FailedPrecondition (the
-	// container does not run) and NotFound (it is gone) mean that the hook was not begun and never will be. After Unavailable
-	// it may run: the same call again is right.
+	// RunHook returns when the hook completes, at the latest shortly after its container exits. If it is called again while the
+	// hook runs, the earlier deadline applies. Canceling ctx leaves the hook running. FailedPrecondition (container not running)
+	// and NotFound (container gone) mean that the hook did not and will not start. After Unavailable the hook may be running,
+	// and the caller should retry.
 	RunHook(ctx context.Context, req HookRequest) (*HookResult, error)
 }
 
-// Dialer opens byte streams that end on the host. The connections support CloseWrite (half-close).
+// Dialer opens connections from the host. The connections support CloseWrite (half-close).
 type Dialer interface {
 	// DialStreaming connects to the runtime's streaming server at the host:port of a URL that the runtime returned
 	// from Exec, Attach or PortForward. Any other address is PermissionDenied.
 	DialStreaming(ctx context.Context, address string) (net.Conn, error)
 }
 
-// Host is everything together, as an implementation offers it. Consumers ask for the part they need.
+// Host combines all interfaces of this package. Consumers should depend only on the ones they need.
 type Host interface {
 	FactsReader
 	PodDirs

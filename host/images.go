@@ -8,29 +8,28 @@ import (
 	"time"
 )
 
-// Sizes in bytes of what an image record may have, and of the files of all of them: together they fit into one answer (cri.MaxMessageBytes).
+// Size limits in bytes for a record's key, a record's content, and all record files, which must fit in cri.MaxMessageBytes.
 const (
 	MaxImageRecordKey     = 2 << 10
 	MaxImageRecordContent = 8 << 10
-	MaxImageRecordsFiles  = 12 << 20
+	MaxImageRecordsBytes  = 12 << 20
 )
 
-// PullLinger is for how long a host goes on with a pull that nobody waits for any more. A link that was lost is mostly back by then, and the next
-// one who asks for the same joins it; without that, an image that takes longer than the link ever lasts would never arrive.
+// PullLinger is how long a host continues an image pull after its last caller is gone. A lost link is usually back by then, and
+// the retry joins the pull. Otherwise a pull that takes longer than the link stays up would never complete.
 const PullLinger = 2 * time.Minute
 
-// ImageRecord is what a node noted of an image. The host does not look into it.
+// ImageRecord is a node's metadata about a pulled image. It is opaque to the host.
 type ImageRecord struct {
 	Key     string
 	Content []byte
 }
 
-// ImageRecords keeps what nodes note of the images that they pulled, so that another process of a node, and other nodes on the
-// same host, know it. It holds nothing secret.
+// ImageRecords stores image metadata on the host, for later node processes and other nodes of that host. It holds no secrets.
 type ImageRecords interface {
 	// ListImageRecords returns all records, ordered by key.
 	ListImageRecords(ctx context.Context) ([]ImageRecord, error)
-	// PutImageRecord keeps a record in place of one of the same key; without content it removes that. It is on disk when it
-	// returns. ResourceExhausted: there are too many.
+	// PutImageRecord creates or replaces a record, or deletes it if Content is empty. The change is on disk when the call returns.
+	// The error is ResourceExhausted if the store is full.
 	PutImageRecord(ctx context.Context, record ImageRecord) error
 }

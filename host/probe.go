@@ -8,75 +8,74 @@ import (
 	"time"
 )
 
-// Header is one header line of an HTTP request. A name may occur more than once.
+// Header is an HTTP request header. A name may be repeated.
 type Header struct {
 	Name  string
 	Value string
 }
 
-// SchemeH2C is the scheme of an HTTPRequest that speaks HTTP/2 from its first byte on, without TLS.
+// SchemeH2C is the HTTPRequest scheme for cleartext HTTP/2 with prior knowledge.
 const SchemeH2C = "h2c"
 
-// HTTPRequest is a GET that the host makes, for a probe or a hook. Headers are sent as they are given: the caller adds
-// the defaults that the kubelet adds. A header "Host" sets the request's host.
+// HTTPRequest is a GET request that the host sends for a probe or a hook. Headers are sent unchanged, so the caller must add the
+// kubelet's default headers. A "Host" header overrides the request's host.
 type HTTPRequest struct {
-	// Scheme is "http", "https", whose certificates are not verified, or SchemeH2C.
+	// Scheme is "http", "https" (without certificate verification) or SchemeH2C.
 	Scheme string
 	// Host is an IP address or a name that the host resolves.
 	Host string
 	Port int32
-	// Path is the path with its query, as in the API.
+	// Path includes the query, as in HTTPGetAction.
 	Path    string
 	Headers []Header
 }
 
-// TCPRequest is a connection that the host opens and closes.
+// TCPRequest is the target of a TCP probe.
 type TCPRequest struct {
 	Host string
 	Port int32
 }
 
-// GRPCRequest is a question to a server of the gRPC health service.
+// GRPCRequest is a request to the gRPC health service.
 type GRPCRequest struct {
 	Host    string
 	Port    int32
 	Service string
-	// TLS asks for encryption; certificates are not verified.
-	TLS bool
-	// UserAgent is what the client calls itself.
+	// TLS enables TLS without certificate verification.
+	TLS       bool
 	UserAgent string
 }
 
-// ProbeRequest is one try of a probe that goes over the network: exactly one of HTTPGet, TCP and GRPC is set.
+// ProbeRequest is one attempt of a network probe. Exactly one of HTTPGet, TCP and GRPC is set.
 type ProbeRequest struct {
 	HTTPGet *HTTPRequest
 	TCP     *TCPRequest
 	GRPC    *GRPCRequest
-	// Timeout is how long the whole try may take, measured on the host.
+	// Timeout limits the whole attempt and is measured on the host.
 	Timeout time.Duration
 }
 
-// ProbeOutcome is how a try of a probe ended.
+// ProbeOutcome classifies the result of a probe attempt.
 type ProbeOutcome int
 
-// The outcomes of a try. A warning counts as a success of which the user is told.
+// Probe outcomes. A warning is a success that is reported to the user.
 const (
 	ProbeFailure ProbeOutcome = iota
 	ProbeSuccess
 	ProbeWarning
 )
 
-// ProbeResult is how a try of a probe ended and what the kubelet would say of it.
+// ProbeResult is the result of a probe attempt.
 type ProbeResult struct {
 	Outcome ProbeOutcome
-	// Output is the beginning (10 KiB) of what the program answered, or why the try failed, in the kubelet's words.
+	// Output is the first 10 KiB of the response, or the failure message in the kubelet's wording.
 	Output string
 }
 
-// Prober probes programs from where they run.
+// Prober runs network probes from the host.
 type Prober interface {
-	// Probe makes one try. A program that does not answer, or answers wrongly, is a result and no error. An error says
-	// nothing of the program: Unavailable and DeadlineExceeded that no answer of the host came, InvalidArgument that
-	// the request makes no sense, any other that the program's answer began and broke off.
+	// Probe runs one attempt. A missing or bad response from the container is a result, not an error. An error implies nothing
+	// about the container's health: Unavailable and DeadlineExceeded mean that the host did not respond, InvalidArgument that the
+	// request is invalid, and any other error that reading the container's response failed partway.
 	Probe(ctx context.Context, req ProbeRequest) (*ProbeResult, error)
 }

@@ -5,29 +5,28 @@ package host
 
 import "context"
 
-// PodUsage is what a pod takes of the host's disks, in bytes. What is in memory does not count.
+// PodUsage is a pod's ephemeral storage usage in bytes. Memory-backed volumes are not counted.
 type PodUsage struct {
-	// Volumes are its emptyDirs and ConfigMaps, by name.
+	// Volumes is the usage of emptyDir and ConfigMap volumes, by volume name.
 	Volumes map[string]int64
-	// Containers are by name.
+	// Containers is keyed by container name.
 	Containers map[string]ContainerUsage
-	// Other are its other files, such as the hosts file.
+	// Other is the usage of the pod's remaining files, such as the hosts file.
 	Other int64
 }
 
-// ContainerUsage is what a container takes of the host's disks, in bytes.
+// ContainerUsage is a container's ephemeral storage usage in bytes.
 type ContainerUsage struct {
 	Logs int64
-	// Layer is what it wrote to its own file system, as the runtime measured it last. Elsewhere says that this is on another one
-	// of the host than the directories of pods.
+	// Layer is the size of the writable layer, as last measured by the runtime. Elsewhere reports that the layer is on a
+	// different filesystem than the pod directories.
 	Layer     int64
 	Elsewhere bool
 }
 
-// UsageReader measures what pods take of the host's disks.
+// UsageReader measures the ephemeral storage usage of pods.
 type UsageReader interface {
-	// PodUsage looks at every file of the pod, which takes its time and ends early, with an error, when ctx ends. With so many
-	// files that they are not counted within a minute it returns what was counted until then: the pod takes that or more. The layers of
-	// its containers are asked of the runtime only if they are wanted. A pod that has nothing takes nothing.
+	// PodUsage walks all files of the pod, which can be slow, and fails if ctx is done first. After one minute it returns the
+	// partial sum as a lower bound. It queries the runtime for writable layers only if layers is set. An unknown pod has no usage.
 	PodUsage(ctx context.Context, pod Pod, layers bool) (*PodUsage, error)
 }

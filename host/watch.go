@@ -14,44 +14,41 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// WatchRequest says which pods to watch and how.
+// WatchRequest configures WatchPods.
 type WatchRequest struct {
-	// Labels select the sandboxes and containers that are looked at: those of one node of one cluster.
+	// Labels select the sandboxes and containers of one node in one cluster.
 	Labels map[string]string
 	// DigestPeriod is how often a digest is sent when nothing changes.
 	DigestPeriod time.Duration
 }
 
-// PodsChanged tells which pods changed in the runtime since the message before it. The first one of a watch names every
-// pod the runtime has, and every message is complete: what it does not name is as it was.
+// PodsChanged is a watch event that lists every pod that changed in the runtime since the previous event. The first event of a
+// watch lists all pods.
 type PodsChanged struct {
-	// UIDs are the pods of which a sandbox or container appeared, vanished or changed its state.
+	// UIDs are the pods in which a sandbox or container was added, was removed or changed state.
 	UIDs []types.UID
-	// Digests are PodsDigest of what each of those pods has after the change, which is nothing if the pod is gone. It is empty if
-	// the host is of a version that does not tell them.
+	// Digests holds the PodsDigest of each pod in UIDs after the change (of no objects if the pod is gone). Older hosts omit it.
 	Digests []uint64
-	// Digest is PodsDigest of everything there is after the change. A node whose own picture has another digest has missed
-	// something and looks at everything anew.
+	// Digest is the PodsDigest of all watched objects after the change. A node whose cache has a different digest must relist.
 	Digest uint64
 }
 
-// PodWatcher looks at the runtime from beside it, so that an idle link is quiet.
+// PodWatcher relists the runtime on the host, so that an idle node causes little traffic on the link.
 type PodWatcher interface {
-	// WatchPods relists next to the runtime and calls changed, one call at a time, for the first complete list, for every
-	// change and with every digest. It returns when ctx ends, when the link or the runtime fails (Unavailable) or with the
-	// error of changed. Unimplemented means that the host cannot watch.
+	// WatchPods calls changed sequentially for the initial list, for every change and for every periodic digest. It returns when
+	// ctx is done, when the link or the runtime fails (Unavailable), or when changed returns an error. A host that cannot watch
+	// returns Unimplemented.
 	WatchPods(ctx context.Context, req WatchRequest, changed func(PodsChanged) error) error
 }
 
-// ObjectState is a sandbox or container and the state a list of the runtime told of it.
+// ObjectState is the state of a sandbox or container in a CRI list response.
 type ObjectState struct {
 	ID string
-	// State is the number of the CRI's state: of PodSandboxState or ContainerState.
+	// State is the numeric value of a PodSandboxState or ContainerState.
 	State int32
 }
 
-// PodsDigest returns a number that two sides share if they see the same objects in the same states, in whatever order. It
-// sorts the slice. The result is stable across versions.
+// PodsDigest returns an order-independent hash of the objects' IDs and states that is stable across versions. It sorts objects.
 func PodsDigest(objects []ObjectState) uint64 {
 	slices.SortFunc(objects, func(a, b ObjectState) int { return strings.Compare(a.ID, b.ID) })
 	h := fnv.New64a()

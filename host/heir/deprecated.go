@@ -38,5 +38,5 @@ func Main() { connholder.Main() }
 
 // ReadAnswer reads the ExecSync response that the connection holder saved in file.
 func ReadAnswer(file io.Reader) (answer *runtimeapi.ExecSyncResponse, isLost bool, err error) {
-	return connholder.ReadAnswer(file)
+	return connholder.ReadResponse(file)
 }

@@ -1,8 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package hostpb is the wire form of package host: the service tombolo.host.v1.HostService in host.proto and the Go code
-// generated from it with `make generate`. Only package host/remote uses it.
+// Package hostpb is the wire format of package host: the service tombolo.host.v1.HostService in host.proto, and the Go code that
+// `make generate` produces from it. Only host/remote and its internal packages use it.
 //
 // # Concurrency
 //

@@ -1,13 +1,11 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lookup asks the kernel about paths of the machine. It may never answer of a disk that hangs, as one whose server is gone, and
-// each question keeps a thread until then, of which a process has only so many.
-//
-// It must not know what the answers are for.
+// Package lookup makes filesystem lookups cancelable. A system call on a hung filesystem, such as an NFS mount whose server is
+// down, may never return and blocks an OS thread meanwhile. Identical lookups therefore share one call, so that retries do not
+// exhaust the process's threads.
 //
 // # Concurrency
 //
-// Everything may be called by any number of goroutines. A question is asked by a goroutine of its own, which ends with the answer: there is no
-// other way to leave it.
+// All functions are safe for concurrent use. Each lookup runs in its own goroutine, which exits when the system call returns.
 package lookup

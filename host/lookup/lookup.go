@@ -13,31 +13,30 @@ import (
 	"golang.org/x/sync/singleflight"
 )
 
-// asked are the questions of this process that have no answer yet.
-var asked singleflight.Group
+var inFlight singleflight.Group
 
-// Once waits for the answer to a question until ctx ends. Whoever has the same question meanwhile, or later while there is no answer, waits for
-// the same one.
-func Once[T any](ctx context.Context, question string, ask func() (T, error)) (T, error) {
+// Once runs fn, or joins an in-flight call with the same key, and waits for the result until ctx is done. The key names the
+// operation in errors.
+func Once[T any](ctx context.Context, key string, fn func() (T, error)) (T, error) {
 	var none T
 	if err := ctx.Err(); err != nil {
 		return none, err
 	}
 	select {
-	case answer := <-asked.DoChan(question, func() (any, error) { return ask() }):
-		known, _ := answer.Val.(T)
-		return known, answer.Err
+	case result := <-inFlight.DoChan(key, func() (any, error) { return fn() }):
+		value, _ := result.Val.(T)
+		return value, result.Err
 	case <-ctx.Done():
-		return none, fmt.Errorf("no answer to %s: %w", question, ctx.Err())
+		return none, fmt.Errorf("waiting for the filesystem (%s): %w", key, ctx.Err())
 	}
 }
 
-// Stat is os.Stat.
+// Stat is a cancelable os.Stat.
 func Stat(ctx context.Context, path string) (fs.FileInfo, error) {
 	return Once(ctx, "stat "+path, func() (fs.FileInfo, error) { return os.Stat(path) })
 }
 
-// EvalSymlinks is filepath.EvalSymlinks.
+// EvalSymlinks is a cancelable filepath.EvalSymlinks.
 func EvalSymlinks(ctx context.Context, path string) (string, error) {
-	return Once(ctx, "where "+path+" leads", func() (string, error) { return filepath.EvalSymlinks(path) })
+	return Once(ctx, "evaluate symlinks in "+path, func() (string, error) { return filepath.EvalSymlinks(path) })
 }

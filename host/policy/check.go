@@ -23,30 +23,30 @@ import (
 	"github.com/tombolo-dev/tombolo/host/lookup"
 )
 
-// cdiAnnotations is the beginning of annotations through which a runtime gives devices to a container.
-const cdiAnnotations = "cdi.k8s.io/"
+// cdiAnnotationPrefix marks annotations that make the runtime inject CDI devices into a container.
+const cdiAnnotationPrefix = "cdi.k8s.io/"
 
-// orderLabels is the beginning of labels by which containerd is told what to do. With that of a log its restart monitor runs any program of the
-// machine, as root (CVE-2026-53488).
-const orderLabels = "containerd.io/"
+// containerdLabelPrefix marks labels that control containerd. With the log URI label, containerd's restart monitor runs an
+// arbitrary host binary as root (CVE-2026-53488).
+const containerdLabelPrefix = "containerd.io/"
 
-// Sandbox judges a sandbox that is to be made. A refusal is PermissionDenied and names everything that is in the way.
+// Sandbox checks a RunPodSandbox request. A denial is PermissionDenied and lists every violation.
 func (p *Policy) Sandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig) error {
 	security := cfg.GetLinux().GetSecurityContext()
 	problems := p.namespaces(security.GetNamespaceOptions())
 	if security.GetPrivileged() && !p.allow.Privileged {
 		problems = append(problems, "privileged pods")
 	}
-	// The runtime makes log files wherever it is told to, as root.
-	if dir := cfg.GetLogDirectory(); dir != "" && !below(resolved(ctx, p.dirs.Logs), resolved(ctx, dir)) {
+	// The runtime creates log files as root at any requested path.
+	if dir := cfg.GetLogDirectory(); dir != "" && !within(resolved(ctx, p.dirs.Logs), resolved(ctx, dir)) {
 		problems = append(problems, "logs at "+dir)
 	}
-	return refusal(ctx, append(problems, orders(cfg.GetLabels())...))
+	return denial(ctx, append(problems, containerdLabels(cfg.GetLabels())...))
 }
 
-// Container judges a container that is to be made, and returns it with the paths that were judged, through which no link leads, and with all
-// that has to be hidden from it. What is
-// in the directory of a pod keeps its name. The sandbox is the one the request brings along, which the runtime uses for where logs are.
+// Container checks a CreateContainer request. It returns a copy of cfg with symlinks resolved in host paths, except under the pod
+// directories, and with the default masked and read-only paths added. The runtime derives the log path from the sandbox config
+// in the request, so that is the one to pass.
 func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (*runtimeapi.ContainerConfig, error) {
 	cfg = proto.CloneOf(cfg)
 	security := cfg.GetLinux().GetSecurityContext()
@@ -57,19 +57,19 @@ func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig,
 			cri.Hide(security)
 		}
 	}
-	problems = append(problems, orders(cfg.GetLabels())...)
+	problems = append(problems, containerdLabels(cfg.GetLabels())...)
 	problems = append(problems, p.capabilities(security.GetCapabilities())...)
 	problems = append(problems, p.devices(ctx, cfg)...)
 	for _, mount := range cfg.GetMounts() {
 		problems = append(problems, p.mount(ctx, mount)...)
 	}
-	if log := cfg.GetLogPath(); log != "" && !below(resolved(ctx, p.dirs.Logs), resolved(ctx, filepath.Join(sandbox.GetLogDirectory(), log))) {
+	if log := cfg.GetLogPath(); log != "" && !within(resolved(ctx, p.dirs.Logs), resolved(ctx, filepath.Join(sandbox.GetLogDirectory(), log))) {
 		problems = append(problems, "logs at "+filepath.Join(sandbox.GetLogDirectory(), log))
 	}
-	return cfg, refusal(ctx, problems)
+	return cfg, denial(ctx, problems)
 }
 
-// Volume judges a volume that is to be made ready, and returns it with the path that was judged, through which no link leads.
+// Volume checks a volume and returns it with symlinks resolved in its host path.
 func (p *Policy) Volume(ctx context.Context, v host.Volume) (host.Volume, error) {
 	path := v.HostPath
 	if v.Local != nil {
@@ -79,22 +79,19 @@ func (p *Policy) Volume(ctx context.Context, v host.Volume) (host.Volume, error)
 		return v, nil
 	}
 	path = resolved(ctx, path)
+	var problems []string
 	switch {
-	case v.Local != nil && v.Local.Block: // and again as a device of a container
-		if err := refusal(ctx, p.device(ctx, v.Local.Path, path)); err != nil {
-			return v, err
-		}
+	case v.Local != nil && v.Local.Block: // checked again as a container device
+		problems = p.device(ctx, v.Local.Path, path)
 	case v.Local != nil:
-		// One with options is mounted below the directory of the pod, where nothing tells later whether it may be written to.
+		// A volume with mount options is bind-mounted under the pod directory, where Container cannot check for write access.
 		readOnly := v.Local.FSGroup == nil && len(v.Local.MountOptions) == 0
-		if err := refusal(ctx, p.path(ctx, v.Local.Path, path, readOnly)); err != nil {
-			return v, err
-		}
+		problems = p.path(ctx, v.Local.Path, path, readOnly)
 	default:
-		makes := strings.HasSuffix(v.HostPathType, "OrCreate")
-		if err := refusal(ctx, p.path(ctx, v.HostPath, path, !makes)); err != nil {
-			return v, err
-		}
+		problems = p.path(ctx, v.HostPath, path, !strings.HasSuffix(v.HostPathType, "OrCreate"))
+	}
+	if err := denial(ctx, problems); err != nil {
+		return v, err
 	}
 	if v.NoLinks = true; v.Local != nil {
 		local := *v.Local
@@ -114,13 +111,13 @@ func (p *Policy) namespaces(o *runtimeapi.NamespaceOption) []string {
 		mode runtimeapi.NamespaceMode
 	}{{NamespaceNetwork, o.GetNetwork()}, {NamespacePID, o.GetPid()}, {NamespaceIPC, o.GetIpc()}} {
 		if ns.mode == runtimeapi.NamespaceMode_NODE && !slices.Contains(p.allow.HostNamespaces, ns.name) {
-			problems = append(problems, "the "+ns.name+" namespace of the host")
+			problems = append(problems, "the host "+ns.name+" namespace")
 		}
 	}
 	return problems
 }
 
-// privileges are what only privileged containers may have.
+// privileges lists the settings in cfg that require allow.privileged.
 func privileges(cfg *runtimeapi.ContainerConfig) []string {
 	var problems []string
 	security := cfg.GetLinux().GetSecurityContext()
@@ -131,17 +128,16 @@ func privileges(cfg *runtimeapi.ContainerConfig) []string {
 	}
 	for _, m := range cfg.GetMounts() {
 		if m.GetPropagation() == runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL {
-			problems = append(problems, "mounts at "+m.GetContainerPath()+" that show up on the host")
+			problems = append(problems, "Bidirectional mount propagation at "+m.GetContainerPath())
 		}
 	}
 	return problems
 }
 
-// orders are those labels that a node may not give.
-func orders(labels map[string]string) []string {
+func containerdLabels(labels map[string]string) []string {
 	var problems []string
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		if strings.HasPrefix(key, orderLabels) {
+		if strings.HasPrefix(key, containerdLabelPrefix) {
 			problems = append(problems, "label "+key)
 		}
 	}
@@ -159,7 +155,7 @@ func (p *Policy) capabilities(c *runtimeapi.Capability) []string {
 	return problems
 }
 
-// devices judges the devices of a container and gives them their names without links.
+// devices checks a container's devices and resolves the symlinks in their host paths in place.
 func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig) []string {
 	var problems []string
 	for _, d := range cfg.GetDevices() {
@@ -171,7 +167,7 @@ func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig) [
 		problems = append(problems, "device "+d.GetName())
 	}
 	for key := range cfg.GetAnnotations() {
-		if strings.HasPrefix(key, cdiAnnotations) {
+		if strings.HasPrefix(key, cdiAnnotationPrefix) {
 			problems = append(problems, "devices by annotation "+key)
 		}
 	}
@@ -179,18 +175,18 @@ func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig) [
 	return problems
 }
 
-// device judges a device, which is at target if no link is followed.
+// device checks a device path. target is path with symlinks resolved.
 func (p *Policy) device(ctx context.Context, path, target string) []string {
-	if slices.ContainsFunc(p.allow.Devices, func(dir string) bool { return below(resolved(ctx, dir), target) }) {
+	if slices.ContainsFunc(p.allow.Devices, func(dir string) bool { return within(resolved(ctx, dir), target) }) {
 		return nil
 	}
 	return []string{"device " + path}
 }
 
-// mount judges what a container mounts, and gives it its name without links. Images have no path, and what is in the directory of a pod
-// was made by the host. To give files another label is to write to them.
+// mount checks a container mount and resolves the symlinks in its host path in place. Image mounts have no host path, and paths
+// under the pod directories were created by the host, so both are allowed. SELinux relabeling counts as a write.
 func (p *Policy) mount(ctx context.Context, m *runtimeapi.Mount) []string {
-	if len(m.GetMountOptions()) > 0 { // no containerd up to 2.4 heeds them, and "rw" would undo what is judged below
+	if len(m.GetMountOptions()) > 0 { // containerd up to 2.4 ignores them, and "rw" would bypass the read-only check below
 		return []string{"mount options at " + m.GetContainerPath()}
 	}
 	path := m.GetHostPath()
@@ -198,20 +194,20 @@ func (p *Policy) mount(ctx context.Context, m *runtimeapi.Mount) []string {
 		return nil
 	}
 	target := resolved(ctx, path)
-	if below(p.dirs.Pods, path) && below(resolved(ctx, p.dirs.Pods), target) {
+	if within(p.dirs.Pods, path) && within(resolved(ctx, p.dirs.Pods), target) {
 		return nil
 	}
 	m.HostPath = target
 	if m.GetReadonly() && len(p.path(ctx, path, target, false)) > 0 {
-		m.SelinuxRelabel = false // what may only be read keeps its labels
+		m.SelinuxRelabel = false // the policy allows only reading this path
 	}
 	return p.path(ctx, path, target, m.GetReadonly())
 }
 
-// path judges a path of the host, which is target if no link is followed.
+// path checks a host path against allow.hostPaths. target is path with symlinks resolved.
 func (p *Policy) path(ctx context.Context, path, target string, readOnly bool) []string {
 	for _, dir := range p.allow.HostPaths {
-		if below(resolved(ctx, dir.Path), target) && (readOnly || !dir.ReadOnly) {
+		if within(resolved(ctx, dir.Path), target) && (readOnly || !dir.ReadOnly) {
 			return nil
 		}
 	}
@@ -221,8 +217,8 @@ func (p *Policy) path(ctx context.Context, path, target string, readOnly bool) [
 	return []string{"host path " + path + " for writing"}
 }
 
-// below says whether a path is a directory or below it.
-func below(dir, path string) bool {
+// within reports whether path is dir or is under it.
+func within(dir, path string) bool {
 	if dir == "" || path == "" {
 		return false
 	}
@@ -230,13 +226,13 @@ func below(dir, path string) bool {
 	return err == nil && filepath.IsLocal(rel)
 }
 
-// resolved returns the path without symbolic links, as far as it exists; "" if that cannot be known, or not before ctx ends.
+// resolved resolves the symlinks in the existing part of path. It returns "" on failure or if ctx is done first.
 func resolved(ctx context.Context, path string) string {
 	if !filepath.IsAbs(path) {
 		return ""
 	}
 	path = filepath.Clean(path)
-	found, _ := lookup.Once(ctx, "what is at "+path, func() (string, error) { return resolve(path), nil })
+	found, _ := lookup.Once(ctx, "resolve "+path, func() (string, error) { return resolve(path), nil })
 	return found
 }
 
@@ -248,7 +244,7 @@ func resolve(path string) string {
 		case err == nil:
 			return filepath.Join(target, rest)
 		case !errors.Is(err, fs.ErrNotExist) || path == "/" || exists(path):
-			return "" // also a link to what does not exist yet
+			return "" // includes a dangling symlink
 		}
 		rest = filepath.Join(filepath.Base(path), rest)
 		path = filepath.Dir(path)
@@ -260,12 +256,12 @@ func exists(path string) bool {
 	return err == nil
 }
 
-func refusal(ctx context.Context, problems []string) error {
+func denial(ctx context.Context, problems []string) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	if err := ctx.Err(); err != nil { // where paths lead was not found out
-		return fmt.Errorf("asking the policy of the host: %w", err)
+	if err := ctx.Err(); err != nil { // the violations may be due to unresolved paths
+		return fmt.Errorf("checking the host policy: %w", err)
 	}
-	return fmt.Errorf("the policy of the host does not allow %s: %w", strings.Join(problems, ", "), errdefs.ErrPermissionDenied)
+	return fmt.Errorf("host policy does not allow %s: %w", strings.Join(problems, ", "), errdefs.ErrPermissionDenied)
 }

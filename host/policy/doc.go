@@ -1,13 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package policy is what the owner of a host allows the pods of a node to do to it.
+// Package policy implements the host policy, with which a host's administrator restricts what pods may do on that host.
 //
-// It judges the requests of the Container Runtime Interface, and of volumes on the host, as they arrive there: the node that
-// sends them is not trusted, so nothing that a pod's spec or its labels say counts. A host without a policy allows everything.
-// The package must not know of links, runtimes or the API; it only looks at requests and, for paths, at the file system.
+// The policy checks CRI and volume requests as they arrive at the host. The node that sends them is untrusted, so no decision
+// relies on a pod's spec or on what its labels claim. A host without a policy allows everything. This package inspects only
+// requests and the filesystem; it must not depend on links, runtimes or the Kubernetes API.
 //
 // # Concurrency
 //
-// A Policy does not change. All methods may be called by several goroutines.
+// A Policy is immutable and safe for concurrent use.
 package policy

@@ -16,69 +16,65 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// APIVersion and Kind are those of a policy's file.
+// APIVersion and Kind identify a policy file.
 const (
 	APIVersion = "tombolo.dev/v1alpha1"
 	Kind       = "HostPolicy"
 )
 
-// Any stands for all values in a list of capabilities.
+// Any matches every capability in allow.capabilities.
 const Any = "*"
 
-// Namespaces of the host that pods can ask to share.
+// Values of allow.hostNamespaces.
 const (
 	NamespaceNetwork = "network"
 	NamespacePID     = "pid"
 	NamespaceIPC     = "ipc"
 )
 
-// maxFileBytes bounds what is read of a policy's file.
 const maxFileBytes = 1 << 20
 
-// file is the file of a policy. What it does not allow is refused.
+// file is the format of a policy file. Anything it does not allow is denied.
 type file struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Allow      allow  `json:"allow"`
 }
 
-// allow is what pods may do.
 type allow struct {
-	// Privileged allows privileged containers and everything that amounts to them: mounts that show up on the host, and all of
-	// /proc and /sys.
+	// Privileged allows privileged containers and their equivalents: Bidirectional mount propagation and procMount Unmasked.
 	Privileged bool `json:"privileged"`
-	// HostNamespaces are those that pods may share: network, pid and ipc.
+	// HostNamespaces are the host namespaces that pods may join: network, pid and ipc.
 	HostNamespaces []string `json:"hostNamespaces"`
-	// HostPaths are directories of which pods may mount any part.
+	// HostPaths are the directory trees that pods may mount from.
 	HostPaths []hostPath `json:"hostPaths"`
-	// Capabilities are those that containers may add, without CAP_; "*" is all.
+	// Capabilities are the capabilities that containers may add, without the CAP_ prefix; "*" allows all.
 	Capabilities []string `json:"capabilities"`
-	// Devices are device files, or directories of them, that containers may get.
+	// Devices are the device files, or directories of device files, that containers may use.
 	Devices []string `json:"devices"`
 }
 
-// hostPath is a directory of the host.
 type hostPath struct {
 	Path string `json:"path"`
-	// ReadOnly allows it to be mounted for reading only.
+	// ReadOnly allows only read-only mounts.
 	ReadOnly bool `json:"readOnly"`
 }
 
-// Dirs are the host's own directories, which need no permission. Both are absolute.
+// Dirs are the absolute paths of the directories that Tombolo manages on the host. Pods may use them without a policy rule.
 type Dirs struct {
-	// Pods holds the directories of pods.
+	// Pods holds the pod directories.
 	Pods string
-	// Logs holds their logs.
+	// Logs holds the pod log directories.
 	Logs string
 }
 
-// Policy judges requests. The zero value allows nothing.
+// Policy checks requests against an allowlist. The zero value has no allow rules.
 type Policy struct {
 	allow allow
 	dirs  Dirs
 }
 
-// Load reads a policy. The error names every problem with its field and what to do; it is InvalidArgument.
+// Load reads a policy file. For an invalid file, the error is InvalidArgument and names each bad field and its remedy.
 func Load(path string, dirs Dirs) (*Policy, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -99,12 +95,11 @@ func Load(path string, dirs Dirs) (*Policy, error) {
 	return p, nil
 }
 
-// Parse is Load for what a file contains. An unknown field is an error: a permission that is written wrong must not look as
-// if it were given, nor a refusal as if it held.
+// Parse is like Load but takes the file's content. Unknown fields are errors, so that a misspelled rule is not silently ignored.
 func Parse(data []byte, dirs Dirs) (*Policy, error) {
 	var f file
 	if err := yaml.UnmarshalStrict(data, &f); err != nil {
-		return nil, fmt.Errorf("%w; it may have apiVersion, kind and allow, as docs/host-policy.md shows: %w", err, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("%w; valid fields are apiVersion, kind and allow, see docs/host-policy.md: %w", err, errdefs.ErrInvalidArgument)
 	}
 	if problems := f.problems(); len(problems) > 0 {
 		return nil, fmt.Errorf("%w: %w", errors.Join(problems...), errdefs.ErrInvalidArgument)
@@ -119,30 +114,30 @@ func Parse(data []byte, dirs Dirs) (*Policy, error) {
 func (f *file) problems() []error {
 	var problems []error
 	if f.APIVersion != APIVersion {
-		problems = append(problems, fmt.Errorf("apiVersion %q: write %s", f.APIVersion, APIVersion))
+		problems = append(problems, fmt.Errorf("apiVersion %q: must be %s", f.APIVersion, APIVersion))
 	}
 	if f.Kind != Kind {
-		problems = append(problems, fmt.Errorf("kind %q: write %s", f.Kind, Kind))
+		problems = append(problems, fmt.Errorf("kind %q: must be %s", f.Kind, Kind))
 	}
 	known := []string{NamespaceNetwork, NamespacePID, NamespaceIPC}
 	for i, name := range f.Allow.HostNamespaces {
 		if !slices.Contains(known, name) {
-			problems = append(problems, fmt.Errorf("allow.hostNamespaces[%d] %q: write %s", i, name, strings.Join(known, ", ")))
+			problems = append(problems, fmt.Errorf("allow.hostNamespaces[%d] %q: must be one of %s", i, name, strings.Join(known, ", ")))
 		}
 	}
 	for i, dir := range f.Allow.HostPaths {
 		if !cleanAbsolute(dir.Path) {
-			problems = append(problems, fmt.Errorf("allow.hostPaths[%d].path %q: write an absolute path in its shortest form", i, dir.Path))
+			problems = append(problems, fmt.Errorf("allow.hostPaths[%d].path %q: must be a clean absolute path", i, dir.Path))
 		}
 	}
 	for i, dir := range f.Allow.Devices {
 		if !cleanAbsolute(dir) {
-			problems = append(problems, fmt.Errorf("allow.devices[%d] %q: write an absolute path in its shortest form", i, dir))
+			problems = append(problems, fmt.Errorf("allow.devices[%d] %q: must be a clean absolute path", i, dir))
 		}
 	}
 	for i, name := range f.Allow.Capabilities {
 		if name != Any && !capabilityName(name) {
-			problems = append(problems, fmt.Errorf("allow.capabilities[%d] %q: write a name such as NET_ADMIN, or %q for all", i, name, Any))
+			problems = append(problems, fmt.Errorf("allow.capabilities[%d] %q: must be a name such as NET_ADMIN, or %q for all", i, name, Any))
 		}
 	}
 	return problems
@@ -154,5 +149,5 @@ func capabilityName(name string) bool {
 	return name != "" && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789") == ""
 }
 
-// capability is the name of a capability in one form.
+// capability normalizes a capability name to upper case without the CAP_ prefix.
 func capability(name string) string { return strings.TrimPrefix(strings.ToUpper(name), "CAP_") }

@@ -201,7 +201,7 @@ func TestContainersThatAreRefused(t *testing.T) {
 		"privileged":   {func(c *runtimeapi.ContainerConfig) { c.Linux.SecurityContext.Privileged = true }, "allow: {privileged: true}"},
 		"procMount":    {func(c *runtimeapi.ContainerConfig) { c.Linux.SecurityContext.MaskedPaths = nil }, "allow: {privileged: true}"},
 		"all of /proc": {func(c *runtimeapi.ContainerConfig) { c.Linux = nil }, ""},
-		"show up on the host": {func(c *runtimeapi.ContainerConfig) {
+		"Bidirectional mount propagation": {func(c *runtimeapi.ContainerConfig) {
 			c.Mounts = []*runtimeapi.Mount{{ContainerPath: "/d", HostPath: m.pods, Propagation: runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL}}
 		}, "allow: {privileged: true}"},
 		"pid namespace": {func(c *runtimeapi.ContainerConfig) {

@@ -21,22 +21,22 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote"
 )
 
-// call is one call, on a connection of its own.
+// call is an in-flight CRI call with a dedicated connection.
 type call struct {
-	heir   *Holder
-	id     uint64
-	answer *os.File
-	until  time.Time
+	holder   *Holder
+	id       uint64
+	response *os.File
+	until    time.Time
 
-	mu   sync.Mutex
-	conn *net.UnixConn // nil until there is one
-	over bool          // it has an answer, or will have none
-	left bool
+	mu        sync.Mutex
+	conn      *net.UnixConn // nil until dialed
+	finished  bool          // the call has a response or will never get one
+	handedOff bool          // the holder process completes the call
 }
 
-// invoke makes a call that goes on if this process ends meanwhile, or is about to: ctx has the cause host.ErrStopping then.
-func (h *Holder) invoke(ctx context.Context, answer *os.File, method string, args, reply any, opts ...grpc.CallOption) error {
-	c, err := h.begin(ctx, answer)
+// invoke makes a call that continues in the holder process if this process exits or ctx is canceled with host.ErrStopping.
+func (h *Holder) invoke(ctx context.Context, response *os.File, method string, args, reply any, opts ...grpc.CallOption) error {
+	c, err := h.begin(ctx, response)
 	if err != nil {
 		return err
 	}
@@ -46,39 +46,39 @@ func (h *Holder) invoke(ctx context.Context, answer *os.File, method string, arg
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	lasting, cancel := remote.Detach(ctx) // the runtime is told the deadline
+	callCtx, cancel := remote.Detach(ctx) // keeps the deadline, which gRPC sends to the runtime
 	defer cancel()
 	defer context.AfterFunc(ctx, func() {
 		switch cause := context.Cause(ctx); {
 		case errors.Is(cause, host.ErrStopping):
-			c.leave()
-		case !errors.Is(cause, context.DeadlineExceeded): // which ends the call by itself
+			c.handOff()
+		case !errors.Is(cause, context.DeadlineExceeded): // callCtx expires on its own
 			cancel()
 		}
 	})()
-	if !awaitReady(lasting, conn) {
-		c.finish() // which leaves nothing to Invoke but to say why
-	} else if err := c.bequeath(); err != nil {
+	if !awaitReady(callCtx, conn) {
+		c.finish() // prevents a redial, so Invoke only returns the connection error
+	} else if err := c.share(); err != nil {
 		return err
 	}
-	err = conn.Invoke(lasting, method, args, reply, opts...)
+	err = conn.Invoke(callCtx, method, args, reply, opts...)
 	if err == nil {
 		c.finish()
 	}
 	return err
 }
 
-// finish says that there is nothing that could go on.
+// finish closes the connection and marks the call as having nothing left to hand off.
 func (c *call) finish() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.over = true
+	c.finished = true
 	if c.conn != nil {
 		_ = c.conn.Close()
 	}
 }
 
-// awaitReady waits until something can be said on a connection, or says that this will not be.
+// awaitReady waits until conn is ready. It returns false if connecting fails or ctx is done.
 func awaitReady(ctx context.Context, conn *grpc.ClientConn) bool {
 	for {
 		switch state := conn.GetState(); state {
@@ -94,89 +94,89 @@ func awaitReady(ctx context.Context, conn *grpc.ClientConn) bool {
 	}
 }
 
-func (h *Holder) begin(ctx context.Context, answer *os.File) (*call, error) {
+func (h *Holder) begin(ctx context.Context, response *os.File) (*call, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed {
 		return nil, errStopping
 	}
 	h.serial++
-	c := &call{heir: h, id: h.serial, answer: answer}
+	c := &call{holder: h, id: h.serial, response: response}
 	c.until, _ = ctx.Deadline()
 	h.calls[c.id] = c
-	h.underWay.Add(1)
+	h.inFlight.Add(1)
 	return c, nil
 }
 
 var errStopping = errgrpc.ToGRPC(fmt.Errorf("%w: %w", host.ErrStopping, errdefs.ErrUnavailable))
 
 func (h *Holder) end(c *call) {
-	defer h.underWay.Done()
+	defer h.inFlight.Done()
 	c.mu.Lock()
-	left := c.left
+	handedOff := c.handedOff
 	c.mu.Unlock()
-	if !left {
-		h.tell(will{Call: c.id, Over: true})
+	if !handedOff {
+		h.notify(packet{Call: c.id, Finished: true})
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.calls, c.id)
-	h.left = h.left || left
+	h.handedOff = h.handedOff || handedOff
 }
 
-// dial makes the connection, once: what was under way on one that broke is not made again.
+// dial succeeds at most once, so that gRPC cannot resend the call after its connection broke.
 func (c *call) dial(ctx context.Context) (net.Conn, error) {
-	conn, err := (&net.Dialer{}).DialUnix(ctx, "unix", nil, &net.UnixAddr{Net: "unix", Name: c.heir.socket})
+	conn, err := (&net.Dialer{}).DialUnix(ctx, "unix", nil, &net.UnixAddr{Net: "unix", Name: c.holder.socket})
 	if err != nil {
 		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.left || c.over || c.conn != nil {
+	if c.handedOff || c.finished || c.conn != nil {
 		return nil, errors.Join(errors.New("the connection was closed"), conn.Close())
 	}
 	c.conn = conn
 	return conn, nil
 }
 
-// bequeath has the other process open the connection, too, before the call is made on it. Who finds the file for the answer without the mark
-// knows that it was not.
-func (c *call) bequeath() error {
+// share passes the connection and the response file to the holder process. It runs before the call is sent, so a response file
+// without markStarted proves that the call was never sent.
+func (c *call) share() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.left {
+	if c.handedOff {
 		return errStopping
 	}
-	w := will{Call: c.id}
+	p := packet{Call: c.id}
 	if !c.until.IsZero() {
-		w.Until = c.until.UnixNano()
+		p.Until = c.until.UnixNano()
 	}
 	raw, err := c.conn.SyscallConn()
 	if err != nil {
 		return errgrpc.ToGRPC(fmt.Errorf("%w: %w", err, errdefs.ErrUnavailable))
 	}
 	var fds []int
-	if c.answer != nil {
-		if _, err := c.answer.WriteAt([]byte{begun}, 0); err != nil {
-			return nil // the call ends with this process
+	if c.response != nil {
+		if _, err := c.response.WriteAt([]byte{markStarted}, 0); err != nil {
+			return nil // the call proceeds, but is canceled if this process exits
 		}
-		fds = append(fds, int(c.answer.Fd()))
+		fds = append(fds, int(c.response.Fd()))
 	}
-	if err := raw.Control(func(fd uintptr) { c.heir.tell(w, append([]int{int(fd)}, fds...)...) }); err != nil {
+	if err := raw.Control(func(fd uintptr) { c.holder.notify(p, append([]int{int(fd)}, fds...)...) }); err != nil {
 		return errgrpc.ToGRPC(fmt.Errorf("%w: %w", err, errdefs.ErrUnavailable))
 	}
 	return nil
 }
 
-// leave ends the call here and nowhere else.
-func (c *call) leave() {
+// handOff abandons the call in this process without canceling it in the runtime.
+func (c *call) handOff() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.over {
+	if c.finished {
 		return
 	}
-	c.left = true
+	c.handedOff = true
 	if c.conn != nil {
-		_ = c.conn.Close() // the other process has it open
+		_ = c.conn.Close() // the holder process keeps the socket open
 	}
 }

@@ -18,30 +18,30 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// Conn returns conn for a process that may be killed, and may follow one that was. Starts of sandboxes and containers go on when this process
-// ends. A call waits for the one that an earlier process made for the same, and that the runtime is still busy with or takes back, and has its result.
+// Conn wraps conn so that RunPodSandbox and StartContainer continue if this process exits. If the runtime is still running or
+// rolling back the same operation for a previous process, a call waits for that operation and adopts its result.
 func (h *Holder) Conn(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
-	return lastingConn{ClientConnInterface: conn, heir: h}
+	return durableConn{ClientConnInterface: conn, holder: h}
 }
 
-type lastingConn struct {
+type durableConn struct {
 	grpc.ClientConnInterface
-	heir *Holder
+	holder *Holder
 }
 
-// Invoke makes a unary call.
-func (c lastingConn) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
+// Invoke implements grpc.ClientConnInterface.
+func (c durableConn) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
 	switch r := args.(type) {
 	case *runtimeapi.StartContainerRequest:
-		err := c.heir.invoke(ctx, nil, method, args, reply, opts...)
+		err := c.holder.invoke(ctx, nil, method, args, reply, opts...)
 		if err != nil && strings.Contains(err.Error(), starting) {
 			return c.awaitStart(ctx, r.GetContainerId(), err)
 		}
 		return err
 	case *runtimeapi.RunPodSandboxRequest:
-		id, err := c.awaitName(ctx, func() error { return c.heir.invoke(ctx, nil, method, args, reply, opts...) })
-		if answer, ok := reply.(*runtimeapi.RunPodSandboxResponse); ok && id != "" && c.isReady(ctx, id) {
-			answer.PodSandboxId = id
+		id, err := c.awaitName(ctx, func() error { return c.holder.invoke(ctx, nil, method, args, reply, opts...) })
+		if response, ok := reply.(*runtimeapi.RunPodSandboxResponse); ok && id != "" && c.isReady(ctx, id) {
+			response.PodSandboxId = id
 			return nil
 		}
 		return err
@@ -53,51 +53,51 @@ func (c lastingConn) Invoke(ctx context.Context, method string, args, reply any,
 	}
 }
 
-// What containerd says when an earlier call for the same is under way. A name stays reserved for what was made, too.
+// containerd's error texts for a duplicate of an in-flight call. A name also stays reserved once the object exists.
 const starting = "is already in starting state"
 
 var reserved = regexp.MustCompile(`is reserved for "([0-9a-f]+)"`)
 
 const (
-	// lookPeriod is how often it is looked whether an earlier call has ended.
-	lookPeriod = 100 * time.Millisecond
-	// namePatience is how long a name may be taken by a call that is being taken back. Then the user is to know.
-	namePatience = 10 * time.Second
+	// pollInterval is how often to check whether a previous process's call has completed.
+	pollInterval = 100 * time.Millisecond
+	// reservationTimeout is how long to wait for a rollback to release a reserved name before the error is returned.
+	reservationTimeout = 10 * time.Second
 )
 
-// isReady says whether a sandbox is, so that it can be the result of the call that its name was refused to.
-func (c lastingConn) isReady(ctx context.Context, id string) bool {
+// isReady reports whether a sandbox is ready, and can thus be the result of a RunPodSandbox that failed on its reserved name.
+func (c durableConn) isReady(ctx context.Context, id string) bool {
 	got, err := runtimeapi.NewRuntimeServiceClient(c.ClientConnInterface).PodSandboxStatus(ctx, &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id})
 	return err == nil && got.GetStatus().GetState() == runtimeapi.PodSandboxState_SANDBOX_READY
 }
 
-// awaitName makes a call that makes something, and makes it again as long as the name is taken by something that does not exist yet, or any more.
-// If it exists, its id is returned with the refusal.
-func (c lastingConn) awaitName(ctx context.Context, call func() error) (id string, err error) {
-	begin := c.heir.clock.Now()
+// awaitName retries a create call while the name is reserved for an object that does not exist yet, or no longer exists. If the
+// object exists, awaitName returns its ID together with the call's error.
+func (c durableConn) awaitName(ctx context.Context, call func() error) (id string, err error) {
+	begin := c.holder.clock.Now()
 	for {
 		err := call()
 		if err == nil {
 			return "", nil
 		}
-		holder := reserved.FindStringSubmatch(err.Error())
-		if holder == nil || c.heir.clock.Since(begin) > namePatience {
+		match := reserved.FindStringSubmatch(err.Error())
+		if match == nil || c.holder.clock.Since(begin) > reservationTimeout {
 			return "", err
 		}
-		if exists, problem := c.exists(ctx, holder[1]); problem != nil {
-			return "", problem
+		if exists, lookupErr := c.exists(ctx, match[1]); lookupErr != nil {
+			return "", lookupErr
 		} else if exists {
-			return holder[1], err
+			return match[1], err
 		}
-		if err := c.pause(ctx); err != nil {
+		if err := c.sleep(ctx); err != nil {
 			return "", err
 		}
 	}
 }
 
-// pause returns when it is time to look again, or why ctx has ended, as a status.
-func (c lastingConn) pause(ctx context.Context) error {
-	timer := c.heir.clock.NewTimer(lookPeriod)
+// sleep waits for pollInterval. If ctx is done first, it returns a gRPC status error.
+func (c durableConn) sleep(ctx context.Context) error {
+	timer := c.holder.clock.NewTimer(pollInterval)
 	defer timer.Stop()
 	select {
 	case <-timer.C():
@@ -110,8 +110,8 @@ func (c lastingConn) pause(ctx context.Context) error {
 	return errgrpc.ToGRPC(ctx.Err())
 }
 
-// exists says whether there is a sandbox or container of an id.
-func (c lastingConn) exists(ctx context.Context, id string) (bool, error) {
+// exists reports whether the runtime has a sandbox or container with the given ID.
+func (c durableConn) exists(ctx context.Context, id string) (bool, error) {
 	runtime := runtimeapi.NewRuntimeServiceClient(c.ClientConnInterface)
 	_, err := runtime.PodSandboxStatus(ctx, &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id})
 	if isNotFound(err) {
@@ -125,21 +125,21 @@ func (c lastingConn) exists(ctx context.Context, id string) (bool, error) {
 
 func isNotFound(err error) bool { return errdefs.IsNotFound(errgrpc.ToNative(err)) }
 
-// awaitStart waits for the end of an earlier start, and returns refusal if the container does not run then.
-func (c lastingConn) awaitStart(ctx context.Context, id string, refusal error) error {
+// awaitStart waits for an in-flight StartContainer to complete, and returns startErr if the container did not start.
+func (c durableConn) awaitStart(ctx context.Context, id string, startErr error) error {
 	for {
 		got, err := runtimeapi.NewRuntimeServiceClient(c.ClientConnInterface).ContainerStatus(ctx, &runtimeapi.ContainerStatusRequest{ContainerId: id})
 		switch {
 		case isNotFound(err):
-			return refusal
+			return startErr
 		case err != nil:
 			return err
-		case got.GetStatus().GetStartedAt() > 0: // it may have ended since
+		case got.GetStatus().GetStartedAt() > 0: // even if the container has exited since
 			return nil
 		case got.GetStatus().GetState() != runtimeapi.ContainerState_CONTAINER_CREATED:
-			return refusal
+			return startErr
 		}
-		if err := c.pause(ctx); err != nil {
+		if err := c.sleep(ctx); err != nil {
 			return err
 		}
 	}

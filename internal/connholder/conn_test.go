@@ -67,7 +67,7 @@ func TestNameThatACallBeforeStillHasIsWaitedFor(t *testing.T) {
 		"it is free":         {0, false, 0, 1},
 		"it is taken back":   {2050 * time.Millisecond, false, 2100 * time.Millisecond, 1},
 		"there is a sandbox": {time.Hour, true, 0, 0},
-		"nothing moves":      {time.Hour, false, namePatience + lookPeriod, 0},
+		"nothing moves":      {time.Hour, false, reservationTimeout + pollInterval, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -112,7 +112,7 @@ func TestStartThatIsUnderWayIsWaitedFor(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				begin := time.Now()
 				r := &busyRuntime{free: begin.Add(time.Second), created: true, state: tc.becomes}
-				got := lastingConn{ClientConnInterface: r, heir: New(Options{})}.awaitStart(t.Context(), "c", refusal)
+				got := durableConn{ClientConnInterface: r, holder: New(Options{})}.awaitStart(t.Context(), "c", refusal)
 				if took := time.Since(begin); took != time.Second || !errors.Is(got, tc.want) {
 					t.Errorf("after %s: %v", took, got)
 				}

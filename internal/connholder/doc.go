@@ -1,17 +1,17 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package connholder lets calls of the container runtime go on when this process ends, in whatever way. containerd takes a call whose client has
-// gone for cancelled: it kills the container that it was starting, and the command that it was running in one. So each call that must not end
-// like that has a connection of its own, and a second, idle process of the same program, the heir, has that connection open as well. When this process is gone, the heir
-// waits for the answers, puts those that somebody will ask for into files, and ends.
+// Package connholder keeps in-flight CRI calls alive when the calling process exits for any reason.
 //
-// The heir dies with this process where the kernel ends both: in a container whose first process this is, and where a service manager kills all
-// processes of a service. Then, and where no heir can be started, calls end with this process.
+// containerd cancels a call whose client disconnects, which kills the container being started or the command being executed. Each
+// such call therefore gets a dedicated connection, whose file descriptor is shared with an idle child process of the same binary:
+// the connection holder. When the parent exits, the holder process waits for the responses, saves ExecSync responses to files for
+// the next parent, and exits.
 //
-// It must not know what a call is for.
+// Calls are still canceled if the holder process cannot be started or is killed along with its parent, as when the parent is PID 1
+// of a container or a service manager kills the whole unit. This package must not depend on the purpose of a call.
 //
 // # Concurrency
 //
-// A Heir may be used by any number of goroutines. Close waits for the calls that are under way, which end at once.
+// A Holder is safe for concurrent use. Close makes in-flight calls return immediately and waits for them.
 package connholder

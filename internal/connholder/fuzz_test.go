@@ -20,15 +20,15 @@ func FuzzReadAnswer(f *testing.F) {
 	_ = framer.WriteData(1, false, []byte{0, 0, 0, 0, 2, 'o'})
 	_ = framer.WriteData(1, false, []byte{'k'})
 	_ = framer.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, EndHeaders: true, EndStream: true})
-	if message, ok, err := readAnswer(http2.NewFramer(io.Discard, bytes.NewReader(said.Bytes()))); err != nil || !ok || string(message) != "ok" {
+	if message, ok, err := readMessage(http2.NewFramer(io.Discard, bytes.NewReader(said.Bytes()))); err != nil || !ok || string(message) != "ok" {
 		f.Fatalf("%q, %t, %v", message, ok, err)
 	}
 	f.Add(said.Bytes())
 	f.Add(said.Bytes()[20:])
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if message, ok, _ := readAnswer(http2.NewFramer(io.Discard, bytes.NewReader(data))); !ok && message != nil || len(message) > len(data) {
+		if message, ok, _ := readMessage(http2.NewFramer(io.Discard, bytes.NewReader(data))); !ok && message != nil || len(message) > len(data) {
 			t.Errorf("%q of %q", message, data)
 		}
-		_, _, _ = ReadAnswer(bytes.NewReader(data))
+		_, _, _ = ReadResponse(bytes.NewReader(data))
 	})
 }

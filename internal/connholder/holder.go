@@ -24,23 +24,23 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
-// Self is the file of the running program, also after another one was put in its place.
+// Self is the path of the running binary. It stays valid after the binary is replaced on disk.
 const Self = "/proc/self/exe"
 
-// Options are what a Heir needs.
+// Options configures a Holder.
 type Options struct {
-	// Socket is the container runtime's.
+	// Socket is the path of the container runtime's socket.
 	Socket string
-	// Program is the file of a program that calls Main when it is started as Name. Default: there is no heir, and calls end with this process.
+	// Program is a binary that calls Main when os.Args[0] is Name. If empty, calls are canceled when this process exits.
 	Program string
-	// Observer is told of the commands. Default: none.
+	// Observer observes ExecSync calls. Optional.
 	Observer cri.Observer
 	Clock    clock.WithTicker
-	// Logger is told if there is no heir. Default: none.
+	// Logger receives warnings about the holder process. Optional.
 	Logger *slog.Logger
 }
 
-// Heir is the other process, as this one has it. It is started when it is first needed, and again if it has ended.
+// Holder manages the connection holder process, which it starts on first use and restarts if it has exited.
 type Holder struct {
 	socket  string
 	program string
@@ -48,18 +48,18 @@ type Holder struct {
 	clock   clock.WithTicker
 	log     *ratelog.Logger
 
-	underWay sync.WaitGroup
+	inFlight sync.WaitGroup
 
-	mu     sync.Mutex
-	closed bool
-	serial uint64
-	calls  map[uint64]*call // those that are under way
-	left   bool             // some go on without this process
-	child  *child           // nil while there is none
-	unsaid []will           // what the other process is still to learn
+	mu        sync.Mutex
+	closed    bool
+	serial    uint64
+	calls     map[uint64]*call // in flight
+	handedOff bool             // the holder process has calls to complete
+	child     *child           // nil if the holder process is not running
+	unsent    []packet         // Finished packets to resend
 }
 
-// New returns a Heir for the runtime that listens on a socket.
+// New returns a Holder. It does not start the holder process.
 func New(o Options) *Holder {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -70,96 +70,96 @@ func New(o Options) *Holder {
 	return &Holder{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
 }
 
-// ExecSync runs a command in a container, which goes on when this process ends. Its answer is in the file then, once nobody has that file
-// open any more. The error has the class that a cri.Client gives it.
-func (h *Holder) ExecSync(ctx context.Context, id string, command []string, answer *os.File) (*runtimeapi.ExecSyncResponse, error) {
-	resp, err := cri.NewClient(commandConn{heir: h, answer: answer}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
-	if err != nil || answer == nil {
+// ExecSync runs a command in a container. The command continues if this process exits, and the response file is final once no
+// process has it open. Errors are classified as by cri.Client.
+func (h *Holder) ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error) {
+	resp, err := cri.NewClient(commandConn{holder: h, response: response}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
+	if err != nil || response == nil {
 		return resp, err
 	}
-	if message, err := proto.Marshal(resp); err == nil { // the other process cannot get it any more
-		_ = writeAnswer(answer, message)
+	if message, err := proto.Marshal(resp); err == nil { // this process consumed the response, so the holder process cannot save it
+		_ = writeResponse(response, message)
 	}
 	return resp, nil
 }
 
 type commandConn struct {
-	grpc.ClientConnInterface // nil: nothing else is called on it
-	heir                     *Holder
-	answer                   *os.File
+	grpc.ClientConnInterface // nil; only Invoke is called
+	holder                   *Holder
+	response                 *os.File
 }
 
-// Invoke makes a unary call.
+// Invoke implements grpc.ClientConnInterface.
 func (c commandConn) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
-	return c.heir.invoke(ctx, c.answer, method, args, reply, opts...)
+	return c.holder.invoke(ctx, c.response, method, args, reply, opts...)
 }
 
-// Close leaves the calls that are under way to the other process, which ends if there are none. None may be made any more.
+// Close hands in-flight calls off to the holder process, or stops that process if there are none. Later calls fail.
 func (h *Holder) Close() {
 	h.mu.Lock()
 	h.closed = true
-	left := slices.Collect(maps.Values(h.calls))
+	calls := slices.Collect(maps.Values(h.calls))
 	h.mu.Unlock()
-	for _, c := range left {
-		c.leave()
+	for _, c := range calls {
+		c.handOff()
 	}
-	h.underWay.Wait()
+	h.inFlight.Wait()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.child != nil {
-		h.child.release(h.left)
+		h.child.release(h.handedOff)
 		h.child = nil
 	}
 }
 
-// tell has the other process know of a call. Without it, the call ends with this process.
-func (h *Holder) tell(w will, fds ...int) {
+// notify sends p to the holder process, which it starts if needed. A failure is only logged, and leaves the call unprotected.
+func (h *Holder) notify(p packet, fds ...int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.child != nil {
-		err := h.say(w, fds...)
+		err := h.send(p, fds...)
 		if err == nil {
 			return
 		}
 		if !errors.Is(err, unix.EPIPE) && !errors.Is(err, unix.ECONNRESET) {
-			h.log.Warn("the process that finishes what this one leaves does not read", "error", err)
+			h.log.Warn("Failed to notify the connection holder; it is not reading its socket", "error", err)
 			return
 		}
 		h.child.release(false)
-		h.child, h.unsaid = nil, nil
+		h.child, h.unsent = nil, nil
 	}
-	if w.Over || h.program == "" {
+	if p.Finished || h.program == "" {
 		return
 	}
 	c, err := startChild(h.program)
 	if err == nil {
 		h.child = c
-		err = w.send(c.socket, fds...)
+		err = p.send(c.socket, fds...)
 	}
 	if err != nil {
-		h.log.Warn("no process finishes what this one leaves: containers that start, and hooks that run, end with this process", "error", err)
+		h.log.Warn("Failed to start the connection holder; in-flight container starts and hooks will be canceled if this process exits", "error", err)
 	}
 }
 
-// say sends a packet after those that did not get through. That a call has ended has to, or it would be kept for ever.
-func (h *Holder) say(w will, fds ...int) error {
-	for len(h.unsaid) > 0 {
-		if err := h.unsaid[0].send(h.child.socket); err != nil {
-			return h.postpone(w, err)
+// send sends the unsent packets and then p. A Finished packet must be delivered, or the holder process would leak the connection.
+func (h *Holder) send(p packet, fds ...int) error {
+	for len(h.unsent) > 0 {
+		if err := h.unsent[0].send(h.child.socket); err != nil {
+			return h.postpone(p, err)
 		}
-		h.unsaid = h.unsaid[1:]
+		h.unsent = h.unsent[1:]
 	}
-	return h.postpone(w, w.send(h.child.socket, fds...))
+	return h.postpone(p, p.send(h.child.socket, fds...))
 }
 
-func (h *Holder) postpone(w will, err error) error {
-	if err != nil && w.Over {
-		h.unsaid = append(h.unsaid, w)
+func (h *Holder) postpone(p packet, err error) error {
+	if err != nil && p.Finished {
+		h.unsent = append(h.unsent, p)
 	}
 	return err
 }
 
-// child is the other process, and this end of the socket to it.
+// child is the holder process and the parent's end of the socket pair.
 type child struct {
 	process *os.Process
 	socket  int
@@ -168,9 +168,9 @@ type child struct {
 func startChild(program string) (*child, error) {
 	ends, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return nil, fmt.Errorf("making a socket: %w", err)
+		return nil, fmt.Errorf("creating a socket pair: %w", err)
 	}
-	theirs := os.NewFile(uintptr(ends[1]), "heir")
+	theirs := os.NewFile(uintptr(ends[1]), "connholder")
 	defer func() { _ = theirs.Close() }()
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
@@ -179,7 +179,7 @@ func startChild(program string) (*child, error) {
 	defer func() { _ = null.Close() }()
 	process, err := os.StartProcess(program, []string{Name}, &os.ProcAttr{
 		Dir: "/", Env: append(os.Environ(), "GOMAXPROCS=1"), Files: []*os.File{null, null, null, theirs},
-		Sys: &syscall.SysProcAttr{Setsid: true}, // what ends a terminal or a login does not end it
+		Sys: &syscall.SysProcAttr{Setsid: true}, // survives a terminal hangup or logout
 	})
 	if err != nil {
 		return nil, errors.Join(err, unix.Close(ends[0]))
@@ -187,7 +187,7 @@ func startChild(program string) (*child, error) {
 	return &child{process: process, socket: ends[0]}, nil
 }
 
-// release leaves the process alone that has something to finish, and ends any other.
+// release closes the socket. It lets a busy holder process run on and kills an idle one.
 func (c *child) release(busy bool) {
 	_ = unix.Close(c.socket)
 	if busy {

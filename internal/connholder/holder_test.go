@@ -209,7 +209,7 @@ func TestAnswerToACommandIsKeptForWhoFollows(t *testing.T) {
 			}
 			defer file.Close()
 			eventually(t, "nobody has the file", func() bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil })
-			if got, _, err := ReadAnswer(file); err != nil || !proto.Equal(got, want) {
+			if got, _, err := ReadResponse(file); err != nil || !proto.Equal(got, want) {
 				t.Errorf("got %.50v, %v", got, err)
 			}
 		})
@@ -254,7 +254,7 @@ func TestAnswerIsLostWithTheRuntime(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer file.Close()
-		got, lost, err := ReadAnswer(file)
+		got, lost, err := ReadResponse(file)
 		return got == nil && lost && err == nil
 	})
 }
@@ -338,7 +338,7 @@ func TestHeirThatWasKilledIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		eventually(t, "it is gone", func() bool {
-			return errors.Is(will{Over: true}.send(h.child.socket), unix.EPIPE)
+			return errors.Is(packet{Finished: true}.send(h.child.socket), unix.EPIPE)
 		})
 	}
 	h.Close()

@@ -4,6 +4,7 @@
 package connholder
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"net"
@@ -13,114 +14,104 @@ import (
 
 	"golang.org/x/net/http2"
 	"golang.org/x/sys/unix"
-	"k8s.io/utils/clock"
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// Name is what the heir is called. A program that starts one calls Main, and does nothing else, if os.Args[0] is this.
+// Name is os.Args[0] of the holder process. A binary started under this name must call Main and nothing else.
 const Name = "tombolo-heir"
 
-// inbox is the heir's end of the socket between the two.
-const inbox = 3
+// parentFD is the holder process's end of the socket pair.
+const parentFD = 3
 
-// Main is the life of an heir: it returns when the process that started it is gone and all calls that it left have ended.
+// Main runs the holder process. It returns once the parent has exited and all calls that were in flight have completed.
 func Main() {
-	_ = os.WriteFile("/proc/self/comm", []byte(Name), 0) // else tools show another name than pgrep -f finds
+	_ = os.WriteFile("/proc/self/comm", []byte(Name), 0) // so that ps and top show the name that pgrep -f matches
 	var calls sync.WaitGroup
-	for _, e := range collect(inbox) {
-		calls.Go(e.settle)
+	for _, c := range collect(parentFD) {
+		calls.Go(c.complete)
 	}
 	calls.Wait()
 }
 
-// estate is a call that the other process left.
-type estate struct {
-	conn   *os.File
-	answer *os.File // nil if nobody will ask
-	until  time.Time
+// heldCall is an in-flight call of the parent process.
+type heldCall struct {
+	conn     *os.File
+	response *os.File // nil if the response is not needed
+	until    time.Time
 }
 
-func (e estate) close() {
-	_ = e.conn.Close()
-	if e.answer != nil {
-		_ = e.answer.Close()
+func (c heldCall) close() {
+	_ = c.conn.Close()
+	if c.response != nil {
+		_ = c.response.Close()
 	}
 }
 
-// collect returns what the other process left when it is gone.
-func collect(socket int) map[uint64]estate {
-	left := map[uint64]estate{}
+// collect tracks the parent's calls until the parent exits, and returns those that are still in flight.
+func collect(socket int) map[uint64]heldCall {
+	held := map[uint64]heldCall{}
 	for {
-		w, files, err := receive(socket)
+		p, files, err := receive(socket)
 		if err != nil {
-			return left
+			return held
 		}
-		if before, there := left[w.Call]; there {
-			before.close()
-			delete(left, w.Call)
+		if previous, ok := held[p.Call]; ok {
+			previous.close()
+			delete(held, p.Call)
 		}
-		if w.Over || len(files) == 0 {
+		if p.Finished || len(files) == 0 {
 			continue
 		}
-		e := estate{conn: files[0], until: w.until()}
+		c := heldCall{conn: files[0], until: p.until()}
 		if len(files) > 1 {
-			e.answer = files[1]
+			c.response = files[1]
 		}
-		left[w.Call] = e
+		held[p.Call] = c
 	}
 }
 
-// forgottenPeriod is how often it is looked whether somebody still wants an answer.
-const forgottenPeriod = time.Second
+// unlinkPollInterval is how often the holder process checks whether a response file was deleted.
+const unlinkPollInterval = time.Second
 
-// settle waits for the answer of a call, and writes it down for who will ask. It calls the call off once the file for the answer was removed. The
-// runtime ends the call if its time is up.
-func (e estate) settle() {
-	defer e.close()
-	conn, err := net.FileConn(e.conn)
+// complete waits for the call's response and saves it. Deleting the response file cancels the call. The runtime also enforces
+// the call's deadline.
+func (c heldCall) complete() {
+	defer c.close()
+	conn, err := net.FileConn(c.conn)
 	if err != nil {
 		return
 	}
 	defer func() { _ = conn.Close() }()
-	if err := conn.SetDeadline(e.until); err != nil {
+	if err := conn.SetDeadline(c.until); err != nil {
 		return
 	}
-	settled := make(chan struct{})
-	defer close(settled)
-	go e.awaitForgotten(settled, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	message, ok, err := readAnswer(http2.NewFramer(conn, conn))
+	done := make(chan struct{})
+	defer close(done)
+	go c.watchUnlink(done, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	message, ok, err := readMessage(http2.NewFramer(conn, conn))
 	switch {
-	case e.answer == nil:
+	case c.response == nil:
 	case ok:
-		_ = writeAnswer(e.answer, message)
+		_ = writeResponse(c.response, message)
 	case err != nil && !errors.Is(err, os.ErrDeadlineExceeded):
-		_, _ = e.answer.WriteAt([]byte{lost}, 0)
+		_, _ = c.response.WriteAt([]byte{markLost}, 0)
 	}
 }
 
-// awaitForgotten calls forgotten if nobody wants the answer any more.
-func (e estate) awaitForgotten(settled <-chan struct{}, forgotten func()) {
-	if e.answer == nil {
-		return
-	}
-	ticker := clock.RealClock{}.NewTicker(forgottenPeriod)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-settled:
-			return
-		case <-ticker.C():
-		}
+// watchUnlink calls cancel if the response file is deleted before done is closed.
+func (c heldCall) watchUnlink(done <-chan struct{}, cancel func()) {
+	unlinked := func(context.Context) (bool, error) {
 		var stat unix.Stat_t
-		if err := unix.Fstat(int(e.answer.Fd()), &stat); err == nil && stat.Nlink == 0 {
-			forgotten()
-			return
-		}
+		return unix.Fstat(int(c.response.Fd()), &stat) == nil && stat.Nlink == 0, nil
+	}
+	if c.response != nil && wait.PollUntilContextCancel(wait.ContextForChannel(done), unlinkPollInterval, false, unlinked) == nil {
+		cancel()
 	}
 }
 
-// readAnswer reads what comes on a connection with one call until that ends, and returns the message that came, if one did. An error is the end
-// of the connection.
-func readAnswer(framer *http2.Framer) (message []byte, ok bool, err error) {
+// readMessage reads the HTTP/2 frames of the connection's only call and returns the gRPC response message, if there is one. An
+// error means that the connection failed.
+func readMessage(framer *http2.Framer) (message []byte, ok bool, err error) {
 	var body []byte
 	for ended := false; !ended; {
 		frame, err := framer.ReadFrame()
@@ -130,7 +121,7 @@ func readAnswer(framer *http2.Framer) (message []byte, ok bool, err error) {
 		switch f := frame.(type) {
 		case *http2.DataFrame:
 			body, ended = append(body, f.Data()...), f.StreamEnded()
-			err = allowMore(framer, f)
+			err = updateWindow(framer, f)
 		case *http2.HeadersFrame:
 			ended = f.StreamEnded()
 		case *http2.PingFrame:
@@ -148,15 +139,15 @@ func readAnswer(framer *http2.Framer) (message []byte, ok bool, err error) {
 	return message, ok, nil
 }
 
-// allowMore lets the other end send as much again.
-func allowMore(framer *http2.Framer, f *http2.DataFrame) error {
+// updateWindow returns the flow-control credit that f used to the runtime.
+func updateWindow(framer *http2.Framer, f *http2.DataFrame) error {
 	if f.Length == 0 {
 		return nil
 	}
 	return errors.Join(framer.WriteWindowUpdate(0, f.Length), framer.WriteWindowUpdate(f.StreamID, f.Length))
 }
 
-// prefixLength is that of what comes before a message of gRPC: whether it is compressed, and its length in four bytes.
+// prefixLength is the length of a gRPC message prefix: a compression flag and a four-byte length.
 const prefixLength = 5
 
 func unwrap(body []byte) (message []byte, ok bool) {

@@ -12,68 +12,97 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+	"google.golang.org/protobuf/proto"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// will is what this process tells its heir, in one packet.
-type will struct {
+// packet is a message from the parent to the holder process.
+type packet struct {
 	Call uint64
-	// Over says that the call has ended. Else the connection comes with the packet, and after it the file for the answer, if there is one.
-	Over bool
-	// Until is when the call ends at the latest, in nanoseconds since 1970; zero is never.
+	// Finished reports that the call has completed. Otherwise the packet carries the connection and then any response file.
+	Finished bool
+	// Until is the call's deadline in Unix nanoseconds, or zero for none.
 	Until int64
 }
 
-// mostFiles is how many files come with a packet.
-const mostFiles = 2
+// maxFiles is the maximum number of file descriptors in a packet.
+const maxFiles = 2
 
-func (w will) until() time.Time {
-	if w.Until == 0 {
+func (p packet) until() time.Time {
+	if p.Until == 0 {
 		return time.Time{}
 	}
-	return time.Unix(0, w.Until)
+	return time.Unix(0, p.Until)
 }
 
-// send never waits: an heir that does not read must not hold up a call.
-func (w will) send(socket int, fds ...int) error {
-	var packet bytes.Buffer
-	if err := binary.Write(&packet, binary.BigEndian, w); err != nil {
+// send never blocks, so a stalled holder process cannot delay a call.
+func (p packet) send(socket int, fds ...int) error {
+	var buf bytes.Buffer
+	if err := binary.Write(&buf, binary.BigEndian, p); err != nil {
 		return err
 	}
-	var rights []byte
+	var oob []byte
 	if len(fds) > 0 {
-		rights = unix.UnixRights(fds...)
+		oob = unix.UnixRights(fds...)
 	}
-	return unix.Sendmsg(socket, packet.Bytes(), rights, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
+	return unix.Sendmsg(socket, buf.Bytes(), oob, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
 }
 
-// receive waits for the next packet. It is io.EOF when the other end is gone.
-func receive(socket int) (w will, files []*os.File, err error) {
-	packet, rights := make([]byte, binary.Size(w)), make([]byte, unix.CmsgSpace(mostFiles*4))
+// receive waits for the next packet. It returns io.EOF once the parent has closed the socket.
+func receive(socket int) (p packet, files []*os.File, err error) {
+	buf, oob := make([]byte, binary.Size(p)), make([]byte, unix.CmsgSpace(maxFiles*4))
 	var n, m int
 	for {
-		n, m, _, _, err = unix.Recvmsg(socket, packet, rights, unix.MSG_CMSG_CLOEXEC)
+		n, m, _, _, err = unix.Recvmsg(socket, buf, oob, unix.MSG_CMSG_CLOEXEC)
 		if !errors.Is(err, unix.EINTR) {
 			break
 		}
 	}
 	if err != nil {
-		return w, nil, err
+		return p, nil, err
 	}
 	if n == 0 {
-		return w, nil, io.EOF
+		return p, nil, io.EOF
 	}
-	messages, err := unix.ParseSocketControlMessage(rights[:m])
+	messages, err := unix.ParseSocketControlMessage(oob[:m])
 	if err != nil {
-		return w, nil, err
+		return p, nil, err
 	}
 	for i := range messages {
 		fds, err := unix.ParseUnixRights(&messages[i])
 		if err != nil {
-			return w, nil, err
+			return p, nil, err
 		}
 		for _, fd := range fds {
 			files = append(files, os.NewFile(uintptr(fd), "inherited"))
 		}
 	}
-	return w, files, binary.Read(bytes.NewReader(packet[:n]), binary.BigEndian, &w)
+	return p, files, binary.Read(bytes.NewReader(buf[:n]), binary.BigEndian, &p)
+}
+
+// A response file is empty until its call is sent. Its first byte is then one of these markers.
+const (
+	markStarted   = '0'
+	markCompleted = '1' // followed by the serialized response, which may be empty
+	markLost      = '2' // the runtime went down before it responded; the command may still be running
+)
+
+// writeResponse saves a response without fsync, so it survives the exit of both processes but not a reboot.
+func writeResponse(file *os.File, message []byte) error {
+	_, err := file.WriteAt(append([]byte{markCompleted}, message...), 0)
+	return err
+}
+
+// ReadResponse returns the ExecSync response saved in file, or nil if there is none. In that case isLost reports whether the
+// runtime went down. If it did not, the runtime killed the command, though possibly not the command's children.
+func ReadResponse(file io.Reader) (response *runtimeapi.ExecSyncResponse, isLost bool, err error) {
+	data, err := io.ReadAll(file)
+	if err != nil || len(data) == 0 || data[0] != markCompleted {
+		return nil, len(data) > 0 && data[0] == markLost, err
+	}
+	response = &runtimeapi.ExecSyncResponse{}
+	if err := proto.Unmarshal(data[1:], response); err != nil {
+		return nil, false, err
+	}
+	return response, false, nil
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// Limits of paths, the kernel's.
+// The kernel's NAME_MAX and PATH_MAX.
 const (
 	maxElement = 255
 	maxPath    = 4096
 )
 
-// Check says whether a file may have this path: relative, of elements that are neither empty nor too long nor "..", and the
-// first does not begin with "..", which is how the writer's own names begin. An error is of class InvalidArgument.
+// Check returns an InvalidArgument error unless name is a valid file path: non-empty, relative, within the kernel's length limits,
+// without ".." elements, and not starting with "..", the prefix reserved for the writer's own entries.
 func Check(name string) error {
 	clean := path.Clean(name)
 	problem := ""
@@ -34,7 +34,7 @@ func Check(name string) error {
 	case len(name) > maxPath:
 		problem = fmt.Sprintf("must not be longer than %d bytes", maxPath)
 	case strings.HasPrefix(clean, ownPrefix):
-		problem = "must not begin with '..'"
+		problem = "must not start with '..'"
 	}
 	for element := range strings.SplitSeq(name, "/") {
 		switch {
@@ -45,12 +45,12 @@ func Check(name string) error {
 		}
 	}
 	if problem != "" {
-		return fmt.Errorf("path %q of a file %s: %w", name, problem, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("file path %q %s: %w", name, problem, errdefs.ErrInvalidArgument)
 	}
 	return nil
 }
 
-// index checks paths and returns the files by clean path. No path may be that of two files, or of a file and a directory.
+// index validates the files and keys them by clean path. It rejects duplicates and a path that is both a file and a directory.
 func index(files []File) (map[string]File, error) {
 	out := make(map[string]File, len(files))
 	for _, f := range files {
@@ -59,21 +59,20 @@ func index(files []File) (map[string]File, error) {
 		}
 		clean := path.Clean(f.Path)
 		if _, twice := out[clean]; twice {
-			return nil, fmt.Errorf("path %q is that of two files: %w", clean, errdefs.ErrInvalidArgument)
+			return nil, fmt.Errorf("duplicate file path %q: %w", clean, errdefs.ErrInvalidArgument)
 		}
 		out[clean] = f
 	}
 	for name := range out {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 			if _, both := out[dir]; both {
-				return nil, fmt.Errorf("path %q is that of a file and of a directory: %w", dir, errdefs.ErrInvalidArgument)
+				return nil, fmt.Errorf("path %q is both a file and a directory: %w", dir, errdefs.ErrInvalidArgument)
 			}
 		}
 	}
 	return out, nil
 }
 
-// owner returns the owner and group of a file.
 func owner(info fs.FileInfo) (uid, gid int) {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return int(st.Uid), int(st.Gid)

@@ -1,20 +1,19 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package fileset keeps the files of a directory in step with a wanted set in such a way that a reader sees either all of
-// the old or all of the new content. It uses the layout that programs which watch such volumes know from the kubelet:
+// Package fileset atomically updates the files in a directory, so that a reader sees either all old or all new content. It uses
+// the layout of the kubelet's AtomicWriter, which applications that watch their volumes rely on:
 //
-//	..2026_01_02_15_04_05.1234567890/   a whole version of the files
+//	..2026_01_02_15_04_05.1234567890/   one complete version of the files
 //	..data -> ..2026_01_02_15_04_05.1234567890
 //	name -> ..data/name                 for the first element of each path
 //
-// A version is written completely before ..data is renamed over, which is the one moment at which the content changes. A
-// process that dies at any other moment leaves garbage at worst, and the next call removes it.
+// A version is written in full before a rename switches ..data to it. A crash at any other point leaves at most garbage, which
+// the next Write removes.
 //
-// It must not know what the files are for, and it neither mounts anything nor chooses the directory: everything happens
-// below the os.Root that it is given.
+// The package works only under the os.Root it is given. It mounts nothing and must not depend on the purpose of the files.
 //
 // # Concurrency
 //
-// A Writer may be used by any number of goroutines, but calls for the same directory must come one after the other.
+// A Writer is safe for concurrent use, but the caller must serialize calls for the same directory.
 package fileset

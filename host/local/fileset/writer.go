@@ -20,22 +20,22 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Names in the directory. All that begin with ".." are the writer's own.
+// Directory entries that start with ".." are reserved for the writer.
 const (
 	ownPrefix = ".."
 	dataLink  = "..data"
 	nextLink  = "..data_tmp"
-	// versionFormat is the kubelet's name for a version, followed by a number.
+	// versionFormat is the kubelet's name for a version directory. A random number is appended.
 	versionFormat = "..2006_01_02_15_04_05."
 )
 
 const (
 	dirMode = 0o755
-	// groupRead is what a group gets that owns the files, the kubelet's for volumes that are mounted read-only.
+	// groupRead is the permission mask that the kubelet adds for fsGroup on read-only volumes.
 	groupRead = 0o440
 )
 
-// Keep leaves the owner or group of a file to the process.
+// Keep, as a UID or GID, leaves ownership with the writing process.
 const Keep = -1
 
 // File is one file to write.
@@ -45,30 +45,29 @@ type File struct {
 	Data []byte
 	// Mode has permission bits only.
 	Mode fs.FileMode
-	// UID owns the file, or Keep.
+	// UID is the file's owner, or Keep.
 	UID int
 }
 
-// linger is how long a version stays after it was replaced, for readers that have looked up the name of its directory and not
-// yet that of the file. The kubelet does not wait.
+// linger is how long a replaced version is kept for readers that have resolved ..data but not yet opened their file. The kubelet
+// does not wait.
 const linger = 10 * time.Millisecond
 
-// Writer writes sets of files.
+// Writer atomically writes sets of files.
 type Writer struct {
 	clock clock.Clock
-	// step is called between any two changes of the directory; tests fail it to stop there.
+	// step is a failpoint for tests, called between any two changes to the directory.
 	step func(name string) error
 }
 
-// New returns a Writer that names versions by the clock.
+// New returns a Writer that takes the timestamps of version directories from clk.
 func New(clk clock.Clock) *Writer {
 	return &Writer{clock: clk, step: func(string) error { return nil }}
 }
 
-// Write makes the directory have exactly those files. With a group other than Keep it owns and may read everything. Entries
-// that were not made by a Writer are left alone, and hide files of their name. A path that Check refuses is an error of class
-// InvalidArgument, and nothing is changed then. After any other error, or none at all because the process died, the same call
-// again is right.
+// Write replaces the content of dir with files. Unless gid is Keep, that group owns and can read everything. Entries that a Writer
+// did not create are kept and shadow files of the same name. A path that Check rejects is InvalidArgument and changes nothing.
+// After any other error or a crash, the caller should retry.
 func (w *Writer) Write(dir *os.Root, files []File, gid int) error {
 	wanted, err := index(files)
 	if err != nil {
@@ -77,14 +76,14 @@ func (w *Writer) Write(dir *os.Root, files []File, gid int) error {
 	s := &set{Writer: w, dir: dir, files: wanted, gid: gid}
 	current, err := s.sweep()
 	if err != nil {
-		return fmt.Errorf("removing what an earlier write left: %w", err)
+		return fmt.Errorf("cleaning up after a previous write: %w", err)
 	}
 	same, err := s.matches(current)
 	if err != nil {
-		return fmt.Errorf("comparing with what is there: %w", err)
+		return fmt.Errorf("comparing with the current files: %w", err)
 	}
 	if current == "" {
-		err = s.link() // first, so that what Has finds is whole
+		err = s.link() // before ..data exists, so that Has implies a complete set
 	}
 	if err == nil && !same {
 		err = s.replace()
@@ -96,7 +95,7 @@ func (w *Writer) Write(dir *os.Root, files []File, gid int) error {
 		return err
 	}
 	if err := s.unlink(); err != nil {
-		return fmt.Errorf("removing links to files that are gone: %w", err)
+		return fmt.Errorf("removing stale symlinks: %w", err)
 	}
 	if same {
 		return nil
@@ -105,12 +104,12 @@ func (w *Writer) Write(dir *os.Root, files []File, gid int) error {
 		w.clock.Sleep(linger)
 	}
 	if _, err := s.sweep(); err != nil {
-		return fmt.Errorf("removing the version before: %w", err)
+		return fmt.Errorf("removing the previous version: %w", err)
 	}
 	return nil
 }
 
-// Has says whether a Writer wrote a whole set of files to the directory dir below root. It may be older than the last that it was given.
+// Has reports whether dir under root holds a complete set of files, though not necessarily the set from the latest Write.
 func Has(root *os.Root, dir string) (bool, error) {
 	_, err := root.Lstat(path.Join(dir, dataLink))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -119,7 +118,7 @@ func Has(root *os.Root, dir string) (bool, error) {
 	return err == nil, err
 }
 
-// set is one call of Write.
+// set is the state of one Write call.
 type set struct {
 	*Writer
 	dir   *os.Root
@@ -127,7 +126,7 @@ type set struct {
 	gid   int
 }
 
-// sweep removes everything of the writer's own but the current version, and returns the name of that, "" if there is none.
+// sweep removes all reserved entries except ..data and its target. It returns the target, or "" if there is none.
 func (s *set) sweep() (current string, err error) {
 	current, err = s.dir.Readlink(dataLink)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -151,7 +150,7 @@ func (s *set) sweep() (current string, err error) {
 	return current, nil
 }
 
-// matches says whether a version has exactly the wanted files.
+// matches reports whether a version directory holds exactly the desired files.
 func (s *set) matches(version string) (bool, error) {
 	if version == "" {
 		return false, nil
@@ -177,10 +176,9 @@ func (s *set) matches(version string) (bool, error) {
 	return found == len(s.files), nil
 }
 
-// errDiffers ends a comparison.
 var errDiffers = errors.New("the files differ")
 
-// compare returns errDiffers unless the file is as wanted.
+// compare returns errDiffers unless the file has the desired content, mode and ownership.
 func (s *set) compare(name string, want File) error {
 	info, err := s.dir.Lstat(name)
 	if err != nil {
@@ -199,7 +197,6 @@ func (s *set) compare(name string, want File) error {
 	return nil
 }
 
-// owned says whether a file has the wanted owner and group.
 func (s *set) owned(info fs.FileInfo, want File) bool {
 	uid, gid := owner(info)
 	return (want.UID == Keep || want.UID == uid) && (s.gid == Keep || s.gid == gid)
@@ -212,11 +209,11 @@ func (s *set) modeOf(f File) fs.FileMode {
 	return f.Mode.Perm() | groupRead
 }
 
-// replace writes a new version and makes it the current one.
+// replace writes a new version directory and switches ..data to it.
 func (s *set) replace() error {
 	version, err := s.newVersion()
 	if err != nil {
-		return fmt.Errorf("making a directory for a new version: %w", err)
+		return fmt.Errorf("creating a version directory: %w", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.files)) {
 		if err := s.step("write " + name); err != nil {
@@ -230,7 +227,7 @@ func (s *set) replace() error {
 		return err
 	}
 	if err := s.symlink(version, nextLink); err != nil {
-		return fmt.Errorf("preparing the switch to a new version: %w", err)
+		return fmt.Errorf("creating the symlink to the new version: %w", err)
 	}
 	if err := s.step("switch"); err != nil {
 		return err
@@ -241,24 +238,19 @@ func (s *set) replace() error {
 	return nil
 }
 
-// newVersion makes a directory with a name that no version had.
+// newVersion creates a version directory with a unique name.
 func (s *set) newVersion() (string, error) {
 	for {
-		name := s.clock.Now().UTC().Format(versionFormat) + fmt.Sprint(rand.Uint32()) //nolint:gosec // a name, not a secret
+		name := s.clock.Now().UTC().Format(versionFormat) + fmt.Sprint(rand.Uint32()) //nolint:gosec // the name need not be unpredictable
 		if err := s.step("make a version"); err != nil {
 			return "", err
 		}
-		switch err := s.mkdir(name); {
-		case errors.Is(err, fs.ErrExist):
-		case err != nil:
-			return "", err
-		default:
-			return name, nil
+		if err := s.mkdir(name); !errors.Is(err, fs.ErrExist) {
+			return name, err
 		}
 	}
 }
 
-// mkdir makes one directory for files.
 func (s *set) mkdir(name string) error {
 	if err := s.dir.Mkdir(name, dirMode); err != nil {
 		return err
@@ -270,10 +262,10 @@ func (s *set) mkdir(name string) error {
 		}
 		mode |= fs.ModeSetgid
 	}
-	return s.dir.Chmod(name, mode) // past the umask
+	return s.dir.Chmod(name, mode) // Mkdir applied the umask
 }
 
-// writeFile writes a file that does not exist yet, with the directories above it.
+// writeFile creates a file and its parent directories in a version directory.
 func (s *set) writeFile(version, name string) error {
 	f := s.files[name]
 	full := version
@@ -298,7 +290,6 @@ func (s *set) writeFile(version, name string) error {
 	return errors.Join(err, file.Close())
 }
 
-// symlink makes a link.
 func (s *set) symlink(target, name string) error {
 	if err := s.dir.Symlink(target, name); err != nil {
 		return err
@@ -309,8 +300,8 @@ func (s *set) symlink(target, name string) error {
 	return s.dir.Lchown(name, Keep, s.gid)
 }
 
-// link makes the links that are missing. A name that something else has stays with that: another volume is to be mounted there, or
-// below it. As in the kubelet, all files below that name are missing then.
+// link creates the missing top-level symlinks. It keeps an existing entry that is not a symlink, because that is the mount point
+// of a nested volume or its parent. As in the kubelet, the files under that name are then not visible.
 func (s *set) link() error {
 	for name := range s.visible() {
 		if err := s.step("link " + name); err != nil {
@@ -320,7 +311,7 @@ func (s *set) link() error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			err = s.symlink(linkTarget(name), name)
-		case errors.Is(err, unix.EINVAL): // no link
+		case errors.Is(err, unix.EINVAL): // not a symlink
 			err = nil
 		case err == nil && target != linkTarget(name):
 			if err = s.dir.Remove(name); err == nil {
@@ -328,13 +319,13 @@ func (s *set) link() error {
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("linking files: %w", err)
+			return fmt.Errorf("creating symlinks: %w", err)
 		}
 	}
 	return nil
 }
 
-// unlink removes the links to files that are not wanted any more.
+// unlink removes the top-level symlinks of files that are no longer in the set.
 func (s *set) unlink() error {
 	entries, err := fs.ReadDir(s.dir.FS(), ".")
 	if err != nil {
@@ -363,7 +354,7 @@ func (s *set) unlink() error {
 	return nil
 }
 
-// visible are the first elements of all paths.
+// visible returns the first element of each path. These names need a top-level symlink.
 func (s *set) visible() map[string]bool {
 	out := map[string]bool{}
 	for name := range s.files {

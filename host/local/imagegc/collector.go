@@ -19,58 +19,57 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// The kubelet's defaults: how often the disk is looked at, from which use in percent images are removed, and down to which.
+// The kubelet's defaults for the GC period and for the disk usage, in percent, at which GC starts and stops.
 const (
 	Period      = 5 * time.Minute
 	DefaultHigh = 85
 	DefaultLow  = 80
-	// minAge is how long an image stays at least.
+	// minAge is the kubelet's imageMinimumGCAge.
 	minAge = 2 * time.Minute
-	// maxHigh is where the node is under DiskPressure, when a kubelet removes images whatever its thresholds.
+	// maxHigh is the usage at which DiskPressure begins, where the kubelet removes images regardless of its GC thresholds.
 	maxHigh = 100 * (1 - host.EvictImageFS)
 )
 
-// Runtime is what is asked of the container runtime. Errors are of the classes of errdefs.
+// Runtime is the part of the CRI client that a Collector needs. Errors have errdefs classes.
 type Runtime interface {
 	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
-	// RemoveImage removes an image with all its names.
+	// RemoveImage removes an image with all its tags.
 	RemoveImage(ctx context.Context, id string) error
-	// SelectContainers lists what has the labels, in every state.
+	// SelectContainers lists the containers that match labels, in any state.
 	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
-// Options are what a Collector works with. All are required.
+// Options configures a Collector. All fields are required.
 type Options struct {
 	Runtime Runtime
-	// Disk measures the file system that holds the images.
+	// Disk returns the stats of the image filesystem.
 	Disk func(ctx context.Context) (host.Filesystem, error)
-	// High and Low are the thresholds in percent.
+	// High and Low are the disk usage, in percent, at which GC starts and stops.
 	High, Low int
 	Clock     clock.WithTicker
 	Logger    *slog.Logger
 }
 
-// Collector removes images.
+// Collector removes unused images when the image filesystem is nearly full.
 type Collector struct {
-	o Options
-	// known are the images that the last list had, by id.
-	known map[string]*record
+	o     Options
+	known map[string]*record // the images of the last list, by ID
 }
 
-// record is when an image was first seen and last used. Both are zero for what was there before us.
+// record holds when an image was first detected and last used. Both start at zero for images that predate the Collector.
 type record struct{ first, used time.Time }
 
 // New returns a Collector.
 func New(o Options) *Collector { return &Collector{o: o} }
 
-// Run looks at the disk until ctx ends.
+// Run collects garbage every Period until ctx is done.
 func (c *Collector) Run(ctx context.Context) {
 	ticker := c.o.Clock.NewTicker(Period)
 	defer ticker.Stop()
 	for {
-		if err := c.pass(ctx); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
-			c.o.Logger.Warn("unused images cannot be removed", "error", err)
+		if err := c.collect(ctx); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
+			c.o.Logger.Warn("Failed to garbage collect images", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -80,8 +79,8 @@ func (c *Collector) Run(ctx context.Context) {
 	}
 }
 
-// pass notes what is used and makes room if there is too little.
-func (c *Collector) pass(ctx context.Context) error {
+// collect records image use, and frees space if the disk is above the high threshold or low on inodes.
+func (c *Collector) collect(ctx context.Context) error {
 	images, err := c.o.Runtime.ListImages(ctx)
 	if err != nil {
 		return err
@@ -94,7 +93,7 @@ func (c *Collector) pass(ctx context.Context) error {
 	for _, container := range containers {
 		used[container.GetImageId()], used[container.GetImageRef()] = true, true
 	}
-	c.note(images, used)
+	c.updateRecords(images, used)
 	disk, err := c.o.Disk(ctx)
 	if err != nil || disk.CapacityBytes == 0 {
 		return err
@@ -103,7 +102,7 @@ func (c *Collector) pass(ctx context.Context) error {
 	if low >= high {
 		low = DefaultLow
 	}
-	full := 100-disk.AvailableBytes*100/disk.CapacityBytes >= uint64(high) //nolint:gosec // it is a percentage
+	full := 100-disk.AvailableBytes*100/disk.CapacityBytes >= uint64(high) //nolint:gosec // high is a percentage
 	if !full && !disk.FewInodes() {
 		return nil
 	}
@@ -118,8 +117,8 @@ func (c *Collector) pass(ctx context.Context) error {
 	return c.free(ctx, goal, c.unused(images, used))
 }
 
-// note keeps what is known of the images that there are.
-func (c *Collector) note(images []*runtimeapi.Image, used map[string]bool) {
+// updateRecords updates the detection and last-use times, and drops the records of images that are gone.
+func (c *Collector) updateRecords(images []*runtimeapi.Image, used map[string]bool) {
 	now, before := c.o.Clock.Now(), c.known
 	c.known = make(map[string]*record, len(images))
 	for _, image := range images {
@@ -142,7 +141,7 @@ func isUsed(image *runtimeapi.Image, used map[string]bool) bool {
 	return used[image.GetId()] || slices.ContainsFunc(image.GetRepoTags(), is) || slices.ContainsFunc(image.GetRepoDigests(), is)
 }
 
-// addMounted adds the images that containers have mounted, which no list tells.
+// addMounted marks the images of image volumes as used. Only ContainerStatus reports them.
 func (c *Collector) addMounted(ctx context.Context, containers []*runtimeapi.Container, used map[string]bool) error {
 	for _, container := range containers {
 		status, err := c.o.Runtime.ContainerStatus(ctx, container.GetId())
@@ -161,7 +160,7 @@ func (c *Collector) addMounted(ctx context.Context, containers []*runtimeapi.Con
 	return nil
 }
 
-// unused are the images that may go, in that order.
+// unused returns the images that may be removed, least recently used first.
 func (c *Collector) unused(images []*runtimeapi.Image, used map[string]bool) []*runtimeapi.Image {
 	now := c.o.Clock.Now()
 	unused := slices.DeleteFunc(slices.Clone(images), func(i *runtimeapi.Image) bool {
@@ -174,7 +173,8 @@ func (c *Collector) unused(images []*runtimeapi.Image, used map[string]bool) []*
 	return unused
 }
 
-// free removes images until there is that much more room, and enough inodes. Their sizes are what the runtime says; layers that others share stay.
+// free removes images until goal bytes are freed and enough inodes are available. It counts the sizes that the runtime reports,
+// although shared layers stay on disk.
 func (c *Collector) free(ctx context.Context, goal uint64, images []*runtimeapi.Image) error {
 	var freed uint64
 	var errs []error
@@ -188,15 +188,15 @@ func (c *Collector) free(ctx context.Context, goal uint64, images []*runtimeapi.
 		}
 		delete(c.known, image.GetId())
 		freed += image.GetSize()
-		c.o.Logger.Info("removed an image that no container uses, since the disk is nearly full", "image", image.GetId(), "names", image.GetRepoTags(), "bytes", image.GetSize())
+		c.o.Logger.Info("Removed unused image to free disk space", "image", image.GetId(), "names", image.GetRepoTags(), "bytes", image.GetSize())
 	}
 	if freed < goal || c.fewInodes(ctx) {
-		c.o.Logger.Warn("the disk is nearly full, and the images that no container uses do not make enough room", "wanted", goal, "freed", freed)
+		c.o.Logger.Warn("Failed to free enough disk space by removing unused images", "wanted", goal, "freed", freed)
 	}
 	return errors.Join(errs...)
 }
 
-// fewInodes measures anew: the runtime does not say how many an image has.
+// fewInodes rereads the filesystem stats, because the runtime does not report an image's inode count.
 func (c *Collector) fewInodes(ctx context.Context) bool {
 	disk, err := c.o.Disk(ctx)
 	return err == nil && disk.FewInodes()

@@ -86,11 +86,11 @@ func (d *disk) ContainerStatus(_ context.Context, id string) (*runtimeapi.Contai
 }
 
 // pass looks at the disk after some time and returns what it removed.
-func (d *disk) pass(t *testing.T, after time.Duration) []string {
+func (d *disk) collect(t *testing.T, after time.Duration) []string {
 	t.Helper()
 	d.clock.Step(after)
 	d.removed = nil
-	if err := d.collector.pass(t.Context()); err != nil {
+	if err := d.collector.collect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return d.removed
@@ -106,17 +106,17 @@ func expect(t *testing.T, when string, got []string, want ...string) {
 func TestImagesThatWereNotUsedForLongestGoFirstUntilThereIsRoom(t *testing.T) {
 	d := newDisk(500, "a", "b", "c", "d")
 	d.use("a", "d")
-	expect(t, "at 70 percent", d.pass(t, 0))
+	expect(t, "at 70 percent", d.collect(t, 0))
 	d.use("d")
 	d.add("new-1", "new-2")
-	expect(t, "at 80 percent", d.pass(t, Period))
+	expect(t, "at 80 percent", d.collect(t, Period))
 	d.other = 560 // 86 percent: 60 bytes are too much
-	expect(t, "when the disk is nearly full", d.pass(t, Period), "b", "c")
+	expect(t, "when the disk is nearly full", d.collect(t, Period), "b", "c")
 	d.other = 700
-	expect(t, "when it fills again", d.pass(t, Period), "new-1", "new-2")
+	expect(t, "when it fills again", d.collect(t, Period), "new-1", "new-2")
 	d.other = 900
-	expect(t, "when it is full", d.pass(t, Period), "a")
-	expect(t, "when there is nothing left to remove", d.pass(t, Period))
+	expect(t, "when it is full", d.collect(t, Period), "a")
+	expect(t, "when there is nothing left to remove", d.collect(t, Period))
 }
 
 func TestImagesThatAreUsedPinnedMountedOrJustCameStay(t *testing.T) {
@@ -125,24 +125,24 @@ func TestImagesThatAreUsedPinnedMountedOrJustCameStay(t *testing.T) {
 	d.use("used")
 	d.mounted["of-used"] = "mounted:latest"
 	d.stuck = "stuck"
-	d.pass(t, 0) // so that what comes now is new
+	d.collect(t, 0) // so that what comes now is new
 	d.other = 700
 	d.add("came")
-	if err := d.collector.pass(t.Context()); !errdefs.IsInternal(err) {
+	if err := d.collector.collect(t.Context()); !errdefs.IsInternal(err) {
 		t.Errorf("got %v, want the error about the image that is stuck", err)
 	}
 	expect(t, "at once", d.removed, "old")
 	d.stuck = ""
-	expect(t, "later", d.pass(t, Period), "stuck", "came")
+	expect(t, "later", d.collect(t, Period), "stuck", "came")
 }
 
 func TestImagesGoWhileTheNodeIsUnderDiskPressureWhateverTheThresholds(t *testing.T) {
 	d := newDisk(0, "a", "b", "c", "d")
 	d.files = 24 // 4 of 100 are free
-	expect(t, "for want of inodes", d.pass(t, 0), "a")
+	expect(t, "for want of inodes", d.collect(t, 0), "a")
 	d.files, d.other = 0, 720 // 87 percent of the bytes
 	d.collector.o.High, d.collector.o.Low = 95, 90
-	expect(t, "below the threshold", d.pass(t, Period), "b", "c")
+	expect(t, "below the threshold", d.collect(t, Period), "b", "c")
 }
 
 func TestNothingIsRemovedWithoutACompleteView(t *testing.T) {
@@ -154,7 +154,7 @@ func TestNothingIsRemovedWithoutACompleteView(t *testing.T) {
 	} {
 		d := newDisk(900, "a")
 		broken(d)
-		if err := d.collector.pass(t.Context()); !errdefs.IsUnavailable(err) || len(d.removed) > 0 {
+		if err := d.collector.collect(t.Context()); !errdefs.IsUnavailable(err) || len(d.removed) > 0 {
 			t.Errorf("%s: got %v and removed %q", name, err, d.removed)
 		}
 	}

@@ -1,13 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package imagegc removes images that no container uses when the disk they are on is nearly full: those first that were not used for the
-// longest time, until there is some room again. The thresholds, periods and the order are the kubelet's.
+// Package imagegc is the host's image garbage collector. When the image filesystem is nearly full, it removes unused images, least
+// recently used first, with the kubelet's thresholds and periods.
 //
-// It must not know which images pods will want: one that is missed is pulled again. What a container of anybody uses stays, whether it runs
-// or not, and so does what the runtime or its owner has pinned, and what has come in the last minutes, since its container may be on its way.
+// It keeps images that any container uses (running or not, Tombolo's or not), pinned images, and recently pulled images, whose
+// container may not exist yet. It must not depend on which images pods will need: a missing image is pulled again.
 //
 // # Concurrency
 //
-// Run is called once, blocks, and does everything in its goroutine.
+// Run must be called once. It blocks and starts no goroutines.
 package imagegc

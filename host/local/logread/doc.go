@@ -1,15 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package logread reads the log of a container as kubectl logs shows it, and follows it into the next file when it is rotated.
+// Package logread reads a CRI container log for kubectl logs and follows it across rotations.
 //
-// Kubernetes' own reader, in k8s.io/cri-client, watches for a new file only from when it first came to the end of the old one. A reader that
-// is behind, as over a slow link, hears nothing more once the log was rotated, or gets a file twice. It also takes one of the machine's few
-// inotify instances for each log. This one looks at the file itself.
+// The upstream reader in k8s.io/cri-client starts watching for a new file only when it first reaches the end of the old one. If it
+// lags, as over a slow link, it stalls after a rotation or reads a file twice. It also uses one of the host's limited inotify
+// instances per log. This package polls the file instead.
 //
-// It must not know where logs are, who may read them, or how a runtime is asked.
+// It must not depend on log locations, authorization or a runtime client.
 //
 // # Concurrency
 //
-// Read blocks and starts no goroutine. Several may read one log.
+// Read blocks and starts no goroutines. Concurrent reads of one log are safe.
 package logread

@@ -14,19 +14,19 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// stampFormat is what kubectl logs --timestamps shows.
+// stampFormat is the timestamp format of kubectl logs --timestamps.
 const stampFormat = "2006-01-02T15:04:05.000000000Z07:00"
 
-// errEnough says that as many bytes were written as were asked for.
-var errEnough = errors.New("enough")
+// errLimitReached stops reading once LimitBytes have been written.
+var errLimitReached = errors.New("byte limit reached")
 
-// lines makes lines of the records of a log.
+// lines converts CRI log records to output lines.
 type lines struct {
-	req    host.LogRequest
-	to     map[runtimeapi.LogStreamType]io.Writer // nil leaves a stream out
-	left   int64                                  // bytes
-	begun  []byte                                 // a record that is not complete
-	within bool                                   // the last record did not end its line
+	req     host.LogRequest
+	to      map[runtimeapi.LogStreamType]io.Writer // a nil writer omits the stream
+	left    int64                                  // bytes until LimitBytes
+	partial []byte                                 // an incomplete record
+	midLine bool                                   // the previous record did not end its line
 }
 
 func newLines(req host.LogRequest, stdout, stderr io.Writer) *lines {
@@ -37,30 +37,30 @@ func newLines(req host.LogRequest, stdout, stderr io.Writer) *lines {
 	return l
 }
 
-// add takes a part of a record, which may be its last.
+// add buffers part of a record, and writes the record if last is set.
 func (l *lines) add(part []byte, last bool) error {
-	if !last || len(l.begun) > 0 {
-		l.begun = append(l.begun, part...)
-		part = l.begun
+	if !last || len(l.partial) > 0 {
+		l.partial = append(l.partial, part...)
+		part = l.partial
 	}
 	if !last {
 		return nil
 	}
-	l.begun = l.begun[:0]
+	l.partial = l.partial[:0]
 	return l.write(part)
 }
 
-// end takes a record for complete that will never be, as on a disk that was full.
-func (l *lines) end() error { return l.add(nil, len(l.begun) > 0) }
+// flush writes a buffered record that will never be completed, for example because the disk was full.
+func (l *lines) flush() error { return l.add(nil, len(l.partial) > 0) }
 
-// write writes what was asked for of a record. What is none, somebody else has written there.
+// write applies the request's filters to a record and writes the result. It skips data that is not in the CRI log format.
 func (l *lines) write(record []byte) error {
 	at, stream, text, ok := cri.ParseLogRecord(record)
 	if !ok {
 		return nil
 	}
-	stamped := l.req.Timestamps && !l.within
-	l.within = len(text) > 0 && text[len(text)-1] != '\n'
+	stamped := l.req.Timestamps && !l.midLine
+	l.midLine = len(text) > 0 && text[len(text)-1] != '\n'
 	to := l.to[stream]
 	if to == nil || at.Before(l.req.Since) {
 		return nil
@@ -71,7 +71,7 @@ func (l *lines) write(record []byte) error {
 	n, err := to.Write(text[:min(int64(len(text)), l.left)])
 	l.left -= int64(n)
 	if err == nil && l.left <= 0 {
-		return errEnough
+		return errLimitReached
 	}
 	return err
 }

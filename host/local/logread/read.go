@@ -11,6 +11,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -21,25 +22,25 @@ import (
 )
 
 const (
-	// lookPause is for how long a line may be there before it is seen.
-	lookPause = 100 * time.Millisecond
-	// endedPeriod is how often it is asked whether the container has ended.
-	endedPeriod = time.Second
+	// pollInterval is how often a followed log is checked for new data.
+	pollInterval = 100 * time.Millisecond
+	// exitCheckInterval is how often Log.Ended is called.
+	exitCheckInterval = time.Second
 )
 
 // Log is the log of one container. All fields are required.
 type Log struct {
-	// Dir returns the directory that has the file, which is another one if somebody has removed it, and Name is its path there. When it is
-	// rotated, another file gets that name.
+	// Dir returns the log directory, which changes if the directory is deleted and recreated. Name is the path of the current
+	// log file in Dir; rotation gives that name to a new file.
 	Dir  func() *os.Root
 	Name string
-	// Ended says whether the container writes no more. It is asked only while the log is followed.
+	// Ended reports whether the container has exited. It is called only while following.
 	Ended func(context.Context) bool
 	Clock clock.Clock
 }
 
-// Read writes what was asked for. A nil writer leaves that stream out, also of LimitBytes. If the log is followed, it ends after the container
-// and with ctx. The path of the request is not looked at.
+// Read writes the log lines that req selects; req.Path is ignored. A nil writer omits that stream, which then does not count
+// against LimitBytes. With Follow, Read returns after the container has exited or when ctx is done.
 func (l *Log) Read(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error {
 	file, err := l.open()
 	if err != nil {
@@ -55,18 +56,18 @@ func (l *Log) Read(ctx context.Context, req host.LogRequest, stdout, stderr io.W
 		r.records = bufio.NewReader(file)
 		err = r.follow(ctx)
 	} else {
-		r.records = bufio.NewReader(io.LimitReader(file, size)) // or a container that writes as fast as we read would keep us
+		r.records = bufio.NewReader(io.LimitReader(file, size)) // otherwise a fast writer could keep the read from ever finishing
 		if err = r.drain(); err == nil {
-			err = r.out.end()
+			err = r.out.flush()
 		}
 	}
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errLimitReached) {
 		return nil
 	}
 	return err
 }
 
-// open does not wait for a pipe.
+// open opens the log file. O_NONBLOCK keeps it from blocking if the file is a FIFO.
 func (l *Log) open() (*os.File, error) {
 	file, err := l.Dir().OpenFile(l.Name, os.O_RDONLY|unix.O_NONBLOCK, 0)
 	if err != nil {
@@ -83,7 +84,7 @@ func (l *Log) open() (*os.File, error) {
 	return file, nil
 }
 
-// reader is in one of the files of a log.
+// reader is the position of one Read call in a log.
 type reader struct {
 	log     *Log
 	file    *os.File
@@ -91,7 +92,7 @@ type reader struct {
 	out     *lines
 }
 
-// drain reads all that is there.
+// drain processes records up to the current end of the file.
 func (r *reader) drain() error {
 	for {
 		part, err := r.records.ReadSlice('\n')
@@ -107,10 +108,10 @@ func (r *reader) drain() error {
 	}
 }
 
-// follow goes on with what comes, and with the next file, until the container has ended.
+// follow streams new records, across rotations, until the container has exited.
 func (r *reader) follow(ctx context.Context) error {
-	var ended, replaced bool // since before everything was read that there is
-	var asked time.Time
+	var ended, replaced bool // both as observed before the latest drain
+	var checked time.Time
 	for {
 		if err := r.drain(); err != nil {
 			return err
@@ -123,22 +124,22 @@ func (r *reader) follow(ctx context.Context) error {
 			replaced = false
 			continue
 		case ended && !r.isReplaced():
-			return r.out.end()
+			return r.out.flush()
 		}
-		// The runtime may write to the old file until shortly after it has made the new one, and to either until shortly after the end.
+		// The runtime may write to the old file shortly after a rotation, and to either file shortly after the container exits.
 		replaced = r.isReplaced()
-		if now := r.log.Clock.Now(); !ended && now.Sub(asked) >= endedPeriod {
-			asked, ended = now, r.log.Ended(ctx)
+		if now := r.log.Clock.Now(); !ended && now.Sub(checked) >= exitCheckInterval {
+			checked, ended = now, r.log.Ended(ctx)
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-r.log.Clock.After(lookPause):
+		case <-r.log.Clock.After(pollInterval):
 		}
 	}
 }
 
-// isReplaced says whether the log is written to another file by now. While there is none, one is about to come, or the log is gone.
+// isReplaced reports whether the log's name refers to a new file. It is false while the name is missing, as during a rotation.
 func (r *reader) isReplaced() bool {
 	newest, err := r.log.Dir().Stat(r.log.Name)
 	if err != nil {
@@ -148,7 +149,7 @@ func (r *reader) isReplaced() bool {
 	return err == nil && !os.SameFile(present, newest)
 }
 
-// next goes on with the file that the log is written to now.
+// next switches to the current log file after a rotation.
 func (r *reader) next() error {
 	file, err := r.log.open()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -157,9 +158,50 @@ func (r *reader) next() error {
 	if err != nil {
 		return err
 	}
-	err = r.out.end()
+	err = r.out.flush()
 	_ = r.file.Close()
 	r.file = file
 	r.records.Reset(file)
 	return err
+}
+
+// tailBlock is the read size in bytes for scanning a log backward.
+const tailBlock = 32 << 10
+
+// seekTail seeks to the last n complete records, or to the start if n is negative, and returns the number of bytes that follow.
+func seekTail(file *os.File, n int64) (left int64, err error) {
+	end, err := file.Seek(0, io.SeekEnd)
+	if err != nil {
+		return 0, err
+	}
+	start := int64(0)
+	if n >= 0 {
+		if start, err = tail(file, end, n); err != nil {
+			return 0, err
+		}
+	}
+	_, err = file.Seek(start, io.SeekStart)
+	return end - start, err
+}
+
+// tail returns the offset of the last n records before end.
+func tail(file io.ReaderAt, end, n int64) (int64, error) {
+	block := make([]byte, min(end, tailBlock))
+	for end > 0 {
+		part := block[:min(end, tailBlock)]
+		end -= int64(len(part))
+		if _, err := file.ReadAt(part, end); err != nil {
+			return 0, err
+		}
+		for i := range slices.Backward(part) {
+			if part[i] != '\n' {
+				continue
+			}
+			if n == 0 {
+				return end + int64(i) + 1, nil
+			}
+			n--
+		}
+	}
+	return 0, nil
 }

@@ -1,13 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podcgroup makes the control groups of pods on the machine it runs on: one for each pod, below one for its quality
-// of service class, below one of ours. The runtime puts containers below that of their pod.
+// Package podcgroup manages the pod and QoS cgroups on the local machine, under the top-level cgroup "tombolo". The runtime
+// creates container cgroups under the pod's cgroup.
 //
-// It writes the files of cgroup v1 and v2 through a library, directly or through systemd, whichever the container runtime
-// uses. It must not know of the API or, but for the units of resources, of container runtimes; what a pod gets is decided elsewhere.
+// It supports cgroup v1 and v2 with the runtime's driver, cgroupfs or systemd, through github.com/opencontainers/cgroups. Callers
+// compute a pod's resources; this package must not depend on the Kubernetes API or, except for resource units, on the runtime.
 //
 // # Concurrency
 //
-// A Manager may be used by several goroutines. Calls for the same pod must not overlap; the caller has a lock for each pod.
+// A Manager is safe for concurrent use, but the caller must serialize calls for the same pod.
 package podcgroup

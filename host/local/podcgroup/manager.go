@@ -20,94 +20,93 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// unlimited is what the library takes for no limit; zero leaves a value as it is.
+// unlimited removes a limit in the cgroups library, where zero would leave the limit unchanged.
 const unlimited = -1
 
-// removeTries is how often a group is emptied and removed: processes may be on their way out, or fork.
+// removeTries bounds the attempts to kill and remove a cgroup, whose processes may still be exiting or forking.
 const removeTries = 5
 
-// classes are those that have a group, in the order in which a pod is looked for.
+// classes are the QoS classes in the order in which they are searched for a pod's cgroup.
 var classes = []v1.PodQOSClass{v1.PodQOSBurstable, v1.PodQOSBestEffort, v1.PodQOSGuaranteed}
 
-// Manager makes and removes groups.
+// Manager creates and removes pod and QoS cgroups.
 type Manager struct {
 	driver string
 	open   open
 	kill   func(pid int) error
 }
 
-// New returns a Manager for a cgroup driver, "cgroupfs" or "systemd". It touches nothing.
+// New returns a Manager for the cgroup driver "cgroupfs" or "systemd". It does not access the cgroup filesystem.
 func New(driver string) *Manager {
 	return &Manager{driver: driver, open: opener(driver), kill: func(pid int) error { return syscall.Kill(pid, syscall.SIGKILL) }}
 }
 
-// Ensure makes the pod's group and gives it its resources. It returns the parent for the pod's sandbox.
+// Ensure creates the pod's cgroup, applies its resources, and returns the cgroup parent for the pod's sandbox.
 func (m *Manager) Ensure(pod host.PodCgroup) (parent string, err error) {
-	g := ofPod(pod.Class, pod.UID)
+	g := podGroup(pod.Class, pod.UID)
 	if err := m.set(g, pod.Resources, true); err != nil {
 		return "", err
 	}
 	return g.name(m.driver), nil
 }
 
-// sharesOfCPU are the CPU shares of one processor.
-const sharesOfCPU = 1024
+const sharesPerCPU = 1024
 
-// SetTiers gives the groups of the classes their shares. Pods that ask for nothing get what the others leave. The groups above
-// them get as many as the machine has processors: with the share of one process, pods would starve beside what else runs.
-func (m *Manager) SetTiers(cpus int, burstableShares int64) error {
-	all := host.CgroupResources{CPUShares: int64(cpus) * sharesOfCPU}
+// SetQOSShares sets the CPU shares of the QoS cgroups; BestEffort gets the minimum. Their parent cgroups get the shares of all
+// CPUs, because with the default shares other processes on the host could starve the pods.
+func (m *Manager) SetQOSShares(cpus int, burstableShares int64) error {
+	all := host.CgroupResources{CPUShares: int64(cpus) * sharesPerCPU}
 	return errors.Join(
 		m.set(group{root}, all, false),
 		m.set(group{root, kubepods}, all, false),
-		m.set(tier(v1.PodQOSBurstable), host.CgroupResources{CPUShares: burstableShares}, false),
-		m.set(tier(v1.PodQOSBestEffort), host.CgroupResources{CPUShares: cri.MinCPUShares}, false),
+		m.set(qosGroup(v1.PodQOSBurstable), host.CgroupResources{CPUShares: burstableShares}, false),
+		m.set(qosGroup(v1.PodQOSBestEffort), host.CgroupResources{CPUShares: cri.MinCPUShares}, false),
 	)
 }
 
-// set makes a group and gives it its resources. What only groups of pods are limited in, bounded asks for.
-func (m *Manager) set(g group, r host.CgroupResources, bounded bool) error {
+// set creates a cgroup and applies r. PID and hugetlb limits are applied only if isPod is set.
+func (m *Manager) set(g group, r host.CgroupResources, isPod bool) error {
 	shares := max(r.CPUShares, cri.MinCPUShares)
 	resources := &cgroups.Resources{
-		// Of the two, the library takes the one that the machine's version has.
+		// The library uses CpuShares on cgroup v1 and CpuWeight on cgroup v2.
 		CpuShares: uint64(shares), CpuWeight: cpuWeight(shares),
 		CpuQuota: orUnlimited(r.CPUQuota), CpuPeriod: cri.CPUPeriodMicros, Memory: orUnlimited(r.MemoryBytes),
 		SkipDevices: true, SkipFreezeOnSet: true,
 	}
-	cg, err := m.open(g.config(m.driver, resources), limiting...)
+	cg, err := m.open(g.config(m.driver, resources), limitControllers...)
 	if err != nil {
-		return fmt.Errorf("opening control group %s: %w", g.name(m.driver), err)
+		return fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
 	}
-	if err := cg.Apply(-1); err != nil { // no process joins it
-		return fmt.Errorf("making control group %s: %w", g.name(m.driver), err)
+	if err := cg.Apply(-1); err != nil { // -1 creates the cgroup without adding a process
+		return fmt.Errorf("creating cgroup %s: %w", g.name(m.driver), err)
 	}
-	if bounded {
+	if isPod {
 		resources.PidsLimit = ptr.To(orUnlimited(r.PIDs))
 		if r.PIDs <= 0 && !limitsPIDs(cg.Path("pids")) {
-			resources.PidsLimit = nil // the machine cannot limit them, and need not
+			resources.PidsLimit = nil // no pids controller, and no limit requested
 		}
 		resources.HugetlbLimit = hugePages(cg.Path("hugetlb"), r.HugePages)
 	}
 	if err := cg.Set(resources); err != nil {
-		return fmt.Errorf("setting the resources of control group %s: %w", g.name(m.driver), err)
+		return fmt.Errorf("setting the resources of cgroup %s: %w", g.name(m.driver), err)
 	}
 	return nil
 }
 
-// cpuWeight returns what CPU shares are in the unit of cgroup v2, on a straight line from 2..262144 to 1..10000. The line is the
-// kubelet's; runtimes have since taken to a curve, for the groups of containers.
+// cpuWeight maps cgroup v1 shares (2..262144) linearly to a cgroup v2 weight (1..10000), as the kubelet does. Newer runtimes use a
+// nonlinear mapping for container cgroups.
 func cpuWeight(shares int64) uint64 {
-	const leastShares, mostShares, mostWeight = cri.MinCPUShares, 262144, 10000
-	shares = min(max(shares, leastShares), mostShares)
-	return uint64(1 + (shares-leastShares)*(mostWeight-1)/(mostShares-leastShares))
+	const minShares, maxShares, maxWeight = cri.MinCPUShares, 262144, 10000
+	shares = min(max(shares, minShares), maxShares)
+	return uint64(1 + (shares-minShares)*(maxWeight-1)/(maxShares-minShares))
 }
 
-// limitsPIDs says whether a group can limit processes. In the unified hierarchy there is a directory whether or not it can.
+// limitsPIDs reports whether the cgroup at dir has the pids controller. On cgroup v2, dir exists either way.
 func limitsPIDs(dir string) bool {
 	return dir != "" && anyExists(map[string]string{"": filepath.Join(dir, "pids.max")})
 }
 
-// hugePages limits the pages of each size that the group can be limited in. They are not given out unless they are asked for.
+// hugePages returns a limit for each page size that the cgroup at dir supports. Sizes that are not in limits get zero.
 func hugePages(dir string, limits []host.HugePageLimit) []*cgroups.HugepageLimit {
 	if dir == "" {
 		return nil
@@ -137,20 +136,20 @@ func orUnlimited(limit int64) int64 {
 	return limit
 }
 
-// Exists says whether the pod has a group in any class, or a part of one.
+// Exists reports whether the pod has a cgroup, even a partly removed one, in any QoS class.
 func (m *Manager) Exists(uid types.UID) bool {
 	return slices.ContainsFunc(classes, func(class v1.PodQOSClass) bool {
-		g := ofPod(class, uid)
+		g := podGroup(class, uid)
 		cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
 		return err == nil && anyExists(cg.GetPaths())
 	})
 }
 
-// Remove kills what is left in the group of a pod, whichever class it has, and removes it. Missing is success.
+// Remove kills the processes left in the pod's cgroup, in any QoS class, and removes it. A missing cgroup is not an error.
 func (m *Manager) Remove(uid types.UID) error {
 	var errs []error
 	for _, class := range classes {
-		errs = append(errs, m.remove(ofPod(class, uid)))
+		errs = append(errs, m.remove(podGroup(class, uid)))
 	}
 	return errors.Join(errs...)
 }
@@ -158,7 +157,7 @@ func (m *Manager) Remove(uid types.UID) error {
 func (m *Manager) remove(g group) error {
 	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
 	if err != nil {
-		return fmt.Errorf("opening control group %s: %w", g.name(m.driver), err)
+		return fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
 	}
 	if !anyExists(cg.GetPaths()) {
 		return nil
@@ -169,10 +168,10 @@ func (m *Manager) remove(g group) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("removing control group %s: %w", g.name(m.driver), err)
+	return fmt.Errorf("removing cgroup %s: %w", g.name(m.driver), err)
 }
 
-// anyExists says whether the group is there in any hierarchy: a removal may have been cut short.
+// anyExists reports whether any of the paths exists. An interrupted removal can leave a cgroup in only some v1 hierarchies.
 func anyExists(paths map[string]string) bool {
 	for _, path := range paths {
 		if _, err := os.Lstat(path); err == nil {
@@ -182,13 +181,13 @@ func anyExists(paths map[string]string) bool {
 	return false
 }
 
-// killAll kills what is in the group. What cannot be killed shows when the group is removed.
+// killAll kills the cgroup's processes. It ignores errors, because a surviving process makes the cgroup's removal fail.
 func (m *Manager) killAll(cg cgroups.Manager) {
 	pids, err := cg.GetAllPids()
 	if err != nil {
-		return // the group is partly gone
+		return // the cgroup is partly removed
 	}
 	for _, pid := range pids {
-		_ = m.kill(pid) // it may have ended by itself
+		_ = m.kill(pid) // the process may have exited already
 	}
 }

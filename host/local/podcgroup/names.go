@@ -12,21 +12,21 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// DriverSystemd is the cgroup driver that goes through systemd, as CRI's name of it in lower case. Any other writes files.
+// DriverSystemd is the name of the systemd cgroup driver. Any other driver name selects cgroupfs.
 const DriverSystemd = "systemd"
 
-// root is the group of ours that holds all others. It is not the kubelet's "kubepods", so that a kubelet on the same machine,
-// which removes what it does not know from there, and ours leave each other alone.
+// root is Tombolo's top-level cgroup. It is separate from /kubepods, where a kubelet on the same machine would remove the cgroups
+// of pods it does not know.
 const root = "tombolo"
 
-// kubepods is the name of the group of all pods, the kubelet's own.
+// kubepods is the parent of all pod and QoS cgroups, named as in the kubelet.
 const kubepods = "kubepods"
 
-// group is the path of a control group: each element is one level.
+// group is a cgroup path, with one element per level.
 type group []string
 
-// tier is the group of a class: guaranteed pods have none of their own.
-func tier(class v1.PodQOSClass) group {
+// qosGroup returns the cgroup of a QoS class. Guaranteed pods are placed directly under kubepods.
+func qosGroup(class v1.PodQOSClass) group {
 	g := group{root, kubepods}
 	if class == v1.PodQOSGuaranteed {
 		return g
@@ -34,13 +34,11 @@ func tier(class v1.PodQOSClass) group {
 	return append(g, strings.ToLower(string(class)))
 }
 
-// ofPod is the group of a pod.
-func ofPod(class v1.PodQOSClass, uid types.UID) group {
-	return append(tier(class), "pod"+string(uid))
+func podGroup(class v1.PodQOSClass, uid types.UID) group {
+	return append(qosGroup(class), "pod"+string(uid))
 }
 
-// name is the group's name as the runtime takes it for a parent: a path, or for systemd the name of a slice, which
-// holds all levels and in which a dash separates them.
+// name returns the cgroup parent in the runtime's format: a path, or for systemd a slice name with the levels joined by dashes.
 func (g group) name(driver string) string {
 	if driver != DriverSystemd {
 		return "/" + path.Join(g...)
@@ -56,12 +54,12 @@ func (g group) slice() string {
 	return strings.Join(levels, "-") + ".slice"
 }
 
-// config names the group for the library.
+// config returns the cgroups library's configuration for g.
 func (g group) config(driver string, resources *cgroups.Resources) *cgroups.Cgroup {
 	if driver != DriverSystemd {
 		return &cgroups.Cgroup{Path: g.name(driver), Resources: resources}
 	}
-	parent := "-.slice" // the root
+	parent := "-.slice" // systemd's root slice
 	if len(g) > 1 {
 		parent = g[:len(g)-1].slice()
 	}

@@ -12,15 +12,15 @@ import (
 	"github.com/opencontainers/cgroups/manager"
 )
 
-// limiting are the controllers that pods are limited by, in the hierarchies of cgroup v1. The runtime makes the pod's group in the others
-// when it needs it; making it twice costs more than all limits.
-var limiting = []string{"cpu", "memory", "pids", "hugetlb"}
+// limitControllers are the cgroup v1 controllers that enforce pod limits. The runtime creates the pod's cgroup in the other
+// hierarchies on demand; creating it there as well would take longer than setting all limits.
+var limitControllers = []string{"cpu", "memory", "pids", "hugetlb"}
 
-// open opens a group, in the hierarchies of cgroup v1 for some controllers only if there are any.
+// open returns a manager for a cgroup. On cgroup v1, a non-empty only restricts the manager to those controllers.
 type open func(group *cgroups.Cgroup, only ...string) (cgroups.Manager, error)
 
-// opener returns the library's way to open a group. In the hierarchies of cgroup v1 that looks for the mount of each controller
-// every time, and a pod's group is opened several times in its life, so that without systemd the mounts are looked for once.
+// opener returns the open function for a driver. For cgroupfs it caches the controllers' mount points, which the library would
+// otherwise look up on every open on cgroup v1.
 func opener(driver string) open {
 	if driver == DriverSystemd {
 		return func(group *cgroups.Cgroup, _ ...string) (cgroups.Manager, error) { return manager.New(group) }
@@ -28,12 +28,12 @@ func opener(driver string) open {
 	mounts := sync.OnceValue(func() map[string]string {
 		top, err := manager.New(&cgroups.Cgroup{Path: "/", Resources: &cgroups.Resources{SkipDevices: true}})
 		if err != nil {
-			return nil // the library finds out again for each group, and says so
+			return nil // manager.New below retries for each cgroup and returns the error
 		}
 		return top.GetPaths()
 	})
 	return func(group *cgroups.Cgroup, only ...string) (cgroups.Manager, error) {
-		all := len(only) == 0 || cgroups.IsCgroup2UnifiedMode() // which has one directory for all controllers
+		all := len(only) == 0 || cgroups.IsCgroup2UnifiedMode() // cgroup v2 has one directory for all controllers
 		paths := map[string]string{}
 		for controller, mount := range mounts() {
 			if all || slices.Contains(only, controller) {

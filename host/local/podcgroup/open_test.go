@@ -15,7 +15,7 @@ import (
 // TestGroupsAreWhereTheLibraryHasThem on the machine of the test, whichever version of control groups it has.
 func TestGroupsAreWhereTheLibraryHasThem(t *testing.T) {
 	open := opener("cgroupfs")
-	for _, g := range []group{{root}, ofPod(v1.PodQOSBurstable, "u1"), ofPod(v1.PodQOSGuaranteed, "u2")} {
+	for _, g := range []group{{root}, podGroup(v1.PodQOSBurstable, "u1"), podGroup(v1.PodQOSGuaranteed, "u2")} {
 		config := g.config("cgroupfs", &cgroups.Resources{SkipDevices: true})
 		want, err := manager.New(config)
 		if err != nil {

@@ -1,17 +1,16 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podlogs keeps the log files of containers that run from filling the disk, and links those of all containers where
-// collectors of logs look for them.
+// Package podlogs rotates the logs of running containers and maintains the symlinks through which log collectors find the logs of
+// all containers. File names, sizes and periods are the kubelet's.
 //
-// A log file that has grown too large gets the time as part of its name, and the runtime begins a new one. Of the older files
-// a few stay, compressed except for the newest, which a collector may still read. What kubectl logs shows is the newest file, as with
-// a kubelet, whose names, sizes and periods these are.
+// An oversized log is renamed with a timestamp suffix, and the runtime opens a new file. A few rotated files are kept, compressed
+// except for the newest, which a collector may still be reading. As with the kubelet, kubectl logs shows only the current file.
 //
-// It must not know which pods there should be, nor remove the logs of a container that is gone: it does as the runtime's list says, and
-// needs no node to tell it anything, so that a host that is cut off for days does not run out of disk.
+// The package relies only on the runtime's container list, so a host that is cut off from its node for days does not fill its
+// disk. It must not depend on which pods are desired, and it does not remove the logs of deleted containers.
 //
 // # Concurrency
 //
-// Run is called once, blocks, and does everything in its goroutine.
+// Run must be called once. It blocks and does all work in the calling goroutine.
 package podlogs

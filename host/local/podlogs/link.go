@@ -18,19 +18,17 @@ import (
 
 const (
 	linkSuffix = ".log"
-	// maxName is the longest name of a file in the common file systems, in bytes.
+	// maxName is the file name length limit in bytes on common filesystems.
 	maxName = 255
-	// linksMode is that of the directory, which collectors read that are not root.
+	// linksMode lets non-root log collectors read the symlink directory.
 	linksMode = 0o755
 )
 
-// links are those that there should be.
+// links is the desired state of the symlink directory. All maps are keyed by symlink name.
 type links struct {
-	// targets are ours, by name, and of the containers that are named.
-	targets map[string]string
-	of      map[string]*runtimeapi.Container
-	// stay are the names for all containers that there are, whoever looks after them.
-	stay map[string]bool
+	targets map[string]string                // log paths of the containers that this process manages
+	of      map[string]*runtimeapi.Container // the container behind each target
+	stay    map[string]bool                  // all existing containers, including those of other processes
 }
 
 func newLinks() *links {
@@ -39,11 +37,11 @@ func newLinks() *links {
 
 func (l *links) keep(c *runtimeapi.Container) { l.stay[linkName(c)] = true }
 
-// add wants a link to a log. A name that was cut may be that of several containers: the one that runs has it, else the newest.
+// add requests a symlink to log. If truncated names collide, the running container wins, or else the newest.
 func (l *links) add(c *runtimeapi.Container, log string) {
 	name := linkName(c)
 	if name != filepath.Base(name) {
-		return // no Kubernetes made this name
+		return // a valid Kubernetes name has no path separator
 	}
 	if before := l.of[name]; before == nil || isRunning(c) || !isRunning(before) && c.GetCreatedAt() > before.GetCreatedAt() {
 		l.targets[name], l.of[name] = log, c
@@ -54,21 +52,21 @@ func isRunning(c *runtimeapi.Container) bool {
 	return c.GetState() == runtimeapi.ContainerState_CONTAINER_RUNNING
 }
 
-// linkName is the name by which collectors learn whose log it is: pod_namespace_container-id.log.
+// linkName returns the name that log collectors parse: <pod>_<namespace>_<container>-<id>.log.
 func linkName(c *runtimeapi.Container) string {
 	l := c.GetLabels()
 	name := fmt.Sprintf("%s_%s_%s-%s", l[cri.LabelPodName], l[cri.LabelPodNamespace], c.GetMetadata().GetName(), c.GetId())
 	return name[:min(len(name), maxName-len(linkSuffix))] + linkSuffix
 }
 
-// link makes the links that are missing and removes those that lead to logs that are gone.
-func (k *Keeper) link(l *links) error {
+// link creates missing symlinks and removes the dangling symlinks of deleted containers.
+func (r *Rotator) link(l *links) error {
 	if len(l.targets) > 0 {
-		if err := os.MkdirAll(k.o.LinksDir, linksMode); err != nil {
+		if err := os.MkdirAll(r.o.LinksDir, linksMode); err != nil {
 			return err
 		}
 	}
-	dir, err := os.OpenRoot(k.o.LinksDir)
+	dir, err := os.OpenRoot(r.o.LinksDir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -79,42 +77,42 @@ func (k *Keeper) link(l *links) error {
 	var errs []error
 	linked := map[string]string{}
 	for name, log := range l.targets {
-		made := k.linked[name] == log
-		if !made {
-			made, err = linkOne(dir, name, log)
+		created := r.linked[name] == log
+		if !created {
+			created, err = linkOne(dir, name, log)
 			errs = append(errs, err)
 		}
-		if made {
+		if created {
 			linked[name] = log
 		}
 	}
-	k.linked = linked
+	r.linked = linked
 	hasContainer := func(name, _ string) bool { return l.stay[name] }
-	return errors.Join(append(errs, k.unlink(dir, hasContainer))...)
+	return errors.Join(append(errs, r.unlink(dir, hasContainer))...)
 }
 
-// leave removes the links to logs that are gone, without asking the runtime. One that is not known to be ours stays while the directory
-// of its log is there: whoever made it may be rotating that log.
-func (k *Keeper) leave() {
-	dir, err := os.OpenRoot(k.o.LinksDir)
+// removeDangling removes dangling symlinks at shutdown, without calling the runtime. It keeps a symlink that may belong to another
+// process while the log's directory exists, because that process may be rotating the log.
+func (r *Rotator) removeDangling() {
+	dir, err := os.OpenRoot(r.o.LinksDir)
 	if err != nil {
-		return // there are none
+		return // no symlink directory
 	}
 	defer dir.Close()
-	mayComeBack := func(name, log string) bool { return k.linked[name] != log && !isGone(filepath.Dir(log)) }
-	if err := k.unlink(dir, mayComeBack); err != nil {
-		k.o.Logger.Warn("links to logs that are gone are left", "error", err)
+	mayComeBack := func(name, log string) bool { return r.linked[name] != log && !isGone(filepath.Dir(log)) }
+	if err := r.unlink(dir, mayComeBack); err != nil {
+		r.o.Logger.Warn("Failed to remove dangling container log symlinks", "error", err)
 	}
 }
 
-// isGone says whether it is certain that nothing is at a path.
+// isGone reports whether path definitely does not exist.
 func isGone(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// linkOne makes a link once there is a log.
-func linkOne(dir *os.Root, name, log string) (made bool, err error) {
+// linkOne creates or corrects the symlink to log, unless log does not exist yet.
+func linkOne(dir *os.Root, name, log string) (created bool, err error) {
 	if isGone(log) {
 		return false, nil
 	}
@@ -133,8 +131,8 @@ func linkOne(dir *os.Root, name, log string) (made bool, err error) {
 	return err == nil, err
 }
 
-// unlink removes links into the directory of pod logs whose log is gone, whoever made them, but for those that are spared.
-func (k *Keeper) unlink(dir *os.Root, spared func(name, log string) bool) error {
+// unlink removes dangling symlinks into the pod logs directory, regardless of their creator, unless spared returns true.
+func (r *Rotator) unlink(dir *os.Root, spared func(name, log string) bool) error {
 	entries, err := fs.ReadDir(dir.FS(), ".")
 	errs := []error{err}
 	for _, e := range entries {
@@ -142,7 +140,7 @@ func (k *Keeper) unlink(dir *os.Root, spared func(name, log string) bool) error 
 			continue
 		}
 		log, err := dir.Readlink(e.Name())
-		if err == nil && strings.HasPrefix(log, k.o.Dir+string(filepath.Separator)) && !spared(e.Name(), log) && isGone(log) {
+		if err == nil && strings.HasPrefix(log, r.o.Dir+string(filepath.Separator)) && !spared(e.Name(), log) && isGone(log) {
 			errs = append(errs, dir.Remove(e.Name()))
 		}
 	}

@@ -38,7 +38,7 @@ type machine struct {
 	ended      bool  // since the containers were listed
 	asked      int   // for a status
 	clock      *clocktesting.FakeClock
-	keeper     *Keeper
+	rotator    *Rotator
 }
 
 func newMachine(t *testing.T, maxFiles int) *machine {
@@ -60,7 +60,7 @@ func newMachine(t *testing.T, maxFiles int) *machine {
 		}
 		_ = root.Close()
 	})
-	m.keeper = New(Options{
+	m.rotator = New(Options{
 		Runtime: m, Ours: func(uid types.UID) bool { return uid != "elsewhere" }, Logs: func() *os.Root { return root }, Dir: m.dir, LinksDir: filepath.Join(filepath.Dir(m.dir), "containers"), MaxSize: 100, MaxFiles: maxFiles,
 		Clock: m.clock, Logger: slog.New(slog.DiscardHandler),
 	})
@@ -127,7 +127,7 @@ func (m *machine) ReopenContainerLog(_ context.Context, id string) error {
 func (m *machine) pass() {
 	m.t.Helper()
 	m.clock.Step(Period)
-	if err := m.keeper.pass(m.t.Context()); err != nil {
+	if err := m.rotator.sync(m.t.Context()); err != nil {
 		m.t.Fatal(err)
 	}
 }
@@ -193,7 +193,7 @@ func TestLogStaysWhereItIsWhenTheRuntimeBeginsNoNewOne(t *testing.T) {
 	m.write("a", strings.Repeat("1", 100))
 	m.broken = errdefs.ErrInternal
 	m.clock.Step(Period)
-	if err := m.keeper.pass(t.Context()); !errdefs.IsInternal(err) {
+	if err := m.rotator.sync(t.Context()); !errdefs.IsInternal(err) {
 		t.Errorf("got %v", err)
 	}
 	m.expect("a", map[string]string{"0.log": "11"})
@@ -211,7 +211,7 @@ func TestRemainsOfACompressionAreRemoved(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := m.keeper.compress(t.Context(), "shop_web_uid/a/0.log.20290101-000000"); err != nil {
+	if err := m.rotator.compress(t.Context(), "shop_web_uid/a/0.log.20290101-000000"); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(zipped, []byte("xx"), 0o600); err != nil { // as if the process had ended before it was removed
@@ -253,9 +253,9 @@ func TestLogsAreLinkedUntilTheyAreGone(t *testing.T) {
 	m := newMachine(t, 5)
 	links := func() map[string]string {
 		out := map[string]string{}
-		entries, _ := os.ReadDir(m.keeper.o.LinksDir)
+		entries, _ := os.ReadDir(m.rotator.o.LinksDir)
 		for _, e := range entries {
-			out[e.Name()], _ = os.Readlink(filepath.Join(m.keeper.o.LinksDir, e.Name()))
+			out[e.Name()], _ = os.Readlink(filepath.Join(m.rotator.o.LinksDir, e.Name()))
 		}
 		return out
 	}
@@ -275,7 +275,7 @@ func TestLogsAreLinkedUntilTheyAreGone(t *testing.T) {
 	want["other.log"], want["web_shop_main-k.log"] = "/nowhere", m.log("a")
 	for name, target := range want {
 		if _, made := links()[name]; !made {
-			if err := os.Symlink(target, filepath.Join(m.keeper.o.LinksDir, name)); err != nil {
+			if err := os.Symlink(target, filepath.Join(m.rotator.o.LinksDir, name)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -314,7 +314,7 @@ func TestLinksAreMadeInTheirDirectoryOnly(t *testing.T) {
 	if data, err := os.ReadFile(file); string(data) != "keep" {
 		t.Errorf("the file has %q, %v", data, err)
 	}
-	if _, err := os.Lstat(m.keeper.o.LinksDir); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(m.rotator.o.LinksDir); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("links were made: %v", err)
 	}
 }
@@ -324,7 +324,7 @@ func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
 	m.run("k", map[string]string{cri.LabelNode: ""}) // a kubelet's, which is between renaming and opening
 	m.run("a", nil)
 	m.pass()
-	link := filepath.Join(m.keeper.o.LinksDir, "web_shop_main-k.log")
+	link := filepath.Join(m.rotator.o.LinksDir, "web_shop_main-k.log")
 	if err := os.Symlink(m.log("k"), link); err != nil {
 		t.Fatal(err)
 	}
@@ -332,7 +332,7 @@ func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.pass()
-	m.keeper.leave()
+	m.rotator.removeDangling()
 	if _, err := os.Lstat(link); err != nil {
 		t.Error(err)
 	}
@@ -348,8 +348,8 @@ func TestLinksToLogsThatWentAreRemovedAtTheEnd(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	m.keeper.Run(ctx)
-	entries, err := os.ReadDir(m.keeper.o.LinksDir)
+	m.rotator.Run(ctx)
+	entries, err := os.ReadDir(m.rotator.o.LinksDir)
 	if len(entries) != 1 || entries[0].Name() != "web_shop_main-stays.log" {
 		t.Errorf("left %v, %v", entries, err)
 	}
@@ -361,7 +361,7 @@ func TestNoLinkOfARemovedPodIsLeftAtTheEnd(t *testing.T) {
 			m.containers = nil
 			m.pass()
 		},
-		"an earlier process made the link": func(m *machine) { m.keeper = New(m.keeper.o) },
+		"an earlier process made the link": func(m *machine) { m.rotator = New(m.rotator.o) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t, 5)
@@ -371,8 +371,8 @@ func TestNoLinkOfARemovedPodIsLeftAtTheEnd(t *testing.T) {
 			if err := os.RemoveAll(filepath.Join(m.dir, "shop_web_uid")); err != nil {
 				t.Fatal(err)
 			}
-			m.keeper.leave()
-			if entries, err := os.ReadDir(m.keeper.o.LinksDir); len(entries) > 0 || err != nil {
+			m.rotator.removeDangling()
+			if entries, err := os.ReadDir(m.rotator.o.LinksDir); len(entries) > 0 || err != nil {
 				t.Errorf("left %v, %v", entries, err)
 			}
 		})

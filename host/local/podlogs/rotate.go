@@ -17,57 +17,57 @@ import (
 )
 
 const (
-	// rotatedFormat is the time in the name of a file that was rotated; names sort by it.
+	// rotatedFormat is the timestamp suffix of a rotated log. It sorts chronologically.
 	rotatedFormat = "20060102-150405"
 	compressed    = ".gz"
 	unfinished    = ".tmp"
 )
 
-// rotate puts a log file aside and has the runtime begin a new one.
-func (k *Keeper) rotate(ctx context.Context, id, log string) error {
-	older, err := k.older(log)
+// rotate prunes and compresses older files, renames the current log, and has the runtime open a new one.
+func (r *Rotator) rotate(ctx context.Context, id, log string) error {
+	older, err := r.older(log)
 	if err != nil {
 		return err
 	}
-	// Two more come: the one that is put aside now, and the new one.
-	for len(older) > max(k.o.MaxFiles-2, 0) {
-		if err := k.o.Logs().Remove(older[0]); err != nil {
+	// Leave room for the log being rotated and for the new one.
+	for len(older) > max(r.o.MaxFiles-2, 0) {
+		if err := r.o.Logs().Remove(older[0]); err != nil {
 			return fmt.Errorf("removing an old log: %w", err)
 		}
 		older = older[1:]
 	}
 	var errs []error
 	for _, file := range older {
-		if err := k.compress(ctx, file); err != nil { // on a full disk the log is still to be rotated, or no file is ever removed
+		if err := r.compress(ctx, file); err != nil { // rotate even on a full disk, or no old file would ever be removed
 			errs = append(errs, fmt.Errorf("compressing a log: %w", err))
 		}
 	}
-	aside := log + "." + k.o.Clock.Now().Format(rotatedFormat)
-	if err := k.o.Logs().Rename(log, aside); err != nil {
+	rotated := log + "." + r.o.Clock.Now().Format(rotatedFormat)
+	if err := r.o.Logs().Rename(log, rotated); err != nil {
 		return errors.Join(append(errs, fmt.Errorf("rotating a log: %w", err))...)
 	}
-	if err := k.o.Runtime.ReopenContainerLog(ctx, id); err != nil {
-		errs = append(errs, k.unlessEnded(ctx, id, err), k.putBack(aside, log))
+	if err := r.o.Runtime.ReopenContainerLog(ctx, id); err != nil {
+		errs = append(errs, r.ignoreIfExited(ctx, id, err), r.undoRename(rotated, log))
 	}
 	return errors.Join(errs...)
 }
 
-// putBack gives a file its name back, to which the container goes on writing, unless the runtime has begun another one after all.
-func (k *Keeper) putBack(aside, log string) error {
-	if _, err := k.o.Logs().Lstat(log); !errors.Is(err, fs.ErrNotExist) {
+// undoRename restores the log's name after a failed reopen, unless the runtime did create a new file.
+func (r *Rotator) undoRename(rotated, log string) error {
+	if _, err := r.o.Logs().Lstat(log); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return k.o.Logs().Rename(aside, log)
+	return r.o.Logs().Rename(rotated, log)
 }
 
-// older are the files that were put aside before, the oldest first. What is left of a compression that was cut short is removed.
-func (k *Keeper) older(log string) ([]string, error) {
-	entries, err := fs.ReadDir(k.o.Logs().FS(), filepath.Dir(log))
+// older returns the rotated files of log, oldest first, and removes the leftovers of an interrupted compression.
+func (r *Rotator) older(log string) ([]string, error) {
+	entries, err := fs.ReadDir(r.o.Logs().FS(), filepath.Dir(log))
 	if err != nil {
 		return nil, err
 	}
 	var files []string
-	for _, e := range entries { // they are sorted: a file comes before the same one compressed
+	for _, e := range entries { // sorted by name, and thus by rotation time
 		if strings.HasPrefix(e.Name(), filepath.Base(log)+".") {
 			files = append(files, filepath.Join(filepath.Dir(log), e.Name()))
 		}
@@ -78,39 +78,39 @@ func (k *Keeper) older(log string) ([]string, error) {
 			keep = append(keep, file)
 			continue
 		}
-		if err := k.o.Logs().Remove(file); err != nil {
-			return nil, fmt.Errorf("removing what is left of a compression: %w", err)
+		if err := r.o.Logs().Remove(file); err != nil {
+			return nil, fmt.Errorf("cleaning up after an interrupted log compression: %w", err)
 		}
 	}
 	return keep, nil
 }
 
-// compress replaces a file by a compressed one.
-func (k *Keeper) compress(ctx context.Context, file string) error {
+// compress replaces file with a gzipped copy.
+func (r *Rotator) compress(ctx context.Context, file string) error {
 	if strings.HasSuffix(file, compressed) {
 		return nil
 	}
-	from, err := k.o.Logs().Open(file)
+	from, err := r.o.Logs().Open(file)
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	defer context.AfterFunc(ctx, func() { _ = from.Close() })() // which ends the copying
+	defer context.AfterFunc(ctx, func() { _ = from.Close() })() // aborts the copy
 	info, err := from.Stat()
 	if err != nil {
 		return err
 	}
-	if err := k.write(file+unfinished, from, info.Mode().Perm()); err != nil {
-		return errors.Join(err, k.o.Logs().Remove(file+unfinished))
+	if err := r.write(file+unfinished, from, info.Mode().Perm()); err != nil {
+		return errors.Join(err, r.o.Logs().Remove(file+unfinished))
 	}
-	if err := k.o.Logs().Rename(file+unfinished, file+compressed); err != nil {
+	if err := r.o.Logs().Rename(file+unfinished, file+compressed); err != nil {
 		return err
 	}
-	return k.o.Logs().Remove(file)
+	return r.o.Logs().Remove(file)
 }
 
-func (k *Keeper) write(name string, from io.Reader, mode fs.FileMode) error {
-	to, err := k.o.Logs().OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
+func (r *Rotator) write(name string, from io.Reader, mode fs.FileMode) error {
+	to, err := r.o.Logs().OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 	if err != nil {
 		return err
 	}

@@ -10,25 +10,24 @@ import (
 	"syscall"
 )
 
-// linger is for how many seconds a closed connection may wait to be closed by the other side, too. With the system's
-// default, a minute, hosts with many probes run out of ports.
+// linger is SO_LINGER in seconds. With the default wait of a minute after close, a host with many probes runs out of ports.
 const linger = 1
 
-// newDialer returns a dialer for connections that are closed soon.
+// newDialer returns a dialer for short-lived connections.
 func newDialer() *net.Dialer {
 	return &net.Dialer{Control: func(_, _ string, raw syscall.RawConn) error {
-		// Best effort: a connection without it works as well.
+		// Best effort: the connection also works without SO_LINGER.
 		return raw.Control(func(fd uintptr) {
 			_ = syscall.SetsockoptLinger(int(fd), syscall.SOL_SOCKET, syscall.SO_LINGER, &syscall.Linger{Onoff: 1, Linger: linger})
 		})
 	}}
 }
 
-// sockets are the connections of one request. A transport of net/http goes on with a connection that it has begun when
-// the request is given up, in the hope that another one needs it; here close ends all.
+// sockets tracks the connections of one HTTP request so that close can abort them all. http.Transport would otherwise continue a
+// dial after its request is canceled, for reuse by a later request.
 type sockets struct {
 	dialer *net.Dialer
-	ctx    context.Context // of the dials
+	ctx    context.Context // bounds all dials
 	cancel context.CancelFunc
 
 	mu     sync.Mutex
@@ -42,7 +41,7 @@ func newSockets(ctx context.Context) *sockets {
 	return s
 }
 
-// dial is the DialContext of a transport. The context it is given outlives the request.
+// dial implements http.Transport.DialContext. It ignores the transport's context, which outlives the request.
 func (s *sockets) dial(_ context.Context, network, address string) (net.Conn, error) {
 	conn, err := s.dialer.DialContext(s.ctx, network, address)
 	if err != nil {
@@ -51,7 +50,7 @@ func (s *sockets) dial(_ context.Context, network, address string) (net.Conn, er
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		_ = conn.Close() // nobody waits for it
+		_ = conn.Close()
 		return nil, net.ErrClosed
 	}
 	s.conns = append(s.conns, conn)
@@ -64,6 +63,6 @@ func (s *sockets) close() {
 	defer s.mu.Unlock()
 	s.closed = true
 	for _, conn := range s.conns {
-		_ = conn.Close() // it may be closed already
+		_ = conn.Close() // may already be closed
 	}
 }

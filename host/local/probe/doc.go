@@ -1,13 +1,12 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package probe makes single tries of probes that go over the network, and the requests of hooks, from the machine the
-// process runs on. What it says of a try is what the kubelet says, word for word: people and tests match on it.
+// Package probe runs single attempts of HTTP, TCP and gRPC probes, and HTTP lifecycle hooks, from the local machine. Result
+// messages match the kubelet's exactly, because users and tests match on them.
 //
-// It must not know pods or containers, thresholds or periods. It keeps nothing between two tries.
+// The package is stateless and must not depend on pods, containers, thresholds or periods.
 //
 // # Concurrency
 //
-// Its functions may be called by any number of goroutines. When one returns, its connections are closed and the
-// goroutines of the libraries that it used are ending.
+// All functions are safe for concurrent use. On return, their connections are closed and library goroutines are exiting.
 package probe

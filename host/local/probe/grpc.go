@@ -20,14 +20,14 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// tryGRPC asks a server for its health. It tries to connect until the time is up, because a server may just be starting.
+// tryGRPC runs a gRPC health check. It retries connecting until the timeout, because the server may still be starting.
 func tryGRPC(ctx context.Context, req *host.GRPCRequest, timeout time.Duration) *host.ProbeResult {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	target := address(req.Host, req.Port)
 	transport := insecure.NewCredentials()
 	if req.TLS {
-		transport = credentials.NewTLS(anyCertificate())
+		transport = credentials.NewTLS(insecureTLSConfig())
 	}
 	conn, err := grpc.NewClient("passthrough:///"+target,
 		grpc.WithUserAgent(req.UserAgent),
@@ -57,7 +57,7 @@ func tryGRPC(ctx context.Context, req *host.GRPCRequest, timeout time.Duration) 
 	return &host.ProbeResult{Outcome: host.ProbeSuccess, Output: "service healthy"}
 }
 
-// connect returns when the connection is ready, or ctx's error.
+// connect waits until conn is ready or ctx is done.
 func connect(ctx context.Context, conn *grpc.ClientConn) error {
 	for {
 		state := conn.GetState()

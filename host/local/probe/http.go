@@ -11,6 +11,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -18,11 +19,11 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// maxRedirects is how many redirects are followed, net/http's own number.
+// maxRedirects matches the default of net/http.
 const maxRedirects = 10
 
-// tryHTTP makes a request. An error means that the request makes no sense, or that the answer began and broke off: as with the kubelet, that
-// says nothing of the program, which may be one that has much to tell.
+// tryHTTP runs an HTTP probe. It returns an error if the request is invalid or reading the body fails. As in the kubelet, the
+// latter is not a probe failure: a healthy container may have a long response.
 func tryHTTP(ctx context.Context, req *host.HTTPRequest, timeout time.Duration) (*host.ProbeResult, error) {
 	request, err := newRequest(ctx, req)
 	if err != nil {
@@ -30,7 +31,7 @@ func tryHTTP(ctx context.Context, req *host.HTTPRequest, timeout time.Duration) 
 	}
 	client, done := newClient(ctx, req.Scheme)
 	defer done()
-	client.Timeout = timeout // not ctx's, because its end has words of its own
+	client.Timeout = timeout // instead of a ctx deadline, to get the kubelet's timeout message
 	resp, err := client.Do(request)
 	if err != nil {
 		return failure(err.Error()), nil
@@ -38,11 +39,11 @@ func tryHTTP(ctx context.Context, req *host.HTTPRequest, timeout time.Duration) 
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxOutput))
 	if err != nil {
-		return nil, errors.New(clean(err.Error())) // without its class: the host has answered in time
+		return nil, errors.New(clean(err.Error())) // drops the error class, since DeadlineExceeded would mean that the host timed out
 	}
 	switch code := resp.StatusCode; {
 	case code < http.StatusOK || code >= http.StatusBadRequest:
-		// Without the body, which may show a user of the API what only the host may reach.
+		// Omit the body, which could expose to API users what only the host may reach.
 		return failure(fmt.Sprintf("HTTP probe failed with statuscode: %d", code)), nil
 	case code >= http.StatusMultipleChoices:
 		return &host.ProbeResult{Outcome: host.ProbeWarning, Output: "Probe terminated redirects, Response body: " + string(body)}, nil
@@ -51,28 +52,25 @@ func tryHTTP(ctx context.Context, req *host.HTTPRequest, timeout time.Duration) 
 	}
 }
 
-// Hook makes the request of a hook and reads its answer, which is a success whatever it says, until ctx ends. When a server
-// of plain HTTP answers a request for HTTPS, the request is made again without encryption and credentials; fallback says that
-// this was a success.
+// Hook sends the request of an HTTP lifecycle hook and reads the response until ctx is done. Any response is a success. If an HTTPS
+// request reaches a plain HTTP server, Hook retries without TLS and credentials; fallback reports that the retry succeeded.
 func Hook(ctx context.Context, req *host.HTTPRequest) (fallback bool, err error) {
-	err = ask(ctx, req)
+	err = sendHook(ctx, req)
 	if !errors.Is(err, http.ErrSchemeMismatch) {
 		return false, err
 	}
 	plain := *req
-	plain.Scheme, plain.Headers = "http", nil
-	for _, header := range req.Headers {
-		if http.CanonicalHeaderKey(header.Name) != "Authorization" {
-			plain.Headers = append(plain.Headers, header)
-		}
-	}
-	if ask(ctx, &plain) != nil {
+	plain.Scheme = "http"
+	plain.Headers = slices.DeleteFunc(slices.Clone(req.Headers), func(h host.Header) bool {
+		return http.CanonicalHeaderKey(h.Name) == "Authorization"
+	})
+	if sendHook(ctx, &plain) != nil {
 		return false, err
 	}
 	return true, nil
 }
 
-func ask(ctx context.Context, req *host.HTTPRequest) error {
+func sendHook(ctx context.Context, req *host.HTTPRequest) error {
 	request, err := newRequest(ctx, req)
 	if err != nil {
 		return err
@@ -84,26 +82,26 @@ func ask(ctx context.Context, req *host.HTTPRequest) error {
 		return err
 	}
 	defer resp.Body.Close()
-	if resp.ContentLength <= maxOutput { // or it is not known
-		// A program may still be at work while it answers.
+	if resp.ContentLength <= maxOutput { // includes -1, an unknown length
+		// Wait for the body, because the handler may still be working while it responds.
 		_, _ = io.Copy(io.Discard, io.LimitReader(resp.Body, maxOutput))
 	}
 	return ctx.Err()
 }
 
-// CheckHTTP says whether a request makes sense.
+// CheckHTTP validates the scheme, host and port of req.
 func CheckHTTP(req *host.HTTPRequest) error {
 	switch req.Scheme {
 	case "http", "https", host.SchemeH2C:
 		return checkTarget(req.Host, req.Port)
 	}
-	return fmt.Errorf("scheme %q is none of http, https and %s: %w", req.Scheme, host.SchemeH2C, errdefs.ErrInvalidArgument)
+	return fmt.Errorf("scheme %q must be http, https or %s: %w", req.Scheme, host.SchemeH2C, errdefs.ErrInvalidArgument)
 }
 
 func newRequest(ctx context.Context, req *host.HTTPRequest) (*http.Request, error) {
 	target, err := url.Parse(req.Path)
 	if err != nil {
-		target = &url.URL{Path: req.Path} // as the kubelet does: it is for the program to judge
+		target = &url.URL{Path: req.Path} // like the kubelet, send an unparsable path anyway
 	}
 	target.Scheme, target.Host = req.Scheme, address(req.Host, req.Port)
 	if req.Scheme == host.SchemeH2C {
@@ -111,7 +109,7 @@ func newRequest(ctx context.Context, req *host.HTTPRequest) (*http.Request, erro
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
 	if err != nil {
-		return nil, fmt.Errorf("making a request for path %q: %w: %w", req.Path, err, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("creating a request for path %q: %w: %w", req.Path, err, errdefs.ErrInvalidArgument)
 	}
 	for _, header := range req.Headers {
 		request.Header.Add(header.Name, header.Value)
@@ -119,19 +117,19 @@ func newRequest(ctx context.Context, req *host.HTTPRequest) (*http.Request, erro
 	if request.Header.Get("Accept") == "" {
 		request.Header.Del("Accept")
 	}
-	request.Host = request.Header.Get("Host") // that of the URL if empty
+	request.Host = request.Header.Get("Host") // if empty, net/http uses the URL's host
 	return request, nil
 }
 
-// newClient returns a client for one request, which uses no proxy and keeps no connection. done ends what is left of it.
+// newClient returns a single-use client without a proxy or keep-alives. done closes its remaining connections.
 func newClient(ctx context.Context, scheme string) (client *http.Client, done func()) {
 	sockets := newSockets(ctx)
 	transport := &http.Transport{
 		DialContext:        sockets.dial,
-		TLSClientConfig:    anyCertificate(),
+		TLSClientConfig:    insecureTLSConfig(),
 		DisableKeepAlives:  true,
-		DisableCompression: true, // no Accept-Encoding
-		ForceAttemptHTTP2:  true, // over TLS, as the kubelet does
+		DisableCompression: true, // omits the Accept-Encoding header
+		ForceAttemptHTTP2:  true, // negotiates HTTP/2 over TLS, as the kubelet does
 	}
 	if scheme == host.SchemeH2C {
 		transport.Protocols = new(http.Protocols)
@@ -143,13 +141,12 @@ func newClient(ctx context.Context, scheme string) (client *http.Client, done fu
 	}
 }
 
-// anyCertificate takes whatever certificate a server has: the question is whether the program answers, and pods have no
-// certificates for their addresses.
-func anyCertificate() *tls.Config {
-	return &tls.Config{InsecureSkipVerify: true} //nolint:gosec // whom it is from is not asked
+// insecureTLSConfig skips certificate verification, as the kubelet does: pods have no certificates for their IP addresses.
+func insecureTLSConfig() *tls.Config {
+	return &tls.Config{InsecureSkipVerify: true} //nolint:gosec // probes and hooks do not authenticate the server
 }
 
-// checkRedirect follows redirects that stay on the host name. Any other one is the answer.
+// checkRedirect follows redirects to the same hostname. A redirect to another host is returned as the response.
 func checkRedirect(next *http.Request, via []*http.Request) error {
 	switch {
 	case next.URL.Hostname() != via[0].URL.Hostname():

@@ -16,25 +16,25 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// maxOutput is how much of an answer is kept, as in the kubelet.
+// maxOutput limits the retained response body, as in the kubelet.
 const maxOutput = 10 << 10
 
-// Try makes one try. The end of ctx is an error and says nothing of the program, unlike the end of the request's time.
+// Try runs one probe attempt. Exceeding req.Timeout is a probe failure, whereas a done ctx is an error and yields no result.
 func Try(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
 	if err := check(req); err != nil {
 		return nil, err
 	}
 	var result *host.ProbeResult
 	var err error
-	effort, end := withoutDeadline(ctx)
+	probeCtx, end := withoutDeadline(ctx)
 	defer end()
 	switch {
 	case req.HTTPGet != nil:
-		result, err = tryHTTP(effort, req.HTTPGet, req.Timeout)
+		result, err = tryHTTP(probeCtx, req.HTTPGet, req.Timeout)
 	case req.TCP != nil:
-		result = tryTCP(effort, req.TCP, req.Timeout)
+		result = tryTCP(probeCtx, req.TCP, req.Timeout)
 	default:
-		result = tryGRPC(effort, req.GRPC, req.Timeout)
+		result = tryGRPC(probeCtx, req.GRPC, req.Timeout)
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -46,12 +46,12 @@ func Try(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) 
 	return result, nil
 }
 
-// withoutDeadline returns a context that ends after ctx did, and has no deadline: a dialer takes one for that of the
-// connection, which ends first and then looks like a program that does not answer.
+// withoutDeadline returns a context that is canceled after ctx is done but has no deadline. A dialer would apply the deadline to
+// the socket, where it could expire just before ctx and be mistaken for a probe failure.
 func withoutDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	effort, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	probeCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, cancel)
-	return effort, func() {
+	return probeCtx, func() {
 		stop()
 		cancel()
 	}
@@ -73,10 +73,10 @@ func check(req host.ProbeRequest) error {
 		problems = append(problems, checkTarget(req.GRPC.Host, req.GRPC.Port))
 	}
 	if actions != 1 {
-		return fmt.Errorf("a probe must have exactly one action that this host knows, not %d: %w", actions, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("a probe must have exactly one action that this host supports, not %d: %w", actions, errdefs.ErrInvalidArgument)
 	}
 	if req.Timeout <= 0 {
-		return fmt.Errorf("probe timeout %s is not positive: %w", req.Timeout, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("probe timeout %s must be positive: %w", req.Timeout, errdefs.ErrInvalidArgument)
 	}
 	return problems[0]
 }
@@ -84,9 +84,9 @@ func check(req host.ProbeRequest) error {
 func checkTarget(host string, port int32) error {
 	switch {
 	case host == "":
-		return fmt.Errorf("the host to connect to is empty: %w", errdefs.ErrInvalidArgument)
+		return fmt.Errorf("target host must not be empty: %w", errdefs.ErrInvalidArgument)
 	case port < 1 || port > 65535:
-		return fmt.Errorf("port %d is not from 1 to 65535: %w", port, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("port %d must be between 1 and 65535: %w", port, errdefs.ErrInvalidArgument)
 	}
 	return nil
 }
@@ -97,12 +97,11 @@ func failure(text string) *host.ProbeResult {
 	return &host.ProbeResult{Outcome: host.ProbeFailure, Output: text}
 }
 
-// clean cuts text to what is kept of it, and makes it valid UTF-8.
+// clean truncates text to maxOutput bytes and replaces invalid UTF-8.
 func clean(text string) string {
 	return strings.ToValidUTF8(text[:min(len(text), maxOutput)], "\uFFFD")
 }
 
-// tryTCP connects and closes.
 func tryTCP(ctx context.Context, req *host.TCPRequest, timeout time.Duration) *host.ProbeResult {
 	dialer := newDialer()
 	dialer.Timeout = timeout
@@ -110,6 +109,6 @@ func tryTCP(ctx context.Context, req *host.TCPRequest, timeout time.Duration) *h
 	if err != nil {
 		return failure(err.Error())
 	}
-	_ = conn.Close() // it was accepted, that is all that was asked
+	_ = conn.Close() // an accepted connection is a success
 	return &host.ProbeResult{Outcome: host.ProbeSuccess}
 }

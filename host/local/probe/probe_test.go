@@ -154,7 +154,7 @@ func TestRequestsThatMakeNoSenseAreErrorsThatNameTheFault(t *testing.T) {
 		"port 0":      {host.ProbeRequest{Timeout: 1, GRPC: &host.GRPCRequest{Host: "h"}}, "port 0"},
 		"large port":  {host.ProbeRequest{Timeout: 1, TCP: &host.TCPRequest{Host: "h", Port: 65536}}, "port 65536"},
 		"scheme":      {host.ProbeRequest{Timeout: 1, HTTPGet: &host.HTTPRequest{Scheme: "HTTP", Host: "h", Port: 1}}, "scheme"},
-		"bad host":    {host.ProbeRequest{Timeout: 1, HTTPGet: &host.HTTPRequest{Scheme: "http", Host: "a b", Port: 1}}, "making a request"},
+		"bad host":    {host.ProbeRequest{Timeout: 1, HTTPGet: &host.HTTPRequest{Scheme: "http", Host: "a b", Port: 1}}, "creating a request"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result, err := Try(t.Context(), test.req)
