@@ -5,6 +5,7 @@ package remote
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"google.golang.org/grpc"
@@ -13,33 +14,15 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
-// callTimeout bounds calls that take no time of their own on the host.
-const callTimeout = 30 * time.Second
-
-// writeTimeout bounds writing a volume, whose files may have to come over a slow link.
-const writeTimeout = 2 * time.Minute
-
-// localTimeout bounds waiting for a volume that is given to a group, which the next call joins.
-const localTimeout = 2 * time.Minute
-
-// measureTimeout bounds looking at all files of a pod.
-const measureTimeout = 2 * time.Minute
-
-// removeTimeout bounds the removal of a pod's directory, which may hold very many files.
-const removeTimeout = 2 * time.Minute
-
-// answerSlack is how much longer than the time of its own that a hook or a probe has the answer may take.
-const answerSlack = 15 * time.Second
-
-// ClientOptions are what a client needs besides its connection.
+// ClientOptions configures NewClient.
 type ClientOptions struct {
-	// Clock times the deadlines of byte streams. The real clock if nil.
+	// Clock drives the deadlines of DialStreaming connections. It defaults to the real clock.
 	Clock clock.WithDelayedExecution
 }
 
-// client is a host at the other end of a connection.
 type client struct {
 	host  hostpb.HostServiceClient
 	clock clock.WithDelayedExecution
@@ -47,8 +30,8 @@ type client struct {
 
 var _ host.Host = (*client)(nil)
 
-// NewClient returns the host that serves at the other end of conn. The connection stays the caller's to close. Methods
-// that were called while it could not be reached fail as Unavailable.
+// NewClient returns a host.Host that calls the Server at the other end of conn. The caller must close conn. While the server is
+// unreachable, methods fail with Unavailable.
 func NewClient(conn grpc.ClientConnInterface, o ClientOptions) host.Host {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
@@ -56,7 +39,7 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) host.Host {
 	return &client{host: hostpb.NewHostServiceClient(conn), clock: o.Clock}
 }
 
-// call makes one unary call within timeout; noDeadline leaves its end to ctx.
+// call makes a unary call with a timeout, unless that is noDeadline, and converts the error to an errdefs class.
 func call[Req, Resp any](ctx context.Context, timeout time.Duration, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req) (Resp, error) {
 	callCtx := ctx
 	if timeout > noDeadline {
@@ -65,7 +48,7 @@ func call[Req, Resp any](ctx context.Context, timeout time.Duration, rpc func(co
 		defer cancel()
 	}
 	resp, err := rpc(callCtx, req)
-	return resp, toNative(ctx, err)
+	return resp, grpcutil.ToNative(ctx, err)
 }
 
 func (c *client) Facts(ctx context.Context) (*host.Facts, error) {
@@ -141,14 +124,7 @@ func (c *client) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) 
 
 func (c *client) ListPods(ctx context.Context) ([]types.UID, error) {
 	resp, err := call(ctx, callTimeout, c.host.ListPods, &hostpb.ListPodsRequest{})
-	if err != nil {
-		return nil, err
-	}
-	uids := make([]types.UID, 0, len(resp.GetUids()))
-	for _, uid := range resp.GetUids() {
-		uids = append(uids, types.UID(uid))
-	}
-	return uids, nil
+	return convertStrings[types.UID](resp.GetUids()), err
 }
 
 func (c *client) ListImageRecords(ctx context.Context) ([]host.ImageRecord, error) {
@@ -182,4 +158,17 @@ func (c *client) RestartCount(ctx context.Context, pod host.Pod, container strin
 func (c *client) RemoveLogs(ctx context.Context, path string) error {
 	_, err := call(ctx, callTimeout, c.host.RemoveLogs, &hostpb.RemoveLogsRequest{Path: path})
 	return err
+}
+
+func (c *client) PodUsage(ctx context.Context, pod host.Pod, layers bool) (*host.PodUsage, error) {
+	resp, err := call(ctx, measureTimeout, c.host.MeasurePod, &hostpb.MeasurePodRequest{Pod: podToWire(pod), Layers: layers})
+	if err != nil {
+		return nil, err
+	}
+	out := &host.PodUsage{Volumes: map[string]int64{}, Containers: map[string]host.ContainerUsage{}, Other: resp.GetOtherBytes()}
+	maps.Copy(out.Volumes, resp.GetVolumeBytes())
+	for name, u := range resp.GetContainers() {
+		out.Containers[name] = host.ContainerUsage{Logs: u.GetLogBytes(), Layer: u.GetLayerBytes(), Elsewhere: u.GetLayerElsewhere()}
+	}
+	return out, nil
 }

@@ -19,57 +19,56 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
 )
 
-// Flow control windows. They bound what one stream and all streams together may have under way: 2 MiB lets one stream
-// fill 160 Mbit/s at 100 ms round trip. gRPC grants the connection's window as bytes arrive, so that a reader who stalls
-// holds up its own stream only.
+// HTTP/2 flow-control windows. With 2 MiB, one stream can fill 160 Mbit/s at a 100 ms round trip. gRPC replenishes the connection
+// window as bytes arrive, so a stalled reader blocks only its own stream.
 const (
 	streamWindow     = 2 << 20
 	connectionWindow = 16 << 20
 )
 
-// Keepalive of a connection between machines: a peer that was silent for keepaliveInterval, and then does not answer a ping within
-// keepaliveTimeout, is gone. Together they leave a second of the fifteen within which a silent cut is to be noticed and told. The
-// server allows pings twice as often as clients send them, because clocks differ.
+// Keepalive between machines. A peer is considered dead if it is idle for keepaliveInterval and then does not acknowledge a ping
+// within keepaliveTimeout. The sum leaves one second of the 15 s budget for detecting and reporting a dead link. The server
+// permits pings at twice the clients' rate to tolerate clock differences.
 const (
 	keepaliveInterval    = 10 * time.Second
 	keepaliveTimeout     = 4 * time.Second
 	keepaliveMinInterval = 5 * time.Second
 )
 
-// connectTimeout bounds one attempt to connect by default, handshake included.
+// connectTimeout is the default timeout of one connection attempt, including the handshake.
 const connectTimeout = 5 * time.Second
 
-// ConnOptions describe a client connection.
+// ConnOptions configures NewConn.
 type ConnOptions struct {
-	// Name says in errors what is at the other end, such as "host tls://192.0.2.1:8470".
+	// Name identifies the server in errors, such as "host tls://192.0.2.1:8470".
 	Name string
-	// Dial opens a connection that is ready for HTTP/2, secured if it needs to be.
+	// Dial opens a connection that is ready for HTTP/2, with any TLS handshake already done.
 	Dial func(context.Context) (net.Conn, error)
-	// Local says that the other end is on this machine: no keepalive, and attempts to reconnect follow faster.
+	// Local marks a server on the same machine. It disables keepalive and shortens the reconnect backoff.
 	Local bool
-	// Down tells why the other end cannot be reached, nil while it can or that is not known. Calls fail at once with it instead
-	// of waiting for a connection that takes long to make. Default: they wait for the first attempt.
+	// Down returns an error if the server is known to be unreachable. Calls then fail fast with that error instead of waiting for
+	// a slow connection attempt. If Down is nil, calls wait for the first attempt.
 	Down func() error
-	// Node says which node makes the calls, "" while that is not known. A host does as one node says. Default: nobody is told.
+	// Node returns the calling node's identity for fencing, or "" until it is known. If Node is nil, calls are not fenced.
 	Node func() string
-	// Negotiated is told for each connection to a host process which version that is of, and nil or a *SkewError, with which every call on
-	// that connection fails as UNAVAILABLE. Version is that of this program. Default: nothing is negotiated, as with a container runtime.
+	// Negotiated, if set, enables protocol negotiation; leave it nil for a container runtime. It is called once per connection with
+	// the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version is the
+	// client's Tombolo version.
 	Negotiated func(host string, err error)
 	Version    string
-	// ConnectTimeout bounds one attempt to connect. Default: 5 s.
+	// ConnectTimeout bounds one connection attempt. Default: 5 s.
 	ConnectTimeout time.Duration
-	// Window bounds how many bytes of all streams together may be on their way to this end. Default: 16 MiB, for ways that take in little
-	// more than the network has room for.
+	// Window is the connection's receive window in bytes. The default, 16 MiB, suits links that add little buffering of their own.
 	Window int32
 
-	// speaks is for tests. Default: what this program speaks.
-	speaks tongue
+	protocols protocolRange // overridden in tests
 }
 
-// NewConn returns a client connection that connects in the background and reconnects for ever. While the other end cannot
-// be reached, calls fail at once as UNAVAILABLE with the name and the reason. The caller closes it.
+// NewConn returns a client connection that connects in the background and reconnects indefinitely. While the server is unreachable,
+// calls fail fast with UNAVAILABLE, the server's name and the cause. The caller must close the connection.
 func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 	delays := backoff.Config{BaseDelay: 200 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 2 * time.Second}
 	if o.Local {
@@ -86,14 +85,14 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 	}
 	var negotiating []grpc.DialOption
 	if o.Negotiated != nil {
-		if o.speaks == (tongue{}) {
-			o.speaks = native(o.Version)
+		if o.protocols == (protocolRange{}) {
+			o.protocols = supportedProtocols(o.Version)
 		}
-		n := newNegotiation(o.speaks, o.Negotiated)
-		o.Dial, negotiating = n.count(o.Dial), n.interceptors()
+		n := &negotiation{own: o.protocols, report: o.Negotiated, busy: make(chan struct{}, 1)}
+		o.Dial, negotiating = n.count(o.Dial), beforeCall(n.prepare)
 	}
 	options := []grpc.DialOption{
-		grpc.WithTransportCredentials(insecure.NewCredentials()), // Dial secured the connection
+		grpc.WithTransportCredentials(insecure.NewCredentials()), // o.Dial provides transport security
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return o.Dial(ctx) }),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: delays, MinConnectTimeout: o.ConnectTimeout}),
 		grpc.WithIdleTimeout(0),
@@ -105,25 +104,57 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		grpc.WithUnaryInterceptor(nameUnreachable(o.Name, o.Down)),
 		grpc.WithStreamInterceptor(nameUnreachableStream(o.Name, o.Down)),
 	}
-	options = append(append(options, introduce(o.Node)...), negotiating...)
+	options = append(options, identify(o.Node)...)
+	options = append(options, negotiating...)
 	if !o.Local {
 		options = append(options, grpc.WithKeepaliveParams(keepalive.ClientParameters{
 			Time: keepaliveInterval, Timeout: keepaliveTimeout, PermitWithoutStream: true}))
 	}
-	// The target only satisfies gRPC: Dial knows where to go.
+	// The target is a placeholder, because o.Dial chooses the address.
 	conn, err := grpc.NewClient("passthrough:///tombolo", options...)
 	if err != nil {
-		return nil, fmt.Errorf("making a connection to %s: %w", o.Name, err)
+		return nil, fmt.Errorf("creating a connection to %s: %w", o.Name, err)
 	}
 	conn.Connect()
 	return conn, nil
 }
 
-// nameUnreachable says in errors of the connection itself what cannot be reached. An UNAVAILABLE that the other end
-// answered, which shows by its metadata, is left as it is.
+// identify adds the node's identity to each call. A node process uses one ClientConn for its lifetime, and thus one process ID.
+func identify(node func() string) []grpc.DialOption {
+	if node == nil {
+		return nil
+	}
+	attach := fencing.Identify(node)
+	return beforeCall(func(ctx context.Context, _ *grpc.ClientConn, _ string) (context.Context, error) {
+		return attach(ctx), nil
+	})
+}
+
+// beforeCall runs prepare before each unary and streaming call. The call uses the returned context, or fails with the error.
+func beforeCall(prepare func(ctx context.Context, cc *grpc.ClientConn, method string) (context.Context, error)) []grpc.DialOption {
+	return []grpc.DialOption{
+		grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
+			ctx, err := prepare(ctx, cc, method)
+			if err != nil {
+				return err
+			}
+			return invoke(ctx, method, req, reply, cc, opts...)
+		}),
+		grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
+			ctx, err := prepare(ctx, cc, method)
+			if err != nil {
+				return nil, err
+			}
+			return open(ctx, desc, cc, method, opts...)
+		}),
+	}
+}
+
+// nameUnreachable adds the server's name to connection errors. An UNAVAILABLE status with response metadata came from the server
+// itself and is returned unchanged.
 func nameUnreachable(name string, down func() error) grpc.UnaryClientInterceptor {
 	return func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-		if err := known(down, cc, name); err != nil {
+		if err := failFast(down, cc, name); err != nil {
 			return err
 		}
 		var header, trailer metadata.MD
@@ -135,10 +166,10 @@ func nameUnreachable(name string, down func() error) grpc.UnaryClientInterceptor
 	}
 }
 
-// nameUnreachableStream does the same for streams that cannot be opened.
+// nameUnreachableStream adds the server's name to connection errors from opening a stream.
 func nameUnreachableStream(name string, down func() error) grpc.StreamClientInterceptor {
 	return func(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-		if err := known(down, cc, name); err != nil {
+		if err := failFast(down, cc, name); err != nil {
 			return nil, err
 		}
 		stream, err := open(ctx, desc, cc, method, opts...)
@@ -146,8 +177,8 @@ func nameUnreachableStream(name string, down func() error) grpc.StreamClientInte
 	}
 }
 
-// known fails a call that cannot get anywhere, and sees to it that there is an attempt to connect all the same.
-func known(down func() error, cc *grpc.ClientConn, name string) error {
+// failFast returns an error if the server is known to be down. It also triggers the connection attempt that the call would have.
+func failFast(down func() error, cc *grpc.ClientConn, name string) error {
 	err := down()
 	if err == nil {
 		return nil

@@ -10,22 +10,22 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// deadline is a moment that can be moved, and a channel that is closed when it has passed.
+// deadline implements a resettable net.Conn deadline as a channel that is closed on expiry.
 type deadline struct {
 	clock clock.WithDelayedExecution
 
 	mu     sync.Mutex
 	timer  clock.Timer
-	expire chan struct{} // closed when the deadline passes; renewed when it is moved after that
-	serial uint64        // tells a timer that fired after it was replaced
-	hook   func()        // called when the deadline passes, nil if nobody wants to know
+	expire chan struct{} // closed on expiry; replaced if the deadline is set again afterwards
+	serial uint64        // detects a timer that fired after it was replaced
+	hook   func()        // called on expiry, if not nil
 }
 
 func newDeadline(clk clock.WithDelayedExecution) *deadline {
 	return &deadline{clock: clk, expire: make(chan struct{})}
 }
 
-// set moves the deadline to t; zero means never.
+// set moves the deadline to t. The zero time disables it.
 func (d *deadline) set(t time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -55,7 +55,7 @@ func (d *deadline) set(t time.Time) {
 	})
 }
 
-// pass is called once for each moment that the deadline was set to, with mu held.
+// pass expires the deadline. It is called at most once per set, with mu held.
 func (d *deadline) pass() {
 	close(d.expire)
 	if d.hook != nil {
@@ -63,7 +63,7 @@ func (d *deadline) pass() {
 	}
 }
 
-// watch has do called if the deadline has passed or passes before stop is called. do must not block. There is one watcher at a time.
+// watch calls do if the deadline has expired or expires before stop is called. do must not block. Only one watch may be active.
 func (d *deadline) watch(do func()) (stop func() (passed bool)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -79,7 +79,7 @@ func (d *deadline) watch(do func()) (stop func() (passed bool)) {
 	}
 }
 
-// wait returns a channel that is closed when the deadline passes, as long as it is not moved after that.
+// wait returns a channel that is closed on expiry. Setting an expired deadline again replaces the channel.
 func (d *deadline) wait() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -18,15 +18,16 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
-// chunkSize is the most bytes that one message of a byte stream or a log carries.
+// chunkSize is the payload limit of one Dial or ReadLog message.
 const chunkSize = 32 << 10
 
-// dialTimeout bounds the wait until the target of a byte stream was reached.
+// dialTimeout bounds the client's wait for the host to connect to the target.
 const dialTimeout = 30 * time.Second
 
-// DialStreaming opens a byte stream. ctx bounds only the opening: the stream lives until it is closed.
+// DialStreaming implements host.Dialer. ctx bounds only the dial; the connection lives until it is closed.
 func (c *client) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
 	streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	opening, opened := context.WithTimeout(ctx, dialTimeout)
@@ -42,58 +43,58 @@ func (c *client) DialStreaming(ctx context.Context, address string) (net.Conn, e
 	if err != nil {
 		cancel()
 		if ctx.Err() == nil && opening.Err() != nil {
-			return nil, fmt.Errorf("%w: the host did not reach %s within %s", errdefs.ErrUnavailable, address, dialTimeout)
+			return nil, fmt.Errorf("%w: the host did not connect to %s within %s", errdefs.ErrUnavailable, address, dialTimeout)
 		}
-		return nil, toNative(ctx, err)
+		return nil, grpcutil.ToNative(ctx, err)
 	}
 	return newStreamConn(stream, cancel, hostAddr(address), c.clock), nil
 }
 
-// handshake names the target and waits until it was reached.
+// handshake sends the target address and waits until the host has connected to it.
 func handshake(stream dialStream, address string) error {
 	first := &hostpb.DialRequest{Message: &hostpb.DialRequest_StreamingAddress{StreamingAddress: address}}
 	if err := stream.Send(first); err != nil && !errors.Is(err, io.EOF) {
-		return err // io.EOF says that Recv has the reason
+		return err // on io.EOF, Recv returns the actual error
 	}
-	answer, err := stream.Recv()
+	resp, err := stream.Recv()
+	if errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	}
 	if err != nil {
-		if errors.Is(err, io.EOF) {
-			return io.ErrUnexpectedEOF
-		}
 		return err
 	}
-	if answer.GetConnected() == nil {
-		return fmt.Errorf("%w: the host answered a dial with %T", errdefs.ErrInternal, answer.GetMessage())
+	if resp.GetConnected() == nil {
+		return fmt.Errorf("%w: unexpected first Dial response of type %T", errdefs.ErrInternal, resp.GetMessage())
 	}
 	return nil
 }
 
 type dialStream = grpc.BidiStreamingClient[hostpb.DialRequest, hostpb.DialResponse]
 
-// closeLinger is how long a closed stream may take to deliver what was written before it was closed.
+// closeLinger is how long a closed connection may take to deliver the data written before Close.
 const closeLinger = 2 * time.Second
 
-// hostAddr is an address on the other side of the link.
+// hostAddr is a network address as seen from the host.
 type hostAddr string
 
 func (hostAddr) Network() string  { return "tombolo" }
 func (a hostAddr) String() string { return string(a) }
 
-// streamConn is a byte stream over an RPC as a net.Conn with half-close. One goroutine receives and hands each piece
-// to a reader, so that the host is held up when nobody reads. It ends with the RPC.
+// streamConn adapts a Dial stream to a net.Conn with half-close. One goroutine passes received chunks to Read without buffering,
+// so a slow reader applies backpressure to the host. The goroutine exits with the RPC.
 type streamConn struct {
 	stream  dialStream
 	cancel  context.CancelFunc
 	address hostAddr
 	clock   clock.WithDelayedExecution
 
-	received chan piece    // from the receiver; the last piece has an error
+	received chan chunk    // the last chunk carries an error
 	closed   chan struct{} // closed by Close
 	close    sync.Once
 
 	readMu  sync.Mutex // held by Read
-	rest    []byte     // of the newest piece
-	readErr error      // how the stream ended, once it did
+	rest    []byte     // unread part of the latest chunk
+	readErr error      // set once the read direction has ended
 
 	writeMu    sync.Mutex // held by Write and CloseWrite
 	writeEnded bool
@@ -104,7 +105,7 @@ type streamConn struct {
 
 var _ net.Conn = (*streamConn)(nil)
 
-type piece struct {
+type chunk struct {
 	data []byte
 	err  error
 }
@@ -115,7 +116,7 @@ func newStreamConn(stream dialStream, cancel context.CancelFunc, address hostAdd
 		cancel:        cancel,
 		address:       address,
 		clock:         clk,
-		received:      make(chan piece),
+		received:      make(chan chunk),
 		closed:        make(chan struct{}),
 		readDeadline:  newDeadline(clk),
 		writeDeadline: newDeadline(clk),
@@ -124,8 +125,7 @@ func newStreamConn(stream dialStream, cancel context.CancelFunc, address hostAdd
 	return c
 }
 
-// receive hands pieces to a reader until the reading direction ends or the connection is closed, and then waits for the
-// end of the RPC, so that its resources are freed.
+// receive passes chunks to Read until the read direction ends or Close is called. It then drains the RPC to free its resources.
 func (c *streamConn) receive() {
 	defer c.cancel()
 	for {
@@ -144,29 +144,28 @@ func (c *streamConn) receive() {
 	}
 }
 
-// next waits for one message and says whether the RPC goes on after it.
-func (c *streamConn) next() (p piece, open bool) {
+// next receives one message and reports whether the RPC is still open.
+func (c *streamConn) next() (p chunk, open bool) {
 	message, err := c.stream.Recv()
 	switch {
 	case errors.Is(err, io.EOF):
-		return piece{err: io.EOF}, false
+		return chunk{err: io.EOF}, false
 	case err != nil:
-		return piece{err: toNative(context.Background(), err)}, false
+		return chunk{err: grpcutil.ToNative(context.Background(), err)}, false
 	case message.GetEof() != nil:
-		// Only this direction has ended. The RPC goes on for the other one, and whatever ends it is nothing that a reader
-		// would still want to know.
-		return piece{err: io.EOF}, true
+		// The target half-closed. The RPC stays open for writes, and its final status no longer concerns the reader.
+		return chunk{err: io.EOF}, true
 	default:
-		return piece{data: message.GetData()}, true
+		return chunk{data: message.GetData()}, true
 	}
 }
 
-// Read returns bytes of the target. It returns io.EOF after the target ended its direction.
+// Read returns io.EOF once the target has closed its write side.
 func (c *streamConn) Read(b []byte) (int, error) {
 	c.readMu.Lock()
 	defer c.readMu.Unlock()
 	if len(c.rest) == 0 && c.readErr == nil {
-		if err := c.nextPiece(); err != nil {
+		if err := c.nextChunk(); err != nil {
 			return 0, err
 		}
 	}
@@ -178,8 +177,8 @@ func (c *streamConn) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// nextPiece waits for a piece that is not empty or for the end of the stream.
-func (c *streamConn) nextPiece() error {
+// nextChunk waits for a non-empty chunk or the end of the stream.
+func (c *streamConn) nextChunk() error {
 	for len(c.rest) == 0 && c.readErr == nil {
 		if c.readDeadline.passed() {
 			return os.ErrDeadlineExceeded
@@ -196,8 +195,7 @@ func (c *streamConn) nextPiece() error {
 	return nil
 }
 
-// Write sends bytes to the target. It blocks while the target does not take them. When a write deadline passes in the
-// middle, the stream is broken.
+// Write blocks while the target does not read. A write deadline that expires during a send breaks the stream.
 func (c *streamConn) Write(b []byte) (int, error) {
 	c.writeMu.Lock()
 	defer c.writeMu.Unlock()
@@ -207,7 +205,7 @@ func (c *streamConn) Write(b []byte) (int, error) {
 			return sent, err
 		}
 		n := min(len(b)-sent, chunkSize)
-		// A copy, because gRPC may still use the message after Send returned.
+		// Copy the data, because gRPC may use the message after Send returns.
 		data := append([]byte(nil), b[sent:sent+n]...)
 		if err := c.send(&hostpb.DialRequest{Message: &hostpb.DialRequest_Data{Data: data}}); err != nil {
 			return sent, err
@@ -230,7 +228,7 @@ func (c *streamConn) writable() error {
 	}
 }
 
-// send sends one message, and breaks the stream if the write deadline passes meanwhile.
+// send sends one message, and cancels the RPC if the write deadline expires meanwhile.
 func (c *streamConn) send(message *hostpb.DialRequest) error {
 	stop := c.writeDeadline.watch(c.cancel)
 	err := c.stream.Send(message)
@@ -243,13 +241,13 @@ func (c *streamConn) send(message *hostpb.DialRequest) error {
 	case passed:
 		return os.ErrDeadlineExceeded
 	case errors.Is(err, io.EOF):
-		return fmt.Errorf("writing to %s: %w", c.address, io.ErrClosedPipe) // Read has the reason
+		return fmt.Errorf("writing to %s: %w", c.address, io.ErrClosedPipe) // Read returns the cause
 	default:
-		return toNative(context.Background(), err)
+		return grpcutil.ToNative(context.Background(), err)
 	}
 }
 
-// CloseWrite tells the target that no more bytes come. Reading goes on.
+// CloseWrite half-closes the connection. Reads continue.
 func (c *streamConn) CloseWrite() error {
 	c.writeMu.Lock()
 	defer c.writeMu.Unlock()
@@ -260,15 +258,15 @@ func (c *streamConn) CloseWrite() error {
 	return c.stream.CloseSend()
 }
 
-// Close ends both directions. What was written before is still delivered; a target that does not end its direction as
-// well is reset after closeLinger. The stream's goroutine ends by then.
+// Close closes both directions, but data already written is still delivered. If the target has not closed its side after
+// closeLinger, the stream is reset and its goroutine exits.
 func (c *streamConn) Close() error {
 	c.close.Do(func() {
 		close(c.closed)
 		c.readDeadline.set(time.Time{})
 		c.writeDeadline.set(time.Time{})
 		if !c.writeMu.TryLock() {
-			c.cancel() // a Write is held up; it must not stay so
+			c.cancel() // unblocks the pending Write
 			return
 		}
 		defer c.writeMu.Unlock()
@@ -283,20 +281,17 @@ func (c *streamConn) Close() error {
 func (c *streamConn) LocalAddr() net.Addr  { return hostAddr("node") }
 func (c *streamConn) RemoteAddr() net.Addr { return c.address }
 
-// SetDeadline sets both deadlines.
 func (c *streamConn) SetDeadline(t time.Time) error {
 	c.readDeadline.set(t)
 	c.writeDeadline.set(t)
 	return nil
 }
 
-// SetReadDeadline sets when Read gives up; zero never.
 func (c *streamConn) SetReadDeadline(t time.Time) error {
 	c.readDeadline.set(t)
 	return nil
 }
 
-// SetWriteDeadline sets when Write gives up; zero never.
 func (c *streamConn) SetWriteDeadline(t time.Time) error {
 	c.writeDeadline.set(t)
 	return nil

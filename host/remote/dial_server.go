@@ -15,9 +15,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
-// connectTargetTimeout bounds how long a target of a byte stream may take to accept.
+// connectTargetTimeout bounds the host's connection attempt to a Dial target.
 const connectTargetTimeout = 10 * time.Second
 
 type dialServer = grpc.BidiStreamingServer[hostpb.DialRequest, hostpb.DialResponse]
@@ -29,7 +30,7 @@ func (s *service) Dial(stream dialServer) error {
 	}
 	conn, err := s.connectTarget(stream.Context(), first)
 	if err != nil {
-		return toStatus(err)
+		return grpcutil.ToStatus(err)
 	}
 	defer conn.Close()
 	if err := stream.Send(&hostpb.DialResponse{Message: &hostpb.DialResponse_Connected{Connected: &hostpb.Connected{}}}); err != nil {
@@ -41,16 +42,16 @@ func (s *service) Dial(stream dialServer) error {
 func (s *service) connectTarget(ctx context.Context, first *hostpb.DialRequest) (net.Conn, error) {
 	target, ok := first.GetMessage().(*hostpb.DialRequest_StreamingAddress)
 	if !ok {
-		return nil, status.Error(codes.InvalidArgument, "the first message of a byte stream must name its target")
+		return nil, status.Error(codes.InvalidArgument, "the first Dial message must name the target")
 	}
 	ctx, cancel := context.WithTimeout(ctx, connectTargetTimeout)
 	defer cancel()
 	return s.host.DialStreaming(ctx, target.StreamingAddress)
 }
 
-// relay moves bytes both ways until both directions have ended or one of them broke.
+// relay copies data in both directions until both are closed or one fails.
 func (s *service) relay(stream dialServer, conn net.Conn) error {
-	// The caller may be gone after it has ended its direction, when nothing is received any more that would tell.
+	// After the caller has half-closed, no Recv is pending that would detect a disconnect.
 	stop := context.AfterFunc(stream.Context(), func() { reset(conn) })
 	defer stop()
 	toTarget := make(chan error, 1)
@@ -65,13 +66,13 @@ func (s *service) relay(stream dialServer, conn net.Conn) error {
 			return first
 		}
 	default:
-		// The other direction waits for the caller, and ends when this handler has returned.
+		// relayToTarget is blocked in Recv and exits once this handler returns.
 	}
 	return err
 }
 
-// relayToTarget writes what the caller sends until the caller ends its direction. When the caller is gone, that ends the other direction as
-// well. When the target takes no more, it does not: what it wrote before it closed is still to be read.
+// relayToTarget copies data to the target until the caller half-closes. A caller disconnect resets the connection. A write error
+// does not, because data that the target sent before closing must still be read.
 func relayToTarget(stream dialServer, conn net.Conn) error {
 	for {
 		message, err := stream.Recv()
@@ -88,13 +89,13 @@ func relayToTarget(stream dialServer, conn net.Conn) error {
 	}
 }
 
-// relayToCaller sends what the target writes until the target ends its direction.
+// relayToCaller copies data to the caller until the target half-closes.
 func relayToCaller(stream dialServer, conn net.Conn) error {
 	buffer := make([]byte, chunkSize)
 	for {
 		n, err := conn.Read(buffer)
 		if n > 0 {
-			// A copy, because gRPC may still use the message after Send returned.
+			// Copy the data, because gRPC may use the message after Send returns.
 			data := append([]byte(nil), buffer[:n]...)
 			if err := stream.Send(&hostpb.DialResponse{Message: &hostpb.DialResponse_Data{Data: data}}); err != nil {
 				return err
@@ -109,23 +110,21 @@ func relayToCaller(stream dialServer, conn net.Conn) error {
 	}
 }
 
-// closeWrite ends one direction of a connection.
 func closeWrite(conn net.Conn) error {
 	half, ok := conn.(interface{ CloseWrite() error })
 	if !ok {
-		return status.Errorf(codes.Internal, "%T has no half-close", conn)
+		return status.Errorf(codes.Internal, "%T does not support half-close", conn)
 	}
 	if err := half.CloseWrite(); err != nil && !errors.Is(err, net.ErrClosed) {
-		return status.Errorf(codes.Aborted, "ending the direction to the target: %v", err)
+		return status.Errorf(codes.Aborted, "half-closing the connection to the target: %v", err)
 	}
 	return nil
 }
 
-// reset closes a connection so that the target sees that it broke and was not ended.
+// reset closes conn with a TCP RST, so that the target sees an error instead of EOF.
 func reset(conn net.Conn) {
 	if tcp, ok := conn.(*net.TCPConn); ok {
-		// Without effect on a connection that is closed already.
-		_ = tcp.SetLinger(0)
+		_ = tcp.SetLinger(0) // fails if conn is already closed
 	}
 	_ = conn.Close()
 }

@@ -1,18 +1,17 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package remote carries package host over gRPC. A Server serves a host's services and forwards the Container Runtime
-// Interface to the machine's runtime; NewClient is the other end and looks like any other host.
+// Package remote is the gRPC transport for package host. A Server exposes a host.Host and forwards CRI calls to the host's
+// container runtime. NewClient returns a host.Host that calls such a server. On each connection, both sides first exchange their
+// protocol ranges and reject a peer with no version in common.
 //
-// Before anything else both ends tell each other which protocols they speak, and refuse each other if they have none in common.
-//
-// It must not know how a connection was made or secured, and it decides nothing about pods: it adds deadlines, error
-// classes, metrics and flow control. gRPC codes end here: errors that leave NewClient's methods are of the classes of
-// github.com/containerd/errdefs.
+// The transport adds deadlines, error classes, metrics and flow control. The server delegates host policy enforcement to
+// internal/enforce and host ownership to internal/fencing. This package must not depend on how a connection is established or
+// secured. The client returns errors with the classes of github.com/containerd/errdefs, not gRPC codes.
 //
 // # Concurrency
 //
-// Server and client may be used by any number of goroutines. A call that changes what runs on the machine goes on when its
-// caller is gone (see effects). A Server ends its goroutines before Serve returns. A byte
-// stream of DialStreaming has one goroutine, which ends when the stream breaks, and seconds after Close.
+// Server and client are safe for concurrent use. A CRI call that mutates a sandbox or container continues after its caller
+// disconnects. Serve waits for all server goroutines. Each DialStreaming connection has one goroutine, which exits when the stream
+// breaks or within seconds of Close.
 package remote

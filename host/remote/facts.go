@@ -12,13 +12,14 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
-// factsService serves what tells of a machine. Everything else is Unimplemented.
+// factsService serves Hello and Facts. All other HostService methods are Unimplemented.
 type factsService struct {
 	hostpb.UnimplementedHostServiceServer
 	facts host.FactsReader
-	own   tongue
+	own   protocolRange
 	clock clock.PassiveClock
 }
 
@@ -33,12 +34,12 @@ func (s *factsService) Hello(context.Context, *hostpb.HelloRequest) (*hostpb.Hel
 func (s *factsService) Facts(ctx context.Context, _ *hostpb.FactsRequest) (*hostpb.FactsResponse, error) {
 	facts, err := s.facts.Facts(ctx)
 	if err != nil {
-		return nil, toStatus(err)
+		return nil, grpcutil.ToStatus(err)
 	}
 	return factsToWire(facts), nil
 }
 
-// runtimeFacts forwards what a runtime tells of itself. Everything else is Unimplemented.
+// runtimeFacts forwards only Version and Status, for a read-only server.
 type runtimeFacts struct {
 	runtimeapi.UnimplementedRuntimeServiceServer
 	to runtimeapi.RuntimeServiceClient
@@ -52,7 +53,7 @@ func (f *runtimeFacts) Status(ctx context.Context, r *runtimeapi.StatusRequest) 
 	return f.to.Status(ctx, r)
 }
 
-// imageFacts does the same for images.
+// imageFacts forwards only ListImages, for a read-only server.
 type imageFacts struct {
 	runtimeapi.UnimplementedImageServiceServer
 	to runtimeapi.ImageServiceClient

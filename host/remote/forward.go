@@ -12,14 +12,16 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
 )
 
-// runtimeForwarder forwards the runtime's RuntimeService, one method at a time. Answers and errors pass as they are.
+// runtimeForwarder forwards the CRI RuntimeService to the runtime. Responses and errors pass through unchanged.
 type runtimeForwarder struct {
 	runtimeapi.UnimplementedRuntimeServiceServer
-	to      runtimeapi.RuntimeServiceClient
-	effects *effects
-	guard   guard
+	to        runtimeapi.RuntimeServiceClient
+	mutations *mutations
+	guard     enforce.Guard
 }
 
 var _ runtimeapi.RuntimeServiceServer = (*runtimeForwarder)(nil)
@@ -29,18 +31,18 @@ func (f *runtimeForwarder) Version(ctx context.Context, r *runtimeapi.VersionReq
 }
 
 func (f *runtimeForwarder) RunPodSandbox(ctx context.Context, r *runtimeapi.RunPodSandboxRequest) (*runtimeapi.RunPodSandboxResponse, error) {
-	if err := f.guard.sandbox(ctx, r.GetConfig()); err != nil {
+	if err := f.guard.Sandbox(ctx, r.GetConfig()); err != nil {
 		return nil, err
 	}
-	return perform(ctx, f.effects, sandboxKey(r), r, f.to.RunPodSandbox)
+	return perform(ctx, f.mutations, sandboxKey(r), r, f.to.RunPodSandbox)
 }
 
 func (f *runtimeForwarder) StopPodSandbox(ctx context.Context, r *runtimeapi.StopPodSandboxRequest) (*runtimeapi.StopPodSandboxResponse, error) {
-	return perform(ctx, f.effects, "stop sandbox "+r.GetPodSandboxId(), r, f.to.StopPodSandbox)
+	return perform(ctx, f.mutations, "stop sandbox "+r.GetPodSandboxId(), r, f.to.StopPodSandbox)
 }
 
 func (f *runtimeForwarder) RemovePodSandbox(ctx context.Context, r *runtimeapi.RemovePodSandboxRequest) (*runtimeapi.RemovePodSandboxResponse, error) {
-	return perform(ctx, f.effects, "remove sandbox "+r.GetPodSandboxId(), r, f.to.RemovePodSandbox)
+	return perform(ctx, f.mutations, "remove sandbox "+r.GetPodSandboxId(), r, f.to.RemovePodSandbox)
 }
 
 func (f *runtimeForwarder) PodSandboxStatus(ctx context.Context, r *runtimeapi.PodSandboxStatusRequest) (*runtimeapi.PodSandboxStatusResponse, error) {
@@ -56,15 +58,15 @@ func (f *runtimeForwarder) StreamPodSandboxes(r *runtimeapi.StreamPodSandboxesRe
 }
 
 func (f *runtimeForwarder) CreateContainer(ctx context.Context, r *runtimeapi.CreateContainerRequest) (*runtimeapi.CreateContainerResponse, error) {
-	judged, err := f.guard.container(ctx, r)
+	checked, err := f.guard.Container(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return perform(ctx, f.effects, containerKey(r), judged, f.createPinned)
+	return perform(ctx, f.mutations, containerKey(r), checked, f.createPinned)
 }
 
-func (f *runtimeForwarder) createPinned(ctx context.Context, judged *runtimeapi.CreateContainerRequest, options ...grpc.CallOption) (*runtimeapi.CreateContainerResponse, error) {
-	pinned, err := f.guard.pin(ctx, judged)
+func (f *runtimeForwarder) createPinned(ctx context.Context, checked *runtimeapi.CreateContainerRequest, options ...grpc.CallOption) (*runtimeapi.CreateContainerResponse, error) {
+	pinned, err := f.guard.Pin(ctx, checked)
 	if err != nil {
 		return nil, err
 	}
@@ -72,15 +74,15 @@ func (f *runtimeForwarder) createPinned(ctx context.Context, judged *runtimeapi.
 }
 
 func (f *runtimeForwarder) StartContainer(ctx context.Context, r *runtimeapi.StartContainerRequest) (*runtimeapi.StartContainerResponse, error) {
-	return perform(ctx, f.effects, "start container "+r.GetContainerId(), r, f.to.StartContainer)
+	return perform(ctx, f.mutations, "start container "+r.GetContainerId(), r, f.to.StartContainer)
 }
 
 func (f *runtimeForwarder) StopContainer(ctx context.Context, r *runtimeapi.StopContainerRequest) (*runtimeapi.StopContainerResponse, error) {
-	return perform(ctx, f.effects, stopKey(r), r, f.to.StopContainer)
+	return perform(ctx, f.mutations, stopKey(r), r, f.to.StopContainer)
 }
 
 func (f *runtimeForwarder) RemoveContainer(ctx context.Context, r *runtimeapi.RemoveContainerRequest) (*runtimeapi.RemoveContainerResponse, error) {
-	return perform(ctx, f.effects, "remove container "+r.GetContainerId(), r, f.to.RemoveContainer)
+	return perform(ctx, f.mutations, "remove container "+r.GetContainerId(), r, f.to.RemoveContainer)
 }
 
 func (f *runtimeForwarder) ListContainers(ctx context.Context, r *runtimeapi.ListContainersRequest) (*runtimeapi.ListContainersResponse, error) {
@@ -152,21 +154,21 @@ func (f *runtimeForwarder) Status(ctx context.Context, r *runtimeapi.StatusReque
 }
 
 func (f *runtimeForwarder) CheckpointContainer(ctx context.Context, r *runtimeapi.CheckpointContainerRequest) (*runtimeapi.CheckpointContainerResponse, error) {
-	if err := f.guard.checkpoint(); err != nil {
+	if err := f.guard.Checkpoint(); err != nil {
 		return nil, err
 	}
 	return f.to.CheckpointContainer(ctx, r)
 }
 
 func (f *runtimeForwarder) CheckpointPod(ctx context.Context, r *runtimeapi.CheckpointPodRequest) (*runtimeapi.CheckpointPodResponse, error) {
-	if err := f.guard.checkpoint(); err != nil {
+	if err := f.guard.Checkpoint(); err != nil {
 		return nil, err
 	}
 	return f.to.CheckpointPod(ctx, r)
 }
 
 func (f *runtimeForwarder) RestorePod(ctx context.Context, r *runtimeapi.RestorePodRequest) (*runtimeapi.RestorePodResponse, error) {
-	if err := f.guard.checkpoint(); err != nil {
+	if err := f.guard.Checkpoint(); err != nil {
 		return nil, err
 	}
 	return f.to.RestorePod(ctx, r)
@@ -196,11 +198,11 @@ func (f *runtimeForwarder) UpdatePodSandboxResources(ctx context.Context, r *run
 	return f.to.UpdatePodSandboxResources(ctx, r)
 }
 
-// imageForwarder forwards the runtime's ImageService in the same way.
+// imageForwarder forwards the CRI ImageService to the runtime.
 type imageForwarder struct {
 	runtimeapi.UnimplementedImageServiceServer
-	to      runtimeapi.ImageServiceClient
-	effects *effects
+	to        runtimeapi.ImageServiceClient
+	mutations *mutations
 }
 
 var _ runtimeapi.ImageServiceServer = (*imageForwarder)(nil)
@@ -218,7 +220,7 @@ func (f *imageForwarder) ImageStatus(ctx context.Context, r *runtimeapi.ImageSta
 }
 
 func (f *imageForwarder) PullImage(ctx context.Context, r *runtimeapi.PullImageRequest) (*runtimeapi.PullImageResponse, error) {
-	return performWanted(ctx, f.effects, pullKey(r), r, f.to.PullImage)
+	return performLingering(ctx, f.mutations, pullKey(r), r, f.to.PullImage)
 }
 
 func (f *imageForwarder) RemoveImage(ctx context.Context, r *runtimeapi.RemoveImageRequest) (*runtimeapi.RemoveImageResponse, error) {
@@ -229,8 +231,7 @@ func (f *imageForwarder) ImageFsInfo(ctx context.Context, r *runtimeapi.ImageFsI
 	return f.to.ImageFsInfo(ctx, r)
 }
 
-// forwardStream passes the messages of a server stream on until it ends. The call to the runtime ends with ctx, which is
-// the caller's.
+// forwardStream relays a server stream from the runtime until the stream ends or the caller disconnects.
 func forwardStream[Req, Resp any](
 	req *Req, out grpc.ServerStreamingServer[Resp],
 	open func(context.Context, *Req, ...grpc.CallOption) (grpc.ServerStreamingClient[Resp], error),
@@ -239,25 +240,14 @@ func forwardStream[Req, Resp any](
 	if err != nil {
 		return err
 	}
-	for {
-		message, err := in.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if err := out.Send(message); err != nil {
-			return err
-		}
-	}
+	return forEach(in, out.Send)
 }
 
-// eventBacklog is how many events a subscriber may be behind.
+// eventBacklog is the number of container events buffered per subscriber.
 const eventBacklog = 1000
 
-// forwardEvents passes container events on without ever holding up the runtime, which may wait for its subscribers while
-// it starts and stops containers. A subscriber that is too far behind is dropped; it observes anew.
+// forwardEvents relays container events without ever blocking the runtime, which may wait for subscribers while it starts and stops
+// containers. A subscriber whose backlog overflows is disconnected and must relist.
 func forwardEvents(
 	req *runtimeapi.GetEventsRequest, out grpc.ServerStreamingServer[runtimeapi.ContainerEventResponse],
 	open func(context.Context, *runtimeapi.GetEventsRequest, ...grpc.CallOption) (grpc.ServerStreamingClient[runtimeapi.ContainerEventResponse], error),
@@ -272,13 +262,20 @@ func forwardEvents(
 	ended := make(chan error, 1)
 	go func() {
 		defer close(backlog)
-		ended <- receiveEvents(in, backlog)
-		cancel() // even while the loop below is held up
+		ended <- forEach(in, func(event *runtimeapi.ContainerEventResponse) error {
+			select {
+			case backlog <- event:
+				return nil
+			default:
+				return status.Errorf(codes.ResourceExhausted, "the subscriber is more than %d events behind", eventBacklog)
+			}
+		})
+		cancel() // closes the runtime's stream even while Send blocks below
 	}()
 	for event := range backlog {
 		if err := out.Send(event); err != nil {
 			cancel()
-			for range backlog { // until the receiver has ended
+			for range backlog { // waits for the receiving goroutine
 			}
 			return err
 		}
@@ -286,19 +283,18 @@ func forwardEvents(
 	return <-ended
 }
 
-func receiveEvents(in grpc.ServerStreamingClient[runtimeapi.ContainerEventResponse], backlog chan<- *runtimeapi.ContainerEventResponse) error {
+// forEach calls handle for each message until the stream ends or an error occurs.
+func forEach[T any](in grpc.ServerStreamingClient[T], handle func(*T) error) error {
 	for {
-		event, err := in.Recv()
+		message, err := in.Recv()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		select {
-		case backlog <- event:
-		default:
-			return status.Errorf(codes.ResourceExhausted, "the subscriber is more than %d events behind", eventBacklog)
+		if err := handle(message); err != nil {
+			return err
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
 func (c *client) RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {
@@ -32,7 +33,7 @@ func (c *client) RunHook(ctx context.Context, req host.HookRequest) (*host.HookR
 func (s *service) RunHook(ctx context.Context, r *hostpb.RunHookRequest) (*hostpb.RunHookResponse, error) {
 	result, err := s.host.RunHook(ctx, hookFromWire(r))
 	if err != nil {
-		return nil, toStatus(err)
+		return nil, grpcutil.ToStatus(err)
 	}
 	return &hostpb.RunHookResponse{
 		ExitCode:       result.ExitCode,
@@ -77,7 +78,7 @@ func hookFromWire(r *hostpb.RunHookRequest) host.HookRequest {
 	return out
 }
 
-// durationToWire keeps zero absent.
+// durationToWire omits a zero duration.
 func durationToWire(d time.Duration) *durationpb.Duration {
 	if d == 0 {
 		return nil

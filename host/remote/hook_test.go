@@ -51,9 +51,9 @@ func TestHooksAndProbesHaveTheirTimeAndWhatTheAnswerTakes(t *testing.T) {
 		want time.Duration // zero is none
 	}{
 		"hook without limit": {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{})) }, 0},
-		"hook":               {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: time.Hour})) }, time.Hour + answerSlack},
+		"hook":               {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: time.Hour})) }, time.Hour + responseSlack},
 		"hook for ever":      {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: math.MaxInt64})) }, math.MaxInt64},
-		"probe":              {func() error { return second(l.client.Probe(t.Context(), host.ProbeRequest{Timeout: time.Minute})) }, time.Minute + answerSlack},
+		"probe":              {func() error { return second(l.client.Probe(t.Context(), host.ProbeRequest{Timeout: time.Minute})) }, time.Minute + responseSlack},
 		"watch": {func() error {
 			err := l.client.WatchPods(t.Context(), host.WatchRequest{}, func(host.PodsChanged) error { return nil })
 			if errdefs.IsUnavailable(err) {

@@ -11,36 +11,36 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
-// interceptor stands around every call of a server: it bounds its time, measures and logs it, and keeps a panic of one call
-// from ending the process.
+// interceptor wraps every server call with the version gate, fencing, a deadline, metrics, logging and panic recovery.
 type interceptor struct {
 	logger  *slog.Logger
 	clock   clock.PassiveClock
 	metrics *metrics
-	porter  *porter
-	lead    *lead
+	gate    *versionGate
+	fence   *fencing.Fence
 }
 
-// allow says whether a caller may have its call.
-func (i *interceptor) allow(ctx context.Context, method string) error {
-	if err := i.porter.allow(ctx, method); err != nil {
+func (i *interceptor) admit(ctx context.Context, method string) error {
+	if err := i.gate.admit(ctx, method); err != nil {
 		return err
 	}
-	return i.lead.allow(ctx, method)
+	return i.fence.Admit(ctx, method)
 }
 
 func (i *interceptor) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (resp any, err error) {
 	defer i.observe(ctx, info.FullMethod)(&err)
 	defer i.recover(info.FullMethod, &err)
-	if err := i.allow(ctx, info.FullMethod); err != nil {
+	if err := i.admit(ctx, info.FullMethod); err != nil {
 		return nil, err
 	}
 	if limit := unaryDeadline(info.FullMethod, req); limit > 0 {
@@ -54,7 +54,7 @@ func (i *interceptor) unary(ctx context.Context, req any, info *grpc.UnaryServer
 func (i *interceptor) stream(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
 	defer i.observe(stream.Context(), info.FullMethod)(&err)
 	defer i.recover(info.FullMethod, &err)
-	if err := i.allow(stream.Context(), info.FullMethod); err != nil {
+	if err := i.admit(stream.Context(), info.FullMethod); err != nil {
 		return err
 	}
 	if limit := streamDeadline(info.FullMethod); limit > 0 {
@@ -65,23 +65,23 @@ func (i *interceptor) stream(server any, stream grpc.ServerStream, info *grpc.St
 	return handle(server, stream)
 }
 
-// boundedStream is a stream with a deadline of ours.
+// boundedStream overrides a stream's context to apply the server's deadline.
 type boundedStream struct {
 	grpc.ServerStream
-	ctx context.Context // instead of the stream's own
+	ctx context.Context
 }
 
 func (s boundedStream) Context() context.Context { return s.ctx }
 
-// recover turns a panic into an error of the call.
+// recover converts a handler's panic to an Internal error.
 func (i *interceptor) recover(method string, err *error) {
 	if reason := recover(); reason != nil {
-		i.logger.Error("call panicked", "method", method, "reason", reason, "stack", string(debug.Stack()))
+		i.logger.Error("Recovered from a panic in a gRPC handler", "method", method, "reason", reason, "stack", string(debug.Stack()))
 		*err = status.Errorf(codes.Internal, "%s panicked", method)
 	}
 }
 
-// observe begins to measure a call and returns what ends it.
+// observe records the start of a call and returns a function that records its completion.
 func (i *interceptor) observe(ctx context.Context, method string) func(*error) {
 	service, name := splitMethod(method)
 	begin := i.clock.Now()
@@ -89,8 +89,8 @@ func (i *interceptor) observe(ctx context.Context, method string) func(*error) {
 	logging := i.logger.Enabled(ctx, slog.LevelDebug)
 	logger := i.logger
 	if logging {
-		logger = i.logger.With("method", name, "peer", peerName(ctx))
-		logger.Debug("call begins")
+		logger = i.logger.With("method", name, "peer", cmp.Or(grpcutil.PeerCommonName(ctx), grpcutil.PeerAddress(ctx)))
+		logger.Debug("Started call")
 	}
 	return func(err *error) {
 		code := status.Code(*err).String()
@@ -99,34 +99,48 @@ func (i *interceptor) observe(ctx context.Context, method string) func(*error) {
 		i.metrics.handled.WithLabelValues(service, name, code).Inc()
 		i.metrics.duration.WithLabelValues(service, name).Observe(took.Seconds())
 		if logging {
-			logger.Debug("call ended", "code", code, "took", took.Round(time.Microsecond).String(), "error", *err)
+			logger.Debug("Finished call", "code", code, "took", took.Round(time.Microsecond).String(), "error", *err)
 		}
 	}
 }
 
-// splitMethod splits /service/Method.
+// splitMethod splits a full gRPC method name of the form /service/Method.
 func splitMethod(full string) (service, method string) {
 	service, method, _ = strings.Cut(strings.TrimPrefix(full, "/"), "/")
 	return service, method
 }
 
-// peerName says who calls: the name in the client certificate, else the address.
-func peerName(ctx context.Context) string {
-	from, ok := peer.FromContext(ctx)
-	if !ok {
-		return ""
-	}
-	return cmp.Or(certifiedName(ctx), from.Addr.String())
+const (
+	labelService = "service"
+	labelMethod  = "method"
+	labelCode    = "code"
+)
+
+type metrics struct {
+	handled  *prometheus.CounterVec
+	duration *prometheus.HistogramVec
+	running  *prometheus.GaugeVec
 }
 
-// certifiedName is the name in the caller's certificate, "" without one.
-func certifiedName(ctx context.Context) string {
-	from, ok := peer.FromContext(ctx)
-	if !ok {
-		return ""
+func newMetrics(registerer prometheus.Registerer) *metrics {
+	m := &metrics{
+		handled: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "tombolo_host_calls_total",
+			Help: "Number of completed gRPC calls, by service, method and status code.",
+		}, []string{labelService, labelMethod, labelCode}),
+		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name: "tombolo_host_call_duration_seconds",
+			Help: "Duration of gRPC calls in seconds, by service and method. For a streaming call, the lifetime of the stream.",
+			// From 5 ms to 12 minutes.
+			Buckets: prometheus.ExponentialBuckets(.005, 2.5, 14),
+		}, []string{labelService, labelMethod}),
+		running: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "tombolo_host_calls_running",
+			Help: "Number of in-flight gRPC calls, by service and method.",
+		}, []string{labelService, labelMethod}),
 	}
-	if info, ok := from.AuthInfo.(credentials.TLSInfo); ok && len(info.State.PeerCertificates) > 0 {
-		return info.State.PeerCertificates[0].Subject.CommonName
+	if registerer != nil {
+		registerer.MustRegister(m.handled, m.duration, m.running)
 	}
-	return ""
+	return m
 }

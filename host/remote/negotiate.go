@@ -16,76 +16,46 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 )
 
-// negotiation finds out on each connection, before anything else is called, whether the host understands this program.
+// negotiation checks protocol compatibility with the host once per connection, before any other call.
 type negotiation struct {
-	own  tongue
-	told func(host string, err error)
-	// made counts connections.
-	made atomic.Uint64
-	// busy has an element while a call negotiates.
-	busy chan struct{}
-	// done is the outcome that was found last.
-	done atomic.Pointer[outcome]
+	own    protocolRange
+	report func(host string, err error)
+	dialed atomic.Uint64           // number of connections so far, which identifies the current one
+	busy   chan struct{}           // held by the call that is negotiating
+	done   atomic.Pointer[outcome] // the latest outcome
 }
 
-// outcome is how a negotiation ended.
+// outcome is the result of negotiating on one connection.
 type outcome struct {
-	connection uint64 // the number of the one it was for
-	err        error  // nil if both understand each other
+	connection uint64
+	err        error // nil if the protocol ranges overlap
 }
 
-func newNegotiation(own tongue, told func(host string, err error)) *negotiation {
-	return &negotiation{own: own, told: told, busy: make(chan struct{}, 1)}
-}
-
-// count returns a dial function whose connections are counted.
+// count wraps dial so that each new connection invalidates the previous outcome.
 func (n *negotiation) count(dial func(context.Context) (net.Conn, error)) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
 		conn, err := dial(ctx)
 		if err == nil {
-			n.made.Add(1)
+			n.dialed.Add(1)
 		}
 		return conn, err
 	}
 }
 
-// interceptors put the negotiation before each call.
-func (n *negotiation) interceptors() []grpc.DialOption {
-	return []grpc.DialOption{
-		grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-			if method != hostpb.HostService_Hello_FullMethodName {
-				if err := n.settle(ctx, cc); err != nil {
-					return err
-				}
-			}
-			return invoke(n.tell(ctx), method, req, reply, cc, opts...)
-		}),
-		grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-			if err := n.settle(ctx, cc); err != nil {
-				return nil, err
-			}
-			return open(n.tell(ctx), desc, cc, method, opts...)
-		}),
+// prepare negotiates before any call but Hello. It adds the node's protocol range to the call, so that the host can check it too.
+func (n *negotiation) prepare(ctx context.Context, cc *grpc.ClientConn, method string) (context.Context, error) {
+	if method != hostpb.HostService_Hello_FullMethodName {
+		if err := n.negotiate(ctx, cc); err != nil {
+			// A call that fails here never reaches gRPC, which would then not reconnect to an upgraded host.
+			cc.Connect()
+			return nil, err
+		}
 	}
+	return metadata.AppendToOutgoingContext(ctx, protocolHeader, n.own.header()), nil
 }
 
-// tell lets the host know what is spoken here: it may be the one that knows better.
-func (n *negotiation) tell(ctx context.Context) context.Context {
-	return metadata.AppendToOutgoingContext(ctx, protocolHeader, n.own.header())
-}
-
-// settle returns how the negotiation on the present connection ended, after it was done if need be. A call that is refused does not get to
-// where another connection would be made for it once this one has ended, as it does when the host is replaced: that is seen to here.
-func (n *negotiation) settle(ctx context.Context, cc *grpc.ClientConn) error {
-	err := n.conclude(ctx, cc)
-	if err != nil {
-		cc.Connect()
-	}
-	return err
-}
-
-// conclude returns the same, and leaves connections to gRPC.
-func (n *negotiation) conclude(ctx context.Context, cc *grpc.ClientConn) error {
+// negotiate returns the outcome for the current connection, and calls Hello if there is none yet.
+func (n *negotiation) negotiate(ctx context.Context, cc *grpc.ClientConn) error {
 	if done := n.current(); done != nil {
 		return done.err
 	}
@@ -98,42 +68,42 @@ func (n *negotiation) conclude(ctx context.Context, cc *grpc.ClientConn) error {
 	if done := n.current(); done != nil {
 		return done.err
 	}
-	// A connection that is made from now on is not the one that was asked about.
-	connection := n.made.Load()
-	host, err := n.ask(ctx, cc)
+	// Read before Hello, so that a connection dialed meanwhile is negotiated again.
+	connection := n.dialed.Load()
+	host, err := n.hello(ctx, cc)
 	if err != nil {
 		return err
 	}
 	done := &outcome{connection: connection}
-	if why := skew(n.own, host); why != nil {
-		done.err = status.Error(codes.Unavailable, why.Error())
-		n.told(host.version, why)
+	if skewErr := skew(n.own, host); skewErr != nil {
+		done.err = status.Error(codes.Unavailable, skewErr.Error())
+		n.report(host.version, skewErr)
 	} else {
-		n.told(host.version, nil)
+		n.report(host.version, nil)
 	}
 	n.done.Store(done)
 	return done.err
 }
 
-// current is the outcome for the present connection, nil if there is none yet.
+// current returns the outcome for the current connection, or nil.
 func (n *negotiation) current() *outcome {
-	if done := n.done.Load(); done != nil && done.connection == n.made.Load() {
+	if done := n.done.Load(); done != nil && done.connection == n.dialed.Load() {
 		return done
 	}
 	return nil
 }
 
-// ask asks the host what it speaks.
-func (n *negotiation) ask(ctx context.Context, cc *grpc.ClientConn) (tongue, error) {
+// hello requests the host's protocol range.
+func (n *negotiation) hello(ctx context.Context, cc *grpc.ClientConn) (protocolRange, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	hello, err := hostpb.NewHostServiceClient(cc).Hello(ctx, &hostpb.HelloRequest{Version: n.own.version})
 	if err != nil {
-		return tongue{}, err
+		return protocolRange{}, err
 	}
-	version := short(hello.GetVersion())
+	version := sanitizeVersion(hello.GetVersion())
 	if hello.GetNewestProtocol() == 0 {
-		return silent(version), nil
+		return legacyProtocols(version), nil
 	}
-	return tongue{version: version, oldest: hello.GetOldestProtocol(), newest: hello.GetNewestProtocol()}, nil
+	return protocolRange{version: version, oldest: hello.GetOldestProtocol(), newest: hello.GetNewestProtocol()}, nil
 }

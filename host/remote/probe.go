@@ -4,6 +4,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
 func (c *client) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
@@ -28,9 +30,10 @@ func (c *client) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeR
 func (s *service) Probe(ctx context.Context, r *hostpb.ProbeRequest) (*hostpb.ProbeResponse, error) {
 	result, err := s.host.Probe(ctx, probeFromWire(r))
 	if err != nil {
-		return nil, toStatus(err)
+		return nil, grpcutil.ToStatus(err)
 	}
-	return &hostpb.ProbeResponse{Outcome: outcomeToWire(result.Outcome), Output: result.Output}, nil
+	outcome := cmp.Or(outcomesToWire[result.Outcome], hostpb.ProbeOutcome_PROBE_OUTCOME_FAILURE)
+	return &hostpb.ProbeResponse{Outcome: outcome, Output: result.Output}, nil
 }
 
 func probeToWire(req host.ProbeRequest) *hostpb.ProbeRequest {
@@ -41,16 +44,16 @@ func probeToWire(req host.ProbeRequest) *hostpb.ProbeRequest {
 	case req.TCP != nil:
 		out.Action = &hostpb.ProbeRequest_Tcp{Tcp: &hostpb.TCPRequest{Host: req.TCP.Host, Port: req.TCP.Port}}
 	case req.GRPC != nil:
-		question := &hostpb.GRPCRequest{Host: req.GRPC.Host, Port: req.GRPC.Port, Service: req.GRPC.Service, UserAgent: req.GRPC.UserAgent}
-		out.Action = &hostpb.ProbeRequest_Grpc{Grpc: question}
+		target := &hostpb.GRPCRequest{Host: req.GRPC.Host, Port: req.GRPC.Port, Service: req.GRPC.Service, UserAgent: req.GRPC.UserAgent}
+		out.Action = &hostpb.ProbeRequest_Grpc{Grpc: target}
 		if req.GRPC.TLS {
-			out.Action = &hostpb.ProbeRequest_GrpcTls{GrpcTls: question}
+			out.Action = &hostpb.ProbeRequest_GrpcTls{GrpcTls: target}
 		}
 	}
 	return out
 }
 
-// probeFromWire leaves an action that is not known out, which the host refuses.
+// probeFromWire drops an unknown action, so that the host rejects the request as having none.
 func probeFromWire(r *hostpb.ProbeRequest) host.ProbeRequest {
 	out := host.ProbeRequest{Timeout: r.GetTimeout().AsDuration()}
 	switch action := r.GetAction().(type) {
@@ -71,29 +74,20 @@ func grpcFromWire(r *hostpb.GRPCRequest) *host.GRPCRequest {
 	return &host.GRPCRequest{Host: r.GetHost(), Port: r.GetPort(), Service: r.GetService(), UserAgent: r.GetUserAgent()}
 }
 
-func outcomeToWire(o host.ProbeOutcome) hostpb.ProbeOutcome {
-	switch o {
-	case host.ProbeSuccess:
-		return hostpb.ProbeOutcome_PROBE_OUTCOME_SUCCESS
-	case host.ProbeWarning:
-		return hostpb.ProbeOutcome_PROBE_OUTCOME_WARNING
-	default:
-		return hostpb.ProbeOutcome_PROBE_OUTCOME_FAILURE
-	}
+var outcomesToWire = map[host.ProbeOutcome]hostpb.ProbeOutcome{
+	host.ProbeSuccess: hostpb.ProbeOutcome_PROBE_OUTCOME_SUCCESS,
+	host.ProbeWarning: hostpb.ProbeOutcome_PROBE_OUTCOME_WARNING,
+	host.ProbeFailure: hostpb.ProbeOutcome_PROBE_OUTCOME_FAILURE,
 }
 
-// outcomeFromWire takes only outcomes that are known: any other one must not count against the program.
+// outcomeFromWire returns an error for an unknown outcome, which must not count as a probe failure.
 func outcomeFromWire(o hostpb.ProbeOutcome) (host.ProbeOutcome, error) {
-	switch o {
-	case hostpb.ProbeOutcome_PROBE_OUTCOME_SUCCESS:
-		return host.ProbeSuccess, nil
-	case hostpb.ProbeOutcome_PROBE_OUTCOME_WARNING:
-		return host.ProbeWarning, nil
-	case hostpb.ProbeOutcome_PROBE_OUTCOME_FAILURE:
-		return host.ProbeFailure, nil
-	default:
-		return host.ProbeFailure, fmt.Errorf("the host answered with the outcome %s, which this node does not know; upgrade the node: %w", o, errdefs.ErrNotImplemented)
+	for outcome, wire := range outcomesToWire {
+		if wire == o {
+			return outcome, nil
+		}
 	}
+	return host.ProbeFailure, fmt.Errorf("the host returned unknown probe outcome %s; upgrade the node: %w", o, errdefs.ErrNotImplemented)
 }
 
 func httpToWire(req *host.HTTPRequest) *hostpb.HTTPRequest {

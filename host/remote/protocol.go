@@ -4,6 +4,7 @@
 package remote
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strconv"
@@ -15,47 +16,45 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// The protocol is the meaning of HostService's messages, and of the runtime's as this package forwards them. Its number grows when an end
-// that does not know of a change would do something wrong; a field or a method that may be missing is no such change. Ends that speak a
-// common number work together, all others refuse each other.
+// The protocol version covers the semantics of HostService and of the forwarded CRI calls. Increment it only for a change that
+// would make an unaware peer misbehave, not for an optional field or method. Peers interoperate if their ranges overlap.
 const (
 	oldestProtocol = 1
 	newestProtocol = 1
-	// silentProtocol is what an end speaks that does not tell, because it is older than the telling.
-	silentProtocol = 1
+	// legacyProtocol is assumed for a peer that predates negotiation.
+	legacyProtocol = 1
 )
 
-// protocolHeader is where a node says in each call what it speaks, such as "1-2 v1.2.3".
+// protocolHeader is the gRPC metadata key for the node's protocol range and Tombolo version, such as "1-2 v1.2.3".
 const protocolHeader = "tombolo-protocol"
 
-// maxVersion bounds a version, in bytes.
+// maxVersion limits the length of a version string in bytes.
 const maxVersion = 100
 
-// tongue is what one end speaks.
-type tongue struct {
+// protocolRange is a peer's Tombolo version and the protocol versions that it supports.
+type protocolRange struct {
 	version        string
 	oldest, newest uint32
 }
 
-// native is what this program speaks.
-func native(version string) tongue {
-	return tongue{version: version, oldest: oldestProtocol, newest: newestProtocol}
+func supportedProtocols(version string) protocolRange {
+	return protocolRange{version: version, oldest: oldestProtocol, newest: newestProtocol}
 }
 
-// silent is what an end speaks that does not tell.
-func silent(version string) tongue {
-	return tongue{version: version, oldest: silentProtocol, newest: silentProtocol}
+func legacyProtocols(version string) protocolRange {
+	return protocolRange{version: version, oldest: legacyProtocol, newest: legacyProtocol}
 }
 
-// String is for people.
-func (t tongue) String() string {
+// String formats the range for error messages.
+func (t protocolRange) String() string {
 	version := t.version
 	if version == "" {
-		version = "of an earlier version"
+		version = "(unknown older version)"
 	}
 	if t.oldest == t.newest {
 		return fmt.Sprintf("tombolo %s with protocol %d", version, t.newest)
@@ -63,16 +62,16 @@ func (t tongue) String() string {
 	return fmt.Sprintf("tombolo %s with protocols %d to %d", version, t.oldest, t.newest)
 }
 
-// header is what parseTongue reads.
-func (t tongue) header() string {
-	return fmt.Sprintf("%d-%d %s", t.oldest, t.newest, short(t.version))
+// header formats the range as a value of protocolHeader.
+func (t protocolRange) header() string {
+	return fmt.Sprintf("%d-%d %s", t.oldest, t.newest, sanitizeVersion(t.version))
 }
 
-// parseTongue reads a header. One that cannot be read tells of no protocol that is known here.
-func parseTongue(header string) tongue {
-	spoken, version, _ := strings.Cut(header, " ")
-	first, last, _ := strings.Cut(spoken, "-")
-	t := tongue{version: short(version)}
+// parseProtocolRange parses a value of protocolHeader. A malformed value yields the range 0-0, which no release supports.
+func parseProtocolRange(header string) protocolRange {
+	span, version, _ := strings.Cut(header, " ")
+	first, last, _ := strings.Cut(span, "-")
+	t := protocolRange{version: sanitizeVersion(version)}
 	oldest, errOldest := strconv.ParseUint(first, 10, 32)
 	newest, errNewest := strconv.ParseUint(last, 10, 32)
 	if errOldest == nil && errNewest == nil {
@@ -81,68 +80,82 @@ func parseTongue(header string) tongue {
 	return t
 }
 
-// short is what is told of a version, whoever wrote it.
-func short(version string) string { return safetext.ASCII(version[:min(len(version), maxVersion)]) }
+// sanitizeVersion truncates an untrusted version string and makes it printable ASCII.
+func sanitizeVersion(version string) string {
+	return safetext.ASCII(version[:min(len(version), maxVersion)])
+}
 
-// SkewError is that the versions of both ends are too far apart. Its text names both, which of them is too old, and the remedy.
+// SkewError reports that node and host have no protocol version in common. It names both versions, the older side and the remedy.
 type SkewError struct {
 	Reason, Remedy string
 }
 
-// Error is the reason and the remedy.
+// Error returns the reason followed by the remedy.
 func (e *SkewError) Error() string { return e.Reason + "; " + e.Remedy }
 
-// skew is nil if node and host understand each other.
-func skew(node, host tongue) *SkewError {
+// skew returns nil if the protocol ranges of node and host overlap.
+func skew(node, host protocolRange) *SkewError {
 	switch {
 	case node.newest < host.oldest:
-		return tooOld("node", node, host, "replace the program of the node by tombolo "+host.version)
+		return tooOld("node", node, host, host.version)
 	case host.newest < node.oldest:
-		return tooOld("host", node, host, "replace tombolo host by tombolo "+node.version)
+		return tooOld("host", node, host, node.version)
 	}
 	return nil
 }
 
-func tooOld(which string, node, host tongue, remedy string) *SkewError {
+func tooOld(which string, node, host protocolRange, target string) *SkewError {
 	return &SkewError{
-		Reason: fmt.Sprintf("the node is %s, the host is %s: they do not understand each other, the %s is too old", node, host, which),
-		Remedy: remedy + " or one close to it",
+		Reason: fmt.Sprintf("unsupported version skew, the %s is too old: the node runs %s, the host runs %s", which, node, host),
+		Remedy: fmt.Sprintf("upgrade tombolo %s to %s or a compatible version", which, target),
 	}
 }
 
-// porter keeps nodes out that this host does not understand. What they would do with it is not known.
-type porter struct {
-	own tongue
+// versionGate rejects calls from a node whose protocol range does not overlap the host's.
+type versionGate struct {
+	own protocolRange
 	log *ratelog.Logger
 
-	mu      sync.Mutex
-	refused string // the last refusal, which was told of
+	mu         sync.Mutex
+	lastReason string // of the last logged rejection
 }
 
-// allow says whether a caller may have its call. Refused is like not reached: it says nothing of pods. Hello is for everybody, and tells
-// what is spoken here: who learns from it that it is not understood here calls nothing else, and is told of all the same.
-func (p *porter) allow(ctx context.Context, method string) error {
-	node := silent("")
-	if told := metadata.ValueFromIncomingContext(ctx, protocolHeader); len(told) > 0 {
-		node = parseTongue(told[0])
+// admit rejects with Unavailable, so that the node treats it as a link failure and not as a pod failure. Hello is always admitted,
+// because it reports the host's range. The skew is still logged, since an incompatible node makes no call after Hello.
+func (g *versionGate) admit(ctx context.Context, method string) error {
+	node := legacyProtocols("")
+	if values := metadata.ValueFromIncomingContext(ctx, protocolHeader); len(values) > 0 {
+		node = parseProtocolRange(values[0])
 	}
-	why := skew(node, p.own)
-	if why == nil {
+	reason := skew(node, g.own)
+	if reason == nil {
 		return nil
 	}
-	p.tell(ctx, why.Error())
+	g.logRejection(ctx, reason.Error())
 	if method == hostpb.HostService_Hello_FullMethodName {
 		return nil
 	}
-	return status.Error(codes.Unavailable, why.Error())
+	return status.Error(codes.Unavailable, reason.Error())
 }
 
-// tell logs a refusal, unless it is the same as the last one.
-func (p *porter) tell(ctx context.Context, why string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.refused != why {
-		p.refused = why
-		p.log.Warn("a node is refused", "from", address(ctx), "reason", why)
+// logRejection logs a rejection unless it repeats the previous one.
+func (g *versionGate) logRejection(ctx context.Context, reason string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.lastReason != reason {
+		g.lastReason = reason
+		g.log.Warn("Rejected a node with an incompatible version", "from", grpcutil.PeerAddress(ctx), "reason", reason)
 	}
+}
+
+// settingsHeader is the header of an HTTP/2 server's first frame after its three length bytes: type SETTINGS, no flags, stream 0.
+var settingsHeader = []byte{4, 0, 0, 0, 0, 0}
+
+// CheckServerPreface checks that the first bytes from a server, at least nine, are the HTTP/2 preface that a gRPC server sends.
+// The error quotes the start of data.
+func CheckServerPreface(data []byte) error {
+	if len(data) >= 3 && bytes.HasPrefix(data[3:], settingsHeader) {
+		return nil
+	}
+	return fmt.Errorf("not a gRPC server: received %+.40q", data)
 }

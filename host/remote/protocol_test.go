@@ -23,10 +23,10 @@ import (
 )
 
 func TestHeaderTellsWhatIsSpoken(t *testing.T) {
-	for header, want := range map[string]tongue{
-		tongue{"v1.2.3", 2, 5}.header():                  {"v1.2.3", 2, 5},
-		tongue{"v1\r\n\x00é", 1, 1}.header():             {"v1    ", 1, 1},
-		tongue{strings.Repeat("x", 1000), 1, 1}.header(): {strings.Repeat("x", maxVersion), 1, 1},
+	for header, want := range map[string]protocolRange{
+		protocolRange{"v1.2.3", 2, 5}.header():                  {"v1.2.3", 2, 5},
+		protocolRange{"v1\r\n\x00é", 1, 1}.header():             {"v1    ", 1, 1},
+		protocolRange{strings.Repeat("x", 1000), 1, 1}.header(): {strings.Repeat("x", maxVersion), 1, 1},
 		"1-2":                       {"", 1, 2},
 		"":                          {},
 		"v9":                        {},
@@ -34,7 +34,7 @@ func TestHeaderTellsWhatIsSpoken(t *testing.T) {
 		"-1-2 v9":                   {version: "v9"},
 		"1-2 " + strings.Repeat("y", 1000) + "\x1b[31mred": {strings.Repeat("y", maxVersion), 1, 2},
 	} {
-		if got := parseTongue(header); got != want {
+		if got := parseProtocolRange(header); got != want {
 			t.Errorf("%q: %+v, want %+v", header, got, want)
 		}
 	}
@@ -47,11 +47,11 @@ type harbour struct {
 }
 
 // serve serves with a program that speaks in its own way, until stop is called.
-func (h *harbour) serve(t *testing.T, speaks tongue) (stop func()) {
+func (h *harbour) serve(t *testing.T, protocols protocolRange) (stop func()) {
 	t.Helper()
 	listener := bufconn.Listen(1 << 20)
 	server := NewServer(ServerOptions{
-		Host: &fakeHost{facts: &host.Facts{MachineID: "m"}}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)), speaks: speaks,
+		Host: &fakeHost{facts: &host.Facts{MachineID: "m"}}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)), protocols: protocols,
 	})
 	return h.run(t, listener, func(ctx context.Context) { _ = server.Serve(ctx, listener) })
 }
@@ -96,11 +96,11 @@ type told struct {
 	err  error
 }
 
-func (h *harbour) node(t *testing.T, speaks tongue) (host.Host, *told) {
+func (h *harbour) node(t *testing.T, protocols protocolRange) (host.Host, *told) {
 	t.Helper()
 	heard := &told{}
 	conn, err := NewConn(ConnOptions{
-		Name: "host test", Local: true, speaks: speaks,
+		Name: "host test", Local: true, protocols: protocols,
 		Dial: func(ctx context.Context) (net.Conn, error) { return h.listener.Load().DialContext(ctx) },
 		Negotiated: func(host string, err error) {
 			heard.mu.Lock()
@@ -117,22 +117,22 @@ func (h *harbour) node(t *testing.T, speaks tongue) (host.Host, *told) {
 
 func TestEndsThatSpeakNothingInCommonRefuseEachOtherWithTheRemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
-		node, host tongue // the zero host is a former one
+		node, host protocolRange // the zero host is a former one
 		want       []string
 	}{
-		"the same":                     {tongue{"v5", 3, 4}, tongue{"v5", 3, 4}, nil},
-		"the node is older":            {tongue{"v4", 2, 3}, tongue{"v5", 3, 4}, nil},
-		"the host is older":            {tongue{"v6", 4, 6}, tongue{"v5", 3, 4}, nil},
-		"the host does not tell":       {tongue{"v1", 1, 2}, tongue{}, nil},
-		"the node is too old":          {tongue{"v1", 1, 2}, tongue{"v5", 3, 4}, []string{"tombolo v1 with protocols 1 to 2", "tombolo v5 with protocols 3 to 4", "the node is too old", "replace the program of the node by tombolo v5"}},
-		"the host is too old":          {tongue{"v9", 5, 5}, tongue{"v5", 3, 4}, []string{"tombolo v9 with protocol 5", "tombolo v5 with protocols 3 to 4", "the host is too old", "replace tombolo host by tombolo v9"}},
-		"the host is too old to tell":  {tongue{"v9", 2, 5}, tongue{}, []string{"tombolo v9 with protocols 2 to 5", "tombolo v0.1 with protocol 1", "the host is too old", "replace tombolo host by tombolo v9"}},
-		"this version and this one":    {native("v1"), native("v2"), nil},
-		"this version and former ones": {native("v1"), tongue{}, nil},
+		"the same":                     {protocolRange{"v5", 3, 4}, protocolRange{"v5", 3, 4}, nil},
+		"the node is older":            {protocolRange{"v4", 2, 3}, protocolRange{"v5", 3, 4}, nil},
+		"the host is older":            {protocolRange{"v6", 4, 6}, protocolRange{"v5", 3, 4}, nil},
+		"the host does not tell":       {protocolRange{"v1", 1, 2}, protocolRange{}, nil},
+		"the node is too old":          {protocolRange{"v1", 1, 2}, protocolRange{"v5", 3, 4}, []string{"tombolo v1 with protocols 1 to 2", "tombolo v5 with protocols 3 to 4", "the node is too old", "upgrade tombolo node to v5"}},
+		"the host is too old":          {protocolRange{"v9", 5, 5}, protocolRange{"v5", 3, 4}, []string{"tombolo v9 with protocol 5", "tombolo v5 with protocols 3 to 4", "the host is too old", "upgrade tombolo host to v9"}},
+		"the host is too old to tell":  {protocolRange{"v9", 2, 5}, protocolRange{}, []string{"tombolo v9 with protocols 2 to 5", "tombolo v0.1 with protocol 1", "the host is too old", "upgrade tombolo host to v9"}},
+		"this version and this one":    {supportedProtocols("v1"), supportedProtocols("v2"), nil},
+		"this version and former ones": {supportedProtocols("v1"), protocolRange{}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &harbour{}
-			if tc.host == (tongue{}) {
+			if tc.host == (protocolRange{}) {
 				h.serveFormer(t)
 			} else {
 				h.serve(t, tc.host)
@@ -160,7 +160,7 @@ func TestEndsThatSpeakNothingInCommonRefuseEachOtherWithTheRemedy(t *testing.T) 
 			if !errdefs.IsUnavailable(err) || !errdefs.IsUnavailable(stream) {
 				t.Errorf("%v and %v say something of pods", err, stream)
 			}
-			if log := h.log.String(); tc.host != (tongue{}) && (strings.Count(log, "a node is refused") != 1 || !strings.Contains(log, heard.err.Error())) {
+			if log := h.log.String(); tc.host != (protocolRange{}) && (strings.Count(log, "Rejected a node with an incompatible version") != 1 || !strings.Contains(log, heard.err.Error())) {
 				t.Errorf("the host says %q, and the node %q", log, heard.err)
 			}
 		})
@@ -170,7 +170,7 @@ func TestEndsThatSpeakNothingInCommonRefuseEachOtherWithTheRemedy(t *testing.T) 
 // A node that does not negotiate is one that is too old to.
 func TestHostRefusesANodeThatIsTooOldToKnowBetter(t *testing.T) {
 	h := &harbour{}
-	h.serve(t, tongue{"v5", 2, 4})
+	h.serve(t, protocolRange{"v5", 2, 4})
 	conn, err := NewConn(ConnOptions{Name: "host test", Local: true, Dial: func(ctx context.Context) (net.Conn, error) { return h.listener.Load().DialContext(ctx) }})
 	if err != nil {
 		t.Fatal(err)
@@ -179,32 +179,32 @@ func TestHostRefusesANodeThatIsTooOldToKnowBetter(t *testing.T) {
 	node := NewClient(conn, ClientOptions{})
 	for range 3 {
 		_, err := node.ListPods(t.Context())
-		if !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "the node is tombolo of an earlier version with protocol 1") || !strings.Contains(err.Error(), "replace the program of the node by tombolo v5") {
+		if !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "the node runs tombolo (unknown older version) with protocol 1") || !strings.Contains(err.Error(), "upgrade tombolo node to v5") {
 			t.Errorf("%v", err)
 		}
 	}
-	if n := strings.Count(h.log.String(), "a node is refused"); n != 1 {
+	if n := strings.Count(h.log.String(), "Rejected a node with an incompatible version"); n != 1 {
 		t.Errorf("told %d times: %s", n, h.log.String())
 	}
 }
 
 func TestReplacedHostIsAskedAnew(t *testing.T) {
 	h := &harbour{}
-	stop := h.serve(t, tongue{"v1", 1, 1})
-	node, heard := h.node(t, tongue{"v5", 2, 3})
+	stop := h.serve(t, protocolRange{"v1", 1, 1})
+	node, heard := h.node(t, protocolRange{"v5", 2, 3})
 	for range 3 { // the first may be about no connection yet
 		if _, err := node.Facts(t.Context()); err == nil {
 			t.Fatal("a host that is too old was used")
 		}
 	}
 	stop()
-	stop = h.serve(t, tongue{"v4", 1, 2})
+	stop = h.serve(t, protocolRange{"v4", 1, 2})
 	eventually(t, "the new program is used", func() bool { _, err := node.Facts(t.Context()); return err == nil })
 	if heard.host != "v4" || heard.err != nil {
 		t.Errorf("told %+v", heard)
 	}
 	stop()
-	h.serve(t, tongue{"v9", 9, 9})
+	h.serve(t, protocolRange{"v9", 9, 9})
 	eventually(t, "the next one is refused", func() bool {
 		_, err := node.Facts(t.Context())
 		return err != nil && strings.Contains(err.Error(), "the node is too old")

@@ -16,64 +16,77 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
+	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
 const (
-	// handshakeTimeout bounds how long a peer may take to secure its connection.
+	// handshakeTimeout bounds a peer's TLS and HTTP/2 handshake.
 	handshakeTimeout = 10 * time.Second
-	// stopTimeout is how long calls may go on after the server was told to stop.
+	// stopTimeout is the grace period for in-flight calls at shutdown.
 	stopTimeout = 3 * time.Second
-	// maxStreams bounds the calls that one connection may have under way.
+	// maxStreams limits the concurrent calls per connection.
 	maxStreams = 4096
 )
 
-// ServerOptions say what a server serves.
+// Policy checks a node's requests against the host policy. A denial is PermissionDenied and lists the violations.
+type Policy interface {
+	Sandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig) error
+	// Container returns the checked config, which the server forwards instead of cfg.
+	Container(ctx context.Context, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (*runtimeapi.ContainerConfig, error)
+	// Volume returns the checked volume, which the server sets up instead of v.
+	Volume(ctx context.Context, v host.Volume) (host.Volume, error)
+}
+
+// Pins bind-mounts a validated host path at a stable location, so a pod cannot swap it between the policy check and its use (TOCTOU).
+type Pins interface {
+	PinPath(ctx context.Context, uid types.UID, path host.PinnedPath) (string, error)
+}
+
+// ServerOptions configures a Server.
 type ServerOptions struct {
-	// Host does what HostService offers.
+	// Host implements HostService.
 	Host host.Host
-	// Facts are all that HostService offers if there is no Host. Of the runtime, too, only what it tells of itself is served then.
+	// Facts is used if Host is nil. The server is then read-only: it serves machine info, runtime status and the image list.
 	Facts host.FactsReader
-	// Runtime is the connection to the machine's container runtime.
+	// Runtime is the connection to the host's container runtime.
 	Runtime grpc.ClientConnInterface
-	// Credentials secure the connections. Without them they are not secured, as it is right
-	// for one that comes from who started the process, and in tests.
+	// Credentials secure the connections. The default, plaintext, is meant for the stdio link and for tests.
 	Credentials credentials.TransportCredentials
-	// Policy judges what pods ask of the machine. Default: everything is allowed.
+	// Policy is the host policy. If nil, all requests are allowed.
 	Policy Policy
-	// Pins keep what the policy has judged as it is. A policy needs them.
+	// Pins is required if Policy is set.
 	Pins Pins
-	// LeaderFile is where the node that leads this machine is kept, so that no other one takes its place while the server starts anew.
-	// Default: it is forgotten.
+	// LeaderFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
 	LeaderFile string
-	// Version is what Hello tells, together with the protocols that this program speaks. Nodes that speak none of these are refused.
+	// Version is the Tombolo version that Hello reports along with the supported protocol range.
 	Version string
 	Clock   clock.WithDelayedExecution
-	// Logger gets every call at debug level, without its contents. Default: none.
+	// Logger receives each call at debug level, without its payload. Optional.
 	Logger *slog.Logger
-	// Registerer gets the metrics. Default: none.
+	// Registerer registers the call metrics. Optional.
 	Registerer prometheus.Registerer
 
-	// speaks is for tests. Default: what this program speaks.
-	speaks tongue
+	protocols protocolRange // overridden in tests
 }
 
-// Server serves a machine: HostService, and the runtime's own services forwarded method by method.
+// Server serves HostService and forwards the CRI services to the host's runtime.
 type Server struct {
-	grpc   *grpc.Server
-	logger *slog.Logger
-	relays *sync.WaitGroup // goroutines of byte streams, which may end after their handlers
-	// effects are calls of the runtime that go on when their callers are gone.
-	effects *effects
+	grpc      *grpc.Server
+	logger    *slog.Logger
+	relays    *sync.WaitGroup // Dial relay goroutines, which may outlive their handlers
+	mutations *mutations
 }
 
-// NewServer returns a server that serves nothing yet.
+// NewServer returns a Server. Call Serve to start it.
 func NewServer(o ServerOptions) *Server {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -84,19 +97,19 @@ func NewServer(o ServerOptions) *Server {
 	if o.Credentials == nil {
 		o.Credentials = insecure.NewCredentials()
 	}
-	if o.speaks == (tongue{}) {
-		o.speaks = native(o.Version)
+	if o.protocols == (protocolRange{}) {
+		o.protocols = supportedProtocols(o.Version)
 	}
-	around := &interceptor{
+	common := &interceptor{
 		logger: o.Logger, clock: o.Clock, metrics: newMetrics(o.Registerer),
-		porter: &porter{own: o.speaks, log: ratelog.New(o.Logger, o.Clock)}, lead: newLead(o.LeaderFile, o.Clock, o.Logger),
+		gate: &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)}, fence: fencing.New(o.LeaderFile, o.Clock, o.Logger),
 	}
-	guard := guard{policy: o.Policy, pins: o.Pins, refused: ratelog.New(o.Logger, o.Clock)}
 	runtime, images := runtimeapi.NewRuntimeServiceClient(o.Runtime), runtimeapi.NewImageServiceClient(o.Runtime)
+	guard := enforce.Guard{Policy: o.Policy, Pins: o.Pins, Runtime: runtime, Log: ratelog.New(o.Logger, o.Clock)}
 	s := &Server{
-		logger:  o.Logger,
-		relays:  &sync.WaitGroup{},
-		effects: newEffects(o.Clock),
+		logger:    o.Logger,
+		relays:    &sync.WaitGroup{},
+		mutations: newMutations(o.Clock),
 		grpc: grpc.NewServer(
 			grpc.Creds(o.Credentials),
 			grpc.ConnectionTimeout(handshakeTimeout),
@@ -107,11 +120,11 @@ func NewServer(o ServerOptions) *Server {
 			grpc.InitialConnWindowSize(connectionWindow),
 			grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 			grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveMinInterval, PermitWithoutStream: true}),
-			grpc.ChainUnaryInterceptor(around.unary, ownership{guard, runtime}.unary),
-			grpc.StreamInterceptor(around.stream),
+			grpc.ChainUnaryInterceptor(common.unary, guard.Intercept),
+			grpc.StreamInterceptor(common.stream),
 		),
 	}
-	facts := factsService{facts: o.Facts, own: o.speaks, clock: o.Clock}
+	facts := factsService{facts: o.Facts, own: o.protocols, clock: o.Clock}
 	if o.Host == nil {
 		hostpb.RegisterHostServiceServer(s.grpc, &facts)
 		runtimeapi.RegisterRuntimeServiceServer(s.grpc, &runtimeFacts{to: runtime})
@@ -120,13 +133,13 @@ func NewServer(o ServerOptions) *Server {
 	}
 	facts.facts = o.Host
 	hostpb.RegisterHostServiceServer(s.grpc, &service{factsService: facts, host: o.Host, guard: guard, relays: s.relays})
-	runtimeapi.RegisterRuntimeServiceServer(s.grpc, &runtimeForwarder{to: runtime, effects: s.effects, guard: guard})
-	runtimeapi.RegisterImageServiceServer(s.grpc, &imageForwarder{to: images, effects: s.effects})
+	runtimeapi.RegisterRuntimeServiceServer(s.grpc, &runtimeForwarder{to: runtime, mutations: s.mutations, guard: guard})
+	runtimeapi.RegisterImageServiceServer(s.grpc, &imageForwarder{to: images, mutations: s.mutations})
 	return s
 }
 
-// Serve serves on the listener, which it closes, until ctx ends. Then calls that are under way get a few seconds to end
-// before they are cut off. Serve returns when every one of its goroutines has ended; nil after ctx ended.
+// Serve accepts connections until ctx is done, and closes listener. In-flight calls then get a grace period of a few seconds.
+// Serve returns once all its goroutines have exited; the error is nil after a shutdown through ctx.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	var wg sync.WaitGroup
 	defer s.relays.Wait()
@@ -144,15 +157,15 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	return err
 }
 
-// stop ends the server in order, or by force when that takes too long.
+// stop shuts the server down gracefully, or forcibly after stopTimeout.
 func (s *Server) stop() {
 	force, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	stopForcing := context.AfterFunc(force, func() {
-		s.logger.Debug("calls that are still under way are cut off")
+		s.logger.Debug("Canceling in-flight calls after the shutdown grace period")
 		s.grpc.Stop()
 	})
 	s.grpc.GracefulStop()
 	stopForcing()
-	s.effects.stop(force)
+	s.mutations.stop(force)
 }

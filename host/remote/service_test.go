@@ -24,6 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
 // fill gives every field of a structure a value of its own.
@@ -194,7 +195,7 @@ func TestWithoutAHostOnlyFactsAreServed(t *testing.T) {
 	}
 	_, sandboxErr := runtimeapi.NewRuntimeServiceClient(conn).RunPodSandbox(t.Context(), &runtimeapi.RunPodSandboxRequest{})
 	for name, err := range map[string]error{
-		"a pod's directory": machine.RemovePod(t.Context(), "u", true), "a sandbox": toNative(t.Context(), sandboxErr),
+		"a pod's directory": machine.RemovePod(t.Context(), "u", true), "a sandbox": grpcutil.ToNative(t.Context(), sandboxErr),
 	} {
 		if !errdefs.IsNotImplemented(err) {
 			t.Errorf("%s: %v", name, err)
@@ -276,7 +277,7 @@ func TestCallsAreCountedByCode(t *testing.T) {
 	_, _ = l.client.ReadTail(t.Context(), "/x", 1)
 	_, _ = l.client.ReadTail(t.Context(), "/x", 1)
 	want := `
-# HELP tombolo_host_calls_total Calls that ended, by service, method and gRPC code.
+# HELP tombolo_host_calls_total Number of completed gRPC calls, by service, method and status code.
 # TYPE tombolo_host_calls_total counter
 tombolo_host_calls_total{code="NotFound",method="ReadTail",service="tombolo.host.v1.HostService"} 2
 `

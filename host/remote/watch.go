@@ -16,23 +16,24 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/host/remote/internal/grpcutil"
 )
 
 func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed func(host.PodsChanged) error) error {
 	callCtx, cancel := context.WithCancel(ctx)
-	defer cancel() // ends the RPC when changed failed
+	defer cancel() // cancels the RPC if changed returns an error
 	stream, err := c.host.WatchPods(callCtx, &hostpb.WatchPodsRequest{
 		Labels: req.Labels, DigestPeriod: durationpb.New(req.DigestPeriod)})
 	if err != nil {
-		return toNative(ctx, err)
+		return grpcutil.ToNative(ctx, err)
 	}
 	for {
 		message, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
-			return fmt.Errorf("the host ended the watch: %w", errdefs.ErrUnavailable)
+			return fmt.Errorf("the host closed the watch: %w", errdefs.ErrUnavailable)
 		}
 		if err != nil {
-			return toNative(ctx, err)
+			return grpcutil.ToNative(ctx, err)
 		}
 		if err := changed(podsFromWire(message)); err != nil {
 			return err
@@ -42,23 +43,15 @@ func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed f
 
 func (s *service) WatchPods(r *hostpb.WatchPodsRequest, out grpc.ServerStreamingServer[hostpb.WatchPodsResponse]) error {
 	req := host.WatchRequest{Labels: r.GetLabels(), DigestPeriod: r.GetDigestPeriod().AsDuration()}
-	return toStatus(s.host.WatchPods(out.Context(), req, func(pods host.PodsChanged) error {
+	return grpcutil.ToStatus(s.host.WatchPods(out.Context(), req, func(pods host.PodsChanged) error {
 		return out.Send(podsToWire(pods))
 	}))
 }
 
 func podsToWire(pods host.PodsChanged) *hostpb.WatchPodsResponse {
-	out := &hostpb.WatchPodsResponse{Digest: pods.Digest, PodDigests: pods.Digests}
-	for _, uid := range pods.UIDs {
-		out.Uids = append(out.Uids, string(uid))
-	}
-	return out
+	return &hostpb.WatchPodsResponse{Uids: convertStrings[string](pods.UIDs), Digest: pods.Digest, PodDigests: pods.Digests}
 }
 
 func podsFromWire(r *hostpb.WatchPodsResponse) host.PodsChanged {
-	out := host.PodsChanged{Digest: r.GetDigest(), Digests: r.GetPodDigests()}
-	for _, uid := range r.GetUids() {
-		out.UIDs = append(out.UIDs, types.UID(uid))
-	}
-	return out
+	return host.PodsChanged{UIDs: convertStrings[types.UID](r.GetUids()), Digest: r.GetDigest(), Digests: r.GetPodDigests()}
 }

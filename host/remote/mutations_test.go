@@ -224,7 +224,7 @@ func TestServerThatStopsEndsItsEffects(t *testing.T) {
 }
 
 func TestNoEffectBeginsAfterTheServerHasStopped(t *testing.T) {
-	e := newEffects(clock.RealClock{})
+	e := newMutations(clock.RealClock{})
 	e.stop(t.Context())
 	_, err := perform(t.Context(), e, "k", &runtimeapi.StartContainerRequest{},
 		func(context.Context, *runtimeapi.StartContainerRequest, ...grpc.CallOption) (*runtimeapi.StartContainerResponse, error) {
@@ -238,7 +238,7 @@ func TestNoEffectBeginsAfterTheServerHasStopped(t *testing.T) {
 // TestPullGoesOnForAWhileWithoutCallers: a link that was lost is back soon, and whoever asks again joins the pull.
 func TestPullGoesOnForAWhileWithoutCallers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		e := newEffects(clock.RealClock{})
+		e := newMutations(clock.RealClock{})
 		release, begun, asked := make(chan struct{}), 0, 0
 		pull := func(ctx context.Context, _ *runtimeapi.PullImageRequest, _ ...grpc.CallOption) (*runtimeapi.PullImageResponse, error) {
 			begun++
@@ -257,7 +257,7 @@ func TestPullGoesOnForAWhileWithoutCallers(t *testing.T) {
 			r := &runtimeapi.PullImageRequest{
 				Image: &runtimeapi.ImageSpec{Image: "large"}, SandboxConfig: &runtimeapi.PodSandboxConfig{Hostname: fmt.Sprint("pod-", asked)},
 			}
-			resp, err := performWanted(ctx, e, pullKey(r), r, pull)
+			resp, err := performLingering(ctx, e, pullKey(r), r, pull)
 			return resp.GetImageRef(), err
 		}
 		for range 3 { // the link breaks each minute, and comes back after another one

@@ -35,11 +35,11 @@ func TestServersOfGRPCAreRecognizedAndOthersQuoted(t *testing.T) {
 	if _, err := io.ReadFull(conn, said); err != nil {
 		t.Fatal(err)
 	}
-	if err := Recognize(said); err != nil {
+	if err := CheckServerPreface(said); err != nil {
 		t.Error(err)
 	}
 	for _, said := range []string{"", "HTTP/1.1 400 Bad Request\r\n", "SSH-2.0-x\r\n", "\x15\x03\x01\x00\x02\x02\x16\x00\x00", strings.Repeat("\x1b", 1000)} {
-		if err := Recognize([]byte(said)); err == nil || len(err.Error()) > 250 || strings.ContainsAny(err.Error(), "\x1b\r\n") {
+		if err := CheckServerPreface([]byte(said)); err == nil || len(err.Error()) > 250 || strings.ContainsAny(err.Error(), "\x1b\r\n") {
 			t.Errorf("%.20q: %v", said, err)
 		}
 	}

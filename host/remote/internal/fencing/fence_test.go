@@ -1,0 +1,222 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package fencing
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+	clocktesting "k8s.io/utils/clock/testing"
+)
+
+// certified is a call of who shows a certificate of a name, and says who it is.
+func certified(ctx context.Context, name, says string) context.Context {
+	return peer.NewContext(metadata.NewIncomingContext(ctx, metadata.Pairs(nodeHeader, says)), &peer.Peer{
+		Addr: &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 1},
+		AuthInfo: credentials.TLSInfo{State: tls.ConnectionState{
+			PeerCertificates: []*x509.Certificate{{Subject: pkix.Name{CommonName: name}}},
+		}},
+	})
+}
+
+func TestNodeCannotPassForTheLeaderWithACertificateOfAnotherName(t *testing.T) {
+	l := New("", clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), slog.New(slog.DiscardHandler))
+	const method = "/x/Y"
+	const edge1 = "node edge-1 of cluster 1"
+	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
+		t.Fatal(err)
+	}
+	if l.owner != edge1 {
+		t.Errorf("the leader is %q", l.owner)
+	}
+	err := l.Admit(certified(t.Context(), "edge-2", edge1), method)
+	if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "is owned by "+edge1+" (connected from 192.0.2.1") || !strings.Contains(err.Error(), "), not by edge-2 (by its certificate") {
+		t.Errorf("a node that says it is another one: %v", err)
+	}
+	if err := l.Admit(certified(t.Context(), "edge-1", "node edge-1 of cluster 2"), method); status.Code(err) != codes.Unavailable {
+		t.Errorf("one of the same name in another cluster: %v", err)
+	}
+	if err := l.Admit(certified(t.Context(), "edge", edge1), method); status.Code(err) != codes.Unavailable {
+		t.Errorf("one whose name begins the same: %v", err)
+	}
+	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
+		t.Errorf("the leader itself: %v", err)
+	}
+}
+
+func TestLeaderIsKnownWhenTheHostStartsAnew(t *testing.T) {
+	const method, edge1 = "/x/Y", "node edge-1 of cluster 1"
+	file := filepath.Join(t.TempDir(), "leader")
+	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
+	start := func() *Fence { return New(file, clk, slog.New(slog.DiscardHandler)) }
+	if err := start().Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
+		t.Fatal(err)
+	}
+	clk.SetTime(clk.Now().Add(24 * time.Hour))
+	l := start()
+	other := certified(t.Context(), "edge-2", "node edge-2 of cluster 1")
+	if err := l.Admit(other, method); status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "is owned by "+edge1+" (not seen since the host started), not by") {
+		t.Errorf("another node that calls first: %v", err)
+	}
+	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
+		t.Errorf("the leader: %v", err)
+	}
+	clk.SetTime(clk.Now().Add(IdleTimeout))
+	if err := l.Admit(other, method); err != nil {
+		t.Errorf("another node when the leader was silent: %v", err)
+	}
+	for range 4 { // a host that starts again and again does not wait for ever for a node that is gone
+		if l = start(); l.owner != "node edge-2 of cluster 1" {
+			t.Errorf("the leader is %q", l.owner)
+		}
+		clk.SetTime(clk.Now().Add(IdleTimeout / 4))
+	}
+	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
+		t.Errorf("another node after several starts: %v", err)
+	}
+}
+
+// fromProcess is a call of a process of node edge-1, "" for one of an earlier version.
+func fromProcess(ctx context.Context, id string) context.Context {
+	says := metadata.Pairs(nodeHeader, "node edge-1")
+	if id != "" {
+		says.Set(processHeader, id)
+	}
+	return metadata.NewIncomingContext(ctx, says)
+}
+
+// TestReplacedProcessIsRefused: the cluster replaces a process that it does not hear of, which may still reach the host.
+func TestReplacedProcessIsRefused(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "leader")
+	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
+	start := func() *Fence { return New(file, clk, slog.New(slog.DiscardHandler)) }
+	l := start()
+	for i, step := range []struct {
+		process string
+		after   time.Duration
+		restart bool // of the host, before the call
+		refused bool
+	}{
+		{process: "cut-off"},
+		{process: "new"}, // at once
+		{process: "cut-off", refused: true},
+		{process: "new", after: IdleTimeout - time.Second},
+		{process: "cut-off", after: IdleTimeout - time.Second, refused: true},
+		{process: "cut-off", restart: true, refused: true},
+		{process: "new"},
+		{process: "", after: time.Second}, // an earlier version neither replaces nor is replaced
+		{process: "new"},
+		{process: "cut-off", refused: true},
+		{process: "newer"},
+		{process: "new", refused: true},
+		{process: "cut-off", refused: true},
+		{process: "cut-off", after: IdleTimeout}, // nobody else is there
+		{process: "cut-off", after: time.Hour},
+		{process: "newer"}, // it was away, and came later
+		{process: "cut-off", refused: true},
+	} {
+		clk.SetTime(clk.Now().Add(step.after))
+		if step.restart {
+			l = start()
+		}
+		if err := l.Admit(fromProcess(t.Context(), step.process), "/x/Y"); (err != nil) != step.refused || err != nil && status.Code(err) != codes.Unavailable {
+			t.Errorf("step %d, process %q: %v", i, step.process, err)
+		}
+	}
+}
+
+func TestReplacedProcessThatCallsIsNotForgottenForOthers(t *testing.T) {
+	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
+	l := New("", clk, slog.New(slog.DiscardHandler))
+	if err := l.Admit(fromProcess(t.Context(), "cut-off"), "/x/Y"); err != nil {
+		t.Fatal(err)
+	}
+	for n := range 3 * maxProcesses { // one that crashes again and again
+		clk.Step(time.Second)
+		if err := l.Admit(fromProcess(t.Context(), strconv.Itoa(n)), "/x/Y"); err != nil {
+			t.Fatal(err)
+		}
+		if err := l.Admit(fromProcess(t.Context(), "cut-off"), "/x/Y"); status.Code(err) != codes.Unavailable {
+			t.Fatalf("after %d others: %v", n+1, err)
+		}
+	}
+	if len(l.processes) > maxProcesses {
+		t.Errorf("%d are known", len(l.processes))
+	}
+}
+
+func TestNewestProcessIsKnownAfterARestartOfTheHost(t *testing.T) {
+	file, clk := filepath.Join(t.TempDir(), "leader"), clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
+	l := New(file, clk, slog.New(slog.DiscardHandler))
+	for n := range maxProcesses {
+		clk.Step(time.Second)
+		if err := l.Admit(fromProcess(t.Context(), strconv.Itoa(n)), "/x/Y"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l = New(file, clk, slog.New(slog.DiscardHandler))
+	if err := l.Admit(fromProcess(t.Context(), "next"), "/x/Y"); err != nil {
+		t.Fatal(err)
+	}
+	if err := l.Admit(fromProcess(t.Context(), strconv.Itoa(maxProcesses-1)), "/x/Y"); status.Code(err) != codes.Unavailable {
+		t.Errorf("the replaced process leads again: %v", err)
+	}
+}
+
+func TestNodesThatAreRefusedInTurnDoNotFillTheLog(t *testing.T) {
+	var log strings.Builder
+	l := New("", clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), slog.New(slog.NewTextHandler(&log, nil)))
+	if err := l.Admit(certified(t.Context(), "a", "node a"), "/x/Y"); err != nil {
+		t.Fatal(err)
+	}
+	const asked = 1000
+	for i := range asked {
+		if err := l.Admit(certified(t.Context(), "b", []string{"x", "y"}[i%2]), "/x/Y"); err == nil {
+			t.Fatal("allowed")
+		}
+	}
+	if n := strings.Count(log.String(), "Rejected a node"); n == 0 || n > asked/10 {
+		t.Errorf("%d lines of %d", n, asked)
+	}
+}
+
+// The file is read by older releases after a rollback, and writing it syncs the disk while all fenced calls wait.
+func TestOwnerFileKeepsItsFormatAndIsWrittenOnlyOnChange(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "leader")
+	f := New(file, clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), slog.New(slog.DiscardHandler))
+	for _, id := range []string{"old", "new"} {
+		if err := f.Admit(fromProcess(t.Context(), id), "/x/Y"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if data, err := os.ReadFile(file); err != nil || string(data) != "node edge-1\n\nnew old\nnew\n" {
+		t.Errorf("the file has %q, %v", data, err)
+	}
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	for _, id := range []string{"new", "old", "", "new"} {
+		_ = f.Admit(fromProcess(t.Context(), id), "/x/Y")
+	}
+	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the file was written without a change of ownership: %v", err)
+	}
+}
