@@ -26,21 +26,21 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// VolumeKind is what a volume below the directory of a pod is.
+// VolumeKind is the type of a volume under the pod directory.
 type VolumeKind int32
 
 const (
-	// Not below the directory of a pod.
+	// A volume that is not under the pod directory.
 	VolumeKind_VOLUME_KIND_UNSPECIFIED VolumeKind = 0
-	// A directory that the pod writes to.
+	// An emptyDir volume.
 	VolumeKind_VOLUME_KIND_EMPTY_DIR VolumeKind = 1
-	// Files of a ConfigMap, on disk.
+	// A ConfigMap volume, on disk.
 	VolumeKind_VOLUME_KIND_CONFIG_MAP VolumeKind = 2
-	// Files of a Secret, in memory.
+	// A Secret volume, in tmpfs.
 	VolumeKind_VOLUME_KIND_SECRET VolumeKind = 3
-	// Files that tell of the pod, in memory.
+	// A downward API volume, in tmpfs.
 	VolumeKind_VOLUME_KIND_DOWNWARD_API VolumeKind = 4
-	// Files of several sources, in memory.
+	// A projected volume, in tmpfs.
 	VolumeKind_VOLUME_KIND_PROJECTED VolumeKind = 5
 )
 
@@ -91,11 +91,11 @@ func (VolumeKind) EnumDescriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{0}
 }
 
-// LogStream tells the output streams of a container apart.
+// LogStream identifies an output stream of a container.
 type LogStream int32
 
 const (
-	// Not said.
+	// Unspecified.
 	LogStream_LOG_STREAM_UNSPECIFIED LogStream = 0
 	// Standard output.
 	LogStream_LOG_STREAM_STDOUT LogStream = 1
@@ -144,17 +144,17 @@ func (LogStream) EnumDescriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{1}
 }
 
-// ProbeOutcome is how a try of a probe ended.
+// ProbeOutcome classifies the result of a probe attempt.
 type ProbeOutcome int32
 
 const (
-	// Not said.
+	// Unspecified.
 	ProbeOutcome_PROBE_OUTCOME_UNSPECIFIED ProbeOutcome = 0
-	// It failed.
+	// The probe failed.
 	ProbeOutcome_PROBE_OUTCOME_FAILURE ProbeOutcome = 1
-	// It succeeded.
+	// The probe succeeded.
 	ProbeOutcome_PROBE_OUTCOME_SUCCESS ProbeOutcome = 2
-	// It succeeded in a way that the user should know of.
+	// The probe succeeded with a warning for the user.
 	ProbeOutcome_PROBE_OUTCOME_WARNING ProbeOutcome = 3
 )
 
@@ -201,10 +201,10 @@ func (ProbeOutcome) EnumDescriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{2}
 }
 
-// HelloRequest introduces the caller.
+// HelloRequest identifies the caller.
 type HelloRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Version is the caller's version, for the host's log.
+	// Tombolo version of the caller, for the host's log.
 	Version       string `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -247,16 +247,16 @@ func (x *HelloRequest) GetVersion() string {
 	return ""
 }
 
-// HelloResponse introduces the host.
+// HelloResponse identifies the host.
 type HelloResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Version is the version of the host process.
+	// Tombolo version of the host process.
 	Version string `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
-	// Time is the host's wall clock when the answer was made.
+	// Wall-clock time on the host.
 	Time *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
-	// OldestProtocol is the first version of this protocol that the host speaks. A host that tells none speaks version 1.
+	// Oldest protocol version that the host supports. A host that reports no range supports version 1.
 	OldestProtocol uint32 `protobuf:"varint,3,opt,name=oldest_protocol,json=oldestProtocol,proto3" json:"oldest_protocol,omitempty"`
-	// NewestProtocol is the last version that it speaks.
+	// Newest protocol version that the host supports.
 	NewestProtocol uint32 `protobuf:"varint,4,opt,name=newest_protocol,json=newestProtocol,proto3" json:"newest_protocol,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -320,7 +320,7 @@ func (x *HelloResponse) GetNewestProtocol() uint32 {
 	return 0
 }
 
-// FactsRequest asks for the facts of the machine.
+// FactsRequest is the request of Facts.
 type FactsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -357,54 +357,54 @@ func (*FactsRequest) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{2}
 }
 
-// FactsResponse describes the machine. Sizes are bytes.
+// FactsResponse is the machine info. Sizes are in bytes.
 type FactsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Machine id, as in /etc/machine-id.
+	// Machine ID from /etc/machine-id.
 	MachineId string `protobuf:"bytes,1,opt,name=machine_id,json=machineId,proto3" json:"machine_id,omitempty"`
-	// System UUID, from the firmware where there is one.
+	// System UUID from the firmware, if available.
 	SystemUuid string `protobuf:"bytes,2,opt,name=system_uuid,json=systemUuid,proto3" json:"system_uuid,omitempty"`
-	// Boot id, different after every boot.
+	// Boot ID, which changes with every boot.
 	BootId string `protobuf:"bytes,3,opt,name=boot_id,json=bootId,proto3" json:"boot_id,omitempty"`
-	// Host name.
+	// Hostname of the machine.
 	Hostname string `protobuf:"bytes,4,opt,name=hostname,proto3" json:"hostname,omitempty"`
-	// Operating system, as Go names it.
+	// Operating system, as in GOOS.
 	Os string `protobuf:"bytes,5,opt,name=os,proto3" json:"os,omitempty"`
-	// Architecture, as Go names it.
+	// Architecture, as in GOARCH.
 	Architecture string `protobuf:"bytes,6,opt,name=architecture,proto3" json:"architecture,omitempty"`
 	// Kernel release.
 	KernelVersion string `protobuf:"bytes,7,opt,name=kernel_version,json=kernelVersion,proto3" json:"kernel_version,omitempty"`
 	// Pretty name of the distribution.
 	OsImage string `protobuf:"bytes,8,opt,name=os_image,json=osImage,proto3" json:"os_image,omitempty"`
-	// Number of processors that are online.
+	// Number of online CPUs.
 	Cpus int32 `protobuf:"varint,9,opt,name=cpus,proto3" json:"cpus,omitempty"`
-	// Size of the memory.
+	// Total memory.
 	MemoryBytes uint64 `protobuf:"varint,10,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
-	// Memory that could be given out without swapping.
+	// Memory available without swapping.
 	MemoryAvailableBytes uint64 `protobuf:"varint,11,opt,name=memory_available_bytes,json=memoryAvailableBytes,proto3" json:"memory_available_bytes,omitempty"`
-	// Size of all swap space.
+	// Total swap space.
 	SwapBytes uint64 `protobuf:"varint,12,opt,name=swap_bytes,json=swapBytes,proto3" json:"swap_bytes,omitempty"`
-	// Largest number of processes and threads.
+	// Limit on the number of processes and threads.
 	PidMax uint64 `protobuf:"varint,13,opt,name=pid_max,json=pidMax,proto3" json:"pid_max,omitempty"`
-	// Number of processes and threads that exist.
+	// Current number of processes and threads.
 	PidsRunning uint64 `protobuf:"varint,14,opt,name=pids_running,json=pidsRunning,proto3" json:"pids_running,omitempty"`
-	// File systems that matter to pods.
+	// Filesystems that hold pod data and images.
 	Filesystems []*Filesystem `protobuf:"bytes,15,rep,name=filesystems,proto3" json:"filesystems,omitempty"`
-	// Wall clock when the answer was made.
+	// Wall-clock time on the host when the info was read.
 	Clock *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=clock,proto3" json:"clock,omitempty"`
-	// Version of the control group hierarchy, 1 or 2; a hybrid one counts as 1.
+	// The cgroup version, 1 or 2. A hybrid hierarchy counts as 1.
 	CgroupVersion int32 `protobuf:"varint,17,opt,name=cgroup_version,json=cgroupVersion,proto3" json:"cgroup_version,omitempty"`
-	// Who manages control groups for the runtime: "cgroupfs" or "systemd".
+	// The runtime's cgroup driver: "cgroupfs" or "systemd".
 	CgroupDriver string `protobuf:"bytes,18,opt,name=cgroup_driver,json=cgroupDriver,proto3" json:"cgroup_driver,omitempty"`
-	// Global unicast addresses, that of the default route first.
+	// Global unicast addresses. The address of the default route comes first.
 	Addresses []string `protobuf:"bytes,19,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	// Content of /etc/resolv.conf.
 	ResolvConf string `protobuf:"bytes,20,opt,name=resolv_conf,json=resolvConf,proto3" json:"resolv_conf,omitempty"`
 	// Content of /etc/hosts.
 	Hosts string `protobuf:"bytes,21,opt,name=hosts,proto3" json:"hosts,omitempty"`
-	// Directory that holds what the host process makes.
+	// Root directory of the host process's state.
 	RootDir string `protobuf:"bytes,22,opt,name=root_dir,json=rootDir,proto3" json:"root_dir,omitempty"`
-	// Directory of the pods' log directories.
+	// Parent of the pod log directories.
 	PodLogsDir string `protobuf:"bytes,23,opt,name=pod_logs_dir,json=podLogsDir,proto3" json:"pod_logs_dir,omitempty"`
 	// Version of the host process.
 	Version string `protobuf:"bytes,24,opt,name=version,proto3" json:"version,omitempty"`
@@ -412,15 +412,15 @@ type FactsResponse struct {
 	AppArmor bool `protobuf:"varint,25,opt,name=app_armor,json=appArmor,proto3" json:"app_armor,omitempty"`
 	// Huge pages, ordered by size.
 	HugePages []*HugePages `protobuf:"bytes,26,rep,name=huge_pages,json=hugePages,proto3" json:"huge_pages,omitempty"`
-	// Whether the use of swap can be limited for each control group.
+	// Whether swap can be limited per cgroup.
 	SwapControl bool `protobuf:"varint,27,opt,name=swap_control,json=swapControl,proto3" json:"swap_control,omitempty"`
-	// Control group controllers, ordered by name.
+	// Available cgroup controllers, sorted by name.
 	Controllers []string `protobuf:"bytes,28,rep,name=controllers,proto3" json:"controllers,omitempty"`
-	// Processor time used since the boot.
+	// Cumulative CPU usage since boot.
 	CpuTime *durationpb.Duration `protobuf:"bytes,29,opt,name=cpu_time,json=cpuTime,proto3" json:"cpu_time,omitempty"`
-	// When the machine was started, by its wall clock.
+	// Boot time by the host's wall clock.
 	BootedAt *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=booted_at,json=bootedAt,proto3" json:"booted_at,omitempty"`
-	// One more than the highest id of a processor, online or not.
+	// Highest CPU ID plus one, including offline CPUs.
 	CpuIds        int32 `protobuf:"varint,31,opt,name=cpu_ids,json=cpuIds,proto3" json:"cpu_ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -673,12 +673,12 @@ func (x *FactsResponse) GetCpuIds() int32 {
 	return 0
 }
 
-// HugePages are the huge pages of one size.
+// HugePages is the number of preallocated huge pages of one size.
 type HugePages struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Size of a page in bytes.
 	PageBytes uint64 `protobuf:"varint,1,opt,name=page_bytes,json=pageBytes,proto3" json:"page_bytes,omitempty"`
-	// How many there are.
+	// Number of pages.
 	Count         uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -728,20 +728,20 @@ func (x *HugePages) GetCount() uint64 {
 	return 0
 }
 
-// Filesystem is the state of one file system. Sizes are bytes.
+// Filesystem holds the stats of one filesystem. Sizes are in bytes.
 type Filesystem struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What it is to pods: "nodefs" holds the root directory, "imagefs" the runtime's images.
+	// "nodefs" for the filesystem of the root directory, "imagefs" for that of the runtime's images.
 	Purpose string `protobuf:"bytes,1,opt,name=purpose,proto3" json:"purpose,omitempty"`
-	// A directory on it.
+	// A directory on the filesystem.
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
-	// Size.
+	// Total size.
 	CapacityBytes uint64 `protobuf:"varint,3,opt,name=capacity_bytes,json=capacityBytes,proto3" json:"capacity_bytes,omitempty"`
-	// Space that is left to unprivileged users.
+	// Space available to unprivileged users.
 	AvailableBytes uint64 `protobuf:"varint,4,opt,name=available_bytes,json=availableBytes,proto3" json:"available_bytes,omitempty"`
-	// Number of inodes, 0 where the file system has no limit.
+	// Total number of inodes, or 0 if the filesystem has no limit.
 	Inodes uint64 `protobuf:"varint,5,opt,name=inodes,proto3" json:"inodes,omitempty"`
-	// Number of inodes that are free.
+	// Number of free inodes.
 	InodesAvailable uint64 `protobuf:"varint,6,opt,name=inodes_available,json=inodesAvailable,proto3" json:"inodes_available,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
@@ -819,7 +819,7 @@ func (x *Filesystem) GetInodesAvailable() uint64 {
 	return 0
 }
 
-// Pod identifies a pod for the names of its directories.
+// Pod identifies a pod in directory names.
 type Pod struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
@@ -883,12 +883,12 @@ func (x *Pod) GetName() string {
 	return ""
 }
 
-// EnsurePodRequest asks for the directories of a pod.
+// EnsurePodRequest names the pod whose directories to create.
 type EnsurePodRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The pod.
 	Pod *Pod `protobuf:"bytes,1,opt,name=pod,proto3" json:"pod,omitempty"`
-	// Names of the containers that shall have a log directory.
+	// Names of the containers that need a log directory.
 	Containers    []string `protobuf:"bytes,2,rep,name=containers,proto3" json:"containers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -938,7 +938,7 @@ func (x *EnsurePodRequest) GetContainers() []string {
 	return nil
 }
 
-// EnsurePodResponse says that the directories are there.
+// EnsurePodResponse confirms that the directories exist.
 type EnsurePodResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -975,14 +975,14 @@ func (*EnsurePodResponse) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{8}
 }
 
-// EnsureVolumeRequest asks for one volume of a pod.
+// EnsureVolumeRequest describes one volume of a pod.
 type EnsureVolumeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
 	// Name of the volume in the pod.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// What the volume is made of.
+	// The volume source.
 	//
 	// Types that are valid to be assigned to Source:
 	//
@@ -1087,22 +1087,22 @@ type isEnsureVolumeRequest_Source interface {
 }
 
 type EnsureVolumeRequest_EmptyDir struct {
-	// A directory that lives as long as the pod.
+	// An emptyDir volume.
 	EmptyDir *EmptyDirSource `protobuf:"bytes,3,opt,name=empty_dir,json=emptyDir,proto3,oneof"`
 }
 
 type EnsureVolumeRequest_HostPath struct {
-	// A path of the host.
+	// A hostPath volume.
 	HostPath *HostPathSource `protobuf:"bytes,4,opt,name=host_path,json=hostPath,proto3,oneof"`
 }
 
 type EnsureVolumeRequest_Local struct {
-	// A directory or disk of the host that a PersistentVolume names.
+	// A local PersistentVolume.
 	Local *LocalSource `protobuf:"bytes,5,opt,name=local,proto3,oneof"`
 }
 
 type EnsureVolumeRequest_Written struct {
-	// Files that WriteFiles gave to a volume of this kind, which stay as they are. NOT_FOUND if it has none.
+	// An existing volume of this kind, which keeps the files from the last WriteFiles. NOT_FOUND if there are none.
 	Written VolumeKind `protobuf:"varint,6,opt,name=written,proto3,enum=tombolo.host.v1.VolumeKind,oneof"`
 }
 
@@ -1114,18 +1114,18 @@ func (*EnsureVolumeRequest_Local) isEnsureVolumeRequest_Source() {}
 
 func (*EnsureVolumeRequest_Written) isEnsureVolumeRequest_Source() {}
 
-// EmptyDirSource is a directory that lives as long as the pod.
+// EmptyDirSource is an emptyDir volume.
 type EmptyDirSource struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whether it is a memory-backed file system instead of a directory on disk.
+	// Whether the volume is memory-backed instead of on disk.
 	Memory bool `protobuf:"varint,1,opt,name=memory,proto3" json:"memory,omitempty"`
-	// Largest size of the file system in memory, in bytes; the kernel's default if zero.
+	// Size of a memory-backed volume in bytes. Zero means the kernel's default.
 	SizeBytes int64 `protobuf:"varint,2,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
-	// Mode of the directory when it is made; 0777 if absent, with the sticky bit in memory.
+	// Mode of the directory at creation. If absent, 0777, plus the sticky bit for a memory-backed volume.
 	Mode *uint32 `protobuf:"varint,3,opt,name=mode,proto3,oneof" json:"mode,omitempty"`
-	// Group that owns the directory when it is made.
+	// Group of the directory at creation.
 	FsGroup *int64 `protobuf:"varint,4,opt,name=fs_group,json=fsGroup,proto3,oneof" json:"fs_group,omitempty"`
-	// Size of the huge pages that the file system in memory is made of, in bytes; ordinary ones if zero.
+	// Huge page size of a memory-backed volume in bytes. Zero means regular pages.
 	HugePageBytes int64 `protobuf:"varint,5,opt,name=huge_page_bytes,json=hugePageBytes,proto3" json:"huge_page_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1196,13 +1196,12 @@ func (x *EmptyDirSource) GetHugePageBytes() int64 {
 	return 0
 }
 
-// HostPathSource is a path of the host.
+// HostPathSource is a hostPath volume.
 type HostPathSource struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The path, absolute.
+	// Absolute path on the host.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// What must be there, in the words of the Kubernetes API ("", DirectoryOrCreate, Directory, FileOrCreate, File, Socket,
-	// CharDevice, BlockDevice).
+	// The HostPathType: "", DirectoryOrCreate, Directory, FileOrCreate, File, Socket, CharDevice or BlockDevice.
 	Type          string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1252,20 +1251,20 @@ func (x *HostPathSource) GetType() string {
 	return ""
 }
 
-// LocalSource is a directory or disk of the host that a PersistentVolume names.
+// LocalSource is the directory or block device of a local PersistentVolume.
 type LocalSource struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The path, absolute.
+	// Absolute path on the host.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Whether it must be a block device instead of a directory.
+	// Whether the path must be a block device instead of a directory.
 	Block bool `protobuf:"varint,2,opt,name=block,proto3" json:"block,omitempty"`
-	// Group that shall own everything in the directory.
+	// The fsGroup that gets ownership of the directory tree.
 	FsGroup *int64 `protobuf:"varint,3,opt,name=fs_group,json=fsGroup,proto3,oneof" json:"fs_group,omitempty"`
-	// Whether a directory that belongs to the group is left as it is, with all that is in it.
+	// Whether to skip the ownership change if the top directory already belongs to fs_group.
 	OnRootMismatch bool `protobuf:"varint,4,opt,name=on_root_mismatch,json=onRootMismatch,proto3" json:"on_root_mismatch,omitempty"`
-	// Whether it is for one pod at a time: while another pod uses the directory, that is FAILED_PRECONDITION.
+	// Whether to enforce ReadWriteOncePod: FAILED_PRECONDITION while another pod uses the directory.
 	Sole bool `protobuf:"varint,5,opt,name=sole,proto3" json:"sole,omitempty"`
-	// Options that the directory is mounted with for the pod, in the names of mount(8). One that is not known is FAILED_PRECONDITION.
+	// The mount(8) options for the pod's bind mount. An unsupported option is FAILED_PRECONDITION.
 	MountOptions  []string `protobuf:"bytes,6,rep,name=mount_options,json=mountOptions,proto3" json:"mount_options,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1343,14 +1342,14 @@ func (x *LocalSource) GetMountOptions() []string {
 	return nil
 }
 
-// EnsureVolumeResponse says where the volume is.
+// EnsureVolumeResponse locates the volume.
 type EnsureVolumeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path on the host.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Group of a directory that was not given to the pod's, since another pod uses it.
+	// The directory's current group, if it was not changed to fs_group because another pod uses the directory.
 	OtherGroup *int64 `protobuf:"varint,2,opt,name=other_group,json=otherGroup,proto3,oneof" json:"other_group,omitempty"`
-	// Whether it was mounted with the options that were asked for. A host that knows none does not say so.
+	// Whether mount_options were applied. A host version without mount options leaves it false.
 	Mounted       bool `protobuf:"varint,3,opt,name=mounted,proto3" json:"mounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1407,22 +1406,22 @@ func (x *EnsureVolumeResponse) GetMounted() bool {
 	return false
 }
 
-// WriteFilesRequest is the whole content of a volume, 12 MiB at most.
+// WriteFilesRequest is the complete content of a volume, at most 12 MiB.
 type WriteFilesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
 	// Name of the volume in the pod.
 	Volume string `protobuf:"bytes,2,opt,name=volume,proto3" json:"volume,omitempty"`
-	// What the volume is.
+	// Type of the volume.
 	Kind VolumeKind `protobuf:"varint,3,opt,name=kind,proto3,enum=tombolo.host.v1.VolumeKind" json:"kind,omitempty"`
-	// Largest size of the file system in memory, in bytes; the kernel's default if zero.
+	// Size of the tmpfs in bytes. Zero means the kernel's default.
 	SizeBytes int64 `protobuf:"varint,4,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
 	// The files.
 	Files []*VolumeFile `protobuf:"bytes,5,rep,name=files,proto3" json:"files,omitempty"`
 	// Group that owns files and directories.
 	FsGroup *int64 `protobuf:"varint,6,opt,name=fs_group,json=fsGroup,proto3,oneof" json:"fs_group,omitempty"`
-	// Directories, relative to the volume, for what else is mounted below it.
+	// Directories, relative to the volume, to create for nested mounts.
 	MountPoints   []string `protobuf:"bytes,7,rep,name=mount_points,json=mountPoints,proto3" json:"mount_points,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1580,7 +1579,7 @@ func (x *VolumeFile) GetUser() int64 {
 	return 0
 }
 
-// WriteFilesResponse says where the volume is.
+// WriteFilesResponse locates the volume.
 type WriteFilesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path on the host.
@@ -1626,22 +1625,22 @@ func (x *WriteFilesResponse) GetPath() string {
 	return ""
 }
 
-// EnsureSubPathRequest names a part of a volume that is mounted into a container.
+// EnsureSubPathRequest describes the subPath of a container's volume mount.
 type EnsureSubPathRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
 	// Name of the volume in the pod.
 	Volume string `protobuf:"bytes,2,opt,name=volume,proto3" json:"volume,omitempty"`
-	// What the volume is. Unspecified is the directory of the host that host_path names.
+	// Type of the volume. If unspecified, the volume is the directory host_path.
 	Kind VolumeKind `protobuf:"varint,3,opt,name=kind,proto3,enum=tombolo.host.v1.VolumeKind" json:"kind,omitempty"`
-	// Directory of the host, absolute.
+	// Absolute path of a host directory.
 	HostPath string `protobuf:"bytes,4,opt,name=host_path,json=hostPath,proto3" json:"host_path,omitempty"`
-	// Path of the part, relative to the volume, without "..".
+	// The subPath, relative to the volume, without "..".
 	Path string `protobuf:"bytes,5,opt,name=path,proto3" json:"path,omitempty"`
 	// Name of the container.
 	Container string `protobuf:"bytes,6,opt,name=container,proto3" json:"container,omitempty"`
-	// Place among the container's mounts.
+	// Index among the container's mounts.
 	Mount         int32 `protobuf:"varint,7,opt,name=mount,proto3" json:"mount,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1726,7 +1725,7 @@ func (x *EnsureSubPathRequest) GetMount() int32 {
 	return 0
 }
 
-// EnsureSubPathResponse says where the part is.
+// EnsureSubPathResponse locates the subPath's bind mount.
 type EnsureSubPathResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path on the host.
@@ -1779,7 +1778,7 @@ type ReadVolumeFileRequest struct {
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
 	// Name of the volume in the pod.
 	Volume string `protobuf:"bytes,2,opt,name=volume,proto3" json:"volume,omitempty"`
-	// What the volume is.
+	// Type of the volume.
 	Kind VolumeKind `protobuf:"varint,3,opt,name=kind,proto3,enum=tombolo.host.v1.VolumeKind" json:"kind,omitempty"`
 	// Path of the file, relative to the volume, without "..".
 	Path          string `protobuf:"bytes,4,opt,name=path,proto3" json:"path,omitempty"`
@@ -1848,7 +1847,7 @@ func (x *ReadVolumeFileRequest) GetPath() string {
 // ReadVolumeFileResponse is the content of a file.
 type ReadVolumeFileResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The bytes, 1 MiB at most.
+	// File content, at most 1 MiB.
 	Data          []byte `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1891,14 +1890,14 @@ func (x *ReadVolumeFileResponse) GetData() []byte {
 	return nil
 }
 
-// EnsureTerminationLogRequest asks for a termination message file.
+// EnsureTerminationLogRequest names a container instance.
 type EnsureTerminationLogRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
 	// Name of the container.
 	Container string `protobuf:"bytes,2,opt,name=container,proto3" json:"container,omitempty"`
-	// Restart count, which tells the files of successive containers apart.
+	// Restart count of the container. Each instance has its own file.
 	RestartCount  int32 `protobuf:"varint,3,opt,name=restart_count,json=restartCount,proto3" json:"restart_count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1955,7 +1954,7 @@ func (x *EnsureTerminationLogRequest) GetRestartCount() int32 {
 	return 0
 }
 
-// EnsureTerminationLogResponse says where the file is.
+// EnsureTerminationLogResponse locates the termination message file.
 type EnsureTerminationLogResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path on the host.
@@ -2001,22 +2000,22 @@ func (x *EnsureTerminationLogResponse) GetPath() string {
 	return ""
 }
 
-// EnsurePodCgroupRequest names a pod and what it gets. Zero limits are none.
+// EnsurePodCgroupRequest is the desired state of a pod's cgroup. A limit of zero means unlimited.
 type EnsurePodCgroupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
-	// Quality of service class, the API's name of it.
+	// QoS class, as in the pod's status.qosClass.
 	QosClass string `protobuf:"bytes,2,opt,name=qos_class,json=qosClass,proto3" json:"qos_class,omitempty"`
-	// CPU shares, of which a CPU has 1024.
+	// CPU shares, 1024 per CPU.
 	CpuShares int64 `protobuf:"varint,3,opt,name=cpu_shares,json=cpuShares,proto3" json:"cpu_shares,omitempty"`
-	// Microseconds of CPU in each 100 milliseconds.
+	// CFS quota in microseconds per 100 ms period.
 	CpuQuota int64 `protobuf:"varint,4,opt,name=cpu_quota,json=cpuQuota,proto3" json:"cpu_quota,omitempty"`
-	// Bytes of memory.
+	// Memory limit in bytes.
 	MemoryBytes int64 `protobuf:"varint,5,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
-	// Limits of huge pages, ordered by size. Of sizes that are not among them the pod may use none.
+	// The hugetlb limits, ordered by page size. Unlisted sizes get a limit of zero.
 	HugePages []*HugePageLimit `protobuf:"bytes,6,rep,name=huge_pages,json=hugePages,proto3" json:"huge_pages,omitempty"`
-	// Number of processes and threads.
+	// Limit on the number of processes and threads.
 	Pids          int64 `protobuf:"varint,7,opt,name=pids,proto3" json:"pids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2101,12 +2100,12 @@ func (x *EnsurePodCgroupRequest) GetPids() int64 {
 	return 0
 }
 
-// HugePageLimit limits the use of huge pages of one size.
+// HugePageLimit is the hugetlb limit for one page size.
 type HugePageLimit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Size of a page in bytes.
 	PageBytes int64 `protobuf:"varint,1,opt,name=page_bytes,json=pageBytes,proto3" json:"page_bytes,omitempty"`
-	// Bytes that may be used.
+	// Limit in bytes.
 	Bytes         int64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2156,10 +2155,10 @@ func (x *HugePageLimit) GetBytes() int64 {
 	return 0
 }
 
-// EnsurePodCgroupResponse tells where the pod's containers belong.
+// EnsurePodCgroupResponse locates the pod's cgroup.
 type EnsurePodCgroupResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Parent is the cgroup_parent of the pod's sandbox.
+	// The cgroup_parent for the pod's sandbox.
 	Parent        string `protobuf:"bytes,1,opt,name=parent,proto3" json:"parent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2202,10 +2201,10 @@ func (x *EnsurePodCgroupResponse) GetParent() string {
 	return ""
 }
 
-// SetCgroupTiersRequest says what classes weigh.
+// SetCgroupTiersRequest holds the weights of the QoS cgroups.
 type SetCgroupTiersRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// CPU shares of all burstable pods together.
+	// CPU shares of the Burstable QoS cgroup.
 	BurstableCpuShares int64 `protobuf:"varint,1,opt,name=burstable_cpu_shares,json=burstableCpuShares,proto3" json:"burstable_cpu_shares,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -2248,7 +2247,7 @@ func (x *SetCgroupTiersRequest) GetBurstableCpuShares() int64 {
 	return 0
 }
 
-// SetCgroupTiersResponse says that they were set.
+// SetCgroupTiersResponse confirms that the weights were applied.
 type SetCgroupTiersResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2285,7 +2284,7 @@ func (*SetCgroupTiersResponse) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{27}
 }
 
-// EnsureIDRangeRequest asks for the ids of a pod.
+// EnsureIDRangeRequest names a pod with a user namespace.
 type EnsureIDRangeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
@@ -2331,12 +2330,12 @@ func (x *EnsureIDRangeRequest) GetUid() string {
 	return ""
 }
 
-// EnsureIDRangeResponse tells which ids of the host belong to the pod.
+// EnsureIDRangeResponse is the pod's range of host UIDs and GIDs.
 type EnsureIDRangeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// First is the first id.
+	// First ID of the range.
 	First uint32 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
-	// Length is how many there are.
+	// Number of IDs in the range.
 	Length        uint32 `protobuf:"varint,2,opt,name=length,proto3" json:"length,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2386,7 +2385,7 @@ func (x *EnsureIDRangeResponse) GetLength() uint32 {
 	return 0
 }
 
-// EnsureHostsFileRequest asks for the hosts file of a pod.
+// EnsureHostsFileRequest is the desired hosts file of a pod.
 type EnsureHostsFileRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
@@ -2441,7 +2440,7 @@ func (x *EnsureHostsFileRequest) GetContent() []byte {
 	return nil
 }
 
-// EnsureHostsFileResponse says where the file is.
+// EnsureHostsFileResponse locates the hosts file.
 type EnsureHostsFileResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path on the host.
@@ -2487,12 +2486,12 @@ func (x *EnsureHostsFileResponse) GetPath() string {
 	return ""
 }
 
-// RemovePodRequest asks that the directory of a pod be removed.
+// RemovePodRequest names the pod to remove.
 type RemovePodRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	Uid string `protobuf:"bytes,1,opt,name=uid,proto3" json:"uid,omitempty"`
-	// Whether the directory of its logs goes as well.
+	// Whether to remove the pod's log directory too.
 	RemoveLogs    bool `protobuf:"varint,2,opt,name=remove_logs,json=removeLogs,proto3" json:"remove_logs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2542,7 +2541,7 @@ func (x *RemovePodRequest) GetRemoveLogs() bool {
 	return false
 }
 
-// RemovePodResponse says that the directory is gone.
+// RemovePodResponse confirms the removal.
 type RemovePodResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2579,12 +2578,12 @@ func (*RemovePodResponse) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{33}
 }
 
-// MeasurePodRequest asks what a pod takes of the disks of the host.
+// MeasurePodRequest names the pod to measure.
 type MeasurePodRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The pod.
 	Pod *Pod `protobuf:"bytes,1,opt,name=pod,proto3" json:"pod,omitempty"`
-	// Whether the writable layers of its containers are asked for.
+	// Whether to include the writable layers of the pod's containers.
 	Layers        bool `protobuf:"varint,2,opt,name=layers,proto3" json:"layers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2634,14 +2633,14 @@ func (x *MeasurePodRequest) GetLayers() bool {
 	return false
 }
 
-// MeasurePodResponse is what a pod takes of the disks of the host. What is in memory does not count.
+// MeasurePodResponse is a pod's ephemeral storage usage. Memory-backed volumes are not counted.
 type MeasurePodResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Bytes of its emptyDirs and ConfigMaps, by the name of the volume.
+	// Usage of emptyDir and ConfigMap volumes, by volume name.
 	VolumeBytes map[string]int64 `protobuf:"bytes,1,rep,name=volume_bytes,json=volumeBytes,proto3" json:"volume_bytes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// What its containers take, by name.
+	// Usage of the containers, by name.
 	Containers map[string]*ContainerUsage `protobuf:"bytes,2,rep,name=containers,proto3" json:"containers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Bytes of other files of the pod.
+	// Usage of the pod's remaining files.
 	OtherBytes    int64 `protobuf:"varint,3,opt,name=other_bytes,json=otherBytes,proto3" json:"other_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2698,14 +2697,14 @@ func (x *MeasurePodResponse) GetOtherBytes() int64 {
 	return 0
 }
 
-// ContainerUsage is what a container takes of the disks of the host.
+// ContainerUsage is a container's ephemeral storage usage.
 type ContainerUsage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Bytes of its logs.
+	// Size of the container's logs.
 	LogBytes int64 `protobuf:"varint,1,opt,name=log_bytes,json=logBytes,proto3" json:"log_bytes,omitempty"`
-	// Bytes that it wrote to its own file system, as the runtime measured them last.
+	// Size of the writable layer, as last measured by the runtime.
 	LayerBytes int64 `protobuf:"varint,2,opt,name=layer_bytes,json=layerBytes,proto3" json:"layer_bytes,omitempty"`
-	// Whether its own file system is on another one of the host than the directories of pods.
+	// Whether the writable layer is on a different filesystem than the pod directories.
 	LayerElsewhere bool `protobuf:"varint,3,opt,name=layer_elsewhere,json=layerElsewhere,proto3" json:"layer_elsewhere,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -2762,7 +2761,7 @@ func (x *ContainerUsage) GetLayerElsewhere() bool {
 	return false
 }
 
-// ListPodsRequest asks which pods have a directory.
+// ListPodsRequest is the request of ListPods.
 type ListPodsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2799,7 +2798,7 @@ func (*ListPodsRequest) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{37}
 }
 
-// ListPodsResponse names the pods that have a directory.
+// ListPodsResponse lists the pods that have state on the host.
 type ListPodsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UIDs in ascending order.
@@ -2845,7 +2844,7 @@ func (x *ListPodsResponse) GetUids() []string {
 	return nil
 }
 
-// ImageRecord is what a node noted of an image. The host does not look into it.
+// ImageRecord is a node's metadata about a pulled image. It is opaque to the host.
 type ImageRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Key, at most 2 KiB.
@@ -2900,7 +2899,7 @@ func (x *ImageRecord) GetContent() []byte {
 	return nil
 }
 
-// ListImageRecordsRequest asks for all image records.
+// ListImageRecordsRequest is the request of ListImageRecords.
 type ListImageRecordsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2937,7 +2936,7 @@ func (*ListImageRecordsRequest) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{40}
 }
 
-// ListImageRecordsResponse has all image records.
+// ListImageRecordsResponse lists all image records.
 type ListImageRecordsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Ordered by key.
@@ -2983,10 +2982,10 @@ func (x *ListImageRecordsResponse) GetRecords() []*ImageRecord {
 	return nil
 }
 
-// PutImageRecordRequest asks that a record be kept.
+// PutImageRecordRequest holds the record to store.
 type PutImageRecordRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The record; without content, the one of that key is removed.
+	// The record. Empty content deletes the record with that key.
 	Record        *ImageRecord `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3029,7 +3028,7 @@ func (x *PutImageRecordRequest) GetRecord() *ImageRecord {
 	return nil
 }
 
-// PutImageRecordResponse says that the record is on disk, or gone.
+// PutImageRecordResponse confirms that the change is on disk.
 type PutImageRecordResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -3069,23 +3068,23 @@ func (*PutImageRecordResponse) Descriptor() ([]byte, []int) {
 // ReadLogRequest selects a part of a container's log.
 type ReadLogRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The log file, absolute, as in the container's CRI status.
+	// Absolute log path from the container's CRI status.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Id of the container, by which the end of following is known.
+	// ID of the container whose exit ends follow.
 	ContainerId string `protobuf:"bytes,2,opt,name=container_id,json=containerId,proto3" json:"container_id,omitempty"`
-	// Whether to go on until the container ended.
+	// Whether to stream until the container exits.
 	Follow bool `protobuf:"varint,3,opt,name=follow,proto3" json:"follow,omitempty"`
-	// Whether to begin each line with its time.
+	// Whether to prefix each line with its timestamp.
 	Timestamps bool `protobuf:"varint,4,opt,name=timestamps,proto3" json:"timestamps,omitempty"`
 	// Number of lines from the end; all if absent.
 	TailLines *int64 `protobuf:"varint,5,opt,name=tail_lines,json=tailLines,proto3,oneof" json:"tail_lines,omitempty"`
-	// Number of bytes at most; no limit if absent.
+	// Maximum number of bytes; unlimited if absent.
 	LimitBytes *int64 `protobuf:"varint,6,opt,name=limit_bytes,json=limitBytes,proto3,oneof" json:"limit_bytes,omitempty"`
-	// Time before which lines are left out.
+	// Lines before this time are omitted.
 	Since *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=since,proto3" json:"since,omitempty"`
-	// Leave out what the container wrote to standard output. It does not count against limit_bytes then.
+	// Whether to omit stdout, which then does not count against limit_bytes.
 	SkipStdout bool `protobuf:"varint,8,opt,name=skip_stdout,json=skipStdout,proto3" json:"skip_stdout,omitempty"`
-	// Leave out what the container wrote to standard error. It does not count against limit_bytes then.
+	// Whether to omit stderr, which then does not count against limit_bytes.
 	SkipStderr    bool `protobuf:"varint,9,opt,name=skip_stderr,json=skipStderr,proto3" json:"skip_stderr,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3184,10 +3183,10 @@ func (x *ReadLogRequest) GetSkipStderr() bool {
 	return false
 }
 
-// ReadLogResponse is a piece of a log.
+// ReadLogResponse is a chunk of a log.
 type ReadLogResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Which stream of the container the piece is from.
+	// The output stream that the chunk came from.
 	Stream LogStream `protobuf:"varint,1,opt,name=stream,proto3,enum=tombolo.host.v1.LogStream" json:"stream,omitempty"`
 	// At most 32 KiB.
 	Data          []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
@@ -3239,12 +3238,12 @@ func (x *ReadLogResponse) GetData() []byte {
 	return nil
 }
 
-// ReadTailRequest asks for the end of a file.
+// ReadTailRequest selects the end of a file.
 type ReadTailRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The file, absolute, below the root directory or below the directory of logs.
+	// Absolute path under the root directory or the pod logs directory.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Number of bytes at most.
+	// Maximum number of bytes.
 	Limit         int64 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3297,7 +3296,7 @@ func (x *ReadTailRequest) GetLimit() int64 {
 // ReadTailResponse is the end of a file.
 type ReadTailResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The bytes.
+	// The last bytes of the file.
 	Data          []byte `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3340,7 +3339,7 @@ func (x *ReadTailResponse) GetData() []byte {
 	return nil
 }
 
-// RestartCountRequest asks for the restart count that a container's log files tell.
+// RestartCountRequest names a container.
 type RestartCountRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The pod.
@@ -3395,7 +3394,7 @@ func (x *RestartCountRequest) GetContainer() string {
 	return ""
 }
 
-// RestartCountResponse is the restart count that a container's log files tell.
+// RestartCountResponse is the restart count derived from a container's log files.
 type RestartCountResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One more than the highest number found, or 0.
@@ -3441,10 +3440,10 @@ func (x *RestartCountResponse) GetRestartCount() int32 {
 	return 0
 }
 
-// RemoveLogsRequest asks that the log files of one restart of a container be removed.
+// RemoveLogsRequest names the log of one container instance.
 type RemoveLogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The current log file, absolute, as in the container's CRI status.
+	// Absolute log path from the container's CRI status.
 	Path          string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3487,7 +3486,7 @@ func (x *RemoveLogsRequest) GetPath() string {
 	return ""
 }
 
-// RemoveLogsResponse says that the files are gone.
+// RemoveLogsResponse confirms the removal.
 type RemoveLogsResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -3524,25 +3523,24 @@ func (*RemoveLogsResponse) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{51}
 }
 
-// RunHookRequest names one run of a hook: exactly one of command, http_get and sleep says what it does, none with join_only.
+// RunHookRequest describes one run of a lifecycle hook. Exactly one of command, http_get and sleep is set, or none with join_only.
 type RunHookRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod.
 	PodUid string `protobuf:"bytes,1,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
-	// Id of the container to run in.
+	// ID of the container.
 	ContainerId string `protobuf:"bytes,2,opt,name=container_id,json=containerId,proto3" json:"container_id,omitempty"`
-	// Which hook of the container it is: "preStop", "postStart" or "preStopOnExit".
+	// Type of the hook: "preStop", "postStart" or "preStopOnExit".
 	Kind string `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
-	// Program and arguments, used as they are.
+	// Command and arguments of an exec hook, used verbatim.
 	Command []string `protobuf:"bytes,4,rep,name=command,proto3" json:"command,omitempty"`
-	// How long the hook may run from now on; no limit if absent or zero. For a hook that is running already, the shorter of
-	// the two ends holds.
+	// Time limit, counted from this request; unlimited if absent or zero. For a running hook, the earlier deadline applies.
 	Timeout *durationpb.Duration `protobuf:"bytes,5,opt,name=timeout,proto3" json:"timeout,omitempty"`
-	// Request to make.
+	// Request of an HTTP hook.
 	HttpGet *HTTPRequest `protobuf:"bytes,6,opt,name=http_get,json=httpGet,proto3" json:"http_get,omitempty"`
-	// Pause to make, which may be zero.
+	// Duration of a sleep hook, which may be zero.
 	Sleep *durationpb.Duration `protobuf:"bytes,7,opt,name=sleep,proto3" json:"sleep,omitempty"`
-	// Begin nothing: answer for the run that is going on or on record, with NOT_FOUND if there is none.
+	// Return the result of an in-flight or recorded run, or NOT_FOUND, and never start the hook.
 	JoinOnly      bool `protobuf:"varint,8,opt,name=join_only,json=joinOnly,proto3" json:"join_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3634,10 +3632,10 @@ func (x *RunHookRequest) GetJoinOnly() bool {
 	return false
 }
 
-// HTTPRequest is a GET request that the host makes. Certificates are not verified.
+// HTTPRequest is a GET request that the host sends. Certificates are not verified.
 type HTTPRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// "http", "https" or "h2c": HTTP/2 without TLS.
+	// "http", "https" or "h2c" (cleartext HTTP/2).
 	Scheme string `protobuf:"bytes,1,opt,name=scheme,proto3" json:"scheme,omitempty"`
 	// IP address, or a name that the host resolves.
 	Host string `protobuf:"bytes,2,opt,name=host,proto3" json:"host,omitempty"`
@@ -3645,7 +3643,7 @@ type HTTPRequest struct {
 	Port int32 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
 	// Path with its query.
 	Path string `protobuf:"bytes,4,opt,name=path,proto3" json:"path,omitempty"`
-	// Header lines, in order. One that is named "Host" sets the request's host.
+	// Headers, in order. A "Host" header overrides the request's host.
 	Headers       []*HTTPHeader `protobuf:"bytes,5,rep,name=headers,proto3" json:"headers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3716,7 +3714,7 @@ func (x *HTTPRequest) GetHeaders() []*HTTPHeader {
 	return nil
 }
 
-// HTTPHeader is one header line.
+// HTTPHeader is an HTTP request header.
 type HTTPHeader struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Name.
@@ -3771,20 +3769,20 @@ func (x *HTTPHeader) GetValue() string {
 	return ""
 }
 
-// RunHookResponse says how a hook ended.
+// RunHookResponse is the outcome of a lifecycle hook.
 type RunHookResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Exit code of the process; -1 if there is none, for instance because the program does not exist.
+	// Exit code of the command, or -1 if there is none, for example because the binary does not exist.
 	ExitCode int32 `protobuf:"varint,1,opt,name=exit_code,json=exitCode,proto3" json:"exit_code,omitempty"`
-	// Beginning of what the hook printed, or why it could not be run.
+	// Beginning of the hook's output, or the reason why it failed to start.
 	Output string `protobuf:"bytes,2,opt,name=output,proto3" json:"output,omitempty"`
-	// Whether it was killed when its time was up.
+	// Whether the hook was killed at its deadline.
 	TimedOut bool `protobuf:"varint,3,opt,name=timed_out,json=timedOut,proto3" json:"timed_out,omitempty"`
-	// Whether it was begun and its end is not known. It is not begun again.
+	// Whether the hook started but its outcome is unknown. It is not run again.
 	Interrupted bool `protobuf:"varint,4,opt,name=interrupted,proto3" json:"interrupted,omitempty"`
-	// Whether a request was to use HTTPS, met a server of plain HTTP, and succeeded without encryption and credentials.
+	// Whether an HTTPS request reached a plain HTTP server and succeeded when retried without TLS and credentials.
 	HttpFallback bool `protobuf:"varint,5,opt,name=http_fallback,json=httpFallback,proto3" json:"http_fallback,omitempty"`
-	// Whether the container ended before the hook did, which ended the hook.
+	// Whether the hook was cut short because its container exited.
 	ContainerEnded bool `protobuf:"varint,6,opt,name=container_ended,json=containerEnded,proto3" json:"container_ended,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -3862,10 +3860,10 @@ func (x *RunHookResponse) GetContainerEnded() bool {
 	return false
 }
 
-// ProbeRequest is one try of a probe.
+// ProbeRequest is one attempt of a network probe.
 type ProbeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What is tried.
+	// The probe handler.
 	//
 	// Types that are valid to be assigned to Action:
 	//
@@ -3874,7 +3872,7 @@ type ProbeRequest struct {
 	//	*ProbeRequest_Grpc
 	//	*ProbeRequest_GrpcTls
 	Action isProbeRequest_Action `protobuf_oneof:"action"`
-	// How long the whole try may take on the host.
+	// Timeout of the whole attempt, measured on the host.
 	Timeout       *durationpb.Duration `protobuf:"bytes,4,opt,name=timeout,proto3" json:"timeout,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3965,23 +3963,23 @@ type isProbeRequest_Action interface {
 }
 
 type ProbeRequest_HttpGet struct {
-	// A request that must be answered with a status from 200 to 399.
+	// An HTTP probe, which succeeds with a status from 200 to 399.
 	HttpGet *HTTPRequest `protobuf:"bytes,1,opt,name=http_get,json=httpGet,proto3,oneof"`
 }
 
 type ProbeRequest_Tcp struct {
-	// A connection that must be accepted.
+	// A TCP probe, which succeeds if the connection is accepted.
 	Tcp *TCPRequest `protobuf:"bytes,2,opt,name=tcp,proto3,oneof"`
 }
 
 type ProbeRequest_Grpc struct {
-	// A question to the gRPC health service, without TLS.
+	// A gRPC health check without TLS.
 	Grpc *GRPCRequest `protobuf:"bytes,3,opt,name=grpc,proto3,oneof"`
 }
 
 type ProbeRequest_GrpcTls struct {
-	// The same question with TLS. Certificates are not verified. It is an action of its own so that a host that does not
-	// know it refuses it, and does not ask without TLS.
+	// A gRPC health check with TLS but without certificate verification. It is a separate action so that an older host rejects
+	// it instead of probing without TLS.
 	GrpcTls *GRPCRequest `protobuf:"bytes,5,opt,name=grpc_tls,json=grpcTls,proto3,oneof"`
 }
 
@@ -3993,7 +3991,7 @@ func (*ProbeRequest_Grpc) isProbeRequest_Action() {}
 
 func (*ProbeRequest_GrpcTls) isProbeRequest_Action() {}
 
-// TCPRequest is a connection that the host opens and closes.
+// TCPRequest is the target of a TCP probe.
 type TCPRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// IP address, or a name that the host resolves.
@@ -4048,16 +4046,16 @@ func (x *TCPRequest) GetPort() int32 {
 	return 0
 }
 
-// GRPCRequest is a question to a server of the gRPC health service.
+// GRPCRequest is a request to the gRPC health service.
 type GRPCRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// IP address, or a name that the host resolves.
 	Host string `protobuf:"bytes,1,opt,name=host,proto3" json:"host,omitempty"`
 	// Port, 1 to 65535.
 	Port int32 `protobuf:"varint,2,opt,name=port,proto3" json:"port,omitempty"`
-	// Service to ask about; empty asks about the server.
+	// Service to check; empty checks the whole server.
 	Service string `protobuf:"bytes,3,opt,name=service,proto3" json:"service,omitempty"`
-	// What the client calls itself.
+	// User agent of the request.
 	UserAgent     string `protobuf:"bytes,4,opt,name=user_agent,json=userAgent,proto3" json:"user_agent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4121,12 +4119,12 @@ func (x *GRPCRequest) GetUserAgent() string {
 	return ""
 }
 
-// ProbeResponse says how a try ended.
+// ProbeResponse is the result of a probe attempt.
 type ProbeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How.
+	// Outcome of the attempt.
 	Outcome ProbeOutcome `protobuf:"varint,1,opt,name=outcome,proto3,enum=tombolo.host.v1.ProbeOutcome" json:"outcome,omitempty"`
-	// Beginning of what the program answered, or why the try failed.
+	// Beginning of the container's response, or the failure message.
 	Output        string `protobuf:"bytes,2,opt,name=output,proto3" json:"output,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4176,12 +4174,12 @@ func (x *ProbeResponse) GetOutput() string {
 	return ""
 }
 
-// WatchPodsRequest says which pods to watch.
+// WatchPodsRequest configures a watch.
 type WatchPodsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Labels that the sandboxes and containers have.
+	// Labels that select the sandboxes and containers.
 	Labels map[string]string `protobuf:"bytes,1,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// How often a response is sent when nothing changes.
+	// Interval between responses while nothing changes.
 	DigestPeriod  *durationpb.Duration `protobuf:"bytes,2,opt,name=digest_period,json=digestPeriod,proto3" json:"digest_period,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4231,15 +4229,14 @@ func (x *WatchPodsRequest) GetDigestPeriod() *durationpb.Duration {
 	return nil
 }
 
-// WatchPodsResponse tells which pods changed.
+// WatchPodsResponse lists the pods that changed.
 type WatchPodsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// UIDs, in ascending order, of the pods of which a sandbox or container appeared, vanished or changed its state.
+	// Sorted UIDs of the pods in which a sandbox or container was added, was removed or changed state.
 	Uids []string `protobuf:"bytes,1,rep,name=uids,proto3" json:"uids,omitempty"`
-	// Digest of the ids and states of all that there is after the change.
+	// Digest of the IDs and states of all watched objects after the change.
 	Digest uint64 `protobuf:"fixed64,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Digests of the ids and states of what each of the pods has after the change, in the order of uids. An older host sends
-	// none.
+	// Digest of each pod's objects after the change, in the order of uids. Older hosts omit it.
 	PodDigests    []uint64 `protobuf:"fixed64,3,rep,packed,name=pod_digests,json=podDigests,proto3" json:"pod_digests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4296,10 +4293,10 @@ func (x *WatchPodsResponse) GetPodDigests() []uint64 {
 	return nil
 }
 
-// DialRequest is what the caller sends on a byte stream.
+// DialRequest is a message from the caller on a Dial stream.
 type DialRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The target in the first message, bytes in every other one.
+	// The target in the first message, and data in all later ones.
 	//
 	// Types that are valid to be assigned to Message:
 	//
@@ -4370,8 +4367,7 @@ type isDialRequest_Message interface {
 }
 
 type DialRequest_StreamingAddress struct {
-	// Connect to the runtime's streaming server at this host:port, which must be one that the runtime gave in answer to
-	// Exec, Attach or PortForward.
+	// The host:port of the runtime's streaming server. The runtime must have returned it from Exec, Attach or PortForward.
 	StreamingAddress string `protobuf:"bytes,1,opt,name=streaming_address,json=streamingAddress,proto3,oneof"`
 }
 
@@ -4384,10 +4380,10 @@ func (*DialRequest_StreamingAddress) isDialRequest_Message() {}
 
 func (*DialRequest_Data) isDialRequest_Message() {}
 
-// DialResponse is what the host sends on a byte stream.
+// DialResponse is a message from the host on a Dial stream.
 type DialResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// `connected` in the first message, bytes or `eof` in every other one.
+	// `connected` in the first message, and data or `eof` in all later ones.
 	//
 	// Types that are valid to be assigned to Message:
 	//
@@ -4468,7 +4464,7 @@ type isDialResponse_Message interface {
 }
 
 type DialResponse_Connected struct {
-	// The target was reached.
+	// The host has connected to the target.
 	Connected *Connected `protobuf:"bytes,1,opt,name=connected,proto3,oneof"`
 }
 
@@ -4478,7 +4474,7 @@ type DialResponse_Data struct {
 }
 
 type DialResponse_Eof struct {
-	// The target sends no more.
+	// The target has half-closed the connection.
 	Eof *EndOfStream `protobuf:"bytes,3,opt,name=eof,proto3,oneof"`
 }
 
@@ -4488,7 +4484,7 @@ func (*DialResponse_Data) isDialResponse_Message() {}
 
 func (*DialResponse_Eof) isDialResponse_Message() {}
 
-// Connected says that the target of a byte stream was reached.
+// Connected confirms the connection to the target.
 type Connected struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -4525,7 +4521,7 @@ func (*Connected) Descriptor() ([]byte, []int) {
 	return file_host_proto_rawDescGZIP(), []int{64}
 }
 
-// EndOfStream says that one direction of a byte stream has ended.
+// EndOfStream signals that one direction of a Dial stream is closed.
 type EndOfStream struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields

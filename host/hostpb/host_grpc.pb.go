@@ -53,85 +53,74 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// HostService is what a machine does for a node beyond what the Container Runtime Interface has words for. It is served
-// by `tombolo host` on the same connection as runtime.v1.RuntimeService and runtime.v1.ImageService, which that process
-// forwards to the container runtime.
+// HostService provides the host operations that CRI does not cover. `tombolo host` serves it on the same connection as
+// runtime.v1.RuntimeService and runtime.v1.ImageService, which it forwards to the container runtime.
 //
-// Every method is idempotent: when an answer was lost, the same call again is right. Errors carry the gRPC code of their
-// class; UNAVAILABLE always means that something on the way could not be reached and never says anything of a pod.
+// Every method is idempotent, so a client may retry after a lost response. Errors carry the gRPC code of their class.
+// UNAVAILABLE always means that a component was unreachable and implies nothing about a pod.
 //
-// A pod is named by its UID. Names and paths in requests are checked by the host: none may lead out of the directories
-// that belong to it (INVALID_ARGUMENT, or PERMISSION_DENIED for a place that exists elsewhere).
+// Pods are identified by UID. The host validates names and paths: none may escape the host's directories (INVALID_ARGUMENT,
+// or PERMISSION_DENIED for an existing path outside them).
 type HostServiceClient interface {
-	// Hello tells the versions of both sides and the host's clock. It answers even when the runtime is down.
+	// Hello exchanges versions and returns the host's time. It works while the runtime is down.
 	Hello(ctx context.Context, in *HelloRequest, opts ...grpc.CallOption) (*HelloResponse, error)
-	// Facts tells what kind of machine the host is, read anew on every call. It answers even when the runtime is down; what
-	// could not be read is left empty.
+	// Facts returns current machine info. It works while the runtime is down; fields that cannot be read are empty.
 	Facts(ctx context.Context, in *FactsRequest, opts ...grpc.CallOption) (*FactsResponse, error)
-	// EnsurePod makes the directories of a pod: its own and that of its logs.
+	// EnsurePod creates a pod's directory and log directory.
 	EnsurePod(ctx context.Context, in *EnsurePodRequest, opts ...grpc.CallOption) (*EnsurePodResponse, error)
-	// EnsureVolume makes one volume of a pod ready to be mounted. A hostPath that is not of the wanted type is
-	// FAILED_PRECONDITION.
+	// EnsureVolume sets up one volume of a pod. A hostPath of the wrong type is FAILED_PRECONDITION.
 	EnsureVolume(ctx context.Context, in *EnsureVolumeRequest, opts ...grpc.CallOption) (*EnsureVolumeResponse, error)
-	// WriteFiles makes a volume of a pod have exactly the files of the request. Readers see all files as they were or all as
-	// they are now.
+	// WriteFiles atomically replaces the content of a volume with the files in the request.
 	WriteFiles(ctx context.Context, in *WriteFilesRequest, opts ...grpc.CallOption) (*WriteFilesResponse, error)
-	// EnsureSubPath mounts a part of a volume where no name that the pod can change leads to it. A part outside the volume is
-	// PERMISSION_DENIED.
+	// EnsureSubPath bind-mounts a subPath at a location that the pod cannot redirect. An existing subPath outside the volume is
+	// FAILED_PRECONDITION, a missing one that cannot be created is ABORTED, and a host policy denial is PERMISSION_DENIED.
 	EnsureSubPath(ctx context.Context, in *EnsureSubPathRequest, opts ...grpc.CallOption) (*EnsureSubPathResponse, error)
-	// ReadVolumeFile returns the content of a file of a volume. A missing file is NOT_FOUND, one outside the volume
-	// PERMISSION_DENIED, and one that is too large or not a regular file FAILED_PRECONDITION.
+	// ReadVolumeFile returns the content of a file in a volume. A missing file is NOT_FOUND, a path outside the volume is
+	// PERMISSION_DENIED, and an oversized or non-regular file is FAILED_PRECONDITION.
 	ReadVolumeFile(ctx context.Context, in *ReadVolumeFileRequest, opts ...grpc.CallOption) (*ReadVolumeFileResponse, error)
-	// EnsureTerminationLog makes the file that a container writes its termination message to.
+	// EnsureTerminationLog creates a container's termination message file.
 	EnsureTerminationLog(ctx context.Context, in *EnsureTerminationLogRequest, opts ...grpc.CallOption) (*EnsureTerminationLogResponse, error)
-	// EnsureHostsFile gives the hosts file that the containers of a pod share its content, in place.
+	// EnsureHostsFile updates, in place, the hosts file that a pod's containers share.
 	EnsureHostsFile(ctx context.Context, in *EnsureHostsFileRequest, opts ...grpc.CallOption) (*EnsureHostsFileResponse, error)
-	// EnsureIDRange gives a pod user and group ids of the host that no other pod has. The pod keeps them until it is removed.
-	// RESOURCE_EXHAUSTED: there are none left.
+	// EnsureIDRange allocates exclusive host UIDs and GIDs to a pod until it is removed. RESOURCE_EXHAUSTED: no range is free.
 	EnsureIDRange(ctx context.Context, in *EnsureIDRangeRequest, opts ...grpc.CallOption) (*EnsureIDRangeResponse, error)
-	// EnsurePodCgroup makes the control group of a pod, gives it its resources, and tells the parent for
-	// its sandbox. UNIMPLEMENTED: the runtime does not tell its cgroup driver.
+	// EnsurePodCgroup creates a pod's cgroup, applies its resources, and returns the sandbox's cgroup parent. UNIMPLEMENTED: the
+	// runtime does not report its cgroup driver.
 	EnsurePodCgroup(ctx context.Context, in *EnsurePodCgroupRequest, opts ...grpc.CallOption) (*EnsurePodCgroupResponse, error)
-	// SetCgroupTiers sets what classes of pods weigh against each other.
+	// SetCgroupTiers sets the CPU shares of the QoS cgroups.
 	SetCgroupTiers(ctx context.Context, in *SetCgroupTiersRequest, opts ...grpc.CallOption) (*SetCgroupTiersResponse, error)
-	// RemovePod removes the control group of a pod, with what is left in it, its directory, and what this service mounted
-	// below that. One that is missing is removed already. While something else is mounted below it, it is
-	// FAILED_PRECONDITION.
+	// RemovePod removes a pod's cgroup, killing any process left in it, and its directory, unmounting everything under it. A
+	// missing pod is not an error; a mount that cannot be unmounted is FAILED_PRECONDITION.
 	RemovePod(ctx context.Context, in *RemovePodRequest, opts ...grpc.CallOption) (*RemovePodResponse, error)
-	// MeasurePod tells what a pod takes of the disks of the host. It takes as long as there are files to look at.
+	// MeasurePod returns a pod's ephemeral storage usage. Its duration grows with the number of files.
 	MeasurePod(ctx context.Context, in *MeasurePodRequest, opts ...grpc.CallOption) (*MeasurePodResponse, error)
-	// ListPods tells which pods have a directory.
+	// ListPods returns the pods that have a directory or a leftover cgroup.
 	ListPods(ctx context.Context, in *ListPodsRequest, opts ...grpc.CallOption) (*ListPodsResponse, error)
-	// ListImageRecords returns what nodes noted of the images that they pulled.
+	// ListImageRecords returns the metadata that nodes stored about pulled images.
 	ListImageRecords(ctx context.Context, in *ListImageRecordsRequest, opts ...grpc.CallOption) (*ListImageRecordsResponse, error)
-	// PutImageRecord keeps a record in place of one of the same key, or removes that.
+	// PutImageRecord creates, replaces or deletes an image record.
 	PutImageRecord(ctx context.Context, in *PutImageRecordRequest, opts ...grpc.CallOption) (*PutImageRecordResponse, error)
-	// ReadLog sends a part of a container's log. When following, the stream ends after the container ended and its log was
-	// sent completely.
+	// ReadLog streams part of a container log. With follow, the stream ends once the container has exited and its log is drained.
 	ReadLog(ctx context.Context, in *ReadLogRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReadLogResponse], error)
 	// ReadTail returns the end of a termination message file or of a log file. A missing file is NOT_FOUND.
 	ReadTail(ctx context.Context, in *ReadTailRequest, opts ...grpc.CallOption) (*ReadTailResponse, error)
 	// RestartCount returns one more than the highest restart number among a container's log files, or 0 without any.
 	RestartCount(ctx context.Context, in *RestartCountRequest, opts ...grpc.CallOption) (*RestartCountResponse, error)
-	// RemoveLogs removes the log files of one restart of a container, rotated ones included. Missing ones are removed
-	// already.
+	// RemoveLogs removes the log files of one container instance, including rotated files. Missing files are not an error.
 	RemoveLogs(ctx context.Context, in *RemoveLogsRequest, opts ...grpc.CallOption) (*RemoveLogsResponse, error)
-	// RunHook runs a hook of a container once per (pod, container, kind), whatever happens to the connection: the run
-	// belongs to the host. A repeated call joins the run that is going on, or returns the recorded result.
+	// RunHook runs a lifecycle hook once per (pod, container, kind), even if the connection fails. The host owns the run, and a
+	// repeated call joins it or returns the recorded result.
 	RunHook(ctx context.Context, in *RunHookRequest, opts ...grpc.CallOption) (*RunHookResponse, error)
-	// Probe makes one try of a probe that goes over the network. A program that does not answer is a response; an error says
-	// nothing of the program.
+	// Probe runs one attempt of a network probe. An unresponsive container is a result; an error implies nothing about its health.
 	Probe(ctx context.Context, in *ProbeRequest, opts ...grpc.CallOption) (*ProbeResponse, error)
-	// WatchPods tells which pods changed in the runtime, as long as the caller listens. The first response names every pod
-	// there is, every other one those that changed since the one before it. When the runtime cannot be observed, it ends as
-	// UNAVAILABLE.
+	// WatchPods streams the pods that changed in the runtime. The first response lists all pods, and each later one lists the
+	// changes since the previous response. The stream fails with UNAVAILABLE if the runtime cannot be listed.
 	WatchPods(ctx context.Context, in *WatchPodsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchPodsResponse], error)
 	// Dial opens a byte stream to the runtime's streaming server.
 	//
-	// The first request names the target, every other one carries bytes. The first response says that the target was
-	// reached, every other one carries bytes or says that the target sends no more. Each direction ends on its own: the
-	// caller ends its own by closing its side of the RPC, the target's end is `eof`. The RPC ends with OK when both have
-	// ended and with an error when either end broke; cancelling it resets the connection to the target.
+	// The first request names the target and later requests carry data. The first response confirms the connection and later
+	// responses carry data or `eof`. The caller half-closes by closing its side of the RPC, and the target's half-close is `eof`.
+	// The RPC ends with OK once both directions are closed, or with an error if either fails. Canceling it resets the connection.
 	Dial(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[DialRequest, DialResponse], error)
 }
 
@@ -418,85 +407,74 @@ type HostService_DialClient = grpc.BidiStreamingClient[DialRequest, DialResponse
 // All implementations must embed UnimplementedHostServiceServer
 // for forward compatibility.
 //
-// HostService is what a machine does for a node beyond what the Container Runtime Interface has words for. It is served
-// by `tombolo host` on the same connection as runtime.v1.RuntimeService and runtime.v1.ImageService, which that process
-// forwards to the container runtime.
+// HostService provides the host operations that CRI does not cover. `tombolo host` serves it on the same connection as
+// runtime.v1.RuntimeService and runtime.v1.ImageService, which it forwards to the container runtime.
 //
-// Every method is idempotent: when an answer was lost, the same call again is right. Errors carry the gRPC code of their
-// class; UNAVAILABLE always means that something on the way could not be reached and never says anything of a pod.
+// Every method is idempotent, so a client may retry after a lost response. Errors carry the gRPC code of their class.
+// UNAVAILABLE always means that a component was unreachable and implies nothing about a pod.
 //
-// A pod is named by its UID. Names and paths in requests are checked by the host: none may lead out of the directories
-// that belong to it (INVALID_ARGUMENT, or PERMISSION_DENIED for a place that exists elsewhere).
+// Pods are identified by UID. The host validates names and paths: none may escape the host's directories (INVALID_ARGUMENT,
+// or PERMISSION_DENIED for an existing path outside them).
 type HostServiceServer interface {
-	// Hello tells the versions of both sides and the host's clock. It answers even when the runtime is down.
+	// Hello exchanges versions and returns the host's time. It works while the runtime is down.
 	Hello(context.Context, *HelloRequest) (*HelloResponse, error)
-	// Facts tells what kind of machine the host is, read anew on every call. It answers even when the runtime is down; what
-	// could not be read is left empty.
+	// Facts returns current machine info. It works while the runtime is down; fields that cannot be read are empty.
 	Facts(context.Context, *FactsRequest) (*FactsResponse, error)
-	// EnsurePod makes the directories of a pod: its own and that of its logs.
+	// EnsurePod creates a pod's directory and log directory.
 	EnsurePod(context.Context, *EnsurePodRequest) (*EnsurePodResponse, error)
-	// EnsureVolume makes one volume of a pod ready to be mounted. A hostPath that is not of the wanted type is
-	// FAILED_PRECONDITION.
+	// EnsureVolume sets up one volume of a pod. A hostPath of the wrong type is FAILED_PRECONDITION.
 	EnsureVolume(context.Context, *EnsureVolumeRequest) (*EnsureVolumeResponse, error)
-	// WriteFiles makes a volume of a pod have exactly the files of the request. Readers see all files as they were or all as
-	// they are now.
+	// WriteFiles atomically replaces the content of a volume with the files in the request.
 	WriteFiles(context.Context, *WriteFilesRequest) (*WriteFilesResponse, error)
-	// EnsureSubPath mounts a part of a volume where no name that the pod can change leads to it. A part outside the volume is
-	// PERMISSION_DENIED.
+	// EnsureSubPath bind-mounts a subPath at a location that the pod cannot redirect. An existing subPath outside the volume is
+	// FAILED_PRECONDITION, a missing one that cannot be created is ABORTED, and a host policy denial is PERMISSION_DENIED.
 	EnsureSubPath(context.Context, *EnsureSubPathRequest) (*EnsureSubPathResponse, error)
-	// ReadVolumeFile returns the content of a file of a volume. A missing file is NOT_FOUND, one outside the volume
-	// PERMISSION_DENIED, and one that is too large or not a regular file FAILED_PRECONDITION.
+	// ReadVolumeFile returns the content of a file in a volume. A missing file is NOT_FOUND, a path outside the volume is
+	// PERMISSION_DENIED, and an oversized or non-regular file is FAILED_PRECONDITION.
 	ReadVolumeFile(context.Context, *ReadVolumeFileRequest) (*ReadVolumeFileResponse, error)
-	// EnsureTerminationLog makes the file that a container writes its termination message to.
+	// EnsureTerminationLog creates a container's termination message file.
 	EnsureTerminationLog(context.Context, *EnsureTerminationLogRequest) (*EnsureTerminationLogResponse, error)
-	// EnsureHostsFile gives the hosts file that the containers of a pod share its content, in place.
+	// EnsureHostsFile updates, in place, the hosts file that a pod's containers share.
 	EnsureHostsFile(context.Context, *EnsureHostsFileRequest) (*EnsureHostsFileResponse, error)
-	// EnsureIDRange gives a pod user and group ids of the host that no other pod has. The pod keeps them until it is removed.
-	// RESOURCE_EXHAUSTED: there are none left.
+	// EnsureIDRange allocates exclusive host UIDs and GIDs to a pod until it is removed. RESOURCE_EXHAUSTED: no range is free.
 	EnsureIDRange(context.Context, *EnsureIDRangeRequest) (*EnsureIDRangeResponse, error)
-	// EnsurePodCgroup makes the control group of a pod, gives it its resources, and tells the parent for
-	// its sandbox. UNIMPLEMENTED: the runtime does not tell its cgroup driver.
+	// EnsurePodCgroup creates a pod's cgroup, applies its resources, and returns the sandbox's cgroup parent. UNIMPLEMENTED: the
+	// runtime does not report its cgroup driver.
 	EnsurePodCgroup(context.Context, *EnsurePodCgroupRequest) (*EnsurePodCgroupResponse, error)
-	// SetCgroupTiers sets what classes of pods weigh against each other.
+	// SetCgroupTiers sets the CPU shares of the QoS cgroups.
 	SetCgroupTiers(context.Context, *SetCgroupTiersRequest) (*SetCgroupTiersResponse, error)
-	// RemovePod removes the control group of a pod, with what is left in it, its directory, and what this service mounted
-	// below that. One that is missing is removed already. While something else is mounted below it, it is
-	// FAILED_PRECONDITION.
+	// RemovePod removes a pod's cgroup, killing any process left in it, and its directory, unmounting everything under it. A
+	// missing pod is not an error; a mount that cannot be unmounted is FAILED_PRECONDITION.
 	RemovePod(context.Context, *RemovePodRequest) (*RemovePodResponse, error)
-	// MeasurePod tells what a pod takes of the disks of the host. It takes as long as there are files to look at.
+	// MeasurePod returns a pod's ephemeral storage usage. Its duration grows with the number of files.
 	MeasurePod(context.Context, *MeasurePodRequest) (*MeasurePodResponse, error)
-	// ListPods tells which pods have a directory.
+	// ListPods returns the pods that have a directory or a leftover cgroup.
 	ListPods(context.Context, *ListPodsRequest) (*ListPodsResponse, error)
-	// ListImageRecords returns what nodes noted of the images that they pulled.
+	// ListImageRecords returns the metadata that nodes stored about pulled images.
 	ListImageRecords(context.Context, *ListImageRecordsRequest) (*ListImageRecordsResponse, error)
-	// PutImageRecord keeps a record in place of one of the same key, or removes that.
+	// PutImageRecord creates, replaces or deletes an image record.
 	PutImageRecord(context.Context, *PutImageRecordRequest) (*PutImageRecordResponse, error)
-	// ReadLog sends a part of a container's log. When following, the stream ends after the container ended and its log was
-	// sent completely.
+	// ReadLog streams part of a container log. With follow, the stream ends once the container has exited and its log is drained.
 	ReadLog(*ReadLogRequest, grpc.ServerStreamingServer[ReadLogResponse]) error
 	// ReadTail returns the end of a termination message file or of a log file. A missing file is NOT_FOUND.
 	ReadTail(context.Context, *ReadTailRequest) (*ReadTailResponse, error)
 	// RestartCount returns one more than the highest restart number among a container's log files, or 0 without any.
 	RestartCount(context.Context, *RestartCountRequest) (*RestartCountResponse, error)
-	// RemoveLogs removes the log files of one restart of a container, rotated ones included. Missing ones are removed
-	// already.
+	// RemoveLogs removes the log files of one container instance, including rotated files. Missing files are not an error.
 	RemoveLogs(context.Context, *RemoveLogsRequest) (*RemoveLogsResponse, error)
-	// RunHook runs a hook of a container once per (pod, container, kind), whatever happens to the connection: the run
-	// belongs to the host. A repeated call joins the run that is going on, or returns the recorded result.
+	// RunHook runs a lifecycle hook once per (pod, container, kind), even if the connection fails. The host owns the run, and a
+	// repeated call joins it or returns the recorded result.
 	RunHook(context.Context, *RunHookRequest) (*RunHookResponse, error)
-	// Probe makes one try of a probe that goes over the network. A program that does not answer is a response; an error says
-	// nothing of the program.
+	// Probe runs one attempt of a network probe. An unresponsive container is a result; an error implies nothing about its health.
 	Probe(context.Context, *ProbeRequest) (*ProbeResponse, error)
-	// WatchPods tells which pods changed in the runtime, as long as the caller listens. The first response names every pod
-	// there is, every other one those that changed since the one before it. When the runtime cannot be observed, it ends as
-	// UNAVAILABLE.
+	// WatchPods streams the pods that changed in the runtime. The first response lists all pods, and each later one lists the
+	// changes since the previous response. The stream fails with UNAVAILABLE if the runtime cannot be listed.
 	WatchPods(*WatchPodsRequest, grpc.ServerStreamingServer[WatchPodsResponse]) error
 	// Dial opens a byte stream to the runtime's streaming server.
 	//
-	// The first request names the target, every other one carries bytes. The first response says that the target was
-	// reached, every other one carries bytes or says that the target sends no more. Each direction ends on its own: the
-	// caller ends its own by closing its side of the RPC, the target's end is `eof`. The RPC ends with OK when both have
-	// ended and with an error when either end broke; cancelling it resets the connection to the target.
+	// The first request names the target and later requests carry data. The first response confirms the connection and later
+	// responses carry data or `eof`. The caller half-closes by closing its side of the RPC, and the target's half-close is `eof`.
+	// The RPC ends with OK once both directions are closed, or with an error if either fails. Canceling it resets the connection.
 	Dial(grpc.BidiStreamingServer[DialRequest, DialResponse]) error
 	mustEmbedUnimplementedHostServiceServer()
 }
