@@ -19,145 +19,146 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
 )
 
-// Records keeps notes on the host, where they outlive this process. Errors are classes; Unavailable means that no answer
-// came.
+// Records stores image pull records on the host, where they survive restarts of the node process. Errors have errdefs classes;
+// Unavailable means that the host did not respond.
 type Records interface {
 	ListImageRecords(ctx context.Context) ([]host.ImageRecord, error)
-	// PutImageRecord replaces the record of that key; without content it removes it.
+	// PutImageRecord replaces the record with the same key. Empty content deletes the record.
 	PutImageRecord(ctx context.Context, record host.ImageRecord) error
 }
 
 var _ Records = host.ImageRecords(nil)
 
-// arrivalTime is for how long an image may still arrive after its pull was called off: a host hears of a node that died within 15 s, and goes
-// on with the pull for a while.
-const arrivalTime = host.PullLinger + time.Minute
+// lateArrivalWindow is how long an image may still arrive after its pull was interrupted: the host detects a dead node within
+// 15 s and then continues the pull for host.PullLinger.
+const lateArrivalWindow = host.PullLinger + time.Minute
 
-// accesses remembers, beside the records, what must not be written down.
-type accesses struct {
-	// writing is held while a record is read and changed.
-	writing sync.Mutex
+// accessTracker holds the in-memory state that complements the pull records, including what must not be persisted.
+type accessTracker struct {
+	// recordMu serializes read-modify-write cycles on the records.
+	recordMu sync.Mutex
 
 	mu sync.Mutex
-	// pulling counts the pulls with credentials that are under way, by image name. begun counts all there ever were.
+	// pulling counts in-flight authenticated pulls by image name. started counts all authenticated pulls so far.
 	pulling map[string]int
-	begun   uint64
-	// left has the images of which some may be there, or still come, by a pull with credentials that was called off or whose end could not be
-	// recorded, and when the newest such pull ended. Their records stay. recalled says that those of earlier processes are among them.
-	left     map[string]time.Time
-	recalled bool
-	// hashes are of the credentials that a registry accepted, by image reference and repository.
+	started uint64
+	// unconfirmed maps image names to the end of their last authenticated pull that was interrupted or could not be recorded.
+	// Such an image may be present or still arrive, so its intent record is kept. restored is true once the map includes the
+	// intent records of earlier processes.
+	unconfirmed map[string]time.Time
+	restored    bool
+	// hashes holds the hashes of credentials that a registry accepted, by image reference and repository.
 	hashes map[string]map[string]bool
 }
 
-func newAccesses() *accesses {
-	return &accesses{pulling: map[string]int{}, hashes: map[string]map[string]bool{}, left: map[string]time.Time{}}
+func newAccessTracker() *accessTracker {
+	return &accessTracker{pulling: map[string]int{}, hashes: map[string]map[string]bool{}, unconfirmed: map[string]time.Time{}}
 }
 
-// recall learns, from the first records that are read, of the pulls that earlier processes left. They may have ended just now.
-func (a *accesses) recall(all []host.ImageRecord, now time.Time) {
+// restore marks the intent records of earlier processes as unconfirmed, once. It assumes that those pulls have only just ended.
+func (a *accessTracker) restore(all []host.ImageRecord, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.recalled {
+	if a.restored {
 		return
 	}
-	a.recalled = true
-	for _, image := range intended(all) {
-		a.left[image] = now
+	a.restored = true
+	for _, image := range intents(all) {
+		a.unconfirmed[image] = now
 	}
 }
 
-// isLeft says whether the image may be there, or still come, by a pull of which nothing else is known.
-func (a *accesses) isLeft(image string) bool {
+// isUnconfirmed reports whether the image may be present, or still arrive, from a pull with an unknown result.
+func (a *accessTracker) isUnconfirmed(image string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	_, left := a.left[image]
-	return left
+	_, unconfirmed := a.unconfirmed[image]
+	return unconfirmed
 }
 
-func (a *accesses) hasRecalled() bool {
+func (a *accessTracker) isRestored() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.recalled
+	return a.restored
 }
 
-// leave notes that a pull was called off, or that its end could not be recorded.
-func (a *accesses) leave(image string, now time.Time) {
+// markUnconfirmed notes that a pull was interrupted or that its result could not be recorded.
+func (a *accessTracker) markUnconfirmed(image string, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.left[image] = now
+	a.unconfirmed[image] = now
 }
 
-// clear notes that it is known by now whose the image is, or that no pull has brought it.
-func (a *accesses) clear(image string) {
+// confirm notes that the image's access rules are known, or that no pull delivered the image.
+func (a *accessTracker) confirm(image string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	delete(a.left, image)
+	delete(a.unconfirmed, image)
 }
 
-// over says whether the last pull of the image ended so long ago that nothing of it arrives any more.
-func (a *accesses) over(image string, now time.Time) bool {
+// expired reports whether no pull of the image is in flight and lateArrivalWindow has passed since the last unconfirmed one.
+func (a *accessTracker) expired(image string, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.pulling[image] == 0 && now.Sub(a.left[image]) >= arrivalTime
+	return a.pulling[image] == 0 && now.Sub(a.unconfirmed[image]) >= lateArrivalWindow
 }
 
-// leftOver are the images whose pulls were left and are over.
-func (a *accesses) leftOver(now time.Time) []string {
+// expiredPulls returns the images whose unconfirmed pulls have expired.
+func (a *accessTracker) expiredPulls(now time.Time) []string {
 	a.mu.Lock()
-	images := slices.Collect(maps.Keys(a.left))
+	images := slices.Collect(maps.Keys(a.unconfirmed))
 	a.mu.Unlock()
-	return slices.DeleteFunc(images, func(image string) bool { return !a.over(image, now) })
+	return slices.DeleteFunc(images, func(image string) bool { return !a.expired(image, now) })
 }
 
-func (a *accesses) begin(image string) {
+func (a *accessTracker) begin(image string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.pulling[image]++
-	a.begun++
+	a.started++
 }
 
-// pulls returns how many pulls with credentials have begun.
-func (a *accesses) pulls() uint64 {
+// pulls returns the number of authenticated pulls started so far.
+func (a *accessTracker) pulls() uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.begun
+	return a.started
 }
 
-// end ends what begin began, and says whether the record of the image's pulls is of no use any more.
-func (a *accesses) end(image string) (useless bool) {
+// end undoes begin and reports whether the image's intent record can be deleted.
+func (a *accessTracker) end(image string) (obsolete bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.pulling[image]--; a.pulling[image] > 0 {
 		return false
 	}
 	delete(a.pulling, image)
-	_, left := a.left[image]
-	return !left
+	_, unconfirmed := a.unconfirmed[image]
+	return !unconfirmed
 }
 
-// underWay are the names of images that are being pulled with credentials.
-func (a *accesses) underWay() []string {
+// inFlight returns the names of the images with an authenticated pull in flight.
+func (a *accessTracker) inFlight() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.Collect(maps.Keys(a.pulling))
 }
 
-func (a *accesses) accepted(imageRef, repository string, c keyring.Credential) {
+func (a *accessTracker) addHash(imageRef, repository string, c keyring.Credential) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	key := imageRef + " " + repository
 	if a.hashes[key] == nil {
 		a.hashes[key] = map[string]bool{}
 	}
-	if len(a.hashes[key]) >= maxSecrets { // who is forgotten pulls once more
+	if len(a.hashes[key]) >= maxSecrets { // an evicted credential only costs one more pull
 		clear(a.hashes[key])
 	}
 	a.hashes[key][c.Hash()] = true
 }
 
-// forgetGone forgets the credentials for images that are not present any more.
-func (a *accesses) forgetGone(present map[string]bool) {
+// pruneHashes drops the credential hashes of images that are no longer present.
+func (a *accessTracker) pruneHashes(present map[string]bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.hashes, func(key string, _ map[string]bool) bool {
@@ -166,20 +167,19 @@ func (a *accesses) forgetGone(present map[string]bool) {
 	})
 }
 
-func (a *accesses) knows(imageRef, repository string, c keyring.Credential) bool {
+func (a *accessTracker) hasHash(imageRef, repository string, c keyring.Credential) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.hashes[imageRef+" "+repository][c.Hash()]
 }
 
-// mayUse says whether the pod may use an image that is present without asking its registry. What came onto the machine by
-// other ways is for everyone, what was pulled with credentials for those who have them: the secret that they are from, or
-// another one that says the same.
+// mayUse reports whether the pod may use a present image without contacting the registry. A preloaded image is open to all
+// pods. An image pulled with credentials requires the same Secret, or another Secret with identical credentials.
 func (m *Manager) mayUse(ctx context.Context, r *request, image *runtimeapi.Image, records []host.ImageRecord) (bool, error) {
 	imageRef, repository := image.GetId(), repositoryOf(r.image)
 	known, pulled := recordOf(records, imageRef).of(repository)
 	if !pulled {
-		return m.wasLoaded(r, image, records), nil
+		return m.isPreloaded(r, image, records), nil
 	}
 	if known.Anyone || len(known.Secrets) == 0 {
 		return known.Anyone, nil
@@ -192,84 +192,83 @@ func (m *Manager) mayUse(ctx context.Context, r *request, image *runtimeapi.Imag
 		if slices.Contains(known.Secrets, c.Source) {
 			return true, nil
 		}
-		if m.access.knows(imageRef, repository, c) {
-			m.remember(ctx, r, imageRef, &c)
+		if m.access.hasHash(imageRef, repository, c) {
+			m.recordPull(ctx, r, imageRef, &c)
 			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// wasLoaded says whether an image without a record for its name came by other ways than a pull with credentials: it had the
-// name before, or was pulled by nobody in particular. That the same content was pulled with credentials under another name
-// does not take it from those who had it; it is not found by its id then, only by the name.
-func (m *Manager) wasLoaded(r *request, image *runtimeapi.Image, records []host.ImageRecord) bool {
-	asked, names := normalized(r.image), slices.Concat(image.GetRepoTags(), image.GetRepoDigests())
-	pulling := slices.Concat(intended(records), m.access.underWay())
+// isPreloaded reports whether an image that has no pull record for the requested repository was preloaded or pulled
+// anonymously. If the same content was also pulled with credentials under another name, the image stays accessible by its
+// original name, but not by its ID.
+func (m *Manager) isPreloaded(r *request, image *runtimeapi.Image, records []host.ImageRecord) bool {
+	requested, names := normalized(r.image), slices.Concat(image.GetRepoTags(), image.GetRepoDigests())
+	pulling := slices.Concat(intents(records), m.access.inFlight())
 	arrives := func(name string) bool {
-		return slices.ContainsFunc(pulling, func(p string) bool { return brings(p, name) })
+		return slices.ContainsFunc(pulling, func(p string) bool { return mayProduce(p, name) })
 	}
 	switch {
-	case arrives(asked):
+	case arrives(requested):
 		return false
-	case slices.Contains(names, asked):
+	case slices.Contains(names, requested):
 		return true
 	default:
 		return recordOf(records, image.GetId()) == nil && !slices.ContainsFunc(names, arrives)
 	}
 }
 
-// intend notes, before a pull with credentials, that the image will not be for everyone.
-func (m *Manager) intend(ctx context.Context, r *request) error {
+// recordIntent writes an intent record before an authenticated pull, so that the image is never mistaken for a preloaded one.
+func (m *Manager) recordIntent(ctx context.Context, r *request) error {
 	name := normalized(r.image)
-	if err := m.recall(ctx); err != nil {
-		return fmt.Errorf("looking for who may use image %q: %w", r.named, err)
+	if err := m.restore(ctx); err != nil {
+		return fmt.Errorf("listing pull records for image %q: %w", r.named, err)
 	}
-	m.forgetting.RLock()
-	defer m.forgetting.RUnlock()
+	m.intentMu.RLock()
+	defer m.intentMu.RUnlock()
 	m.access.begin(name)
 	record := host.ImageRecord{Key: pullingPrefix + name, Content: []byte("{}")}
 	err := m.records.PutImageRecord(ctx, record)
 	if errdefs.IsResourceExhausted(err) {
-		m.makeRoom(ctx)
+		m.pruneRecords(ctx)
 		err = m.records.PutImageRecord(ctx, record)
 	}
 	if err != nil {
 		m.access.end(name)
-		return fmt.Errorf("recording that image %q is about to be pulled with credentials: %w", r.named, err)
+		return fmt.Errorf("recording pull intent for image %q: %w", r.named, err)
 	}
 	return nil
 }
 
-// settle ends what intend began. The intention stays on record while the image may be there by a pull of which nothing else is
-// known, so that it is not taken for everyone's. A refusal says nothing of the pulls before it.
-func (m *Manager) settle(ctx context.Context, r *request) {
+// finishIntent deletes the intent record after a pull, unless another pull of the image is in flight or unconfirmed. A pull
+// that the registry denied does not resolve an earlier unconfirmed one.
+func (m *Manager) finishIntent(ctx context.Context, r *request) {
 	if name := normalized(r.image); m.access.end(name) {
-		m.forgetRecord(ctx, pullingPrefix+name)
+		m.removeRecord(ctx, pullingPrefix+name)
 	}
 }
 
-// forgetRecord removes a record and says whether it could.
-func (m *Manager) forgetRecord(ctx context.Context, key string) bool {
+// removeRecord deletes a record and reports whether it succeeded.
+func (m *Manager) removeRecord(ctx context.Context, key string) bool {
 	err := m.records.PutImageRecord(ctx, host.ImageRecord{Key: key})
 	if err != nil {
-		m.log.Warn("An image record cannot be removed; pods are checked once more for it", "key", key, "error", err)
+		m.log.Warn("Failed to remove image pull record; pods may have to pull the image again", "key", key, "error", err)
 	}
 	return err == nil
 }
 
-// remember notes that a pull of the image with the credential, nil for none, succeeded. It returns false if that could not be
-// written.
-func (m *Manager) remember(ctx context.Context, r *request, imageRef string, used *keyring.Credential) bool {
+// recordPull records a successful pull with the credential used, nil if it was anonymous. It returns false if the write failed.
+func (m *Manager) recordPull(ctx context.Context, r *request, imageRef string, used *keyring.Credential) bool {
 	repository := repositoryOf(r.image)
 	if used != nil {
-		m.access.accepted(imageRef, repository, *used)
+		m.access.addHash(imageRef, repository, *used)
 	}
-	m.access.writing.Lock()
-	defer m.access.writing.Unlock()
+	m.access.recordMu.Lock()
+	defer m.access.recordMu.Unlock()
 	err := m.addRecord(ctx, r, imageRef, repository, used)
 	if err != nil {
-		m.log.Warn("It cannot be recorded who may use an image; pods have to pull it again", "image", r.named, "error", err)
+		m.log.Warn("Failed to write image pull record; pods will have to pull the image again", "image", r.named, "error", err)
 	}
 	return err == nil
 }
@@ -280,16 +279,16 @@ func (m *Manager) addRecord(ctx context.Context, r *request, imageRef, repositor
 		return err
 	}
 	pulled, name := recordOf(all, imageRef), normalized(r.image)
-	if used == nil { // everyone can have it, whoever else has pulled it
-		m.access.clear(name)
-		if slices.Contains(intended(all), name) && !slices.Contains(m.access.underWay(), name) {
-			m.forgetRecord(ctx, pullingPrefix+name)
+	if used == nil { // an anonymous pull proves that the image is public, regardless of earlier pulls
+		m.access.confirm(name)
+		if slices.Contains(intents(all), name) && !slices.Contains(m.access.inFlight(), name) {
+			m.removeRecord(ctx, pullingPrefix+name)
 		}
 	}
 	if pulled == nil {
-		hides := func(p string) bool { return p != name && brings(p, name) }
-		if used == nil && !slices.ContainsFunc(intended(all), hides) {
-			return nil // as if it had always been there
+		hides := func(p string) bool { return p != name && mayProduce(p, name) }
+		if used == nil && !slices.ContainsFunc(intents(all), hides) {
+			return nil // without a record, the image counts as preloaded
 		}
 		m.removeStale(ctx, all)
 		pulled = pulledRecord{}
@@ -304,31 +303,31 @@ func (m *Manager) addRecord(ctx context.Context, r *request, imageRef, repositor
 	return m.records.PutImageRecord(ctx, record)
 }
 
-// makeRoom removes the records that say nothing any more, when there are too many.
-func (m *Manager) makeRoom(ctx context.Context) {
-	m.access.writing.Lock()
-	defer m.access.writing.Unlock()
+// pruneRecords removes stale records when the host's record limit is reached.
+func (m *Manager) pruneRecords(ctx context.Context) {
+	m.access.recordMu.Lock()
+	defer m.access.recordMu.Unlock()
 	if all, err := m.records.ListImageRecords(ctx); err == nil {
 		m.removeStale(ctx, all)
 	}
 }
 
-// removeStale removes the records of images that are gone and of pulls that brought nothing, as far as it can. The lock writing is held.
+// removeStale removes, best effort, the records of deleted images and of pulls that delivered nothing. The caller holds recordMu.
 func (m *Manager) removeStale(ctx context.Context, all []host.ImageRecord) {
 	images, err := m.images.ListImages(ctx)
 	if err != nil {
 		return
 	}
-	m.access.recall(all, m.clock.Now())
-	over := func(name string) bool { return m.access.over(name, m.clock.Now()) }
+	m.access.restore(all, m.clock.Now())
+	expired := func(name string) bool { return m.access.expired(name, m.clock.Now()) }
 	present := names(images)
-	m.access.forgetGone(present)
-	for key := range stale(all, present, over) {
-		m.forgetRecord(ctx, key)
+	m.access.pruneHashes(present)
+	for key := range stale(all, present, expired) {
+		m.removeRecord(ctx, key)
 	}
 }
 
-// names are the references and all other names of images.
+// names returns the set of all IDs, tags and digests of images.
 func names(images []*runtimeapi.Image) map[string]bool {
 	out := map[string]bool{}
 	for _, i := range images {

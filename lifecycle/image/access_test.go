@@ -409,13 +409,13 @@ func TestImageThatIsLoadedAfterItsPullWasCalledOffIsForEveryone(t *testing.T) {
 			i := islandWithACalledOffPull(t)
 			if process == "another process" {
 				i.restart()
-				i.forgetVain(t.Context())
+				i.pruneIntents(t.Context())
 			}
 			for range 3 { // others try in vain meanwhile
-				i.clock.Step(arrivalTime / 3)
+				i.clock.Step(lateArrivalWindow / 3)
 				i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "wrong"), "ErrImagePull: 401 Unauthorized for you", "you:bad")
 			}
-			i.forgetVain(t.Context())
+			i.pruneIntents(t.Context())
 			i.here[privateImage] = "sha256:app"
 			i.want(t, i.use(t, privateImage, v1.PullNever), "")
 		})
@@ -433,15 +433,15 @@ func TestRefusalDoesNotMakePublicWhatALostPullHasBrought(t *testing.T) {
 		if got := i.use(t, privateImage, v1.PullNever); !strings.HasPrefix(got, "ErrImageNeverPull") {
 			t.Errorf("got %q, want it not to be found", got)
 		}
-		i.clock.Step(arrivalTime)
-		i.forgetVain(t.Context())
+		i.clock.Step(lateArrivalWindow)
+		i.pruneIntents(t.Context())
 	}
 }
 
 func TestPublicImageIsForEveryoneAlsoAfterAPullWithCredentialsWasCalledOff(t *testing.T) {
 	i := newIsland("")
 	i.records.records["pulling "+privateImage] = "{}"
-	i.forgetVain(t.Context())
+	i.pruneIntents(t.Context())
 	i.want(t, i.use(t, privateImage, v1.PullAlways), "", "")
 	i.want(t, i.use(t, privateImage, v1.PullNever), "")
 }
@@ -461,14 +461,14 @@ func TestRecordThatCannotBeWrittenKeepsTheImagePrivate(t *testing.T) {
 
 	i.records.put = errdefs.ErrResourceExhausted.WithMessage("there are 1000 image records")
 	got := i.use(t, privateImage, v1.PullIfNotPresent, "mine")
-	i.want(t, got, `ErrImagePull: recording that image "r.example.com/team/app:v1" is about to be pulled with credentials: there are 1000 image records`)
+	i.want(t, got, `ErrImagePull: recording pull intent for image "r.example.com/team/app:v1": there are 1000 image records`)
 }
 
 func TestWhoMayUseAnImageIsNotGuessedWhileTheHostDoesNotAnswer(t *testing.T) {
 	i := newIsland()
 	i.here[privateImage] = "sha256:app"
 	i.records.list = errdefs.ErrUnavailable
-	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), `looking for who may use image "r.example.com/team/app:v1": unavailable`)
+	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), `listing pull records for image "r.example.com/team/app:v1": unavailable`)
 }
 
 func TestRecordsOfImagesThatAreGoneGoWithTheNextOne(t *testing.T) {
@@ -480,7 +480,7 @@ func TestRecordsOfImagesThatAreGoneGoWithTheNextOne(t *testing.T) {
 	if diff := gocmp.Diff([]string{"pulled sha256:app", "pulling r.example.com/x:v1"}, i.records.keys()); diff != "" {
 		t.Errorf("records while the pull of another process may still end (-want +got):\n%s", diff)
 	}
-	i.clock.Step(arrivalTime)
+	i.clock.Step(lateArrivalWindow)
 	delete(i.records.records, "pulled sha256:app")
 	i.want(t, i.use(t, privateImage, v1.PullAlways, "mine"), "", "me:good")
 	if diff := gocmp.Diff([]string{"pulled sha256:app"}, i.records.keys()); diff != "" {
@@ -489,11 +489,11 @@ func TestRecordsOfImagesThatAreGoneGoWithTheNextOne(t *testing.T) {
 }
 
 func TestCredentialsForImagesThatAreGoneAreForgotten(t *testing.T) {
-	a := newAccesses()
-	a.accepted("sha256:gone", "r/x", keyring.Credential{})
-	a.accepted("sha256:here", "r/x", keyring.Credential{})
-	a.forgetGone(map[string]bool{"sha256:here": true})
-	if a.knows("sha256:gone", "r/x", keyring.Credential{}) || !a.knows("sha256:here", "r/x", keyring.Credential{}) {
+	a := newAccessTracker()
+	a.addHash("sha256:gone", "r/x", keyring.Credential{})
+	a.addHash("sha256:here", "r/x", keyring.Credential{})
+	a.pruneHashes(map[string]bool{"sha256:here": true})
+	if a.hasHash("sha256:gone", "r/x", keyring.Credential{}) || !a.hasHash("sha256:here", "r/x", keyring.Credential{}) {
 		t.Errorf("left are %v", a.hashes)
 	}
 }

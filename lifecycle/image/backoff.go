@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// pullBackoff remembers, for each image of each pod, how long not to try again and why the last pull failed.
+// pullBackoff tracks the pull backoff and the last pull error per pod and image.
 type pullBackoff struct {
 	clock  clock.Clock
 	delays *flowcontrol.Backoff
@@ -27,7 +27,7 @@ func newPullBackoff(clk clock.Clock) *pullBackoff {
 	return &pullBackoff{clock: clk, delays: delays, last: map[types.UID]map[string]string{}}
 }
 
-// waiting says whether the image must not be pulled yet, and the last failure.
+// waiting reports whether the pod's pull of the image is in backoff, and returns the last failure.
 func (b *pullBackoff) waiting(uid types.UID, image string) (last string, waiting bool) {
 	if !b.delays.IsInBackOffSinceUpdate(backoffKey(uid, image), b.clock.Now()) {
 		return "", false
@@ -47,7 +47,7 @@ func (b *pullBackoff) failed(uid types.UID, image string, err *Error) {
 	b.last[uid][image] = err.WaitingReason() + ": " + err.Error()
 }
 
-// forget drops everything about the pod.
+// forget drops the pod's backoff state.
 func (b *pullBackoff) forget(uid types.UID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

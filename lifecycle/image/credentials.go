@@ -16,17 +16,17 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 )
 
-// Secrets reads the secrets of the cluster.
+// Secrets reads image pull secrets.
 type Secrets interface {
-	// Secret returns the secret of that name in the pod's namespace, which is shared and not to be changed. It answers for as
-	// long as the pod lives, from memory after the first time.
+	// Secret returns the named Secret in the pod's namespace. The result is shared and must not be modified. After the first
+	// call it is served from a cache for the pod's lifetime.
 	Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error)
 }
 
-// credentials returns those of the pod for the image, in the order in which they are to be tried. A secret that cannot be
-// read is noted, and the others count. They are looked up once for a request.
+// credentials returns the pod's credentials for the image in the order to try them, resolved once per request. Unreadable
+// secrets are skipped and listed in r.unread.
 func (m *Manager) credentials(ctx context.Context, r *request) ([]keyring.Credential, error) {
-	if r.asked {
+	if r.resolved {
 		return r.credentials, nil
 	}
 	secrets, failed, err := m.pullSecrets(ctx, r.pod)
@@ -34,21 +34,21 @@ func (m *Manager) credentials(ctx context.Context, r *request) ([]keyring.Creden
 		return nil, err
 	}
 	ring, unreadable := keyring.New(secrets)
-	r.credentials, r.unread, r.asked = ring.Lookup(repositoryOf(r.image)), append(failed, unreadable...), true
+	r.credentials, r.unread, r.resolved = ring.Lookup(repositoryOf(r.image)), append(failed, unreadable...), true
 	return r.credentials, nil
 }
 
-// tellUnread tells, after a pull that failed, of secrets that might have helped. Without one they are no news: a service account
-// often names a secret that does not exist, and its images are for everyone.
-func (m *Manager) tellUnread(r *request) {
+// warnUnreadSecrets records an event for pull secrets that could not be read. It is called only after a failed pull, because
+// service accounts often reference a missing secret while their images are public.
+func (m *Manager) warnUnreadSecrets(r *request) {
 	if len(r.unread) > 0 {
 		m.recorder.Event(podref.Pod(r.pod), v1.EventTypeWarning, eventNoSecret, fmt.Sprintf(
 			"Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed.", strings.Join(r.unread, ", ")))
 	}
 }
 
-// pullSecrets are the pod's pull secrets, to which the API server has added those of its service account. An error is that
-// of ctx.
+// pullSecrets reads the pod's imagePullSecrets, which include those that the API server copied from its service account. The
+// only error it returns is ctx's.
 func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.Secret, failed []string, err error) {
 	for _, ref := range pod.Spec.ImagePullSecrets {
 		if ref.Name == "" || slices.ContainsFunc(secrets, func(s *v1.Secret) bool { return s.Name == ref.Name }) {
@@ -59,7 +59,7 @@ func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.S
 		case err != nil && ctx.Err() != nil:
 			return nil, nil, ctx.Err()
 		case err != nil:
-			m.log.Warn("A pull secret cannot be read", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "secret", ref.Name, "error", err)
+			m.log.Warn("Failed to get image pull secret", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "secret", ref.Name, "error", err)
 			failed = append(failed, ref.Name)
 		default:
 			secrets = append(secrets, secret)
@@ -75,7 +75,7 @@ func (m *Manager) secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Sec
 	return m.secrets.Secret(ctx, pod, name)
 }
 
-// repositoryOf is the full name of an image without tag and digest. The name was checked before.
+// repositoryOf returns the fully qualified name, without tag or digest, of an image name that was already validated.
 func repositoryOf(image string) string {
 	named, err := reference.ParseNormalizedNamed(image)
 	if err != nil {
@@ -84,7 +84,7 @@ func repositoryOf(image string) string {
 	return named.Name()
 }
 
-// normalized is the name of an image as the runtime has it: with a registry, and without the tag if it has a digest as well.
+// normalized returns an image name as the runtime stores it: with a registry, and without the tag if it also has a digest.
 func normalized(image string) string {
 	named, err := reference.ParseDockerRef(image)
 	if err != nil {

@@ -1,30 +1,27 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package image makes sure that the image of a container is on the machine before the container is created: pull
-// policies, default tags, back-off of failing pulls, and the events and waiting reasons that tell of it, all to the
-// letter as the kubelet does.
+// Package image ensures that a container's image is on the host before the container is created. Pull policies, the default
+// tag, pull backoff, events and waiting reasons match the kubelet's. Image storage and transport are left to the runtime;
+// image volumes and image garbage collection are out of scope.
 //
-// A pull is made with the credentials of the pod's pull secrets, one after the other. An image that was pulled so is for
-// those who have the credentials: which secrets a registry accepted is kept on the host, so that it is known to the next
-// process as well, and a pod without them has to ask the registry although the image is there. No password leaves the
-// process but to the runtime, and none is logged.
+// Three things differ from the kubelet's defaults: pods pull in parallel, so that a hung registry does not block the node; a
+// pull is canceled as soon as its pod is deleted; and a pull that takes minutes emits progress events.
 //
-// It must not know where images come from or how they are stored; the runtime does. Image volumes and removal of unused
-// images are not its business.
+// # Credential verification
 //
-// Of a pull that was called off nobody knows whether its image came. If there is one, it is for those who have the credentials;
-// if there is none once nothing can come any more, the pull is forgotten.
+// A pull tries the credentials from the pod's pull secrets in order. The secrets that a registry accepted are recorded on the
+// host, so the record survives restarts. A pod without those credentials must authenticate with the registry even though the
+// image is present. Passwords are sent only to the runtime and are never logged.
 //
-// An image that was on the machine under its name before, or was pulled without credentials, is for everyone, also when the
-// same content is pulled with credentials under another name.
+// An intent record precedes each authenticated pull, because an interrupted pull may or may not deliver its image. If the image
+// arrives, it requires credentials. If it is still missing when it can no longer arrive, the intent record is removed.
 //
-// Three things differ from the kubelet's defaults. Pulls of different pods run in parallel, so that one registry that
-// hangs does not hold up the rest of the machine, a pull ends as soon as its pod is deleted, and one that takes minutes is
-// told of by events while it does.
+// A preloaded or anonymously pulled image is open to all pods, even if the same content is pulled with credentials under
+// another name.
 //
 // # Concurrency
 //
-// A Manager may be used by any number of goroutines. A pull runs in the goroutine that asked for it, and stops when its
-// context ends. Beside it runs one goroutine that tells of its progress and ends with it. Run, which is called once, tidies up after pulls.
+// A Manager is safe for concurrent use. A pull runs on the caller's goroutine until its context is canceled, accompanied by one
+// goroutine that emits progress events. Run, which is called once, removes expired intent records.
 package image

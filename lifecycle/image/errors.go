@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The reasons a container waits for because of its image. They appear in state.waiting.reason.
+// Image-related values of a container's state.waiting.reason.
 const (
 	ReasonInvalidImageName          = "InvalidImageName"
 	ReasonInspectError              = "ImageInspectError"
@@ -20,11 +20,11 @@ const (
 	ReasonSignatureValidationFailed = "SignatureValidationFailed"
 )
 
-// errNoSecrets is why a manager without Secrets reads none.
-var errNoSecrets = errors.New("this node does not read secrets")
+// errNoSecrets is the error for every pull secret if Options.Secrets is nil.
+var errNoSecrets = errors.New("secret access is not configured on this node")
 
-// Error says why a container has no image. Its text is the message for state.waiting.message; the event that the
-// kubelet adds for every failed start says "Error: " and the reason only.
+// Error explains why a container's image is unavailable. Its text is the container's state.waiting.message. The kubelet's
+// event for a failed start contains only "Error: " and the reason.
 type Error struct {
 	reason  string
 	message string
@@ -37,11 +37,11 @@ func (e *Error) Error() string { return e.message }
 // WaitingReason returns the reason to show in state.waiting.reason.
 func (e *Error) WaitingReason() string { return e.reason }
 
-// Unwrap returns what the runtime said, nil if it was not asked.
+// Unwrap returns the underlying error, or nil if there is none.
 func (e *Error) Unwrap() error { return e.cause }
 
-// pullError gives a failed pull its reason. Two kinds of failure have names of their own in the CRI; they are agreed to
-// be the first word of the message.
+// pullError assigns a waiting reason to a failed pull. CRI defines two specific failures, which runtimes signal by starting the
+// error message with the reason.
 func pullError(image string, err error) *Error {
 	for reason, text := range map[string]string{
 		ReasonRegistryUnavailable:       "the registry is unavailable",

@@ -24,14 +24,13 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 )
 
-// The back-off of a failing pull: it starts with the first and doubles with each failure up to the second, the kubelet's
-// image back-off. It starts anew after twice the maximum without a failure.
+// The kubelet's image pull backoff. The delay doubles with each failure, and resets after twice maxBackoff without a failure.
 const (
 	initialBackoff = 10 * time.Second
 	maxBackoff     = 300 * time.Second
 )
 
-// Reasons of the events about images.
+// Reasons of image events.
 const (
 	eventPulling      = "Pulling"
 	eventPulled       = "Pulled"
@@ -42,46 +41,45 @@ const (
 	eventNoSecret     = "FailedToRetrieveImagePullSecret"
 )
 
-// Runtime is the runtime's image service. Errors are classes; Unavailable means that no answer came.
+// Runtime is the CRI image service. Errors have errdefs classes; Unavailable means that the runtime did not respond.
 type Runtime interface {
 	// ImageStatus returns nil and no error if the image is not present.
 	ImageStatus(ctx context.Context, image string) (*runtimeapi.Image, error)
-	// PullImage returns the reference to create containers from. It has no deadline and stops when ctx ends.
+	// PullImage returns the reference to create containers from. It has no deadline and stops when ctx is canceled.
 	PullImage(ctx context.Context, req *runtimeapi.PullImageRequest) (ref string, err error)
 	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
 }
 
-// Options are what a Manager needs. Images, Records, Clock and Recorder are required.
+// Options configures a Manager. Images, Records, Clock and Recorder are required.
 type Options struct {
 	Images  Runtime
 	Records Records
-	// Secrets has the pull secrets of pods. Without it they count as missing.
+	// Secrets reads pull secrets. If it is nil, all pull secrets count as missing.
 	Secrets  Secrets
 	Clock    clock.Clock
 	Recorder record.EventRecorder
-	// MaxParallelPulls limits how many pulls run at once on the machine; the others wait for their turn. Zero means no
-	// limit but the one that a pod pulls one image at a time; one is the kubelet's serializeImagePulls. With a limit,
-	// that many hanging pulls hold up all others.
+	// MaxParallelPulls limits concurrent pulls on the node; further pulls are queued. Zero means unlimited, although each pod
+	// still pulls one image at a time. One matches the kubelet's serializeImagePulls. Hung pulls count toward the limit.
 	MaxParallelPulls int
 	Logger           *slog.Logger
 	Registerer       prometheus.Registerer
 }
 
-// Manager makes images available. See the package documentation for its concurrency.
+// Manager pulls container images. It is safe for concurrent use.
 type Manager struct {
 	images   Runtime
 	records  Records
 	secrets  Secrets
-	access   *accesses
+	access   *accessTracker
 	clock    clock.Clock
 	recorder record.EventRecorder
 	log      *slog.Logger
 	metrics  *metrics
 	backoff  *pullBackoff
-	turns    *semaphore.Weighted // nil without a limit
+	slots    *semaphore.Weighted // enforces MaxParallelPulls; nil if unlimited
 
-	// forgetting is held to remove the record of a pull that brought nothing, and shared by those who are about to write one.
-	forgetting sync.RWMutex
+	// intentMu is write-locked to remove an expired intent record and read-locked to write a new one.
+	intentMu sync.RWMutex
 }
 
 // New returns a Manager.
@@ -93,7 +91,7 @@ func New(o Options) *Manager {
 		images:   o.Images,
 		records:  o.Records,
 		secrets:  o.Secrets,
-		access:   newAccesses(),
+		access:   newAccessTracker(),
 		clock:    o.Clock,
 		recorder: o.Recorder,
 		log:      o.Logger,
@@ -101,17 +99,16 @@ func New(o Options) *Manager {
 		backoff:  newPullBackoff(o.Clock),
 	}
 	if o.MaxParallelPulls > 0 {
-		m.turns = semaphore.NewWeighted(int64(o.MaxParallelPulls))
+		m.slots = semaphore.NewWeighted(int64(o.MaxParallelPulls))
 	}
 	return m
 }
 
-// EnsureImage returns the reference to create the container from, pulling the image if the container's policy says so.
-// The sandbox configuration goes to the runtime with the pull.
+// EnsureImage returns the image reference to create the container from, pulling the image if the pull policy requires it.
+// sandbox is passed to the runtime with the pull. EnsureImage is idempotent.
 //
-// An error of type *Error is about the image: it has been told by an event and carries the container's waiting reason.
-// Every other error says only that the runtime could not be asked (or that ctx ended): nothing was told and no back-off
-// begins, so the caller may ask again at once. EnsureImage is idempotent.
+// An *Error concerns the image: it was recorded as an event and carries the container's waiting reason. Any other error means
+// that the runtime was unreachable or ctx was canceled. It causes no event and no backoff, so the caller may retry immediately.
 func (m *Manager) EnsureImage(ctx context.Context, pod *v1.Pod, container *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (string, error) {
 	r := &request{
 		pod: pod, sandbox: sandbox, named: container.Image, policy: container.ImagePullPolicy,
@@ -122,26 +119,26 @@ func (m *Manager) EnsureImage(ctx context.Context, pod *v1.Pod, container *v1.Co
 	return ref, err
 }
 
-// Forget drops the back-off of a pod that is gone.
+// Forget drops the pull backoff of a removed pod.
 func (m *Manager) Forget(uid types.UID) { m.backoff.forget(uid) }
 
-// request is one call of EnsureImage.
+// request holds the state of one EnsureImage call.
 type request struct {
 	pod     *v1.Pod
 	sandbox *runtimeapi.PodSandboxConfig
 	object  *v1.ObjectReference
 	policy  v1.PullPolicy
-	named   string // as the user wrote it
-	image   string // with tag
+	named   string // the image name from the pod spec
+	image   string // named, with the default tag applied
 
-	// credentials are the pod's for the image, once they were asked for, and unread its secrets that could not be read.
+	// credentials and unread (the names of unreadable pull secrets) are valid once resolved is true.
 	credentials []keyring.Credential
 	unread      []string
-	asked       bool
-	// denied says that the image is present, and not for the pod unless its registry agrees.
+	resolved    bool
+	// denied is true if the image is present but the pod must authenticate with the registry to use it.
 	denied bool
 
-	present, required string // label values
+	present, required string // values of the present_locally and pull_required metric labels
 }
 
 func (m *Manager) ensure(ctx context.Context, r *request, container *v1.Container) (string, error) {
@@ -164,7 +161,7 @@ func (m *Manager) ensure(ctx context.Context, r *request, container *v1.Containe
 	return m.pull(ctx, r)
 }
 
-// lookUp returns the reference of an image that is present and that the pod may use, or "" if it has to be pulled.
+// lookUp returns the image's reference if it is present and the pod may use it, or "" if it must be pulled.
 func (m *Manager) lookUp(ctx context.Context, r *request) (string, error) {
 	status, records, err := m.inspect(ctx, r)
 	if err != nil {
@@ -175,7 +172,7 @@ func (m *Manager) lookUp(ctx context.Context, r *request) (string, error) {
 		r.present = labelTrue
 		allowed, err := m.mayUse(ctx, r, status, records)
 		if err != nil {
-			return "", fmt.Errorf("looking for credentials for image %q: %w", r.image, err)
+			return "", fmt.Errorf("resolving credentials for image %q: %w", r.image, err)
 		}
 		if allowed {
 			r.required = labelFalse
@@ -184,7 +181,7 @@ func (m *Manager) lookUp(ctx context.Context, r *request) (string, error) {
 		}
 		r.denied = true
 	}
-	if r.policy == v1.PullNever { // that it is present is nobody's business who may not use it
+	if r.policy == v1.PullNever { // do not reveal the image's presence to a pod that may not use it
 		return "", m.fail(r, eventNeverPresent, &Error{
 			reason:  ReasonErrImageNeverPull,
 			message: fmt.Sprintf("Container image %q is not present with pull policy of Never", r.named),
@@ -193,16 +190,16 @@ func (m *Manager) lookUp(ctx context.Context, r *request) (string, error) {
 	return "", nil
 }
 
-// inspect asks for the image, nil if it is not present, and at the same time for the records of who may use what.
+// inspect concurrently fetches the image's status (nil if it is not present) and the pull records.
 func (m *Manager) inspect(ctx context.Context, r *request) (*runtimeapi.Image, []host.ImageRecord, error) {
 	var records []host.ImageRecord
 	var recordsErr error
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	pulls := m.access.pulls()
-	asking.Go(func() { records, recordsErr = m.records.ListImageRecords(ctx) })
+	wg.Go(func() { records, recordsErr = m.records.ListImageRecords(ctx) })
 	status, err := m.images.ImageStatus(ctx, r.image)
-	asking.Wait()
-	if status != nil && m.access.pulls() != pulls { // the records may be older than what a pull has brought since
+	wg.Wait()
+	if status != nil && m.access.pulls() != pulls { // the image may come from a pull that started after the records were listed
 		records, recordsErr = m.records.ListImageRecords(ctx)
 	}
 	switch {
@@ -215,12 +212,12 @@ func (m *Manager) inspect(ctx context.Context, r *request) (*runtimeapi.Image, [
 			cause:   err,
 		})
 	case status != nil && recordsErr != nil:
-		return nil, nil, fmt.Errorf("looking for who may use image %q: %w", r.image, recordsErr)
+		return nil, nil, fmt.Errorf("listing pull records for image %q: %w", r.image, recordsErr)
 	}
 	return status, records, nil
 }
 
-// fail tells of a failure by a warning with the same text and returns it.
+// fail records err as a Warning event and returns it.
 func (m *Manager) fail(r *request, reason string, err *Error) error {
 	m.event(r, v1.EventTypeWarning, reason, err.message)
 	return err
@@ -228,5 +225,5 @@ func (m *Manager) fail(r *request, reason string, err *Error) error {
 
 func (m *Manager) event(r *request, eventType, reason, message string) {
 	m.recorder.Event(r.object, eventType, reason, message)
-	m.log.Debug("image event", "pod", r.pod.Namespace+"/"+r.pod.Name, "uid", r.pod.UID, "image", r.named, "reason", reason, "message", message)
+	m.log.Debug("Recorded image event", "pod", r.pod.Namespace+"/"+r.pod.Name, "uid", r.pod.UID, "image", r.named, "reason", reason, "message", message)
 }

@@ -11,14 +11,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Values of the labels that say whether something is so; what was not found out is unknown.
+// Values of the present_locally and pull_required labels. "unknown" means that the request did not check.
 const (
 	labelUnknown = "unknown"
 	labelTrue    = "true"
 	labelFalse   = "false"
 )
 
-// sizeBuckets are the kubelet's classes of image sizes: a size belongs to the last class whose lower bound it exceeds.
+// sizeBuckets are the kubelet's image size buckets. A size belongs to the last bucket whose lower bound it exceeds.
 var sizeBuckets = []struct {
 	above uint64 // bytes
 	label string
@@ -56,12 +56,12 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		pullDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_image_pull_duration_seconds",
-			Help:    "Duration in seconds of successful image pulls, waiting for a turn included, by class of image size.",
+			Help:    "Duration in seconds of successful image pulls, including time spent queued, by image size bucket.",
 			Buckets: []float64{1, 5, 10, 20, 30, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600},
 		}, []string{"image_size_in_bytes"}),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_image_manager_ensure_image_requests_total",
-			Help: "Number of times the image of a container was asked for before its start, by pull policy, whether it was present and whether it had to be pulled.",
+			Help: "Number of requests to ensure a container's image, by pull policy, local presence and whether a pull was required.",
 		}, []string{"pull_policy", "present_locally", "pull_required"}),
 	}
 	if r != nil {

@@ -13,8 +13,8 @@ import (
 
 const defaultTag = "latest"
 
-// withDefaultTag checks an image name and adds ":latest" if it has neither tag nor digest. It adds nothing else: which
-// registry a short name means is for the runtime to decide.
+// withDefaultTag validates an image name and appends ":latest" if it has neither tag nor digest. It does not add a registry,
+// because the runtime resolves short names.
 func withDefaultTag(image string) (string, error) {
 	named, err := reference.ParseNormalizedNamed(image)
 	if err != nil {
@@ -26,7 +26,7 @@ func withDefaultTag(image string) (string, error) {
 	return image, nil
 }
 
-// pullPolicy returns the container's policy. The API server sets it always; what it would set is repeated here.
+// pullPolicy returns the container's imagePullPolicy, or the API server's default if it is unset.
 func pullPolicy(container *v1.Container, imageWithTag string) v1.PullPolicy {
 	switch {
 	case container.ImagePullPolicy != "":

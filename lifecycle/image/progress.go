@@ -11,25 +11,25 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// progressInterval is how long a pull goes on from one event that says so to the next.
+// progressInterval is the interval between "Still pulling" events.
 const progressInterval = time.Minute
 
-// telling calls pull, and tells by events that it goes on if it takes long. How far it has come the runtime does not say.
-func (m *Manager) telling(r *request, began time.Time, pull func()) {
-	ended := make(chan struct{})
-	var teller sync.WaitGroup
-	teller.Go(func() { m.tellProgress(r, began, ended) })
-	defer teller.Wait()
-	defer close(ended)
+// withProgressEvents calls pull and emits periodic events until it returns. They show only elapsed time: CRI reports no progress.
+func (m *Manager) withProgressEvents(r *request, began time.Time, pull func()) {
+	done := make(chan struct{})
+	var wg sync.WaitGroup
+	wg.Go(func() { m.reportProgress(r, began, done) })
+	defer wg.Wait()
+	defer close(done)
 	pull()
 }
 
-func (m *Manager) tellProgress(r *request, began time.Time, ended <-chan struct{}) {
+func (m *Manager) reportProgress(r *request, began time.Time, done <-chan struct{}) {
 	timer := m.clock.NewTimer(progressInterval)
 	defer timer.Stop()
 	for {
 		select {
-		case <-ended:
+		case <-done:
 			return
 		case <-timer.C():
 			m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Still pulling image %q after %v", r.named, m.clock.Since(began).Truncate(time.Second)))

@@ -16,10 +16,10 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
 )
 
-// settleTimeout bounds the notes that are made after a pull.
-const settleTimeout = 30 * time.Second
+// recordTimeout bounds the record updates that follow a pull.
+const recordTimeout = 30 * time.Second
 
-// pull pulls the image unless an earlier failure is too recent.
+// pull pulls the image unless it is in backoff.
 func (m *Manager) pull(ctx context.Context, r *request) (string, error) {
 	if last, waiting := m.backoff.waiting(r.pod.UID, r.named); waiting {
 		message := fmt.Sprintf("Back-off pulling image %q", r.named)
@@ -28,59 +28,59 @@ func (m *Manager) pull(ctx context.Context, r *request) (string, error) {
 	}
 	credentials, err := m.credentials(ctx, r)
 	if err != nil {
-		return "", fmt.Errorf("looking for credentials for image %q: %w", r.named, err)
+		return "", fmt.Errorf("resolving credentials for image %q: %w", r.named, err)
 	}
 	m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Pulling image %q", r.named))
-	asked := m.clock.Now()
-	release, err := m.turn(ctx)
+	queued := m.clock.Now()
+	release, err := m.acquireSlot(ctx)
 	if err != nil {
 		return "", fmt.Errorf("waiting to pull image %q: %w", r.named, err)
 	}
 	defer release()
 	began := m.clock.Now()
 	var ref string
-	m.telling(r, began, func() { ref, err = m.pullWith(ctx, r, credentials) })
+	m.withProgressEvents(r, began, func() { ref, err = m.pullWith(ctx, r, credentials) })
 	switch {
-	case err != nil && calledOff(ctx, err):
+	case err != nil && interrupted(ctx, err):
 		return "", fmt.Errorf("pulling image %q: %w", r.named, err)
 	case err != nil:
 		failure := pullError(r.named, err)
 		m.event(r, v1.EventTypeWarning, eventFailed, fmt.Sprintf("Failed to pull image %q: %v", r.named, err))
-		m.tellUnread(r)
+		m.warnUnreadSecrets(r)
 		m.backoff.failed(r.pod.UID, r.named, failure)
 		return "", failure
 	}
-	m.pulled(ctx, r, asked, began)
+	m.pulled(ctx, r, queued, began)
 	return ref, nil
 }
 
-// pullWith pulls with the credentials that the pod has, or without if it has none, and notes who may use the image.
+// pullWith pulls with the given credentials, or anonymously if there are none, and updates the pull records.
 func (m *Manager) pullWith(ctx context.Context, r *request, credentials []keyring.Credential) (string, error) {
 	if len(credentials) == 0 {
 		ref, err := m.pullAs(ctx, r, nil)
-		if err == nil && (r.denied || m.access.isLeft(normalized(r.image))) {
-			m.remember(ctx, r, ref, nil)
+		if err == nil && (r.denied || m.access.isUnconfirmed(normalized(r.image))) {
+			m.recordPull(ctx, r, ref, nil)
 		}
 		return ref, err
 	}
-	if err := m.intend(ctx, r); err != nil {
+	if err := m.recordIntent(ctx, r); err != nil {
 		return "", err
 	}
 	ref, used, err := m.tryAll(ctx, r, credentials)
-	// The end is noted even if the pod is gone: the image may be there.
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTimeout)
+	// Record the result even if the pod was deleted, because the image may have arrived.
+	recordCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
 	switch {
-	case err == nil && m.remember(ending, r, ref, used):
-		m.access.clear(normalized(r.image))
-	case err == nil, calledOff(ctx, err):
-		m.access.leave(normalized(r.image), m.clock.Now())
+	case err == nil && m.recordPull(recordCtx, r, ref, used):
+		m.access.confirm(normalized(r.image))
+	case err == nil, interrupted(ctx, err):
+		m.access.markUnconfirmed(normalized(r.image), m.clock.Now())
 	}
-	m.settle(ending, r)
+	m.finishIntent(recordCtx, r)
 	return ref, err
 }
 
-// tryAll tries the credentials one after the other until the registry accepts one.
+// tryAll tries the credentials in order until the registry accepts one.
 func (m *Manager) tryAll(ctx context.Context, r *request, credentials []keyring.Credential) (ref string, used *keyring.Credential, err error) {
 	var failures []error
 	for i := range credentials {
@@ -88,7 +88,7 @@ func (m *Manager) tryAll(ctx context.Context, r *request, credentials []keyring.
 		if err == nil {
 			return ref, &credentials[i], nil
 		}
-		if calledOff(ctx, err) {
+		if interrupted(ctx, err) {
 			return "", nil, err
 		}
 		failures = append(failures, err)
@@ -106,27 +106,27 @@ func (m *Manager) pullAs(ctx context.Context, r *request, c *keyring.Credential)
 	return m.images.PullImage(ctx, req)
 }
 
-// calledOff says that an error is no answer of a registry: the pull was given up, or the runtime could not be asked. A
-// deadline does not count: a pull has none of ours, so one that passed was the runtime's with a registry.
-func calledOff(ctx context.Context, err error) bool {
+// interrupted reports whether a pull failed without a response from the registry: it was canceled, or the runtime was
+// unreachable. Pulls have no client deadline, so DeadlineExceeded is a registry timeout and counts as a real failure.
+func interrupted(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errdefs.IsUnavailable(err) || errdefs.IsCanceled(err)
 }
 
-// turn waits until a pull may begin; release ends it.
-func (m *Manager) turn(ctx context.Context) (release func(), err error) {
-	if m.turns == nil {
+// acquireSlot blocks until MaxParallelPulls allows another pull. The caller must call release afterwards.
+func (m *Manager) acquireSlot(ctx context.Context) (release func(), err error) {
+	if m.slots == nil {
 		return func() {}, nil
 	}
-	if err := m.turns.Acquire(ctx, 1); err != nil {
+	if err := m.slots.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}
-	return func() { m.turns.Release(1) }, nil
+	return func() { m.slots.Release(1) }, nil
 }
 
-// pulled tells of a finished pull. The size is asked for this purpose only, so that it is missing is no error.
-func (m *Manager) pulled(ctx context.Context, r *request, asked, began time.Time) {
+// pulled records the event and metric for a successful pull. The image size is informational, so a failed lookup is ignored.
+func (m *Manager) pulled(ctx context.Context, r *request, queued, began time.Time) {
 	now := m.clock.Now()
-	took, all := now.Sub(began).Truncate(time.Millisecond), now.Sub(asked).Truncate(time.Millisecond)
+	took, all := now.Sub(began).Truncate(time.Millisecond), now.Sub(queued).Truncate(time.Millisecond)
 	var size uint64
 	if status, err := m.images.ImageStatus(ctx, r.image); err == nil {
 		size = status.GetSize()

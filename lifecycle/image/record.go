@@ -13,31 +13,31 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
 )
 
-// Keys of the records on the host begin with what they are of: an image that was pulled with credentials, by the runtime's
-// reference, or one that is being pulled so, by its name.
+// Record key prefixes. A pulled record is keyed by the runtime's reference of an image that was pulled with credentials. An
+// intent ("pulling") record is keyed by the name of an image whose authenticated pull has started.
 const (
 	pulledPrefix  = "pulled "
 	pullingPrefix = "pulling "
 )
 
-// maxSecrets bounds how many secrets a record has for one repository. Who has another one pulls again.
+// maxSecrets limits the secrets recorded per repository. A pod whose secret was evicted pulls again.
 const maxSecrets = 20
 
-// access says who may use an image under the name of one repository.
+// access defines which pods may use an image through one repository name.
 type access struct {
-	// Anyone is so if it was pulled without credentials.
+	// Anyone is true if the image was pulled anonymously.
 	Anyone bool `json:"anyone,omitempty"`
-	// Secrets are those that a registry accepted.
+	// Secrets lists the pull secrets that the registry accepted.
 	Secrets []keyring.Source `json:"secrets,omitempty"`
 }
 
-// pulledRecord is the content of a record of a pulled image, by repository.
+// pulledRecord is the content of a pulled image's record, keyed by repository.
 type pulledRecord map[string]access
 
-// anyRepository stands in a record for the repositories that it does not name.
+// anyRepository is the pulledRecord key that applies to all repositories without an entry of their own.
 const anyRepository = "*"
 
-// parseRecord reads a record. One that cannot be read is one that lets nobody in without asking the registry, under no name.
+// parseRecord decodes a pulled record. A corrupt record fails closed: every pod must authenticate, whatever the repository.
 func parseRecord(content []byte) pulledRecord {
 	record := pulledRecord{}
 	if json.Unmarshal(content, &record) != nil || record == nil {
@@ -46,7 +46,7 @@ func parseRecord(content []byte) pulledRecord {
 	return record
 }
 
-// of returns who may use the image under the name of a repository, if it was pulled under that.
+// of returns the access rules for a repository, and whether the image was pulled from that repository.
 func (r pulledRecord) of(repository string) (known access, pulled bool) {
 	if known, pulled = r[repository]; !pulled {
 		known, pulled = r[anyRepository]
@@ -59,7 +59,7 @@ func (r pulledRecord) encode(imageRef string) (host.ImageRecord, error) {
 	return host.ImageRecord{Key: pulledPrefix + imageRef, Content: content}, err
 }
 
-// add notes that the repository's image was pulled with the credential, nil for none. It returns false if that was known.
+// add records a pull from repository with the credential used, nil if it was anonymous. It reports whether the record changed.
 func (r pulledRecord) add(repository string, used *keyring.Credential) bool {
 	a := r[repository]
 	switch {
@@ -77,7 +77,7 @@ func (r pulledRecord) add(repository string, used *keyring.Credential) bool {
 	return true
 }
 
-// recordOf finds the record of an image by its reference, nil if there is none.
+// recordOf returns the pulled record for an image reference, or nil.
 func recordOf(all []host.ImageRecord, imageRef string) pulledRecord {
 	for _, r := range all {
 		if r.Key == pulledPrefix+imageRef {
@@ -87,31 +87,31 @@ func recordOf(all []host.ImageRecord, imageRef string) pulledRecord {
 	return nil
 }
 
-// intended are the names of images that are being pulled with credentials, or were when a process died.
-func intended(all []host.ImageRecord) []string {
+// intents returns the image names that have an intent record: an authenticated pull is in flight or was never confirmed.
+func intents(all []host.ImageRecord) []string {
 	var out []string
 	for _, r := range all {
 		if name, ok := strings.CutPrefix(r.Key, pullingPrefix); ok {
-			out = append(out, normalized(name)) // as an older version wrote it
+			out = append(out, normalized(name)) // older versions did not normalize the key
 		}
 	}
 	return out
 }
 
-// brings says whether a pull of one name gives an image the other: its own, or a digest in its repository.
-func brings(pulled, name string) bool {
+// mayProduce reports whether pulling the name pulled can create name: the same name, or any digest in the same repository.
+func mayProduce(pulled, name string) bool {
 	return pulled == name || strings.Contains(name, "@") && repositoryOf(pulled) == repositoryOf(name)
 }
 
-// stale are the keys of records of images that are not present any more, and of pulls that are over and did not bring theirs. A pull gives
-// an image the name that it was asked for before any other. Each is judged when its turn comes: a pull may have begun since.
-func stale(all []host.ImageRecord, present map[string]bool, over func(name string) bool) iter.Seq[string] {
+// stale yields the keys of pulled records whose image is gone, and of expired intent records whose image never arrived. A pull
+// creates the requested name before any other. Records are evaluated lazily, because a new pull may start during the iteration.
+func stale(all []host.ImageRecord, present map[string]bool, expired func(name string) bool) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, r := range all {
 			ref, pulled := strings.CutPrefix(r.Key, pulledPrefix)
 			name, pulling := strings.CutPrefix(r.Key, pullingPrefix)
 			name = normalized(name)
-			if (pulled && !present[ref] || pulling && !present[name] && over(name)) && !yield(r.Key) {
+			if (pulled && !present[ref] || pulling && !present[name] && expired(name)) && !yield(r.Key) {
 				return
 			}
 		}

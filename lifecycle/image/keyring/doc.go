@@ -1,13 +1,12 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package keyring finds the credentials for an image among the pull secrets of a pod: it reads the two kinds of docker
-// configuration that secrets hold, and compares registries with images as the kubelet does.
+// Package keyring looks up registry credentials in a pod's image pull secrets. It parses dockerconfigjson and dockercfg
+// Secrets, and matches registries to images as the kubelet does. It neither fetches Secrets nor pulls images.
 //
-// It must not know where secrets come from, nor pull anything. What it keeps are passwords: a Credential prints and logs as
-// the name of its secret, and no error quotes what it could not read.
+// A Credential prints and logs as the name of its Secret, and errors never quote Secret content.
 //
 // # Concurrency
 //
-// Pure functions and values that are not changed after they were made.
+// Functions are pure, and values are immutable after construction.
 package keyring

@@ -14,20 +14,18 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// defaultRegistry is where images without a registry come from, by the name that credentials for it have.
+// defaultRegistry is the Docker config key for Docker Hub, the registry of unqualified image names.
 const defaultRegistry = "index.docker.io"
 
-// Keyring is the credentials of one pod.
+// Keyring holds the registry credentials of one pod.
 type Keyring struct {
-	// byRegistry has the credentials for a registry, or a part of one, in the order of the secrets. Its key is host[:port]
-	// with an optional path; the host may have wildcards.
+	// byRegistry maps host[:port][/path] to credentials, in the order of the secrets. The host may contain wildcards.
 	byRegistry map[string][]Credential
-	// registries are the keys, a more exact one before the one it is a part of.
+	// registries holds the keys of byRegistry in reverse order, so that a more specific path precedes its prefix.
 	registries []string
 }
 
-// New makes a keyring of secrets. unreadable are the names of those that hold no docker configuration; the others count all
-// the same.
+// New builds a Keyring from secrets. It skips those that contain an invalid Docker config and returns their names.
 func New(secrets []*v1.Secret) (ring *Keyring, unreadable []string) {
 	ring = &Keyring{byRegistry: map[string][]Credential{}}
 	for _, secret := range secrets {
@@ -51,8 +49,8 @@ func New(secrets []*v1.Secret) (ring *Keyring, unreadable []string) {
 	return ring, unreadable
 }
 
-// Lookup returns the credentials for an image, given by its full name without tag and digest, in the order in which they
-// are to be tried. There are several if secrets are rotated.
+// Lookup returns the credentials for a fully qualified repository (no tag or digest), in the order to try them. Several may
+// match, for example while secrets are being rotated.
 func (k *Keyring) Lookup(repository string) []Credential {
 	var out []Credential
 	for _, registry := range k.registries {
@@ -66,8 +64,7 @@ func (k *Keyring) Lookup(repository string) []Credential {
 	return out
 }
 
-// normalize brings the name of a registry in a configuration into the form of a key: without scheme and without the
-// version of the protocol that docker writes behind it.
+// normalize converts a Docker config's registry entry to a byRegistry key by removing the scheme and any /v1/ or /v2/ prefix.
 func normalize(registry string) (key string, ok bool) {
 	if !strings.HasPrefix(registry, "https://") && !strings.HasPrefix(registry, "http://") {
 		registry = "https://" + registry
@@ -89,8 +86,8 @@ func normalize(registry string) (key string, ok bool) {
 	return u.Host + p, true
 }
 
-// matches compares as the kubelet: the ports are equal, each part of the host fits the wildcards of its counterpart, and the
-// path of the key begins that of the image.
+// matches applies the kubelet's rules: the ports are equal, each host label matches the key's glob, and the key's path is a
+// prefix of the repository's.
 func matches(key, repository string) bool {
 	want, errWant := url.Parse("https://" + key)
 	is, errIs := url.Parse("https://" + repository)
@@ -118,8 +115,7 @@ func splitHost(hostport string) (parts []string, port string) {
 	return strings.Split(host, "."), port
 }
 
-// inDefaultRegistry says whether an image's name means docker's registry: the first part of the name of any other is a host,
-// which has a dot or a port.
+// inDefaultRegistry reports whether repository is on Docker Hub. Other registries start with a host that has a dot or a port.
 func inDefaultRegistry(repository string) bool {
 	first, _, hasMore := strings.Cut(repository, "/")
 	switch {

@@ -13,16 +13,16 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// login is an entry of a docker configuration.
+// login is one registry entry of a Docker config.
 type login struct {
 	username string
 	password string
 }
 
-// errFormat is all that is said of a configuration that cannot be read: a more exact error could quote it.
-var errFormat = errors.New("its content is not a docker configuration")
+// errFormat replaces all parse errors, because a more detailed error could quote the secret.
+var errFormat = errors.New("secret is not a valid Docker config")
 
-// parse returns the logins in a secret by registry. A secret of another type, or without content, has none.
+// parse returns a secret's logins by registry. An empty secret or one of another type has none.
 func parse(secret *v1.Secret) (map[string]login, error) {
 	switch secret.Type {
 	case v1.SecretTypeDockerConfigJson:
@@ -47,7 +47,7 @@ func parseDockerConfigJSON(content []byte) (map[string]login, error) {
 	return config.Auths, nil
 }
 
-// parseDockercfg reads the older form, which is the part "auths" of the newer one.
+// parseDockercfg parses the legacy .dockercfg format, which equals the "auths" field of .dockerconfigjson.
 func parseDockercfg(content []byte) (map[string]login, error) {
 	if len(content) == 0 {
 		return nil, nil
@@ -59,7 +59,7 @@ func parseDockercfg(content []byte) (map[string]login, error) {
 	return auths, nil
 }
 
-// UnmarshalJSON reads an entry. What is in its field auth wins over user name and password.
+// UnmarshalJSON decodes a Docker config entry. The auth field takes precedence over username and password.
 func (l *login) UnmarshalJSON(content []byte) error {
 	var entry struct {
 		Username string `json:"username"`
@@ -78,7 +78,7 @@ func (l *login) UnmarshalJSON(content []byte) error {
 	return err
 }
 
-// decodeAuth takes base64(<user name>:<password>) apart, with or without padding.
+// decodeAuth decodes base64(username:password), with or without padding.
 func decodeAuth(auth string) (username, password string, err error) {
 	encoding := base64.RawStdEncoding
 	if strings.HasSuffix(strings.TrimSpace(auth), "=") {
