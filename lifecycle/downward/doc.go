@@ -1,11 +1,10 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package downward says what the downward API tells a pod of itself: fields of its metadata and resources of its
-// containers, as environment variables and files show them. Values that only the node knows, such as addresses, are not
-// its business.
+// Package downward resolves downward API references, to pod metadata and container resources, for environment variables and
+// volumes. Values that only the node knows, such as IP addresses, are left to the caller.
 //
 // # Concurrency
 //
-// Pure functions; arguments are neither kept nor changed.
+// All functions are pure and neither retain nor modify their arguments.
 package downward

@@ -13,8 +13,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Field returns a field of the pod's metadata, by its path in the API. Labels and annotations are either one of them, as
-// in metadata.labels['key'], which is empty if there is none, or all of them, one sorted key="value" on a line.
+// Field returns the pod metadata field at a fieldRef path. metadata.labels['key'] yields one value, empty if the key is missing.
+// metadata.labels yields all labels as sorted key="value" lines. Annotations work the same way.
 func Field(pod *v1.Pod, path string) (string, error) {
 	if of, key, one := subscript(path); one {
 		switch of {
@@ -42,7 +42,7 @@ func Field(pod *v1.Pod, path string) (string, error) {
 	}
 }
 
-// subscript splits of['key'].
+// subscript splits a path such as metadata.labels['key'] into the field and the key.
 func subscript(path string) (of, key string, ok bool) {
 	inner, closed := strings.CutSuffix(path, "']")
 	if !closed {

@@ -12,9 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Resource returns a resource of a container in multiples of the reference's divisor, rounded up. The container is the one
-// that the reference names or else own, the one it stands in. A limit of CPU, memory or local storage that the container
-// has not is that of the pod as a whole or, if it has none either, what the node can give, its allocatable resources.
+// Resource resolves a resourceFieldRef in multiples of its divisor, rounded up. If ref names no container, it refers to own.
+// An unset CPU, memory or ephemeral storage limit defaults to the pod-level limit, and then to node allocatable.
 func Resource(pod *v1.Pod, own *v1.Container, ref *v1.ResourceFieldSelector, allocatable v1.ResourceList) (string, error) {
 	c, err := containerOf(pod, own, ref.ContainerName)
 	if err != nil {
@@ -22,7 +21,7 @@ func Resource(pod *v1.Pod, own *v1.Container, ref *v1.ResourceFieldSelector, all
 	}
 	list, text, _ := strings.Cut(ref.Resource, ".")
 	name := v1.ResourceName(text)
-	if !told(name) {
+	if !supported(name) {
 		return "", fmt.Errorf("unsupported container resource : %s", ref.Resource)
 	}
 	switch list {
@@ -49,12 +48,12 @@ func containerOf(pod *v1.Pod, own *v1.Container, name string) (*v1.Container, er
 	return nil, fmt.Errorf("container %s not found", name)
 }
 
-// told says whether the downward API tells of the resource.
-func told(name v1.ResourceName) bool {
+// supported reports whether the downward API exposes the resource.
+func supported(name v1.ResourceName) bool {
 	return defaulted(name) || strings.HasPrefix(string(name), v1.ResourceHugePagesPrefix)
 }
 
-// defaulted says whether a container without a limit of the resource may use what there is.
+// defaulted reports whether an unset limit of the resource defaults to node allocatable.
 func defaulted(name v1.ResourceName) bool {
 	return name == v1.ResourceCPU || name == v1.ResourceMemory || name == v1.ResourceEphemeralStorage
 }
@@ -72,7 +71,7 @@ func limit(pod *v1.Pod, c *v1.Container, name v1.ResourceName, allocatable v1.Re
 	return allocatable[name]
 }
 
-// multiples returns how many divisors make up the quantity. CPU is counted in thousandths, everything else in ones.
+// multiples returns q divided by divisor, rounded up. CPU is computed in millicores and other resources in whole units.
 func multiples(q resource.Quantity, name v1.ResourceName, divisor resource.Quantity) string {
 	if divisor.IsZero() {
 		divisor = resource.MustParse("1")

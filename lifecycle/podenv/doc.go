@@ -1,14 +1,14 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podenv turns the environment, command and arguments of a container's definition into what the runtime gets:
-// variables from ConfigMaps, Secrets, the pod itself and the node, those that announce Services, and $(NAME) references
-// replaced the way the Kubernetes API documents it.
+// Package podenv resolves a container's environment, command and arguments for the runtime. It handles variables from
+// ConfigMaps, Secrets, files and the downward API, Service environment variables, and $(NAME) expansion as the Kubernetes API
+// documents it.
 //
-// It is asked when a container is made: whatever changes later is seen by the next container. It must not know how objects
-// are read, nor what becomes of an error. Values may be secret; none is logged or part of an error.
+// Values are resolved when a container is created, so later changes affect only the next instance. The caller supplies the
+// object readers and handles errors. Values may be secret and never appear in logs or errors.
 //
 // # Concurrency
 //
-// There is no state. Arguments are neither kept nor changed; Objects are asked for one at a time.
+// The package is stateless and neither retains nor modifies its arguments. Resolve reads objects sequentially.
 package podenv

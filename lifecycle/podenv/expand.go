@@ -5,9 +5,8 @@ package podenv
 
 import "strings"
 
-// Expand replaces each $(NAME) by the value of NAME in the first of values that has one. A reference to a name without a value stays as it is written, and
-// so does everything else that only looks like one; $$ stands for a single $ and so protects what follows it. Values
-// are inserted as they are and not expanded again.
+// Expand replaces each $(NAME) in s with the value from the first map that defines NAME. Undefined and malformed references are
+// left as is. $$ yields a single $, which escapes a reference. Inserted values are not expanded again.
 func Expand(s string, values ...map[string]string) string {
 	var out strings.Builder
 	for {
@@ -32,7 +31,7 @@ func Expand(s string, values ...map[string]string) string {
 	}
 }
 
-// valueOf returns the value of a name, or the reference to it if it has none.
+// valueOf returns the value of name, or the unexpanded reference if name is undefined.
 func valueOf(name string, values []map[string]string) string {
 	for _, m := range values {
 		if value, known := m[name]; known {
@@ -42,7 +41,7 @@ func valueOf(name string, values []map[string]string) string {
 	return "$(" + name + ")"
 }
 
-// References returns the names that are referred to, in order, each as often as it is.
+// References returns the variable names that s references, in order and including duplicates.
 func References(s string) []string {
 	var names []string
 	for {
@@ -61,8 +60,7 @@ func References(s string) []string {
 	}
 }
 
-// reference reads "(NAME)" at the start of s. The name ends at the first closing parenthesis and may be anything, even
-// empty: what is a valid name is not decided here.
+// reference parses "(NAME)" at the start of s. The name ends at the first ")"; it is not validated and may be empty.
 func reference(s string) (name, after string, ok bool) {
 	inner, opened := strings.CutPrefix(s, "(")
 	if !opened {

@@ -14,23 +14,24 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Files reads files that containers of the pod wrote before.
+// Files reads env files from a pod's volumes for fileKeyRef.
 type Files interface {
-	// ReadFile returns the content of a file of a volume of the pod. An error of class Unavailable says that the host could not be
-	// asked; any other is about the file, which may be missing, too large, no regular file, or outside the volume.
+	// ReadFile reads a file from one of the pod's volumes. Unavailable means that the host was unreachable. Any other error
+	// concerns the file: it is missing, too large, not a regular file, or outside the volume.
 	ReadFile(ctx context.Context, pod *v1.Pod, volume, path string) ([]byte, error)
 }
 
-// HostError says that the host could not be asked for a file, which says nothing of the pod. It is Unavailable.
+// HostError means that an env file could not be read because the host was unreachable, which is not the pod's fault. Its
+// class is Unavailable.
 type HostError struct{ cause error }
 
 // Error returns the text of the cause.
 func (e *HostError) Error() string { return e.cause.Error() }
 
-// Unwrap returns the class and the cause.
+// Unwrap returns errdefs.ErrUnavailable and the cause.
 func (e *HostError) Unwrap() []error { return []error{errdefs.ErrUnavailable, e.cause} }
 
-// fileKey takes the value of a variable from a file. found is false if it may be missing and is. Messages are the kubelet's.
+// fileKey resolves a fileKeyRef. found is false if an optional file or key is missing. Error messages match the kubelet's.
 func (r *resolver) fileKey(ctx context.Context, ref *v1.FileKeySelector) (value string, found bool, err error) {
 	data, read := r.files[[2]string{ref.VolumeName, ref.Path}]
 	if !read {
@@ -60,13 +61,12 @@ func (r *resolver) fileKey(ctx context.Context, ref *v1.FileKeySelector) (value 
 	}
 }
 
-// errUnreadable is all that the kubelet tells of a file that is missing or cannot be understood: its content may be secret.
+// errUnreadable is the kubelet's error for a missing or malformed env file. It has no details, because the file may be secret.
 var errUnreadable = errors.New("couldn't parse env file")
 
-// parseFile returns the first value that a file gives to a variable, "" if it gives none. Lines are NAME='value', where a value goes
-// on over lines until its closing quote; they may begin with blanks and end with a comment. A line NAME= with a blank
-// behind it gives an empty value. Empty lines and those that begin with "#" say nothing. What comes after the variable is not
-// looked at.
+// parseFile returns the first value of key in an env file, or "" if there is none, and does not parse beyond it. Each entry is
+// NAME='value', with optional leading whitespace and a trailing comment; a value may span lines. Whitespace after "NAME=" means
+// an empty value. Blank lines and lines that start with "#" are ignored.
 func parseFile(text, key string) (string, error) {
 	for number := 1; text != ""; number++ {
 		var line string
@@ -77,7 +77,7 @@ func parseFile(text, key string) (string, error) {
 		}
 		name, rest, ok := strings.Cut(line, "=")
 		if !ok || name == "" || strings.TrimRight(name, blanks) != name {
-			return "", fmt.Errorf("line %d does not begin with a name and '='", number)
+			return "", fmt.Errorf("line %d does not start with NAME=", number)
 		}
 		value, after, lines, err := quoted(rest, text)
 		if err != nil {
@@ -92,11 +92,10 @@ func parseFile(text, key string) (string, error) {
 	return "", nil
 }
 
-// blanks separate words of a line.
 const blanks = " \t"
 
-// quoted reads a value from the rest of its line and the text below. It returns the text below the value and how many lines it
-// took of that.
+// quoted parses a single-quoted value that starts in rest and may continue in the lines below. It also returns the text after
+// the value and the number of extra lines consumed.
 func quoted(rest, below string) (value, after string, lines int, err error) {
 	if strings.TrimLeft(rest, blanks) != rest {
 		return "", below, 0, nil
@@ -112,7 +111,7 @@ func quoted(rest, below string) (value, after string, lines int, err error) {
 		if closed {
 			tail = strings.TrimLeft(tail, blanks)
 			if tail != "" && !strings.HasPrefix(tail, "#") {
-				return "", "", 0, errors.New("there is something behind the value")
+				return "", "", 0, errors.New("unexpected text after the closing quote")
 			}
 			return out.String(), below, lines, nil
 		}

@@ -15,25 +15,25 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// masterService is the Service of the API server, which every pod is told of.
+// masterService is the API server's Service, whose variables every pod receives.
 const masterService = "kubernetes"
 
-// serviceVariables are the variables that announce Services: those of the pod's namespace, if it wants to be told of them,
-// and that of the API server. A static pod may start before Services are known and is told of what is known by then.
+// serviceVariables returns the environment variables for the API server's Service and, with enableServiceLinks, for those in
+// the pod's namespace. A static pod does not wait for Services to sync; it gets whatever is already cached.
 func serviceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
 	if podrules.Static(pod) {
 		noWait, cancel := context.WithCancel(ctx)
 		cancel()
-		variables, err := announced(noWait, pod, objects)
+		variables, err := listServiceVariables(noWait, pod, objects)
 		if err != nil && ctx.Err() == nil {
 			return map[string]string{}, nil
 		}
 		return variables, err
 	}
-	return announced(ctx, pod, objects)
+	return listServiceVariables(ctx, pod, objects)
 }
 
-func announced(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
+func listServiceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
 	out := map[string]string{}
 	of := func(namespace string, wanted func(*v1.Service) bool) error {
 		services, err := objects.Services(ctx, namespace)
@@ -42,7 +42,7 @@ func announced(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]st
 		}
 		for _, s := range services {
 			if wanted(s) {
-				announce(out, s)
+				addServiceVariables(out, s)
 			}
 		}
 		return nil
@@ -53,12 +53,12 @@ func announced(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]st
 	if !ptr.Deref(pod.Spec.EnableServiceLinks, v1.DefaultEnableServiceLinks) {
 		return out, nil
 	}
-	// A service of the pod's own namespace goes before one of the same name elsewhere.
+	// A Service in the pod's namespace overrides default/kubernetes if it has the same name.
 	return out, of(pod.Namespace, func(*v1.Service) bool { return true })
 }
 
-// announce adds the variables of one service, unless it has no address of its own.
-func announce(out map[string]string, s *v1.Service) {
+// addServiceVariables adds the variables of one Service, unless it has no cluster IP or no ports.
+func addServiceVariables(out map[string]string, s *v1.Service) {
 	ip := s.Spec.ClusterIP
 	if ip == "" || ip == v1.ClusterIPNone || len(s.Spec.Ports) == 0 {
 		return

@@ -9,14 +9,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Objects reads what variables refer to. What it returns is shared and must not be changed. An error of class NotFound says
-// that the API has no such object; any other, but that of ctx, that it could not be read. The caller repeats. A read may
-// wait for a few seconds.
+// Objects reads the API objects that environment variables reference. Results are shared and must not be modified. NotFound
+// means that the object does not exist. Any other error except ctx's means that the read failed, and the caller retries.
+// A read may block for a few seconds.
 type Objects interface {
-	// ConfigMap returns a ConfigMap of the pod's namespace.
+	// ConfigMap returns a ConfigMap in the pod's namespace.
 	ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error)
-	// Secret returns a Secret of the pod's namespace.
+	// Secret returns a Secret in the pod's namespace.
 	Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error)
-	// Services returns the Services of a namespace.
+	// Services returns the Services in a namespace.
 	Services(ctx context.Context, namespace string) ([]*v1.Service, error)
 }

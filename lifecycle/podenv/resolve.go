@@ -12,30 +12,30 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// Input is what the environment of a container is made of.
+// Input is the input to Resolve.
 type Input struct {
 	Pod       *v1.Pod
 	Container *v1.Container
 	Objects   Objects
 	Files     Files
-	// PodIPs are the pod's addresses and HostIPs those of the node, the primary ones first.
+	// PodIPs and HostIPs are the IPs of the pod and the node, primary first.
 	PodIPs, HostIPs []string
-	// Node is the node as last known, nil if it is not.
+	// Node is the last known Node object, or nil.
 	Node *v1.Node
 }
 
-// Output is what the runtime gets. Command and Args are nil if the definition has none, so that the image's own are used.
+// Output is the result of Resolve. Command and Args are nil if the container omits them, so that the image's defaults apply.
 type Output struct {
 	Env           []*runtimeapi.KeyValue
 	Command, Args []string
 }
 
-// Resolve makes the environment, command and arguments of a container. Of variables with the same name the last definition
-// counts, at the place of the first: those of envFrom come first, sorted by name within each source, then those of env, then
-// those that announce Services.
+// Resolve computes a container's environment, command and arguments. Variables are ordered as follows: envFrom (sorted by name
+// within each source), env, then Service variables. A redefined variable keeps its first position and takes its last value,
+// except that Service variables never override the container's own.
 //
-// The text of an error is the kubelet's and says what is missing, as the message of CreateContainerConfigError. Its class
-// is that of the Objects, if it comes from them. It is the error of ctx if that ended.
+// Error messages match the kubelet's and become the message of CreateContainerConfigError. Errors from Objects keep their
+// class. If ctx is canceled, the error is ctx's.
 func Resolve(ctx context.Context, in Input) (*Output, error) {
 	links, err := serviceVariables(ctx, in.Pod, in.Objects)
 	if err != nil {
@@ -66,14 +66,14 @@ func Resolve(ctx context.Context, in Input) (*Output, error) {
 // resolver resolves the environment of one container.
 type resolver struct {
 	Input
-	// configMaps and secrets are those that were read: all variables see the same version.
+	// configMaps and secrets cache the objects read so far, so that all variables see the same version.
 	configMaps map[string]*v1.ConfigMap
 	secrets    map[string]*v1.Secret
-	// files are those that were read, by volume and path.
+	// files caches the env files read so far, by volume and path.
 	files map[[2]string][]byte
-	// links are the variables that announce Services.
+	// links holds the Service variables.
 	links map[string]string
-	// values are the variables so far, and names their order.
+	// values holds the variables resolved so far, and names holds their order.
 	values map[string]string
 	names  []string
 }
@@ -85,7 +85,7 @@ func (r *resolver) set(name, value string) {
 	r.values[name] = value
 }
 
-// envFrom takes whole objects. Any key of theirs names a variable.
+// envFrom adds a variable for every key of each envFrom source. Keys are not validated.
 func (r *resolver) envFrom(ctx context.Context) error {
 	for i := range r.Container.EnvFrom {
 		from := &r.Container.EnvFrom[i]
@@ -117,7 +117,7 @@ func takeAll[V string | []byte](r *resolver, prefix string, data map[string]V) {
 	}
 }
 
-// env takes the single variables. A literal value sees those defined before it, its own earlier definition included.
+// env adds the container's env entries. A literal value can reference any earlier variable, including one of the same name.
 func (r *resolver) env(ctx context.Context) error {
 	for i := range r.Container.Env {
 		v := &r.Container.Env[i]

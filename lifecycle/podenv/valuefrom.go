@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/downward"
 )
 
-// valueFrom returns the value that a variable takes from elsewhere. found is false if it may be missing and is.
+// valueFrom resolves a variable's valueFrom source. found is false if an optional source is missing.
 func (r *resolver) valueFrom(ctx context.Context, from *v1.EnvVarSource) (value string, found bool, err error) {
 	switch {
 	case from.FieldRef != nil:
@@ -39,7 +39,7 @@ func (r *resolver) valueFrom(ctx context.Context, from *v1.EnvVarSource) (value 
 	}
 }
 
-// field returns a field of the pod. What only the node knows is taken from there: the pod's status may not show it yet.
+// field resolves a fieldRef. IPs come from Input, because the pod's status may not show them yet.
 func (r *resolver) field(path string) (string, error) {
 	switch path {
 	case "spec.nodeName", "spec.host":
@@ -94,12 +94,12 @@ func (r *resolver) secretKey(ctx context.Context, ref *v1.SecretKeySelector) (va
 	return string(bytes), found, nil
 }
 
-// configMap reads a ConfigMap, once for all variables. It is nil if it may be missing and is.
+// configMap returns a ConfigMap, read at most once per container, or nil if it is optional and missing.
 func (r *resolver) configMap(ctx context.Context, name string, optional *bool) (*v1.ConfigMap, error) {
 	return read(ctx, r.Pod, name, optional, r.configMaps, r.Objects.ConfigMap)
 }
 
-// secret reads a Secret in the same way.
+// secret returns a Secret, read at most once per container, or nil if it is optional and missing.
 func (r *resolver) secret(ctx context.Context, name string, optional *bool) (*v1.Secret, error) {
 	return read(ctx, r.Pod, name, optional, r.secrets, r.Objects.Secret)
 }

@@ -1,12 +1,10 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podref makes the references under which events of pods and containers are recorded. Events of a container
-// carry a field path such as "spec.containers{web}", by which `kubectl describe` and dashboards tell them apart.
-//
-// It must not know what is recorded.
+// Package podref builds the object references for pod and container events. A container reference has a field path such as
+// "spec.containers{web}", which `kubectl describe` and dashboards use to attribute the event. Callers record the events.
 //
 // # Concurrency
 //
-// Every function is pure. None keeps or changes its arguments.
+// All functions are pure and neither retain nor modify their arguments.
 package podref

@@ -5,14 +5,14 @@ package podref
 
 import v1 "k8s.io/api/core/v1"
 
-// Pod refers to the pod.
+// Pod returns a reference to the pod.
 func Pod(pod *v1.Pod) *v1.ObjectReference {
 	return &v1.ObjectReference{
 		Kind: "Pod", APIVersion: "v1", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
 	}
 }
 
-// Container refers to the named container of the pod, or to the pod itself if its spec has no such container.
+// Container returns a reference to the named container, or to the pod if its spec has no such container.
 func Container(pod *v1.Pod, name string) *v1.ObjectReference {
 	ref := Pod(pod)
 	ref.FieldPath = fieldPath(&pod.Spec, name)

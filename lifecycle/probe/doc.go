@@ -1,26 +1,25 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package probe asks containers whether they have started, are alive and are ready, as often as their spec says, and adds
-// the answers up to results. The tries themselves are made next to the pod: commands by the runtime, everything that goes
-// over the network by the host.
+// Package probe runs startup, liveness and readiness probes and applies their thresholds. Probes execute next to the pod: exec
+// probes in the runtime, and network probes on the host.
 //
-// It must not know what follows from a result: package podsync kills, package status tells. A try of which no answer came,
-// because the link, the host or the runtime was away, says nothing about the container: it is neither counted nor told.
+// Acting on results is left to package podsync (kills) and package status (reporting). A probe that gets no response because
+// the link, the host or the runtime is down implies nothing about the container, so it is neither counted nor reported.
 //
 // # Clocks
 //
-// The initial delay of a probe counts from when this process first saw the container run, by its own clock. The container's
-// start time comes from the host's clock, which may be another. After a restart of this process the delay counts anew.
+// initialDelaySeconds counts from when this process first saw the container running, because the container's start time comes
+// from the host's clock, which may be skewed. The delay therefore starts over when the process restarts.
 //
-// # Restart of this process
+// # Process restarts
 //
-// Results are not kept. A container that is not known yet has result Unknown, which changes nothing of what the API shows
-// of it, and its startup probe is not run again if the API shows the same container as started.
+// Results are not persisted. A container that has not been probed yet has the result Unknown, which leaves its API status
+// unchanged. Its startup probe is skipped if the API already shows the same container as started.
 //
 // # Concurrency
 //
-// The Manager owns one goroutine for each probe of each container, so that a probe that hangs delays nothing else, and so
-// that a probe has at most one try under way. All end with Run's context, or when their pod is removed. All methods may be
-// called by any number of goroutines and none but Run waits. The receiver of Updates must go on receiving while Run runs.
+// The Manager runs one goroutine per probe and container, so a hung probe delays no other and each probe has at most one
+// attempt in flight. The goroutines exit when Run's context is canceled or their pod is removed. All methods are safe for
+// concurrent use, and only Run blocks. The caller must keep draining Updates until Run returns.
 package probe

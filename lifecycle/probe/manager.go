@@ -22,15 +22,15 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Runtime runs the commands of exec probes. Its errors are of the classes of github.com/containerd/errdefs.
+// Runtime runs exec probes. Its errors are classified with github.com/containerd/errdefs.
 type Runtime interface {
-	// ExecSync runs a command and kills it after the timeout, which is cri.ErrCommandTimedOut then.
+	// ExecSync runs a command. If the timeout expires, it kills the command and returns cri.ErrCommandTimedOut.
 	ExecSync(ctx context.Context, id string, cmd []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
-	// ContainerStatus is asked, after a command whose end is not told, whether the runtime answers at all.
+	// ContainerStatus is called when ExecSync is overdue, to check whether the runtime is still responsive.
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
-// Cache has the newest observation of a pod. It does not block.
+// Cache returns the latest runtime status of a pod without blocking.
 type Cache interface {
 	Get(uid types.UID) (*cri.PodStatus, error)
 }
@@ -40,14 +40,14 @@ var (
 	_ podrules.ProbeResults = (*Manager)(nil)
 )
 
-// Options configure New. All fields but Starting, Logger and Registerer are required.
+// Options configures a Manager. All fields except Starting, Logger and Registerer are required.
 type Options struct {
 	Runtime Runtime
 	Prober  host.Prober
 	Cache   Cache
-	// Starting says of a running container that it is not to be probed yet, because its postStart hook has not ended.
+	// Starting reports whether a running container's postStart hook is still in progress, which defers its probes.
 	Starting func(pod *v1.Pod, cs *cri.ContainerStatus) bool
-	// PodIP returns the address at which a pod is asked, "" if it is not known.
+	// PodIP returns the IP that network probes connect to, or "" if it is unknown.
 	PodIP      func(*v1.Pod, *cri.PodStatus) string
 	Clock      clock.Clock
 	Recorder   record.EventRecorder
@@ -73,10 +73,10 @@ type Manager struct {
 	workers sync.WaitGroup
 }
 
-// podProbes are the workers of one pod.
+// podProbes holds the probe workers of one pod.
 type podProbes struct {
 	workers map[probeKey]*worker
-	// terminating says that startup and liveness of regular containers are not asked any more.
+	// terminating is true once the startup and liveness probes of regular containers have been stopped.
 	terminating bool
 }
 
@@ -98,7 +98,7 @@ func New(o Options) *Manager {
 	return m
 }
 
-// Run returns when ctx has ended and every probe with it. A Manager runs once.
+// Run blocks until ctx is canceled and all probe workers have exited. It must be called only once.
 func (m *Manager) Run(ctx context.Context) {
 	<-ctx.Done()
 	m.mu.Lock()
@@ -108,7 +108,7 @@ func (m *Manager) Run(ctx context.Context) {
 	m.workers.Wait()
 }
 
-// Updates tells of every result that changed, after ProbeResult tells it too.
+// Updates returns a channel of changed results. Each update is sent after ProbeResult reflects it.
 func (m *Manager) Updates() <-chan Update { return m.updates }
 
 // ProbeResult implements podrules.ProbeResults.
@@ -116,8 +116,8 @@ func (m *Manager) ProbeResult(kind podrules.ProbeKind, containerID string) podru
 	return m.results.get(kind, containerID)
 }
 
-// Sync sees to it that every probe of the pod is asked, and that what may have changed is noticed at once. A probe keeps the
-// parameters it had when it was first seen.
+// Sync starts any missing probe workers for the pod and wakes existing ones to check for changes. A worker keeps the probe
+// parameters that it started with.
 func (m *Manager) Sync(pod *v1.Pod) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -149,7 +149,7 @@ func (m *Manager) Sync(pod *v1.Pod) {
 	}
 }
 
-// ensure starts the worker of a probe or tells it of the pod's newest version. Call it with mu held.
+// ensure starts a probe's worker, or passes the latest pod to the existing one. The caller holds mu.
 func (m *Manager) ensure(
 	probes *podProbes, pod *v1.Pod, c *v1.Container, sidecar bool, kind podrules.ProbeKind, spec *v1.Probe,
 ) {
@@ -157,20 +157,20 @@ func (m *Manager) ensure(
 	if w := probes.workers[key]; w != nil {
 		w.pod.Store(pod)
 		if kind != podrules.ReadinessProbe || m.results.get(kind, w.containerID()) != podrules.ProbeSucceeded {
-			w.look()
+			w.wakeUp()
 		}
 		return
 	}
 	w := newWorker(m, pod, c, kind, spec)
 	w.sidecar = sidecar
 	probes.workers[key] = w
-	first := m.spread(w)
-	m.workers.Go(func() { w.work(first) })
+	first := m.startupJitter(w)
+	m.workers.Go(func() { w.run(first) })
 }
 
-// spread is how long a new worker waits before its first try. After a restart of this process the tries of all containers
-// that ran before are spread over one period; others are tried at once.
-func (m *Manager) spread(w *worker) time.Duration {
+// startupJitter returns the delay before a new worker's first probe. Just after a process restart, probes of already running
+// containers are spread over one period. All others have no delay.
+func (m *Manager) startupJitter(w *worker) time.Duration {
 	rs, err := m.opts.Cache.Get(w.pod.Load().UID)
 	if err != nil || rs == nil || m.opts.Clock.Since(m.started) >= w.period {
 		return 0
@@ -178,11 +178,11 @@ func (m *Manager) spread(w *worker) time.Duration {
 	if cs := rs.Newest(w.key.container); cs == nil || cs.State != cri.ContainerRunning {
 		return 0
 	}
-	return rand.N(w.period) //nolint:gosec // it spreads load and protects nothing.
+	return rand.N(w.period) //nolint:gosec // jitter is not security-sensitive
 }
 
-// StopStartupAndLiveness ends the probes that could have a regular container of a terminating pod killed. Readiness goes on,
-// and so does everything about sidecars.
+// StopStartupAndLiveness stops the startup and liveness probes of a terminating pod's regular containers, so that they cannot
+// trigger a kill. Readiness probes and all sidecar probes continue.
 func (m *Manager) StopStartupAndLiveness(uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -192,13 +192,13 @@ func (m *Manager) StopStartupAndLiveness(uid types.UID) {
 	}
 	probes.terminating = true
 	for _, w := range probes.workers {
-		if w.endsWithPod() {
-			w.end()
+		if w.stopsOnTermination() {
+			w.stop()
 		}
 	}
 }
 
-// Remove ends all probes of the pod and forgets their results.
+// Remove stops all of the pod's probes and discards their results.
 func (m *Manager) Remove(uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -212,8 +212,8 @@ func (m *Manager) Remove(uid types.UID) {
 	}
 }
 
-// lookAgain wakes the probes of a container that has started.
-func (m *Manager) lookAgain(uid types.UID, container string) {
+// wakeAfterStartup wakes a container's liveness and readiness workers after its startup probe has succeeded.
+func (m *Manager) wakeAfterStartup(uid types.UID, container string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	probes := m.pods[uid]
@@ -222,7 +222,7 @@ func (m *Manager) lookAgain(uid types.UID, container string) {
 	}
 	for key, w := range probes.workers {
 		if key.container == container && key.kind != podrules.StartupProbe {
-			w.look()
+			w.wakeUp()
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Values of the label "result", the kubelet's.
+// The kubelet's values of the "result" label.
 const (
 	countSuccessful = "successful"
 	countFailed     = "failed"
@@ -46,7 +46,7 @@ func (m *metrics) count(w *worker, result string, took time.Duration) {
 	}
 }
 
-// forget drops the series of a worker that has ended.
+// forget deletes the metric series of a stopped worker.
 func (m *metrics) forget(w *worker) {
 	pod := w.pod.Load()
 	for _, result := range []string{countSuccessful, countFailed, countUnknown} {

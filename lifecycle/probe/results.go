@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Update says that the result of a probe changed.
+// Update reports a changed probe result.
 type Update struct {
 	UID         types.UID
 	Container   string
@@ -20,7 +20,7 @@ type Update struct {
 	Result      podrules.ProbeResult
 }
 
-// results are what is published. An entry lives as long as the worker that made it knows the container.
+// results holds the published probe results. A worker deletes its entry when the container is replaced or the pod is removed.
 type results struct {
 	mu sync.RWMutex
 	by map[resultKey]podrules.ProbeResult
@@ -37,7 +37,7 @@ func (r *results) get(kind podrules.ProbeKind, id string) podrules.ProbeResult {
 	return r.by[resultKey{kind, id}]
 }
 
-// set returns whether the result is another than before.
+// set stores a result and reports whether it changed.
 func (r *results) set(kind podrules.ProbeKind, id string, result podrules.ProbeResult) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// The API server's defaults, for a probe that came here without them.
+// The API server's defaults for unset probe fields.
 const (
 	defaultTimeout          = time.Second
 	defaultPeriod           = 10 * time.Second
@@ -25,34 +25,34 @@ const (
 	defaultFailureThreshold = 3
 )
 
-// worker asks one probe. Its goroutine owns the fields without a comment on who else may use them.
+// worker runs one probe of one container. Mutable fields belong to the worker's goroutine unless they are atomic or guarded by mu.
 type worker struct {
 	m         *Manager
 	key       probeKey
-	container *v1.Container // as it was when the probe was first seen
+	container *v1.Container // the spec when the worker was created
 	sidecar   bool
 	spec      *v1.Probe
 	period    time.Duration
 	timeout   time.Duration
 
-	pod    atomic.Pointer[v1.Pod] // the newest version
+	pod    atomic.Pointer[v1.Pod] // latest version of the pod
 	wake   chan struct{}
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	mu      sync.Mutex // guards id and stopped, so that nothing is published for a worker that was stopped
-	id      string     // the container that is asked
+	mu      sync.Mutex // guards id and stopped, so that a stopped worker publishes nothing
+	id      string     // ID of the container being probed
 	stopped bool
 
-	// since is when the container was first seen running. asked says that it was asked since then.
-	since time.Time
-	asked bool
-	// hold says that nothing is asked until there is another container.
+	// since is when the container was first seen running. probed is true once it has been probed.
+	since  time.Time
+	probed bool
+	// hold suspends probing until the container is replaced.
 	hold bool
-	// last and inRow are the outcome of the last try that counted and how many in a row had it.
-	last  podrules.ProbeResult
-	inRow int32
-	// next is when the container is looked at again even if nobody tells the worker to.
+	// last is the most recent probe outcome, and consecutive counts how many times in a row it occurred.
+	last        podrules.ProbeResult
+	consecutive int32
+	// next is the time of the next periodic tick.
 	next time.Time
 }
 
@@ -66,23 +66,25 @@ func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind
 	return w
 }
 
-func seconds(n int32, otherwise time.Duration) time.Duration {
+func seconds(n int32, fallback time.Duration) time.Duration {
 	if n <= 0 {
-		return otherwise
+		return fallback
 	}
 	return time.Duration(n) * time.Second
 }
 
-// look makes the worker look at its container at once. It does not wait.
-func (w *worker) look() {
+// wakeUp triggers an immediate tick without blocking.
+func (w *worker) wakeUp() {
 	select {
 	case w.wake <- struct{}{}:
 	default:
 	}
 }
 
-// endsWithPod says whether the probe is not asked any more when its pod terminates.
-func (w *worker) endsWithPod() bool { return w.key.kind != podrules.ReadinessProbe && !w.sidecar }
+// stopsOnTermination reports whether the probe stops when its pod starts terminating.
+func (w *worker) stopsOnTermination() bool {
+	return w.key.kind != podrules.ReadinessProbe && !w.sidecar
+}
 
 func (w *worker) containerID() string {
 	w.mu.Lock()
@@ -90,9 +92,9 @@ func (w *worker) containerID() string {
 	return w.id
 }
 
-// end ends the worker because its pod terminates. It does not wait. Liveness fails nothing from now on; whether the container has started
-// stays as it is.
-func (w *worker) end() {
+// stop stops the worker of a terminating pod without waiting for it. A liveness result is set to success, so that it cannot
+// trigger a kill; a startup result is left unchanged.
+func (w *worker) stop() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.stopped = true
@@ -102,7 +104,7 @@ func (w *worker) end() {
 	}
 }
 
-// drop ends the worker and forgets its result. It does not wait.
+// drop stops the worker without waiting for it and discards its result.
 func (w *worker) drop() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,9 +113,8 @@ func (w *worker) drop() {
 	w.m.results.drop(w.key.kind, w.id)
 }
 
-// work looks at the container after the first wait and then every period, counted from look to look as a ticker does, and
-// whenever it is told to.
-func (w *worker) work(wait time.Duration) {
+// run ticks after the initial wait, then once per period (measured from start to start, like a ticker) and whenever it is woken.
+func (w *worker) run(wait time.Duration) {
 	defer w.m.metrics.forget(w)
 	clk := w.m.opts.Clock
 	w.next = clk.Now().Add(wait)
@@ -133,12 +134,11 @@ func (w *worker) work(wait time.Duration) {
 	}
 }
 
-// tick asks the container if it is to be asked now, and returns how long after begin it is to be looked at next. A worker
-// that was woken asks before its time only what has not been asked yet, and readiness, which is what somebody may wait
-// for: else whatever happens to the pod would bring the failures of a container closer together.
+// tick probes the container if a probe is due, and returns the delay from begin to the next tick. A wake-up runs a probe early
+// only if it is the container's first or a readiness probe. Otherwise pod updates would make failures reach the threshold sooner.
 func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 	pod := w.pod.Load()
-	rs, _ := w.m.opts.Cache.Get(pod.UID) // with an error comes what was seen last, which will do
+	rs, _ := w.m.opts.Cache.Get(pod.UID) // on error, Get returns the last known status, which is good enough
 	if rs == nil {
 		return w.period
 	}
@@ -146,7 +146,7 @@ func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 	if cs == nil {
 		return w.period
 	}
-	w.meet(pod, cs)
+	w.trackContainer(pod, cs)
 	if cs.State == cri.ContainerRunning && w.since.IsZero() {
 		w.since = begin
 	}
@@ -156,27 +156,27 @@ func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 		return w.period
 	case cs.State != cri.ContainerRunning || w.hold || w.starting(pod, cs) || !w.due(cs.ID):
 		return w.period
-	case pod.DeletionTimestamp != nil && w.endsWithPod():
+	case pod.DeletionTimestamp != nil && w.stopsOnTermination():
 		if w.key.kind == podrules.LivenessProbe {
 			w.publish(podrules.ProbeSucceeded)
 		}
 		w.hold = true
 		return w.period
-	case woken && w.asked && w.key.kind != podrules.ReadinessProbe:
+	case woken && w.probed && w.key.kind != podrules.ReadinessProbe:
 		return w.next.Sub(begin)
 	}
 	delay := time.Duration(w.spec.InitialDelaySeconds) * time.Second
 	if left := delay - begin.Sub(w.since); left > 0 {
 		return min(left, w.period)
 	}
-	w.asked = true
-	w.ask(pod, rs, cs.ID)
+	w.probed = true
+	w.probe(pod, rs, cs.ID)
 	return w.period
 }
 
-// meet begins anew with a container that has not been asked before. One that the API shows as started, since an earlier
-// process saw it start, has.
-func (w *worker) meet(pod *v1.Pod, cs *cri.ContainerStatus) {
+// trackContainer resets the worker's state when the container ID changes. A startup probe succeeds immediately if the API
+// already shows the container as started, because an earlier process probed it.
+func (w *worker) trackContainer(pod *v1.Pod, cs *cri.ContainerStatus) {
 	if w.containerID() == cs.ID {
 		return
 	}
@@ -184,14 +184,14 @@ func (w *worker) meet(pod *v1.Pod, cs *cri.ContainerStatus) {
 	w.m.results.drop(w.key.kind, w.id)
 	w.id = cs.ID
 	w.mu.Unlock()
-	w.since, w.asked, w.hold, w.last, w.inRow = time.Time{}, false, false, podrules.ProbeUnknown, 0
+	w.since, w.probed, w.hold, w.last, w.consecutive = time.Time{}, false, false, podrules.ProbeUnknown, 0
 	if w.key.kind == podrules.StartupProbe && shownStarted(pod, cs) {
 		w.publish(podrules.ProbeSucceeded)
 		w.hold = true
 	}
 }
 
-// shownStarted says whether the API shows the very container as started.
+// shownStarted reports whether the pod's API status shows this container instance as started.
 func shownStarted(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	st := podrules.Published(pod, cs.Name)
 	return st != nil && st.ContainerID == cri.APIContainerID(cs.ID) && st.State.Running != nil && st.Started != nil && *st.Started
@@ -201,22 +201,22 @@ func (w *worker) starting(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	return w.m.opts.Starting != nil && w.m.opts.Starting(pod, cs)
 }
 
-// due says whether it is this probe's turn: until the startup probe has succeeded there is no other.
+// due reports whether the probe may run. Liveness and readiness probes wait for the startup probe to succeed.
 func (w *worker) due(id string) bool {
 	return w.key.kind == podrules.StartupProbe || w.container.StartupProbe == nil ||
 		w.m.results.get(podrules.StartupProbe, id) == podrules.ProbeSucceeded
 }
 
-// ask makes a try and counts its outcome.
-func (w *worker) ask(pod *v1.Pod, rs *cri.PodStatus, id string) {
+// probe runs the probe and records its outcome in events, metrics and the threshold count.
+func (w *worker) probe(pod *v1.Pod, rs *cri.PodStatus, id string) {
 	begin := w.m.opts.Clock.Now()
-	result, err := w.try(pod, rs, id)
+	result, err := w.runWithRetries(pod, rs, id)
 	took := w.m.opts.Clock.Since(begin)
 	switch {
 	case w.ctx.Err() != nil:
 		return
 	case err != nil && cri.OutcomeUnknown(err):
-		w.m.log.Debug("a try of a probe had no answer", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
+		w.m.log.Debug("Probe got no response; ignoring the attempt", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
 			"container", w.key.container, "probe", w.key.kind, "error", err)
 		return
 	case err != nil:
@@ -236,47 +236,47 @@ func (w *worker) ask(pod *v1.Pod, rs *cri.PodStatus, id string) {
 	w.count(outcome)
 }
 
-// count adds an outcome and publishes it once there were enough of its kind in a row.
+// count records an outcome and publishes it once it reaches the success or failure threshold.
 func (w *worker) count(outcome podrules.ProbeResult) {
 	if w.last == outcome {
-		w.inRow++
+		w.consecutive++
 	} else {
-		w.last, w.inRow = outcome, 1
+		w.last, w.consecutive = outcome, 1
 	}
-	if w.inRow < w.threshold(outcome) {
+	if w.consecutive < w.threshold(outcome) {
 		return
 	}
-	// The container is not asked again while it is being killed, or once it has started.
+	// Stop probing a container that is about to be killed. A startup probe also stops once it succeeds.
 	if w.key.kind == podrules.StartupProbe || (w.key.kind == podrules.LivenessProbe && outcome == podrules.ProbeFailed) {
 		w.hold = true
-		w.last, w.inRow = podrules.ProbeUnknown, 0
+		w.last, w.consecutive = podrules.ProbeUnknown, 0
 	}
 	w.publish(outcome)
 }
 
 func (w *worker) threshold(outcome podrules.ProbeResult) int32 {
-	n, otherwise := w.spec.SuccessThreshold, int32(defaultSuccessThreshold)
+	n, fallback := w.spec.SuccessThreshold, int32(defaultSuccessThreshold)
 	if outcome == podrules.ProbeFailed {
-		n, otherwise = w.spec.FailureThreshold, defaultFailureThreshold
+		n, fallback = w.spec.FailureThreshold, defaultFailureThreshold
 	}
 	if n <= 0 {
-		return otherwise
+		return fallback
 	}
 	return n
 }
 
-// publish makes a result known and tells of it if it is news.
+// publish stores a result and sends an Update if it changed.
 func (w *worker) publish(result podrules.ProbeResult) {
 	w.mu.Lock()
-	news := !w.stopped && w.m.results.set(w.key.kind, w.id, result)
+	changed := !w.stopped && w.m.results.set(w.key.kind, w.id, result)
 	id := w.id
 	w.mu.Unlock()
-	if !news {
+	if !changed {
 		return
 	}
 	uid := w.pod.Load().UID
 	if w.key.kind == podrules.StartupProbe && result == podrules.ProbeSucceeded {
-		w.m.lookAgain(uid, w.key.container)
+		w.m.wakeAfterStartup(uid, w.key.container)
 	}
 	select {
 	case w.m.updates <- Update{UID: uid, Container: w.key.container, ContainerID: id, Kind: w.key.kind, Result: result}:

@@ -16,15 +16,15 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Claims reads what volumes with claims refer to, anew with each call. The errors are those of Objects.
+// Claims reads PersistentVolumeClaims and PersistentVolumes without caching. Errors follow the contract of Objects.
 type Claims interface {
-	// Claim returns a PersistentVolumeClaim of the pod's namespace.
+	// Claim returns a PersistentVolumeClaim in the pod's namespace.
 	Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.PersistentVolumeClaim, error)
-	// PersistentVolume returns a PersistentVolume that a claim of the pod is bound to.
+	// PersistentVolume returns the PersistentVolume that one of the pod's claims is bound to.
 	PersistentVolume(ctx context.Context, name string) (*v1.PersistentVolume, error)
 }
 
-// claimOf returns the name of the claim that a volume is made of, "" if it is made of none.
+// claimOf returns the name of the PVC that backs a volume, or "" if there is none.
 func claimOf(pod *v1.Pod, v *v1.Volume) string {
 	switch {
 	case v.PersistentVolumeClaim != nil:
@@ -36,30 +36,29 @@ func claimOf(pod *v1.Pod, v *v1.Volume) string {
 	}
 }
 
-// claimed makes a volume ready that a claim stands for. What is wrong with the claim or what it is bound to is an *unprocessedError,
-// with the kubelet's text.
-func (s *setUp) claimed(ctx context.Context, v *v1.Volume) (place, error) {
-	pv := s.places[v.Name].bound // a pod keeps the volume that it has, also when the API is away
+// setUpClaim sets up a PVC-backed volume. A problem with the PVC or its binding is an *unprocessedError with the kubelet's text.
+func (s *setUp) setUpClaim(ctx context.Context, v *v1.Volume) (location, error) {
+	pv := s.locations[v.Name].bound // reuse the pod's PV, so that setup works while the API server is unreachable
 	if pv == nil {
 		var err error
 		if pv, err = s.bound(ctx, v); err != nil {
 			if ctx.Err() != nil {
-				return place{}, ctx.Err()
+				return location{}, ctx.Err()
 			}
-			return place{}, &unprocessedError{err.Error()}
+			return location{}, &unprocessedError{err.Error()}
 		}
 	}
 	block := ptr.Deref(pv.Spec.VolumeMode, v1.PersistentVolumeFilesystem) == v1.PersistentVolumeBlock
 	labels := s.opts.NodeLabels()
 	if labels == nil {
-		return place{}, fmt.Errorf("the labels of the node are not known yet: %w", errdefs.ErrUnavailable)
+		return location{}, fmt.Errorf("node labels are not known yet: %w", errdefs.ErrUnavailable)
 	}
-	// The scheduler looks at that before, unless the pod's author chose the node.
+	// The scheduler checks node affinity too, but a pod that sets spec.nodeName bypasses it.
 	if err := storagehelper.CheckNodeAffinity(pv, labels); err != nil {
-		return place{}, &operationError{operation: operationFor(block, "NodeAffinity check"), volume: pv.Name, block: block, err: err}
+		return location{}, &operationError{operation: operationFor(block, "NodeAffinity check"), volume: pv.Name, block: block, err: err}
 	}
 	if pv.Spec.HostPath != nil && !block && len(mountOptions(pv)) > 0 {
-		return place{}, &operationError{operation: operationFor(block, "MountOptionSupport check"), volume: pv.Name, block: block,
+		return location{}, &operationError{operation: operationFor(block, "MountOptionSupport check"), volume: pv.Name, block: block,
 			err: errors.New("mount options are not supported for this volume type")}
 	}
 	readOnly := v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ReadOnly
@@ -69,18 +68,18 @@ func (s *setUp) claimed(ctx context.Context, v *v1.Volume) (place, error) {
 		}
 		path, err := plugin.SetUp(ctx, s.pod, v.Name, pv, readOnly)
 		if err != nil {
-			return place{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: err}
+			return location{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: err}
 		}
-		// The kubelet labels what it may change. What a hostPath names is the host's own.
+		// As in the kubelet, only writable local filesystem volumes are relabeled. A hostPath keeps its SELinux label.
 		label := pv.Spec.Local != nil && !readOnly && !block
-		return place{path: path, readOnly: readOnly, block: block, label: label, bound: pv}, nil
+		return location{path: path, readOnly: readOnly, block: block, label: label, bound: pv}, nil
 	}
-	return place{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: fmt.Errorf(
-		"PersistentVolumes of type %s are not mounted by this node; use one of type local or hostPath, with the file system mounted on the host",
+	return location{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: fmt.Errorf(
+		"PersistentVolumes of type %s are not supported by this node; mount the filesystem on the host and use a local or hostPath volume",
 		sourceName(pv))}
 }
 
-// operationFor is what the kubelet calls an operation in its events.
+// operationFor returns the operation name that the kubelet uses in volume events.
 func operationFor(block bool, what string) string {
 	if block {
 		return "MapVolume." + what
@@ -88,7 +87,7 @@ func operationFor(block bool, what string) string {
 	return "MountVolume." + what
 }
 
-// bound returns the PersistentVolume that the claim of a volume is bound to, if the volume can be used in the way that the pod wants.
+// bound returns the PV that the volume's PVC is bound to, after validating the binding and the volume mode.
 func (s *setUp) bound(ctx context.Context, v *v1.Volume) (*v1.PersistentVolume, error) {
 	name := claimOf(s.pod, v)
 	claim, err := s.opts.Claims.Claim(ctx, s.pod, name)
@@ -117,11 +116,10 @@ func (s *setUp) bound(ctx context.Context, v *v1.Volume) (*v1.PersistentVolume, 
 	return pv, checkMode(s.pod, v.Name, pv)
 }
 
-// usable says whether a pod may have the claim. One that is being deleted stays as long as pods have it, which is for those only that
-// have begun to run.
+// usable checks that the pod may use the PVC. A PVC that is being deleted remains usable only for pods that have already started.
 func usable(claim *v1.PersistentVolumeClaim, pod *v1.Pod) error {
 	switch {
-	case claim.DeletionTimestamp != nil && !begun(pod):
+	case claim.DeletionTimestamp != nil && !hasStarted(pod):
 		return errors.New("PVC is being deleted")
 	case claim.Status.Phase != v1.ClaimBound:
 		return errors.New("PVC is not bound")
@@ -132,15 +130,15 @@ func usable(claim *v1.PersistentVolumeClaim, pod *v1.Pod) error {
 	}
 }
 
-// begun says whether a container of the pod was ever started, as far as the API knows.
-func begun(pod *v1.Pod) bool {
+// hasStarted reports whether the pod's API status shows that any container has ever started.
+func hasStarted(pod *v1.Pod) bool {
 	started := func(s v1.ContainerStatus) bool {
 		return s.State.Running != nil || s.State.Terminated != nil || s.LastTerminationState.Terminated != nil
 	}
 	return slices.ContainsFunc(pod.Status.InitContainerStatuses, started) || slices.ContainsFunc(pod.Status.ContainerStatuses, started)
 }
 
-// boundTo says whether a PersistentVolume is the claim's, too.
+// boundTo checks that the PV's claimRef points back to claim.
 func boundTo(pv *v1.PersistentVolume, claim *v1.PersistentVolumeClaim) error {
 	switch ref := pv.Spec.ClaimRef; {
 	case ref == nil:
@@ -152,7 +150,7 @@ func boundTo(pv *v1.PersistentVolume, claim *v1.PersistentVolumeClaim) error {
 	}
 }
 
-// checkMode says whether containers use a volume as what it is, a file system or a disk.
+// checkMode checks that the PV's volumeMode matches its use in volumeMounts or volumeDevices.
 func checkMode(pod *v1.Pod, name string, pv *v1.PersistentVolume) error {
 	mode := ptr.Deref(pv.Spec.VolumeMode, v1.PersistentVolumeFilesystem)
 	mounted, mapped := usesOf(pod, name)

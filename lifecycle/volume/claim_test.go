@@ -184,7 +184,7 @@ func TestLocalVolumesAreMountedWithTheirOptions(t *testing.T) {
 		})
 	}
 	pod, objects := claimed(withOptions("noexec"))
-	const want = `MountVolume.SetUp failed for volume "disk-1" : the host does not know mount options; upgrade the host, or remove them`
+	const want = `MountVolume.SetUp failed for volume "disk-1" : the host does not support mount options; upgrade the host or remove them`
 	if err := newManager(&fakeDirs{old: true}, objects).Prepare(t.Context(), pod, false); err == nil || err.Error() != want {
 		t.Errorf("a host that knows none: %v, want %s", err, want)
 	}
@@ -269,14 +269,14 @@ func TestWhatIsWrongWithAClaimIsTold(t *testing.T) {
 		}, `FailedMount MountVolume.MountOptionSupport check failed for volume "disk-1" : mount options are not supported for this volume type`},
 		"a driver": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
 			v.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: "ebs.csi.aws.com"}}
-		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type csi (driver "ebs.csi.aws.com") are not mounted by this node; use one of type local or hostPath, with the file system mounted on the host`},
+		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type csi (driver "ebs.csi.aws.com") are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`},
 		"nfs": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
 			v.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{NFS: &v1.NFSVolumeSource{}}
-		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type nfs are not mounted by this node; use one of type local or hostPath, with the file system mounted on the host`},
+		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type nfs are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`},
 		"a disk by a path": {func(p *v1.Pod, c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
 			asBlock(p, c, v)
 			withHostPath(p, c, v)
-		}, `FailedMapVolume MapVolume.SetUp failed for volume "disk-1" : a volume of type hostPath is no block device; use one of type local`},
+		}, `FailedMapVolume MapVolume.SetUp failed for volume "disk-1" : hostPath volumes do not support volumeMode Block; use a local volume`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod, objects := claimed(tt.edit)

@@ -12,21 +12,21 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// Reasons of events, the kubelet's.
+// Reasons of volume events. ReasonMount and ReasonMap are the kubelet's.
 const (
 	ReasonMount = "FailedMount"
 	ReasonMap   = "FailedMapVolume"
-	// ReasonUnmount is none of the kubelet's, which tells its log alone.
+	// ReasonUnmount is specific to Tombolo; the kubelet only logs unmount failures.
 	ReasonUnmount = "FailedUnmount"
 )
 
-// SetUpError says that one volume could not be made ready. Its text is the kubelet's for an event.
+// SetUpError is the failure to set up one volume.
 type SetUpError struct {
 	Volume string
 	Err    error
 }
 
-// Error returns the kubelet's text.
+// Error returns the message of the kubelet's event for this failure.
 func (e *SetUpError) Error() string {
 	var operation *operationError
 	var unprocessed *unprocessedError
@@ -50,10 +50,10 @@ func (e *SetUpError) Reason() string {
 	return ReasonMount
 }
 
-// Unwrap returns what the host said.
+// Unwrap returns the underlying error.
 func (e *SetUpError) Unwrap() error { return e.Err }
 
-// textOf is what an error of the host says, without the words for its class, which are not for users.
+// textOf returns a host error's message without the errdefs class suffix, which means nothing to users.
 func textOf(err error) string {
 	text := err.Error()
 	for _, class := range []error{errdefs.ErrFailedPrecondition, errdefs.ErrInvalidArgument, errdefs.ErrPermissionDenied} {
@@ -62,13 +62,13 @@ func textOf(err error) string {
 	return text
 }
 
-// unprocessedError says that it is not known what a volume is made of.
+// unprocessedError means that a volume's PVC could not be resolved to a usable PV.
 type unprocessedError struct{ text string }
 
 // Error returns the kubelet's text.
 func (e *unprocessedError) Error() string { return e.text }
 
-// operationError says that something could not be done with a PersistentVolume.
+// operationError is a failed operation on a PersistentVolume.
 type operationError struct {
 	operation, volume string
 	block             bool
@@ -80,18 +80,18 @@ func (e *operationError) Error() string {
 	return fmt.Sprintf("%s failed for volume %q : %s", e.operation, e.volume, textOf(e.err))
 }
 
-// Unwrap returns what went wrong.
+// Unwrap returns the underlying error.
 func (e *operationError) Unwrap() error { return e.err }
 
-// Timeout is how long the kubelet waits for the volumes of a pod before it begins anew.
+// Timeout is how long the kubelet waits for a pod's volumes before it retries.
 const Timeout = 2*time.Minute + 3*time.Second
 
-// UnmountedError is all that is wrong with the volumes of a pod. Unwrap yields a *SetUpError for each of them.
+// UnmountedError aggregates a pod's volume failures, with one *SetUpError per volume.
 type UnmountedError struct {
 	Causes []*SetUpError
 }
 
-// Error returns what is wrong with each.
+// Error joins the messages of all causes.
 func (e *UnmountedError) Error() string {
 	texts := make([]string, len(e.Causes))
 	for i, c := range e.Causes {

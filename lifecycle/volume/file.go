@@ -17,12 +17,12 @@ import (
 
 var _ podenv.Files = (*Manager)(nil)
 
-// ReadFile returns the content of a file that containers wrote to a volume of the pod. InvalidArgument says that the pod has no such
-// volume whose files can be read.
+// ReadFile reads a file from one of the pod's volumes. It returns InvalidArgument if the pod has no such volume or the volume
+// is not stored in the pod directory.
 func (m *Manager) ReadFile(ctx context.Context, pod *v1.Pod, volume, path string) ([]byte, error) {
 	at := slices.IndexFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == volume })
 	if at < 0 || kindOf(&pod.Spec.Volumes[at]) == "" {
-		return nil, fmt.Errorf("the pod has no volume %q with files to read: %w", volume, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("pod has no readable volume %q: %w", volume, errdefs.ErrInvalidArgument)
 	}
 	return m.opts.Files.ReadVolumeFile(ctx, pod.UID, host.VolumeFile{Volume: volume, Kind: kindOf(&pod.Spec.Volumes[at]), Path: path})
 }

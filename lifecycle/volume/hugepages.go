@@ -14,8 +14,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// pageSize returns the size, in bytes, of the pages that an emptyDir of huge pages is made of: that which the medium names or, if it
-// names none, the only one that containers of the pod request. Messages are the kubelet's.
+// pageSize returns the page size in bytes of a HugePages emptyDir: the size in the medium, or else the only size that the pod
+// requests. Error messages match the kubelet's.
 func pageSize(pod *v1.Pod, medium v1.StorageMedium) (int64, error) {
 	named, sized := strings.CutPrefix(string(medium), string(v1.StorageMediumHugePagesPrefix))
 	if medium != v1.StorageMediumHugePages && !sized {
@@ -43,7 +43,7 @@ func pageSize(pod *v1.Pod, medium v1.StorageMedium) (int64, error) {
 	return found, nil
 }
 
-// requestedPages are the sizes of huge pages that containers of the pod, or the pod as a whole, request.
+// requestedPages returns the huge page sizes in the pod's container-level and pod-level requests.
 func requestedPages(pod *v1.Pod) map[int64]struct{} {
 	out := map[int64]struct{}{}
 	add := func(list v1.ResourceList) {

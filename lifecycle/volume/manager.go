@@ -18,8 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Dirs makes the directories of pods on the host. Every method is idempotent, and the caller repeats one whose answer was
-// lost.
+// Dirs manages pod directories on the host. All methods are idempotent, so the caller retries a call whose response was lost.
 type Dirs interface {
 	EnsurePod(ctx context.Context, pod host.Pod, containers []string) error
 	EnsureVolume(ctx context.Context, uid types.UID, volume host.Volume) (host.ReadyVolume, error)
@@ -27,19 +26,19 @@ type Dirs interface {
 	RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error
 }
 
-// Objects reads what volumes refer to. What it returns is shared and must not be changed. An error of class NotFound says
-// that the API has no such object; any other, but that of ctx, that it could not be read, whatever its class.
+// Objects reads the API objects that volumes reference. Results are shared and must not be modified. NotFound means that the
+// object does not exist. Any other error except ctx's means that the read failed, regardless of its class.
 type Objects interface {
-	// ConfigMap returns a ConfigMap of the pod's namespace.
+	// ConfigMap returns a ConfigMap in the pod's namespace.
 	ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error)
-	// Secret returns a Secret of the pod's namespace.
+	// Secret returns a Secret in the pod's namespace.
 	Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error)
-	// Token returns a token of the pod's service account for an audience, the API server's own if that is empty. It is good
-	// for the given time, an hour if that is zero.
+	// Token returns a service account token for the pod. An empty audience means the API server, and zero expirationSeconds
+	// means one hour.
 	Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error)
 }
 
-// Options are what a Manager needs. All fields but Plugins are required.
+// Options configures a Manager. All fields except Plugins are required.
 type Options struct {
 	Dirs    Dirs
 	Files   host.Volumes
@@ -47,18 +46,18 @@ type Options struct {
 	Claims  Claims
 	Bundles TrustBundles
 	Keys    PodCertificates
-	// Plugins make PersistentVolumes ready beside those that name what exists on the host. It may be empty.
+	// Plugins add PersistentVolume types beyond the built-in hostPath and local.
 	Plugins []Plugin
-	// NodeLabels returns the labels of the node, nil as long as they are not known.
+	// NodeLabels returns the Node's labels, or nil until they are known.
 	NodeLabels func() map[string]string
-	// Allocatable returns what the node can give to pods, nil as long as that is not known.
+	// Allocatable returns the node's allocatable resources, or nil until they are known.
 	Allocatable func() v1.ResourceList
-	// Recorder takes the events about what takes long, or is not as the pod wants it.
+	// Recorder receives events about slow or conflicting fsGroup ownership changes.
 	Recorder record.EventRecorder
 	Clock    clock.Clock
 }
 
-// Manager makes volumes ready. See the package documentation for its concurrency.
+// Manager sets up and tears down pod volumes. See the package documentation for its concurrency rules.
 type Manager struct {
 	opts    Options
 	plugins []Plugin
@@ -67,84 +66,84 @@ type Manager struct {
 	pods map[types.UID]state
 }
 
-// state is what is known of a pod's volumes. Its maps are not changed any more.
+// state is a snapshot of a pod's volumes. Its maps are immutable once stored.
 type state struct {
-	// ready says that every volume was made; places are where they are on the host.
-	ready  bool
-	places map[string]place
-	// containers is the number of containers then: ephemeral ones may be added to a pod that runs.
+	// ready is true if every volume was set up. locations holds their host locations by volume name.
+	ready     bool
+	locations map[string]location
+	// containers is the pod's container count at setup, used to detect newly added ephemeral containers.
 	containers int
-	// written are the digests of the file sets that the host was given last, by volume.
+	// written holds, by volume name, the digest of the file set last written to the host.
 	written map[string]digest
 }
 
-// place is where a volume is.
-type place struct {
+// location describes a volume that is set up on the host.
+type location struct {
 	path string
-	// readOnly says that it is never mounted for writing; block says that it is a disk and not a directory.
+	// readOnly forces read-only mounts. block marks a raw block device.
 	readOnly, block bool
-	// label says that the runtime gives it the label of the container, although it is not below the pod's directory.
+	// label is true if the runtime must apply the container's SELinux label although the volume is outside the pod directory.
 	label bool
-	// bound is the PersistentVolume that it is, nil if it is none.
+	// bound is the backing PersistentVolume, or nil.
 	bound *v1.PersistentVolume
 }
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	return &Manager{opts: o, plugins: append([]Plugin{existing{o.Dirs, o.Recorder, o.Clock}}, o.Plugins...), pods: map[types.UID]state{}}
+	return &Manager{opts: o, plugins: append([]Plugin{localPlugin{o.Dirs, o.Recorder, o.Clock}}, o.Plugins...), pods: map[types.UID]state{}}
 }
 
-// Prepare makes the pod's directories and every volume that one of its containers mounts. Once it succeeded it does nothing
-// for this pod until Cleanup, or another ephemeral container, or with anew: what was in memory is gone when the host has booted,
-// and then nothing of the pod runs any more. So it may be called at every sync; after a failure the next call tries again. A volume
-// that was made stays good if it cannot be made again, as one whose Secret was deleted; Refresh tells of it.
+// Prepare creates the pod's directories and sets up every volume that its containers use. Call it on every sync: it retries
+// after a failure, and after a success it is a no-op until Cleanup or until an ephemeral container is added. Set recreate when
+// the pod needs a new sandbox, because a host reboot may have wiped memory-backed volumes. A volume that was set up stays
+// usable if it cannot be set up again, for example because its Secret was deleted; Refresh reports that failure.
 //
-// An *UnmountedError is about the volumes and to be told by the event FailedMount. Every other error says that the host
-// could not be asked or could not make the directories.
-func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod, anew bool) error {
+// An *UnmountedError concerns the volumes, and the caller records it as a FailedMount event. Any other error means that the
+// host was unreachable or failed to create the directories.
+func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod, recreate bool) error {
 	names := containerNames(pod)
 	before := m.state(pod.UID)
-	if before.ready && before.containers == len(names) && !anew {
+	if before.ready && before.containers == len(names) && !recreate {
 		return nil
 	}
-	if anew {
+	if recreate {
 		before.written = nil
 	}
 	identity := host.Pod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}
 	if err := m.opts.Dirs.EnsurePod(ctx, identity, names); err != nil {
-		return fmt.Errorf("making the directories of pod \"%s/%s\": %w", pod.Namespace, pod.Name, err)
+		return fmt.Errorf("creating the directories of pod \"%s/%s\": %w", pod.Namespace, pod.Name, err)
 	}
 	s := m.newSetUp(pod, before)
-	s.anew = anew
+	s.recreate = recreate
 	if err := s.run(ctx, func(*v1.Volume) bool { return true }); err != nil {
-		before.places, before.written = s.places, s.written
-		m.remember(pod.UID, before)
+		before.locations, before.written = s.locations, s.written
+		m.setState(pod.UID, before)
 		return err
 	}
-	after := state{ready: !s.missing, places: s.places, containers: len(names), written: s.written}
-	m.remember(pod.UID, after)
+	after := state{ready: !s.missing, locations: s.locations, containers: len(names), written: s.written}
+	m.setState(pod.UID, after)
 	if after.ready {
 		return nil
 	}
 	return s.err()
 }
 
-// Refresh brings the contents of volumes up to date that were made before, by this process or one before it. It is cheap if
-// nothing changed. An *UnmountedError names those that could not be brought up to date; they keep what they have.
+// Refresh updates the contents of volumes that this or an earlier process set up. It is cheap if nothing changed. An
+// *UnmountedError lists the volumes that could not be updated; they keep their current contents.
 func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
 	before := m.state(pod.UID)
 	s := m.newSetUp(pod, before)
 	err := s.run(ctx, isFileSet)
-	before.places, before.written = s.places, s.written
-	m.remember(pod.UID, before)
+	before.locations, before.written = s.locations, s.written
+	m.setState(pod.UID, before)
 	if err != nil {
 		return err
 	}
 	return s.err()
 }
 
-// Cleanup removes the pod's volumes and directory from the host; its logs stay. It is called when nothing of the pod
-// runs and nothing will. It is idempotent.
+// Cleanup removes the pod's volumes and directory from the host, but keeps its logs. Call it once the pod has terminated for
+// good. It is idempotent.
 func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
 	m.mu.Lock()
 	delete(m.pods, uid)
@@ -161,7 +160,7 @@ func (m *Manager) state(uid types.UID) state {
 	return m.pods[uid]
 }
 
-func (m *Manager) remember(uid types.UID, s state) {
+func (m *Manager) setState(uid types.UID, s state) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.pods[uid] = s
@@ -175,8 +174,8 @@ func containerNames(pod *v1.Pod) []string {
 	return names
 }
 
-// usesOf says whether some container mounts a volume, and whether one has it as a device. One that nobody uses is never made, as
-// in the kubelet.
+// usesOf reports whether any container lists the volume in volumeMounts (mounted) or volumeDevices (mapped). As in the kubelet,
+// unused volumes are never set up.
 func usesOf(pod *v1.Pod, volume string) (mounted, mapped bool) {
 	for _, c := range podrules.Containers(pod) {
 		mounted = mounted || slices.ContainsFunc(c.VolumeMounts, func(m v1.VolumeMount) bool { return m.Name == volume })

@@ -289,7 +289,7 @@ func TestMountsNamesWhatItCannotMount(t *testing.T) {
 		{v1.VolumeMount{Name: "gone"}, `cannot find volume "gone" to mount into container "web"`},
 		{
 			v1.VolumeMount{Name: "cache", MountPropagation: ptr.To(v1.MountPropagationMode("Sideways"))},
-			`mounting volume "cache" into container "web": mountPropagation "Sideways" is not known: invalid argument`,
+			`mounting volume "cache" into container "web": unknown mountPropagation "Sideways": invalid argument`,
 		},
 	} {
 		_, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: &v1.Container{Name: "web", VolumeMounts: []v1.VolumeMount{tc.mount}}, RestartCount: 0, Env: nil})

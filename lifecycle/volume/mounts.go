@@ -17,52 +17,51 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// MountInput is what the mounts of a container depend on.
+// MountInput is the input to Manager.Mounts.
 type MountInput struct {
 	Pod          *v1.Pod
 	Container    *v1.Container
 	RestartCount int32
 	Env          []*runtimeapi.KeyValue
-	// Images are the runtime's references of the images that are mounted, by volume.
+	// Images maps the names of image volumes to the runtime's image references.
 	Images map[string]string
-	// WholeImages says that the pod's runtime would mount all of an image where a part of it is asked for.
+	// WholeImages is true if the runtime ignores an image volume's subPath and would mount the whole image.
 	WholeImages bool
-	// RecursiveReadOnly says that the pod's runtime can make read-only what is mounted below a mount.
+	// RecursiveReadOnly is true if the pod's runtime handler supports recursive read-only mounts.
 	RecursiveReadOnly bool
 }
 
-// Mounts returns what the runtime mounts into a container: its volume mounts in the order of their definition, then the
-// file for its termination message, which is made anew for each restart. Parts of volumes are looked for anew, with the
-// container's environment. The pod must be prepared.
+// Mounts returns a container's CRI mounts: its volumeMounts in order, then its termination message file, which is recreated for
+// each restart. Each call resolves subPaths again with the container's environment. Prepare must have succeeded.
 //
-// An error is the user's to mend (the reason is CreateContainerConfigError) unless it is of class Unavailable.
+// Errors other than Unavailable are configuration errors, reported as CreateContainerConfigError.
 func (m *Manager) Mounts(ctx context.Context, in MountInput) ([]*runtimeapi.Mount, error) {
 	pod, container := in.Pod, in.Container
-	places := m.state(pod.UID).places
+	locations := m.state(pod.UID).locations
 	mounts := make([]*runtimeapi.Mount, 0, len(container.VolumeMounts)+1)
 	for i := range container.VolumeMounts {
-		made, err := m.mount(ctx, in, i, places)
+		result, err := m.mount(ctx, in, i, locations)
 		if err != nil {
 			return nil, err
 		}
-		mounts = append(mounts, made)
+		mounts = append(mounts, result)
 	}
 	if container.TerminationMessagePath == "" {
 		return mounts, nil
 	}
 	file, err := m.opts.Dirs.EnsureTerminationLog(ctx, pod.UID, container.Name, in.RestartCount)
 	if err != nil {
-		return nil, fmt.Errorf("making the termination message file of container %q: %w", container.Name, err)
+		return nil, fmt.Errorf("creating the termination message file of container %q: %w", container.Name, err)
 	}
 	return append(mounts, &runtimeapi.Mount{HostPath: file, ContainerPath: absolute(container.TerminationMessagePath), SelinuxRelabel: true}), nil
 }
 
-// mount returns one mount of a container.
-func (m *Manager) mount(ctx context.Context, in MountInput, i int, places map[string]place) (*runtimeapi.Mount, error) {
+// mount returns the CRI mount for the container's volumeMount at index i.
+func (m *Manager) mount(ctx context.Context, in MountInput, i int, locations map[string]location) (*runtimeapi.Mount, error) {
 	pod, container, mount := in.Pod, in.Container, &in.Container.VolumeMounts[i]
 	at := slices.IndexFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == mount.Name })
 	ref, isImage := in.Images[mount.Name]
-	volumeAt, ok := places[mount.Name]
+	volumeAt, ok := locations[mount.Name]
 	if at < 0 || !ok && !isImage {
 		return nil, fmt.Errorf("cannot find volume %q to mount into container %q", mount.Name, container.Name)
 	}
@@ -82,30 +81,30 @@ func (m *Manager) mount(ctx context.Context, in MountInput, i int, places map[st
 	out := &runtimeapi.Mount{
 		HostPath: volumeAt.path, ContainerPath: absolute(mount.MountPath), Propagation: propagation,
 		Readonly: mount.ReadOnly || volumeAt.readOnly || isImage, RecursiveReadOnly: recursive,
-		// What is the host's own keeps its labels.
-		SelinuxRelabel: (kindOf(volume) != "" || volumeAt.label) && !labelledBefore(container, i),
+		// hostPath volumes keep their SELinux labels.
+		SelinuxRelabel: (kindOf(volume) != "" || volumeAt.label) && !labeledBefore(container, i),
 	}
 	switch {
 	case isImage && part != "" && in.WholeImages:
-		return nil, fmt.Errorf("cannot mount %q of the image of volume %q into container %q: the host's containerd would mount all of the image; upgrade it to 2.2 or later",
+		return nil, fmt.Errorf("cannot mount subPath %q of image volume %q into container %q: the host's containerd would mount the whole image; upgrade it to 2.2 or later",
 			part, mount.Name, container.Name)
 	case isImage:
 		out.Image = &runtimeapi.ImageSpec{Image: ref, UserSpecifiedImage: volume.Image.Reference, Annotations: pod.Annotations}
 		out.ImageSubPath = part
 	case part != "":
-		out.HostPath, err = m.part(ctx, pod.UID, volume, host.SubPath{HostPath: volumeAt.path, Path: part, Container: container.Name, Mount: i})
+		out.HostPath, err = m.ensureSubPath(ctx, pod.UID, volume, host.SubPath{HostPath: volumeAt.path, Path: part, Container: container.Name, Mount: i})
 	}
 	return out, err
 }
 
-// labelledBefore says whether an earlier mount of the container is of all of the same volume: a part of it may lie elsewhere.
-func labelledBefore(container *v1.Container, i int) bool {
+// labeledBefore reports whether an earlier mount of the container already relabels the whole volume. subPath mounts do not.
+func labeledBefore(container *v1.Container, i int) bool {
 	return slices.ContainsFunc(container.VolumeMounts[:i], func(m v1.VolumeMount) bool {
 		return m.Name == container.VolumeMounts[i].Name && m.SubPath == "" && m.SubPathExpr == ""
 	})
 }
 
-// recursiveReadOnly says whether what is mounted below a mount shall be read-only, too. Messages are the kubelet's.
+// recursiveReadOnly resolves a mount's recursiveReadOnly mode against runtime support. Error messages match the kubelet's.
 func recursiveReadOnly(mount *v1.VolumeMount, supported bool) (bool, error) {
 	mode := ptr.Deref(mount.RecursiveReadOnly, v1.RecursiveReadOnlyDisabled)
 	propagation := ptr.Deref(mount.MountPropagation, v1.MountPropagationNone)
@@ -125,12 +124,12 @@ func recursiveReadOnly(mount *v1.VolumeMount, supported bool) (bool, error) {
 	}
 }
 
-// Devices returns the disks that a container gets. The pod must be prepared.
+// Devices returns the CRI devices for a container's volumeDevices. Prepare must have succeeded.
 func (m *Manager) Devices(pod *v1.Pod, container *v1.Container) ([]*runtimeapi.Device, error) {
-	places := m.state(pod.UID).places
+	locations := m.state(pod.UID).locations
 	devices := make([]*runtimeapi.Device, 0, len(container.VolumeDevices))
 	for _, device := range container.VolumeDevices {
-		disk, ok := places[device.Name]
+		disk, ok := locations[device.Name]
 		if !ok || !disk.block {
 			return nil, fmt.Errorf("cannot find volume %q to pass into container %q", device.Name, container.Name)
 		}
@@ -155,11 +154,11 @@ func toPropagation(mode *v1.MountPropagationMode) (runtimeapi.MountPropagation, 
 	case v1.MountPropagationBidirectional:
 		return runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL, nil
 	default:
-		return 0, fmt.Errorf("mountPropagation %q is not known: %w", *mode, errdefs.ErrInvalidArgument)
+		return 0, fmt.Errorf("unknown mountPropagation %q: %w", *mode, errdefs.ErrInvalidArgument)
 	}
 }
 
-// absolute puts a relative path under the container's root.
+// absolute resolves a relative path against the container's root.
 func absolute(p string) string {
 	if path.IsAbs(p) {
 		return p

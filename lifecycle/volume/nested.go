@@ -12,8 +12,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// mountPoints returns the directories that a volume needs because something else is mounted below it in some container: a
-// volume that is mounted read-only gets none otherwise. They are relative to the volume, the outermost only.
+// mountPoints returns the directories to create in a volume for mounts nested inside it, which the runtime cannot create in a
+// read-only volume. It returns only the outermost ones, relative to the volume.
 func mountPoints(spec *v1.PodSpec, volume string) ([]string, error) {
 	var out []string
 	for _, mounts := range volumeMounts(spec) {
@@ -36,7 +36,7 @@ func mountPoints(spec *v1.PodSpec, volume string) ([]string, error) {
 	return slices.Compact(out), nil
 }
 
-// outermost returns, without the prefix, those of the paths that have it, but none that is below another one of them.
+// outermost returns the paths under prefix, relative to it, omitting those nested inside another result.
 func outermost(sorted []string, prefix string) []string {
 	var out []string
 	for _, p := range sorted {

@@ -15,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// fsGroup is the group that owns the pod's volumes, nil if there is none.
 func fsGroup(pod *v1.Pod) *int64 {
 	if pod.Spec.SecurityContext == nil {
 		return nil
@@ -23,8 +22,8 @@ func fsGroup(pod *v1.Pod) *int64 {
 	return pod.Spec.SecurityContext.FSGroup
 }
 
-// soleUser is the user that every container of the pod is set to run as, nil if they differ or leave it to their image. Ephemeral ones,
-// which come to a pod that runs, take nothing from the others.
+// soleUser returns the runAsUser shared by all of the pod's containers, or nil if they differ or any leaves it unset. Ephemeral
+// containers are ignored, so that adding one cannot change file ownership for the others.
 func soleUser(pod *v1.Pod) *int64 {
 	var sole *int64
 	for kind, c := range podrules.Containers(pod) {
@@ -47,8 +46,8 @@ func soleUser(pod *v1.Pod) *int64 {
 	return sole
 }
 
-// memorySize is how large a volume in memory may become, in bytes: no larger than the least of what the node can give, the
-// pod's memory limit and the volume's own limit. Zero, as long as nothing is known, is the kernel's default.
+// memorySize returns the size in bytes of a memory-backed volume: the smallest of node allocatable memory, the pod's memory
+// limit and the volume's sizeLimit. If none is known it returns zero, which selects the kernel's default.
 func memorySize(pod *v1.Pod, own *resource.Quantity, allocatable v1.ResourceList) int64 {
 	size := allocatable.Memory().Value()
 	for _, limit := range []int64{podMemoryLimit(pod), quantity(own)} {
@@ -66,7 +65,7 @@ func quantity(q *resource.Quantity) int64 {
 	return q.Value()
 }
 
-// podMemoryLimit is the memory limit of the pod's control group, zero if it has none.
+// podMemoryLimit returns the memory limit of the pod's cgroup, or zero if it is unlimited.
 func podMemoryLimit(pod *v1.Pod) int64 {
 	if !podrules.Limited(pod, v1.ResourceMemory) {
 		return 0
@@ -75,22 +74,22 @@ func podMemoryLimit(pod *v1.Pod) int64 {
 	return limits.Memory().Value()
 }
 
-// digest tells file sets apart.
+// digest is the hash of a file set, used to skip unchanged writes.
 type digest [sha256.Size]byte
 
-// digestOf depends on everything that the host makes of a file set when it has it already.
+// digestOf hashes every field that affects how the host updates an existing file set.
 func digestOf(set host.FileSet) digest {
 	sum := sha256.New()
-	fmt.Fprintf(sum, "%q %v %q\n", set.Kind, number(set.FSGroup), set.MountPoints)
+	fmt.Fprintf(sum, "%q %v %q\n", set.Kind, idOrUnset(set.FSGroup), set.MountPoints)
 	for _, f := range set.Files {
-		fmt.Fprintf(sum, "%q %o %v %d\n", f.Path, f.Mode, number(f.User), len(f.Data))
+		fmt.Fprintf(sum, "%q %o %v %d\n", f.Path, f.Mode, idOrUnset(f.User), len(f.Data))
 		sum.Write(f.Data)
 	}
 	return digest(sum.Sum(nil))
 }
 
-// number is the number of a user or group in a digest.
-func number(id *int64) int64 {
+// idOrUnset returns a UID or GID, or -1 for nil.
+func idOrUnset(id *int64) int64 {
 	if id == nil {
 		return -1
 	}

@@ -4,6 +4,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,18 +21,17 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/downward"
 )
 
-// Modes of files.
 const (
-	// defaultMode is the API's default.
+	// defaultMode is the API's default file mode.
 	defaultMode int32 = 0o644
-	// privateMode is that of credentials of the pod when it is known who shall read them.
+	// privateMode is the file mode of pod credentials if their owning user or group is known.
 	privateMode int32 = 0o600
 )
 
-// isFileSet says whether a volume consists of files that the node writes.
+// isFileSet reports whether the node generates the volume's files: configMap, secret, downwardAPI or projected.
 func isFileSet(v *v1.Volume) bool { return kindOf(v) != "" && v.EmptyDir == nil }
 
-// kindOf returns what a volume is below the pod's directory, "" if it is elsewhere.
+// kindOf returns the kind of a volume that is stored in the pod directory, or "" for any other volume.
 func kindOf(v *v1.Volume) host.VolumeKind {
 	switch {
 	case v.EmptyDir != nil:
@@ -49,7 +49,7 @@ func kindOf(v *v1.Volume) host.VolumeKind {
 	}
 }
 
-// fileSet puts together the whole content of a volume.
+// fileSet builds the complete contents of a volume.
 func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error) {
 	c := collector{setUp: s, volume: v.Name, files: map[string]host.File{}}
 	var err error
@@ -84,24 +84,24 @@ func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error)
 	return set, nil
 }
 
-// collector gathers files. Of two files with the same path the later one counts.
+// collector accumulates a volume's files. A later file replaces an earlier one with the same path.
 type collector struct {
 	*setUp
 	volume string
-	mode   int32                // of files without one of their own
-	user   *int64               // of files without one of their own
-	files  map[string]host.File // by clean path
+	mode   int32                // default file mode
+	user   *int64               // default file owner
+	files  map[string]host.File // keyed by cleaned path
 }
 
 func (c *collector) add(name string, data []byte, mode *int32, user *int64) {
 	if user == nil {
 		user = c.user
 	}
-	bits := uint32(ptr.Deref(mode, c.mode)) //nolint:gosec // the API allows permission bits only
+	bits := uint32(ptr.Deref(mode, c.mode)) //nolint:gosec // API validation allows only permission bits
 	c.files[path.Clean(name)] = host.File{Path: name, Data: data, Mode: bits, User: user}
 }
 
-// projected gathers the files of several sources, and what is wrong with any of them.
+// projected collects the files of all sources of a projected volume and aggregates their errors.
 func (c *collector) projected(ctx context.Context, sources []v1.VolumeProjection) error {
 	var problems []error
 	for i, source := range sources {
@@ -120,7 +120,7 @@ func (c *collector) projected(ctx context.Context, sources []v1.VolumeProjection
 		case source.PodCertificate != nil:
 			err = c.certificate(ctx, i, source.PodCertificate)
 		default:
-			err = fmt.Errorf("projections of this kind are not supported: %w", errdefs.ErrNotImplemented)
+			err = fmt.Errorf("unsupported projected volume source: %w", errdefs.ErrNotImplemented)
 		}
 		if err != nil {
 			problems = append(problems, err)
@@ -156,7 +156,7 @@ func (c *collector) secret(ctx context.Context, name string, items []v1.KeyToPat
 	return c.keys(object.Data, items, optional, "references non-existent secret key: %s")
 }
 
-// keys gathers the wanted keys of an object, all if none is named.
+// keys collects the keys of a ConfigMap or Secret that items selects, or all keys if items is empty.
 func (c *collector) keys(data map[string][]byte, items []v1.KeyToPath, optional *bool, missing string) error {
 	if len(items) == 0 {
 		for key, content := range data {
@@ -202,33 +202,23 @@ func (c *collector) resource(ref *v1.ResourceFieldSelector) (string, error) {
 	return downward.Resource(c.pod, nil, ref, allocatable)
 }
 
-// token gathers a token that only the pod's user or group can read, if it has one.
+// token collects the file of a serviceAccountToken projection.
 func (c *collector) token(ctx context.Context, source *v1.ServiceAccountTokenProjection) error {
 	token, err := c.opts.Objects.Token(ctx, c.pod, source.Audience, ptr.Deref(source.ExpirationSeconds, 0))
 	if err != nil {
 		return err
 	}
-	user, mode := c.soleReader(source.User)
+	user, mode := c.credentialOwner(source.User)
 	c.add(source.Path, []byte(token), &mode, user)
 	return nil
 }
 
-// soleReader is reader for credentials of the pod and for whom it trusts: they are for the one user that it runs as, if nothing else is said.
-func (c *collector) soleReader(own *int64) (user *int64, mode int32) {
-	if c.user != nil {
-		return c.reader(own, c.user)
-	}
-	return c.reader(own, soleUser(c.pod))
-}
-
-// reader returns who owns a file with what only the pod shall read, and its mode: if it is known who reads it, nobody else can.
-func (c *collector) reader(own, usual *int64) (user *int64, mode int32) {
-	user, mode = usual, c.mode
-	if own != nil {
-		user = own
-	}
+// credentialOwner returns the owner and mode of a token, certificate or trust bundle file. The owner is the projection's user,
+// else the volume's default user, else the pod's common runAsUser. The file is private if it has an owner or an fsGroup.
+func (c *collector) credentialOwner(explicit *int64) (user *int64, mode int32) {
+	user = cmp.Or(explicit, c.user, soleUser(c.pod))
 	if user != nil || fsGroup(c.pod) != nil {
-		mode = privateMode
+		return user, privateMode
 	}
-	return user, mode
+	return nil, c.mode
 }

@@ -89,7 +89,7 @@ func podWith(volumes ...v1.Volume) *v1.Pod {
 // text is a file set as a reader of the test sees it.
 func text(set host.FileSet) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "%s group=%d", set.Kind, number(set.FSGroup))
+	fmt.Fprintf(&out, "%s group=%d", set.Kind, idOrUnset(set.FSGroup))
 	for _, f := range set.Files {
 		fmt.Fprintf(&out, " %s=%q/%o", f.Path, f.Data, f.Mode)
 		if f.User != nil {

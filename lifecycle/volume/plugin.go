@@ -21,38 +21,38 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// Plugin makes PersistentVolumes of some types ready on the host. There is one for what exists there; one for the drivers of the
-// Container Storage Interface would be another.
+// Plugin sets up PersistentVolumes of certain types on the host. The built-in plugin handles hostPath and local volumes; CSI
+// support would be another plugin.
 type Plugin interface {
-	// Supports says whether the plugin is for the volume.
+	// Supports reports whether the plugin handles pv.
 	Supports(pv *v1.PersistentVolume) bool
-	// SetUp makes a volume ready for a pod, which calls it name, and returns its path on the host. It is called again until it
-	// succeeds, after a restart of the process, and whenever the host may have lost what was made. An error that says that the host
-	// did not answer keeps its class; the text of any other is for the user of the pod.
+	// SetUp sets up pv as the pod's volume called name and returns its host path. It is retried until it succeeds, and called
+	// again after a node restart or whenever the host may have lost the volume. An error caused by an unreachable host must
+	// keep its errdefs class. The text of any other error is shown to the pod's user.
 	SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (path string, err error)
 }
 
-// existing are PersistentVolumes of types hostPath and local, which name what exists on the host.
-type existing struct {
+// localPlugin handles hostPath and local PersistentVolumes, which refer to paths that already exist on the host.
+type localPlugin struct {
 	dirs     Dirs
 	recorder record.EventRecorder
 	clock    clock.Clock
 }
 
-var _ Plugin = existing{}
+var _ Plugin = localPlugin{}
 
-// Supports says whether the volume names something on the host.
-func (existing) Supports(pv *v1.PersistentVolume) bool {
+// Supports reports whether pv is a hostPath or local volume.
+func (localPlugin) Supports(pv *v1.PersistentVolume) bool {
 	return pv.Spec.HostPath != nil || pv.Spec.Local != nil
 }
 
-// SetUp checks what is named, gives what is local to the group of the pod, and has it mounted if it has options.
-func (e existing) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (string, error) {
+// SetUp validates the path. For a local volume, it also applies fsGroup and has the host mount it if it has mount options.
+func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (string, error) {
 	want := host.Volume{Name: name}
 	switch block := ptr.Deref(pv.Spec.VolumeMode, v1.PersistentVolumeFilesystem) == v1.PersistentVolumeBlock; {
 	case pv.Spec.Local != nil:
 		want.Local = &host.LocalVolume{Path: pv.Spec.Local.Path, Block: block}
-		if !block { // as with the kubelet, which has neither for disks
+		if !block { // as in the kubelet, block volumes get neither of these settings
 			want.Local.Sole, want.Local.MountOptions = forOnePod(pv), mountOptions(pv)
 		}
 		if security := pod.Spec.SecurityContext; !block && !readOnly && security != nil {
@@ -60,64 +60,63 @@ func (e existing) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.Pe
 			want.Local.OnRootMismatch = ptr.Deref(security.FSGroupChangePolicy, v1.FSGroupChangeAlways) == v1.FSGroupChangeOnRootMismatch
 		}
 	case block:
-		return "", fmt.Errorf("a volume of type hostPath is no block device; use one of type local")
+		return "", fmt.Errorf("hostPath volumes do not support volumeMode Block; use a local volume")
 	default:
 		want.HostPath, want.HostPathType = pv.Spec.HostPath.Path, string(ptr.Deref(pv.Spec.HostPath.Type, v1.HostPathUnset))
 	}
-	var made host.ReadyVolume
+	var result host.ReadyVolume
 	var err error
 	if want.Local == nil || want.Local.FSGroup == nil {
-		made, err = e.dirs.EnsureVolume(ctx, pod.UID, want)
+		result, err = e.dirs.EnsureVolume(ctx, pod.UID, want)
 	} else {
-		made, err = e.give(ctx, pod, pv.Name, want)
+		result, err = e.ensureWithFSGroup(ctx, pod, pv.Name, want)
 	}
-	if err == nil && want.Local != nil && len(want.Local.MountOptions) > 0 && !made.Mounted {
-		err = errors.New("the host does not know mount options; upgrade the host, or remove them")
+	if err == nil && want.Local != nil && len(want.Local.MountOptions) > 0 && !result.Mounted {
+		err = errors.New("the host does not support mount options; upgrade the host or remove them")
 	}
-	return made.Path, err
+	return result.Path, err
 }
 
-// forOnePod says whether a PersistentVolume is for one pod at a time: only if it has no other access mode, for nothing tells which one a pod
-// wants.
+// forOnePod reports whether ReadWriteOncePod is pv's only access mode. With several modes, the one that a pod uses is unknown.
 func forOnePod(pv *v1.PersistentVolume) bool {
 	return len(pv.Spec.AccessModes) == 1 && pv.Spec.AccessModes[0] == v1.ReadWriteOncePod
 }
 
-// mountOptions are those of a PersistentVolume, each once and in the kubelet's order. The older annotation takes precedence.
+// mountOptions returns pv's mount options, sorted and deduplicated as in the kubelet. The legacy annotation overrides the spec.
 func mountOptions(pv *v1.PersistentVolume) []string {
 	options := slices.Clone(pv.Spec.MountOptions)
-	if older, ok := pv.Annotations[v1.MountOptionAnnotation]; ok {
-		options = strings.Split(older, ",")
+	if legacy, ok := pv.Annotations[v1.MountOptionAnnotation]; ok {
+		options = strings.Split(legacy, ",")
 	}
 	options = slices.DeleteFunc(options, func(o string) bool { return o == "" })
 	slices.Sort(options)
 	return slices.Compact(options)
 }
 
-// When an event tells that giving a volume to a group takes long, and how often after that: the kubelet's times.
+// The kubelet's initial delay and interval for events about a slow fsGroup ownership change.
 const (
-	firstNotice = 30 * time.Second
-	nextNotice  = time.Minute
+	ownershipWarningDelay    = 30 * time.Second
+	ownershipWarningInterval = time.Minute
 )
 
-// give makes a volume ready that shall belong to the pod's group. The events are the kubelet's.
-func (e existing) give(ctx context.Context, pod *v1.Pod, pv string, want host.Volume) (host.ReadyVolume, error) {
+// ensureWithFSGroup sets up a local volume with an fsGroup, and records the kubelet's events about the ownership change.
+func (e localPlugin) ensureWithFSGroup(ctx context.Context, pod *v1.Pod, pv string, want host.Volume) (host.ReadyVolume, error) {
 	done := make(chan struct{})
-	var telling sync.WaitGroup
-	telling.Go(func() { e.tell(pod, pv, done) })
-	made, err := e.dirs.EnsureVolume(ctx, pod.UID, want)
+	var wg sync.WaitGroup
+	wg.Go(func() { e.warnSlowOwnershipChange(pod, pv, done) })
+	result, err := e.dirs.EnsureVolume(ctx, pod.UID, want)
 	close(done)
-	telling.Wait()
-	if made.OtherGroup != nil {
+	wg.Wait()
+	if result.OtherGroup != nil {
 		e.recorder.Eventf(pod, v1.EventTypeWarning, "AlreadyMountedVolume",
-			"The requested fsGroup is %d, but the volume %s has GID %d. The volume may not be shareable.", *want.Local.FSGroup, pv, *made.OtherGroup)
+			"The requested fsGroup is %d, but the volume %s has GID %d. The volume may not be shareable.", *want.Local.FSGroup, pv, *result.OtherGroup)
 	}
-	return made, err
+	return result, err
 }
 
-// tell says from time to time that a volume is still being given to a group, until done is closed.
-func (e existing) tell(pod *v1.Pod, pv string, done <-chan struct{}) {
-	timer := e.clock.NewTimer(firstNotice)
+// warnSlowOwnershipChange periodically records a VolumePermissionChangeInProgress event until done is closed.
+func (e localPlugin) warnSlowOwnershipChange(pod *v1.Pod, pv string, done <-chan struct{}) {
+	timer := e.clock.NewTimer(ownershipWarningDelay)
 	defer timer.Stop()
 	for {
 		select {
@@ -128,11 +127,11 @@ func (e existing) tell(pod *v1.Pod, pv string, done <-chan struct{}) {
 		e.recorder.Eventf(pod, v1.EventTypeWarning, "VolumePermissionChangeInProgress", "Setting volume ownership for %s/volumes/kubernetes.io~local-volume/%s "+
 			"is taking longer than expected, consider using OnRootMismatch - "+
 			"https://kubernetes.io/docs/tasks/configure-pod-container/security-context/#configure-volume-permission-and-ownership-change-policy-for-pods", pod.UID, pv)
-		timer.Reset(nextNotice)
+		timer.Reset(ownershipWarningInterval)
 	}
 }
 
-// sourceName is what the API calls the type of a PersistentVolume.
+// sourceName returns the API field name of pv's volume source, such as "nfs".
 func sourceName(pv *v1.PersistentVolume) string {
 	if csi := pv.Spec.CSI; csi != nil {
 		return fmt.Sprintf("csi (driver %q)", csi.Driver)

@@ -16,64 +16,66 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// setUp makes volumes of one pod. A broken volume does not keep the others from being made.
+// setUp is one pass over a pod's volumes. A failed volume does not block the others.
 type setUp struct {
 	*Manager
-	pod     *v1.Pod
-	places  map[string]place
-	written map[string]digest
-	// anew says that nothing that was made before counts.
-	anew   bool
-	causes []*SetUpError
-	// missing says that some volume was not made before either.
+	pod       *v1.Pod
+	locations map[string]location
+	written   map[string]digest
+	// recreate ignores the results of earlier passes.
+	recreate bool
+	causes   []*SetUpError
+	// missing is true if a volume failed and has no earlier version to fall back on.
 	missing bool
 }
 
 func (m *Manager) newSetUp(pod *v1.Pod, before state) *setUp {
-	s := &setUp{Manager: m, pod: pod, places: map[string]place{}, written: map[string]digest{}}
-	maps.Copy(s.places, before.places)
+	s := &setUp{Manager: m, pod: pod, locations: map[string]location{}, written: map[string]digest{}}
+	maps.Copy(s.locations, before.locations)
 	maps.Copy(s.written, before.written)
 	return s
 }
 
-// run makes the mounted volumes that are wanted. An error says that the host could not be asked, or that ctx ended.
+// run sets up the used volumes that wanted selects. It returns an error only if the host is unreachable or ctx is canceled.
 func (s *setUp) run(ctx context.Context, wanted func(*v1.Volume) bool) error {
 	for i := range s.pod.Spec.Volumes {
 		v := &s.pod.Spec.Volumes[i]
 		if mounted, mapped := usesOf(s.pod, v.Name); !mounted && !mapped || v.Image != nil || !wanted(v) {
 			continue
 		}
-		err := s.one(ctx, v)
-		if err != nil && !lost(ctx, err) {
+		err := s.setUpVolume(ctx, v)
+		if err != nil && !interrupted(ctx, err) {
 			s.causes = append(s.causes, &SetUpError{Volume: v.Name, Err: err})
-			err = s.keep(ctx, v)
+			err = s.keepExisting(ctx, v)
 		}
 		if err != nil {
-			return fmt.Errorf("making volume %q of pod \"%s/%s\" ready: %w", v.Name, s.pod.Namespace, s.pod.Name, err)
+			return fmt.Errorf("setting up volume %q of pod \"%s/%s\": %w", v.Name, s.pod.Namespace, s.pod.Name, err)
 		}
 	}
 	return nil
 }
 
-// lost says that an error is not about the volume.
-func lost(ctx context.Context, err error) bool { return ctx.Err() != nil || cri.OutcomeUnknown(err) }
+// interrupted reports whether err stems from cancellation or an unreachable host rather than from the volume.
+func interrupted(ctx context.Context, err error) bool {
+	return ctx.Err() != nil || cri.OutcomeUnknown(err)
+}
 
-// keep finds out what there is of a volume that cannot be made ready now. Containers go on with that, as with a kubelet: its ConfigMap
-// may be gone, or what is at a path of the host be something else by now. Files are also found that a process before this one wrote.
-func (s *setUp) keep(ctx context.Context, v *v1.Volume) error {
-	if _, known := s.places[v.Name]; known && !s.anew {
+// keepExisting falls back to the existing version of a volume whose setup failed, for example because its ConfigMap was deleted
+// or its hostPath changed type. As with the kubelet, containers keep using that version, even if an earlier process wrote it.
+func (s *setUp) keepExisting(ctx context.Context, v *v1.Volume) error {
+	if _, known := s.locations[v.Name]; known && !s.recreate {
 		return nil
 	}
 	if !isFileSet(v) {
 		s.missing = true
 		return nil
 	}
-	made, err := s.opts.Dirs.EnsureVolume(ctx, s.pod.UID, host.Volume{Name: v.Name, Written: kindOf(v)})
+	result, err := s.opts.Dirs.EnsureVolume(ctx, s.pod.UID, host.Volume{Name: v.Name, Written: kindOf(v)})
 	switch {
 	case err == nil:
-		s.places[v.Name] = place{path: made.Path, readOnly: true}
+		s.locations[v.Name] = location{path: result.Path, readOnly: true}
 		return nil
-	case lost(ctx, err):
+	case interrupted(ctx, err):
 		return err
 	default:
 		s.missing = true
@@ -81,39 +83,39 @@ func (s *setUp) keep(ctx context.Context, v *v1.Volume) error {
 	}
 }
 
-func (s *setUp) one(ctx context.Context, v *v1.Volume) (err error) {
+func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 	if isFileSet(v) {
 		return s.files(ctx, v)
 	}
-	var at place
-	if _, known := s.places[v.Name]; known && !s.anew && claimOf(s.pod, v) != "" {
-		return nil // what has become of the claim since does not concern a pod that has the volume
+	var at location
+	if _, known := s.locations[v.Name]; known && !s.recreate && claimOf(s.pod, v) != "" {
+		return nil // later changes to the PVC do not affect a pod that already has the volume
 	}
 	if claimOf(s.pod, v) != "" {
-		at, err = s.claimed(ctx, v)
+		at, err = s.setUpClaim(ctx, v)
 	} else {
 		var want host.Volume
 		if want, err = s.directory(v); err == nil {
-			var made host.ReadyVolume
-			made, err = s.opts.Dirs.EnsureVolume(ctx, s.pod.UID, want)
-			at.path = made.Path
+			var result host.ReadyVolume
+			result, err = s.opts.Dirs.EnsureVolume(ctx, s.pod.UID, want)
+			at.path = result.Path
 		}
 	}
 	if err != nil {
 		return err
 	}
-	s.places[v.Name] = at
+	s.locations[v.Name] = at
 	return nil
 }
 
-// directory says what the host has to make of a volume that is a directory of its own or one that exists.
+// directory builds the host request for an emptyDir or hostPath volume.
 func (s *setUp) directory(v *v1.Volume) (host.Volume, error) {
 	out := host.Volume{Name: v.Name}
 	switch {
 	case v.EmptyDir != nil:
 		out.EmptyDir, out.FSGroup = true, fsGroup(s.pod)
 		if v.EmptyDir.Mode != nil {
-			mode := uint32(*v.EmptyDir.Mode) //nolint:gosec // the API allows permission bits only
+			mode := uint32(*v.EmptyDir.Mode) //nolint:gosec // API validation allows only permission bits
 			out.Mode = &mode
 		}
 		switch v.EmptyDir.Medium {
@@ -133,34 +135,34 @@ func (s *setUp) directory(v *v1.Volume) (host.Volume, error) {
 			out.HostPathType = string(*v.HostPath.Type)
 		}
 	default:
-		return out, fmt.Errorf("volumes of this kind are not supported: %w", errdefs.ErrNotImplemented)
+		return out, fmt.Errorf("unsupported volume type: %w", errdefs.ErrNotImplemented)
 	}
 	return out, nil
 }
 
-// files gives the host the files of a volume unless it has them.
+// files writes a volume's files to the host unless the host already has the current version.
 func (s *setUp) files(ctx context.Context, v *v1.Volume) error {
 	set, err := s.fileSet(ctx, v)
 	if err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		return errors.New(err.Error()) // whatever class it is of, it says nothing of the host
+		return errors.New(err.Error()) // drop the class, so that an API error is not mistaken for an unreachable host
 	}
 	now := digestOf(set)
-	if _, known := s.places[v.Name]; known && s.written[v.Name] == now {
+	if _, known := s.locations[v.Name]; known && s.written[v.Name] == now {
 		return nil
 	}
-	delete(s.written, v.Name) // if the answer is lost, nobody knows what the host has
+	delete(s.written, v.Name) // if the response is lost, the contents on the host are unknown
 	path, err := s.opts.Files.WriteFiles(ctx, s.pod.UID, set)
 	if err != nil {
 		return err
 	}
-	s.places[v.Name], s.written[v.Name] = place{path: path, readOnly: true}, now
+	s.locations[v.Name], s.written[v.Name] = location{path: path, readOnly: true}, now
 	return nil
 }
 
-// err returns what is wrong with the volumes.
+// err returns the pass's volume failures as an *UnmountedError, or nil.
 func (s *setUp) err() error {
 	if len(s.causes) == 0 {
 		return nil

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
-// subPath returns the part of the volume that a mount is about, "" for the whole. Messages are the kubelet's.
+// subPath returns a mount's validated subPath or expanded subPathExpr, or "" if it has none. Error messages match the kubelet's.
 func subPath(mount *v1.VolumeMount, env []*runtimeapi.KeyValue) (string, error) {
 	part := mount.SubPath
 	if mount.SubPathExpr != "" {
@@ -38,7 +38,7 @@ func subPath(mount *v1.VolumeMount, env []*runtimeapi.KeyValue) (string, error) 
 	}
 }
 
-// expand replaces $(NAME) references, all of which must have a value.
+// expand expands $(NAME) references. A missing or empty variable is an error.
 func expand(expr string, env []*runtimeapi.KeyValue) (string, error) {
 	values := make(map[string]string, len(env))
 	for _, e := range env {
@@ -57,8 +57,8 @@ func expand(expr string, env []*runtimeapi.KeyValue) (string, error) {
 	return podenv.Expand(expr, values), nil
 }
 
-// part asks the host for a part of a volume. What the host says of its files is nothing for the user of a pod.
-func (m *Manager) part(ctx context.Context, uid types.UID, v *v1.Volume, want host.SubPath) (string, error) {
+// ensureSubPath prepares a subPath on the host. Most host errors are redacted, because they reveal the host's filesystem.
+func (m *Manager) ensureSubPath(ctx context.Context, uid types.UID, v *v1.Volume, want host.SubPath) (string, error) {
 	want.Volume, want.Kind = v.Name, kindOf(v)
 	if want.Kind != "" {
 		want.HostPath = ""
@@ -67,11 +67,11 @@ func (m *Manager) part(ctx context.Context, uid types.UID, v *v1.Volume, want ho
 	switch {
 	case err == nil:
 		return hostPath, nil
-	case lost(ctx, err):
+	case interrupted(ctx, err):
 		return "", fmt.Errorf("preparing subPath for volumeMount %q of container %q: %w", v.Name, want.Container, err)
 	case errdefs.IsAborted(err):
 		return "", fmt.Errorf("failed to create subPath directory for volumeMount %q of container %q", v.Name, want.Container)
-	case errdefs.IsPermissionDenied(err): // by the owner of the host, and the user should know why
+	case errdefs.IsPermissionDenied(err): // denied by the host's policy; the user needs the reason
 		return "", fmt.Errorf("failed to prepare subPath for volumeMount %q of container %q: %w", v.Name, want.Container, err)
 	default:
 		return "", fmt.Errorf("failed to prepare subPath for volumeMount %q of container %q", v.Name, want.Container)

@@ -20,26 +20,26 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// TrustBundles reads certificates of authorities. The errors are those of Objects.
+// TrustBundles reads ClusterTrustBundles. Errors follow the contract of Objects.
 type TrustBundles interface {
 	// TrustBundle returns a ClusterTrustBundle.
 	TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error)
-	// TrustBundles returns the ClusterTrustBundles of a signer that have the labels; none is no error.
+	// TrustBundles returns the signer's ClusterTrustBundles that match the selector. An empty result is not an error.
 	TrustBundles(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error)
 }
 
-// trust gathers certificates that a pod shall trust. Messages are the kubelet's.
+// trust collects the file of a clusterTrustBundle projection. Error messages match the kubelet's.
 func (c *collector) trust(ctx context.Context, source *v1.ClusterTrustBundleProjection) error {
 	bundles, err := c.bundles(ctx, source)
 	if err != nil {
 		return err
 	}
-	user, mode := c.soleReader(source.User)
+	user, mode := c.credentialOwner(source.User)
 	c.add(source.Path, anchors(bundles), &mode, user)
 	return nil
 }
 
-// bundles returns what a projection names. None may be named only if it is optional.
+// bundles returns the ClusterTrustBundles that a projection selects. Finding none is an error unless the projection is optional.
 func (c *collector) bundles(ctx context.Context, source *v1.ClusterTrustBundleProjection) ([]*certificatesv1.ClusterTrustBundle, error) {
 	optional := ptr.Deref(source.Optional, false)
 	switch {
@@ -53,7 +53,7 @@ func (c *collector) bundles(ctx context.Context, source *v1.ClusterTrustBundlePr
 		}
 		return []*certificatesv1.ClusterTrustBundle{bundle}, nil
 	case source.SignerName != nil:
-		wanted, err := metav1.LabelSelectorAsSelector(source.LabelSelector) // without one, nothing matches
+		wanted, err := metav1.LabelSelectorAsSelector(source.LabelSelector) // a nil selector matches nothing
 		if err != nil {
 			return nil, fmt.Errorf("while parsing label selector: %w", err)
 		}
@@ -67,7 +67,7 @@ func (c *collector) bundles(ctx context.Context, source *v1.ClusterTrustBundlePr
 	}
 }
 
-// anchors puts certificates together, each once. Their order says nothing, and is the same for the same certificates.
+// anchors returns the bundles' certificates as PEM, deduplicated and sorted so that the output is deterministic.
 func anchors(bundles []*certificatesv1.ClusterTrustBundle) []byte {
 	found := map[string]struct{}{}
 	for _, bundle := range bundles {

@@ -20,21 +20,21 @@ import (
 )
 
 const (
-	// tries is how often an error of the probe itself, not of the program, is met before it is told.
-	tries = 3
-	// maxOutput is how much of a command's output is kept, 10 KiB as in the kubelet.
+	// maxAttempts is how many times a probe is attempted when it errors (as opposed to fails) before the error is reported.
+	maxAttempts = 3
+	// maxOutput limits the exec probe output that is kept, as in the kubelet.
 	maxOutput = 10 << 10
-	// answerSlack is how long after a try's own timeout its answer may come. It has to cover what a busy host takes to begin
-	// a command; a command whose children hold its output open may never be answered.
-	answerSlack = 10 * time.Second
-	// confirmTimeout bounds the question whether the runtime answers.
+	// responseSlack is how long to wait for a response beyond the probe's timeout. It must cover process startup on a busy host.
+	// The response may never come if the command's children keep its output open.
+	responseSlack = 10 * time.Second
+	// confirmTimeout bounds the check of whether the runtime is responsive.
 	confirmTimeout = 2 * time.Second
 )
 
-// try asks the program. Errors are those of once.
-func (w *worker) try(pod *v1.Pod, rs *cri.PodStatus, id string) (result *host.ProbeResult, err error) {
-	for range tries {
-		result, err = w.once(pod, rs, id)
+// runWithRetries runs the probe and retries errors, except those where no response arrived.
+func (w *worker) runWithRetries(pod *v1.Pod, rs *cri.PodStatus, id string) (result *host.ProbeResult, err error) {
+	for range maxAttempts {
+		result, err = w.runOnce(pod, rs, id)
 		if err == nil || cri.OutcomeUnknown(err) || w.ctx.Err() != nil {
 			break
 		}
@@ -42,8 +42,8 @@ func (w *worker) try(pod *v1.Pod, rs *cri.PodStatus, id string) (result *host.Pr
 	return result, err
 }
 
-// once makes one try. An error says nothing of the program; if cri.OutcomeUnknown, no answer came.
-func (w *worker) once(pod *v1.Pod, rs *cri.PodStatus, id string) (*host.ProbeResult, error) {
+// runOnce runs the probe once. An error implies nothing about the container; cri.OutcomeUnknown identifies a missing response.
+func (w *worker) runOnce(pod *v1.Pod, rs *cri.PodStatus, id string) (*host.ProbeResult, error) {
 	if w.spec.Exec != nil {
 		return w.exec(id)
 	}
@@ -57,33 +57,33 @@ func (w *worker) once(pod *v1.Pod, rs *cri.PodStatus, id string) (*host.ProbeRes
 	case w.spec.GRPC != nil:
 		req.GRPC, err = podrules.ProbeGRPCRequest(pod, w.container, w.spec.GRPC, ip)
 	default:
-		err = errors.New("the probe names no handler that can be asked: use exec, httpGet, tcpSocket or grpc")
+		err = errors.New("probe has no supported handler: set exec, httpGet, tcpSocket or grpc")
 	}
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, w.timeout+answerSlack)
+	ctx, cancel := context.WithTimeout(w.ctx, w.timeout+responseSlack)
 	defer cancel()
 	return w.m.opts.Prober.Probe(ctx, req)
 }
 
-// exec runs the command in the container. The runtime ends it when its time is up and says so. When no answer comes, the
-// command is taken to have had its time only if the runtime answers another question and still does not tell of the command for as
-// long as it may take: else the link may be what was slow, and the command may have begun only now.
+// exec runs an exec probe. Normally the runtime enforces and reports the timeout. An overdue call counts as a timeout only if
+// the runtime responds to a status request and the call then stays pending for another full timeout. Otherwise a slow link may
+// have delayed the command's start.
 func (w *worker) exec(id string) (*host.ProbeResult, error) {
 	command := w.command()
 	ctx, cancel := context.WithCancel(w.ctx)
 	defer cancel()
 	var resp *runtimeapi.ExecSyncResponse
 	var err error
-	answered := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(answered)
+		defer close(done)
 		resp, err = w.m.opts.Runtime.ExecSync(ctx, id, command, w.timeout)
 	}()
-	hangs := !w.within(w.timeout+answerSlack, answered) && w.runs(id) && !w.within(w.timeout+confirmTimeout, answered)
+	hangs := !w.within(w.timeout+responseSlack, done) && w.isRunning(id) && !w.within(w.timeout+confirmTimeout, done)
 	cancel()
-	<-answered
+	<-done
 	switch {
 	case err == nil && resp.GetExitCode() == 0:
 		return &host.ProbeResult{Outcome: host.ProbeSuccess, Output: output(resp)}, nil
@@ -97,7 +97,7 @@ func (w *worker) exec(id string) (*host.ProbeResult, error) {
 	}
 }
 
-// within waits for something to be done and says whether it was in time.
+// within reports whether done is closed within d.
 func (w *worker) within(d time.Duration, done <-chan struct{}) bool {
 	timer := w.m.opts.Clock.NewTimer(d)
 	defer timer.Stop()
@@ -111,15 +111,15 @@ func (w *worker) within(d time.Duration, done <-chan struct{}) bool {
 	}
 }
 
-// runs says whether the runtime answers, and answers that the container runs.
-func (w *worker) runs(id string) bool {
+// isRunning reports whether the runtime responds and shows the container as running.
+func (w *worker) isRunning(id string) bool {
 	ctx, cancel := context.WithTimeout(w.ctx, confirmTimeout)
 	defer cancel()
 	status, err := w.m.opts.Runtime.ContainerStatus(ctx, id)
 	return err == nil && status.GetState() == runtimeapi.ContainerState_CONTAINER_RUNNING
 }
 
-// command is the probe's command with references to the container's variables replaced: by nothing if the value is from elsewhere.
+// command returns the probe's command with $(NAME) expanded from the container's env. valueFrom variables expand to "".
 func (w *worker) command() []string {
 	values := map[string]string{}
 	for i := range w.container.Env {
