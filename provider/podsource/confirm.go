@@ -13,47 +13,47 @@ import (
 )
 
 const (
-	// confirmPeriod is the pause between questions for pods that a list says are gone and that are not.
+	// confirmPeriod is the interval between rechecks of pods that a list omitted but whose deletion is not confirmed.
 	confirmPeriod = 10 * time.Second
-	// confirmTimeout bounds one question.
+	// confirmTimeout bounds one live read of a pod.
 	confirmTimeout = 10 * time.Second
 )
 
-// confirm asks for each doubtful pod until it is known to be gone or shows up again.
+// confirm checks each pod that a list omitted until its deletion is confirmed or it reappears.
 func (s *Source) confirm(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.store.doubt:
+		case <-s.store.recheck:
 		}
-		s.ask(ctx)
-		s.store.release(nil) // a watch may have told of all of them meanwhile
+		s.checkMissing(ctx)
+		s.store.release(nil) // watch events may have resolved all missing pods in the meantime
 	}
 }
 
-// ask asks for the doubtful pods, again and again, until none is left or ctx ends.
-func (s *Source) ask(ctx context.Context) {
-	for doubts := s.store.doubts(); len(doubts) > 0; doubts = s.store.doubts() {
-		s.logger.Info("A list lacks pods, asking for each before it counts as gone", "pods", len(doubts))
-		answered := map[types.UID]struct{}{}
-		for _, pod := range doubts {
+// checkMissing polls the API server for the missing pods until none is left or ctx is canceled.
+func (s *Source) checkMissing(ctx context.Context) {
+	for missing := s.store.unconfirmedPods(); len(missing) > 0; missing = s.store.unconfirmedPods() {
+		s.logger.Info("Pods are missing from the list; confirming their deletion", "pods", len(missing))
+		checked := map[types.UID]struct{}{}
+		for _, pod := range missing {
 			gone, err := s.gone(ctx, pod)
 			if err == nil {
-				answered[pod.UID] = struct{}{}
+				checked[pod.UID] = struct{}{}
 			}
 			if gone {
 				s.store.confirm(pod.UID)
 			}
 		}
-		s.store.release(answered)
-		if len(s.store.doubts()) == 0 {
+		s.store.release(checked)
+		if len(s.store.unconfirmedPods()) == 0 {
 			return
 		}
 		timer := s.clock.NewTimer(confirmPeriod)
 		select {
 		case <-ctx.Done():
-		case <-s.store.doubt: // there are others
+		case <-s.store.recheck: // another list omitted more pods
 		case <-timer.C():
 		}
 		timer.Stop()
@@ -63,7 +63,7 @@ func (s *Source) ask(ctx context.Context) {
 	}
 }
 
-// gone says whether the API itself has no pod of this UID. An error is that it does not answer.
+// gone reports whether a live read confirms that the pod's UID no longer exists. An error means that the read failed.
 func (s *Source) gone(ctx context.Context, pod *v1.Pod) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()

@@ -14,11 +14,11 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// snapshot is every pod of the node at one moment.
+// snapshot holds all of the node's pods at one point in time.
 type snapshot map[types.UID]*v1.Pod
 
-// diff says what changed between two snapshots: removals first, so that what a new pod needs is free, then additions,
-// updates and last what changed in status only. Within each kind older pods come first.
+// diff returns the events between two snapshots: removals first, to free resources for new pods, then additions, updates and
+// status-only changes. Events of one type are ordered oldest pod first.
 func diff(before, after snapshot) []lifecycle.PodEvent {
 	var events []lifecycle.PodEvent
 	for uid, pod := range before {
@@ -32,7 +32,7 @@ func diff(before, after snapshot) []lifecycle.PodEvent {
 		case !known:
 			events = append(events, lifecycle.PodEvent{Type: lifecycle.PodAdded, Pod: pod})
 		case old == pod:
-		case wantsOther(old, pod):
+		case desiredStateChanged(old, pod):
 			events = append(events, lifecycle.PodEvent{Type: lifecycle.PodUpdated, Pod: pod})
 		case !equality.Semantic.DeepEqual(&old.Status, &pod.Status):
 			events = append(events, lifecycle.PodEvent{Type: lifecycle.PodReconciled, Pod: pod})
@@ -48,9 +48,9 @@ func diff(before, after snapshot) []lifecycle.PodEvent {
 	return events
 }
 
-// wantsOther says that the two versions of a pod ask for something different. Status, owners, finalizers and the
-// bookkeeping of the API do not count.
-func wantsOther(a, b *v1.Pod) bool {
+// desiredStateChanged reports whether the spec, labels, annotations or deletion fields differ. It ignores status, owners,
+// finalizers and other metadata.
+func desiredStateChanged(a, b *v1.Pod) bool {
 	return !equality.Semantic.DeepEqual(a.DeletionTimestamp, b.DeletionTimestamp) ||
 		!equality.Semantic.DeepEqual(a.DeletionGracePeriodSeconds, b.DeletionGracePeriodSeconds) ||
 		!equality.Semantic.DeepEqual(a.Labels, b.Labels) ||
@@ -58,7 +58,7 @@ func wantsOther(a, b *v1.Pod) bool {
 		!equality.Semantic.DeepEqual(&a.Spec, &b.Spec)
 }
 
-// rank orders the kinds of change within one snapshot.
+// rank returns the sort order of an event type within one diff.
 func rank(t lifecycle.PodEventType) int {
 	return slices.Index([]lifecycle.PodEventType{
 		lifecycle.PodRemoved, lifecycle.PodAdded, lifecycle.PodUpdated, lifecycle.PodReconciled,

@@ -1,18 +1,16 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podsource watches the pods of one node and reports how what should run changed: whole snapshots are compared
-// by pod UID, as a kubelet does, so that a watch that was cut, a list that was read anew and a pod that was deleted
-// and made again under its old name all come out right.
+// Package podsource watches the pods bound to one node and reports changes to them. Like the kubelet, it diffs whole snapshots
+// by pod UID, which handles broken watches, relists, and pods recreated under the same name.
 //
-// It must not know what becomes of a pod, and it never writes to the API. It never takes a failed list for an empty one:
-// nothing is reported as removed, nor the source as synced, before a list or a watch said so. If a list lacks pods, each of
-// them is asked for before it is reported as removed, and only then are those told of that take their places.
+// The package never writes to the API and does not act on pods. A failed list is never treated as an empty one: removals and
+// the initial sync are reported only after a successful list or watch. A pod that is missing from a list is reported as removed
+// only after a live read confirms it, and new pods from that list are held back until that read.
 //
 // # Concurrency
 //
-// Source.Run owns three goroutines, the reflector that fills the snapshot, the comparison that delivers it and the one that
-// asks for pods in doubt, and joins them. A slow consumer delays nobody: changes meanwhile coalesce in the snapshot, the newest state of each pod is
-// compared when the consumer is ready again, and no last state is lost. Delivered pods are shared and must not be
-// changed. Live may be called by any number of goroutines.
+// Source.Run owns and joins three goroutines: the reflector, event delivery, and confirmation of missing pods. A slow consumer
+// does not block the watch: changes coalesce in the snapshot, and the consumer always receives each pod's latest state.
+// Delivered pods are shared and must not be modified. Live is safe for concurrent use.
 package podsource

@@ -24,13 +24,13 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
-// Options are what a Source is made of.
+// Options configures a Source.
 type Options struct {
-	// Client reads pods. Nothing is ever written with it.
+	// Client is used only to list and watch pods.
 	Client kubernetes.Interface
 	// Node is the name of the node whose pods are watched.
 	Node string
-	// Clock times the back-off between failed lists and watches.
+	// Clock times the backoff after failed lists and watches.
 	Clock clock.Clock
 	// Logger may be nil.
 	Logger *slog.Logger
@@ -49,7 +49,7 @@ type Source struct {
 
 var _ lifecycle.PodSource = (*Source)(nil)
 
-// New makes a source. It does nothing before Run.
+// New returns a Source, which is idle until Run is called.
 func New(o Options) *Source {
 	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
@@ -85,20 +85,19 @@ func ofNode(node string) fields.Selector {
 	return fields.OneTermEqualSelector("spec.nodeName", node)
 }
 
-// Events delivers the changes. The channel is never closed.
+// Events returns the channel of pod events. It is never closed.
 func (s *Source) Events() <-chan lifecycle.PodEvent { return s.events }
 
-// Run watches and delivers until ctx ends. It is called once.
+// Run watches pods and delivers events until ctx is canceled. It must be called only once.
 func (s *Source) Run(ctx context.Context) {
-	var parts sync.WaitGroup
-	defer parts.Wait()
-	parts.Go(func() { s.reflector.RunWithContext(ctx) })
-	parts.Go(func() { s.confirm(ctx) })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { s.reflector.RunWithContext(ctx) })
+	wg.Go(func() { s.confirm(ctx) })
 	s.deliver(ctx)
 }
 
-// deliver compares the newest snapshot with what the consumer has, each time there is a newer one and the consumer
-// took everything before.
+// deliver sends the diff between the latest snapshot and the last delivered one, once the consumer has received the previous diff.
 func (s *Source) deliver(ctx context.Context) {
 	var delivered snapshot
 	announced := false
@@ -126,15 +125,14 @@ func (s *Source) deliver(ctx context.Context) {
 	}
 }
 
-// Live reads the pod from the API itself, past every cache, and is NotFound when no pod of that name is bound to this
-// node any more. Other errors have the classes of apierr.
+// Live reads a pod directly from the API server, bypassing caches. It returns NotFound if no pod with that name is bound to
+// this node. Other errors are classified by package apierr.
 func (s *Source) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	return Live(ctx, s.client, s.node, namespace, name)
 }
 
-// Live reads one pod of a node from the API itself, past every cache. It lists where one would expect a get: to a node,
-// the Node authorizer answers a get of a pod that is gone with "forbidden", so that only a list which names the node
-// can prove an absence.
+// Live reads one of a node's pods directly from the API server, bypassing caches. It uses a list instead of a get, because the
+// Node authorizer returns Forbidden for a get of a deleted pod. Only a list filtered by node name proves that the pod is gone.
 func Live(ctx context.Context, client corev1client.PodsGetter, node, namespace, name string) (*v1.Pod, error) {
 	list, err := client.Pods(namespace).List(ctx, metav1.ListOptions{
 		FieldSelector: fields.AndSelectors(

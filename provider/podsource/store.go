@@ -13,19 +13,19 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// store is what the reflector writes into: the newest known version of every pod, by UID.
+// store is the reflector's store. It holds the latest version of every pod by UID.
 type store struct {
-	// changed holds one token while there is something the reader has not seen.
+	// changed signals a change that the reader has not seen yet.
 	changed chan struct{}
-	// doubt holds one token while there may be something in doubtful.
-	doubt chan struct{}
+	// recheck signals that pods were added to unconfirmed.
+	recheck chan struct{}
 
 	mu   sync.Mutex
 	pods snapshot
-	// doubtful are pods that only a list says are gone. They count as there until that is confirmed.
-	doubtful snapshot
-	// held are the pods that such a list has and the one before had not. They are shown once the doubtful ones were asked for, since
-	// what they need may be taken until then.
+	// unconfirmed holds pods that a list omitted. They count as present until their deletion is confirmed.
+	unconfirmed snapshot
+	// held lists the new pods from such a list. They are hidden until the unconfirmed pods have been checked, because those may
+	// still hold resources that the new pods need.
 	held   map[types.UID]struct{}
 	synced bool
 }
@@ -34,15 +34,15 @@ var _ cache.ReflectorStore = (*store)(nil)
 
 func newStore() *store {
 	return &store{
-		changed: make(chan struct{}, 1), doubt: make(chan struct{}, 1), pods: snapshot{}, doubtful: snapshot{},
+		changed: make(chan struct{}, 1), recheck: make(chan struct{}, 1), pods: snapshot{}, unconfirmed: snapshot{},
 	}
 }
 
-// read returns the pods of this moment and whether a complete list was seen. The map is the caller's, the pods are not.
+// read returns the current pods and whether a complete list has been seen. The map is a copy; the pods are shared.
 func (s *store) read() (pods snapshot, synced bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	pods = maps.Clone(s.doubtful)
+	pods = maps.Clone(s.unconfirmed)
 	for uid, pod := range s.pods {
 		if _, held := s.held[uid]; !held {
 			pods[uid] = pod
@@ -51,11 +51,11 @@ func (s *store) read() (pods snapshot, synced bool) {
 	return pods, s.synced
 }
 
-// release shows the pods that were held, unless there is a doubtful one left that is not among those for which the API has answered.
-func (s *store) release(answered map[types.UID]struct{}) {
+// release reveals the held pods if every unconfirmed pod is in checked, the set of pods whose live read got a response.
+func (s *store) release(checked map[types.UID]struct{}) {
 	s.change(func() {
-		for uid := range s.doubtful {
-			if _, ok := answered[uid]; !ok {
+		for uid := range s.unconfirmed {
+			if _, ok := checked[uid]; !ok {
 				return
 			}
 		}
@@ -63,20 +63,20 @@ func (s *store) release(answered map[types.UID]struct{}) {
 	})
 }
 
-// doubts returns the pods whose absence is to be confirmed.
-func (s *store) doubts() snapshot {
+// unconfirmedPods returns the pods whose deletion still needs to be confirmed.
+func (s *store) unconfirmedPods() snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return maps.Clone(s.doubtful)
+	return maps.Clone(s.unconfirmed)
 }
 
-// confirm takes a doubtful pod for gone.
-func (s *store) confirm(uid types.UID) { s.change(func() { delete(s.doubtful, uid) }) }
+// confirm removes an unconfirmed pod once its deletion is confirmed.
+func (s *store) confirm(uid types.UID) { s.change(func() { delete(s.unconfirmed, uid) }) }
 
-// Add takes a new pod.
+// Add stores a new pod.
 func (s *store) Add(obj any) error { return s.put(obj) }
 
-// Update takes a new version of a pod.
+// Update stores a new version of a pod.
 func (s *store) Update(obj any) error { return s.put(obj) }
 
 func (s *store) put(obj any) error {
@@ -86,12 +86,12 @@ func (s *store) put(obj any) error {
 	}
 	s.change(func() {
 		s.pods[pod.UID] = pod
-		delete(s.doubtful, pod.UID)
+		delete(s.unconfirmed, pod.UID)
 	})
 	return nil
 }
 
-// Delete drops the pod of that UID; another one of the same name stays.
+// Delete removes a pod by UID, leaving any other pod with the same name.
 func (s *store) Delete(obj any) error {
 	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
 		obj = tombstone.Obj
@@ -102,13 +102,13 @@ func (s *store) Delete(obj any) error {
 	}
 	s.change(func() {
 		delete(s.pods, pod.UID)
-		delete(s.doubtful, pod.UID)
+		delete(s.unconfirmed, pod.UID)
 	})
 	return nil
 }
 
-// Replace takes a complete list. Only this makes the source synced, and only this or Delete removes a pod. What is missing in it is
-// asked for before it counts as gone: a list may be wrong, for instance that of an API server whose storage is being restored.
+// Replace stores a complete list and marks the source as synced. Pods that the list omits become unconfirmed instead of being
+// removed, because a list can be wrong, for example while the API server's storage is being restored.
 func (s *store) Replace(list []any, _ string) error {
 	pods := make(snapshot, len(list))
 	for _, obj := range list {
@@ -120,24 +120,24 @@ func (s *store) Replace(list []any, _ string) error {
 	}
 	s.change(func() {
 		for uid := range pods {
-			delete(s.doubtful, uid)
+			delete(s.unconfirmed, uid)
 		}
 		missing := false
 		for uid, pod := range s.pods {
 			if _, ok := pods[uid]; !ok {
-				s.doubtful[uid], missing = pod, true
+				s.unconfirmed[uid], missing = pod, true
 			}
 		}
 		if missing {
 			s.hold(pods)
-			signal(s.doubt)
+			signal(s.recheck)
 		}
 		s.pods, s.synced = pods, true
 	})
 	return nil
 }
 
-// hold holds those of the pods that are not known yet. The lock is held.
+// hold hides the pods that are new to the store. The caller holds mu.
 func (s *store) hold(pods snapshot) {
 	if s.held == nil {
 		s.held = map[types.UID]struct{}{}
@@ -149,10 +149,10 @@ func (s *store) hold(pods snapshot) {
 	}
 }
 
-// Resync does nothing: the reader compares whole snapshots.
+// Resync is a no-op, because the reader diffs whole snapshots.
 func (s *store) Resync() error { return nil }
 
-// change does f under the lock and wakes the reader.
+// change runs f under the lock and wakes the reader.
 func (s *store) change(f func()) {
 	s.mu.Lock()
 	f()
@@ -167,12 +167,11 @@ func signal(c chan struct{}) {
 	}
 }
 
-// podOf checks what the reflector handed over and drops what nobody here reads: the record of field managers is often
-// as large as the rest of the pod.
+// podOf validates an object from the reflector and drops its managedFields, which are unused and often double the pod's size.
 func podOf(obj any) (*v1.Pod, error) {
 	pod, ok := obj.(*v1.Pod)
 	if !ok {
-		return nil, fmt.Errorf("watching pods: got a %T", obj)
+		return nil, fmt.Errorf("watching pods: unexpected object type %T", obj)
 	}
 	if pod.UID == "" {
 		return nil, fmt.Errorf("watching pods: pod %s/%s has no UID", pod.Namespace, pod.Name)

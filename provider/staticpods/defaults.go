@@ -10,13 +10,13 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// setDefaults fills in what the API server would in a pod, as far as the engine relies on it.
+// setDefaults applies the API server's pod defaults that the lifecycle engine relies on.
 func setDefaults(spec *v1.PodSpec) {
 	setDefault(&spec.RestartPolicy, v1.RestartPolicyAlways)
 	setDefault(&spec.DNSPolicy, v1.DNSClusterFirst)
 	setDefault(&spec.SchedulerName, v1.DefaultSchedulerName)
-	point(&spec.TerminationGracePeriodSeconds, int64(v1.DefaultTerminationGracePeriodSeconds))
-	point(&spec.EnableServiceLinks, v1.DefaultEnableServiceLinks)
+	setDefaultPtr(&spec.TerminationGracePeriodSeconds, int64(v1.DefaultTerminationGracePeriodSeconds))
+	setDefaultPtr(&spec.EnableServiceLinks, v1.DefaultEnableServiceLinks)
 	if spec.SecurityContext == nil {
 		spec.SecurityContext = &v1.PodSecurityContext{}
 	}
@@ -37,7 +37,7 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-func point[T any](field **T, value T) {
+func setDefaultPtr[T any](field **T, value T) {
 	if *field == nil {
 		*field = &value
 	}
@@ -48,12 +48,12 @@ func defaultVolume(v *v1.Volume) {
 	case v.VolumeSource == v1.VolumeSource{}:
 		v.EmptyDir = &v1.EmptyDirVolumeSource{}
 	case v.HostPath != nil:
-		point(&v.HostPath.Type, v1.HostPathUnset)
+		setDefaultPtr(&v.HostPath.Type, v1.HostPathUnset)
 	case v.DownwardAPI != nil:
-		point(&v.DownwardAPI.DefaultMode, v1.DownwardAPIVolumeSourceDefaultMode)
+		setDefaultPtr(&v.DownwardAPI.DefaultMode, v1.DownwardAPIVolumeSourceDefaultMode)
 		defaultItems(v.DownwardAPI.Items)
 	case v.Projected != nil:
-		point(&v.Projected.DefaultMode, v1.ProjectedVolumeSourceDefaultMode)
+		setDefaultPtr(&v.Projected.DefaultMode, v1.ProjectedVolumeSourceDefaultMode)
 		for _, s := range v.Projected.Sources {
 			if s.DownwardAPI != nil {
 				defaultItems(s.DownwardAPI.Items)
@@ -116,7 +116,7 @@ func defaultProbe(p *v1.Probe) {
 		defaultHTTP(p.HTTPGet)
 	}
 	if p.GRPC != nil {
-		point(&p.GRPC.Service, "")
+		setDefaultPtr(&p.GRPC.Service, "")
 	}
 }
 
@@ -125,7 +125,7 @@ func defaultHTTP(h *v1.HTTPGetAction) {
 	setDefault(&h.Scheme, v1.URISchemeHTTP)
 }
 
-// pullPolicy is Always for the tag latest, given or implied, and IfNotPresent for others.
+// pullPolicy returns the default pull policy: Always for an explicit or implied latest tag, otherwise IfNotPresent.
 func pullPolicy(image string) v1.PullPolicy {
 	named, err := reference.ParseDockerRef(strings.TrimSpace(image))
 	if err != nil {

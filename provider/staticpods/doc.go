@@ -1,18 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package staticpods makes pods run that no API server knows of: their manifests come from a directory or from a URL. For
-// each it keeps a mirror pod in the API, through which the pod can be seen and its status read. A Mux merges them with the
-// pods of the API into one pod source of the lifecycle engine.
+// Package staticpods reads static pods from a manifest directory or URL, and maintains a mirror pod for each in the API so that
+// the pod and its status are visible. A Mux merges static pods and API pods into one pod source for the lifecycle engine, which
+// runs them.
 //
-// A static pod is what its manifest says: a changed manifest is another pod, with another UID. It is never deleted through
-// the API; deleting its mirror pod only makes a new one. What cannot be read is no proof of deletion: a directory or URL
-// that fails changes nothing, and a manifest that became invalid leaves the pod of its last valid version running.
-//
-// It must not know how a pod is run.
+// The manifest is the source of truth: changing it yields a new pod with a new UID, and deleting the mirror pod only causes the
+// mirror pod to be recreated. A read failure never counts as deletion: an unreadable directory or URL changes nothing, and a
+// manifest that becomes invalid leaves its last valid pod running.
 //
 // # Concurrency
 //
-// Mux.Run owns all goroutines and joins them. Sink may be used by any number of goroutines. Delivered pods are shared and
-// must not be changed.
+// Mux.Run owns and joins all goroutines. A Sink is safe for concurrent use. Delivered pods are shared and must not be modified.
 package staticpods

@@ -26,39 +26,39 @@ import (
 const (
 	// readPeriod is the kubelet's fileCheckFrequency and httpCheckFrequency.
 	readPeriod = 20 * time.Second
-	// settle is how long a directory may be quiet after a change before it is read: files are often written in pieces.
-	settle = 100 * time.Millisecond
-	// pageTimeout bounds one read of a URL, as in the kubelet.
-	pageTimeout = 10 * time.Second
+	// debounce is the delay between a change notification and the read, because files are often written in several steps.
+	debounce = 100 * time.Millisecond
+	// urlTimeout bounds one request for the manifest URL, as in the kubelet.
+	urlTimeout = 10 * time.Second
 )
 
-// feed makes events of the manifests of one origin.
+// feed turns the manifests of one origin into pod events.
 type feed struct {
 	name   string
 	origin origin
 	node   string
 	clock  clock.WithTicker
 	log    *slog.Logger
-	// complain tells the user of a manifest that is of no use.
-	complain func(origin string, err error)
+	// recordEvent records a Warning event about an invalid manifest.
+	recordEvent func(origin string, err error)
 
-	// unsure says that some manifest was never valid in the life of this process: it may be that of a pod that runs.
-	unsure atomic.Bool
+	// neverValid is true if some manifest has not been valid since this process started. It may define a running pod.
+	neverValid atomic.Bool
 
-	// The fields below belong to the goroutine of run.
-	good   map[string][]*v1.Pod // the pods of the last valid version of each manifest
-	said   map[string]string    // what was last complained of each
-	pods   map[types.UID]*v1.Pod
-	synced bool
+	// The fields below belong to the goroutine that calls run.
+	good     map[string][]*v1.Pod // pods from the last valid version of each manifest
+	reported map[string]string    // last error reported for each manifest
+	pods     map[types.UID]*v1.Pod
+	synced   bool
 }
 
-// run reads and sends until ctx ends.
+// run polls the origin and sends events until ctx is canceled.
 func (f *feed) run(ctx context.Context, send func(context.Context, lifecycle.PodEvent) error) {
-	f.good, f.said, f.pods = map[string][]*v1.Pod{}, map[string]string{}, map[types.UID]*v1.Pod{}
+	f.good, f.reported, f.pods = map[string][]*v1.Pod{}, map[string]string{}, map[types.UID]*v1.Pod{}
 	hints := make(chan struct{}, 1)
-	var hinting sync.WaitGroup
-	defer hinting.Wait()
-	hinting.Go(func() {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() {
 		f.origin.hint(ctx, func() {
 			select {
 			case hints <- struct{}{}:
@@ -80,7 +80,7 @@ func (f *feed) run(ctx context.Context, send func(context.Context, lifecycle.Pod
 			return
 		case <-timer.C():
 		case <-hints:
-			timer.Reset(settle)
+			timer.Reset(debounce)
 			select {
 			case <-ctx.Done():
 				return
@@ -90,12 +90,12 @@ func (f *feed) run(ctx context.Context, send func(context.Context, lifecycle.Pod
 	}
 }
 
-// poll reads once and says what changed. An origin that cannot be read changes nothing.
+// poll reads the origin once and returns the resulting events. An unreadable origin yields none.
 func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
-	wrong := map[string]error{}
+	errs := map[string]error{}
 	docs, broken, err := f.origin.read(ctx)
 	if errors.Is(err, fs.ErrNotExist) && !f.synced {
-		wrong[f.name], err = err, nil // there never was anything
+		errs[f.name], err = err, nil // a directory that is missing from the start counts as empty
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -104,13 +104,13 @@ func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
 		return nil
 	}
 	good := map[string][]*v1.Pod{}
-	unsure := false
+	neverValid := false
 	keep := func(origin string, err error) {
-		wrong[origin] = err
+		errs[origin] = err
 		if before, ok := f.good[origin]; ok {
 			good[origin] = before
 		} else {
-			unsure = true
+			neverValid = true
 		}
 	}
 	for path, err := range broken {
@@ -125,9 +125,9 @@ func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
 		good[doc.origin] = pods
 	}
 	f.good = good
-	f.unsure.Store(unsure)
-	events := f.diff(f.merge(wrong))
-	f.complainOf(wrong)
+	f.neverValid.Store(neverValid)
+	events := f.diff(f.merge(errs))
+	f.reportAll(errs)
 	if !f.synced {
 		f.synced = true
 		events = append(events, lifecycle.PodEvent{Type: lifecycle.SourceSynced})
@@ -135,34 +135,33 @@ func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
 	return events
 }
 
-// complainOf complains of everything that is wrong now, and forgets what was.
-func (f *feed) complainOf(wrong map[string]error) {
-	maps.DeleteFunc(f.said, func(origin, _ string) bool { return wrong[origin] == nil })
-	for _, origin := range slices.Sorted(maps.Keys(wrong)) {
-		f.report(origin, wrong[origin])
+// reportAll reports the current manifest errors and forgets those that were resolved.
+func (f *feed) reportAll(errs map[string]error) {
+	maps.DeleteFunc(f.reported, func(origin, _ string) bool { return errs[origin] == nil })
+	for _, origin := range slices.Sorted(maps.Keys(errs)) {
+		f.report(origin, errs[origin])
 	}
 }
 
-// report complains of something once.
+// report logs an error and records an event, unless the same error was already reported for this origin.
 func (f *feed) report(origin string, err error) {
-	if f.said[origin] == err.Error() {
+	if f.reported[origin] == err.Error() {
 		return
 	}
-	f.said[origin] = err.Error()
-	f.log.Warn("A manifest cannot be used", "manifest", origin, "error", err)
-	f.complain(origin, err)
+	f.reported[origin] = err.Error()
+	f.log.Warn("Failed to load static pod manifest", "manifest", origin, "error", err)
+	f.recordEvent(origin, err)
 }
 
-// merge puts the pods of all manifests together. Of two with the same name the one of the first manifest wins, and the other
-// is wrong.
-func (f *feed) merge(wrong map[string]error) map[types.UID]*v1.Pod {
+// merge combines the pods of all manifests. On a name conflict the first manifest in path order wins; the other gets an error.
+func (f *feed) merge(errs map[string]error) map[types.UID]*v1.Pod {
 	pods := map[types.UID]*v1.Pod{}
 	names := map[types.NamespacedName]string{}
 	for _, origin := range slices.Sorted(maps.Keys(f.good)) {
 		for _, pod := range f.good[origin] {
 			name := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}
 			if other, taken := names[name]; taken {
-				wrong[origin] = errors.Join(wrong[origin], errors.New("metadata.name: pod "+name.String()+" is in "+other+" already"))
+				errs[origin] = errors.Join(errs[origin], errors.New("metadata.name: pod "+name.String()+" is already defined in "+other))
 				continue
 			}
 			names[name] = origin
@@ -172,7 +171,7 @@ func (f *feed) merge(wrong map[string]error) map[types.UID]*v1.Pod {
 	return pods
 }
 
-// diff says what changed. A pod never does: a changed manifest makes another one.
+// diff returns removal and addition events. There are no updates, because a changed manifest yields a new UID.
 func (f *feed) diff(pods map[types.UID]*v1.Pod) []lifecycle.PodEvent {
 	var events []lifecycle.PodEvent
 	for uid, pod := range f.pods {

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// The kubelet's annotations of pods that do not come from the API, and of the mirror pods that stand for them there.
+// The kubelet's annotations on static pods and mirror pods.
 const (
 	AnnotationSource = podrules.AnnotationSource
 	AnnotationSeen   = "kubernetes.io/config.seen"
@@ -28,18 +28,18 @@ const (
 	AnnotationMirror = v1.MirrorPodAnnotationKey
 )
 
-// decoder knows the fields of a pod and refuses others, since a field with a typing error would be ignored.
+// decoder is strict, so that a misspelled field is rejected instead of silently ignored.
 var decoder = serializer.NewCodecFactory(scheme.Scheme, serializer.EnableStrict).UniversalDeserializer()
 
-// document is a manifest and where it comes from.
+// document is a manifest and its origin.
 type document struct {
-	// kind is what the annotation config.source says: file or http.
+	// kind is the value of the config.source annotation: file or http.
 	kind   string
 	origin string
 	data   []byte
 }
 
-// pods makes the static pods of a manifest, which is a Pod or a PodList in YAML or JSON.
+// pods decodes a manifest, a Pod or PodList in YAML or JSON, into static pods.
 func (d document) pods(node string) ([]*v1.Pod, error) {
 	text, err := yaml.YAMLToJSONStrict(d.data)
 	if err != nil {
@@ -68,9 +68,9 @@ func (d document) pods(node string) ([]*v1.Pod, error) {
 	return pods, nil
 }
 
-// complete makes a static pod of one of a manifest.
+// complete validates a decoded pod and sets the identity, annotations and defaults of a static pod.
 func (d document) complete(pod *v1.Pod, node string, text []byte, index int) error {
-	if problems := check(pod); len(problems) > 0 {
+	if problems := validate(pod); len(problems) > 0 {
 		return errors.Join(problems...)
 	}
 	uid, err := d.uid(node, text, index)
@@ -89,7 +89,7 @@ func (d document) complete(pod *v1.Pod, node string, text []byte, index int) err
 	pod.Annotations[AnnotationSource] = d.kind
 	pod.Annotations[AnnotationHash] = string(uid)
 	pod.Spec.NodeName = node
-	// A static pod stays whatever is wrong with its node.
+	// Static pods tolerate all NoExecute taints, so node problems never evict them.
 	pod.Spec.Tolerations = append(pod.Spec.Tolerations, v1.Toleration{Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute})
 	pod.Status = v1.PodStatus{Phase: v1.PodPending}
 	setDefaults(&pod.Spec)
@@ -97,7 +97,7 @@ func (d document) complete(pod *v1.Pod, node string, text []byte, index int) err
 	return nil
 }
 
-// uid is a hash of the manifest, its origin and the node. It does not depend on how the manifest is written.
+// uid derives a pod's UID from the manifest, its origin and the node name. Formatting and key order do not affect it.
 func (d document) uid(node string, text []byte, index int) (types.UID, error) {
 	var content any
 	if err := json.Unmarshal(text, &content); err != nil {

@@ -18,18 +18,19 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
 const (
-	// mirrorPeriod is how often mirror pods are compared with static pods, besides after each change.
+	// mirrorPeriod is the resync interval for mirror pods, which are also reconciled after every change.
 	mirrorPeriod = 10 * time.Second
-	// longestRefusal is the longest pause after the API did not take a mirror pod.
-	longestRefusal = time.Minute
-	// waitPeriod is how soon that happens again while a mirror pod waits for containers to stop, or a call failed.
-	waitPeriod = 2 * time.Second
-	// callTimeout bounds each call to the API.
+	// maxCreateBackoff caps the backoff after a failure to create a mirror pod.
+	maxCreateBackoff = time.Minute
+	// retryPeriod replaces mirrorPeriod while containers are stopping or after a failed call. It is also the initial backoff.
+	retryPeriod = 2 * time.Second
+	// callTimeout bounds each API call.
 	callTimeout = 10 * time.Second
 )
 
@@ -44,25 +45,24 @@ type mirrors struct {
 	wake   chan struct{}
 
 	mu sync.Mutex
-	// static are the static pods, present the mirror pods that the API has, by name.
+	// static holds the static pods, and present holds the mirror pods that exist in the API.
 	static  map[types.NamespacedName]*v1.Pod
 	present map[types.NamespacedName]*v1.Pod
-	// left are the static pods that went away while they had a mirror pod. Each may have come back since.
-	left map[types.NamespacedName]*departure
-	// refused are the mirror pods that the API did not take.
-	refused map[types.NamespacedName]refusal
+	// removed holds static pods that were removed while they had a mirror pod. They may have been added again since.
+	removed map[types.NamespacedName]*removedPod
+	// createBackoff holds the backoff state of mirror pods that could not be created.
+	createBackoff map[types.NamespacedName]createBackoff
 }
 
-// refusal is how long to wait after the last attempt, and until when.
-type refusal struct {
-	pause time.Duration
-	until time.Time
+type createBackoff struct {
+	delays wait.Backoff
+	until  time.Time // of the next allowed attempt
 }
 
-// departure is a static pod that went away.
-type departure struct {
+// removedPod tracks a removed static pod until its mirror pod is deleted.
+type removedPod struct {
 	uid types.UID
-	// stopped is when nothing of it was first seen to run, zero before.
+	// stopped is when the pod was first seen with no running containers, or zero until then.
 	stopped time.Time
 }
 
@@ -70,71 +70,70 @@ func nameOf(pod *v1.Pod) types.NamespacedName {
 	return types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}
 }
 
-// isMirror says whether a pod of the API is a mirror pod.
 func isMirror(pod *v1.Pod) bool {
 	_, ok := pod.Annotations[AnnotationMirror]
 	return ok
 }
 
-// standsFor says whether the pod of the API stands for the static pod.
-func standsFor(mirror, static *v1.Pod) bool {
+// isMirrorOf reports whether mirror is the mirror pod of static.
+func isMirrorOf(mirror, static *v1.Pod) bool {
 	return mirror != nil && static != nil && staticUID(mirror) == static.UID
 }
 
-// staticUID is the UID of the static pod that a mirror pod stands for.
+// staticUID returns the UID of a mirror pod's static pod.
 func staticUID(mirror *v1.Pod) types.UID { return types.UID(mirror.Annotations[AnnotationMirror]) }
 
-// want takes a static pod, or that it is gone.
-func (m *mirrors) want(pod *v1.Pod, wanted bool) {
+// updateStatic records that a static pod was added (wanted) or removed.
+func (m *mirrors) updateStatic(pod *v1.Pod, wanted bool) {
 	m.mu.Lock()
 	name := nameOf(pod)
-	delete(m.refused, name)
+	delete(m.createBackoff, name)
 	if wanted {
 		m.static[name] = pod
 	} else if s := m.static[name]; s != nil && s.UID == pod.UID {
 		delete(m.static, name)
-		if standsFor(m.present[name], pod) {
-			m.left[name] = &departure{uid: pod.UID}
+		if isMirrorOf(m.present[name], pod) {
+			m.removed[name] = &removedPod{uid: pod.UID}
 		}
 	}
 	m.mu.Unlock()
-	m.poke()
+	m.wakeUp()
 }
 
-// saw takes a mirror pod of the API, or that it is gone. It returns the static pod that it stands for, if any.
-func (m *mirrors) saw(pod *v1.Pod, there bool) *v1.Pod {
+// updateMirror records whether a mirror pod exists in the API. If it does, updateMirror returns its static pod, if any.
+func (m *mirrors) updateMirror(pod *v1.Pod, exists bool) *v1.Pod {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	defer m.poke()
+	defer m.wakeUp()
 	name := nameOf(pod)
-	if there {
+	if exists {
 		m.present[name] = pod
-		delete(m.refused, name)
+		delete(m.createBackoff, name)
 	} else if p := m.present[name]; p != nil && p.UID == pod.UID {
 		delete(m.present, name)
 	}
-	if there && standsFor(pod, m.static[name]) {
+	if exists && isMirrorOf(pod, m.static[name]) {
 		return m.static[name]
 	}
 	return nil
 }
 
-// knows says whether the UID is that of a static pod, be it one that went away and whose mirror pod is still there.
-func (m *mirrors) knows(name types.NamespacedName, uid types.UID) bool {
+// isStatic reports whether uid belongs to a static pod, including a removed one whose mirror pod still exists.
+func (m *mirrors) isStatic(name types.NamespacedName, uid types.UID) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	static, mirror := m.static[name], m.present[name]
 	return static != nil && static.UID == uid || mirror != nil && staticUID(mirror) == uid
 }
 
-func (m *mirrors) poke() {
+func (m *mirrors) wakeUp() {
 	select {
 	case m.wake <- struct{}{}:
 	default:
 	}
 }
 
-// run compares until ctx ends.
+// run reconciles mirror pods until ctx is canceled.
 func (m *mirrors) run(ctx context.Context) {
 	timer := m.clock.NewTimer(mirrorPeriod)
 	defer timer.Stop()
@@ -148,7 +147,7 @@ func (m *mirrors) run(ctx context.Context) {
 		next := mirrorPeriod
 		for name := range m.names() {
 			if !m.reconcile(ctx, name) {
-				next = waitPeriod
+				next = retryPeriod
 			}
 		}
 		timer.Reset(next)
@@ -163,21 +162,21 @@ func (m *mirrors) names() map[types.NamespacedName]*v1.Pod {
 	return all
 }
 
-// reconcile makes the mirror pod of one name right. It says whether it is done with it.
+// reconcile creates or deletes the named mirror pod as needed. It returns false if it should be called again after retryPeriod.
 func (m *mirrors) reconcile(ctx context.Context, name types.NamespacedName) bool {
 	m.mu.Lock()
-	static, mirror, left := m.static[name], m.present[name], m.left[name]
+	static, mirror, removed := m.static[name], m.present[name], m.removed[name]
 	if static == nil && mirror == nil {
-		delete(m.left, name)
+		delete(m.removed, name)
 	}
 	m.mu.Unlock()
 	log := m.log.With("pod", name.String())
 	switch {
 	case mirror == nil:
 		return m.create(ctx, log, static)
-	case !standsFor(mirror, static):
-		if m.mayRun(staticUID(mirror)) || !m.toldEnd(mirror, left) {
-			return false // it is shown until nothing runs any more
+	case !isMirrorOf(mirror, static):
+		if m.mayRun(staticUID(mirror)) || !m.finalStatusReported(mirror, removed) {
+			return false // keep the mirror pod until its static pod has stopped
 		}
 	case mirror.DeletionTimestamp == nil:
 		if !podrules.Terminal(mirror.Status.Phase) {
@@ -186,7 +185,7 @@ func (m *mirrors) reconcile(ctx context.Context, name types.NamespacedName) bool
 		if phase := m.phase(static.UID); phase == "" || podrules.Terminal(phase) {
 			return phase != ""
 		}
-		// The pod lives again, but this tells how it ended before, and a phase that is terminal can never be another.
+		// The static pod is active again but its mirror pod is terminal. A terminal phase is immutable, so replace the mirror.
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -194,43 +193,43 @@ func (m *mirrors) reconcile(ctx context.Context, name types.NamespacedName) bool
 		GracePeriodSeconds: new(int64(0)), Preconditions: metav1.NewUIDPreconditions(string(mirror.UID)),
 	}))
 	if err != nil && !errdefs.IsNotFound(err) && !errdefs.IsConflict(err) {
-		log.Warn("Deleting a mirror pod failed, trying again", "error", err)
+		log.Warn("Failed to delete mirror pod; will retry", "error", err)
 		return false
 	}
-	log.Info("Mirror pod deleted", "uid", mirror.UID)
-	m.returned(name, staticUID(mirror))
-	m.saw(mirror, false)
+	log.Info("Deleted mirror pod", "uid", mirror.UID)
+	m.clearRemoved(name, staticUID(mirror))
+	m.updateMirror(mirror, false)
 	return static == nil
 }
 
-// returned forgets that a static pod went away: a mirror pod that is made from now on tells of its life since.
-func (m *mirrors) returned(name types.NamespacedName, uid types.UID) {
+// clearRemoved stops tracking a removed static pod, because any later mirror pod belongs to a new run of it.
+func (m *mirrors) clearRemoved(name types.NamespacedName, uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if left := m.left[name]; left != nil && left.uid == uid {
-		delete(m.left, name)
+	if removed := m.removed[name]; removed != nil && removed.uid == uid {
+		delete(m.removed, name)
 	}
 }
 
-// toldEnd says whether a mirror pod shows how its static pod ended, which has stopped, or had time enough for that.
-func (m *mirrors) toldEnd(mirror *v1.Pod, left *departure) bool {
-	if left == nil || left.uid != staticUID(mirror) || podrules.Terminal(mirror.Status.Phase) {
+// finalStatusReported reports whether a stopped static pod's mirror pod shows a terminal phase or has had retryPeriod to do so.
+func (m *mirrors) finalStatusReported(mirror *v1.Pod, removed *removedPod) bool {
+	if removed == nil || removed.uid != staticUID(mirror) || podrules.Terminal(mirror.Status.Phase) {
 		return true
 	}
 	now := m.clock.Now()
-	if left.stopped.IsZero() {
-		left.stopped = now
+	if removed.stopped.IsZero() {
+		removed.stopped = now
 	}
-	return now.Sub(left.stopped) >= waitPeriod
+	return now.Sub(removed.stopped) >= retryPeriod
 }
 
-// create makes a mirror pod. NodeRestriction wants it to belong to the node.
+// create creates a mirror pod. The NodeRestriction admission plugin requires the Node to be its owner.
 func (m *mirrors) create(ctx context.Context, log *slog.Logger, static *v1.Pod) bool {
 	node := m.node()
 	if static == nil {
 		return true
 	}
-	if node == nil || !m.mayAsk(nameOf(static)) {
+	if node == nil || !m.backoffElapsed(nameOf(static)) {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
@@ -238,47 +237,50 @@ func (m *mirrors) create(ctx context.Context, log *slog.Logger, static *v1.Pod) 
 	_, err := m.client.Pods(static.Namespace).Create(ctx, mirrorOf(static, node), metav1.CreateOptions{})
 	switch err = apierr.Classify(err); {
 	case err == nil:
-		m.returned(nameOf(static), static.UID)
-		m.accepted(nameOf(static))
-		log.Info("Mirror pod created", "static_uid", static.UID)
+		m.clearRemoved(nameOf(static), static.UID)
+		m.resetBackoff(nameOf(static))
+		log.Info("Created mirror pod", "static_uid", static.UID)
 		return true
-	case errdefs.IsAlreadyExists(err): // the watch will show it, or it is no mirror pod
-		log.Debug("There is a pod of the mirror pod's name", "error", err)
-		m.refuse(nameOf(static))
+	case errdefs.IsAlreadyExists(err): // either the watch is lagging or a regular pod has the name
+		log.Debug("A pod with the mirror pod's name already exists", "error", err)
+		m.backOff(nameOf(static))
 	default:
 		level := slog.LevelDebug
-		if m.refuse(nameOf(static)) {
+		if m.backOff(nameOf(static)) {
 			level = slog.LevelWarn
 		}
-		log.Log(ctx, level, "Creating a mirror pod failed, trying again ever more rarely", "error", err)
+		log.Log(ctx, level, "Failed to create mirror pod; will retry with backoff", "error", err)
 	}
 	return false
 }
 
-// mayAsk says whether it is time to ask for a mirror pod that was refused before.
-func (m *mirrors) mayAsk(name types.NamespacedName) bool {
+// backoffElapsed reports whether another attempt to create the mirror pod is allowed.
+func (m *mirrors) backoffElapsed(name types.NamespacedName) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return !m.clock.Now().Before(m.refused[name].until)
+	return !m.clock.Now().Before(m.createBackoff[name].until)
 }
 
-// refuse notes that the API did not take a mirror pod, and says whether it is the first time.
-func (m *mirrors) refuse(name types.NamespacedName) (first bool) {
+// backOff extends the backoff after a failed attempt to create a mirror pod, and reports whether this was the first failure.
+func (m *mirrors) backOff(name types.NamespacedName) (first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	before := m.refused[name]
-	pause := min(max(2*before.pause, waitPeriod), longestRefusal)
-	m.refused[name] = refusal{pause: pause, until: m.clock.Now().Add(wait.Jitter(pause, 0.5))}
-	return before.pause == 0
+	state, failedBefore := m.createBackoff[name]
+	if !failedBefore {
+		state.delays = backoff.Exponential(retryPeriod, maxCreateBackoff)
+	}
+	state.until = m.clock.Now().Add(wait.Jitter(state.delays.Step(), 0.5))
+	m.createBackoff[name] = state
+	return !failedBefore
 }
 
-func (m *mirrors) accepted(name types.NamespacedName) {
+func (m *mirrors) resetBackoff(name types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.refused, name)
+	delete(m.createBackoff, name)
 }
 
-// mirrorOf makes the object that stands for a static pod.
+// mirrorOf builds the mirror pod for a static pod.
 func mirrorOf(static *v1.Pod, node *v1.Node) *v1.Pod {
 	pod := static.DeepCopy()
 	pod.ObjectMeta = metav1.ObjectMeta{

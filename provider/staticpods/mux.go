@@ -25,26 +25,25 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// resumeTimeout bounds the questions for mirror pods, without which static pods start as well: they may be what the API needs.
+// resumeTimeout bounds the mirror pod lookups at startup. Static pods must start without them: the API server may depend on one.
 const resumeTimeout = 2 * time.Second
 
-// Options are what a Mux is made of. All fields but Dir, URL, Header and Logger are required.
+// Options configures a Mux. All fields except Dir, URL, Header and Logger are required.
 type Options struct {
-	// API is the source of the pods that are in the API.
+	// API is the source of pods from the API server.
 	API lifecycle.PodSource
-	// Dir is a directory of manifests, URL a page with one that is read with Header. Each may be empty.
+	// Dir is an optional manifest directory. URL is an optional manifest URL, requested with Header.
 	Dir    string
 	URL    string
 	Header http.Header
-	// NodeName is the name of the node. Node returns its object, nil while it is not known: mirror pods belong to it.
+	// NodeName is the node's name. Node returns the Node object, which owns the mirror pods, or nil until it is known.
 	NodeName string
 	Node     func() *v1.Node
-	// MayRun says whether a container of the pod of that UID may run. A mirror pod stays until it says no.
+	// MayRun reports whether a container of the given pod may still be running. A mirror pod is kept until it returns false.
 	MayRun func(types.UID) bool
-	// Phase is the phase of the static pod of that UID, "" while it is not known. A mirror pod that shows the end of a pod that lives
-	// is replaced.
+	// Phase returns a static pod's phase, or "" if it is unknown. A terminal mirror pod is replaced if its static pod is active.
 	Phase func(types.UID) v1.PodPhase
-	// Client makes and deletes mirror pods.
+	// Client creates and deletes mirror pods.
 	Client   kubernetes.Interface
 	Recorder record.EventRecorder
 	Clock    clock.WithTicker
@@ -52,7 +51,7 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// Mux is the pods of the API and the static pods in one. It is synced when all of its parts are.
+// Mux is a pod source that merges API pods and static pods. It is synced once all of its sources are.
 type Mux struct {
 	api     lifecycle.PodSource
 	feeds   []*feed
@@ -63,7 +62,7 @@ type Mux struct {
 
 var _ lifecycle.PodSource = (*Mux)(nil)
 
-// New makes a Mux. It does nothing before Run.
+// New returns a Mux, which is idle until Run is called.
 func New(o Options) *Mux {
 	log := o.Logger
 	if log == nil {
@@ -72,17 +71,17 @@ func New(o Options) *Mux {
 	m := &Mux{
 		api: o.API, events: make(chan lifecycle.PodEvent),
 		mirrors: &mirrors{
-			refused: map[types.NamespacedName]refusal{},
-			client:  o.Client.CoreV1(), node: o.Node, mayRun: o.MayRun, phase: o.Phase, clock: o.Clock, log: log, wake: make(chan struct{}, 1),
+			createBackoff: map[types.NamespacedName]createBackoff{},
+			client:        o.Client.CoreV1(), node: o.Node, mayRun: o.MayRun, phase: o.Phase, clock: o.Clock, log: log, wake: make(chan struct{}, 1),
 			static: map[types.NamespacedName]*v1.Pod{}, present: map[types.NamespacedName]*v1.Pod{},
-			left: map[types.NamespacedName]*departure{},
+			removed: map[types.NamespacedName]*removedPod{},
 		},
 	}
 	node := &v1.ObjectReference{Kind: "Node", Name: o.NodeName}
 	add := func(name string, from origin) {
 		m.feeds = append(m.feeds, &feed{
 			name: name, origin: from, node: o.NodeName, clock: o.Clock, log: log,
-			complain: func(origin string, err error) {
+			recordEvent: func(origin string, err error) {
 				o.Recorder.Eventf(node, v1.EventTypeWarning, "InvalidStaticPod", "%s: %v", origin, err)
 			},
 		})
@@ -91,34 +90,34 @@ func New(o Options) *Mux {
 		add(o.Dir, &directory{path: o.Dir, clock: o.Clock})
 	}
 	if o.URL != "" {
-		add(o.URL, &page{url: o.URL, header: o.Header, client: &http.Client{}})
+		add(o.URL, &manifestURL{url: o.URL, header: o.Header, client: &http.Client{}})
 	}
-	m.unready.Store(int32(1 + len(m.feeds))) //nolint:gosec // at most three.
+	m.unready.Store(int32(1 + len(m.feeds))) //nolint:gosec // there are at most three sources
 	return m
 }
 
-// Events delivers the changes. The channel is never closed.
+// Events returns the channel of pod events. It is never closed.
 func (m *Mux) Events() <-chan lifecycle.PodEvent { return m.events }
 
-// Live reads a pod from the API. A mirror pod has another UID than the static pod of its name. As long as a manifest cannot be
-// understood that never could, nobody knows whether a static pod is gone.
+// Live reads a pod from the API server. For a static pod it returns the mirror pod, which has a different UID. While any manifest
+// has never been valid, Live returns Unavailable for static pod names, because that manifest may define the pod.
 func (m *Mux) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	for _, f := range m.feeds {
-		if f.unsure.Load() && strings.HasSuffix(name, "-"+strings.ToLower(f.node)) {
-			return nil, fmt.Errorf("%s has a manifest that cannot be used, which may be that of %s/%s: %w", f.name, namespace, name, errdefs.ErrUnavailable)
+		if f.neverValid.Load() && strings.HasSuffix(name, "-"+strings.ToLower(f.node)) {
+			return nil, fmt.Errorf("%s has an invalid manifest that may define pod %s/%s: %w", f.name, namespace, name, errdefs.ErrUnavailable)
 		}
 	}
 	return m.api.Live(ctx, namespace, name)
 }
 
-// Run delivers until ctx ends. It is called once.
+// Run delivers events until ctx is canceled. It must be called only once.
 func (m *Mux) Run(ctx context.Context) {
-	var parts sync.WaitGroup
-	defer parts.Wait()
-	parts.Go(func() { m.api.Run(ctx) })
-	parts.Go(func() { m.mirrors.run(ctx) })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { m.api.Run(ctx) })
+	wg.Go(func() { m.mirrors.run(ctx) })
 	for _, f := range m.feeds {
-		parts.Go(func() { m.runFeed(ctx, f) })
+		wg.Go(func() { m.runFeed(ctx, f) })
 	}
 	for {
 		select {
@@ -132,41 +131,40 @@ func (m *Mux) Run(ctx context.Context) {
 	}
 }
 
-// runFeed takes the static pods of a feed. Those that were there when this process began may have run before.
+// runFeed forwards a feed's events. Pods from the initial read may already be running, so their status is restored first.
 func (m *Mux) runFeed(ctx context.Context, f *feed) {
-	asking, enough := context.WithTimeout(ctx, resumeTimeout)
-	defer enough()
-	begins := true
+	resumeCtx, cancel := context.WithTimeout(ctx, resumeTimeout)
+	defer cancel()
+	initial := true
 	f.run(ctx, func(ctx context.Context, event lifecycle.PodEvent) error {
 		switch {
 		case event.Type == lifecycle.SourceSynced:
-			begins = false
-		case event.Type == lifecycle.PodAdded && begins:
-			event.Pod = m.resumed(asking, event.Pod)
+			initial = false
+		case event.Type == lifecycle.PodAdded && initial:
+			event.Pod = m.withMirrorStatus(resumeCtx, event.Pod)
 		}
 		return m.static(ctx, event)
 	})
 }
 
-// fromAPI takes an event of the API's pods. Mirror pods are not run: what they show of a static pod's status is told as
-// that pod's.
+// fromAPI forwards an event from the API source. Mirror pods are never run; their status is forwarded as their static pod's.
 func (m *Mux) fromAPI(ctx context.Context, event lifecycle.PodEvent) error {
 	if event.Pod == nil || !isMirror(event.Pod) {
-		event.Pod = honest(event.Pod)
+		event.Pod = sanitizeSource(event.Pod)
 		return m.send(ctx, event)
 	}
-	static := m.mirrors.saw(event.Pod, event.Type != lifecycle.PodRemoved)
+	static := m.mirrors.updateMirror(event.Pod, event.Type != lifecycle.PodRemoved)
 	if static == nil {
 		return nil
 	}
-	return m.send(ctx, lifecycle.PodEvent{Type: lifecycle.PodReconciled, Pod: disguised(event.Pod)})
+	return m.send(ctx, lifecycle.PodEvent{Type: lifecycle.PodReconciled, Pod: asStaticPod(event.Pod)})
 }
 
-// resumed returns the static pod with what its mirror pod shows of it, if that is from an earlier process: since when it runs, and that
-// it is ready. How it ended may have been a refusal, or the end of another life; the engine finds that out by itself.
-func (m *Mux) resumed(ctx context.Context, static *v1.Pod) *v1.Pod {
+// withMirrorStatus returns the static pod with the status, such as start time and readiness, that an earlier process wrote to its
+// mirror pod. A terminal phase is reset, because it may stem from a rejection or an earlier run; the engine determines it again.
+func (m *Mux) withMirrorStatus(ctx context.Context, static *v1.Pod) *v1.Pod {
 	mirror, err := m.api.Live(ctx, static.Namespace, static.Name)
-	if err != nil || !standsFor(mirror, static) || len(mirror.Status.ContainerStatuses) == 0 {
+	if err != nil || !isMirrorOf(mirror, static) || len(mirror.Status.ContainerStatuses) == 0 {
 		return static
 	}
 	out := *static
@@ -177,10 +175,10 @@ func (m *Mux) resumed(ctx context.Context, static *v1.Pod) *v1.Pod {
 	return &out
 }
 
-// static takes an event of a static pod.
+// static forwards a static pod event and updates the desired mirror pods.
 func (m *Mux) static(ctx context.Context, event lifecycle.PodEvent) error {
 	if event.Pod != nil {
-		m.mirrors.want(event.Pod, event.Type != lifecycle.PodRemoved)
+		m.mirrors.updateStatic(event.Pod, event.Type != lifecycle.PodRemoved)
 	}
 	return m.send(ctx, event)
 }
@@ -197,8 +195,8 @@ func (m *Mux) send(ctx context.Context, event lifecycle.PodEvent) error {
 	}
 }
 
-// honest corrects a pod of the API that claims to be a static one.
-func honest(pod *v1.Pod) *v1.Pod {
+// sanitizeSource resets the config.source annotation of an API pod that claims to be a static pod.
+func sanitizeSource(pod *v1.Pod) *v1.Pod {
 	if pod == nil || !podrules.Static(pod) {
 		return pod
 	}
@@ -207,8 +205,8 @@ func honest(pod *v1.Pod) *v1.Pod {
 	return pod
 }
 
-// disguised is a mirror pod with the identity of its static pod. That it is being deleted means nothing to the static pod.
-func disguised(mirror *v1.Pod) *v1.Pod {
+// asStaticPod returns a copy of a mirror pod with its static pod's UID. Deletion fields are cleared: they affect only the mirror.
+func asStaticPod(mirror *v1.Pod) *v1.Pod {
 	out := *mirror
 	out.UID = staticUID(mirror)
 	out.DeletionTimestamp, out.DeletionGracePeriodSeconds = nil, nil

@@ -19,19 +19,18 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// maxManifest is the longest manifest that is read, in bytes.
+// maxManifest is the maximum manifest size in bytes.
 const maxManifest = 10 << 20
 
-// origin is where manifests come from.
+// origin is a source of manifests.
 type origin interface {
-	// read returns all manifests there are. An error says nothing of them. broken are those that are there and cannot be
-	// read.
+	// read returns all manifests, with unreadable ones listed in broken. An error implies nothing about which manifests exist.
 	read(ctx context.Context) (docs []document, broken map[string]error, err error)
-	// hint calls changed when it may be worth reading, until ctx ends.
+	// hint calls changed whenever the manifests may have changed, until ctx is canceled.
 	hint(ctx context.Context, changed func())
 }
 
-// directory holds one manifest in each file. Hidden files and sub-directories do not count.
+// directory is an origin with one manifest per file. Hidden files and subdirectories are ignored.
 type directory struct {
 	path  string
 	clock clock.WithTicker
@@ -40,7 +39,7 @@ type directory struct {
 func (d *directory) read(context.Context) ([]document, map[string]error, error) {
 	entries, err := os.ReadDir(d.path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("reading the directory of manifests: %w", err)
+		return nil, nil, fmt.Errorf("reading the manifest directory: %w", err)
 	}
 	var docs []document
 	broken := map[string]error{}
@@ -49,7 +48,7 @@ func (d *directory) read(context.Context) ([]document, map[string]error, error) 
 			continue
 		}
 		path := filepath.Join(d.path, entry.Name())
-		info, err := os.Stat(path) // the target of a symbolic link counts
+		info, err := os.Stat(path) // follows symlinks
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			continue
@@ -91,12 +90,12 @@ func readBounded(r io.Reader) ([]byte, error) {
 	return data, nil
 }
 
-// hint watches the directory. One that is not there, or is replaced, is found at a later attempt.
+// hint watches the directory. If the directory is missing or replaced, the watch is retried every readPeriod.
 func (d *directory) hint(ctx context.Context, changed func()) {
 	tick := d.clock.NewTicker(readPeriod)
 	defer tick.Stop()
 	for {
-		_ = d.watch(ctx, changed) // the directory is read every now and then anyway, and that tells what is wrong
+		_ = d.watch(ctx, changed) // the periodic read still runs and reports any problem
 		select {
 		case <-ctx.Done():
 			return
@@ -114,14 +113,14 @@ func (d *directory) watch(ctx context.Context, changed func()) error {
 	if err := watcher.Add(d.path); err != nil {
 		return err
 	}
-	changed() // whatever happened before
+	changed() // catch changes from before the watch started
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case event, ok := <-watcher.Events:
 			if !ok || event.Name == d.path && event.Has(fsnotify.Remove|fsnotify.Rename) {
-				return errors.New("the directory is gone")
+				return errors.New("directory was removed")
 			}
 			changed()
 		case err := <-watcher.Errors:
@@ -130,15 +129,15 @@ func (d *directory) watch(ctx context.Context, changed func()) error {
 	}
 }
 
-// page is one manifest at a URL.
-type page struct {
+// manifestURL is an origin that serves one manifest over HTTP.
+type manifestURL struct {
 	url    string
 	header http.Header
 	client *http.Client
 }
 
-func (p *page) read(ctx context.Context) ([]document, map[string]error, error) {
-	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+func (p *manifestURL) read(ctx context.Context) ([]document, map[string]error, error) {
+	ctx, cancel := context.WithTimeout(ctx, urlTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url, http.NoBody)
 	if err != nil {
@@ -158,10 +157,10 @@ func (p *page) read(ctx context.Context) ([]document, map[string]error, error) {
 		return nil, nil, fmt.Errorf("reading the manifest: %w", err)
 	}
 	if len(data) == 0 {
-		return nil, nil, errors.New("reading the manifest: it is empty; an empty PodList means no pods")
+		return nil, nil, errors.New("reading the manifest: empty response; serve an empty PodList to run no pods")
 	}
 	return []document{{kind: "http", origin: p.url, data: data}}, nil, nil
 }
 
-// hint has none: the page is read again and again.
-func (p *page) hint(ctx context.Context, _ func()) { <-ctx.Done() }
+// hint never calls changed, because a URL can only be polled.
+func (p *manifestURL) hint(ctx context.Context, _ func()) { <-ctx.Done() }

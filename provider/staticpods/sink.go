@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// Sink writes the status of static pods to their mirror pods, and that of others through Base.
+// Sink wraps Base and redirects status writes for static pods to their mirror pods.
 type Sink struct {
 	Base status.Sink
 	Mux  *Mux
@@ -22,20 +22,21 @@ type Sink struct {
 
 var _ status.Sink = (*Sink)(nil)
 
-// GetPod reads a pod of the API. A mirror pod is returned with the UID of the static pod that it stands for.
+// GetPod reads a pod from the API server. A mirror pod is returned with its static pod's UID.
 func (s *Sink) GetPod(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	pod, err := s.Base.GetPod(ctx, namespace, name)
 	if err != nil || !isMirror(pod) {
 		return pod, err
 	}
-	return disguised(pod), nil
+	return asStaticPod(pod), nil
 }
 
-// PatchPodStatus patches the status of a pod or of its mirror pod, which shows a static pod that went away until it has ended.
+// PatchPodStatus patches the status of a pod, or of a static pod's mirror pod. A removed static pod keeps its mirror pod until
+// it has terminated.
 func (s *Sink) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (*v1.Pod, error) {
-	if !s.Mux.mirrors.knows(name, uid) {
+	if !s.Mux.mirrors.isStatic(name, uid) {
 		return s.Base.PatchPodStatus(ctx, name, uid, version, patch)
 	}
 	mirror, err := s.Base.GetPod(ctx, name.Namespace, name.Name)
@@ -49,12 +50,12 @@ func (s *Sink) PatchPodStatus(
 	if err != nil {
 		return nil, err
 	}
-	return disguised(patched), nil
+	return asStaticPod(patched), nil
 }
 
-// DeletePod deletes a pod of the API. A static pod's mirror pod is not deleted here: it goes when the static pod has ended.
+// DeletePod deletes an API pod. For a static pod it returns NotFound; the Mux deletes the mirror pod after termination.
 func (s *Sink) DeletePod(ctx context.Context, name types.NamespacedName, uid types.UID) error {
-	if s.Mux.mirrors.knows(name, uid) {
+	if s.Mux.mirrors.isStatic(name, uid) {
 		return fmt.Errorf("static pod %s: %w in the API", name, errdefs.ErrNotFound)
 	}
 	return s.Base.DeletePod(ctx, name, uid)

@@ -154,8 +154,8 @@ func newFeed(t *testing.T, dir string) (*feed, *[]string) {
 	var complaints []string
 	return &feed{
 		name: dir, origin: &directory{path: dir, clock: clock.RealClock{}}, node: "n", clock: clock.RealClock{},
-		log: slog.New(slog.DiscardHandler), good: map[string][]*v1.Pod{}, said: map[string]string{}, pods: map[types.UID]*v1.Pod{},
-		complain: func(origin string, err error) {
+		log: slog.New(slog.DiscardHandler), good: map[string][]*v1.Pod{}, reported: map[string]string{}, pods: map[types.UID]*v1.Pod{},
+		recordEvent: func(origin string, err error) {
 			complaints = append(complaints, filepath.Base(origin)+": "+err.Error())
 		},
 	}, &complaints
@@ -203,7 +203,7 @@ func TestDirectoryIsFollowed(t *testing.T) {
 	expect("broken: the last valid version stays")
 	write(t, filepath.Join(dir, "zz.yaml"), web)
 	expect("a second pod of the name is refused")
-	if last := (*complaints)[len(*complaints)-1]; !strings.Contains(last, "web.yaml already") {
+	if last := (*complaints)[len(*complaints)-1]; !strings.Contains(last, "is already defined in "+filepath.Join(dir, "web.yaml")) {
 		t.Errorf("complaint %q, want one that names the other manifest", last)
 	}
 	said := len(*complaints)
@@ -385,7 +385,7 @@ func TestMirrorPodIsMadeAndMadeAgain(t *testing.T) {
 		if m == nil {
 			t.Fatal("no mirror pod")
 		}
-		if !w.mux.mirrors.knows(nameOf(m), staticUID(m)) || len(m.OwnerReferences) != 1 || m.OwnerReferences[0].UID != "node-uid" || m.Spec.NodeName != "n" {
+		if !w.mux.mirrors.isStatic(nameOf(m), staticUID(m)) || len(m.OwnerReferences) != 1 || m.OwnerReferences[0].UID != "node-uid" || m.Spec.NodeName != "n" {
 			t.Errorf("mirror pod %+v", m)
 		}
 		w.expect("mirror pod shown", w.show(lifecycle.PodAdded, m), "reconciled web-n")
@@ -471,7 +471,7 @@ func TestMirrorPodGoesSoonIfNobodyTellsHowItsStaticPodEnded(t *testing.T) {
 		w.origin.set("")
 		time.Sleep(readPeriod)
 		w.events()
-		time.Sleep(2 * waitPeriod)
+		time.Sleep(2 * retryPeriod)
 		synctest.Wait()
 		if w.mirror() != nil {
 			t.Error("the mirror pod stays")
@@ -498,7 +498,7 @@ func TestStaticPodThatComesBackGetsANewMirrorPodInPlaceOfTheOneThatShowsItsEnd(t
 			t.Fatal(err)
 		}
 		w.show(lifecycle.PodUpdated, w.mirror())
-		time.Sleep(waitPeriod)
+		time.Sleep(retryPeriod)
 		if m := w.mirror(); m == nil || m.Status.Phase != v1.PodFailed {
 			t.Fatalf("mirror pod %+v; want it to show the end until the pod runs again", m)
 		}
@@ -535,7 +535,7 @@ func TestMirrorPodThatShowsAnEndOfBeforeThisProcessGivesWayToOneOfAPodThatRuns(t
 		w.phase.Store(v1.PodRunning) // it was refused before, and has its room now
 		w.client.ClearActions()
 		w.show(lifecycle.PodAdded, m)
-		time.Sleep(waitPeriod)
+		time.Sleep(retryPeriod)
 		synctest.Wait()
 		var verbs []string
 		for _, a := range w.client.Actions() {
@@ -578,7 +578,7 @@ func TestForeignMirrorPodIsDeletedAndAPodOfTheAPICannotClaimToBeStatic(t *testin
 			t.Errorf("it is still there: %v", err)
 		}
 		claims := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "u", Annotations: map[string]string{AnnotationSource: "file"}}}
-		if got := honest(claims); got.Annotations[AnnotationSource] != "api" || claims.Annotations[AnnotationSource] != "file" {
+		if got := sanitizeSource(claims); got.Annotations[AnnotationSource] != "api" || claims.Annotations[AnnotationSource] != "file" {
 			t.Errorf("source %q, want api in a copy", got.Annotations[AnnotationSource])
 		}
 	})

@@ -1,12 +1,12 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package statussink is the Kubernetes API as the status manager sees it: it reads a pod, patches its status and deletes
-// its object, each time only if the pod of that name still is the one with the given UID.
+// Package statussink is the status manager's client for the Kubernetes API. It gets pods, patches their status and deletes them.
+// Writes have a UID precondition, so they never affect a recreated pod of the same name.
 //
-// It must not know what a status means, and it repeats nothing: its caller does.
+// The package does not interpret statuses and does not retry; its caller does.
 //
 // # Concurrency
 //
-// A Sink may be used by any number of goroutines. Calls end when their context does.
+// A Sink is safe for concurrent use. Calls return when their context is canceled.
 package statussink

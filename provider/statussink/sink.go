@@ -27,14 +27,13 @@ type Sink struct {
 
 var _ status.Sink = (*Sink)(nil)
 
-// New makes a Sink for the pods of one node. The client's identity needs get and list on pods, patch on pods/status and
-// delete on pods.
+// New returns a Sink for one node's pods. The client needs RBAC permissions to get, list and delete pods and to patch pods/status.
 func New(client kubernetes.Interface, node string) *Sink {
 	return &Sink{client: client, node: node}
 }
 
-// GetPod reads the pod from the API itself, not from a cache. A refusal proves nothing: the Node authorizer refuses to
-// show a pod that is gone, so the API is asked again in the way that tells.
+// GetPod reads a pod directly from the API server. The Node authorizer returns Forbidden for a deleted pod, so on that error
+// GetPod falls back to podsource.Live, which can distinguish the two cases.
 func (s *Sink) GetPod(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	pod, err := s.client.CoreV1().Pods(namespace).Get(ctx, name, metav1.GetOptions{})
 	err = apierr.Classify(err)
@@ -47,8 +46,8 @@ func (s *Sink) GetPod(ctx context.Context, namespace, name string) (*v1.Pod, err
 	return pod, nil
 }
 
-// PatchPodStatus applies a strategic merge patch of the pod's status field and returns the pod as it is then. The API
-// server refuses the patch with Conflict if the pod has another UID, or another resource version unless none is given.
+// PatchPodStatus applies a strategic merge patch to the pod's status and returns the updated pod. It fails with Conflict if
+// the pod's UID differs, or if version is set and differs from the pod's resourceVersion.
 func (s *Sink) PatchPodStatus(
 	ctx context.Context, pod types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (*v1.Pod, error) {
@@ -64,8 +63,7 @@ func (s *Sink) PatchPodStatus(
 	return patched, nil
 }
 
-// DeletePod removes the pod's object without a grace period. The API server refuses with Conflict if the pod has another
-// UID.
+// DeletePod deletes the Pod object with a zero grace period. It fails with Conflict if the pod's UID differs.
 func (s *Sink) DeletePod(ctx context.Context, pod types.NamespacedName, uid types.UID) error {
 	err := s.client.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{
 		GracePeriodSeconds: new(int64(0)),
@@ -74,8 +72,8 @@ func (s *Sink) DeletePod(ctx context.Context, pod types.NamespacedName, uid type
 	return apierr.Classify(err)
 }
 
-// withPreconditions makes the patch of a pod from that of its status. UID and resource version cannot be changed, so that
-// naming them makes them preconditions.
+// withPreconditions wraps a status patch in a pod patch. The API server treats the patch's uid and resourceVersion as
+// preconditions, because clients cannot change them.
 func withPreconditions(uid types.UID, version string, statusPatch []byte) ([]byte, error) {
 	type metadata struct {
 		UID             types.UID `json:"uid"`

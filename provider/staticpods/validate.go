@@ -11,10 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// check finds what the engine could not make sense of, and references to objects of the API, which a static pod must not
-// depend on. Other mistakes show when the pod is run, or when its mirror pod is refused.
-func check(pod *v1.Pod) []error {
-	var c checker
+// validate rejects pods that the engine cannot process, and references to API objects, which static pods must not have. Other
+// mistakes surface when the pod runs or when the API server rejects its mirror pod.
+func validate(pod *v1.Pod) []error {
+	var c validator
 	meta := field.NewPath("metadata")
 	c.name(meta.Child("name"), pod.Name, validation.IsDNS1123Subdomain)
 	if pod.Namespace != "" {
@@ -22,22 +22,22 @@ func check(pod *v1.Pod) []error {
 	}
 	spec := field.NewPath("spec")
 	if pod.Spec.ServiceAccountName != "" {
-		c.refers(spec.Child("serviceAccountName"))
+		c.forbidReference(spec.Child("serviceAccountName"))
 	}
 	if len(pod.Spec.ImagePullSecrets) > 0 {
-		c.refers(spec.Child("imagePullSecrets"))
+		c.forbidReference(spec.Child("imagePullSecrets"))
 	}
 	if len(pod.Spec.ResourceClaims) > 0 {
-		c.refers(spec.Child("resourceClaims"))
+		c.forbidReference(spec.Child("resourceClaims"))
 	}
 	if len(pod.Spec.EphemeralContainers) > 0 {
-		c.add(field.Forbidden(spec.Child("ephemeralContainers"), "a manifest cannot have any"))
+		c.add(field.Forbidden(spec.Child("ephemeralContainers"), "static pods may not have ephemeral containers"))
 	}
 	for i := range pod.Spec.Volumes {
 		c.volume(spec.Child("volumes").Index(i), &pod.Spec.Volumes[i])
 	}
 	if len(pod.Spec.Containers) == 0 {
-		c.add(field.Required(spec.Child("containers"), "give at least one"))
+		c.add(field.Required(spec.Child("containers"), "must have at least one container"))
 	}
 	names := map[string]bool{}
 	for i := range pod.Spec.InitContainers {
@@ -49,31 +49,31 @@ func check(pod *v1.Pod) []error {
 	return c.problems
 }
 
-// checker collects problems.
-type checker struct{ problems []error }
+// validator accumulates field errors.
+type validator struct{ problems []error }
 
-func (c *checker) add(err *field.Error) { c.problems = append(c.problems, err) }
+func (c *validator) add(err *field.Error) { c.problems = append(c.problems, err) }
 
-func (c *checker) refers(path *field.Path) {
-	c.add(field.Forbidden(path, "a static pod cannot refer to objects of the API"))
+func (c *validator) forbidReference(path *field.Path) {
+	c.add(field.Forbidden(path, "static pods may not reference API objects"))
 }
 
-func (c *checker) name(path *field.Path, name string, why func(string) []string) {
+func (c *validator) name(path *field.Path, name string, validateName func(string) []string) {
 	if name == "" {
 		c.add(field.Required(path, ""))
-	} else if reasons := why(name); len(reasons) > 0 {
+	} else if reasons := validateName(name); len(reasons) > 0 {
 		c.add(field.Invalid(path, name, strings.Join(reasons, "; ")))
 	}
 }
 
-func (c *checker) volume(path *field.Path, v *v1.Volume) {
+func (c *validator) volume(path *field.Path, v *v1.Volume) {
 	c.name(path.Child("name"), v.Name, validation.IsDNS1123Label)
 	for kind, used := range map[string]bool{
 		"secret": v.Secret != nil, "configMap": v.ConfigMap != nil, "persistentVolumeClaim": v.PersistentVolumeClaim != nil,
 		"ephemeral": v.Ephemeral != nil, "csi": v.CSI != nil && v.CSI.NodePublishSecretRef != nil,
 	} {
 		if used {
-			c.refers(path.Child(kind))
+			c.forbidReference(path.Child(kind))
 		}
 	}
 	if v.Projected == nil {
@@ -81,12 +81,12 @@ func (c *checker) volume(path *field.Path, v *v1.Volume) {
 	}
 	for i, s := range v.Projected.Sources {
 		if s.DownwardAPI == nil {
-			c.refers(path.Child("projected", "sources").Index(i))
+			c.forbidReference(path.Child("projected", "sources").Index(i))
 		}
 	}
 }
 
-func (c *checker) container(path *field.Path, ctr *v1.Container, names map[string]bool) {
+func (c *validator) container(path *field.Path, ctr *v1.Container, names map[string]bool) {
 	c.name(path.Child("name"), ctr.Name, validation.IsDNS1123Label)
 	if names[ctr.Name] {
 		c.add(field.Duplicate(path.Child("name"), ctr.Name))
@@ -97,12 +97,12 @@ func (c *checker) container(path *field.Path, ctr *v1.Container, names map[strin
 	}
 	for i, e := range ctr.EnvFrom {
 		if e.SecretRef != nil || e.ConfigMapRef != nil {
-			c.refers(path.Child("envFrom").Index(i))
+			c.forbidReference(path.Child("envFrom").Index(i))
 		}
 	}
 	for i, e := range ctr.Env {
 		if f := e.ValueFrom; f != nil && (f.SecretKeyRef != nil || f.ConfigMapKeyRef != nil) {
-			c.refers(path.Child("env").Index(i).Child("valueFrom"))
+			c.forbidReference(path.Child("env").Index(i).Child("valueFrom"))
 		}
 	}
 }
