@@ -93,7 +93,7 @@ func TestContainerConfigErrors(t *testing.T) {
 
 func TestSandboxConfigErrors(t *testing.T) {
 	for want, pod := range map[string]*v1.Pod{
-		"pod metadata.name is empty": {},
+		"pod metadata.name is empty":        {},
 		"can't set `spec.hostUsers: false`": somePod(v1.PodSpec{HostUsers: new(false)}),
 		"unsupported supplementalGroupsPolicy": somePod(v1.PodSpec{
 			SecurityContext: &v1.PodSecurityContext{SupplementalGroupsPolicy: new(v1.SupplementalGroupsPolicy("Later"))},

@@ -21,13 +21,10 @@ func Resource(pod *v1.Pod, own *v1.Container, ref *v1.ResourceFieldSelector, all
 	}
 	list, text, _ := strings.Cut(ref.Resource, ".")
 	name := v1.ResourceName(text)
-	if !supported(name) {
-		return "", fmt.Errorf("unsupported container resource : %s", ref.Resource)
-	}
-	switch list {
-	case "requests":
+	switch {
+	case list == "requests" && supported(name):
 		return multiples(c.Resources.Requests[name], name, ref.Divisor), nil
-	case "limits":
+	case list == "limits" && supported(name):
 		return multiples(limit(pod, c, name, allocatable), name, ref.Divisor), nil
 	default:
 		return "", fmt.Errorf("unsupported container resource : %s", ref.Resource)

@@ -57,6 +57,4 @@ func (b *pullBackoff) forget(uid types.UID) {
 	delete(b.last, uid)
 }
 
-func backoffKey(uid types.UID, image string) string {
-	return string(uid) + "_" + image
-}
+func backoffKey(uid types.UID, image string) string { return string(uid) + "_" + image }

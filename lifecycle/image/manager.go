@@ -4,6 +4,7 @@
 package image
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -84,9 +85,6 @@ type Manager struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
 	m := &Manager{
 		images:   o.Images,
 		records:  o.Records,
@@ -94,7 +92,7 @@ func New(o Options) *Manager {
 		access:   newAccessTracker(),
 		clock:    o.Clock,
 		recorder: o.Recorder,
-		log:      o.Logger,
+		log:      cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
 		metrics:  newMetrics(o.Registerer),
 		backoff:  newPullBackoff(o.Clock),
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
 )
 
@@ -53,21 +54,18 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		pullDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		pullDuration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_image_pull_duration_seconds",
 			Help:    "Duration in seconds of successful image pulls, including time spent queued, by image size bucket.",
 			Buckets: []float64{1, 5, 10, 20, 30, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600},
 		}, []string{"image_size_in_bytes"}),
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+		requests: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_image_manager_ensure_image_requests_total",
 			Help: "Number of requests to ensure a container's image, by pull policy, local presence and whether a pull was required.",
 		}, []string{"pull_policy", "present_locally", "pull_required"}),
 	}
-	if r != nil {
-		r.MustRegister(m.pullDuration, m.requests)
-	}
-	return m
 }
 
 func (m *metrics) pulled(size uint64, took time.Duration) {

@@ -4,6 +4,7 @@
 package podenv
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"strconv"
@@ -21,16 +22,16 @@ const masterService = "kubernetes"
 // serviceVariables returns the environment variables for the API server's Service and, with enableServiceLinks, for those in
 // the pod's namespace. A static pod does not wait for Services to sync; it gets whatever is already cached.
 func serviceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
-	if podrules.Static(pod) {
-		noWait, cancel := context.WithCancel(ctx)
-		cancel()
-		variables, err := listServiceVariables(noWait, pod, objects)
-		if err != nil && ctx.Err() == nil {
-			return map[string]string{}, nil
-		}
-		return variables, err
+	if !podrules.Static(pod) {
+		return listServiceVariables(ctx, pod, objects)
 	}
-	return listServiceVariables(ctx, pod, objects)
+	noWait, cancel := context.WithCancel(ctx)
+	cancel()
+	variables, err := listServiceVariables(noWait, pod, objects)
+	if err != nil && ctx.Err() == nil {
+		return map[string]string{}, nil
+	}
+	return variables, err
 }
 
 func listServiceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
@@ -72,10 +73,7 @@ func addServiceVariables(out map[string]string, s *v1.Service) {
 		if p.Name != "" {
 			out[name+"_SERVICE_PORT_"+variableName(p.Name)] = number
 		}
-		protocol := string(p.Protocol)
-		if protocol == "" {
-			protocol = string(v1.ProtocolTCP)
-		}
+		protocol := string(cmp.Or(p.Protocol, v1.ProtocolTCP))
 		url := strings.ToLower(protocol) + "://" + net.JoinHostPort(ip, number)
 		if i == 0 {
 			out[name+"_PORT"] = url

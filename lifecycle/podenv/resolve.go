@@ -91,7 +91,7 @@ func (r *resolver) envFrom(ctx context.Context) error {
 		from := &r.Container.EnvFrom[i]
 		switch {
 		case from.ConfigMapRef != nil:
-			m, err := r.configMap(ctx, from.ConfigMapRef.Name, from.ConfigMapRef.Optional)
+			m, err := read(ctx, r.Pod, from.ConfigMapRef.Name, from.ConfigMapRef.Optional, r.configMaps, r.Objects.ConfigMap)
 			if err != nil {
 				return err
 			}
@@ -99,7 +99,7 @@ func (r *resolver) envFrom(ctx context.Context) error {
 				takeAll(r, from.Prefix, m.Data)
 			}
 		case from.SecretRef != nil:
-			s, err := r.secret(ctx, from.SecretRef.Name, from.SecretRef.Optional)
+			s, err := read(ctx, r.Pod, from.SecretRef.Name, from.SecretRef.Optional, r.secrets, r.Objects.Secret)
 			if err != nil {
 				return err
 			}

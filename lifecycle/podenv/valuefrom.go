@@ -71,7 +71,7 @@ func first(ips []string) string {
 }
 
 func (r *resolver) configMapKey(ctx context.Context, ref *v1.ConfigMapKeySelector) (value string, found bool, err error) {
-	m, err := r.configMap(ctx, ref.Name, ref.Optional)
+	m, err := read(ctx, r.Pod, ref.Name, ref.Optional, r.configMaps, r.Objects.ConfigMap)
 	if err != nil || m == nil {
 		return "", false, err
 	}
@@ -83,7 +83,7 @@ func (r *resolver) configMapKey(ctx context.Context, ref *v1.ConfigMapKeySelecto
 }
 
 func (r *resolver) secretKey(ctx context.Context, ref *v1.SecretKeySelector) (value string, found bool, err error) {
-	s, err := r.secret(ctx, ref.Name, ref.Optional)
+	s, err := read(ctx, r.Pod, ref.Name, ref.Optional, r.secrets, r.Objects.Secret)
 	if err != nil || s == nil {
 		return "", false, err
 	}
@@ -94,21 +94,12 @@ func (r *resolver) secretKey(ctx context.Context, ref *v1.SecretKeySelector) (va
 	return string(bytes), found, nil
 }
 
-// configMap returns a ConfigMap, read at most once per container, or nil if it is optional and missing.
-func (r *resolver) configMap(ctx context.Context, name string, optional *bool) (*v1.ConfigMap, error) {
-	return read(ctx, r.Pod, name, optional, r.configMaps, r.Objects.ConfigMap)
-}
-
-// secret returns a Secret, read at most once per container, or nil if it is optional and missing.
-func (r *resolver) secret(ctx context.Context, name string, optional *bool) (*v1.Secret, error) {
-	return read(ctx, r.Pod, name, optional, r.secrets, r.Objects.Secret)
-}
-
+// read returns an object from cache, fetching it with get on first use. It returns nil if the object is optional and missing.
 func read[T any](
-	ctx context.Context, pod *v1.Pod, name string, optional *bool, before map[string]*T,
+	ctx context.Context, pod *v1.Pod, name string, optional *bool, cache map[string]*T,
 	get func(context.Context, *v1.Pod, string) (*T, error),
 ) (*T, error) {
-	if object, ok := before[name]; ok {
+	if object, ok := cache[name]; ok {
 		return object, nil
 	}
 	object, err := get(ctx, pod, name)
@@ -118,6 +109,6 @@ func read[T any](
 		}
 		return nil, err
 	}
-	before[name] = object
+	cache[name] = object
 	return object, nil
 }

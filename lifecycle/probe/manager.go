@@ -4,6 +4,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"math/rand/v2"
@@ -88,12 +89,10 @@ type probeKey struct {
 // New returns a Manager.
 func New(o Options) *Manager {
 	m := &Manager{
-		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), updates: make(chan Update), started: o.Clock.Now(),
+		opts: o, metrics: newMetrics(o.Registerer), updates: make(chan Update), started: o.Clock.Now(),
 		results: results{by: map[resultKey]podrules.ProbeResult{}}, pods: map[types.UID]*podProbes{},
 	}
-	if m.log == nil {
-		m.log = slog.New(slog.DiscardHandler)
-	}
+	m.log = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // The kubelet's values of the "result" label.
@@ -22,20 +23,17 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		total: prometheus.NewCounterVec(prometheus.CounterOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		total: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "prober_probe_total",
 			Help: "Cumulative number of a liveness, readiness or startup probe for a container by result.",
 		}, []string{"probe_type", "result", "container", "pod", "namespace", "pod_uid"}),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "prober_probe_duration_seconds",
 			Help: "Duration in seconds for a probe response.",
 		}, []string{"probe_type", "container", "pod", "namespace"}),
 	}
-	if r != nil {
-		r.MustRegister(m.total, m.duration)
-	}
-	return m
 }
 
 func (m *metrics) count(w *worker, result string, took time.Duration) {

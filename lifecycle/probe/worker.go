@@ -59,18 +59,19 @@ type worker struct {
 func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind, spec *v1.Probe) *worker {
 	w := &worker{
 		m: m, key: probeKey{c.Name, kind}, container: c, spec: spec, wake: make(chan struct{}, 1),
-		period: seconds(spec.PeriodSeconds, defaultPeriod), timeout: seconds(spec.TimeoutSeconds, defaultTimeout),
+		period:  positiveOr(time.Duration(spec.PeriodSeconds)*time.Second, defaultPeriod),
+		timeout: positiveOr(time.Duration(spec.TimeoutSeconds)*time.Second, defaultTimeout),
 	}
 	w.pod.Store(pod)
 	w.ctx, w.cancel = context.WithCancel(m.ctx)
 	return w
 }
 
-func seconds(n int32, fallback time.Duration) time.Duration {
-	if n <= 0 {
+func positiveOr[T int32 | time.Duration](value, fallback T) T {
+	if value <= 0 {
 		return fallback
 	}
-	return time.Duration(n) * time.Second
+	return value
 }
 
 // wakeUp triggers an immediate tick without blocking.
@@ -255,14 +256,10 @@ func (w *worker) count(outcome podrules.ProbeResult) {
 }
 
 func (w *worker) threshold(outcome podrules.ProbeResult) int32 {
-	n, fallback := w.spec.SuccessThreshold, int32(defaultSuccessThreshold)
 	if outcome == podrules.ProbeFailed {
-		n, fallback = w.spec.FailureThreshold, defaultFailureThreshold
+		return positiveOr(w.spec.FailureThreshold, defaultFailureThreshold)
 	}
-	if n <= 0 {
-		return fallback
-	}
-	return n
+	return positiveOr(w.spec.SuccessThreshold, defaultSuccessThreshold)
 }
 
 // publish stores a result and sends an Update if it changed.

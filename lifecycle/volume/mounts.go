@@ -143,10 +143,7 @@ func (m *Manager) Devices(pod *v1.Pod, container *v1.Container) ([]*runtimeapi.D
 }
 
 func toPropagation(mode *v1.MountPropagationMode) (runtimeapi.MountPropagation, error) {
-	if mode == nil {
-		return runtimeapi.MountPropagation_PROPAGATION_PRIVATE, nil
-	}
-	switch *mode {
+	switch ptr.Deref(mode, v1.MountPropagationNone) {
 	case v1.MountPropagationNone:
 		return runtimeapi.MountPropagation_PROPAGATION_PRIVATE, nil
 	case v1.MountPropagationHostToContainer:

@@ -10,13 +10,16 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // mountPoints returns the directories to create in a volume for mounts nested inside it, which the runtime cannot create in a
 // read-only volume. It returns only the outermost ones, relative to the volume.
-func mountPoints(spec *v1.PodSpec, volume string) ([]string, error) {
+func mountPoints(pod *v1.Pod, volume string) ([]string, error) {
 	var out []string
-	for _, mounts := range volumeMounts(spec) {
+	for _, c := range podrules.Containers(pod) {
+		mounts := c.VolumeMounts
 		paths := make([]string, len(mounts))
 		for i := range mounts {
 			paths[i] = path.Clean(mounts[i].MountPath)
@@ -45,21 +48,6 @@ func outermost(sorted []string, prefix string) []string {
 		if below && rel != "" && !slices.ContainsFunc(out, nested) {
 			out = append(out, rel)
 		}
-	}
-	return out
-}
-
-// volumeMounts returns the mounts of each container.
-func volumeMounts(spec *v1.PodSpec) [][]v1.VolumeMount {
-	var out [][]v1.VolumeMount
-	for i := range spec.InitContainers {
-		out = append(out, spec.InitContainers[i].VolumeMounts)
-	}
-	for i := range spec.Containers {
-		out = append(out, spec.Containers[i].VolumeMounts)
-	}
-	for i := range spec.EphemeralContainers {
-		out = append(out, spec.EphemeralContainers[i].VolumeMounts)
 	}
 	return out
 }

@@ -4,40 +4,33 @@
 package volume
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	resourcehelper "k8s.io/component-helpers/resource"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 func fsGroup(pod *v1.Pod) *int64 {
-	if pod.Spec.SecurityContext == nil {
-		return nil
-	}
-	return pod.Spec.SecurityContext.FSGroup
+	return ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{}).FSGroup
 }
 
 // soleUser returns the runAsUser shared by all of the pod's containers, or nil if they differ or any leaves it unset. Ephemeral
 // containers are ignored, so that adding one cannot change file ownership for the others.
 func soleUser(pod *v1.Pod) *int64 {
 	var sole *int64
+	podUser := ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{}).RunAsUser
 	for kind, c := range podrules.Containers(pod) {
 		if kind == podrules.EphemeralContainer {
 			continue
 		}
-		own := c.SecurityContext
-		var user *int64
-		if pod.Spec.SecurityContext != nil {
-			user = pod.Spec.SecurityContext.RunAsUser
-		}
-		if own != nil && own.RunAsUser != nil {
-			user = own.RunAsUser
-		}
+		user := cmp.Or(ptr.Deref(c.SecurityContext, v1.SecurityContext{}).RunAsUser, podUser)
 		if user == nil || sole != nil && *sole != *user {
 			return nil
 		}
@@ -89,9 +82,4 @@ func digestOf(set host.FileSet) digest {
 }
 
 // idOrUnset returns a UID or GID, or -1 for nil.
-func idOrUnset(id *int64) int64 {
-	if id == nil {
-		return -1
-	}
-	return *id
-}
+func idOrUnset(id *int64) int64 { return ptr.Deref(id, -1) }

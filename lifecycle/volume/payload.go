@@ -70,7 +70,7 @@ func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error)
 	if err != nil {
 		return host.FileSet{}, err
 	}
-	points, err := mountPoints(&s.pod.Spec, v.Name)
+	points, err := mountPoints(s.pod, v.Name)
 	if err != nil {
 		return host.FileSet{}, err
 	}
@@ -94,11 +94,8 @@ type collector struct {
 }
 
 func (c *collector) add(name string, data []byte, mode *int32, user *int64) {
-	if user == nil {
-		user = c.user
-	}
 	bits := uint32(ptr.Deref(mode, c.mode)) //nolint:gosec // API validation allows only permission bits
-	c.files[path.Clean(name)] = host.File{Path: name, Data: data, Mode: bits, User: user}
+	c.files[path.Clean(name)] = host.File{Path: name, Data: data, Mode: bits, User: cmp.Or(user, c.user)}
 }
 
 // projected collects the files of all sources of a projected volume and aggregates their errors.
@@ -122,9 +119,7 @@ func (c *collector) projected(ctx context.Context, sources []v1.VolumeProjection
 		default:
 			err = fmt.Errorf("unsupported projected volume source: %w", errdefs.ErrNotImplemented)
 		}
-		if err != nil {
-			problems = append(problems, err)
-		}
+		problems = append(problems, err) // NewAggregate drops nil errors
 	}
 	return utilerrors.NewAggregate(problems)
 }
@@ -186,9 +181,7 @@ func (c *collector) downward(items []v1.DownwardAPIVolumeFile) error {
 		case item.ResourceFieldRef != nil:
 			text, err = c.resource(item.ResourceFieldRef)
 		}
-		if err != nil {
-			problems = append(problems, err)
-		}
+		problems = append(problems, err) // NewAggregate drops nil errors
 		c.add(item.Path, []byte(text), item.Mode, item.User)
 	}
 	return utilerrors.NewAggregate(problems)

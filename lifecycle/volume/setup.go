@@ -11,6 +11,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
@@ -74,13 +75,12 @@ func (s *setUp) keepExisting(ctx context.Context, v *v1.Volume) error {
 	switch {
 	case err == nil:
 		s.locations[v.Name] = location{path: result.Path, readOnly: true}
-		return nil
 	case interrupted(ctx, err):
 		return err
 	default:
 		s.missing = true
-		return nil
 	}
+	return nil
 }
 
 func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
@@ -130,10 +130,7 @@ func (s *setUp) directory(v *v1.Volume) (host.Volume, error) {
 			out.HugePageBytes, out.SizeBytes = size, quantity(v.EmptyDir.SizeLimit)
 		}
 	case v.HostPath != nil:
-		out.HostPath = v.HostPath.Path
-		if v.HostPath.Type != nil {
-			out.HostPathType = string(*v.HostPath.Type)
-		}
+		out.HostPath, out.HostPathType = v.HostPath.Path, string(ptr.Deref(v.HostPath.Type, v1.HostPathUnset))
 	default:
 		return out, fmt.Errorf("unsupported volume type: %w", errdefs.ErrNotImplemented)
 	}

@@ -96,12 +96,12 @@ func TestMountPointsAreMadeForWhatIsMountedBelow(t *testing.T) {
 			{Name: "x", MountPath: "/dir/nested"}, {Name: "x", MountPath: "/dirt/x"}, {Name: "x", MountPath: "/"},
 		}}},
 	}
-	got, err := mountPoints(spec, "v")
+	got, err := mountPoints(&v1.Pod{Spec: *spec}, "v")
 	if diff := cmp.Diff([]string{"init", "nested", "nested-vol"}, got); diff != "" || err != nil {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	spec.Containers[0].VolumeMounts[1].MountPath = "../x"
-	if _, err := mountPoints(spec, "v"); err == nil {
+	if _, err := mountPoints(&v1.Pod{Spec: *spec}, "v"); err == nil {
 		t.Error("a mount point outside the container is accepted")
 	}
 }

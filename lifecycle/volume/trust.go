@@ -4,7 +4,6 @@
 package volume
 
 import (
-	"bytes"
 	"context"
 	"encoding/pem"
 	"errors"
@@ -77,9 +76,9 @@ func anchors(bundles []*certificatesv1.ClusterTrustBundle) []byte {
 			block, rest = pem.Decode(rest)
 		}
 	}
-	var out bytes.Buffer
+	var out []byte
 	for _, der := range slices.Sorted(maps.Keys(found)) {
-		out.Write(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte(der)}))
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte(der)})...)
 	}
-	return out.Bytes()
+	return out
 }

@@ -4,6 +4,7 @@
 package podsource
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -61,10 +62,6 @@ func New(o Options) *Source {
 			return o.Client.CoreV1().Pods(metav1.NamespaceAll).Watch(ctx, opts)
 		},
 	}, o.Client)
-	logger := o.Logger
-	if logger == nil {
-		logger = slog.New(slog.DiscardHandler)
-	}
 	s := newStore()
 	return &Source{
 		client: o.Client.CoreV1(),
@@ -76,7 +73,7 @@ func New(o Options) *Source {
 		store:  s,
 		events: make(chan lifecycle.PodEvent),
 		clock:  o.Clock,
-		logger: logger,
+		logger: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
 	}
 }
 

@@ -34,7 +34,8 @@ var _ cache.ReflectorStore = (*store)(nil)
 
 func newStore() *store {
 	return &store{
-		changed: make(chan struct{}, 1), recheck: make(chan struct{}, 1), pods: snapshot{}, unconfirmed: snapshot{},
+		changed: make(chan struct{}, 1), recheck: make(chan struct{}, 1),
+		pods: snapshot{}, unconfirmed: snapshot{}, held: map[types.UID]struct{}{},
 	}
 }
 
@@ -59,7 +60,7 @@ func (s *store) release(checked map[types.UID]struct{}) {
 				return
 			}
 		}
-		s.held = nil
+		clear(s.held)
 	})
 }
 
@@ -139,9 +140,6 @@ func (s *store) Replace(list []any, _ string) error {
 
 // hold hides the pods that are new to the store. The caller holds mu.
 func (s *store) hold(pods snapshot) {
-	if s.held == nil {
-		s.held = map[types.UID]struct{}{}
-	}
 	for uid := range pods {
 		if _, known := s.pods[uid]; !known {
 			s.held[uid] = struct{}{}

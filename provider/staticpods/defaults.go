@@ -4,6 +4,7 @@
 package staticpods
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/distribution/reference"
@@ -17,9 +18,7 @@ func setDefaults(spec *v1.PodSpec) {
 	setDefault(&spec.SchedulerName, v1.DefaultSchedulerName)
 	setDefaultPtr(&spec.TerminationGracePeriodSeconds, int64(v1.DefaultTerminationGracePeriodSeconds))
 	setDefaultPtr(&spec.EnableServiceLinks, v1.DefaultEnableServiceLinks)
-	if spec.SecurityContext == nil {
-		spec.SecurityContext = &v1.PodSecurityContext{}
-	}
+	setDefaultPtr(&spec.SecurityContext, v1.PodSecurityContext{})
 	for i := range spec.Volumes {
 		defaultVolume(&spec.Volumes[i])
 	}
@@ -30,18 +29,9 @@ func setDefaults(spec *v1.PodSpec) {
 	}
 }
 
-func setDefault[T comparable](field *T, value T) {
-	var zero T
-	if *field == zero {
-		*field = value
-	}
-}
+func setDefault[T comparable](field *T, value T) { *field = cmp.Or(*field, value) }
 
-func setDefaultPtr[T any](field **T, value T) {
-	if *field == nil {
-		*field = &value
-	}
-}
+func setDefaultPtr[T any](field **T, value T) { setDefault(field, &value) }
 
 func defaultVolume(v *v1.Volume) {
 	switch {

@@ -58,14 +58,7 @@ func (f *feed) run(ctx context.Context, send func(context.Context, lifecycle.Pod
 	hints := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() {
-		f.origin.hint(ctx, func() {
-			select {
-			case hints <- struct{}{}:
-			default:
-			}
-		})
-	})
+	wg.Go(func() { f.origin.hint(ctx, func() { signal(hints) }) })
 	timer := f.clock.NewTimer(readPeriod)
 	defer timer.Stop()
 	for {
@@ -159,7 +152,7 @@ func (f *feed) merge(errs map[string]error) map[types.UID]*v1.Pod {
 	names := map[types.NamespacedName]string{}
 	for _, origin := range slices.Sorted(maps.Keys(f.good)) {
 		for _, pod := range f.good[origin] {
-			name := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}
+			name := nameOf(pod)
 			if other, taken := names[name]; taken {
 				errs[origin] = errors.Join(errs[origin], errors.New("metadata.name: pod "+name.String()+" is already defined in "+other))
 				continue

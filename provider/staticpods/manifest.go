@@ -80,9 +80,7 @@ func (d document) complete(pod *v1.Pod, node string, text []byte, index int) err
 	pod.Kind, pod.APIVersion = "", ""
 	pod.UID = uid
 	pod.Name += "-" + strings.ToLower(node)
-	if pod.Namespace == "" {
-		pod.Namespace = v1.NamespaceDefault
-	}
+	setDefault(&pod.Namespace, v1.NamespaceDefault)
 	if pod.Annotations == nil {
 		pod.Annotations = map[string]string{}
 	}

@@ -97,14 +97,14 @@ func (m *mirrors) updateStatic(pod *v1.Pod, wanted bool) {
 		}
 	}
 	m.mu.Unlock()
-	m.wakeUp()
+	signal(m.wake)
 }
 
 // updateMirror records whether a mirror pod exists in the API. If it does, updateMirror returns its static pod, if any.
 func (m *mirrors) updateMirror(pod *v1.Pod, exists bool) *v1.Pod {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	defer m.wakeUp()
+	defer signal(m.wake)
 	name := nameOf(pod)
 	if exists {
 		m.present[name] = pod
@@ -126,9 +126,10 @@ func (m *mirrors) isStatic(name types.NamespacedName, uid types.UID) bool {
 	return static != nil && static.UID == uid || mirror != nil && staticUID(mirror) == uid
 }
 
-func (m *mirrors) wakeUp() {
+// signal wakes the receiver of c without blocking.
+func signal(c chan<- struct{}) {
 	select {
-	case m.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -4,6 +4,7 @@
 package staticpods
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -64,10 +65,7 @@ var _ lifecycle.PodSource = (*Mux)(nil)
 
 // New returns a Mux, which is idle until Run is called.
 func New(o Options) *Mux {
-	log := o.Logger
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
+	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m := &Mux{
 		api: o.API, events: make(chan lifecycle.PodEvent),
 		mirrors: &mirrors{

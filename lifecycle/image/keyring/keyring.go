@@ -118,12 +118,5 @@ func splitHost(hostport string) (parts []string, port string) {
 // inDefaultRegistry reports whether repository is on Docker Hub. Other registries start with a host that has a dot or a port.
 func inDefaultRegistry(repository string) bool {
 	first, _, hasMore := strings.Cut(repository, "/")
-	switch {
-	case first == "":
-		return false
-	case !hasMore, first == "docker.io", first == defaultRegistry:
-		return true
-	default:
-		return !strings.ContainsAny(first, ".:")
-	}
+	return first != "" && (!hasMore || first == "docker.io" || first == defaultRegistry || !strings.ContainsAny(first, ".:"))
 }

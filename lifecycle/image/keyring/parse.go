@@ -24,39 +24,20 @@ var errFormat = errors.New("secret is not a valid Docker config")
 
 // parse returns a secret's logins by registry. An empty secret or one of another type has none.
 func parse(secret *v1.Secret) (map[string]login, error) {
-	switch secret.Type {
-	case v1.SecretTypeDockerConfigJson:
-		return parseDockerConfigJSON(secret.Data[v1.DockerConfigJsonKey])
-	case v1.SecretTypeDockercfg:
-		return parseDockercfg(secret.Data[v1.DockerConfigKey])
-	default:
-		return nil, nil
-	}
-}
-
-func parseDockerConfigJSON(content []byte) (map[string]login, error) {
-	if len(content) == 0 {
-		return nil, nil
-	}
 	var config struct {
 		Auths map[string]login `json:"auths"`
 	}
-	if json.Unmarshal(content, &config) != nil {
+	var err error
+	switch current, legacy := secret.Data[v1.DockerConfigJsonKey], secret.Data[v1.DockerConfigKey]; {
+	case secret.Type == v1.SecretTypeDockerConfigJson && len(current) > 0:
+		err = json.Unmarshal(current, &config)
+	case secret.Type == v1.SecretTypeDockercfg && len(legacy) > 0:
+		err = json.Unmarshal(legacy, &config.Auths) // .dockercfg holds only the "auths" field of .dockerconfigjson
+	}
+	if err != nil {
 		return nil, errFormat
 	}
 	return config.Auths, nil
-}
-
-// parseDockercfg parses the legacy .dockercfg format, which equals the "auths" field of .dockerconfigjson.
-func parseDockercfg(content []byte) (map[string]login, error) {
-	if len(content) == 0 {
-		return nil, nil
-	}
-	var auths map[string]login
-	if json.Unmarshal(content, &auths) != nil {
-		return nil, errFormat
-	}
-	return auths, nil
 }
 
 // UnmarshalJSON decodes a Docker config entry. The auth field takes precedence over username and password.
