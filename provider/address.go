@@ -18,19 +18,20 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// addressPeriod is how often the address of this process is found anew, and addressTimeout for how long, as names may have to be resolved.
+// addressPeriod is how often the node IP is detected again. addressTimeout bounds one detection, which may need a DNS lookup.
 const (
 	addressPeriod  = time.Minute
 	addressTimeout = 10 * time.Second
 )
 
-// address is where the API server reaches the kubelet API. Unless the user has given it, it changes with the machine's, as after a new lease of DHCP.
+// address is the IP at which the API server reaches the kubelet API. Unless the user set it, it follows the address of the
+// machine that runs this process, for example after a new DHCP lease.
 type address struct {
-	find    func(context.Context) (netip.Addr, error) // nil if it does not change
+	find    func(context.Context) (netip.Addr, error) // nil for a fixed address
 	current atomic.Pointer[netip.Addr]
 }
 
-// fixedAddress is the one that the user gave: as the node's, or as the one to listen on. It is nil if neither says where others reach it.
+// fixedAddress returns the configured node IP, or else the listen address. It returns nil if neither names a specific IP.
 func fixedAddress(nodeIP netip.Addr, listen string) *address {
 	if !nodeIP.IsValid() {
 		on, err := netip.ParseAddrPort(listen)
@@ -44,7 +45,7 @@ func fixedAddress(nodeIP netip.Addr, listen string) *address {
 	return a
 }
 
-// get may be called by several goroutines. The address is not valid before it was found.
+// get returns the current IP, which is invalid until the first detection succeeds. It is safe for concurrent use.
 func (a *address) get() netip.Addr {
 	if ip := a.current.Load(); ip != nil {
 		return *ip
@@ -52,7 +53,7 @@ func (a *address) get() netip.Addr {
 	return netip.Addr{}
 }
 
-// refresh finds it, and leaves it as it is if that fails, or if this machine has no other than a loopback address at the moment.
+// refresh detects the IP again. It keeps the previous IP if detection fails or yields only a loopback address.
 func (a *address) refresh(ctx context.Context) error {
 	ip, err := a.find(ctx)
 	if err == nil && (!ip.IsLoopback() || !a.get().IsValid()) {
@@ -61,7 +62,7 @@ func (a *address) refresh(ctx context.Context) error {
 	return err
 }
 
-// run follows changes until ctx ends.
+// run refreshes a detected address periodically until ctx is canceled.
 func (a *address) run(ctx context.Context, clk clock.Clock, logger *slog.Logger) {
 	if a.find == nil {
 		return
@@ -77,17 +78,17 @@ func (a *address) run(ctx context.Context, clk clock.Clock, logger *slog.Logger)
 		former := a.get()
 		attempt, cancel := context.WithTimeout(ctx, addressTimeout)
 		if err := a.refresh(attempt); err == nil && a.get() != former {
-			logger.Info("This machine has another address, and the node with it", "address", a.get(), "former", former)
+			logger.Info("Node IP changed", "address", a.get(), "former", former)
 		}
 		cancel()
 		timer.Reset(addressPeriod)
 	}
 }
 
-// ownAddress returns the address of this machine from which the API server is reached, which is the one most likely to be reached by it. If
-// that is a loopback address, something on this machine is in between, such as a tunnel or a balancer, and others reach it, like a kubelet, at
-// the address of its default route. No packet is sent.
-func ownAddress(ctx context.Context, config *rest.Config) (netip.Addr, error) {
+// detectAddress returns the source IP of the route to the API server, which the API server is most likely able to reach. A
+// loopback source means a local tunnel or load balancer, so the IP of the default route is used instead, as in the kubelet.
+// No packet is sent.
+func detectAddress(ctx context.Context, config *rest.Config) (netip.Addr, error) {
 	local, err := routeTo(ctx, config)
 	if err != nil || !local.IsLoopback() {
 		return local, err
@@ -97,13 +98,13 @@ func ownAddress(ctx context.Context, config *rest.Config) (netip.Addr, error) {
 			return addr.Unmap(), nil
 		}
 	}
-	return local, nil // a machine with no other network
+	return local, nil // the machine has only a loopback interface
 }
 
 func routeTo(ctx context.Context, config *rest.Config) (netip.Addr, error) {
 	server, _, err := rest.DefaultServerUrlFor(config)
 	if err != nil {
-		return netip.Addr{}, fmt.Errorf("reading the address of the API server: %w", err)
+		return netip.Addr{}, fmt.Errorf("parsing the API server address: %w", err)
 	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "udp", hostPort(server))
 	if err != nil {
@@ -117,7 +118,7 @@ func routeTo(ctx context.Context, config *rest.Config) (netip.Addr, error) {
 	return local.Addr().Unmap().WithZone(""), nil
 }
 
-// hostPort is the address of a URL with its port.
+// hostPort returns the host:port of u, defaulting the port by scheme.
 func hostPort(u *url.URL) string {
 	port := u.Port()
 	if port == "" {

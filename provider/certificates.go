@@ -14,30 +14,30 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
-// The ConfigMap in which every API server publishes the authorities of the client certificates that it accepts.
+// The ConfigMap and key in which the API server publishes its client CA bundle.
 const (
 	authenticationConfig = "extension-apiserver-authentication"
 	clientCAKey          = "client-ca-file"
 )
 
-// certificates are those that are asked for on behalf of the node. Each may be missing.
+// certificates holds the node's client and serving certificate managers. Either may be nil.
 type certificates struct {
 	client  *identity.Client
 	serving *identity.Serving
 
-	// end ends the client's goroutine, which running counts; it began before the other parts of the node.
-	end     context.CancelCauseFunc
+	// cancel stops the client certificate manager, which starts before the node's other components. running waits for it.
+	cancel  context.CancelCauseFunc
 	running sync.WaitGroup
 }
 
-// obtainIdentity makes o.Kubernetes the node's own identity, if it is not yet, and waits until there is one. The caller
-// stops what is returned.
+// obtainIdentity performs TLS bootstrapping if o.Bootstrap is set: it waits for the node's client certificate and switches
+// o.Kubernetes to it. The caller must stop the result.
 func (o *Options) obtainIdentity(ctx context.Context) (*certificates, error) {
-	c := &certificates{end: func(error) {}}
+	c := &certificates{cancel: func(error) {}}
 	if !o.Bootstrap {
 		return c, nil
 	}
-	client, err := identity.NewClient(o.certificate(), o.Kubernetes)
+	client, err := identity.NewClient(o.identityOptions(), o.Kubernetes)
 	if err != nil {
 		return nil, err
 	}
@@ -45,10 +45,10 @@ func (o *Options) obtainIdentity(ctx context.Context) (*certificates, error) {
 	if err != nil {
 		return nil, err
 	}
-	running, end := context.WithCancelCause(ctx)
-	c.client, c.end = client, end
-	c.running.Go(func() { end(client.Run(running)) })
-	o.Health.waiting(client.Missing)
+	running, cancel := context.WithCancelCause(ctx)
+	c.client, c.cancel = client, cancel
+	c.running.Go(func() { cancel(client.Run(running)) })
+	o.Health.setWaiting(client.Missing)
 	if err := client.Await(running); err != nil {
 		c.stop()
 		return nil, err
@@ -57,18 +57,18 @@ func (o *Options) obtainIdentity(ctx context.Context) (*certificates, error) {
 	return c, nil
 }
 
-// certificate is what the node's certificates have in common.
-func (o *Options) certificate() identity.Options {
+// identityOptions returns the options shared by the client and serving certificate managers.
+func (o *Options) identityOptions() identity.Options {
 	return identity.Options{
 		Node: o.Name, Dir: o.CertDir, Clock: o.Clock, UserAgent: userAgent(o.Version, "certificates"),
 		Logger: o.Logger.With("part", "certificates"), Registerer: o.Registry,
 	}
 }
 
-// prepare fills in those options of the kubelet API's TLS that come from the cluster.
+// prepare sets the kubelet API's TLS options that come from the cluster: the serving certificate and the client CA.
 func (c *certificates) prepare(o *Options, clients *clients) error {
 	if o.IssuedServing {
-		serving, err := identity.NewServing(o.certificate(), clients.general, o.address.get)
+		serving, err := identity.NewServing(o.identityOptions(), clients.general, o.address.get)
 		if err != nil {
 			return err
 		}
@@ -84,7 +84,7 @@ func (c *certificates) prepare(o *Options, clients *clients) error {
 	return nil
 }
 
-// reportTo makes events of the node of what there is to tell.
+// reportTo makes the certificate managers record Node events through event.
 func (c *certificates) reportTo(event func(kind, reason, message string)) {
 	if c.client != nil {
 		c.client.ReportTo(event)
@@ -94,7 +94,7 @@ func (c *certificates) reportTo(event func(kind, reason, message string)) {
 	}
 }
 
-// run keeps the serving certificate until ctx ends.
+// run obtains and rotates the serving certificate until ctx is canceled.
 func (c *certificates) run(ctx context.Context) error {
 	if c.serving == nil {
 		return nil
@@ -102,10 +102,10 @@ func (c *certificates) run(ctx context.Context) error {
 	return c.serving.Run(ctx)
 }
 
-// stop ends the renewal of the client certificate.
+// stop stops client certificate rotation and waits for it to exit.
 func (c *certificates) stop() {
-	c.end(errStopped)
+	c.cancel(errStopped)
 	c.running.Wait()
 }
 
-var errStopped = errors.New("the node process stops")
+var errStopped = errors.New("the node process is shutting down")

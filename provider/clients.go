@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// The kubelet's rates for its requests to the API: the general ones and those for events.
+// The kubelet's default client rate limits: kubeAPIQPS, kubeAPIBurst, eventRecordQPS and eventBurst.
 const (
 	apiQPS     = 50
 	apiBurst   = 100
@@ -22,23 +22,22 @@ const (
 	eventBurst = 100
 )
 
-// heartbeatTimeout is the kubelet's deadline for writes of the node's status and lease.
+// heartbeatTimeout is the kubelet's timeout for node status and lease updates.
 const heartbeatTimeout = 10 * time.Second
 
-// clients reach the API as the node. They are apart so that a flood of one kind of request does not delay another.
+// clients are the node's API clients. Each has its own rate limiter, so a burst of one kind of request cannot delay another.
 type clients struct {
-	// objects is for what pods refer to, which may be many watches that begin at once.
+	// objects reads the ConfigMaps, Secrets and other objects that pods reference, which may start many watches at once.
 	objects kubernetes.Interface
-	// general is for pods, their statuses, the rights of callers, and watches.
+	// general handles pods, pod statuses, SubjectAccessReviews and watches.
 	general kubernetes.Interface
-	// tokens is for reviews of those that callers of the kubelet API show. Anybody who reaches its port can make up as many as they like.
+	// tokens sends TokenReviews, which any unauthenticated peer of the kubelet API can trigger in unlimited numbers.
 	tokens kubernetes.Interface
-	// heartbeat is for the Node object and its lease. It is not throttled and its requests have a deadline.
+	// heartbeat updates the Node and its Lease. It has a request timeout and no rate limit.
 	heartbeat kubernetes.Interface
 	events    kubernetes.Interface
 }
 
-// newClients makes clients that say who they are.
 func newClients(base *rest.Config, version string) (*clients, error) {
 	var c clients
 	for _, part := range []struct {
@@ -59,22 +58,21 @@ func newClients(base *rest.Config, version string) (*clients, error) {
 		part.set(config)
 		client, err := kubernetes.NewForConfig(config)
 		if err != nil {
-			return nil, fmt.Errorf("making a client of the Kubernetes API: %w", err)
+			return nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
 		}
 		*part.client = client
 	}
 	return &c, nil
 }
 
-// AuthenticationV1 reviews the tokens of callers of the kubelet API.
+// AuthenticationV1 returns the client for the kubelet API's TokenReviews.
 func (c *clients) AuthenticationV1() authenticationv1.AuthenticationV1Interface {
 	return c.tokens.AuthenticationV1()
 }
 
-// AuthorizationV1 reviews what callers may do, once it is known who they are.
+// AuthorizationV1 returns the client for the kubelet API's SubjectAccessReviews, which only authenticated callers can trigger.
 func (c *clients) AuthorizationV1() authorizationv1.AuthorizationV1Interface {
 	return c.general.AuthorizationV1()
 }
 
-// userAgent is how requests call themselves.
 func userAgent(version, part string) string { return "tombolo-node/" + version + " " + part }

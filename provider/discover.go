@@ -18,30 +18,28 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
+// Retry interval, per-attempt timeout and log interval for the API server lookups at startup.
 const (
-	// discoverPause is the pause between attempts to learn something from the API server.
-	discoverPause = time.Second
-	// discoverTimeout is the deadline of one attempt.
-	discoverTimeout = 10 * time.Second
-	// discoverLogPeriod is how often the log says what is waited for.
+	discoverInterval  = time.Second
+	discoverTimeout   = 10 * time.Second
 	discoverLogPeriod = 5 * time.Second
 )
 
-// until repeats ask until it succeeds, and says every few seconds what is waited for. The error is that ctx ended.
-func until(ctx context.Context, clk clock.Clock, logger *slog.Logger, what string, ask func(context.Context) error) error {
+// retryUntilSuccess calls try until it succeeds, and periodically logs what it is waiting for. It fails only if ctx is done.
+func retryUntilSuccess(ctx context.Context, clk clock.Clock, logger *slog.Logger, what string, try func(context.Context) error) error {
 	var logged time.Time
 	for {
 		attempt, cancel := context.WithTimeout(ctx, discoverTimeout)
-		err := ask(attempt)
+		err := try(attempt)
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if logged.IsZero() || clk.Since(logged) >= discoverLogPeriod {
 			logged = clk.Now()
-			logger.Warn("Waiting", "for", what, "error", err)
+			logger.Warn("Waiting to start the node", "for", what, "error", err)
 		}
-		timer := clk.NewTimer(discoverPause)
+		timer := clk.NewTimer(discoverInterval)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -51,12 +49,12 @@ func until(ctx context.Context, clk clock.Clock, logger *slog.Logger, what strin
 	}
 }
 
-// clusterID tells clusters apart by the UID that the Service default/kubernetes had when the node was registered first, which the node remembers.
-// The API server makes that Service anew after somebody has deleted it, and what runs on the host is known by the former UID.
+// clusterID returns the UID that the Service default/kubernetes had when the node first registered. The Node's annotation takes
+// precedence: a deleted Service is recreated with a new UID, while the CRI objects on the host are labeled with the old one.
 func clusterID(ctx context.Context, client kubernetes.Interface, node string) (string, error) {
 	known, err := client.CoreV1().Nodes().Get(ctx, node, metav1.GetOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("reading node %s, which may know the id of the cluster: %w", node, apierr.Classify(err))
+		return "", fmt.Errorf("reading the cluster ID from node %s: %w", node, apierr.Classify(err))
 	}
 	if err == nil && known.Annotations[cri.LabelCluster] != "" {
 		return known.Annotations[cri.LabelCluster], nil

@@ -26,7 +26,7 @@ func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		began, asked := time.Now(), 0
-		err := until(t.Context(), clock.RealClock{}, slog.New(slog.NewTextHandler(&log, nil)), "the tide", func(context.Context) error {
+		err := retryUntilSuccess(t.Context(), clock.RealClock{}, slog.New(slog.NewTextHandler(&log, nil)), "the tide", func(context.Context) error {
 			if asked++; asked <= 12 {
 				return errors.New("not yet")
 			}
@@ -35,7 +35,7 @@ func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
 		if err != nil || asked != 13 || time.Since(began) != 12*time.Second {
 			t.Errorf("err %v after %d attempts and %v, want none after 13 in 12 s", err, asked, time.Since(began))
 		}
-		if got := strings.Count(log.String(), `msg=Waiting for="the tide"`); got != 3 {
+		if got := strings.Count(log.String(), `msg="Waiting to start the node" for="the tide"`); got != 3 {
 			t.Errorf("%d lines in 12 s, want one each 5 s:\n%s", got, log.String())
 		}
 	})
@@ -46,7 +46,7 @@ func TestUntilGivesEachAttemptADeadlineAndEndsWithItsContext(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 		defer cancel()
 		attempts := 0
-		err := until(ctx, clock.RealClock{}, slog.New(slog.DiscardHandler), "nothing", func(ctx context.Context) error {
+		err := retryUntilSuccess(ctx, clock.RealClock{}, slog.New(slog.DiscardHandler), "nothing", func(ctx context.Context) error {
 			attempts++
 			<-ctx.Done()
 			return ctx.Err()

@@ -11,16 +11,16 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Health says how a node is. The zero value is one that has not begun. It may be used by any number of goroutines.
+// Health reports a node's liveness and readiness. The zero value describes a node that is starting. It is safe for concurrent use.
 type Health struct {
-	// Assembled is called once when the parts of the node are there, which from then on have to end in order. It may be nil.
+	// Assembled, if set, is called once when the node's components exist. From then on they need a graceful shutdown.
 	Assembled func()
 
 	mu          sync.Mutex
 	live, ready func() error
 }
 
-// Live is nil unless the process is stuck and has to be started again.
+// Live returns an error if the process is stuck and must be restarted.
 func (h *Health) Live() error {
 	h.mu.Lock()
 	live := h.live
@@ -31,32 +31,32 @@ func (h *Health) Live() error {
 	return live()
 }
 
-// Ready is nil while the node is Ready in the API. The error says what it waits for.
+// Ready returns nil while the Node is Ready in the API, and otherwise an error with the reason.
 func (h *Health) Ready() error {
 	h.mu.Lock()
 	ready := h.ready
 	h.mu.Unlock()
 	if ready == nil {
-		return errBegun
+		return errStarting
 	}
 	return ready()
 }
 
-var errBegun = errors.New("the node waits for the API server")
+var errStarting = errors.New("waiting for the API server")
 
-// waiting says what the node waits for before anything else.
-func (h *Health) waiting(missing func() error) {
+// setWaiting makes Ready report the error of missing, such as a pending client certificate, until the node is assembled.
+func (h *Health) setWaiting(missing func() error) {
 	h.set(nil, func() error {
 		if err := missing(); err != nil {
 			return err
 		}
-		return errBegun
+		return errStarting
 	})
 }
 
-// assembled says that the parts of the node are there.
+// assembled switches the liveness and readiness checks to the node's components.
 func (h *Health) assembled(n *assembly) {
-	h.set(n.engine.Turning, func() error { return registered(n.status.Node()) })
+	h.set(n.engine.Turning, func() error { return readyError(n.status.Node()) })
 	if h.Assembled != nil {
 		h.Assembled()
 	}
@@ -68,8 +68,8 @@ func (h *Health) set(live, ready func() error) {
 	h.live, h.ready = live, ready
 }
 
-// registered says what keeps a node from being Ready.
-func registered(node *v1.Node) error {
+// readyError returns why node is not Ready, or nil if it is.
+func readyError(node *v1.Node) error {
 	if node == nil {
 		return errors.New("the node is not registered yet")
 	}
@@ -80,5 +80,5 @@ func registered(node *v1.Node) error {
 			return nil
 		}
 	}
-	return errors.New("the node is registered, and nothing is known of it yet")
+	return errors.New("the node is registered but has no Ready condition yet")
 }

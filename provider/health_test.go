@@ -20,7 +20,7 @@ func TestHealthSaysWhatTheNodeWaitsFor(t *testing.T) {
 		t.Error("ready before it begins")
 	}
 	missing := errors.New("waits for approval")
-	h.waiting(func() error { return missing })
+	h.setWaiting(func() error { return missing })
 	if err := h.Ready(); !errors.Is(err, missing) {
 		t.Errorf("without a certificate: %v", err)
 	}
@@ -37,7 +37,7 @@ func TestReadyIsWhatTheAPISays(t *testing.T) {
 			{Type: v1.NodeReady, Status: status, Reason: "HostLinkDown", Message: "192.0.2.1: no route"},
 		}}}
 	}
-	if err := registered(node(v1.ConditionTrue)); err != nil {
+	if err := readyError(node(v1.ConditionTrue)); err != nil {
 		t.Errorf("a node that is Ready: %v", err)
 	}
 	for name, tc := range map[string]struct {
@@ -45,11 +45,11 @@ func TestReadyIsWhatTheAPISays(t *testing.T) {
 		want string
 	}{
 		"none":      {nil, "not registered"},
-		"new":       {&v1.Node{}, "nothing is known"},
+		"new":       {&v1.Node{}, "no Ready condition"},
 		"not ready": {node(v1.ConditionFalse), "HostLinkDown"},
 		"unknown":   {node(v1.ConditionUnknown), "no route"},
 	} {
-		if err := registered(tc.node); err == nil || !strings.Contains(err.Error(), tc.want) {
+		if err := readyError(tc.node); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want %q", name, err, tc.want)
 		}
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
-// StaticPods are a directory of manifests and a URL of one, which is read with Header. Each may be empty.
+// StaticPods names the sources of static pod manifests: a directory, and a URL that is fetched with Header. Both are optional.
 type StaticPods struct {
 	Dir    string
 	URL    string
@@ -29,83 +29,82 @@ type StaticPods struct {
 // DefaultParallelStarts is the default of Options.MaxParallelStarts.
 const DefaultParallelStarts = podsync.DefaultParallelStarts
 
-// DefaultParallelPulls is the default of Options.MaxParallelPulls: enough that a few registries that do not answer hold up no
-// others, and few enough that a slow line is not shared by a burst's whole set of images.
+// DefaultParallelPulls is the default of Options.MaxParallelPulls. It is high enough that a few unresponsive registries do not
+// block other pulls, and low enough that a burst of pods does not split a slow connection among all of its images.
 const DefaultParallelPulls = 10
 
-// Options are what one node is made of.
+// Options configure one node.
 type Options struct {
-	// Name is the node's name. Labels and Taints are those it is registered with besides the usual labels.
+	// Name is the node name. Labels (in addition to the well-known ones) and Taints are set at registration.
 	Name   string
 	Labels map[string]string
 	Taints []v1.Taint
-	// HostIPs are the addresses at which others reach the host, at most one of each family. None: those of its default route.
+	// HostIPs are the host's IPs, at most one per IP family. They default to those of the host's default route.
 	HostIPs []string
-	// AddressType is that of NodeIP in the Node's status. Empty: InternalIP.
+	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP.
 	AddressType v1.NodeAddressType
-	// ProviderID is what the node is to the cloud of its cluster, "" for nothing.
+	// ProviderID is the Node's spec.providerID. It is optional.
 	ProviderID string
-	// MaxPods is the most pods the node takes.
+	// MaxPods is the node's pod capacity.
 	MaxPods int
-	// Capacity is what the node says it has, in place of what the host has of these resources.
+	// Capacity overrides the detected capacity of the listed resources.
 	Capacity v1.ResourceList
-	// MaxParallelStarts is how many new pods may be started at once; zero is DefaultParallelStarts.
+	// MaxParallelStarts limits concurrent starts of new pods. Zero means DefaultParallelStarts.
 	MaxParallelStarts int
-	// MaxParallelPulls is how many images may be pulled at once; zero is DefaultParallelPulls.
+	// MaxParallelPulls limits concurrent image pulls. Zero means DefaultParallelPulls.
 	MaxParallelPulls int
-	// SeccompProfileDir is a directory with seccomp profiles that are brought to the host for the pods that name them; "" if there is none.
+	// SeccompProfileDir is an optional directory of seccomp profiles, which are copied to the host for pods that reference them.
 	SeccompProfileDir string
-	// NoPodCgroups leaves the control groups of pods to the container runtime.
+	// NoPodCgroups disables pod-level cgroups and leaves cgroup management to the container runtime.
 	NoPodCgroups bool
 
-	// Kubernetes says how the API is reached. The identity should be system:node:<Name> in the group system:nodes.
+	// Kubernetes is the API client configuration. It should authenticate as system:node:<Name> in the group system:nodes.
 	Kubernetes *rest.Config
-	// Bootstrap says that the identity in Kubernetes is only good for asking for a client certificate of the node, which is
-	// used for everything else and renewed in time.
+	// Bootstrap enables TLS bootstrapping: the credentials in Kubernetes are only used to request the node's client certificate,
+	// which authenticates all other requests and is rotated before it expires.
 	Bootstrap bool
-	// IssuedServing asks the cluster for a serving certificate of the kubelet API too, which somebody has to approve.
+	// IssuedServing requests the kubelet API's serving certificate with a CSR, which an administrator or controller must approve.
 	IssuedServing bool
-	// CertDir is where certificates that were asked for are kept over restarts; "" is nowhere.
+	// CertDir stores issued certificates across restarts. If it is empty, they are kept only in memory.
 	CertDir string
-	// ClientCAFromCluster lets the kubelet API accept the client certificates that the API server accepts, by the authorities
-	// that it publishes.
+	// ClientCAFromCluster makes the kubelet API verify client certificates against the client CA that the API server publishes.
 	ClientCAFromCluster bool
-	// ClusterID marks whose CRI objects are on the host. Empty: what the Node remembers, which is at first the UID of the Service
-	// default/kubernetes.
+	// ClusterID labels the CRI objects on the host as this cluster's. It defaults to the ID in the Node's annotation or, at
+	// first registration, to the UID of the Service default/kubernetes.
 	ClusterID string
-	// ClusterDNS and ClusterDomain are the kubelet's settings of these names.
+	// ClusterDNS and ClusterDomain correspond to the kubelet's clusterDNS and clusterDomain.
 	ClusterDNS    []string
 	ClusterDomain string
 
-	// MaxPIDs is how many processes and threads a pod may have; zero is no limit.
+	// MaxPIDs limits the processes and threads of each pod. Zero means no limit.
 	MaxPIDs int64
-	// LimitedSwap gives burstable containers a share of the host's swap. Without it no container may use any.
+	// LimitedSwap gives containers of Burstable pods a share of the host's swap. Otherwise no container may swap.
 	LimitedSwap bool
-	// UnsafeSysctls are sysctls that pods may set besides the safe ones: names, or beginnings of names and an asterisk.
+	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones, as names or as prefixes ending in "*".
 	UnsafeSysctls []string
 
-	// Host says where the host is. Its Clock, Logger, Version and Registerer are filled in.
+	// Host configures the host connection. Run sets its Clock, Logger, Version and Registerer.
 	Host hostconn.Options
 
-	// StaticPods says where manifests of pods are that do not come from the API.
+	// StaticPods configures the sources of static pods.
 	StaticPods StaticPods
 
-	// Listen is the address:port of the kubelet API. NodeIP is where the API server reaches it; invalid: the address from
-	// which the API server is reached.
+	// Listen is the address:port of the kubelet API. NodeIP is the IP at which the API server reaches it. If NodeIP is unset, it
+	// is the IP in Listen or, for a wildcard, the source IP of the route to the API server.
 	Listen string
 	NodeIP netip.Addr
-	// address is where that is now.
+	// address tracks the effective node IP.
 	address *address
 	TLS     kubeletapi.TLSOptions
 
-	// Version is the version of this program.
+	// Version is the Tombolo version.
 	Version string
 	Clock   clock.WithTickerAndDelayedExecution
 	// Logger may be nil.
 	Logger *slog.Logger
-	// Health is told how far the node is. It may be nil.
+	// Health, if set, is kept up to date with the node's liveness and readiness.
 	Health *Health
-	// Registry takes the metrics of all parts and is served by the kubelet API.
+	// Registry receives the metrics of all components and is served by the kubelet API.
 	Registry *prometheus.Registry
 }
 

@@ -15,15 +15,15 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 )
 
-// maxProfileBytes bounds a seccomp profile. Those of runtimes have some ten kilobytes.
+// maxProfileBytes limits the size of a seccomp profile. The default profiles of runtimes are in the tens of kilobytes.
 const maxProfileBytes = 1 << 20
 
-// profileDir has seccomp profiles as files of a directory. They are read anew each time; nothing outside the directory is.
+// profileDir serves seccomp profiles from a directory. It does not cache them and never reads outside the directory.
 type profileDir string
 
 var _ podsync.Profiles = profileDir("")
 
-// Seccomp returns a profile.
+// Seccomp returns the content of the named seccomp profile.
 func (d profileDir) Seccomp(name string) (data []byte, err error) {
 	file, err := os.OpenInRoot(string(d), name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -38,7 +38,7 @@ func (d profileDir) Seccomp(name string) (data []byte, err error) {
 	case err != nil:
 		return nil, fmt.Errorf("reading seccomp profile %q: %w", name, err)
 	case len(data) > maxProfileBytes:
-		return nil, fmt.Errorf("seccomp profile %q has more than %d bytes: %w", name, maxProfileBytes, errdefs.ErrFailedPrecondition)
+		return nil, fmt.Errorf("seccomp profile %q exceeds %d bytes: %w", name, maxProfileBytes, errdefs.ErrFailedPrecondition)
 	}
 	return data, nil
 }

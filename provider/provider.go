@@ -15,18 +15,17 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// PodView is what the engine knows of the desired pods. No method blocks; the results are shared.
+// PodView is the engine's read-only view of the desired pods. No method blocks, and results must not be modified.
 type PodView interface {
-	// Pods returns the pods that are desired, those that are going away included.
+	// Pods returns the desired pods, including terminating ones.
 	Pods() []*v1.Pod
-	// Pod returns one of them by name: of several the one that the API has now.
+	// Pod returns a pod by name. If several pods share the name, it returns the one that currently exists in the API.
 	Pod(namespace, name string) (*v1.Pod, bool)
-	// Status returns the status last computed for the pod of that UID.
+	// Status returns the most recently computed status of the pod with that UID.
 	Status(uid types.UID) (v1.PodStatus, bool)
 }
 
-// Provider hands what a pod source says over to the lifecycle engine, which sees it as its pod source. It answers
-// questions about pods from the engine's view.
+// Provider forwards the events of a pod source to the lifecycle engine, and serves pod queries from the engine's PodView.
 type Provider struct {
 	source lifecycle.PodSource
 	events chan lifecycle.PodEvent
@@ -40,19 +39,19 @@ var (
 	_ lifecycle.PodSource      = (*Provider)(nil)
 )
 
-// New makes a provider that is driven by source. It does nothing before Run.
+// New returns a Provider that is driven by source once Run is called.
 func New(source lifecycle.PodSource) *Provider {
 	return &Provider{source: source, events: make(chan lifecycle.PodEvent)}
 }
 
-// SetView tells where answers come from: from the engine that this provider is the pod source of.
+// SetView sets the view that serves pod queries, normally the engine that consumes this provider's events.
 func (p *Provider) SetView(view PodView) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.view = view
 }
 
-// Run runs the source and passes on what it says until ctx ends.
+// Run runs the pod source and forwards its events until ctx is canceled.
 func (p *Provider) Run(ctx context.Context) {
 	var source sync.WaitGroup
 	defer source.Wait()
@@ -63,14 +62,14 @@ func (p *Provider) Run(ctx context.Context) {
 			return
 		case event := <-p.source.Events():
 			if p.dispatch(ctx, event) != nil {
-				return // ctx ended
+				return // ctx was canceled
 			}
 		}
 	}
 }
 
-// dispatch makes of an event of the source what virtual-kubelet would call. Two kinds have no such call: that only the
-// status changed, and that an object is gone, which DeletePod could not tell from a deletion that was asked for.
+// dispatch maps a pod event to the PodLifecycleHandler method that virtual-kubelet would call. Status-only changes and removals
+// from the API bypass the handler: the former have no method, and DeletePod could mistake the latter for a graceful deletion.
 func (p *Provider) dispatch(ctx context.Context, event lifecycle.PodEvent) error {
 	switch {
 	case event.Type == lifecycle.PodAdded:
@@ -84,7 +83,7 @@ func (p *Provider) dispatch(ctx context.Context, event lifecycle.PodEvent) error
 	}
 }
 
-// send waits until the engine takes the event. The engine's loop never blocks, so this is short.
+// send blocks until the engine receives the event. The wait is short because the engine's loop never blocks.
 func (p *Provider) send(ctx context.Context, event lifecycle.PodEvent) error {
 	select {
 	case p.events <- event:
@@ -94,27 +93,27 @@ func (p *Provider) send(ctx context.Context, event lifecycle.PodEvent) error {
 	}
 }
 
-// Events delivers the changes to the engine.
+// Events returns the channel on which the engine receives pod events.
 func (p *Provider) Events() <-chan lifecycle.PodEvent { return p.events }
 
-// Live reads the pod from the API itself, past every cache.
+// Live reads the pod directly from the API server, bypassing all caches.
 func (p *Provider) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	return p.source.Live(ctx, namespace, name)
 }
 
-// CreatePod tells the engine of a pod. It returns as soon as the engine has heard of it: whatever becomes of the pod
-// is told by its status. The only error is that ctx ended.
+// CreatePod notifies the engine of a new pod and returns as soon as the engine has received it. The outcome is reported in
+// the pod's status. CreatePod fails only if ctx is done.
 func (p *Provider) CreatePod(ctx context.Context, pod *v1.Pod) error {
 	return p.send(ctx, lifecycle.PodEvent{Type: lifecycle.PodAdded, Pod: pod})
 }
 
-// UpdatePod tells the engine of a new version of a pod.
+// UpdatePod notifies the engine of a new version of a pod.
 func (p *Provider) UpdatePod(ctx context.Context, pod *v1.Pod) error {
 	return p.send(ctx, lifecycle.PodEvent{Type: lifecycle.PodUpdated, Pod: pod})
 }
 
-// DeletePod tells the engine that a pod shall go: within its grace period if it says so itself, or because its object
-// no longer exists. It may be called again. The engine deletes the object after the last container has stopped.
+// DeletePod notifies the engine of a graceful deletion if the pod has a deletionTimestamp, and otherwise that its API object is
+// gone. It is idempotent. The engine deletes the API object after the last container has stopped.
 func (p *Provider) DeletePod(ctx context.Context, pod *v1.Pod) error {
 	if pod.DeletionTimestamp != nil {
 		return p.UpdatePod(ctx, pod)
@@ -122,10 +121,10 @@ func (p *Provider) DeletePod(ctx context.Context, pod *v1.Pod) error {
 	return p.send(ctx, lifecycle.PodEvent{Type: lifecycle.PodRemoved, Pod: pod})
 }
 
-// GetPod returns a copy of the pod that has the name now, with its newest status. While an older pod of the same name is
-// going away it is never that one.
+// GetPod returns a copy of the current pod with that name, with its latest status. A terminating pod is not returned once a
+// new pod has taken its name.
 func (p *Provider) GetPod(_ context.Context, namespace, name string) (*v1.Pod, error) {
-	view := p.viewed()
+	view := p.currentView()
 	if view == nil {
 		return nil, notFound(namespace, name)
 	}
@@ -136,7 +135,7 @@ func (p *Provider) GetPod(_ context.Context, namespace, name string) (*v1.Pod, e
 	return withStatus(view, pod), nil
 }
 
-// GetPodStatus returns a copy of the newest status of the pod that has the name now.
+// GetPodStatus returns a copy of the latest status of the current pod with that name.
 func (p *Provider) GetPodStatus(ctx context.Context, namespace, name string) (*v1.PodStatus, error) {
 	pod, err := p.GetPod(ctx, namespace, name)
 	if err != nil {
@@ -147,7 +146,7 @@ func (p *Provider) GetPodStatus(ctx context.Context, namespace, name string) (*v
 
 // GetPods returns copies of all desired pods.
 func (p *Provider) GetPods(context.Context) ([]*v1.Pod, error) {
-	view := p.viewed()
+	view := p.currentView()
 	if view == nil {
 		return nil, nil
 	}
@@ -159,7 +158,7 @@ func (p *Provider) GetPods(context.Context) ([]*v1.Pod, error) {
 	return out, nil
 }
 
-func (p *Provider) viewed() PodView {
+func (p *Provider) currentView() PodView {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	return p.view
@@ -175,5 +174,5 @@ func withStatus(view PodView, pod *v1.Pod) *v1.Pod {
 }
 
 func notFound(namespace, name string) error {
-	return vkerrdefs.NotFoundf("pod %s/%s is not known on this node", namespace, name)
+	return vkerrdefs.NotFoundf("pod %s/%s not found on this node", namespace, name)
 }

@@ -31,13 +31,12 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/statussink"
 )
 
-// closeTimeout is how long the way to the host may take to close. With the host part in this process, hooks that run
-// get that long.
+// closeTimeout bounds closing the host connection. With an in-process host, running lifecycle hooks get this long to finish.
 const closeTimeout = 5 * time.Second
 
-// Run makes a machine a node and keeps it one until ctx ends; that is no error. It waits for the API server and for the
-// host as long as it takes. What runs on the host is left alone when it returns. An error says that the options cannot
-// work, such as a port in use or a certificate that cannot be read, or that the kubelet API broke.
+// Run runs one node until ctx is canceled, and then returns nil and leaves the pods on the host running. It waits indefinitely
+// for the API server and the host. It returns an error if the options are unusable (for example, a port in use or an
+// unreadable certificate) or if the kubelet API server fails.
 func Run(ctx context.Context, o Options) (err error) {
 	if err := o.complete(); err != nil {
 		return err
@@ -58,7 +57,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}()
 	certificates, err := o.obtainIdentity(ctx)
 	if err != nil {
-		return ignoreEnd(ctx, err)
+		return ignoreCanceled(ctx, err)
 	}
 	defer certificates.stop()
 	clients, err := newClients(o.Kubernetes, o.Version)
@@ -66,7 +65,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	if err := o.discover(ctx, clients); err != nil {
-		return ignoreEnd(ctx, err)
+		return ignoreCanceled(ctx, err)
 	}
 	if err := certificates.prepare(&o, clients); err != nil {
 		return err
@@ -79,28 +78,28 @@ func Run(ctx context.Context, o Options) (err error) {
 	n.certificates, n.address = certificates, func(ctx context.Context) { o.address.run(ctx, o.Clock, o.Logger) }
 	certificates.reportTo(n.status.Event)
 	o.Health.assembled(n)
-	return ignoreEnd(ctx, n.run(ctx))
+	return ignoreCanceled(ctx, n.run(ctx))
 }
 
-// ignoreEnd takes the end of ctx for what it is: a request to stop.
-func ignoreEnd(ctx context.Context, err error) error {
+// ignoreCanceled drops an error caused by the cancellation of ctx, which is a normal shutdown.
+func ignoreCanceled(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return nil
 	}
 	return err
 }
 
-// discover fills in what the user left to be found.
+// discover determines the node IP and the cluster ID unless they are configured.
 func (o *Options) discover(ctx context.Context, clients *clients) error {
 	if o.address = fixedAddress(o.NodeIP, o.Listen); o.address == nil {
-		o.address = &address{find: func(ctx context.Context) (netip.Addr, error) { return ownAddress(ctx, o.Kubernetes) }}
-		err := until(ctx, o.Clock, o.Logger, "a route to the API server, which gives the node's address (or set --node-ip)", o.address.refresh)
+		o.address = &address{find: func(ctx context.Context) (netip.Addr, error) { return detectAddress(ctx, o.Kubernetes) }}
+		err := retryUntilSuccess(ctx, o.Clock, o.Logger, "a route to the API server, to detect the node IP (or set --node-ip)", o.address.refresh)
 		if err != nil {
 			return err
 		}
 	}
 	if o.ClusterID == "" {
-		return until(ctx, o.Clock, o.Logger, "the API server, which gives the cluster's id (or set --cluster-id)", func(ctx context.Context) error {
+		return retryUntilSuccess(ctx, o.Clock, o.Logger, "the API server, to read the cluster ID (or set --cluster-id)", func(ctx context.Context) error {
 			id, err := clusterID(ctx, clients.general, o.Name)
 			o.ClusterID = id
 			return err
@@ -109,7 +108,7 @@ func (o *Options) discover(ctx context.Context, clients *clients) error {
 	return nil
 }
 
-// assembly is the parts of one node, introduced to each other.
+// assembly holds the components of one node.
 type assembly struct {
 	monitor  *machine.Monitor
 	objects  *objects.Objects
@@ -119,10 +118,10 @@ type assembly struct {
 	recorder *events.Recorder
 
 	certificates *certificates
-	address      func(context.Context) // follows that of this process
+	address      func(context.Context) // keeps the node IP up to date
 }
 
-// assemble makes the parts and introduces them to each other.
+// assemble creates the node's components and wires them together.
 func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn.Connection, listener net.Listener) (*assembly, error) {
 	n := &assembly{}
 	identity := cri.Identity{Cluster: o.ClusterID, Node: o.Name}
@@ -175,7 +174,7 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 	return n, nil
 }
 
-// podSources merges the pods of the API with the static ones.
+// podSources merges the pods from the API server with the static pods.
 func (o *Options) podSources(n *assembly, clients *clients) *staticpods.Mux {
 	return staticpods.New(staticpods.Options{
 		API: podsource.New(podsource.Options{
@@ -204,7 +203,7 @@ func (o *Options) kubeletAPI(n *assembly, clients *clients, conn *hostconn.Conne
 	})
 }
 
-// podLogsDir is where the host keeps pods' logs, "" while the host has not said so.
+// podLogsDir returns the pod log directory on the host, or "" until the host has reported it.
 func (n *assembly) podLogsDir() string {
 	if facts := n.monitor.Facts(); facts != nil {
 		return facts.PodLogsDir
@@ -212,7 +211,7 @@ func (n *assembly) podLogsDir() string {
 	return ""
 }
 
-// run runs all parts until ctx ends or one of them fails, and joins them.
+// run runs all components until ctx is canceled or one fails, and waits for them to exit.
 func (n *assembly) run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { n.monitor.Run(ctx); return nil })
@@ -225,7 +224,6 @@ func (n *assembly) run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// port is the port that a listener listens on.
 func port(listener net.Listener) int32 {
 	if addr, ok := listener.Addr().(*net.TCPAddr); ok {
 		return int32(addr.AddrPort().Port())

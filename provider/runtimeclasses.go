@@ -16,9 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 )
 
-// runtimeClasses asks the API for a runtime class when a sandbox needs it. The handler of a class never changes, so while the
-// API does not answer the last one that was seen holds, and pods go on after a reboot of the host. It may be used by any
-// number of goroutines.
+// runtimeClasses looks up a RuntimeClass in the API whenever a sandbox needs it. Handlers are immutable, so the last one seen is
+// used while the API server is unavailable, and pods can still restart after a host reboot. It is safe for concurrent use.
 type runtimeClasses struct {
 	client typednodev1.RuntimeClassesGetter
 
@@ -32,8 +31,8 @@ func newRuntimeClasses(client typednodev1.RuntimeClassesGetter) *runtimeClasses 
 	return &runtimeClasses{client: client, handlers: map[string]string{}}
 }
 
-// RuntimeHandler returns the handler of the class. Its errors have the kubelet's text and no class of their own: it is not
-// the host that does not answer.
+// RuntimeHandler returns the handler of a RuntimeClass. Errors use the kubelet's text and have no errdefs class, so callers do
+// not mistake an API server outage for a host outage.
 func (r *runtimeClasses) RuntimeHandler(ctx context.Context, class string) (string, error) {
 	rc, err := r.client.RuntimeClasses().Get(ctx, class, metav1.GetOptions{})
 	r.mu.Lock()
@@ -49,5 +48,5 @@ func (r *runtimeClasses) RuntimeHandler(ctx context.Context, class string) (stri
 	if handler, known := r.handlers[class]; known {
 		return handler, nil
 	}
-	return "", fmt.Errorf("failed to lookup RuntimeClass %s: %v", class, err) //nolint:errorlint // not to be taken for an error of the host
+	return "", fmt.Errorf("failed to lookup RuntimeClass %s: %v", class, err) //nolint:errorlint // a wrapped timeout would pass for a host error
 }

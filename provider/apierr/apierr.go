@@ -13,7 +13,7 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 )
 
-// classes are asked in order; the first that applies wins.
+// classes maps API errors to errdefs classes. The first match wins.
 var classes = []struct {
 	applies func(error) bool
 	class   error
@@ -38,8 +38,8 @@ var classes = []struct {
 	{isTransport, errdefs.ErrUnavailable},
 }
 
-// Classify gives err its class and keeps its text and chain. Nil stays nil. An ended context and an error that has a
-// class already are returned as they are; so is one that fits no class.
+// Classify adds an errdefs class to err, preserving its message and error chain. It returns nil, context errors, already
+// classified errors and errors that match no class unchanged.
 func Classify(err error) error {
 	if err == nil || errdefs.IsCanceled(err) || errdefs.IsDeadlineExceeded(err) {
 		return err
@@ -57,7 +57,7 @@ func Classify(err error) error {
 	return err
 }
 
-// isTransport says that no answer of the API server came at all.
+// isTransport reports whether the request failed without any response from the API server.
 func isTransport(err error) bool {
 	var urlErr *url.Error
 	var netErr net.Error
@@ -65,11 +65,10 @@ func isTransport(err error) bool {
 		utilnet.IsConnectionRefused(err) || utilnet.IsConnectionReset(err) || utilnet.IsProbableEOF(err)
 }
 
-// classified is an error with a class; its text is that of the API.
+// classified attaches an errdefs class to an API error without changing its message.
 type classified struct {
 	error
 	class error
 }
 
-// Unwrap returns the class and the API's own error.
 func (c *classified) Unwrap() []error { return []error{c.class, c.error} }

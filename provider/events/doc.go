@@ -1,15 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package events records events of pods and of the node with the API, as the kubelet's own: component "kubelet", host
-// the node's name, so that `kubectl describe` and everything else that filters by source finds them.
+// Package events records Pod and Node events with the kubelet's event source (component "kubelet", host set to the node
+// name), so that `kubectl describe` and other clients that filter by source find them.
 //
-// It must not know what an event means. Repeated events are counted up and floods are cut by client-go's correlator,
-// with the kubelet's bounds.
+// The package must not interpret events. client-go's correlator aggregates and rate-limits them with the kubelet's settings.
 //
 // # Concurrency
 //
-// A Recorder may be used by any number of goroutines. Recording never blocks: events wait in a bounded queue for the
-// API and are dropped when it is full. Stop ends the writing of events; the write that is under way is cancelled and
-// ends by itself.
+// A Recorder is safe for concurrent use. Recording never blocks: events are queued for the API server and dropped when the
+// queue is full. Stop cancels the in-flight write but does not wait for it.
 package events

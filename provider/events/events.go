@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/tools/record"
 )
 
-// component is the source that kubelets give their events.
+// component is the kubelet's event source component.
 const component = "kubelet"
 
 // Recorder records events of one node until it is stopped.
@@ -23,7 +23,7 @@ type Recorder struct {
 	broadcaster record.EventBroadcaster
 }
 
-// Start makes a recorder that writes through client. Each event is also logged for debugging. The caller stops it.
+// Start returns a Recorder that writes events through client and logs them at debug level. The caller must call Stop.
 func Start(ctx context.Context, client corev1client.EventsGetter, node string, logger *slog.Logger) *Recorder {
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	broadcaster.StartEventWatcher(func(e *v1.Event) {
@@ -37,5 +37,5 @@ func Start(ctx context.Context, client corev1client.EventsGetter, node string, l
 	}
 }
 
-// Stop ends the recorder. Events recorded from now on are dropped.
+// Stop shuts the recorder down. Events recorded afterwards are dropped.
 func (r *Recorder) Stop() { r.broadcaster.Shutdown() }

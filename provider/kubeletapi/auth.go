@@ -28,25 +28,23 @@ import (
 const (
 	// tokenCacheTTL is the kubelet's default authentication.webhook.cacheTTL.
 	tokenCacheTTL = 2 * time.Minute
-	// allowCacheTTL and denyCacheTTL are the kubelet's defaults of authorization.webhook.cacheAuthorizedTTL and
-	// cacheUnauthorizedTTL.
+	// The kubelet's defaults for authorization.webhook.cacheAuthorizedTTL and cacheUnauthorizedTTL.
 	allowCacheTTL = 5 * time.Minute
 	denyCacheTTL  = 30 * time.Second
 	// reviewTimeout bounds one TokenReview.
 	reviewTimeout = 10 * time.Second
 )
 
-// reviewBackoff is how reviews are repeated while the API server does not answer, as the kubelet does it: five tries
-// within about seven seconds.
+// reviewBackoff returns the kubelet's retry policy for TokenReviews and SubjectAccessReviews: five attempts within about 7 s.
 func reviewBackoff() *wait.Backoff {
 	return &wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.5, Jitter: 0.2, Steps: 5}
 }
 
-// access says what a caller must be allowed to do. The resource is always "nodes" and the name that of the node.
+// access is the permission that a route requires. The resource is always "nodes" and the resource name is the node name.
 type access struct {
-	// verb is "" when it follows from the request's method.
+	// verb is "" if it is derived from the HTTP method.
 	verb string
-	// subresources are alternatives: being allowed one of them is enough.
+	// subresources are alternatives: permission for any one of them suffices.
 	subresources []string
 }
 
@@ -56,12 +54,12 @@ var (
 	healthzAccess = access{subresources: []string{"healthz", "proxy"}}
 	metricsAccess = access{subresources: []string{"metrics"}}
 	statsAccess   = access{subresources: []string{"stats"}}
-	// enterAccess guards exec, attach and portForward. They are authorised as "create" whatever the method is: a
-	// WebSocket begins with a GET, and the right to read must not be enough to run commands in every pod of the node.
-	enterAccess = access{verb: "create", subresources: []string{"proxy"}}
+	// streamAccess guards exec, attach and portForward. They require "create" for every method: a WebSocket upgrade is a GET,
+	// and "get" on nodes/proxy must not allow running commands in every pod on the node.
+	streamAccess = access{verb: "create", subresources: []string{"proxy"}}
 )
 
-// attributes returns the alternatives of a as questions to the authoriser, none if the method has no verb.
+// attributes returns one authorizer record per subresource, or none if the HTTP method maps to no verb.
 func (a access) attributes(u user.Info, node string, r *http.Request) []authorizer.AttributesRecord {
 	verb := a.verb
 	if verb == "" {
@@ -80,7 +78,7 @@ func (a access) attributes(u user.Info, node string, r *http.Request) []authoriz
 	return out
 }
 
-// verbOf maps a method to the API's verb, "" if it has none.
+// verbOf maps an HTTP method to an API verb, or "" if there is none.
 func verbOf(method string) string {
 	switch method {
 	case http.MethodGet, http.MethodHead:
@@ -98,20 +96,20 @@ func verbOf(method string) string {
 	}
 }
 
-// auth answers who a caller is and whether it may.
+// auth authenticates and authorizes kubelet API requests.
 type auth struct {
 	authenticator.Request
 	authorizer.UnconditionalAuthorizer
 }
 
-// newAuth delegates both questions to the cluster. clientCA may be nil: then certificates say nothing about a caller.
+// newAuth delegates authentication and authorization to the API server. If clientCA is nil, client certificates are ignored.
 func newAuth(reviews Reviewer, clientCA dynamiccertificates.CAContentProvider) (auth, error) {
-	var ways []authenticator.Request // none is for anonymous callers
+	var authenticators []authenticator.Request // anonymous authentication is deliberately absent
 	if clientCA != nil {
-		ways = append(ways, x509.NewDynamic(clientCA.VerifyOptions, x509.CommonNameUserConversion))
+		authenticators = append(authenticators, x509.NewDynamic(clientCA.VerifyOptions, x509.CommonNameUserConversion))
 	}
 	tokens := cache.New(tokenReviews{reviews}, false, tokenCacheTTL, tokenCacheTTL)
-	ways = append(ways, bearertoken.New(tokens), websocket.NewProtocolAuthenticator(tokens))
+	authenticators = append(authenticators, bearertoken.New(tokens), websocket.NewProtocolAuthenticator(tokens))
 	authz, err := authorizerfactory.DelegatingAuthorizerConfig{
 		SubjectAccessReviewClient: reviews.AuthorizationV1(),
 		AllowCacheTTL:             allowCacheTTL,
@@ -119,12 +117,12 @@ func newAuth(reviews Reviewer, clientCA dynamiccertificates.CAContentProvider) (
 		WebhookRetryBackoff:       reviewBackoff(),
 	}.New()
 	if err != nil {
-		return auth{}, fmt.Errorf("setting up authorisation of the kubelet API: %w", err)
+		return auth{}, fmt.Errorf("setting up kubelet API authorization: %w", err)
 	}
-	return auth{group.NewAuthenticatedGroupAdder(union.New(ways...)), authz}, nil
+	return auth{group.NewAuthenticatedGroupAdder(union.New(authenticators...)), authz}, nil
 }
 
-// authenticate returns the caller, or nil after it has answered the request.
+// authenticate returns the caller's identity. On failure it responds with 401 and returns nil.
 func (s *Server) authenticate(w http.ResponseWriter, r *http.Request) user.Info {
 	resp, ok, err := s.auth.AuthenticateRequest(r)
 	if err == nil && ok {
@@ -134,38 +132,38 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request) user.Info 
 	if err != nil {
 		reason = err.Error()
 	}
-	s.strangers.Log(slog.LevelInfo, "Refused an unauthenticated request", "remote", r.RemoteAddr,
+	s.unauthenticatedLog.Log(slog.LevelInfo, "Rejected an unauthenticated request", "remote", r.RemoteAddr,
 		"path", safetext.Short(r.URL.Path), "reason", safetext.Short(reason))
 	writeText(w, http.StatusUnauthorized, "Unauthorized")
 	return nil
 }
 
-// authorise says whether the caller may, and has answered the request if not.
-func (s *Server) authorise(w http.ResponseWriter, r *http.Request, caller user.Info, need access) bool {
-	questions := need.attributes(caller, s.o.NodeName, r)
-	if len(questions) == 0 {
+// authorize reports whether the caller has the required permission. If not, it has written the error response.
+func (s *Server) authorize(w http.ResponseWriter, r *http.Request, caller user.Info, need access) bool {
+	records := need.attributes(caller, s.o.NodeName, r)
+	if len(records) == 0 {
 		writeText(w, http.StatusForbidden, "Authorization error: could not determine attributes for request")
 		return false
 	}
-	var asked []string
-	for _, question := range questions {
-		decision, _, err := s.auth.Authorize(r.Context(), question)
+	var denied []string
+	for _, attrs := range records {
+		decision, _, err := s.auth.Authorize(r.Context(), attrs)
 		if err != nil {
-			s.callers.Log(slog.LevelError, "Asking the API server for authorisation failed", "user", caller.GetName(), "verb", question.Verb,
-				"subresource", question.Subresource, "err", err)
+			s.authenticatedLog.Log(slog.LevelError, "Failed to authorize a request", "user", caller.GetName(), "verb", attrs.Verb,
+				"subresource", attrs.Subresource, "err", err)
 			writeText(w, http.StatusInternalServerError, fmt.Sprintf(
 				"Authorization error (user=%s, verb=%s, resource=%s, subresource=%s)",
-				caller.GetName(), question.Verb, question.Resource, question.Subresource))
+				caller.GetName(), attrs.Verb, attrs.Resource, attrs.Subresource))
 			return false
 		}
 		if decision == authorizer.DecisionAllow {
 			return true
 		}
-		asked = append(asked, question.Subresource)
+		denied = append(denied, attrs.Subresource)
 	}
-	s.callers.Log(slog.LevelInfo, "Refused a forbidden request", "user", caller.GetName(), "verb", questions[0].Verb, "subresources", asked,
+	s.authenticatedLog.Log(slog.LevelInfo, "Rejected a forbidden request", "user", caller.GetName(), "verb", records[0].Verb, "subresources", denied,
 		"path", safetext.Short(r.URL.Path))
 	writeText(w, http.StatusForbidden, fmt.Sprintf("Forbidden (user=%s, verb=%s, resource=%s, subresource(s)=%v)\n",
-		caller.GetName(), questions[0].Verb, questions[0].Resource, asked))
+		caller.GetName(), records[0].Verb, records[0].Resource, denied))
 	return false
 }

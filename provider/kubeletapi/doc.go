@@ -1,23 +1,21 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kubeletapi serves the HTTP API of a kubelet, the one that `kubectl logs`, `exec`, `attach`, `cp` and
-// `port-forward`, the API server's node proxy and monitoring agents talk to on port 10250.
+// Package kubeletapi serves the kubelet's HTTPS API (port 10250), which backs `kubectl logs`, `exec`, `attach`, `cp` and
+// `port-forward`, the API server's node proxy, and metrics scraping.
 //
-// Every request is authenticated (client certificate or TokenReview) and authorised (SubjectAccessReview) by the cluster.
-// Logs are read through the host link. Interactive streams are not terminated here: the client's upgrade request is
-// passed on to the runtime's own streaming server and the bytes are copied, so that protocols, terminal sizes, end of
-// input and exit codes are the runtime's own.
+// Every request is authenticated by client certificate or TokenReview and authorized by SubjectAccessReview. Logs are read over
+// the host link. Interactive streams are proxied to the runtime's streaming server instead of being terminated here, so the
+// runtime handles protocol negotiation, terminal resizing, stdin EOF and exit codes.
 //
-// It must not know how the host is reached (package link), how pods are run (package lifecycle, of which it sees a read
-// only view), and it never changes anything in the cluster.
+// The package must not depend on how the host is reached (package link) or how pods are run (it has only a read-only view of
+// package lifecycle), and it never modifies cluster state.
 //
-// virtual-kubelet's handlers are not used for this: they end the streams themselves with their own copy of the server
-// side, cut idle ones after 30 seconds, and cannot tell `--tail=0` from no tail at all.
+// virtual-kubelet's handlers are not used: they terminate streams in their own copy of the streaming server, close idle streams
+// after 30 seconds, and cannot distinguish `--tail=0` from an unset tail.
 //
 // # Concurrency
 //
-// A Server handles any number of requests at once. Each request owns the goroutines it starts and joins them before it
-// returns; Run ends all requests when its context ends and returns when the last one is gone. Objects that come from a
-// PodView are shared and are never changed.
+// A Server handles requests concurrently, and each request waits for the goroutines it starts. Canceling Run's context cancels
+// all requests, and Run returns after the last one finishes. Objects from a PodView are shared and never modified.
 package kubeletapi

@@ -15,21 +15,19 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// statusError is an error that knows the HTTP status it is answered with. Its text is the whole body.
+// statusError is an error with an HTTP status code. Its text is the entire response body.
 type statusError struct {
 	code int
 	text string
 }
 
-// Error returns the text.
 func (e *statusError) Error() string { return e.text }
 
 func statusErrorf(code int, format string, args ...any) error {
 	return &statusError{code: code, text: fmt.Sprintf(format, args...)}
 }
 
-// streamStatus maps an error to the status of a refused exec, attach or port-forward. Clients show the body whatever
-// the status is.
+// streamStatus maps the error of an exec, attach or port-forward request to an HTTP status. Clients show the body for any status.
 func streamStatus(err error) int {
 	var status *statusError
 	switch {
@@ -48,9 +46,8 @@ func streamStatus(err error) int {
 	}
 }
 
-// logStatus maps an error to the status of a refused log request. It is 500 when the host cannot be reached: the API
-// server passes the text of a 400 and of a 500 on to the user, and replaces that of a 503 with a phrase that names no
-// reason.
+// logStatus maps the error of a log request to an HTTP status. An unreachable host yields 500 rather than 503, because the API
+// server forwards the body of a 400 or 500 to the user but replaces that of a 503 with a generic message.
 func logStatus(err error) int {
 	var status *statusError
 	switch {
@@ -63,47 +60,47 @@ func logStatus(err error) int {
 	}
 }
 
-// unreachable says that the host or its runtime did not answer.
+// unreachable reports whether err means that the host or its container runtime did not respond.
 func unreachable(err error) bool {
 	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err)
 }
 
-// notObserved says why nothing is known of a pod in the runtime, nil if it is known that there is none.
+// notObserved returns why the pod's runtime state is unknown, or nil if the observation can be trusted.
 func (o *Options) notObserved(pod *cri.PodStatus) error {
 	if err := o.LinkDown(); err != nil {
 		return err
 	}
 	if pod == nil || pod.ObservedAt.IsZero() {
-		return fmt.Errorf("%w what runs on its host: %w", errJustStarted, errdefs.ErrUnavailable)
+		return fmt.Errorf("%w listed the containers on its host: %w", errJustStarted, errdefs.ErrUnavailable)
 	}
 	return nil
 }
 
-var errJustStarted = errors.New("this node was just started and has not seen yet")
+var errJustStarted = errors.New("the node process just started and has not yet")
 
-// startPoll is how often it is looked whether a process that was just started knows more by now.
-const startPoll = 50 * time.Millisecond
+// startupPollInterval is the delay between the attempts of retryDuringStartup.
+const startupPollInterval = 50 * time.Millisecond
 
-// onceStarted asks again what fails only because this process was just started, within the call timeout: clients of the process before
-// it need not notice the change.
-func onceStarted[T any](ctx context.Context, o *Options, ask func() (T, error)) (T, error) {
+// retryDuringStartup retries call for up to CallTimeout while it fails with errJustStarted, which hides a restart of the node
+// process from clients.
+func retryDuringStartup[T any](ctx context.Context, o *Options, call func() (T, error)) (T, error) {
 	limit := o.Clock.Now().Add(o.CallTimeout)
 	for {
-		out, err := ask()
+		out, err := call()
 		if !errors.Is(err, errJustStarted) || !o.Clock.Now().Before(limit) {
 			return out, err
 		}
 		select {
 		case <-ctx.Done():
 			return out, err
-		case <-o.Clock.After(startPoll):
+		case <-o.Clock.After(startupPollInterval):
 		}
 	}
 }
 
-// inTime runs a call to the host that must not keep a person waiting. It gives an error that says so when the link is down, at once, and
-// when there was no answer within the call timeout.
-func inTime[T any](ctx context.Context, o *Options, what string, call func(context.Context) (T, error)) (T, error) {
+// callHost runs an interactive request's call to the host. It fails immediately if the link is down, and after CallTimeout if
+// the host does not respond.
+func callHost[T any](ctx context.Context, o *Options, what string, call func(context.Context) (T, error)) (T, error) {
 	if err := o.LinkDown(); err != nil {
 		var none T
 		return none, fmt.Errorf("%s: %w", what, err)
@@ -116,7 +113,7 @@ func inTime[T any](ctx context.Context, o *Options, what string, call func(conte
 	case err == nil:
 		return out, nil
 	case errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
-		return out, fmt.Errorf("%s: the host did not answer within %s: %w", what, limit, errdefs.ErrUnavailable)
+		return out, fmt.Errorf("%s: the host did not respond within %s: %w", what, limit, errdefs.ErrUnavailable)
 	default:
 		return out, fmt.Errorf("%s: %w", what, err)
 	}

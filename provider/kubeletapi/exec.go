@@ -11,13 +11,12 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// streamOptions say which streams a client wants.
+// streamOptions are the streams that an exec or attach client requested.
 type streamOptions struct {
 	stdin, stdout, stderr, tty bool
 }
 
-// parseStreamOptions reads the query of an exec or attach request. The first name of each stream is the kubelet's, the
-// second that of the API's PodExecOptions.
+// parseStreamOptions parses an exec or attach query. It accepts the parameter names of both the kubelet and PodExecOptions.
 func parseStreamOptions(query url.Values) (streamOptions, error) {
 	o := streamOptions{
 		stdin:  isSet(query, "input", "stdin"),
@@ -26,7 +25,7 @@ func parseStreamOptions(query url.Values) (streamOptions, error) {
 		tty:    isSet(query, "tty"),
 	}
 	if o.tty {
-		// A terminal has one output. Clients ask for both all the same.
+		// A TTY merges stderr into stdout, but clients still request both.
 		o.stderr = false
 	}
 	if !o.stdin && !o.stdout && !o.stderr {
@@ -44,14 +43,14 @@ func isSet(query url.Values, names ...string) bool {
 	return false
 }
 
-// serveExec runs a command in a container and connects the client with it.
+// serveExec runs a command in a container and proxies its streams to the client.
 func (s *Server) serveExec(w http.ResponseWriter, r *http.Request) {
 	s.serveStream(w, r, func(ctx context.Context) (string, error) {
 		req, err := s.execRequest(r)
 		if err != nil {
 			return "", err
 		}
-		return inTime(ctx, &s.o, "asking the runtime to exec", func(ctx context.Context) (string, error) {
+		return callHost(ctx, &s.o, "requesting exec from the runtime", func(ctx context.Context) (string, error) {
 			return s.o.Runtime.Exec(ctx, req)
 		})
 	})
@@ -83,14 +82,14 @@ func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
 	}, nil
 }
 
-// serveAttach connects the client with the first process of a container.
+// serveAttach proxies the streams of a container's main process to the client.
 func (s *Server) serveAttach(w http.ResponseWriter, r *http.Request) {
 	s.serveStream(w, r, func(ctx context.Context) (string, error) {
 		req, err := s.attachRequest(r)
 		if err != nil {
 			return "", err
 		}
-		return inTime(ctx, &s.o, "asking the runtime to attach", func(ctx context.Context) (string, error) {
+		return callHost(ctx, &s.o, "requesting attach from the runtime", func(ctx context.Context) (string, error) {
 			return s.o.Runtime.Attach(ctx, req)
 		})
 	})
@@ -113,20 +112,19 @@ func (s *Server) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, erro
 		return nil, statusErrorf(http.StatusBadRequest, "container %q in pod %q is not running, so there is nothing to attach to",
 			container.Name, pod.Name)
 	}
-	// Whether there is a terminal was settled when the container was started; what the client believes does not matter.
+	// The container spec determines whether there is a TTY, so the client's tty parameter does not apply.
 	return &runtimeapi.AttachRequest{
 		ContainerId: id, Tty: container.TTY,
 		Stdin: opts.stdin, Stdout: opts.stdout, Stderr: opts.stderr && !container.TTY,
 	}, nil
 }
 
-// serveStream refuses what is no upgrade, asks locate for the URL of the runtime's streaming server and connects the
-// client with it.
+// serveStream rejects non-upgrade requests, gets the streaming server's URL from locate, and proxies the connection to it.
 func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, locate func(context.Context) (string, error)) {
-	err := errNoUpgrade(r)
+	err := requireUpgrade(r)
 	var location string
 	if err == nil {
-		location, err = onceStarted(r.Context(), &s.o, func() (string, error) { return locate(r.Context()) })
+		location, err = retryDuringStartup(r.Context(), &s.o, func() (string, error) { return locate(r.Context()) })
 	}
 	if err == nil {
 		err = s.tunnel(w, r, location)
@@ -135,10 +133,10 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, locate func
 		return
 	}
 	if streamStatus(err) >= http.StatusInternalServerError && r.Context().Err() == nil {
-		s.log.Warn("A stream could not be opened", "path", r.URL.Path, "err", err)
+		s.log.Warn("Failed to open a stream", "path", r.URL.Path, "err", err)
 	}
 	if streamStatus(err) == http.StatusTooManyRequests {
-		// The runtime forgets URLs nobody used after a minute.
+		// The runtime expires unused streaming URLs after a minute.
 		w.Header().Set("Retry-After", "60")
 	}
 	writeText(w, streamStatus(err), err.Error())

@@ -16,8 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// parseLogOptions reads the query of a log request, with the API's own rules for what is true. Its error is answered
-// with 400 if a value cannot be read and with 422 if it makes no sense.
+// parseLogOptions parses the query of a log request with the API's conversion rules. Errors carry status 400 for a malformed or
+// unsupported value and 422 for a value that fails validation.
 func parseLogOptions(query url.Values) (*v1.PodLogOptions, error) {
 	o := &v1.PodLogOptions{}
 	for name, target := range map[string]*bool{
@@ -52,7 +52,7 @@ func parseLogOptions(query url.Values) (*v1.PodLogOptions, error) {
 	return o, validateLogOptions(o)
 }
 
-// tailValues honours the kubelet's old name of tailLines, whose value "all" means no limit.
+// tailValues supports "tail", the kubelet's legacy name for tailLines, where "all" means no limit.
 func tailValues(query url.Values) []string {
 	switch tail := query.Get("tail"); tail {
 	case "":
@@ -68,7 +68,7 @@ func undecodable(name, value string, err error) error {
 	return statusErrorf(http.StatusBadRequest, "unable to decode query: %s=%q: %v", name, value, err)
 }
 
-// validateLogOptions holds the API's rules.
+// validateLogOptions applies the API server's validation rules for PodLogOptions.
 func validateLogOptions(o *v1.PodLogOptions) error {
 	var problems field.ErrorList
 	if o.TailLines != nil && *o.TailLines < 0 {
@@ -80,7 +80,7 @@ func validateLogOptions(o *v1.PodLogOptions) error {
 	switch {
 	case o.SinceSeconds == nil:
 	case o.SinceTime != nil:
-		problems = append(problems, field.Forbidden(field.NewPath("sinceTime"), "give sinceTime or sinceSeconds, not both"))
+		problems = append(problems, field.Forbidden(field.NewPath("sinceTime"), "set sinceTime or sinceSeconds, not both"))
 	case *o.SinceSeconds < 1:
 		problems = append(problems, field.Invalid(field.NewPath("sinceSeconds"), *o.SinceSeconds, "must be 1 or greater"))
 	}
@@ -88,14 +88,14 @@ func validateLogOptions(o *v1.PodLogOptions) error {
 		return statusErrorf(http.StatusUnprocessableEntity, "invalid request: %v", problems.ToAggregate())
 	}
 	if o.Stream != nil && *o.Stream != v1.LogStreamAll {
-		// As a kubelet answers whose feature gate PodLogsQuerySplitStreams has its default.
+		// This matches a kubelet with the PodLogsQuerySplitStreams feature gate at its default (off).
 		return statusErrorf(http.StatusBadRequest,
 			"unable to return the given log stream: %q; only %q is supported", *o.Stream, v1.LogStreamAll)
 	}
 	return nil
 }
 
-// logRequest translates the options. now is the host's present time.
+// logRequest converts PodLogOptions to a host.LogRequest. now is the current time by the host's clock.
 func logRequest(o *v1.PodLogOptions, path, containerID string, now time.Time) host.LogRequest {
 	req := host.LogRequest{
 		Path: path, ContainerID: containerID, Follow: o.Follow, Timestamps: o.Timestamps, TailLines: -1, LimitBytes: -1,
@@ -115,8 +115,8 @@ func logRequest(o *v1.PodLogOptions, path, containerID string, now time.Time) ho
 	return req
 }
 
-// seconds converts without overflow: what does not fit is as long as can be.
+// seconds converts n to a Duration, saturating instead of overflowing.
 func seconds(n int64) time.Duration {
-	const most = int64(1<<63-1) / int64(time.Second)
-	return time.Duration(min(n, most)) * time.Second
+	const maxSeconds = int64(1<<63-1) / int64(time.Second)
+	return time.Duration(min(n, maxSeconds)) * time.Second
 }

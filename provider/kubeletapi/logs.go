@@ -17,16 +17,16 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// serveLogs answers with the log of a container.
+// serveLogs streams a container's log.
 func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
-	req, err := onceStarted(r.Context(), &s.o, func() (host.LogRequest, error) { return s.findLog(r) })
+	req, err := retryDuringStartup(r.Context(), &s.o, func() (host.LogRequest, error) { return s.findLog(r) })
 	if err != nil {
 		writeText(w, logStatus(err), err.Error())
 		return
 	}
 	out := &logWriter{w: w, flush: http.NewResponseController(w).Flush}
 	if req.Follow {
-		// The client shall know at once that there is a log, though its first line may come much later.
+		// Send the headers immediately, since the first line of a followed log may come much later.
 		out.begin()
 	}
 	err = s.o.Logs.ReadLog(r.Context(), req, out, out)
@@ -37,17 +37,17 @@ func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
 		writeText(w, logStatus(err), fmt.Sprintf("reading the log: %v", err))
 	default:
 		if r.Context().Err() == nil {
-			s.log.Warn("A log was cut off", "path", req.Path, "container", req.ContainerID, "err", err)
+			s.log.Warn("Failed to stream a container log to its end", "path", req.Path, "container", req.ContainerID, "err", err)
 		}
-		// Too late for a status. Ending the answer properly would pass a part of the log off as the whole. The API server does so all
-		// the same, so that its users learn of it from the text alone.
-		out.note(fmt.Sprintf("error: the log was cut off here: %v", err))
+		// The status is already sent, so abort the response to keep a truncated log from looking complete. The API server hides
+		// the abort from its own clients, so also append an error line.
+		out.writeNotice(fmt.Sprintf("error: log stream interrupted: %v", err))
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// findLog finds out which file is asked for and makes sure that it can be read, so that a host that is cut off or a log
-// that is gone is answered with a status and a reason.
+// findLog resolves a request to a log file and checks that the file is readable, so that an unreachable host or a deleted log
+// is reported with an error status before streaming starts.
 func (s *Server) findLog(r *http.Request) (host.LogRequest, error) {
 	var none host.LogRequest
 	opts, err := parseLogOptions(r.URL.Query())
@@ -71,8 +71,8 @@ func (s *Server) findLog(r *http.Request) (host.LogRequest, error) {
 	if err != nil {
 		return none, err
 	}
-	// One byte: it is about whether there is an answer.
-	_, err = inTime(r.Context(), &s.o, "reading the log", func(ctx context.Context) ([]byte, error) {
+	// Read a single byte to check that the host responds and the file exists.
+	_, err = callHost(r.Context(), &s.o, "reading the log", func(ctx context.Context) ([]byte, error) {
 		return s.o.Logs.ReadTail(ctx, file, 1)
 	})
 	if errdefs.IsNotFound(err) {
@@ -81,8 +81,8 @@ func (s *Server) findLog(r *http.Request) (host.LogRequest, error) {
 	return logRequest(opts, file, source.containerID, s.o.HostTime()), err
 }
 
-// logPath returns where the log of one run of a container is. The runtime says it while it has a record of the run;
-// later the file may still be there, under the name it was created with.
+// logPath returns the log file of a container instance. The runtime reports the path until the container is removed. The file
+// can outlive the container, so the fallback is the path it was created with.
 func (s *Server) logPath(pod *v1.Pod, container string, source logSource) (string, error) {
 	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
 	if err == nil && observed != nil {
@@ -99,33 +99,32 @@ func (s *Server) logPath(pod *v1.Pod, container string, source logSource) (strin
 		err = s.o.notObserved(observed)
 	}
 	if err != nil {
-		return "", fmt.Errorf("looking for container %q of pod %q in the runtime: %w", container, pod.Name, err)
+		return "", fmt.Errorf("looking up container %q of pod %q in the runtime: %w", container, pod.Name, err)
 	}
 	return "", errLogGone(source)
 }
 
-// errLogGone is the kubelet's answer when neither the runtime nor the disk has the log.
+// errLogGone returns the kubelet's error for a log that is neither known to the runtime nor on disk.
 func errLogGone(source logSource) error {
 	return statusErrorf(http.StatusBadRequest, "unable to retrieve container logs for %s://%s", cri.RuntimeName, source.containerID)
 }
 
-// logWriter passes each chunk of a log on to the client at once. Both output streams of a container may write to it.
+// logWriter flushes each log chunk to the client immediately. It is safe for concurrent use as both stdout and stderr.
 type logWriter struct {
 	mu      sync.Mutex
 	w       http.ResponseWriter
 	flush   func() error
 	started bool
-	// within says that the last line has not ended.
-	within bool
+	// midLine is true if the output so far does not end with a newline.
+	midLine bool
 }
 
-// Write sends one chunk.
 func (l *logWriter) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.header()
 	if len(p) > 0 {
-		l.within = p[len(p)-1] != '\n'
+		l.midLine = p[len(p)-1] != '\n'
 	}
 	n, err := l.w.Write(p)
 	if err != nil {
@@ -134,15 +133,15 @@ func (l *logWriter) Write(p []byte) (int, error) {
 	return n, l.flush()
 }
 
-// note sends a line that is not of the log. A client that went away does not get it.
-func (l *logWriter) note(line string) {
-	if l.within {
+// writeNotice appends a message on a line of its own. Write errors are ignored: they mean the client has disconnected.
+func (l *logWriter) writeNotice(line string) {
+	if l.midLine {
 		line = "\n" + line
 	}
 	_, _ = l.Write([]byte(line + "\n"))
 }
 
-// begin sends the header. A client that went away is noticed by the next write.
+// begin sends the response headers. The next Write detects a disconnected client.
 func (l *logWriter) begin() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

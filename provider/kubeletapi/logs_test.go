@@ -109,7 +109,7 @@ func TestLogsThatCannotBeShown(t *testing.T) {
 					return ctx.Err()
 				}
 			},
-			text: "did not answer within 10ms",
+			text: "did not respond within 10ms",
 		},
 		{
 			desc: "the file cannot be read", path: "ns/web/app", code: http.StatusBadRequest,
@@ -206,7 +206,7 @@ func TestALogThatIsCutOffDoesNotLookComplete(t *testing.T) {
 	if err == nil {
 		t.Errorf("read %q to the end without an error", body)
 	}
-	if want := "half\nerror: the log was cut off here: unavailable\n"; string(body) != want {
+	if want := "half\nerror: log stream interrupted: unavailable\n"; string(body) != want {
 		t.Errorf("read %q, want %q", body, want)
 	}
 }

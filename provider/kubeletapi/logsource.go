@@ -9,31 +9,31 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// logSource is the run of a container whose log is wanted.
+// logSource identifies the container instance whose log is requested.
 type logSource struct {
 	containerID  string
 	restartCount int32
 }
 
-// selectLog chooses the run of a container whose log answers a request. The error tells the user why there is none.
+// selectLog chooses the container instance for a log request. If there is none, the error explains why to the user.
 func selectLog(podName string, status *v1.PodStatus, container string, previous bool) (logSource, error) {
 	c := findContainerStatus(status, container)
 	if c == nil {
 		return logSource{}, noLog("container %q in pod %q is not available", container, podName)
 	}
-	id, err := chooseRun(podName, c, previous)
+	id, err := chooseInstance(podName, c, previous)
 	if err != nil {
 		return logSource{}, err
 	}
 	source := logSource{containerID: bareID(id), restartCount: c.RestartCount}
 	if id != c.ContainerID {
-		// The count is that of the newest run.
+		// RestartCount refers to the latest instance, and this is the previous one.
 		source.restartCount = max(0, c.RestartCount-1)
 	}
 	return source, nil
 }
 
-func chooseRun(podName string, c *v1.ContainerStatus, previous bool) (id string, err error) {
+func chooseInstance(podName string, c *v1.ContainerStatus, previous bool) (id string, err error) {
 	last := ""
 	if c.LastTerminationState.Terminated != nil {
 		last = c.LastTerminationState.Terminated.ContainerID
@@ -58,7 +58,7 @@ func chooseRun(podName string, c *v1.ContainerStatus, previous bool) (id string,
 	}
 }
 
-// waitingText words the commonest reasons as the kubelet does.
+// waitingText returns the kubelet's wording for the most common waiting reasons.
 func waitingText(reason string) string {
 	switch reason {
 	case "ErrImagePull":

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics are the kubelet's own of its HTTP server. The server type is always "readwrite": there is no read-only port.
+// metrics are the kubelet's HTTP server metrics. server_type is always "readwrite", because there is no read-only port.
 type metrics struct {
 	requests *prometheus.CounterVec
 	duration *prometheus.HistogramVec
@@ -44,8 +44,8 @@ func newMetrics(r prometheus.Registerer, node string) *metrics {
 	return m
 }
 
-// began counts a request and returns what to call when it ended.
-func (m *metrics) began(r *http.Request) func(took time.Duration) {
+// begin counts a request and returns the function to call when it finishes.
+func (m *metrics) begin(r *http.Request) func(took time.Duration) {
 	path := pathBucket(r.URL.Path)
 	labels := []string{methodBucket(r.Method), path, "readwrite", strconv.FormatBool(longRunning(path))}
 	m.requests.WithLabelValues(labels...).Inc()
@@ -56,7 +56,7 @@ func (m *metrics) began(r *http.Request) func(took time.Duration) {
 	}
 }
 
-// pathBucket returns the first segment of a path if it is one of ours, so that no caller can make label values.
+// pathBucket returns the first path segment of a known route, or "other", so that callers cannot inflate label cardinality.
 func pathBucket(path string) string {
 	first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	switch first {

@@ -29,27 +29,26 @@ import (
 const (
 	// DefaultStreamIdleTimeout is the kubelet's default streamingConnectionIdleTimeout.
 	DefaultStreamIdleTimeout = 4 * time.Hour
-	// DefaultCallTimeout is how long a request waits for the host before it is answered with an error. It is short
-	// because a person waits: a host that is cut off shall be named as the reason, not be waited for.
+	// DefaultCallTimeout is how long a request waits for the host before it fails. It is short so that an interactive user gets
+	// an error about the unreachable host instead of a hang.
 	DefaultCallTimeout = 10 * time.Second
 )
 
-// PodView is what the server may see of the pods of this node. The answers are shared and never changed. No method may
-// block on the host or on the API server.
+// PodView is the server's read-only view of the node's pods. Results are shared and never modified. No method may block on the
+// host or the API server.
 type PodView interface {
-	// Pods returns the pods bound to the node as last received from the API, with the status the API has.
+	// Pods returns the pods bound to the node, including their status, as last received from the API server.
 	Pods() []*v1.Pod
-	// Pod returns one of them. Of several with the same name it is the one the API has now.
+	// Pod returns a pod by name. If several pods share the name, it returns the one that currently exists in the API.
 	Pod(namespace, name string) (*v1.Pod, bool)
-	// RuntimeStatus returns the last observation of the pod in the runtime, or why there is none. A pod the runtime does
-	// not have is not an error.
+	// RuntimeStatus returns the pod's last observed runtime state. A pod that is absent from the runtime is not an error.
 	RuntimeStatus(uid types.UID) (*cri.PodStatus, error)
-	// Status returns the status that was computed last for the pod, which may be newer than what the API has.
+	// Status returns the pod's most recently computed status, which may be newer than the status in the API.
 	Status(uid types.UID) (v1.PodStatus, bool)
 }
 
-// Runtime asks the container runtime where a stream will be served. Each answer is a URL of the runtime's streaming
-// server, good for one use. Errors are classes of errdefs. The calls are not retried.
+// Runtime is the streaming subset of CRI. Each method returns a single-use URL on the runtime's streaming server. Errors have an
+// errdefs class, and calls are not retried.
 type Runtime interface {
 	Exec(ctx context.Context, req *runtimeapi.ExecRequest) (url string, err error)
 	Attach(ctx context.Context, req *runtimeapi.AttachRequest) (url string, err error)
@@ -67,106 +66,102 @@ var (
 	_ LogReader = host.Host(nil)
 )
 
-// Reviewer gives access to TokenReviews and SubjectAccessReviews. A kubernetes.Interface is one.
+// Reviewer provides the clients for TokenReviews and SubjectAccessReviews. kubernetes.Interface implements it.
 type Reviewer interface {
 	AuthenticationV1() authenticationv1.AuthenticationV1Interface
 	AuthorizationV1() authorizationv1.AuthorizationV1Interface
 }
 
-// ClientAuthority has the authorities that client certificates are verified with. It keeps them up to date while Run runs,
-// until ctx ends; the number of workers means nothing.
-type ClientAuthority interface {
+// ClientCAProvider provides the CA bundle that verifies client certificates. Run keeps the bundle up to date until ctx is
+// canceled, and ignores workers.
+type ClientCAProvider interface {
 	dynamiccertificates.CAContentProvider
 	Run(ctx context.Context, workers int)
 }
 
-// TLSOptions say how the server shows itself and whom it believes.
+// TLSOptions configure the serving certificate and the client CA.
 type TLSOptions struct {
-	// CertFile and KeyFile hold the serving certificate and its key in PEM. They are read again when they change. When
-	// both are empty a self-signed certificate is made in memory, valid for a year.
+	// CertFile and KeyFile are the PEM serving certificate and key, which are reloaded when they change. If both are empty, a
+	// self-signed certificate valid for one year is generated in memory.
 	CertFile string
 	KeyFile  string
-	// ClientCAFile holds the certificate authorities (PEM) that client certificates are verified with; it is read again
-	// when it changes. When empty, only tokens are accepted.
+	// ClientCAFile is the PEM CA bundle that verifies client certificates. It is reloaded when it changes. If neither it nor
+	// ClientCA is set, only bearer tokens are accepted.
 	ClientCAFile string
-	// Issued is a serving certificate that the cluster issues, in place of files. Until it has content, which it tells its
-	// listeners, a self-signed one is served. It may be nil.
+	// Issued, if set, provides a cluster-issued serving certificate instead of files. A self-signed certificate is served until
+	// Issued has content and notifies its listeners.
 	Issued dynamiccertificates.CertKeyContentProvider
-	// ClientCA has the authorities of client certificates, in place of a file. The server runs it. It may be nil.
-	ClientCA ClientAuthority
-	// Addresses are the host names and IP addresses a self-signed certificate is valid for besides the node's name.
+	// ClientCA, if set, provides the client CA bundle instead of ClientCAFile. The server calls its Run method.
+	ClientCA ClientCAProvider
+	// Addresses are the DNS names and IPs that a self-signed certificate covers in addition to the node name.
 	Addresses []string
 }
 
-// Options are what a Server needs. Those without a default must be set.
+// Options configure a Server. Fields without a default are required.
 type Options struct {
-	// NodeName is the name of the node that requests are authorised for.
+	// NodeName is the name of the Node against which requests are authorized.
 	NodeName string
-	// Address is the host:port to listen on. Listener, if set, is used in its place and is closed by Run.
+	// Address is the host:port to listen on. If Listener is set, it is used instead, and Run closes it.
 	Address  string
 	Listener net.Listener
 	TLS      TLSOptions
-	// Reviews asks the cluster who a caller is and what it may do.
+	// Reviews authenticates and authorizes callers through the API server.
 	Reviews Reviewer
 
 	Pods PodView
-	// PodsKnown says whether Pods has every pod of the node, which a process that was just started has yet to hear from the API. By default
-	// it has.
+	// PodsKnown reports whether Pods has synced with the API server since startup. By default it is always true.
 	PodsKnown func() bool
 
 	Runtime Runtime
 	Logs    LogReader
 	Streams host.Dialer
 
-	// PodLogsDir returns the directory of pod logs on the host, "" while it is not known. It serves to find the log of a
-	// container that the runtime has forgotten. It may be nil.
+	// PodLogsDir, if set, returns the pod log directory on the host, or "" while it is unknown. It is used to find the log of a
+	// container that has been removed from the runtime.
 	PodLogsDir func() string
-	// LinkDown returns since when and why the host cannot be reached, nil while it can or that is not known. Requests that need the
-	// host are answered with it at once. By default they wait for the host.
+	// LinkDown returns since when and why the host has been unreachable, or nil if no outage is known. Requests that need the
+	// host fail immediately with that error. By default they wait for the host.
 	LinkDown func() error
-	// Observed returns the pods that the runtime has, also those the API no longer knows. By default they are the pods
-	// of Pods.
+	// Observed returns the pods in the runtime, including those deleted from the API. It defaults to the pods in Pods.
 	Observed func() []types.UID
-	// HostTime returns the present time by the host's clock, which is the one that log lines are stamped with. By default
-	// the clocks are taken to agree.
+	// HostTime returns the current time by the host's clock, which timestamps log lines. It defaults to Clock.Now.
 	HostTime func() time.Time
-	// SyncLoop is the check behind /healthz/syncloop: nil says that the engine makes progress. It may be nil.
+	// SyncLoop, if set, is the /healthz/syncloop check. It returns nil while the lifecycle engine is making progress.
 	SyncLoop func(*http.Request) error
-	// Gatherer is served at /metrics. By default that path does not exist.
+	// Gatherer, if set, is served at /metrics and /metrics/probes.
 	Gatherer prometheus.Gatherer
-	// Stats returns what the containers of the node use, SandboxStats what went over the networks of pods, and Facts what is known of its
-	// machine, nil if nothing is. They are served at /metrics/resource, /metrics/cadvisor and /stats/summary. All are given, or none, and
-	// then these paths do not exist.
+	// Stats returns container stats, SandboxStats pod cgroup and network stats, and Facts the host's facts (nil while unknown).
+	// They back /metrics/resource, /metrics/cadvisor and /stats/summary. Set all three, or none to disable these routes.
 	Stats        func(context.Context) ([]*runtimeapi.ContainerStats, error)
 	SandboxStats func(context.Context) ([]*runtimeapi.PodSandboxStats, error)
 	Facts        func() *host.Facts
 
-	// StreamIdleTimeout ends a stream over which no byte went for so long. Default: DefaultStreamIdleTimeout.
+	// StreamIdleTimeout closes a stream with no traffic for this long. It defaults to DefaultStreamIdleTimeout.
 	StreamIdleTimeout time.Duration
-	// CallTimeout is how long the host may take to begin an answer. Default: DefaultCallTimeout.
+	// CallTimeout is how long the host may take to start responding. It defaults to DefaultCallTimeout.
 	CallTimeout time.Duration
 
-	// Clock is the real clock by default.
+	// Clock defaults to the real clock.
 	Clock clock.Clock
-	// Logger discards by default.
+	// Logger defaults to discarding all output.
 	Logger *slog.Logger
-	// Registerer receives the server's own metrics. Nil: they are not registered.
+	// Registerer, if set, receives the server's own metrics.
 	Registerer prometheus.Registerer
 }
 
-// complete checks the options and fills in defaults.
+// complete validates the options and applies defaults.
 func (o *Options) complete() error {
 	switch {
 	case o.NodeName == "":
-		return errors.New("kubelet API: NodeName is empty; name the node that requests are authorised for")
+		return errors.New("kubelet API: NodeName is empty; set it to the node that requests are authorized against")
 	case o.Reviews == nil:
-		return errors.New("kubelet API: Reviews is nil; a client of the API server is needed to authenticate callers")
+		return errors.New("kubelet API: Reviews is nil; an API server client is required to authenticate callers")
 	case o.Pods == nil, o.Runtime == nil, o.Logs == nil, o.Streams == nil:
 		return errors.New("kubelet API: Pods, Runtime, Logs and Streams must all be set")
 	case (o.Stats == nil) != (o.SandboxStats == nil), (o.Stats == nil) != (o.Facts == nil):
-		return errors.New("kubelet API: Stats, SandboxStats and Facts belong together; give all or none")
+		return errors.New("kubelet API: Stats, SandboxStats and Facts must be set together; set all or none")
 	case (o.TLS.CertFile == "") != (o.TLS.KeyFile == ""):
-		return fmt.Errorf("kubelet API: tls-cert-file %q and tls-private-key-file %q belong together; give both or neither",
+		return fmt.Errorf("kubelet API: tls-cert-file %q and tls-private-key-file %q must be set together; set both or neither",
 			o.TLS.CertFile, o.TLS.KeyFile)
 	case o.StreamIdleTimeout < 0, o.CallTimeout < 0:
 		return errors.New("kubelet API: StreamIdleTimeout and CallTimeout must not be negative")
@@ -201,7 +196,7 @@ func (o *Options) complete() error {
 	return nil
 }
 
-// observedOf takes the pods the API knows for the pods the runtime has.
+// observedOf returns the default for Options.Observed, which lists the UIDs of the pods in view.
 func observedOf(view PodView) func() []types.UID {
 	return func() []types.UID {
 		pods := view.Pods()

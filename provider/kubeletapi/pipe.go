@@ -17,23 +17,22 @@ import (
 )
 
 const (
-	// lingerTimeout is how long a client may take to receive the rest of a stream that the runtime has ended.
+	// lingerTimeout is how long a client may take to receive the remaining output after the runtime has closed the stream.
 	lingerTimeout = 30 * time.Second
-	// partingTimeout is how long a client may take to be told that its stream was cut.
-	partingTimeout = time.Second
-	// pingQuiet is how long there must have been no output before a ping is passed on.
+	// abortTimeout bounds sending the error status to a client whose stream is being aborted.
+	abortTimeout = time.Second
+	// pingQuiet is how long the output must have been idle before held pings are forwarded.
 	pingQuiet = time.Second
 )
 
-// pipe copies between the two connections of one stream.
+// pipe copies one stream between the client and the runtime's streaming server (the backend).
 //
-// When a connection is closed while bytes from the other side arrive, TCP throws away what was not delivered yet. Both
-// ends of a stream are in that danger when a command ends: the runtime closes its connection at once, with the last
-// output still on its way, and clients send a ping every five seconds that they do not need an answer to in time. The
-// client then sees the output end early, and takes that for success. So
-//   - the client's connection is closed only after the client closed it, or did not for long;
-//   - what the runtime does not take any more is thrown away and ends nothing;
-//   - pings of SPDY clients are passed on when the runtime has been silent for a moment, not while output is flowing.
+// If data arrives on a closed TCP connection, the resulting reset discards undelivered output. Both connections are at risk when
+// a command exits: the runtime closes immediately, with output still in flight, and clients send a ping every five seconds (whose
+// reply may be late without harm). The client would treat the truncated output as success. Therefore:
+//   - the client connection stays open until the client closes it or lingerTimeout elapses;
+//   - input that the runtime no longer accepts is discarded without ending the stream;
+//   - SPDY pings are held back while output is flowing.
 type pipe struct {
 	client      net.Conn
 	fromClient  io.Reader
@@ -41,39 +40,38 @@ type pipe struct {
 	fromBackend io.Reader
 	clock       clock.Clock
 	idle        time.Duration
-	// spdy says that the client speaks SPDY, so that its pings can be told from the rest.
+	// spdy is true for a SPDY stream, whose pings can be separated from other input.
 	spdy bool
-	// verdict is for a client that waits for the end of a command, nil for any other.
-	verdict *verdict
+	// exitStatus is set only if the client expects the command's exit status.
+	exitStatus *exitStatusWriter
 
-	// lastByte is the time, in nanoseconds since 1970, when a byte last went either way; lastOutput when one last came
-	// from the backend. delivering says that the client is being waited for to take output.
+	// lastByte is the Unix time in nanoseconds of the last traffic in either direction, and lastOutput that of the last output
+	// from the backend. delivering is true while a write to the client is in progress.
 	lastByte   atomic.Int64
 	lastOutput atomic.Int64
 	delivering atomic.Bool
 
-	// mu guards writing to the backend and the pings.
-	mu    sync.Mutex
-	deaf  bool
-	pings spdyPings
-	// rest is input without pings, kept for its memory.
+	// mu guards writes to the backend and the fields below.
+	mu            sync.Mutex
+	backendFailed bool
+	pings         spdyPings
+	// rest is a reusable buffer for input with the pings removed.
 	rest []byte
 }
 
-// The reasons for which a stream is cut, for the log.
+// Reasons for aborting a stream.
 var (
-	errIdle     = errors.New("no byte went either way for too long")
-	errLingered = errors.New("the client did not close its end")
-	errStopping = errors.New("the process of the node ends")
+	errIdle     = errors.New("stream idle timeout exceeded")
+	errLingered = errors.New("timed out waiting for the client to close the connection")
+	errStopping = errors.New("the node process is shutting down")
 )
 
-// run copies both ways until the stream ends, and closes and joins everything. It ends when the client closes its
-// connection: neither SPDY nor WebSocket clients end one direction of it alone, the end of input is a message to them.
-// When the backend ends first, the client has lingerTimeout to take what is still under way and to close. It returns why
-// the stream was cut, nil if it was not.
+// run copies in both directions until the stream ends, then closes both connections and waits for its goroutines. EOF from the
+// client ends the stream: SPDY and WebSocket clients signal the end of stdin with a message and never half-close. If the backend
+// closes first, the client has lingerTimeout to drain the output and close. run returns why the stream was aborted, or nil.
 func (p *pipe) run(ctx context.Context) error {
-	p.note(&p.lastByte)
-	p.note(&p.lastOutput)
+	p.touch(&p.lastByte)
+	p.touch(&p.lastOutput)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer p.close()
@@ -83,7 +81,7 @@ func (p *pipe) run(ctx context.Context) error {
 	held := make(chan struct{}, 1)
 	wg.Go(func() { p.copyOut(ctx); close(outDone) })
 	wg.Go(func() { inDone <- p.copyIn(held) })
-	wg.Go(func() { p.passPingsOn(ctx, held) })
+	wg.Go(func() { p.forwardPings(ctx, held) })
 
 	for left := p.idle; left > 0; left = p.idle - p.since(&p.lastByte) {
 		timer := p.clock.NewTimer(left)
@@ -92,7 +90,7 @@ func (p *pipe) run(ctx context.Context) error {
 			continue
 		case <-ctx.Done():
 			timer.Stop()
-			p.part(outDone)
+			p.abort(outDone)
 			return context.Cause(ctx)
 		case err := <-inDone:
 			timer.Stop()
@@ -102,14 +100,14 @@ func (p *pipe) run(ctx context.Context) error {
 			return p.linger(ctx, inDone)
 		}
 	}
-	p.part(outDone)
+	p.abort(outDone)
 	return errIdle
 }
 
-// part ends the output, so that the client is told why before its connection is closed.
-func (p *pipe) part(outDone <-chan struct{}) {
+// abort closes the backend and gives copyOut time to send the error status before the client connection is closed.
+func (p *pipe) abort(outDone <-chan struct{}) {
 	_ = p.backend.Close()
-	timer := p.clock.NewTimer(partingTimeout)
+	timer := p.clock.NewTimer(abortTimeout)
 	defer timer.Stop()
 	select {
 	case <-outDone:
@@ -117,7 +115,7 @@ func (p *pipe) part(outDone <-chan struct{}) {
 	}
 }
 
-// linger waits for the client to close its end.
+// linger waits up to lingerTimeout for the client to close its connection.
 func (p *pipe) linger(ctx context.Context, inDone <-chan error) error {
 	timer := p.clock.NewTimer(lingerTimeout)
 	defer timer.Stop()
@@ -131,21 +129,21 @@ func (p *pipe) linger(ctx context.Context, inDone <-chan error) error {
 	}
 }
 
-// copyOut copies what the container says and tells the client when that was all. Errors are not told apart: a broken
-// backend has nothing more to say, and a broken client is noticed by copyIn.
+// copyOut copies the backend's output to the client and then half-closes the client connection. Read and write errors are treated
+// alike: a failed backend has no more output, and copyIn detects a failed client.
 func (p *pipe) copyOut(ctx context.Context) {
-	if p.verdict == nil {
-		_, _ = io.Copy((*delivery)(p), p.fromBackend)
+	if p.exitStatus == nil {
+		_, _ = io.Copy((*clientWriter)(p), p.fromBackend)
 	} else {
-		_, err := io.Copy(p.verdict, p.fromBackend)
-		_ = p.verdict.end(p.cause(ctx, err))
+		_, err := io.Copy(p.exitStatus, p.fromBackend)
+		_ = p.exitStatus.finish(p.cause(ctx, err))
 	}
 	if half, ok := p.client.(interface{ CloseWrite() error }); ok {
 		_ = half.CloseWrite()
 	}
 }
 
-// cause returns why the output ended: reading it also fails when this side has ended the stream.
+// cause returns why the output ended. Shutdown and idle timeout take precedence over the read error that they provoke.
 func (p *pipe) cause(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
@@ -157,27 +155,25 @@ func (p *pipe) cause(ctx context.Context, err error) error {
 	}
 }
 
-// delivery writes output to the client and keeps the times.
-type delivery pipe
+// clientWriter writes output to the client and updates the pipe's activity timestamps.
+type clientWriter pipe
 
-// Write writes to the client.
-func (d *delivery) Write(b []byte) (int, error) {
+func (d *clientWriter) Write(b []byte) (int, error) {
 	p := (*pipe)(d)
 	p.delivering.Store(true)
 	n, err := p.client.Write(b)
-	p.note(&p.lastOutput)
-	p.note(&p.lastByte)
+	p.touch(&p.lastOutput)
+	p.touch(&p.lastByte)
 	p.delivering.Store(false)
 	return n, err
 }
 
-// copyIn copies what the client says until it has no more. The error is that of reading from the client. It puts a token
-// into held when there are pings to pass on.
+// copyIn copies the client's input to the backend until EOF or a read error. It signals held when there are pings to forward.
 func (p *pipe) copyIn(held chan<- struct{}) error {
 	chunk := make([]byte, 32<<10)
 	for {
 		n, err := p.fromClient.Read(chunk)
-		if n > 0 && p.take(chunk[:n]) {
+		if n > 0 && p.forwardInput(chunk[:n]) {
 			select {
 			case held <- struct{}{}:
 			default:
@@ -187,14 +183,14 @@ func (p *pipe) copyIn(held chan<- struct{}) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
-			return fmt.Errorf("the client went away: %w", err)
+			return fmt.Errorf("reading from the client: %w", err)
 		}
 	}
 }
 
-// take passes input on, without the pings, and says whether there are any.
-func (p *pipe) take(input []byte) (held bool) {
-	p.note(&p.lastByte)
+// forwardInput sends input to the backend without its pings, and reports whether any pings are being held.
+func (p *pipe) forwardInput(input []byte) (held bool) {
+	p.touch(&p.lastByte)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.spdy {
@@ -205,18 +201,18 @@ func (p *pipe) take(input []byte) (held bool) {
 	return len(p.pings.held) > 0
 }
 
-// send writes to the backend. Once that fails everything is thrown away: the client must be able to go on talking while
-// it receives the rest of the output. p.mu is held.
+// send writes to the backend. After the first failure it discards all input, so that the client can keep sending while it
+// receives the remaining output. The caller must hold p.mu.
 func (p *pipe) send(input []byte) {
-	if p.deaf || len(input) == 0 {
+	if p.backendFailed || len(input) == 0 {
 		return
 	}
 	_, err := p.backend.Write(input)
-	p.deaf = err != nil
+	p.backendFailed = err != nil
 }
 
-// passPingsOn passes pings on when the backend has been silent for pingQuiet.
-func (p *pipe) passPingsOn(ctx context.Context, held <-chan struct{}) {
+// forwardPings forwards the held pings whenever the backend's output has been idle for pingQuiet.
+func (p *pipe) forwardPings(ctx context.Context, held <-chan struct{}) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -236,8 +232,8 @@ func (p *pipe) passPingsOn(ctx context.Context, held <-chan struct{}) {
 	}
 }
 
-// sendPings passes the held pings on, or has them passed on at the end of the frame that is under way: inside a frame
-// they would be taken for its content.
+// sendPings sends the held pings to the backend. In the middle of a frame, where they would corrupt the payload, it defers
+// them to the end of that frame.
 func (p *pipe) sendPings() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -248,7 +244,7 @@ func (p *pipe) sendPings() {
 	p.send(p.pings.take())
 }
 
-// untilQuiet returns how long to wait, at least, before the backend can be called silent.
+// untilQuiet returns the minimum time until the backend's output will have been idle for pingQuiet.
 func (p *pipe) untilQuiet() time.Duration {
 	if p.delivering.Load() {
 		return pingQuiet
@@ -261,6 +257,6 @@ func (p *pipe) close() {
 	_ = p.backend.Close()
 }
 
-func (p *pipe) note(at *atomic.Int64) { at.Store(p.clock.Now().UnixNano()) }
+func (p *pipe) touch(at *atomic.Int64) { at.Store(p.clock.Now().UnixNano()) }
 
 func (p *pipe) since(at *atomic.Int64) time.Duration { return p.clock.Since(time.Unix(0, at.Load())) }

@@ -14,8 +14,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// servePods answers with the pods of the node as the API has them. The manifests of static pods have no status: theirs is the one that was
-// computed last.
+// servePods lists the node's pods as received from the API server. Static pod manifests have no status, so they get the most
+// recently computed one.
 func (s *Server) servePods(w http.ResponseWriter, _ *http.Request) {
 	pods := s.o.Pods.Pods()
 	items := make([]v1.Pod, 0, len(pods))
@@ -29,14 +29,13 @@ func (s *Server) servePods(w http.ResponseWriter, _ *http.Request) {
 	s.writePods(w, items)
 }
 
-// serveRunningPods answers with the pods that have a running container, as the runtime has them: names, UIDs and images
-// and nothing else.
+// serveRunningPods lists the pods that have a running container in the runtime, with only their names, UIDs and images.
 func (s *Server) serveRunningPods(w http.ResponseWriter, _ *http.Request) {
 	items := []v1.Pod{}
 	for _, uid := range s.o.Observed() {
 		status, err := s.o.Pods.RuntimeStatus(uid)
 		if err != nil {
-			writeText(w, http.StatusInternalServerError, fmt.Sprintf("observing pod %s: %v", uid, err))
+			writeText(w, http.StatusInternalServerError, fmt.Sprintf("getting the runtime status of pod %s: %v", uid, err))
 			return
 		}
 		if running := status.Running(); len(running) > 0 {
@@ -57,11 +56,11 @@ func runningPod(status *cri.PodStatus, running []*cri.ContainerStatus) v1.Pod {
 func (s *Server) writePods(w http.ResponseWriter, items []v1.Pod) {
 	data, err := json.Marshal(v1.PodList{TypeMeta: metav1.TypeMeta{Kind: "PodList", APIVersion: "v1"}, Items: items})
 	if err != nil {
-		writeText(w, http.StatusInternalServerError, fmt.Sprintf("encoding the list of pods: %v", err))
+		writeText(w, http.StatusInternalServerError, fmt.Sprintf("encoding the pod list: %v", err))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if _, err := w.Write(data); err != nil {
-		s.log.Debug("The list of pods was not read to its end", "err", err)
+		s.log.Debug("Failed to write the pod list", "err", err)
 	}
 }

@@ -12,21 +12,21 @@ import (
 	"k8s.io/cri-streaming/pkg/streaming/portforward"
 )
 
-// servePortForward connects the client with ports of a pod.
+// servePortForward proxies a port-forward stream to the pod's sandbox.
 func (s *Server) servePortForward(w http.ResponseWriter, r *http.Request) {
 	s.serveStream(w, r, func(ctx context.Context) (string, error) {
 		req, err := s.portForwardRequest(r)
 		if err != nil {
 			return "", err
 		}
-		return inTime(ctx, &s.o, "asking the runtime to forward ports", func(ctx context.Context) (string, error) {
+		return callHost(ctx, &s.o, "requesting port forwarding from the runtime", func(ctx context.Context) (string, error) {
 			return s.o.Runtime.PortForward(ctx, req)
 		})
 	})
 }
 
 func (s *Server) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {
-	// Only WebSocket clients name the ports in the query; SPDY clients name one with each stream.
+	// Only WebSocket clients list the ports in the query. SPDY clients send a port with each stream.
 	opts, err := portforward.NewV4Options(r)
 	if err != nil {
 		return nil, statusErrorf(http.StatusBadRequest, "%v", err)
@@ -37,14 +37,14 @@ func (s *Server) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardReq
 	}
 	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
 	if err != nil {
-		return nil, fmt.Errorf("looking for pod %q in the runtime: %w", pod.Name, err)
+		return nil, fmt.Errorf("looking up pod %q in the runtime: %w", pod.Name, err)
 	}
 	sandbox := observed.ReadySandbox()
 	if sandbox == nil {
 		if err := s.o.notObserved(observed); err != nil {
-			return nil, fmt.Errorf("looking for pod %q in the runtime: %w", pod.Name, err)
+			return nil, fmt.Errorf("looking up pod %q in the runtime: %w", pod.Name, err)
 		}
-		return nil, statusErrorf(http.StatusNotFound, "pod not found (%q): it has no sandbox that is ready", pod.Name+"_"+pod.Namespace)
+		return nil, statusErrorf(http.StatusNotFound, "pod not found (%q): it has no ready sandbox", pod.Name+"_"+pod.Namespace)
 	}
 	return &runtimeapi.PortForwardRequest{PodSandboxId: sandbox.ID, Port: opts.Ports}, nil
 }

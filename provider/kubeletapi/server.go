@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	// readHeaderTimeout bounds the TLS handshake and the reading of a request's header.
+	// readHeaderTimeout bounds the TLS handshake and reading a request's headers.
 	readHeaderTimeout = 30 * time.Second
-	// keepAliveTimeout is how long a connection without a request stays open, as in the kubelet.
+	// keepAliveTimeout is how long an idle connection stays open, as in the kubelet.
 	keepAliveTimeout = 90 * time.Second
-	// shutdownGrace is how long running requests have to notice that the server ends before their connections are closed.
+	// shutdownGrace is how long canceled requests get to finish before their connections are closed.
 	shutdownGrace = 5 * time.Second
 )
 
@@ -34,21 +34,21 @@ const (
 type Server struct {
 	o   Options
 	log *slog.Logger
-	// strangers and callers tell of those who are refused: strangers of whom nobody knows, callers of whom the cluster does.
-	strangers *ratelog.Logger
-	callers   *ratelog.Logger
+	// Rejections are logged with separate rate limits, so that unauthenticated peers cannot crowd out authenticated callers.
+	unauthenticatedLog *ratelog.Logger
+	authenticatedLog   *ratelog.Logger
 
 	auth    auth
 	tls     *tlsState
 	metrics *metrics
 	mux     *http.ServeMux
-	// access has an entry for each pattern of mux; a request that matches none needs proxyAccess.
+	// access maps each mux pattern to its required permission. A request that matches no pattern requires proxyAccess.
 	access   map[string]access
 	started  time.Time
 	nodeRate nodeRate
 	starts   startTimes
 
-	// mu guards closing and adding to requests.
+	// mu guards closing and calls to requests.Add.
 	mu       sync.Mutex
 	closing  bool
 	requests sync.WaitGroup
@@ -56,8 +56,8 @@ type Server struct {
 
 var _ http.Handler = (*Server)(nil)
 
-// New returns a Server that serves once Run is called, which also releases what New acquired. It reads the certificate
-// files, so errors tell of missing or wrong ones. If o.Registerer already has the server's metrics, it panics.
+// New returns a Server. The caller must call Run, which also releases the resources that New acquires. New fails if a
+// certificate file is missing or invalid, and panics if the server's metrics are already registered with o.Registerer.
 func New(o Options) (*Server, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -72,29 +72,29 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		o:         o,
-		log:       o.Logger,
-		strangers: ratelog.New(o.Logger, o.Clock),
-		callers:   ratelog.New(o.Logger, o.Clock),
-		auth:      auth,
-		tls:       tlsState,
-		metrics:   newMetrics(o.Registerer, o.NodeName),
-		mux:       http.NewServeMux(),
-		access:    map[string]access{},
-		started:   o.Clock.Now(),
+		o:                  o,
+		log:                o.Logger,
+		unauthenticatedLog: ratelog.New(o.Logger, o.Clock),
+		authenticatedLog:   ratelog.New(o.Logger, o.Clock),
+		auth:               auth,
+		tls:                tlsState,
+		metrics:            newMetrics(o.Registerer, o.NodeName),
+		mux:                http.NewServeMux(),
+		access:             map[string]access{},
+		started:            o.Clock.Now(),
 	}
 	s.routes()
 	return s, nil
 }
 
-// routes fills the mux. Every route says here what a caller must be allowed to do.
+// routes registers every route together with the permission it requires.
 func (s *Server) routes() {
 	checks := []healthz.HealthChecker{healthz.PingHealthz}
 	if s.o.SyncLoop != nil {
 		checks = append(checks, healthz.NamedCheck("syncloop", s.o.SyncLoop))
 	}
 	healthz.InstallHandler(checksMux{s, healthzAccess}, checks...)
-	slis.SLIMetricsWithReset{}.Install(checksMux{s, metricsAccess}) // how the checks went
+	slis.SLIMetricsWithReset{}.Install(checksMux{s, metricsAccess}) // /metrics/slis: the health check results
 
 	for _, path := range []string{"/pods", "/pods/{$}"} {
 		s.handle("GET "+path, podsAccess, s.servePods)
@@ -105,18 +105,18 @@ func (s *Server) routes() {
 	s.handle("GET /containerLogs/{namespace}/{pod}/{container}", proxyAccess, s.serveLogs)
 	for _, method := range []string{"GET ", "POST "} {
 		for _, path := range []string{"/{namespace}/{pod}/{container}", "/{namespace}/{pod}/{uid}/{container}"} {
-			s.handle(method+"/exec"+path, enterAccess, s.serveExec)
-			s.handle(method+"/attach"+path, enterAccess, s.serveAttach)
+			s.handle(method+"/exec"+path, streamAccess, s.serveExec)
+			s.handle(method+"/attach"+path, streamAccess, s.serveAttach)
 		}
 		for _, path := range []string{"/{namespace}/{pod}", "/{namespace}/{pod}/{uid}"} {
-			s.handle(method+"/portForward"+path, enterAccess, s.servePortForward)
+			s.handle(method+"/portForward"+path, streamAccess, s.servePortForward)
 		}
 	}
 	if s.o.Gatherer != nil {
 		ofProbes := func(name string) bool { return strings.HasPrefix(name, "prober_") }
 		others := func(name string) bool { return !ofProbes(name) }
-		s.handle("GET /metrics", metricsAccess, s.metricsOf(only(s.o.Gatherer, others)).ServeHTTP)
-		s.handle("GET /metrics/probes", metricsAccess, s.metricsOf(only(s.o.Gatherer, ofProbes)).ServeHTTP)
+		s.handle("GET /metrics", metricsAccess, s.metricsOf(filterMetrics(s.o.Gatherer, others)).ServeHTTP)
+		s.handle("GET /metrics/probes", metricsAccess, s.metricsOf(filterMetrics(s.o.Gatherer, ofProbes)).ServeHTTP)
 	}
 	if s.o.Stats != nil {
 		s.handle("GET /metrics/resource", metricsAccess, s.serveCollected(s.collectResources))
@@ -130,45 +130,44 @@ func (s *Server) handle(pattern string, need access, handler http.HandlerFunc) {
 	s.mux.HandleFunc(pattern, handler)
 }
 
-// checksMux lets packages for health checks register their paths, with what a caller must be allowed to do.
+// checksMux lets the healthz and slis packages register their routes with a required permission.
 type checksMux struct {
 	server *Server
 	need   access
 }
 
-// Handle registers one check.
 func (m checksMux) Handle(path string, handler http.Handler) {
 	m.server.handle(path, m.need, handler.ServeHTTP)
 }
 
-// ServeHTTP authenticates, authorises and serves one request.
+// ServeHTTP authenticates, authorizes and serves one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !s.enter() {
+	if !s.trackRequest() {
 		writeText(w, http.StatusServiceUnavailable, "the node process is shutting down")
 		return
 	}
 	defer s.requests.Done()
 	start := s.o.Clock.Now()
-	ended := s.metrics.began(r)
+	ended := s.metrics.begin(r)
 	defer func() { ended(s.o.Clock.Since(start)) }()
 
 	caller := s.authenticate(w, r)
 	if caller == nil {
 		return
 	}
-	// The right that is needed belongs to the route that will serve the request, not to how its path is spelt.
+	// Authorize by the route that will serve the request, so that another spelling of the path cannot lower the permission.
 	_, pattern := s.mux.Handler(r)
 	need, ok := s.access[pattern]
 	if !ok {
 		need = proxyAccess
 	}
-	if s.authorise(w, r, caller, need) {
+	if s.authorize(w, r, caller, need) {
 		s.mux.ServeHTTP(w, r)
 	}
 }
 
-// enter counts a request in, unless the server ends.
-func (s *Server) enter() bool {
+// trackRequest registers an in-flight request. It returns false if the server is shutting down.
+func (s *Server) trackRequest() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closing {
@@ -178,8 +177,8 @@ func (s *Server) enter() bool {
 	return true
 }
 
-// Run serves over TLS until ctx ends, which also ends all streams, and returns when every request is finished. The
-// error is nil when ctx ended. A Server runs once.
+// Run serves HTTPS until ctx is canceled, which also cancels all streams. It returns after all requests have finished, with
+// nil on cancellation. Run must be called only once.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
@@ -190,9 +189,9 @@ func (s *Server) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Connections are not accepted before: the first callers after a start would be refused for no fault of theirs.
+	// Wait for the client CA before accepting connections, or valid client certificates would be rejected right after startup.
 	if !s.tls.awaitClientCA(ctx, s.o.Clock) && ctx.Err() == nil {
-		s.log.Warn("Serving without client certificates: their authorities could not be read yet, and until they are, callers need a token")
+		s.log.Warn("Client CA is not available yet; accepting only bearer tokens until it is loaded")
 	}
 
 	server := &http.Server{
@@ -200,9 +199,9 @@ func (s *Server) Run(ctx context.Context) error {
 		TLSConfig:         s.tls.config,
 		ReadHeaderTimeout: readHeaderTimeout,
 		IdleTimeout:       keepAliveTimeout,
-		// No ReadTimeout or WriteTimeout: both would end streams and followed logs in the middle.
+		// ReadTimeout and WriteTimeout are unset, because they would interrupt streams and followed logs.
 		BaseContext: func(net.Listener) context.Context { return ctx },
-		ErrorLog:    log.New(complaints{s.strangers}, "", 0),
+		ErrorLog:    log.New(httpErrorLog{s.unauthenticatedLog}, "", 0),
 	}
 	served := make(chan error, 1)
 	background.Go(func() { served <- server.ServeTLS(listener, "", "") })
@@ -230,7 +229,7 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	return listener, nil
 }
 
-// drain refuses new requests and waits for the running ones, whose contexts have ended.
+// drain rejects new requests and waits for the in-flight ones, whose contexts are already canceled.
 func (s *Server) drain(ctx context.Context, server *http.Server) {
 	s.mu.Lock()
 	s.closing = true
@@ -238,23 +237,22 @@ func (s *Server) drain(ctx context.Context, server *http.Server) {
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
 	defer cancel()
 	if err := server.Shutdown(grace); err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		s.log.Warn("Closing the kubelet API was not clean", "err", err)
+		s.log.Warn("Failed to shut down the kubelet API cleanly", "err", err)
 	}
-	// Whoever is left is stuck in a write to a client that does not read.
+	// Any remaining request is blocked writing to a client that does not read.
 	_ = server.Close()
 	s.requests.Wait()
 }
 
-// complaints are what net/http has to say, mostly of handshakes that failed.
-type complaints struct{ log *ratelog.Logger }
+// httpErrorLog forwards net/http's error log, mostly TLS handshake failures, to a rate-limited logger.
+type httpErrorLog struct{ log *ratelog.Logger }
 
-// Write takes one of them.
-func (c complaints) Write(line []byte) (int, error) {
+func (c httpErrorLog) Write(line []byte) (int, error) {
 	c.log.Log(slog.LevelInfo, strings.TrimSpace(string(line)))
 	return len(line), nil
 }
 
-// writeText answers with a plain text, as the kubelet does.
+// writeText sends a plain-text response, as the kubelet does for errors.
 func writeText(w http.ResponseWriter, code int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")

@@ -7,36 +7,34 @@ import "encoding/binary"
 
 const (
 	spdyHeaderBytes = 8
-	// spdyPing is the type of a PING control frame in SPDY/3; spdyPingBody is the length of its body, a number.
+	// spdyPing is the SPDY/3 control frame type of PING, and spdyPingBody the length of its payload (an ID).
 	spdyPing     = 6
 	spdyPingBody = 4
-	// spdyGoAway is the type of a GOAWAY control frame; spdyGoAwayBody is the length of its body, a stream and a reason.
+	// spdyGoAway is the SPDY/3 control frame type of GOAWAY, and spdyGoAwayBody the length of its payload (stream ID and status).
 	spdyGoAway     = 7
 	spdyGoAwayBody = 8
-	// maxHeldPings bounds the memory a client can fill with pings.
+	// maxHeldPings limits the bytes of PING frames that are buffered for one client.
 	maxHeldPings = 64 * (spdyHeaderBytes + spdyPingBody)
 )
 
-// spdyPings takes the PING frames out of what a SPDY client sends, and drops GOAWAY frames. It is for one goroutine at a
-// time.
+// spdyPings filters a SPDY client's input: it holds back PING frames and drops GOAWAY frames. It is not safe for concurrent use.
 //
-// A client says GOAWAY right before it closes its connection, which is passed on as well. The runtime's streaming server
-// reads no further than that frame, never sees the connection end, and leaves the client's command running for nobody.
+// A client sends GOAWAY just before it closes its connection, and that close is propagated anyway. The runtime's streaming server
+// stops reading at a GOAWAY, so it would never see the close and would leave the command running.
 type spdyPings struct {
-	// start holds what is known of a header that is not complete, or of a PING that is not.
+	// start buffers an incomplete frame header or PING frame.
 	start []byte
-	// body is how much of the present frame is still to come after its header; 0 between frames.
+	// body is the number of payload bytes remaining in the current frame, 0 between frames.
 	body   uint32
 	ping   bool
 	goAway bool
-	// held are the frames that were taken out.
+	// held buffers the PING frames that have not been forwarded yet.
 	held []byte
-	// release says that they shall go back in as soon as the frame that is under way has ended.
+	// release requests that the held frames be forwarded as soon as the current frame ends.
 	release bool
 }
 
-// split appends to rest what of chunk belongs to neither a PING nor a GOAWAY, and keeps the PINGs. The bytes of a header that is not
-// complete are kept until it is.
+// split appends chunk to rest without its PING and GOAWAY frames, and holds the PINGs. It buffers an incomplete header.
 func (s *spdyPings) split(rest, chunk []byte) []byte {
 	for len(chunk) > 0 {
 		if s.body == 0 {
@@ -56,7 +54,7 @@ func (s *spdyPings) split(rest, chunk []byte) []byte {
 			rest = append(rest, chunk[:n]...)
 		}
 		chunk = chunk[n:]
-		s.body -= uint32(n) //nolint:gosec // n is no more than body
+		s.body -= uint32(n) //nolint:gosec // n is at most s.body
 		if s.body == 0 {
 			rest = s.end(rest)
 		}
@@ -64,7 +62,7 @@ func (s *spdyPings) split(rest, chunk []byte) []byte {
 	return rest
 }
 
-// end is called when a frame with a body is complete.
+// end finishes a frame whose payload is complete, and appends the held PINGs to rest if their release was requested.
 func (s *spdyPings) end(rest []byte) []byte {
 	if s.ping {
 		s.held = append(s.held, s.start...)
@@ -76,8 +74,8 @@ func (s *spdyPings) end(rest []byte) []byte {
 	return rest
 }
 
-// begin reads a complete header: a bit that says control frame, 15 bits of version and 16 of type (or else the number of
-// a stream), 8 bits of flags and 24 of length.
+// begin parses a complete SPDY frame header: a control bit, then a 15-bit version and 16-bit type (or a stream ID in a data
+// frame), 8 bits of flags and a 24-bit length.
 func (s *spdyPings) begin(rest []byte) []byte {
 	s.body = spdyBodyBytes(s.start)
 	control, kind := s.start[0]&0x80 != 0, binary.BigEndian.Uint16(s.start[2:])
@@ -93,13 +91,13 @@ func (s *spdyPings) begin(rest []byte) []byte {
 	return rest
 }
 
-// spdyBodyBytes is how much follows a frame's header.
+// spdyBodyBytes returns the payload length from a SPDY frame header.
 func spdyBodyBytes(header []byte) uint32 { return binary.BigEndian.Uint32(header[4:]) & 0xffffff }
 
-// betweenFrames says that what was passed on ends with the end of a frame.
+// betweenFrames reports whether the input forwarded so far ends on a frame boundary.
 func (s *spdyPings) betweenFrames() bool { return s.body == 0 || s.ping || s.goAway }
 
-// take returns the frames that were taken out so far.
+// take returns and clears the held PING frames.
 func (s *spdyPings) take() []byte {
 	held := s.held
 	s.held, s.release = nil, false

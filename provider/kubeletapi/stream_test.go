@@ -349,7 +349,7 @@ func TestStreamsThatAreRefused(t *testing.T) {
 			change: func(_ *bed, o *Options) { o.PodsKnown, o.CallTimeout = func() bool { return false }, time.Millisecond },
 		},
 		{
-			desc: "the runtime does not answer", path: "/attach/ns/web/app?output=1", code: 503, text: "did not answer within 10ms",
+			desc: "the runtime does not answer", path: "/attach/ns/web/app?output=1", code: 503, text: "did not respond within 10ms",
 			change: func(b *bed, o *Options) {
 				o.CallTimeout = 10 * time.Millisecond
 				b.runtime.attach = func(ctx context.Context, _ *runtimeapi.AttachRequest) (string, error) {
@@ -365,7 +365,7 @@ func TestStreamsThatAreRefused(t *testing.T) {
 			},
 		},
 		{
-			desc: "dialling hangs", path: "/exec/ns/web/app?command=x&output=1", code: 503, text: "did not answer within 10ms",
+			desc: "dialling hangs", path: "/exec/ns/web/app?command=x&output=1", code: 503, text: "did not respond within 10ms",
 			change: func(_ *bed, o *Options) {
 				o.CallTimeout = 10 * time.Millisecond
 				o.Streams = fakeDialer(func(ctx context.Context, _ string) (net.Conn, error) {
@@ -375,7 +375,7 @@ func TestStreamsThatAreRefused(t *testing.T) {
 			},
 		},
 		{
-			desc: "the streaming server is silent", path: "/exec/ns/web/app?command=x&output=1", code: 503, text: "did not answer within 10ms",
+			desc: "the streaming server is silent", path: "/exec/ns/web/app?command=x&output=1", code: 503, text: "did not respond within 10ms",
 			change: func(_ *bed, o *Options) {
 				o.CallTimeout = 10 * time.Millisecond
 				o.Streams = fakeDialer(func(context.Context, string) (net.Conn, error) {

@@ -17,13 +17,13 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// serveSummary answers with the kubelet's summary of what the node, its pods and their containers use.
+// serveSummary serves the kubelet's Summary API (/stats/summary).
 func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.o.CallTimeout)
 	defer cancel()
 	pods, err := s.usage(ctx)
 	if err != nil {
-		writeText(w, http.StatusInternalServerError, "asking the host what containers use: "+err.Error())
+		writeText(w, http.StatusInternalServerError, "getting container stats from the host: "+err.Error())
 		return
 	}
 	facts := s.o.Facts()
@@ -39,47 +39,47 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if err := json.NewEncoder(w).Encode(summary); err != nil {
-		s.log.Debug("The summary could not be sent", "error", err)
+		s.log.Debug("Failed to write the stats summary", "error", err)
 	}
 }
 
-// nodeStart is when the machine was started, by our clock, or else when we were.
+// nodeStart returns the host's boot time by the local clock, or the server's start time if the boot time is unknown.
 func (s *Server) nodeStart(f *host.Facts) time.Time {
 	if f == nil || f.BootedAt.IsZero() {
 		return s.started
 	}
-	return f.BootedAt.Add(-s.ahead()).Round(time.Second)
+	return f.BootedAt.Add(-s.clockOffset()).Round(time.Second)
 }
 
 func (s *Server) describeNode(n *stats.NodeStats, f *host.Facts) {
-	cpu, workingSet, taken := s.nodeUse()
+	cpu, workingSet, taken := s.nodeUsage()
 	at := metav1.NewTime(taken)
 	if cpu > 0 {
-		n.CPU = &stats.CPUStats{Time: at, UsageCoreNanoSeconds: new(uint64(cpu)), UsageNanoCores: s.nodeRate.of(f)}
+		n.CPU = &stats.CPUStats{Time: at, UsageCoreNanoSeconds: new(uint64(cpu)), UsageNanoCores: s.nodeRate.update(f)}
 	}
 	n.Memory = &stats.MemoryStats{Time: at, AvailableBytes: &f.MemoryAvailable, WorkingSetBytes: &workingSet}
 	n.Fs = fsStats(f.Filesystem(host.NodeFS), at)
 	if images := fsStats(f.Filesystem(host.ImageFS), at); images != nil {
-		images.UsedBytes, images.InodesUsed = nil, nil // by images: it is not known
+		images.UsedBytes, images.InodesUsed = nil, nil // the share used by images is unknown
 		n.Runtime = &stats.RuntimeStats{ImageFs: images, ContainerFs: images}
 	}
-	n.Rlimit = &stats.RlimitStats{Time: at, MaxPID: new(int64(f.PIDMax)), NumOfRunningProcesses: new(int64(f.PIDsRunning))} //nolint:gosec // a kernel has at most 2^22 of them
+	n.Rlimit = &stats.RlimitStats{Time: at, MaxPID: new(int64(f.PIDMax)), NumOfRunningProcesses: new(int64(f.PIDsRunning))} //nolint:gosec // Linux has at most 2^22 PIDs
 }
 
-func (s *Server) podStats(p *podUse, images *host.Filesystem) stats.PodStats {
-	ahead := s.ahead()
-	at := metav1.NewTime(p.at().Add(-ahead))
+func (s *Server) podStats(p *podUsage, images *host.Filesystem) stats.PodStats {
+	clockOffset := s.clockOffset()
+	at := metav1.NewTime(p.at().Add(-clockOffset))
 	out := stats.PodStats{
 		PodRef:    stats.PodReference{Name: p.name, Namespace: p.namespace, UID: string(p.uid)},
 		StartTime: metav1.NewTime(p.created),
 		CPU:       cpuStats(p.cpu(), at),
-		Memory:    memoryStats(p.whole.GetMemory(), at),
-		IO:        ioStats(p.whole.GetIo(), at),
-		Network:   networkStats(p.whole.GetNetwork(), ahead),
+		Memory:    memoryStats(p.podLevel.GetMemory(), at),
+		IO:        ioStats(p.podLevel.GetIo(), at),
+		Network:   networkStats(p.podLevel.GetNetwork(), clockOffset),
 	}
 	out.Memory.WorkingSetBytes = new(p.memory())
 	for _, c := range p.containers {
-		out.Containers = append(out.Containers, containerStats(c, ahead, images))
+		out.Containers = append(out.Containers, containerStats(c, clockOffset, images))
 	}
 	return out
 }
@@ -104,7 +104,7 @@ func ioStats(io *runtimeapi.IoUsage, at metav1.Time) *stats.IOStats {
 	return &stats.IOStats{Time: at, PSI: pressure(io.GetPsi())}
 }
 
-// pressure is how long tasks had to wait, nil if the kernel does not count it.
+// pressure converts pressure stall information (PSI). It returns nil if the kernel does not provide PSI.
 func pressure(psi *runtimeapi.PsiStats) *stats.PSIStats {
 	if psi == nil {
 		return nil
@@ -115,8 +115,8 @@ func pressure(psi *runtimeapi.PsiStats) *stats.PSIStats {
 	return &stats.PSIStats{Full: data(psi.GetFull()), Some: data(psi.GetSome())}
 }
 
-func containerStats(c containerUse, ahead time.Duration, images *host.Filesystem) stats.ContainerStats {
-	at := metav1.NewTime(c.at().Add(-ahead))
+func containerStats(c containerUsage, clockOffset time.Duration, images *host.Filesystem) stats.ContainerStats {
+	at := metav1.NewTime(c.at().Add(-clockOffset))
 	out := stats.ContainerStats{
 		Name: c.Name, StartTime: metav1.NewTime(c.started),
 		CPU: cpuStats(c.GetCpu(), at), Memory: memoryStats(c.GetMemory(), at), IO: ioStats(c.GetIo(), at),
@@ -125,7 +125,7 @@ func containerStats(c containerUse, ahead time.Duration, images *host.Filesystem
 		out.Memory.AvailableBytes = value(c.GetMemory().GetAvailableBytes())
 	}
 	if layer := c.GetWritableLayer(); layer != nil {
-		out.Rootfs = fsStats(images, metav1.NewTime(time.Unix(0, layer.GetTimestamp()).Add(-ahead)))
+		out.Rootfs = fsStats(images, metav1.NewTime(time.Unix(0, layer.GetTimestamp()).Add(-clockOffset)))
 		if out.Rootfs == nil {
 			out.Rootfs = &stats.FsStats{Time: at}
 		}
@@ -134,11 +134,11 @@ func containerStats(c containerUse, ahead time.Duration, images *host.Filesystem
 	return out
 }
 
-func networkStats(n *runtimeapi.NetworkUsage, ahead time.Duration) *stats.NetworkStats {
+func networkStats(n *runtimeapi.NetworkUsage, clockOffset time.Duration) *stats.NetworkStats {
 	if n == nil {
 		return nil
 	}
-	out := &stats.NetworkStats{Time: metav1.NewTime(time.Unix(0, n.GetTimestamp()).Add(-ahead))}
+	out := &stats.NetworkStats{Time: metav1.NewTime(time.Unix(0, n.GetTimestamp()).Add(-clockOffset))}
 	if n.GetDefaultInterface() != nil {
 		out.InterfaceStats = interfaceStats(n.GetDefaultInterface())
 	}
@@ -155,7 +155,7 @@ func interfaceStats(i *runtimeapi.NetworkInterfaceUsage) stats.InterfaceStats {
 	}
 }
 
-// cpuAndMemory leaves out everything else.
+// cpuAndMemory strips all stats except CPU and memory from the summary.
 func cpuAndMemory(s *stats.Summary) {
 	n := s.Node
 	s.Node = stats.NodeStats{NodeName: n.NodeName, StartTime: n.StartTime, CPU: n.CPU, Memory: n.Memory}
@@ -177,7 +177,7 @@ func fsStats(f *host.Filesystem, at metav1.Time) *stats.FsStats {
 	}
 }
 
-// value is nil if the runtime does not tell.
+// value converts an optional CRI integer, returning nil if the runtime omitted it.
 func value(v *runtimeapi.UInt64Value) *uint64 {
 	if v == nil {
 		return nil
@@ -185,7 +185,7 @@ func value(v *runtimeapi.UInt64Value) *uint64 {
 	return &v.Value
 }
 
-// nodeRate makes of the machine's processor time how much of it is used now. Its zero value is ready for use, by any number of goroutines.
+// nodeRate derives the host's CPU usage rate from its cumulative CPU time. The zero value is ready and safe for concurrent use.
 type nodeRate struct {
 	mu        sync.Mutex
 	cpu       time.Duration
@@ -193,8 +193,8 @@ type nodeRate struct {
 	nanoCores *uint64
 }
 
-// of returns billionths of a processor between the facts it was given and others before them, nil as long as there were none.
-func (r *nodeRate) of(f *host.Facts) *uint64 {
+// update returns the CPU usage in nanocores between f and the previous sample, or nil if there is no usable previous sample.
+func (r *nodeRate) update(f *host.Facts) *uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	took, used := f.Clock.Sub(r.at), f.CPUTime-r.cpu
@@ -203,7 +203,7 @@ func (r *nodeRate) of(f *host.Facts) *uint64 {
 	}
 	known := !r.at.IsZero()
 	r.at, r.cpu, r.nanoCores = f.Clock, f.CPUTime, nil
-	if known && took > 0 && used >= 0 { // neither the clock was set back nor the machine restarted
+	if known && took > 0 && used >= 0 { // skip the sample if the clock was set back or the host rebooted
 		r.nanoCores = new(uint64(used.Seconds() / took.Seconds() * 1e9))
 	}
 	return r.nanoCores

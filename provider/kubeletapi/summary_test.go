@@ -102,7 +102,7 @@ func TestUseOfTheMachineNowComesFromTwoLooksAtIt(t *testing.T) {
 		{"after the clock was set back", 0, 2 * time.Second, nil},
 		{"an idle machine", 10 * time.Second, 2 * time.Second, new(uint64(0))},
 	} {
-		if diff := cmp.Diff(step.want, rate.of(&host.Facts{Clock: noon.Add(step.at), CPUTime: step.cpu})); diff != "" {
+		if diff := cmp.Diff(step.want, rate.update(&host.Facts{Clock: noon.Add(step.at), CPUTime: step.cpu})); diff != "" {
 			t.Errorf("%s: %s", step.name, diff)
 		}
 	}

@@ -15,22 +15,22 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// pod returns the pod that a request names.
+// pod returns the pod named in the request path.
 func (s *Server) pod(r *http.Request) (*v1.Pod, error) {
-	known := s.o.PodsKnown() // before the pod is looked for: it may come in between
+	known := s.o.PodsKnown() // read before the lookup, since the pod list may sync in between
 	pod, ok := s.o.Pods.Pod(r.PathValue("namespace"), r.PathValue("pod"))
 	switch {
 	case ok:
 		return pod, nil
 	case !known:
-		return nil, fmt.Errorf("%w which pods it has: %w", errJustStarted, errdefs.ErrUnavailable)
+		return nil, fmt.Errorf("%w synced its pods from the API server: %w", errJustStarted, errdefs.ErrUnavailable)
 	default:
 		return nil, statusErrorf(http.StatusNotFound, "pod %q does not exist", r.PathValue("pod"))
 	}
 }
 
-// streamPod returns the pod that a stream request names. A UID in the path must be that of the pod: a client that means
-// an earlier pod of the same name must not end up in its successor.
+// streamPod returns the pod named in a stream request. A UID in the path must match, so that a request for a deleted pod does not
+// reach a new pod with the same name.
 func (s *Server) streamPod(r *http.Request) (*v1.Pod, error) {
 	pod, err := s.pod(r)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Server) streamPod(r *http.Request) (*v1.Pod, error) {
 	return pod, nil
 }
 
-// streamContainer returns the container that a stream request names.
+// streamContainer returns the pod and container named in a stream request.
 func (s *Server) streamContainer(r *http.Request) (*v1.Pod, *v1.Container, error) {
 	pod, err := s.streamPod(r)
 	if err != nil {
@@ -59,8 +59,8 @@ func errNoContainer(pod *v1.Pod, name string) error {
 	return statusErrorf(http.StatusNotFound, "container %q not found in pod %q", name, pod.Name)
 }
 
-// runningContainer returns the id of the run of a container that is running now, "" if there is none. What the runtime
-// showed last decides; the status in the API serves while nothing was observed, as after a restart of this process.
+// runningContainer returns the ID of the container's running instance, or "". It prefers the last observed runtime state, and
+// falls back to the pod status if there is none, for example after a restart of this process.
 func (s *Server) runningContainer(pod *v1.Pod, name string) (string, error) {
 	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
 	if err == nil {
@@ -76,12 +76,12 @@ func (s *Server) runningContainer(pod *v1.Pod, name string) (string, error) {
 		return bareID(c.ContainerID), nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("looking for container %q of pod %q in the runtime: %w", name, pod.Name, err)
+		return "", fmt.Errorf("looking up container %q of pod %q in the runtime: %w", name, pod.Name, err)
 	}
 	return "", nil
 }
 
-// podStatus returns the newest status of the pod there is.
+// podStatus returns the pod's most recently computed status, or else its status from the API.
 func (s *Server) podStatus(pod *v1.Pod) v1.PodStatus {
 	if status, ok := s.o.Pods.Status(pod.UID); ok {
 		return status
@@ -89,7 +89,7 @@ func (s *Server) podStatus(pod *v1.Pod) v1.PodStatus {
 	return pod.Status
 }
 
-// findContainer returns the container of that name from the pod's spec, whatever its kind.
+// findContainer returns the regular, init or ephemeral container with that name from the pod spec.
 func findContainer(pod *v1.Pod, name string) (*v1.Container, bool) {
 	for _, list := range [][]v1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
 		for i := range list {
@@ -106,7 +106,7 @@ func findContainer(pod *v1.Pod, name string) (*v1.Container, bool) {
 	return nil, false
 }
 
-// bareID strips the name of the runtime from a container id of the API.
+// bareID strips the "<runtime>://" prefix from a container ID in a pod status.
 func bareID(id string) string {
 	if _, bare, ok := strings.Cut(id, "://"); ok {
 		return bare

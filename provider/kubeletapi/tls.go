@@ -19,44 +19,43 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// reloader is a piece of certificate material that follows its file.
+// reloader is a certificate or CA bundle that is reloaded when its source changes.
 type reloader interface {
 	Run(ctx context.Context, workers int)
 	AddListener(dynamiccertificates.Listener)
 }
 
-// authoritiesTimeout is how long callers wait at the most until the authorities of client certificates were read for the first time.
-const authoritiesTimeout = 5 * time.Second
+// clientCATimeout is how long the server delays accepting connections while the client CA is first loaded.
+const clientCATimeout = 5 * time.Second
 
-// news is a listener that passes on that there are some.
-type news chan struct{}
+// changeSignal is a dynamiccertificates.Listener that coalesces notifications into a channel.
+type changeSignal chan struct{}
 
-// Enqueue says so.
-func (n news) Enqueue() {
+func (n changeSignal) Enqueue() {
 	select {
 	case n <- struct{}{}:
 	default:
 	}
 }
 
-// tlsState is the server's certificate and the authorities it knows, both kept up to date while run runs.
+// tlsState holds the serving certificate and the client CA, which run keeps up to date.
 type tlsState struct {
 	config *tls.Config
-	// clientCA is nil when there is none.
+	// clientCA is nil if client certificate authentication is disabled.
 	clientCA dynamiccertificates.CAContentProvider
-	// authorities has a value when there are others. It is nil for those of a file, which are there from the beginning.
-	authorities news
+	// clientCAChanged is signaled when the client CA changes. It is nil for a CA file, which is loaded before serving starts.
+	clientCAChanged changeSignal
 
 	controller *dynamiccertificates.DynamicServingCertificateController
 	sources    []reloader
 }
 
-// Check reads the files. An error has a line for each thing that is wrong with them.
+// Check validates the certificate, key and client CA files. The error has one line per problem.
 func (o TLSOptions) Check() error {
 	var problems []error
 	if o.ClientCAFile != "" {
 		_, err := pki.ReadAuthorities(pki.NamedFile{Name: "--client-ca-file", Path: o.ClientCAFile},
-			"give the authority of the cluster's client certificates, such as /etc/kubernetes/pki/ca.crt")
+			"set it to the cluster's client CA, such as /etc/kubernetes/pki/ca.crt")
 		problems = append(problems, err)
 	}
 	if o.CertFile != "" {
@@ -76,7 +75,7 @@ func newTLS(o TLSOptions, nodeName string) (*tlsState, error) {
 }
 
 func (t *tlsState) load(o TLSOptions, nodeName string) error {
-	// Checked first because what follows a file leaves a goroutine behind when its first reading fails.
+	// Validate first, because the dynamic file loaders leak a goroutine if their initial read fails.
 	if err := o.Check(); err != nil {
 		return err
 	}
@@ -89,7 +88,7 @@ func (t *tlsState) load(o TLSOptions, nodeName string) error {
 	}
 	base := &tls.Config{
 		MinVersion: tls.VersionTLS12,
-		// Asked for, not required: callers with a token have none. Verified by the authenticator.
+		// Client certificates are optional, since token callers have none. The authenticator verifies them.
 		ClientAuth: tls.RequestClientCert,
 		NextProtos: []string{"h2", "http/1.1"},
 	}
@@ -108,11 +107,11 @@ func (t *tlsState) load(o TLSOptions, nodeName string) error {
 	return nil
 }
 
-// loadClientCA finds the authorities of client certificates, if there are any.
+// loadClientCA sets up the client CA from o.ClientCA or o.ClientCAFile, if either is set.
 func (t *tlsState) loadClientCA(o TLSOptions) error {
 	if o.ClientCA != nil {
-		t.clientCA, t.authorities = o.ClientCA, make(news, 1)
-		o.ClientCA.AddListener(t.authorities)
+		t.clientCA, t.clientCAChanged = o.ClientCA, make(changeSignal, 1)
+		o.ClientCA.AddListener(t.clientCAChanged)
 		t.sources = append(t.sources, o.ClientCA)
 		return nil
 	}
@@ -128,21 +127,20 @@ func (t *tlsState) loadClientCA(o TLSOptions) error {
 	return nil
 }
 
-// issuedOrOwn is a certificate that the cluster issues, and until then one that was made here.
-type issuedOrOwn struct {
+// issuedOrSelfSigned provides the cluster-issued serving certificate, and a self-signed one until that is available.
+type issuedOrSelfSigned struct {
 	dynamiccertificates.CertKeyContentProvider
-	own dynamiccertificates.CertKeyContentProvider
+	selfSigned dynamiccertificates.CertKeyContentProvider
 }
 
-// CurrentCertKeyContent returns the certificate and its key in PEM.
-func (c issuedOrOwn) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
+func (c issuedOrSelfSigned) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
 	if certPEM, keyPEM = c.CertKeyContentProvider.CurrentCertKeyContent(); len(certPEM) > 0 && len(keyPEM) > 0 {
 		return certPEM, keyPEM
 	}
-	return c.own.CurrentCertKeyContent()
+	return c.selfSigned.CurrentCertKeyContent()
 }
 
-// serving returns the certificate from its files, or the issued one, or a new self-signed one.
+// serving returns the source of the serving certificate: the configured files, the cluster, or a new self-signed certificate.
 func (t *tlsState) serving(o TLSOptions, nodeName string) (dynamiccertificates.CertKeyContentProvider, error) {
 	if o.CertFile != "" {
 		files, err := dynamiccertificates.NewDynamicServingContentFromFiles("kubelet-serving", o.CertFile, o.KeyFile)
@@ -163,23 +161,23 @@ func (t *tlsState) serving(o TLSOptions, nodeName string) (dynamiccertificates.C
 	}
 	certPEM, keyPEM, err := cert.GenerateSelfSignedCertKey(nodeName, ips, names)
 	if err != nil {
-		return nil, fmt.Errorf("making a self-signed serving certificate: %w", err)
+		return nil, fmt.Errorf("generating a self-signed serving certificate: %w", err)
 	}
-	own, err := dynamiccertificates.NewStaticCertKeyContent("self-signed", certPEM, keyPEM)
+	selfSigned, err := dynamiccertificates.NewStaticCertKeyContent("self-signed", certPEM, keyPEM)
 	if err != nil || o.Issued == nil {
-		return own, err
+		return selfSigned, err
 	}
-	return issuedOrOwn{CertKeyContentProvider: o.Issued, own: own}, nil
+	return issuedOrSelfSigned{CertKeyContentProvider: o.Issued, selfSigned: selfSigned}, nil
 }
 
-// release frees what was acquired, if run is never called.
+// release frees the loaders' resources when run will never be called.
 func (t *tlsState) release() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	t.run(ctx)
 }
 
-// run follows the files until ctx ends.
+// run reloads the serving certificate and the client CA on change until ctx is canceled.
 func (t *tlsState) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -191,20 +189,20 @@ func (t *tlsState) run(ctx context.Context) {
 	}
 }
 
-// awaitClientCA waits until client certificates can be verified, while run runs, and says whether they can. It does not wait for long: callers
-// with a token do not need them.
+// awaitClientCA waits for run to load the client CA, and returns false if it is not loaded within clientCATimeout. The wait is
+// short because callers with a bearer token do not need the CA.
 func (t *tlsState) awaitClientCA(ctx context.Context, clk clock.Clock) bool {
 	if t.clientCA == nil {
 		return true
 	}
-	timer := clk.NewTimer(authoritiesTimeout)
+	timer := clk.NewTimer(clientCATimeout)
 	defer timer.Stop()
 	for {
 		if _, known := t.clientCA.VerifyOptions(); known {
 			return true
 		}
 		select {
-		case <-t.authorities:
+		case <-t.clientCAChanged:
 		case <-timer.C():
 			return false
 		case <-ctx.Done():

@@ -115,7 +115,7 @@ func TestCallersWithATokenDoNotWaitForAuthoritiesThatNeverCome(t *testing.T) {
 	for !clk.HasWaiters() {
 		time.Sleep(time.Millisecond)
 	}
-	clk.Step(authoritiesTimeout)
+	clk.Step(clientCATimeout)
 	if code, body := b.get(t, "/pods"); code != http.StatusOK {
 		t.Errorf("status %d %q, want 200", code, body)
 	}

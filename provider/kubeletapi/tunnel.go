@@ -12,12 +12,12 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// tunnel connects the client with the streaming server behind location and returns when both are done. An error means
-// that the client was not answered yet.
+// tunnel proxies the client's connection to the streaming server at location and returns when the stream ends. If it returns an
+// error, no response has been written yet.
 //
-// It is not k8s.io/apimachinery's UpgradeAwareHandler: that one closes both connections as soon as either direction
-// ends. The runtime closes its end right after the exit status, while a slow client is still to receive the last
-// megabytes; a ping that the client sends in that moment then cuts the output short, see pipe.
+// k8s.io/apimachinery's UpgradeAwareHandler is unsuitable because it closes both connections as soon as either direction ends.
+// The runtime closes right after the exit status, when a slow client may still have megabytes to receive, and a ping from the
+// client would then truncate the output; see pipe.
 func (s *Server) tunnel(w http.ResponseWriter, r *http.Request, location string) error {
 	target, err := parseLocation(location)
 	if err != nil {
@@ -25,59 +25,59 @@ func (s *Server) tunnel(w http.ResponseWriter, r *http.Request, location string)
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	far, err := s.connectInTime(cancel, func() (*backend, error) { return s.connect(ctx, r, target) })
+	upstream, err := s.connectWithTimeout(cancel, func() (*backend, error) { return s.connect(ctx, r, target) })
 	if err != nil {
 		return err
 	}
-	if far.answer.StatusCode != http.StatusSwitchingProtocols {
-		return far.refuse(w)
+	if upstream.response.StatusCode != http.StatusSwitchingProtocols {
+		return upstream.relayRejection(w)
 	}
-	defer func() { _ = far.conn.Close() }()
+	defer func() { _ = upstream.conn.Close() }()
 	client, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		return fmt.Errorf("taking over the client's connection: %w", err)
+		return fmt.Errorf("hijacking the client connection: %w", err)
 	}
 	p := &pipe{
-		client: client, fromClient: unread(buffered.Reader, client), backend: far.conn, fromBackend: far.from,
-		clock: s.o.Clock, idle: s.o.StreamIdleTimeout, spdy: isSPDY(far.answer),
+		client: client, fromClient: unread(buffered.Reader, client), backend: upstream.conn, fromBackend: upstream.from,
+		clock: s.o.Clock, idle: s.o.StreamIdleTimeout, spdy: isSPDY(upstream.response),
 	}
-	if hasVerdict(far.answer) {
-		p.verdict = &verdict{client: (*delivery)(p)}
+	if expectsExitStatus(upstream.response) {
+		p.exitStatus = &exitStatusWriter{client: (*clientWriter)(p)}
 	}
-	far.answer.Body = nil
-	if err := far.answer.Write(client); err != nil {
+	upstream.response.Body = nil
+	if err := upstream.response.Write(client); err != nil {
 		_ = client.Close()
 		return nil
 	}
 	reason := p.run(ctx)
-	s.log.Debug("A stream ended", "path", r.URL.Path, "reason", reason)
+	s.log.Debug("Stream ended", "path", r.URL.Path, "reason", reason)
 	return nil
 }
 
-func isSPDY(answer *http.Response) bool {
-	return strings.HasPrefix(answer.Header.Get("Upgrade"), "SPDY/")
+func isSPDY(response *http.Response) bool {
+	return strings.HasPrefix(response.Header.Get("Upgrade"), "SPDY/")
 }
 
-// connectInTime runs connect and ends it with cancel when there is no answer within the call timeout.
-func (s *Server) connectInTime(cancel context.CancelFunc, connect func() (*backend, error)) (*backend, error) {
+// connectWithTimeout runs connect, and aborts it with cancel if it does not return within CallTimeout.
+func (s *Server) connectWithTimeout(cancel context.CancelFunc, connect func() (*backend, error)) (*backend, error) {
 	type result struct {
-		far *backend
-		err error
+		upstream *backend
+		err      error
 	}
 	connected := make(chan result, 1)
 	go func() {
-		far, err := connect()
-		connected <- result{far, err}
+		upstream, err := connect()
+		connected <- result{upstream, err}
 	}()
 	timer := s.o.Clock.NewTimer(s.o.CallTimeout)
 	defer timer.Stop()
 	select {
 	case got := <-connected:
-		return got.far, got.err
+		return got.upstream, got.err
 	case <-timer.C():
 		cancel()
 		<-connected
-		return nil, fmt.Errorf("%w: the runtime's streaming server did not answer within %s",
+		return nil, fmt.Errorf("%w: the runtime's streaming server did not respond within %s",
 			errdefs.ErrUnavailable, s.o.CallTimeout)
 	}
 }

@@ -300,7 +300,7 @@ func TestCommandWhoseConnectionIsLostHasFailed(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = (<-link).Close()
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "ended before it was known how the command did; it may still be running: ") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "closed before the command's exit status was received; it may still be running: ") {
 		t.Errorf("got %v", err)
 	}
 	m.running.Wait()
@@ -326,11 +326,11 @@ func TestVerdictFollowsWholeFrames(t *testing.T) {
 		}
 		for _, chunk := range []int{1, 5, len(all)} {
 			var got bytes.Buffer
-			v := &verdict{client: &got}
+			v := &exitStatusWriter{client: &got}
 			if _, err := io.CopyBuffer(v, struct{ io.Reader }{strings.NewReader(all[:cut])}, make([]byte, chunk)); err != nil {
 				t.Fatal(err)
 			}
-			if err := v.end(nil); err != nil {
+			if err := v.finish(nil); err != nil {
 				t.Fatal(err)
 			}
 			rest, ok := strings.CutPrefix(got.String(), whole)

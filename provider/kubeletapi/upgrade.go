@@ -20,44 +20,44 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 )
 
-// maxRefusalBytes is how much of the streaming server's reason for not upgrading is passed on.
-const maxRefusalBytes = 64 << 10
+// maxRejectionBytes limits the response body that is relayed when the streaming server rejects an upgrade.
+const maxRejectionBytes = 64 << 10
 
-func errNoUpgrade(r *http.Request) error {
+func requireUpgrade(r *http.Request) error {
 	if httpstream.IsUpgradeRequest(r) {
 		return nil
 	}
 	return statusErrorf(http.StatusBadRequest, "Upgrade request required")
 }
 
-// backend is a connection to the runtime's streaming server over which an upgrade was requested.
+// backend is a connection to the runtime's streaming server on which an upgrade request has been sent.
 type backend struct {
 	conn net.Conn
-	// from yields what the server sent after its answer.
-	from   io.Reader
-	answer *http.Response
+	// from reads the data that follows the response headers.
+	from     io.Reader
+	response *http.Response
 }
 
-// connect dials the streaming server through the host, passes the client's upgrade request on and reads the answer. When
-// ctx ends, also later, the connection is closed.
+// connect dials the streaming server through the host, forwards the client's upgrade request and reads the response. Canceling
+// ctx closes the connection, even after connect has returned.
 func (s *Server) connect(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
 	conn, err := s.dial(ctx, location)
 	if err != nil {
-		return nil, fmt.Errorf("reaching the runtime's streaming server: %w", err)
+		return nil, fmt.Errorf("connecting to the runtime's streaming server: %w", err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	out := upgradeRequest(ctx, r, location)
 	buffered := bufio.NewReader(conn)
 	err = out.Write(conn)
-	var answer *http.Response
+	var response *http.Response
 	if err == nil {
-		answer, err = http.ReadResponse(buffered, out) //nolint:bodyclose // it is a part of conn, which is closed
+		response, err = http.ReadResponse(buffered, out) //nolint:bodyclose // the body reads from conn, which is closed instead
 	}
 	if err != nil {
 		_ = conn.Close()
 		return nil, fmt.Errorf("%w: upgrading the connection to the runtime's streaming server: %w", errdefs.ErrUnavailable, err)
 	}
-	return &backend{conn: conn, from: unread(buffered, conn), answer: answer}, nil
+	return &backend{conn: conn, from: unread(buffered, conn), response: response}, nil
 }
 
 func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) {
@@ -68,8 +68,8 @@ func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) 
 	secure := tls.Client(conn, &tls.Config{
 		MinVersion: tls.VersionTLS12,
 		NextProtos: []string{"http/1.1"},
-		// The runtime signs this certificate itself, so that nobody could check it. What vouches for the other end is the
-		// link, which was authenticated both ways, and the host, which dials nothing but its own streaming server.
+		// The runtime's certificate is self-signed and cannot be verified. The peer is trusted because the link is mutually
+		// authenticated and the host dials only its own runtime's streaming server.
 		InsecureSkipVerify: true, //nolint:gosec // see above
 	})
 	if err := secure.HandshakeContext(ctx); err != nil {
@@ -79,20 +79,20 @@ func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) 
 	return secure, nil
 }
 
-// parseLocation checks a URL that came from the runtime.
+// parseLocation parses and validates a streaming URL returned by the runtime.
 func parseLocation(location string) (*url.URL, error) {
 	u, err := url.Parse(location)
 	if err != nil {
-		return nil, fmt.Errorf("the runtime gave a streaming URL that cannot be read: %w", errors.Unwrap(err))
+		return nil, fmt.Errorf("parsing the runtime's streaming URL: %w", errors.Unwrap(err))
 	}
 	if u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Port() == "" {
-		return nil, fmt.Errorf("the runtime gave the streaming URL %q; it must be http(s)://host:port/path", u.Redacted())
+		return nil, fmt.Errorf("the runtime returned the streaming URL %q; it must be http(s)://host:port/path", u.Redacted())
 	}
 	return u, nil
 }
 
-// upgradeRequest is the client's request as it is sent to the streaming server. Only what the upgrade needs is taken
-// over: the client's credentials are none of the host's business.
+// upgradeRequest builds the request for the streaming server. It copies only the headers needed for the upgrade, so that the
+// client's credentials are not sent to the host.
 func upgradeRequest(ctx context.Context, r *http.Request, location *url.URL) *http.Request {
 	out := (&http.Request{
 		Method: r.Method, URL: location, Host: location.Host, Header: http.Header{},
@@ -108,27 +108,27 @@ func upgradeRequest(ctx context.Context, r *http.Request, location *url.URL) *ht
 	return out
 }
 
-// refuse passes on the answer of a streaming server that did not upgrade.
-func (b *backend) refuse(w http.ResponseWriter) error {
+// relayRejection relays the response of a streaming server that rejected the upgrade.
+func (b *backend) relayRejection(w http.ResponseWriter) error {
 	defer func() { _ = b.conn.Close() }()
-	if b.answer.StatusCode < http.StatusBadRequest {
-		return fmt.Errorf("the runtime's streaming server answered an upgrade request with %q", b.answer.Status)
+	if b.response.StatusCode < http.StatusBadRequest {
+		return fmt.Errorf("the runtime's streaming server responded to an upgrade request with %q", b.response.Status)
 	}
-	body, err := io.ReadAll(io.LimitReader(b.answer.Body, maxRefusalBytes))
+	body, err := io.ReadAll(io.LimitReader(b.response.Body, maxRejectionBytes))
 	if err != nil {
-		return fmt.Errorf("reading the refusal of the runtime's streaming server: %w", err)
+		return fmt.Errorf("reading the error response of the runtime's streaming server: %w", err)
 	}
 	for _, name := range []string{"Content-Type", httpstream.HeaderAcceptedProtocolVersions, "Sec-Websocket-Version"} {
-		if values := b.answer.Header.Values(name); len(values) > 0 {
+		if values := b.response.Header.Values(name); len(values) > 0 {
 			w.Header()[name] = values
 		}
 	}
-	w.WriteHeader(b.answer.StatusCode)
+	w.WriteHeader(b.response.StatusCode)
 	_, _ = w.Write(body)
 	return nil
 }
 
-// unread returns a reader of what is left in buffered and then of conn itself.
+// unread returns a reader that yields the bytes left in buffered and then reads from conn.
 func unread(buffered *bufio.Reader, conn io.Reader) io.Reader {
 	n := buffered.Buffered()
 	if n == 0 {

@@ -16,91 +16,91 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// podUse is what a pod uses of which containers run.
-type podUse struct {
+// podUsage holds the stats of a pod that has running containers.
+type podUsage struct {
 	uid             types.UID
 	namespace, name string
-	sandbox         *cri.SandboxStatus // nil if it is just ending
-	created         time.Time          // when the sandbox was, by our clock
-	containers      []containerUse
-	// whole is what its control group and its network tell; parts are nil if the runtime cannot read them, or the pod has no network of its own.
-	whole *runtimeapi.LinuxPodSandboxStats
+	sandbox         *cri.SandboxStatus // nil if the pod is terminating and has no ready sandbox
+	created         time.Time          // sandbox creation time by the local clock
+	containers      []containerUsage
+	// podLevel holds the pod's cgroup and network stats. Parts are nil if the runtime cannot read them or the pod uses hostNetwork.
+	podLevel *runtimeapi.LinuxPodSandboxStats
 }
 
-// containerUse is what a container uses. The runtime has told of its processor and its memory.
-type containerUse struct {
+// containerUsage holds the stats of a running container. Its CPU and memory stats are never nil.
+type containerUsage struct {
 	*cri.ContainerStatus
 	*runtimeapi.ContainerStats
-	started time.Time // by our clock
+	started time.Time // by the local clock
 }
 
-// usage asks the host what pods use. Of a container that has ended there is nothing to tell.
-func (s *Server) usage(ctx context.Context) ([]*podUse, error) {
-	pods, err := s.containerUsage(ctx)
+// usage fetches pod and container stats from the host. Containers that are not running are omitted.
+func (s *Server) usage(ctx context.Context) ([]*podUsage, error) {
+	pods, err := s.runningContainerUsage(ctx)
 	if err != nil || len(pods) == 0 {
 		return pods, err
 	}
 	sandboxes, err := s.o.SandboxStats(ctx)
 	if err != nil {
-		s.log.Debug("What pods use as a whole cannot be told", "error", err)
+		s.log.Debug("Failed to get pod sandbox stats", "error", err)
 		return pods, nil
 	}
-	whole := map[types.UID]*runtimeapi.LinuxPodSandboxStats{}
+	podLevel := map[types.UID]*runtimeapi.LinuxPodSandboxStats{}
 	for _, sandbox := range sandboxes {
-		whole[types.UID(sandbox.GetAttributes().GetLabels()[cri.LabelPodUID])] = sandbox.GetLinux()
+		podLevel[types.UID(sandbox.GetAttributes().GetLabels()[cri.LabelPodUID])] = sandbox.GetLinux()
 	}
 	for _, pod := range pods {
-		pod.whole = whole[pod.uid]
+		pod.podLevel = podLevel[pod.uid]
 	}
 	return pods, nil
 }
 
-func (s *Server) containerUsage(ctx context.Context) ([]*podUse, error) {
+func (s *Server) runningContainerUsage(ctx context.Context) ([]*podUsage, error) {
 	stats, err := s.o.Stats(ctx)
 	if err != nil {
 		return nil, err
 	}
-	byUID := map[types.UID]*podUse{}
-	var pods []*podUse
-	for _, of := range stats {
-		labels := of.GetAttributes().GetLabels()
+	byUID := map[types.UID]*podUsage{}
+	var pods []*podUsage
+	for _, entry := range stats {
+		labels := entry.GetAttributes().GetLabels()
 		uid := types.UID(labels[cri.LabelPodUID])
 		status, err := s.o.Pods.RuntimeStatus(uid)
-		if err != nil || of.GetCpu() == nil || of.GetMemory() == nil {
+		if err != nil || entry.GetCpu() == nil || entry.GetMemory() == nil {
 			continue
 		}
-		running := status.Newest(of.GetAttributes().GetMetadata().GetName())
-		if running == nil || running.ID != of.GetAttributes().GetId() || running.State != cri.ContainerRunning {
+		running := status.Newest(entry.GetAttributes().GetMetadata().GetName())
+		if running == nil || running.ID != entry.GetAttributes().GetId() || running.State != cri.ContainerRunning {
 			continue
 		}
 		pod := byUID[uid]
 		if pod == nil {
-			pod = &podUse{uid: uid, namespace: labels[cri.LabelPodNamespace], name: labels[cri.LabelPodName], sandbox: status.ReadySandbox()}
+			pod = &podUsage{uid: uid, namespace: labels[cri.LabelPodNamespace], name: labels[cri.LabelPodName], sandbox: status.ReadySandbox()}
 			byUID[uid] = pod
 			pods = append(pods, pod)
 		}
-		pod.containers = append(pod.containers, containerUse{ContainerStatus: running, ContainerStats: of})
+		pod.containers = append(pod.containers, containerUsage{ContainerStatus: running, ContainerStats: entry})
 	}
-	s.starts.settle(pods, s.ahead())
-	slices.SortFunc(pods, func(a, b *podUse) int {
+	s.starts.fill(pods, s.clockOffset())
+	slices.SortFunc(pods, func(a, b *podUsage) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name), cmp.Compare(a.uid, b.uid))
 	})
 	return pods, nil
 }
 
-// cpu is what the pod's control group has used of the processors, nil if that is not known. The sum of its containers would not do: it falls
-// when one of them starts again, which those who read it take for a restart of everything.
-func (p *podUse) cpu() *runtimeapi.CpuUsage {
-	if cpu := p.whole.GetCpu(); cpu.GetUsageCoreNanoSeconds() != nil {
+// cpu returns the CPU usage of the pod's cgroup, or nil if it is unknown. The sum over containers is no substitute: it drops when
+// one container restarts, which consumers would interpret as a counter reset.
+func (p *podUsage) cpu() *runtimeapi.CpuUsage {
+	if cpu := p.podLevel.GetCpu(); cpu.GetUsageCoreNanoSeconds() != nil {
 		return cpu
 	}
 	return nil
 }
 
-// memory is the working set in bytes: that of the pod's control group, or else of the containers together.
-func (p *podUse) memory() (bytes uint64) {
-	if whole := p.whole.GetMemory().GetWorkingSetBytes(); whole != nil {
-		return whole.GetValue()
+// memory returns the working set of the pod's cgroup in bytes, or else the sum over its containers.
+func (p *podUsage) memory() (bytes uint64) {
+	if podLevel := p.podLevel.GetMemory().GetWorkingSetBytes(); podLevel != nil {
+		return podLevel.GetValue()
 	}
 	for _, c := range p.containers {
 		bytes += c.GetMemory().GetWorkingSetBytes().GetValue()
@@ -108,47 +108,47 @@ func (p *podUse) memory() (bytes uint64) {
 	return bytes
 }
 
-// at is when the pod was measured, by the host's clock.
-func (p *podUse) at() time.Time { return p.containers[len(p.containers)-1].at() }
+// at returns when the pod's stats were sampled, by the host's clock.
+func (p *podUsage) at() time.Time { return p.containers[len(p.containers)-1].at() }
 
-// coreSeconds is the processor time that was used.
+// coreSeconds returns the cumulative CPU time in core-seconds.
 func coreSeconds(cpu *runtimeapi.CpuUsage) float64 {
 	return float64(cpu.GetUsageCoreNanoSeconds().GetValue()) / float64(time.Second)
 }
 
-func (c containerUse) at() time.Time { return time.Unix(0, c.GetCpu().GetTimestamp()) }
+func (c containerUsage) at() time.Time { return time.Unix(0, c.GetCpu().GetTimestamp()) }
 
-// startTimes keep when containers and sandboxes were started, by our clock. How far the host's is ahead is measured again and again: who
-// reads metrics takes a container whose start moves for another one. The zero value is ready for use, by any number of goroutines.
+// startTimes caches the start times of containers and sandboxes, converted to the local clock. The measured clock offset varies,
+// and metrics consumers treat a changed start time as a restart. The zero value is ready and safe for concurrent use.
 type startTimes struct {
 	mu    sync.Mutex
 	known map[string]time.Time
 }
 
-// settle fills in the start times of pods and their containers, and forgets all others.
-func (t *startTimes) settle(pods []*podUse, ahead time.Duration) {
+// fill sets the start times of pods and their containers, and evicts all other cache entries.
+func (t *startTimes) fill(pods []*podUsage, clockOffset time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	before := t.known
 	t.known = map[string]time.Time{}
-	of := func(id string, at time.Time) time.Time {
+	startOf := func(id string, at time.Time) time.Time {
 		start, known := before[id]
 		if !known {
-			start = at.Add(-ahead)
+			start = at.Add(-clockOffset)
 		}
 		t.known[id] = start
 		return start
 	}
 	for _, p := range pods {
 		if p.sandbox != nil {
-			p.created = of(p.sandbox.ID, p.sandbox.CreatedAt)
+			p.created = startOf(p.sandbox.ID, p.sandbox.CreatedAt)
 		}
 		for i := range p.containers {
 			c := &p.containers[i]
-			c.started = of(c.ID, c.StartedAt)
+			c.started = startOf(c.ID, c.StartedAt)
 		}
 	}
 }
 
-// ahead is how far the host's clock is ahead of ours.
-func (s *Server) ahead() time.Duration { return s.o.HostTime().Sub(s.o.Clock.Now()) }
+// clockOffset returns how far the host's clock is ahead of the local one.
+func (s *Server) clockOffset() time.Duration { return s.o.HostTime().Sub(s.o.Clock.Now()) }

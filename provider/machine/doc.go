@@ -1,15 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package machine watches the machine behind the link: it asks the host for its facts and the container runtime for its
-// state every few seconds, and remembers since when either of them does not answer. The node's status, the lifecycle
-// engine and the kubelet API read what it knows.
+// Package machine monitors the host. Every few seconds it polls the host's facts (capacity, usage and system info) and the
+// container runtime's status, and tracks outages of either. The node status controller, the lifecycle engine and the kubelet
+// API read the result.
 //
-// A single lost answer changes nothing: the link counts as down after eight seconds without an answer, the runtime after
-// the kubelet's thirty. It must not know what becomes of the node or of its pods then.
+// A single failed poll is not an outage: the link is down after 8 seconds without a response, and the runtime after 30, as in
+// the kubelet. The package must not know how an outage affects the Node or its pods.
 //
 // # Concurrency
 //
-// Monitor.Run owns the polling and every call it makes, of which some outlast the poll that began them, and joins them before it returns. All other methods may be
-// called by any number of goroutines and never block; the states they return are shared and must not be changed.
+// Monitor.Run owns the polling and all requests, some of which outlast the poll that started them, and waits for them before it
+// returns. All other methods are safe for concurrent use and never block. Returned states are shared and must not be modified.
 package machine

@@ -5,42 +5,42 @@ package machine
 
 import "time"
 
-// Outage says that something has not answered for longer than is put up with.
+// Outage describes a link, runtime or facts request that has been failing for longer than its threshold.
 type Outage struct {
-	// Since is when the first request was sent that was not answered any more, by this process's clock.
+	// Since is when the first failed request was sent, by the local clock.
 	Since time.Time
-	// Err is how the newest request failed.
+	// Err is the error of the most recent request.
 	Err error
 }
 
-// health is the memory of whether something answers.
+// health tracks consecutive failures of one kind of request.
 type health struct {
-	patience time.Duration
-	failures int
-	since    time.Time
-	err      error
-	// down is set after patience and at least two failures, and cleared by the first answer.
+	threshold time.Duration
+	failures  int
+	since     time.Time
+	err       error
+	// down is set once at least two failures span the threshold, and cleared by the first success.
 	down bool
 }
 
-// next returns the memory after a request that was sent at sent and ended at now.
+// next returns the health after a request that was sent at sent and finished at now.
 func (h health) next(sent, now time.Time, err error) health {
 	if err == nil {
-		return health{patience: h.patience}
+		return health{threshold: h.threshold}
 	}
 	if h.failures == 0 {
 		h.since = sent
 	}
 	h.failures++
 	h.err = err
-	h.down = h.down || (h.failures >= 2 && now.Sub(h.since) >= h.patience)
+	h.down = h.down || (h.failures >= 2 && now.Sub(h.since) >= h.threshold)
 	return h
 }
 
-// failing says that the newest request failed.
+// failing reports whether the most recent request failed.
 func (h health) failing() bool { return h.failures > 0 }
 
-// outage returns what is wrong, nil while it is up or only just failing.
+// outage returns the current outage, or nil while requests succeed or failures are still below the threshold.
 func (h health) outage() *Outage {
 	if !h.down {
 		return nil

@@ -32,7 +32,7 @@ func TestHealthIsDownAfterPatienceAndTwoFailures(t *testing.T) {
 		"the wait for an answer counted": {requests: []request{{sent: 0, took: 5 * time.Second, fails: true}, {sent: 6 * time.Second, took: 5 * time.Second, fails: true}}, down: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := health{patience: 10 * time.Second}
+			h := health{threshold: 10 * time.Second}
 			for _, r := range tc.requests {
 				var err error
 				if r.fails {

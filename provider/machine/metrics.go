@@ -5,7 +5,6 @@ package machine
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// metrics are those of the machine behind the link.
 type metrics struct {
 	hostUp      prometheus.Gauge
 	runtimeUp   prometheus.Gauge
@@ -17,9 +16,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		return prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "tombolo", Name: name, Help: help})
 	}
 	m := &metrics{
-		hostUp:      gauge("host_up", "Whether the host answers (1) or the link to it is down (0)."),
-		runtimeUp:   gauge("runtime_up", "Whether the container runtime of the host answers (1) or not (0)."),
-		clockOffset: gauge("host_clock_offset_seconds", "How far the wall clock of the host is ahead of the one of the node process."),
+		hostUp:      gauge("host_up", "Whether the link to the host is up (1) or down (0)."),
+		runtimeUp:   gauge("runtime_up", "Whether the host's container runtime is responding (1) or not (0)."),
+		clockOffset: gauge("host_clock_offset_seconds", "Offset of the host's wall clock from the node process's, in seconds. Positive if the host is ahead."),
 	}
 	if r != nil {
 		r.MustRegister(m.hostUp, m.runtimeUp, m.clockOffset)
@@ -27,7 +26,6 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-// observe publishes a state.
 func (m *metrics) observe(s State) {
 	m.hostUp.Set(up(s.Facts != nil && s.Link == nil))
 	m.runtimeUp.Set(up(s.Runtime != nil && s.Link == nil && s.RuntimeDown == nil))

@@ -18,68 +18,68 @@ import (
 )
 
 const (
-	// pollPeriod is how often a kubelet asks its runtime for its status. It is counted from the beginning of a poll: a cut may come while
-	// one waits for its last answer.
+	// pollPeriod matches the kubelet's runtime status period. It is measured from the start of a poll, because the link can
+	// fail while a poll waits for its last response.
 	pollPeriod = 5 * time.Second
-	// retryPeriod is the pause after a poll that failed, so that a machine that is back is seen soon, or took long.
+	// retryPeriod is the delay after a failed or slow poll. It is short so that recovery is detected quickly.
 	retryPeriod = time.Second
-	// pollTimeout is how long one poll waits for an answer of any kind. The first poll after a silent cut begins within pollPeriod of it, and the second one ends
-	// 14 s after the cut at the latest: that leaves a second of the 15 within which it is to be told.
+	// pollTimeout is how long a poll waits for any response. If the link starts dropping packets, the first poll begins within
+	// pollPeriod and the second fails after at most 14 s, which leaves 1 s to report the outage within the promised 15 s.
 	pollTimeout = 4 * time.Second
-	// linkPatience is how long polls may go unanswered before the link counts as down: not longer than two of them take. A host process
-	// that is restarted for an upgrade stays below it.
-	linkPatience = 8 * time.Second
-	// runtimePatience is how long a kubelet puts up with a silent runtime.
-	runtimePatience = 30 * time.Second
-	// factsPatience is how long a host may tell nothing about itself while it answers otherwise: a disk that hangs takes its figures away,
-	// and nobody should be sent there who relies on them.
-	factsPatience = 2 * time.Minute
-	// imagesPeriod is how often the list of images is read.
+	// linkDownAfter is how long polls must fail before the link is reported down. It must not exceed two poll timeouts.
+	// Restarting the host process for an upgrade takes less.
+	linkDownAfter = 8 * time.Second
+	// runtimeDownAfter is how long the kubelet tolerates an unresponsive container runtime.
+	runtimeDownAfter = 30 * time.Second
+	// factsDownAfter is how long a reachable host may fail to report its facts. A hung disk blocks the filesystem stats, and
+	// pods should not be scheduled to a node whose stats are stale.
+	factsDownAfter = 2 * time.Minute
+	// imagesPeriod is how often the runtime's images are listed.
 	imagesPeriod = time.Minute
 )
 
-// Runtime is what the monitor asks of the container runtime. Every method reads only.
+// Runtime is the read-only subset of CRI that the Monitor polls.
 type Runtime interface {
 	Version(ctx context.Context) (*runtimeapi.VersionResponse, error)
 	Status(ctx context.Context) (*runtimeapi.StatusResponse, error)
 	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
 }
 
-// Options are what a Monitor is made of.
+// Options configure a Monitor.
 type Options struct {
-	// Target is the host's address as the user gave it, for messages.
+	// Target is the host's address as configured. It is only used in messages.
 	Target string
-	// HostIPs are the addresses of the host as the user gave them, at most one of each family; none if those that it tells count.
+	// HostIPs, if set, override the IPs that the host reports. There is at most one per IP family.
 	HostIPs []string
-	// Link tells since when and why there is no connection to the host; the error is nil while there is one. It knows
-	// better than a request that failed for it. It may be nil.
+	// Link, if set, returns since when and why the host has been disconnected, or a nil error while it is connected. Its error
+	// is more specific than that of a failed request and replaces it.
 	Link func() (since time.Time, err error)
-	// Heard is when anything last came from the host. On a slow line answers are late because a log or a file is before them, and the host is not
-	// lost. It may be nil.
+	// Heard, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
+	// file transfer; the link is not reported down while any data arrives.
 	Heard   func() time.Time
 	Facts   host.FactsReader
 	Runtime Runtime
 	Clock   clock.WithTicker
 	// Logger may be nil.
 	Logger *slog.Logger
-	// Registerer receives the metrics; nil: they are not registered.
+	// Registerer, if set, receives the metrics.
 	Registerer prometheus.Registerer
 }
 
-// Monitor polls one machine.
+// Monitor polls one host and its container runtime.
 type Monitor struct {
 	opts    Options
 	metrics *metrics
 	changes chan struct{}
 
-	// The fields of the polling, used by Run only. telling is whether the host tells its facts.
-	link, runtime, telling health
-	facts                  question[*host.Facts]
-	status                 question[*runtimeapi.StatusResponse]
-	images                 question[[]*runtimeapi.Image]
-	imagesAt               time.Time
-	measured               bool // the host's clock was
-	tasks                  sync.WaitGroup
+	// Polling state, accessed only by Run.
+	link, runtime, factsHealth health
+	facts                      request[*host.Facts]
+	status                     request[*runtimeapi.StatusResponse]
+	images                     request[[]*runtimeapi.Image]
+	imagesAt                   time.Time
+	measured                   bool // whether the clock offset has been measured at least once
+	tasks                      sync.WaitGroup
 
 	mu    sync.RWMutex
 	state State
@@ -87,43 +87,43 @@ type Monitor struct {
 
 var _ lifecycle.Machine = (*Monitor)(nil)
 
-// New makes a monitor. It does nothing before Run.
+// New returns a Monitor that starts polling when Run is called.
 func New(o Options) *Monitor {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	return &Monitor{
-		opts:    o,
-		metrics: newMetrics(o.Registerer),
-		changes: make(chan struct{}, 1),
-		link:    health{patience: linkPatience},
-		runtime: health{patience: runtimePatience},
-		telling: health{patience: factsPatience},
-		facts:   question[*host.Facts]{ask: o.Facts.Facts},
-		status:  question[*runtimeapi.StatusResponse]{ask: o.Runtime.Status},
-		images:  question[[]*runtimeapi.Image]{ask: o.Runtime.ListImages},
-		state:   State{Target: o.Target, Given: o.HostIPs},
+		opts:        o,
+		metrics:     newMetrics(o.Registerer),
+		changes:     make(chan struct{}, 1),
+		link:        health{threshold: linkDownAfter},
+		runtime:     health{threshold: runtimeDownAfter},
+		factsHealth: health{threshold: factsDownAfter},
+		facts:       request[*host.Facts]{call: o.Facts.Facts},
+		status:      request[*runtimeapi.StatusResponse]{call: o.Runtime.Status},
+		images:      request[[]*runtimeapi.Image]{call: o.Runtime.ListImages},
+		state:       State{Target: o.Target, Given: o.HostIPs},
 	}
 }
 
-// State returns what is known now.
+// State returns the latest state of the host.
 func (m *Monitor) State() State {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.state
 }
 
-// Changes has a token after each poll that the one reader has not seen.
+// Changes is signaled after each poll. Signals are coalesced, so it supports only one receiver.
 func (m *Monitor) Changes() <-chan struct{} { return m.changes }
 
-// Facts are the newest known facts, nil before the first answer of the host.
+// Facts returns the host's latest facts, or nil until the host has first reported them.
 func (m *Monitor) Facts() *host.Facts {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.state.Facts
 }
 
-// RuntimeReady is nil when the runtime last said that it is ready, and the link to it is not down.
+// RuntimeReady returns nil if the link is up and the container runtime last reported RuntimeReady.
 func (m *Monitor) RuntimeReady() error {
 	s := m.State()
 	if err := s.LinkError(); err != nil {
@@ -132,8 +132,8 @@ func (m *Monitor) RuntimeReady() error {
 	return s.RuntimeError()
 }
 
-// LinkDown says that the link is known to be down, since when and why: it was for longer than is put up with, or there is no connection.
-// It is nil while neither is known. The text is that of the node's condition.
+// LinkDown returns since when and why the link has been down, in the wording of the Node's Ready condition. The link is down if
+// polls have failed for too long or there is no connection. Otherwise LinkDown returns nil.
 func (m *Monitor) LinkDown() error {
 	s := m.State()
 	if s.Link == nil && m.opts.Link != nil {
@@ -144,28 +144,28 @@ func (m *Monitor) LinkDown() error {
 	return s.LinkError()
 }
 
-// NetworkReady is nil when the runtime last said that pod networks can be made.
+// NetworkReady returns nil if the container runtime last reported NetworkReady.
 func (m *Monitor) NetworkReady() error {
 	s := m.State()
 	return s.NetworkError()
 }
 
-// HostIPs are the addresses for status.hostIPs, at most one of each family.
+// HostIPs returns the addresses for a pod's status.hostIPs, at most one per IP family.
 func (m *Monitor) HostIPs() []string {
 	s := m.State()
 	return s.HostIPs()
 }
 
-// ClockOffset is how far the host's wall clock is ahead of ours, as last measured.
+// ClockOffset returns how far the host's wall clock was ahead of the local one when last measured.
 func (m *Monitor) ClockOffset() time.Duration { return m.State().ClockOffset }
 
-// HostTime is the present time by the host's wall clock.
+// HostTime returns the current time by the host's wall clock.
 func (m *Monitor) HostTime() time.Time {
 	s := m.State()
 	return m.opts.Clock.Now().Add(s.ClockOffset)
 }
 
-// Run polls until ctx ends.
+// Run polls until ctx is canceled.
 func (m *Monitor) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer m.tasks.Wait()
@@ -173,11 +173,11 @@ func (m *Monitor) Run(ctx context.Context) {
 	for {
 		began := m.opts.Clock.Now()
 		m.poll(ctx)
-		pause := max(retryPeriod, pollPeriod-m.opts.Clock.Since(began))
+		delay := max(retryPeriod, pollPeriod-m.opts.Clock.Since(began))
 		if m.link.failing() || m.runtime.failing() {
-			pause = retryPeriod
+			delay = retryPeriod
 		}
-		timer := m.opts.Clock.NewTimer(pause)
+		timer := m.opts.Clock.NewTimer(delay)
 		select {
 		case <-ctx.Done():
 			timer.Stop()

@@ -263,7 +263,7 @@ func TestMonitorTellsOfASilentCutWithinFourteenSeconds(t *testing.T) {
 				r.set(func(r *remote) { r.silent = true })
 				time.Sleep(14 * time.Second)
 				synctest.Wait()
-				want := "link to host tls://192.0.2.7:8470 is down since 2000-01-01T00:00:10Z: the host did not answer within 4s"
+				want := "link to host tls://192.0.2.7:8470 is down since 2000-01-01T00:00:10Z: the host did not respond within 4s"
 				if s := m.State(); s.Link == nil || s.LinkError().Error() != want {
 					t.Errorf("cut %s after a poll of a host that is busy (%t) began: %v, want %s", cut, busy, s.LinkError(), want)
 				}
@@ -373,12 +373,12 @@ func TestMonitorSaysThatAHostTellsNothingAboutItself(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		synctest.Wait()
 		s := m.State()
-		want := "the host has not told about itself since 2000-01-01T00:00:05Z: the host did not tell about itself within 30s"
+		want := "the host has not reported machine info since 2000-01-01T00:00:05Z: the host did not report machine info within 30s"
 		if err := s.FactsError(); err == nil || err.Error() != want || s.Link != nil || m.RuntimeReady() != nil {
 			t.Errorf("after 3 minutes: %v\nwant %s; link %v, runtime %v", err, want, s.LinkError(), m.RuntimeReady())
 		}
 		r.set(func(r *remote) { r.hung = false })
-		time.Sleep(questionTimeout + 2*pollPeriod)
+		time.Sleep(requestTimeout + 2*pollPeriod)
 		synctest.Wait()
 		if s := m.State(); s.FactsError() != nil {
 			t.Errorf("after it told again: %v", s.FactsError())

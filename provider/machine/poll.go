@@ -15,11 +15,11 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// answer is what one poll brought.
-type answer struct {
+// pollResult holds the responses of one poll.
+type pollResult struct {
 	sent, received time.Time
-	// heard says that something came meanwhile, be it no answer.
-	heard bool
+	// sawTraffic is true if any data arrived from the host during the poll, even if unrelated to it.
+	sawTraffic bool
 
 	facts   reply[*host.Facts]
 	version reply[*runtimeapi.VersionResponse]
@@ -27,52 +27,51 @@ type answer struct {
 	images  reply[[]*runtimeapi.Image]
 }
 
-// factsErr is why there are no facts, nil if they came or may still come.
-func (a *answer) factsErr() error {
+// factsErr returns why the facts request failed, or nil if it succeeded or is still in flight.
+func (a *pollResult) factsErr() error {
 	if errors.Is(a.facts.err, context.DeadlineExceeded) {
-		return fmt.Errorf("the host did not tell about itself within %s", questionTimeout) // which becomes the reason of an outage
+		return fmt.Errorf("the host did not report machine info within %s", requestTimeout) // shown in the Ready condition
 	}
 	return a.facts.err
 }
 
-// linkErr is nil if the host answered anything, or if anything else came from it: one that has too much to do or to send is slow, and not lost.
-func (a *answer) linkErr() error {
-	if answered(a.facts, a.sent) || answered(a.version, a.sent) || answered(a.status, a.sent) {
+// linkErr returns nil if any request succeeded or any other data arrived: a busy host or a saturated link is slow, not down.
+func (a *pollResult) linkErr() error {
+	if succeededSince(a.facts, a.sent) || succeededSince(a.version, a.sent) || succeededSince(a.status, a.sent) {
 		return nil
 	}
 	if a.facts.err == nil || errors.Is(a.facts.err, context.DeadlineExceeded) {
-		if a.heard {
+		if a.sawTraffic {
 			return nil
 		}
-		return fmt.Errorf("the host did not answer within %s", pollTimeout)
+		return fmt.Errorf("the host did not respond within %s", pollTimeout)
 	}
 	return a.facts.err
 }
 
-// answered says whether an answer came since then.
-func answered[T any](r reply[T], since time.Time) bool {
-	return r.came && r.err == nil && !r.received.Before(since)
+func succeededSince[T any](r reply[T], since time.Time) bool {
+	return r.done && r.err == nil && !r.received.Before(since)
 }
 
-// runtimeErr is how the runtime failed to answer. One that tells its state has not, however slow it is.
-func (a *answer) runtimeErr() error {
-	if a.status.came {
+// runtimeErr returns the runtime's error. A finished Status call, however slow, takes precedence over the Version call.
+func (a *pollResult) runtimeErr() error {
+	if a.status.done {
 		return a.status.err
 	}
 	return a.version.err
 }
 
-// poll asks once, takes the answer into the state and tells the reader.
+// poll queries the host once, updates the state and signals Changes.
 func (m *Monitor) poll(ctx context.Context) {
-	a := m.ask(ctx, m.imagesAt.IsZero() || m.opts.Clock.Since(m.imagesAt) >= imagesPeriod)
+	a := m.query(ctx, m.imagesAt.IsZero() || m.opts.Clock.Since(m.imagesAt) >= imagesPeriod)
 	if ctx.Err() != nil {
-		return // the end of this process says nothing of the machine
+		return // errors caused by shutdown are not host failures
 	}
-	if a.images.came && a.images.err == nil {
+	if a.images.done && a.images.err == nil {
 		m.imagesAt = a.images.sent
 	}
-	m.judge(&a)
-	before, after := m.take(&a)
+	m.updateHealth(&a)
+	before, after := m.updateState(&a)
 	m.report(before, after)
 	select {
 	case m.changes <- struct{}{}:
@@ -80,8 +79,9 @@ func (m *Monitor) poll(ctx context.Context) {
 	}
 }
 
-// judge remembers who answers. Where the host does not, nobody else had a chance, and what is still due will not come.
-func (m *Monitor) judge(a *answer) {
+// updateHealth records a poll's successes and failures. A link failure cancels the in-flight requests and is not counted
+// against the runtime or the facts request.
+func (m *Monitor) updateHealth(a *pollResult) {
 	m.link = m.link.next(a.sent, a.received, a.linkErr())
 	if m.link.failing() {
 		m.facts.drop()
@@ -89,17 +89,17 @@ func (m *Monitor) judge(a *answer) {
 		m.images.drop()
 		return
 	}
-	if a.facts.came {
-		m.telling = m.telling.next(a.facts.sent, a.facts.received, a.factsErr())
+	if a.facts.done {
+		m.factsHealth = m.factsHealth.next(a.facts.sent, a.facts.received, a.factsErr())
 	}
-	if err := a.runtimeErr(); err != nil || a.status.came {
+	if err := a.runtimeErr(); err != nil || a.status.done {
 		m.runtime = m.runtime.next(a.status.sent, a.received, err)
 	}
 }
 
-// ask asks everything at once and waits for the answers, but for none beyond the deadline of the poll.
-func (m *Monitor) ask(ctx context.Context, images bool) answer {
-	a := answer{sent: m.opts.Clock.Now()}
+// query sends all requests concurrently and waits up to pollTimeout for the responses.
+func (m *Monitor) query(ctx context.Context, images bool) pollResult {
+	a := pollResult{sent: m.opts.Clock.Now()}
 	m.facts.begin(ctx, m.opts.Clock, &m.tasks)
 	m.status.begin(ctx, m.opts.Clock, &m.tasks)
 	if images {
@@ -108,45 +108,45 @@ func (m *Monitor) ask(ctx context.Context, images bool) answer {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	a.version.value, a.version.err = m.opts.Runtime.Version(ctx)
-	a.version.came, a.version.received = true, m.opts.Clock.Now()
+	a.version.done, a.version.received = true, m.opts.Clock.Now()
 	a.facts, a.status, a.images = m.facts.await(ctx), m.status.await(ctx), m.images.await(ctx)
 	a.received = m.opts.Clock.Now()
-	a.heard = m.opts.Heard != nil && m.opts.Heard().After(a.sent)
+	a.sawTraffic = m.opts.Heard != nil && m.opts.Heard().After(a.sent)
 	return a
 }
 
-// take makes the answer part of the state and returns the states before and after.
-func (m *Monitor) take(a *answer) (before, after State) {
+// updateState merges a poll's responses into the state and returns the old and new states.
+func (m *Monitor) updateState(a *pollResult) (before, after State) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before = m.state
 	s := &m.state
-	if a.facts.came && a.facts.err == nil {
+	if a.facts.done && a.facts.err == nil {
 		s.Facts = a.facts.value
 		m.measureClock(&a.facts)
 	}
 	if a.version.err == nil {
 		s.Version = a.version.value
 	}
-	if a.status.came && a.status.err == nil {
+	if a.status.done && a.status.err == nil {
 		s.Runtime = a.status.value
 	}
-	if a.images.came && a.images.err == nil {
+	if a.images.done && a.images.err == nil {
 		s.Images = a.images.value
 	}
 	if s.Link = m.link.outage(); s.Link != nil {
-		s.Link = new(m.told(*s.Link))
+		s.Link = new(m.withLinkError(*s.Link))
 	}
-	s.RuntimeDown, s.FactsDown = m.runtime.outage(), m.telling.outage()
+	s.RuntimeDown, s.FactsDown = m.runtime.outage(), m.factsHealth.outage()
 	s.LastError = cmp.Or(a.factsErr(), a.runtimeErr())
 	if err := cmp.Or(a.linkErr(), a.factsErr()); err != nil {
-		s.LastError = m.told(Outage{Err: err}).Err
+		s.LastError = m.withLinkError(Outage{Err: err}).Err
 	}
 	return before, m.state
 }
 
-// measureClock compares the host's clock with the middle between the moments at which the facts were asked for and received. Where these
-// are far from each other it says nothing, but for the first time, when something is better than nothing.
+// measureClock compares the host's timestamp with the midpoint of the facts request. Slow requests are too imprecise and are
+// skipped, unless there is no measurement yet.
 func (m *Monitor) measureClock(r *reply[*host.Facts]) {
 	if took := r.received.Sub(r.sent); (took <= pollTimeout || !m.measured) && !r.value.Clock.IsZero() {
 		m.measured = true
@@ -154,9 +154,9 @@ func (m *Monitor) measureClock(r *reply[*host.Facts]) {
 	}
 }
 
-// told is an outage with the link's own reason, if it knows of one, and since the earlier of the two times: the link
-// sees a broken connection before a request, and a request sees a silent host before the link.
-func (m *Monitor) told(o Outage) Outage {
+// withLinkError replaces the error of o with the connection's own, if there is one, and keeps the earlier start time: the
+// connection notices a reset first, while a request notices dropped packets first.
+func (m *Monitor) withLinkError(o Outage) Outage {
 	if m.opts.Link == nil {
 		return o
 	}
@@ -170,25 +170,25 @@ func (m *Monitor) told(o Outage) Outage {
 	return Outage{Since: since, Err: err}
 }
 
-// report logs and counts what changed with a poll.
+// report updates the metrics and logs each outage that began or ended.
 func (m *Monitor) report(before, after State) {
 	m.metrics.observe(after)
 	switch {
 	case before.Link == nil && after.Link != nil:
-		m.opts.Logger.Warn("Host does not answer", "error", after.LinkError())
+		m.opts.Logger.Warn("Host is not responding", "error", after.LinkError())
 	case before.Link != nil && after.Link == nil:
-		m.opts.Logger.Info("Host answers again", "target", after.Target, "down_since", before.Link.Since)
+		m.opts.Logger.Info("Host is responding again", "target", after.Target, "down_since", before.Link.Since)
 	}
 	switch {
 	case before.RuntimeDown == nil && after.RuntimeDown != nil:
-		m.opts.Logger.Warn("Container runtime does not answer", "error", after.RuntimeDown.Err)
+		m.opts.Logger.Warn("Container runtime is not responding", "error", after.RuntimeDown.Err)
 	case before.RuntimeDown != nil && after.RuntimeDown == nil:
-		m.opts.Logger.Info("Container runtime answers again", "down_since", before.RuntimeDown.Since)
+		m.opts.Logger.Info("Container runtime is responding again", "down_since", before.RuntimeDown.Since)
 	}
 	switch {
 	case before.FactsDown == nil && after.FactsDown != nil:
-		m.opts.Logger.Warn("Host does not tell about itself", "error", after.FactsError())
+		m.opts.Logger.Warn("Host is not reporting machine info", "error", after.FactsError())
 	case before.FactsDown != nil && after.FactsDown == nil:
-		m.opts.Logger.Info("Host tells about itself again", "down_since", before.FactsDown.Since)
+		m.opts.Logger.Info("Host is reporting machine info again", "down_since", before.FactsDown.Since)
 	}
 }

@@ -15,36 +15,36 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// State is everything known of the machine at one moment. What was once answered stays until the next answer.
+// State is a snapshot of the host and its container runtime. Each value is kept until a newer response replaces it.
 type State struct {
-	// Target is the host's address as the user gave it.
+	// Target is the host's address as configured.
 	Target string
-	// Given are the host's addresses as the user gave them, none if those that it tells count.
+	// Given holds the configured host IPs. If it is empty, the IPs that the host reports apply.
 	Given []string
-	// Facts, Version and Runtime are the last answers, nil before the first.
+	// Facts, Version and Runtime are the latest responses, each nil until the first one arrives.
 	Facts   *host.Facts
 	Version *runtimeapi.VersionResponse
 	Runtime *runtimeapi.StatusResponse
-	// Images are those of the runtime. They are read less often than the rest.
+	// Images lists the runtime's images. It is refreshed less often than the other fields.
 	Images []*runtimeapi.Image
-	// ClockOffset is how far the host's wall clock is ahead of ours.
+	// ClockOffset is how far the host's wall clock is ahead of the local one.
 	ClockOffset time.Duration
 
-	// Link is set while the host does not answer, RuntimeDown while the host answers but its container runtime does not, FactsDown while it
-	// answers but does not tell its facts.
+	// Link is set while the host is unreachable. RuntimeDown is set while the host responds but its container runtime does not,
+	// and FactsDown while the host responds but fails to report its facts.
 	Link        *Outage
 	RuntimeDown *Outage
 	FactsDown   *Outage
-	// LastError is how the newest poll failed, nil if it did not. It is for people who wait; a single failure is no outage.
+	// LastError is the error of the latest poll, or nil. It is for diagnostics only: a single failure is not an outage.
 	LastError error
 }
 
-// Known says that the machine has told all that a Node object is made of.
+// Known reports whether the host and the runtime have reported everything needed to build the Node object.
 func (s *State) Known() bool {
 	return s.Facts != nil && s.Version != nil && s.Runtime != nil
 }
 
-// LinkError is nil unless the link is down. Its text is that of the node's condition.
+// LinkError returns an error while the link is down. Its text is the message of the Node's Ready condition.
 func (s *State) LinkError() error {
 	if s.Link == nil {
 		return nil
@@ -53,15 +53,15 @@ func (s *State) LinkError() error {
 		s.Target, s.Link.Since.UTC().Format(time.RFC3339), s.Link.Err))
 }
 
-// FactsError is nil unless the host has told nothing about itself for long, although it answers.
+// FactsError returns an error while a reachable host has failed to report its facts for too long.
 func (s *State) FactsError() error {
 	if s.FactsDown == nil {
 		return nil
 	}
-	return fmt.Errorf("the host has not told about itself since %s: %w", s.FactsDown.Since.UTC().Format(time.RFC3339), s.FactsDown.Err)
+	return fmt.Errorf("the host has not reported machine info since %s: %w", s.FactsDown.Since.UTC().Format(time.RFC3339), s.FactsDown.Err)
 }
 
-// RuntimeError is nil when the runtime last said that it is ready. The texts are the kubelet's.
+// RuntimeError returns nil if the container runtime is up and last reported RuntimeReady. Errors use the kubelet's text.
 func (s *State) RuntimeError() error {
 	switch {
 	case s.RuntimeDown != nil:
@@ -73,7 +73,7 @@ func (s *State) RuntimeError() error {
 	}
 }
 
-// NetworkError is nil when the runtime last said that pod networks can be made. The text is the kubelet's.
+// NetworkError returns nil if the container runtime last reported NetworkReady. Errors use the kubelet's text.
 func (s *State) NetworkError() error {
 	if s.Runtime == nil {
 		return errors.New("container runtime status check may not have completed yet")
@@ -81,7 +81,7 @@ func (s *State) NetworkError() error {
 	return s.condition("container runtime network not ready", runtimeapi.NetworkReady)
 }
 
-// condition turns a runtime condition that does not hold into an error.
+// condition returns an error if the CRI runtime condition of that type is false or missing.
 func (s *State) condition(what, kind string) error {
 	for _, c := range s.Runtime.GetStatus().GetConditions() {
 		if c.GetType() != kind {
@@ -95,8 +95,7 @@ func (s *State) condition(what, kind string) error {
 	return fmt.Errorf("%s: %s=false reason:NotReported message:the runtime does not report this condition", what, kind)
 }
 
-// HostIPs are the addresses of the host for pods' status.hostIPs: the host's first address, and its first one of the
-// other family if it has any, or what the user gave.
+// HostIPs returns the addresses for a pod's status.hostIPs: the configured IPs, or else the host's first address of each family.
 func (s *State) HostIPs() []string {
 	if len(s.Given) > 0 {
 		return s.Given
@@ -119,17 +118,15 @@ func (s *State) HostIPs() []string {
 	return out
 }
 
-// unavailable gives an error the class of an absent machine and keeps its text: whatever goes wrong on the way to the
-// host says nothing of a pod.
+// unavailable classifies err as errdefs.ErrUnavailable and keeps its text, so that callers do not treat a link or runtime
+// outage as a pod failure.
 func unavailable(err error) error {
 	if errdefs.IsUnavailable(err) {
 		return err
 	}
-	return absent{err}
+	return unavailableError{err}
 }
 
-// absent is an error of the class Unavailable with the text of another one.
-type absent struct{ error }
+type unavailableError struct{ error }
 
-// Unwrap returns the class and the error with the text.
-func (a absent) Unwrap() []error { return []error{errdefs.ErrUnavailable, a.error} }
+func (a unavailableError) Unwrap() []error { return []error{errdefs.ErrUnavailable, a.error} }

@@ -11,18 +11,18 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// shows says whether the API's node has everything of ours. What others added to it does not count, and neither do times.
-func shows(api, ours *v1.Node) bool {
-	return showsMachine(api, ours) && containsConditions(api.Status.Conditions, ours.Status.Conditions, true)
+// upToDate reports whether the Node in the API contains everything in ours. It ignores timestamps and other writers' additions.
+func upToDate(api, ours *v1.Node) bool {
+	return containsMachineInfo(api, ours) && containsConditions(api.Status.Conditions, ours.Status.Conditions, true)
 }
 
-// sameNews says whether two of our nodes differ in nothing but the messages of conditions. A message may change with
-// every attempt to reach a host, which is not worth a write each time.
-func sameNews(a, b *v1.Node) bool {
-	return showsMachine(a, b) && showsMachine(b, a) && containsConditions(a.Status.Conditions, b.Status.Conditions, false)
+// equalIgnoringMessages reports whether two computed Nodes differ at most in their condition messages. A message can change
+// with every attempt to reach the host, which does not justify a status update each time.
+func equalIgnoringMessages(a, b *v1.Node) bool {
+	return containsMachineInfo(a, b) && containsMachineInfo(b, a) && containsConditions(a.Status.Conditions, b.Status.Conditions, false)
 }
 
-func showsMachine(api, ours *v1.Node) bool {
+func containsMachineInfo(api, ours *v1.Node) bool {
 	return contains(api.Labels, ours.Labels) &&
 		contains(api.Annotations, ours.Annotations) &&
 		containsQuantities(api.Status.Capacity, ours.Status.Capacity) &&
@@ -43,16 +43,16 @@ func contains(all, some map[string]string) bool {
 	return true
 }
 
-// drift is the share, one in so many, by which the machine's memory and disk may differ and count as the same: the size of a ZFS file system
-// and the memory of a machine with a balloon change all the time, and each write goes to everybody who watches nodes.
-const drift = 50
+// driftDivisor makes memory and ephemeral storage within 1/50 (2%) compare as equal. The size of a ZFS filesystem and of
+// ballooned memory changes constantly, and every status update is sent to all watchers of Nodes.
+const driftDivisor = 50
 
 func sameAmount(name v1.ResourceName, a, b resource.Quantity) bool {
 	if name != v1.ResourceMemory && name != v1.ResourceEphemeralStorage {
 		return a.Cmp(b) == 0
 	}
 	difference := a.Value() - b.Value()
-	return max(difference, -difference) <= b.Value()/drift
+	return max(difference, -difference) <= b.Value()/driftDivisor
 }
 
 func containsQuantities(all, some v1.ResourceList) bool {

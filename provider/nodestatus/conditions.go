@@ -15,13 +15,13 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-// ReasonHostLinkDown is the reason of the Ready condition while the host does not answer. Other reasons are the kubelet's.
+// ReasonHostLinkDown is the Ready condition's reason while the host is unreachable. All other reasons are the kubelet's.
 const ReasonHostLinkDown = "HostLinkDown"
 
-// wording is what a condition says, and which event tells of its change.
+// wording holds a condition's reason and message, and the reason of the event recorded on a transition to it.
 type wording struct{ reason, message, event string }
 
-// pressureWordings are the kubelet's, for a condition that holds and one that does not, in the kubelet's order.
+// pressureWordings lists the kubelet's pressure conditions in its order, with its texts for True (yes) and False (no).
 var pressureWordings = []struct {
 	kind    v1.NodeConditionType
 	yes, no wording
@@ -43,14 +43,14 @@ var pressureWordings = []struct {
 	},
 }
 
-// conditions are what the node says of itself, Ready last as in the kubelet. Times of transition are kept from prior
-// where the status is the same; so is the pressure of a machine that has not told anything yet.
+// conditions computes the Node's conditions, with Ready last as in the kubelet. An unchanged status keeps its
+// lastTransitionTime from prior. Pressure in prior is carried over until the host first reports its facts.
 func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
 	var out []v1.NodeCondition
 	for _, w := range pressureWordings {
 		status, words := v1.ConditionFalse, w.no
 		old := condition(prior, w.kind)
-		if p.holds(w.kind, now) || (s.Facts == nil && old != nil && old.Status == v1.ConditionTrue) {
+		if p.active(w.kind, now) || (s.Facts == nil && old != nil && old.Status == v1.ConditionTrue) {
 			status, words = v1.ConditionTrue, w.yes
 		}
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: words.reason, Message: words.message})
@@ -66,12 +66,12 @@ func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pre
 	return out
 }
 
-// ready is the Ready condition without times. A link that is down hides everything else: nothing else is known then.
+// ready computes the Ready condition without timestamps. A link outage masks all other problems, whose state is then stale.
 func ready(s *machine.State, capacity v1.ResourceList, engine error) v1.NodeCondition {
 	if err := s.LinkError(); err != nil {
 		return v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionFalse, Reason: ReasonHostLinkDown, Message: err.Error()}
 	}
-	problems := []error{s.RuntimeError(), s.FactsError(), engine, s.NetworkError(), missing(capacity)}
+	problems := []error{s.RuntimeError(), s.FactsError(), engine, s.NetworkError(), missingCapacity(capacity)}
 	if err := utilerrors.NewAggregate(problems); err != nil {
 		return v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionFalse, Reason: "KubeletNotReady", Message: err.Error()}
 	}
@@ -80,8 +80,8 @@ func ready(s *machine.State, capacity v1.ResourceList, engine error) v1.NodeCond
 	}
 }
 
-// missing names the resources without a capacity.
-func missing(capacity v1.ResourceList) error {
+// missingCapacity returns an error that lists the required resources that capacity lacks, or nil.
+func missingCapacity(capacity v1.ResourceList) error {
 	var names []string
 	for _, name := range resources {
 		if _, ok := capacity[name]; !ok {
@@ -94,7 +94,7 @@ func missing(capacity v1.ResourceList) error {
 	return errors.New("missing node capacity for resources: " + strings.Join(names, ", "))
 }
 
-// condition finds a condition by its type, nil if it is not there.
+// condition returns the condition of that type, or nil.
 func condition(list []v1.NodeCondition, kind v1.NodeConditionType) *v1.NodeCondition {
 	for i := range list {
 		if list[i].Type == kind {
@@ -104,24 +104,24 @@ func condition(list []v1.NodeCondition, kind v1.NodeConditionType) *v1.NodeCondi
 	return nil
 }
 
-// transitions are the reasons of the events that tell how conditions changed, in the order of the conditions.
+// transitions returns the event reasons for the conditions whose status changed, in condition order.
 func transitions(before, after []v1.NodeCondition) []string {
 	var out []string
-	changed := func(kind v1.NodeConditionType) (holds, changed bool) {
+	changed := func(kind v1.NodeConditionType) (active, changed bool) {
 		was, is := condition(before, kind), condition(after, kind)
 		return is.Status == v1.ConditionTrue, was == nil || was.Status != is.Status
 	}
 	for _, w := range pressureWordings {
-		if holds, ok := changed(w.kind); ok {
+		if active, ok := changed(w.kind); ok {
 			words := w.no
-			if holds {
+			if active {
 				words = w.yes
 			}
 			out = append(out, words.event)
 		}
 	}
-	if holds, ok := changed(v1.NodeReady); ok {
-		if holds {
+	if active, ok := changed(v1.NodeReady); ok {
+		if active {
 			return append(out, "NodeReady")
 		}
 		return append(out, "NodeNotReady")

@@ -19,53 +19,52 @@ import (
 )
 
 const (
-	// updatePeriod is the kubelet's nodeStatusUpdateFrequency: how often the API's node is compared with ours, and the least
-	// time between two writes of the same status.
+	// updatePeriod is the kubelet's nodeStatusUpdateFrequency: how often the computed Node is compared with the one in the API,
+	// and the minimum interval between two writes of the same status.
 	updatePeriod = 10 * time.Second
-	// notReadyPeriod is how often a node that is not ready is computed, so that it becomes ready soon.
+	// notReadyPeriod is how often the status of a NotReady node is recomputed, so that it recovers quickly.
 	notReadyPeriod = time.Second
-	// waitingLogPeriod is how often the log says what registration waits for if that changes, waitingRepeatPeriod how often if it does not.
+	// While registration is blocked, a new reason is logged after waitingLogPeriod and the same one after waitingRepeatPeriod.
 	waitingLogPeriod    = 5 * time.Second
 	waitingRepeatPeriod = time.Minute
-	// writeTimeout bounds one write of the list of images.
+	// writeTimeout bounds one update of status.images or of the runtime's pod CIDRs.
 	writeTimeout = 10 * time.Second
 )
 
-// Machine is what is known of the machine behind the link. No method blocks.
+// Machine provides the monitored state of the host. No method blocks.
 type Machine interface {
-	// State returns what is known now.
+	// State returns the latest state of the host.
 	State() machine.State
-	// Changes has a token when there may be something new since the last receive.
+	// Changes is signaled when the state may have changed since the last receive.
 	Changes() <-chan struct{}
 }
 
-// Options are what a Controller is made of. All fields but Logger are required.
+// Options configure a Controller. All fields except TellPodRanges and Logger are required.
 type Options struct {
 	Config  Config
 	Machine Machine
-	// Engine is nil while pods are looked after; its error becomes part of the Ready condition.
+	// Engine returns nil while the lifecycle engine is healthy. An error makes the node NotReady and appears in the condition.
 	Engine func() error
-	// TellPodRanges tells the container runtime the ranges of addresses for the node's pods. It may be nil.
+	// TellPodRanges, if set, passes the node's pod CIDRs to the container runtime.
 	TellPodRanges func(ctx context.Context, ranges []string) error
-	// Client reads and writes the Node object and its lease. Its requests should have a timeout well below the lease's 40
-	// seconds.
+	// Client reads and writes the Node and its Lease. Its request timeout should be well below the 40 s lease duration.
 	Client kubernetes.Interface
-	// Watches watches the Node object. Its requests must have no timeout.
+	// Watches is the client that watches the Node. It must not have a request timeout.
 	Watches kubernetes.Interface
-	// Recorder takes the node's events.
+	// Recorder records Node events.
 	Recorder record.EventRecorder
 	Clock    clock.Clock
 	// Logger may be nil.
 	Logger *slog.Logger
 }
 
-// Controller keeps one Node object true.
+// Controller registers one Node and keeps its status and Lease up to date.
 type Controller struct {
 	opts   Options
 	view   *view
 	logger *slog.Logger
 
-	// The fields of the loop, used by its goroutine only.
+	// State of the sync loop, accessed only by its goroutine.
 	pressures   pressures
 	skew        skew
 	outages     outages
@@ -73,26 +72,26 @@ type Controller struct {
 	sent        *v1.Node
 	sentAt      time.Time
 	imagesAt    time.Time
-	podRanges   []string
-	podRangesAt time.Time
+	podCIDRs    []string
+	podCIDRsAt  time.Time
 	waitingAt   time.Time
 	waitingFor  string
 	registering bool
-	// resolvConf is what was last looked at, nil before.
+	// resolvConf is the content of the host's resolv.conf when it was last checked, or nil.
 	resolvConf *string
 
 	mu sync.Mutex
-	// newest is the node as last computed.
+	// newest is the most recently computed Node.
 	newest *v1.Node
-	// seen is the node as the API showed it last, nil before. It outlives a deletion.
+	// seen is the Node as last observed in the API, or nil. It is kept after the Node is deleted.
 	seen *v1.Node
-	// remembered is the node of an earlier process, as the API had it before registration, or nil.
-	remembered *v1.Node
-	// registered is virtual-kubelet's controller that runs now, nil before the node is registered.
+	// preexisting is the Node that an earlier process left in the API, or nil.
+	preexisting *v1.Node
+	// registered is the current run of virtual-kubelet's NodeController, or nil until the node is registered.
 	registered *registration
 }
 
-// New makes a controller. It does nothing before Run.
+// New returns a Controller that starts when Run is called.
 func New(o Options) *Controller {
 	logger := o.Logger
 	if logger == nil {
@@ -100,24 +99,24 @@ func New(o Options) *Controller {
 	}
 	return &Controller{
 		opts: o, logger: logger, view: newView(o.Watches, o.Config.Name, o.Clock),
-		waitingAt: o.Clock.Now(), // a short wait needs no words
+		waitingAt: o.Clock.Now(), // a short wait for registration is not logged
 	}
 }
 
-// Node returns the node as the API last showed it, nil if it has none. It is shared and must not be changed.
+// Node returns the Node as last observed in the API, or nil if it does not exist. The result must not be modified.
 func (c *Controller) Node() *v1.Node {
 	node, _ := c.view.get()
 	return node
 }
 
-// Run keeps the node true until ctx ends. While the API is away it retries for ever.
+// Run keeps the Node up to date until ctx is canceled. It retries indefinitely while the API server is unavailable.
 func (c *Controller) Run(ctx context.Context) {
-	var parts sync.WaitGroup
-	defer parts.Wait()
-	parts.Go(func() { c.view.reflector.RunWithContext(ctx) })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { c.view.reflector.RunWithContext(ctx) })
 	for {
-		pause := c.pass(ctx, &parts)
-		timer := c.opts.Clock.NewTimer(pause)
+		delay := c.syncNode(ctx, &wg)
+		timer := c.opts.Clock.NewTimer(delay)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -130,9 +129,8 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 }
 
-// pass computes the node once and sees to it that the API learns of it. It returns after how long to look again even
-// if nothing happens.
-func (c *Controller) pass(ctx context.Context, parts *sync.WaitGroup) time.Duration {
+// syncNode computes the Node once, publishes it and records events. It returns the maximum delay until the next sync.
+func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Duration {
 	state := c.opts.Machine.State()
 	node := c.compute(&state)
 	if node == nil {
@@ -141,7 +139,7 @@ func (c *Controller) pass(ctx context.Context, parts *sync.WaitGroup) time.Durat
 	}
 	if !c.registering {
 		c.registering = true
-		parts.Go(func() { c.register(ctx) })
+		wg.Go(func() { c.register(ctx) })
 	}
 	c.publish(ctx, node)
 	c.publishImages(ctx, &state)
@@ -149,16 +147,15 @@ func (c *Controller) pass(ctx context.Context, parts *sync.WaitGroup) time.Durat
 	c.reportSchedulable()
 	c.reportSkew(&state)
 	c.reportResolvConf(&state)
-	c.tellPodRanges(ctx, &state)
+	c.syncPodCIDRs(ctx, &state)
 	if condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
 	}
 	return updatePeriod
 }
 
-// compute makes the node of this moment, nil while nothing true can be said: before the API answered whether there is a
-// node of an earlier process, and before the machine told about itself, unless it is down and there is such a node. A machine whose
-// container runtime is down is worth a node that says so.
+// compute builds the desired Node. It returns nil until the Node watch has synced and the host has reported its state, with two
+// exceptions that yield a NotReady Node: an outage when the Node already exists, and a reachable host whose runtime is down.
 func (c *Controller) compute(s *machine.State) *v1.Node {
 	now := c.opts.Clock.Now()
 	c.pressures.observe(s.Facts, now)
@@ -173,7 +170,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 		node = c.opts.Config.inherit(api)
 	case s.Facts != nil && s.RuntimeDown != nil:
 		node = c.opts.Config.describe(s)
-	case api == nil && c.registering: // it was deleted while the machine is away
+	case api == nil && c.registering: // the Node was deleted while the host is unreachable
 		node = c.newestNode()
 	default:
 		return nil
@@ -188,7 +185,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.registering {
-		c.remembered = api
+		c.preexisting = api
 	}
 	c.newest = node
 	if api != nil {
@@ -197,7 +194,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	return node
 }
 
-// logWaiting says what registration waits for.
+// logWaiting logs, at a limited rate, what is blocking node registration.
 func (c *Controller) logWaiting(s *machine.State) {
 	now := c.opts.Clock.Now()
 	_, synced := c.view.get()
@@ -209,10 +206,10 @@ func (c *Controller) logWaiting(s *machine.State) {
 	logger := c.logger.With("node", c.opts.Config.Name, "host", s.Target)
 	switch {
 	case !synced:
-		logger.Info("Waiting for the API server before the node is registered")
+		logger.Info("Waiting for the API server before registering the node")
 	case s.LastError != nil:
-		logger.Warn("Waiting for the host before the node is registered", "error", s.LastError)
+		logger.Warn("Waiting for the host before registering the node", "error", s.LastError)
 	default:
-		logger.Info("Waiting for the host before the node is registered")
+		logger.Info("Waiting for the host before registering the node")
 	}
 }

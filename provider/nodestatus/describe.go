@@ -20,50 +20,49 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-// Config is what the user says of the node.
+// Config holds the parts of the Node object that come from configuration.
 type Config struct {
 	// Name is the name of the Node object.
 	Name string
-	// Labels are added to those every node has. Taints are set when the node is registered and never after.
+	// Labels are added to the well-known node labels. Taints are applied only at registration.
 	Labels map[string]string
 	Taints []v1.Taint
-	// NodeIP is where the API server reaches the kubelet API, on Port. It is an address of this process, not of the host.
+	// NodeIP returns the IP at which the API server reaches the kubelet API on Port. It belongs to this process, not the host.
 	NodeIP func() netip.Addr
-	// AddressType is that of NodeIP. Default: InternalIP.
+	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP.
 	AddressType v1.NodeAddressType
 	Port        int32
-	// ProviderID is spec.providerID of a node that is made, "" for none.
+	// ProviderID is the Node's optional spec.providerID. It is applied only at registration.
 	ProviderID string
-	// ClusterID is what a later process shall know the cluster by.
+	// ClusterID is stored in a Node annotation, so that a restarted process uses the same ID.
 	ClusterID string
-	// MaxPods is the node's capacity for pods.
+	// MaxPods is the node's pod capacity.
 	MaxPods int
-	// Capacity is shown in place of what the host has of these resources.
+	// Capacity overrides the detected capacity of the listed resources.
 	Capacity v1.ResourceList
-	// ClusterDomain is the domain of the cluster's names, "" if pods get none.
+	// ClusterDomain is the cluster's DNS domain, or "" if none is configured for pods.
 	ClusterDomain string
-	// KubeletVersion is what the node says its kubelet is; see KubeletVersion.
+	// KubeletVersion is reported in status.nodeInfo; see the function KubeletVersion.
 	KubeletVersion string
 }
 
-// annotationAttach leaves attaching of volumes to the controller manager, as kubelets do.
+// annotationAttach delegates volume attachment to the attach/detach controller, as the kubelet does by default.
 const annotationAttach = "volumes.kubernetes.io/controller-managed-attach-detach"
 
-// declaredFeatures are the features whose pods the scheduler gives only to nodes that declare them, and without which the API
-// server refuses the changes of pods that need them, sorted, by the names of the kubelet's feature gates. An API server that does not know the field drops it, so nothing may wait for it to be shown.
+// declaredFeatures is status.declaredFeatures: a sorted list of kubelet feature gate names. The scheduler and the API server
+// allow pods and pod updates that need such a feature only on nodes that declare it. An API server that does not know the field
+// drops it, so the controller must not wait for it to appear.
 var declaredFeatures = []string{
 	"InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers", "RestartAllContainersOnContainerExits",
 }
 
-// memoryReservation is what the kubelet's default hard eviction threshold keeps from pods.
+// memoryReservation is the memory that the kubelet's default hard eviction threshold subtracts from allocatable.
 const memoryReservation = evictMemoryBytes
 
-// resources are the names that this package writes into capacity and allocatable, besides those of huge pages; others are left
-// to whoever set them.
+// resources lists the capacity and allocatable entries that this package owns besides huge pages. Others are left untouched.
 var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage, v1.ResourcePods}
 
-// describe makes the Node object of a machine that told everything about itself, except for its conditions. What only its container runtime
-// can tell is left out while that is down.
+// describe builds the Node, without conditions, from the host's facts. Fields that the runtime has not reported yet are omitted.
 func (c *Config) describe(s *machine.State) *v1.Node {
 	node := c.skeleton(s.Facts.OS, s.Facts.Architecture)
 	node.Status.Capacity = c.capacity(s.Facts)
@@ -74,14 +73,13 @@ func (c *Config) describe(s *machine.State) *v1.Node {
 	return node
 }
 
-// inherit makes the Node object of a machine that has not told anything yet from what the API remembers of it. It
-// takes over only what this package writes: virtual-kubelet's controller would take anything more for ours and remove
-// it later.
-func (c *Config) inherit(remembered *v1.Node) *v1.Node {
-	node := c.skeleton(remembered.Labels[v1.LabelOSStable], remembered.Labels[v1.LabelArchStable])
-	old := remembered.DeepCopy().Status
-	node.Status.Capacity = ours(old.Capacity)
-	node.Status.Allocatable = ours(old.Allocatable)
+// inherit builds the Node from the existing API object while the host has not reported yet. It copies only the fields that this
+// package owns: virtual-kubelet's NodeController would take ownership of any others and remove them later.
+func (c *Config) inherit(existing *v1.Node) *v1.Node {
+	node := c.skeleton(existing.Labels[v1.LabelOSStable], existing.Labels[v1.LabelArchStable])
+	old := existing.DeepCopy().Status
+	node.Status.Capacity = ownedResources(old.Capacity)
+	node.Status.Allocatable = ownedResources(old.Allocatable)
 	node.Status.NodeInfo = old.NodeInfo
 	node.Status.NodeInfo.KubeletVersion = c.KubeletVersion
 	node.Status.RuntimeHandlers = old.RuntimeHandlers
@@ -89,7 +87,7 @@ func (c *Config) inherit(remembered *v1.Node) *v1.Node {
 	return node
 }
 
-func ours(list v1.ResourceList) v1.ResourceList {
+func ownedResources(list v1.ResourceList) v1.ResourceList {
 	out := v1.ResourceList{}
 	for name, quantity := range list {
 		if _, isHugePages := cri.HugePageSize(name); isHugePages || slices.Contains(resources, name) {
@@ -99,9 +97,9 @@ func ours(list v1.ResourceList) v1.ResourceList {
 	return out
 }
 
-// skeleton is what does not depend on the machine but for its os and arch, which may be "".
+// skeleton builds the parts of the Node that need no host facts other than os and arch, which may be empty.
 func (c *Config) skeleton(os, arch string) *v1.Node {
-	// Nothing answers for Services at the node's address, and a controller of load balancers may stop at a node that is not of its cloud.
+	// The node IP does not serve Services, and a cloud load balancer controller can fail on a node that is not its instance.
 	labels := map[string]string{v1.LabelHostname: c.Name, v1.LabelNodeExcludeBalancers: "true"}
 	if os != "" {
 		labels[v1.LabelOSStable], labels[kubeletapis.LabelOS] = os, os
@@ -118,7 +116,7 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 		},
 		Spec: v1.NodeSpec{ProviderID: c.ProviderID, Taints: slices.Clone(c.Taints)},
 		Status: v1.NodeStatus{
-			// No Hostname: an API server with the usual settings would ask for the kubelet API there, where it is not served.
+			// No Hostname address: by default the API server would prefer it, and the kubelet API is not served there.
 			Addresses:        []v1.NodeAddress{{Type: cmp.Or(c.AddressType, v1.NodeInternalIP), Address: c.NodeIP().String()}},
 			DaemonEndpoints:  v1.NodeDaemonEndpoints{KubeletEndpoint: v1.DaemonEndpoint{Port: c.Port}},
 			DeclaredFeatures: slices.Clone(declaredFeatures),
@@ -126,7 +124,7 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 	}
 }
 
-// capacity leaves out what neither the host nor the user tells, so that the node says what is missing.
+// capacity omits resources that are neither detected nor configured, so that the Ready condition reports them as missing.
 func (c *Config) capacity(f *host.Facts) v1.ResourceList {
 	list := v1.ResourceList{v1.ResourcePods: *resource.NewQuantity(int64(c.MaxPods), resource.DecimalSI)}
 	if f.CPUs > 0 {
@@ -146,8 +144,7 @@ func (c *Config) capacity(f *host.Facts) v1.ResourceList {
 	return list
 }
 
-// allocatable is capacity less what the kubelet's default hard eviction thresholds keep back, and, of memory, what is set
-// aside for huge pages.
+// allocatable subtracts the kubelet's default hard eviction thresholds from capacity, and huge pages from memory.
 func allocatable(capacity v1.ResourceList) v1.ResourceList {
 	list := capacity.DeepCopy()
 	if memory, ok := list[v1.ResourceMemory]; ok {
@@ -183,13 +180,13 @@ func (c *Config) nodeInfo(s *machine.State) v1.NodeSystemInfo {
 	if s.Version != nil {
 		info.ContainerRuntimeVersion = s.Version.GetRuntimeName() + "://" + strings.TrimPrefix(s.Version.GetRuntimeVersion(), "v")
 	}
-	if f.SwapBytes > 0 { // the API refuses a capacity of zero
+	if f.SwapBytes > 0 { // the API server rejects a swap capacity of zero
 		info.Swap = &v1.NodeSwapStatus{Capacity: new(int64(min(f.SwapBytes, 1<<62)))}
 	}
 	return info
 }
 
-// runtimeHandlers names the runtime's handlers with those of their features that pods can ask for.
+// runtimeHandlers returns status.runtimeHandlers, sorted by name, with the features that pods can request.
 func runtimeHandlers(s *machine.State) []v1.NodeRuntimeHandler {
 	var out []v1.NodeRuntimeHandler
 	for _, h := range s.Runtime.GetRuntimeHandlers() {
@@ -205,7 +202,7 @@ func runtimeHandlers(s *machine.State) []v1.NodeRuntimeHandler {
 	return out
 }
 
-// features are those of the runtime that pods may ask for, nil if the runtime tells of none.
+// features returns status.features, or nil if the container runtime reports none.
 func features(s *machine.State) *v1.NodeFeatures {
 	f := s.Runtime.GetFeatures()
 	if f == nil {

@@ -240,7 +240,7 @@ func TestPressureFollowsTheKubeletsThresholds(t *testing.T) {
 			p.observe(f, epoch)
 			var got []v1.NodeConditionType
 			for _, w := range pressureWordings {
-				if p.holds(w.kind, epoch) {
+				if p.active(w.kind, epoch) {
 					got = append(got, w.kind)
 				}
 			}
@@ -258,10 +258,10 @@ func TestPressureIsHeldFiveMinutesAfterItWasLastSeen(t *testing.T) {
 	p.observe(low, epoch)
 	p.observe(low, epoch.Add(time.Minute)) // the same answer again proves nothing
 	p.observe(high, epoch.Add(2*time.Minute))
-	if !p.holds(v1.NodeMemoryPressure, epoch.Add(5*time.Minute-time.Second)) {
+	if !p.active(v1.NodeMemoryPressure, epoch.Add(5*time.Minute-time.Second)) {
 		t.Error("pressure was dropped before five minutes")
 	}
-	if p.holds(v1.NodeMemoryPressure, epoch.Add(5*time.Minute)) {
+	if p.active(v1.NodeMemoryPressure, epoch.Add(5*time.Minute)) {
 		t.Error("pressure is held for longer than five minutes")
 	}
 }

@@ -11,14 +11,13 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// The kubelet's bounds on the list of images in the node's status.
+// The kubelet's default limits for status.images.
 const (
 	maxImages        = 50
 	maxNamesPerImage = 5
 )
 
-// images are the largest images for the node's status, largest first, digests before tags. Images without a name are left
-// out.
+// images returns the largest images for status.images, by descending size and with digests before tags. It skips unnamed images.
 func images(list []*runtimeapi.Image) []v1.ContainerImage {
 	sorted := slices.Clone(list)
 	slices.SortFunc(sorted, func(a, b *runtimeapi.Image) int {

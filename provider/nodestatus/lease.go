@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// leaseSeconds is the kubelet's nodeLeaseDurationSeconds. The lease is renewed after a quarter of it.
+	// leaseSeconds is the kubelet's nodeLeaseDurationSeconds. The Lease is renewed every quarter of that duration.
 	leaseSeconds = 40
 	leasePeriod  = leaseSeconds * time.Second / 4
 )
 
-// keepLease renews the node's lease until ctx ends, as a kubelet does. virtual-kubelet can, too, but pauses for twice as long while the API is
-// away, and the lease would come back late.
+// keepLease renews the node Lease with the kubelet's lease controller until ctx is canceled. virtual-kubelet's own controller
+// backs off twice as long during an API server outage and would renew the Lease late afterwards.
 func (c *Controller) keepLease(ctx context.Context) {
 	ctx = klog.NewContext(ctx, logr.FromSlogHandler(c.logger.Handler()))
 	name := c.opts.Config.Name
@@ -31,14 +31,14 @@ func (c *Controller) keepLease(ctx context.Context) {
 	lease.NewController(c.opts.Clock, c.opts.Client, name, leaseSeconds, nil, leasePeriod, name, v1.NamespaceNodeLease, own).Run(ctx)
 }
 
-// ownLease makes a new lease go with the Node.
+// ownLease sets the Node as the owner of a new Lease, so that the Lease is garbage-collected with it.
 func (c *Controller) ownLease(ctx context.Context, l *coordinationv1.Lease) error {
 	if len(l.OwnerReferences) > 0 {
 		return nil
 	}
 	node, err := c.opts.Client.CoreV1().Nodes().Get(ctx, c.opts.Config.Name, metav1.GetOptions{})
 	if err != nil {
-		return fmt.Errorf("reading the node that the lease is of: %w", err)
+		return fmt.Errorf("getting the node to set it as the lease's owner: %w", err)
 	}
 	l.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}}
 	return nil

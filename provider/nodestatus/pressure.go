@@ -11,15 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// The kubelet's default hard eviction thresholds. There is none for process ids, so a node never claims PIDPressure.
-const (
-	evictMemoryBytes = 100 << 20
-)
+// evictMemoryBytes is the kubelet's default hard eviction threshold for memory. PIDs have none, so PIDPressure is always False.
+const evictMemoryBytes = 100 << 20
 
-// pressureHold is the kubelet's evictionPressureTransitionPeriod: how long pressure is reported after it was last seen.
+// pressureHold is the kubelet's evictionPressureTransitionPeriod: how long a pressure condition stays True after it was last seen.
 const pressureHold = 5 * time.Minute
 
-// underPressure says which conditions hold by the facts alone. What the host does not know is no pressure.
+// underPressure evaluates the eviction thresholds against the host's facts. An unknown value does not count as pressure.
 func underPressure(f *host.Facts) map[v1.NodeConditionType]bool {
 	return map[v1.NodeConditionType]bool{
 		v1.NodeMemoryPressure: f.MemoryBytes > 0 && f.MemoryAvailable > 0 && f.MemoryAvailable < evictMemoryBytes,
@@ -28,20 +26,19 @@ func underPressure(f *host.Facts) map[v1.NodeConditionType]bool {
 	}
 }
 
-// pressures remembers when pressure was last seen. Each fact is looked at once, so that stale ones do not prolong it.
+// pressures tracks when each kind of pressure was last seen. Each sample is evaluated once, so stale facts do not prolong it.
 type pressures struct {
 	facts *host.Facts
 	seen  map[v1.NodeConditionType]time.Time
 }
 
-// observe takes new facts into account.
 func (p *pressures) observe(f *host.Facts, now time.Time) {
 	if f == nil || f == p.facts {
 		return
 	}
 	p.facts = f
-	for kind, holds := range underPressure(f) {
-		if holds {
+	for kind, active := range underPressure(f) {
+		if active {
 			if p.seen == nil {
 				p.seen = map[v1.NodeConditionType]time.Time{}
 			}
@@ -50,8 +47,8 @@ func (p *pressures) observe(f *host.Facts, now time.Time) {
 	}
 }
 
-// holds says whether the condition is to be reported.
-func (p *pressures) holds(kind v1.NodeConditionType, now time.Time) bool {
+// active reports whether the pressure condition should be True.
+func (p *pressures) active(kind v1.NodeConditionType, now time.Time) bool {
 	seen, ok := p.seen[kind]
 	return ok && now.Sub(seen) < pressureHold
 }

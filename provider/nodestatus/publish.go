@@ -16,9 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-// publish hands the node over to virtual-kubelet's controller if the API has to learn of it: at once when there is news,
-// and otherwise when the API's node differs, because a message changed, a write failed or somebody else wrote, not more
-// often than every ten seconds.
+// publish submits the Node to virtual-kubelet's NodeController when an update is needed. A significant change is submitted
+// immediately. Other differences from the API object (a new message, a failed write, another writer) wait for updatePeriod.
 func (c *Controller) publish(ctx context.Context, node *v1.Node) {
 	r := c.current()
 	if r == nil {
@@ -26,18 +25,18 @@ func (c *Controller) publish(ctx context.Context, node *v1.Node) {
 	}
 	before := c.sent
 	if before == nil {
-		before = c.firstBefore()
+		before = c.initialNode()
 	}
-	if c.sent != nil && sameNews(c.sent, node) {
+	if c.sent != nil && equalIgnoringMessages(c.sent, node) {
 		api, known := c.view.get()
-		if !known || (api != nil && shows(api, node)) || c.opts.Clock.Since(c.sentAt) < updatePeriod {
+		if !known || (api != nil && upToDate(api, node)) || c.opts.Clock.Since(c.sentAt) < updatePeriod {
 			return
 		}
 		if api != nil {
 			before = api
 		}
 	}
-	if !r.handOver(ctx, node) {
+	if !r.submit(ctx, node) {
 		return
 	}
 	if c.sent == nil {
@@ -47,22 +46,22 @@ func (c *Controller) publish(ctx context.Context, node *v1.Node) {
 	c.sent, c.sentAt = node, c.opts.Clock.Now()
 }
 
-// firstBefore is what the first events of this process compare with: the node an earlier process left behind.
-func (c *Controller) firstBefore() *v1.Node {
+// initialNode returns the baseline for the first transition events: the Node that an earlier process left, or an empty one.
+func (c *Controller) initialNode() *v1.Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.remembered == nil {
+	if c.preexisting == nil {
 		return &v1.Node{}
 	}
-	return c.remembered
+	return c.preexisting
 }
 
-// reportStatus records the kubelet's event for a change of the node.
+// reportStatus records the kubelet's "status is now" event.
 func (c *Controller) reportStatus(node, reason string) {
 	c.Event(v1.EventTypeNormal, reason, fmt.Sprintf("Node %s status is now: %s", node, reason))
 }
 
-// reportTransitions records an event for each condition that changed, and one if the machine was started anew.
+// reportTransitions records an event for each condition that changed, and a Rebooted event if the boot ID changed.
 func (c *Controller) reportTransitions(before, node *v1.Node) {
 	was, is := before.Status.NodeInfo.BootID, node.Status.NodeInfo.BootID
 	if was != "" && is != "" && was != is {
@@ -85,7 +84,7 @@ func readiness(node *v1.Node) string {
 	return ""
 }
 
-// Event records an event of the node. It may be called by any goroutine.
+// Event records a Node event. It is safe for concurrent use.
 func (c *Controller) Event(kind, reason, message string) {
 	ref := &v1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: c.opts.Config.Name}
 	if api, _ := c.view.get(); api != nil {
@@ -94,8 +93,8 @@ func (c *Controller) Event(kind, reason, message string) {
 	c.opts.Recorder.Event(ref, kind, reason, message)
 }
 
-// publishImages writes the list of images by itself when the API has another one. It does not go through
-// virtual-kubelet's controller, which keeps a copy of all it writes in an annotation: the list would double the object.
+// publishImages patches status.images directly when the list has changed. virtual-kubelet's NodeController copies everything
+// it writes into an annotation, so sending the list through it would double the size of the Node.
 func (c *Controller) publishImages(ctx context.Context, s *machine.State) {
 	api, _ := c.view.get()
 	if c.sent == nil || api == nil || s.Images == nil || c.opts.Clock.Since(c.imagesAt) < updatePeriod {
@@ -113,6 +112,6 @@ func (c *Controller) publishImages(ctx context.Context, s *machine.State) {
 		_, err = c.opts.Client.CoreV1().Nodes().Patch(ctx, c.opts.Config.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
 	}
 	if err != nil && ctx.Err() == nil {
-		c.logger.Warn("Writing the list of images into the node's status failed, it is tried again", "node", c.opts.Config.Name, "error", err)
+		c.logger.Warn("Failed to update the image list in the node status, will retry", "node", c.opts.Config.Name, "error", err)
 	}
 }

@@ -21,35 +21,35 @@ import (
 )
 
 const (
-	// reportPeriod is the kubelet's nodeStatusReportFrequency: how often a status that did not change is written.
+	// reportPeriod is the kubelet's nodeStatusReportFrequency: how often an unchanged status is written.
 	reportPeriod = 5 * time.Minute
-	// The kubelet's back-off between attempts to register.
-	registerBackoffFirst = 100 * time.Millisecond
-	registerBackoffLast  = 7 * time.Second
+	// The kubelet's backoff between registration attempts.
+	initialRegisterBackoff = 100 * time.Millisecond
+	maxRegisterBackoff     = 7 * time.Second
 )
 
-// registration is one run of virtual-kubelet's node controller. It is the NodeProvider of that run.
+// registration is the NodeProvider for one run of virtual-kubelet's NodeController.
 type registration struct {
 	callback func(*v1.Node)
 }
 
 var _ node.NodeProvider = (*registration)(nil)
 
-// Ping says that this process lives. Whether the host does is a matter of the node's conditions: with a failing ping no status would
-// be written, where the node can still say what is wrong.
+// Ping succeeds as long as this process runs. Host health is reported through conditions instead, because a failing Ping would
+// stop the status updates that explain the failure.
 func (*registration) Ping(ctx context.Context) error { return ctx.Err() }
 
-// NotifyNodeStatus takes the callback for new statuses.
+// NotifyNodeStatus stores the callback that submits status updates to the NodeController.
 func (r *registration) NotifyNodeStatus(_ context.Context, callback func(*v1.Node)) {
 	r.callback = callback
 }
 
-// handOver gives the node to virtual-kubelet's controller, which keeps what it is given. It blocks while two earlier
-// ones are on their way to the API, and returns false if ctx ended meanwhile.
-func (r *registration) handOver(ctx context.Context, n *v1.Node) bool {
+// submit passes a copy of n to the NodeController, which retains it. It blocks while two earlier updates are pending, and returns
+// false if ctx is canceled first.
+func (r *registration) submit(ctx context.Context, n *v1.Node) bool {
 	n = n.DeepCopy()
 	done := make(chan struct{})
-	go func() { // without join: the callback has no context, and nobody may receive any more
+	go func() { // not awaited: the callback takes no context and blocks if the NodeController has exited
 		defer close(done)
 		r.callback(n)
 	}()
@@ -61,29 +61,29 @@ func (r *registration) handOver(ctx context.Context, n *v1.Node) bool {
 	}
 }
 
-// current returns the run that takes statuses, nil before the node is registered.
+// current returns the active registration, or nil until the node is registered.
 func (c *Controller) current() *registration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.registered
 }
 
-// newestNode returns a copy of the node as last computed.
+// newestNode returns a copy of the most recently computed Node.
 func (c *Controller) newestNode() *v1.Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.newest.DeepCopy()
 }
 
-// register runs virtual-kubelet's controller until ctx ends. It gives up when it cannot register, so it is run again.
+// register runs virtual-kubelet's NodeController until ctx is canceled, and restarts it with backoff when registration fails.
 func (c *Controller) register(ctx context.Context) {
-	backoff := registerBackoffFirst
+	backoff := initialRegisterBackoff
 	for ctx.Err() == nil {
 		err := c.runNodeController(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		c.logger.Error("Registering the node failed, it is tried again", "node", c.opts.Config.Name, "after", backoff, "error", err)
+		c.logger.Error("Failed to register the node, will retry", "node", c.opts.Config.Name, "after", backoff, "error", err)
 		timer := c.opts.Clock.NewTimer(backoff)
 		select {
 		case <-ctx.Done():
@@ -91,11 +91,11 @@ func (c *Controller) register(ctx context.Context) {
 			return
 		case <-timer.C():
 		}
-		backoff = min(2*backoff, registerBackoffLast)
+		backoff = min(2*backoff, maxRegisterBackoff)
 	}
 }
 
-// runNodeController registers the node and keeps its lease and status until ctx ends or registration fails.
+// runNodeController registers the Node and maintains its Lease and status until ctx is canceled or registration fails.
 func (c *Controller) runNodeController(ctx context.Context) error {
 	var lease sync.WaitGroup
 	defer lease.Wait()
@@ -103,7 +103,8 @@ func (c *Controller) runNodeController(ctx context.Context) error {
 	defer cancel()
 	r := &registration{}
 	nc, err := node.NewNodeController(r, c.newestNode(), c.opts.Client.CoreV1().Nodes(),
-		// As it knows of no lease, it writes the status as often as it pings: up to reportPeriod, for nodes that started together would stay so.
+		// Without its own lease, the NodeController writes the status on every ping. Jitter, up to reportPeriod, keeps nodes
+		// that started together from writing in lockstep.
 		node.WithNodePingInterval(wait.Jitter(reportPeriod/2, 1)),
 		node.WithNodeStatusUpdateErrorHandler(c.recreate),
 	)
@@ -117,7 +118,7 @@ func (c *Controller) runNodeController(ctx context.Context) error {
 		return err
 	case <-nc.Ready():
 	}
-	c.logger.Info("Node is registered", "node", c.opts.Config.Name)
+	c.logger.Info("Successfully registered node", "node", c.opts.Config.Name)
 	lease.Go(func() { c.keepLease(ctx) })
 	c.setRegistered(r)
 	defer c.setRegistered(nil)
@@ -129,26 +130,26 @@ func (c *Controller) setRegistered(r *registration) {
 	c.registered = r
 	c.mu.Unlock()
 	select {
-	case c.view.changed <- struct{}{}: // wakes the loop
+	case c.view.changed <- struct{}{}: // wakes the sync loop
 	default:
 	}
 }
 
-// recreate is asked what to do after a failed write of the status. A node that somebody deleted is made again, since
-// its machine is still there; virtual-kubelet then tries the write once more. Everything else is left to later writes.
+// recreate handles a failed status update. If the Node was deleted, it is recreated because the host still exists, and
+// virtual-kubelet retries the update once. Other errors are left to later updates.
 func (c *Controller) recreate(ctx context.Context, err error) error {
 	if !apierrors.IsNotFound(err) {
 		return err
 	}
-	c.logger.Warn("Somebody deleted the node, it is registered again", "node", c.opts.Config.Name)
-	if _, err := c.opts.Client.CoreV1().Nodes().Create(ctx, c.successor(), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
+	c.logger.Warn("Node was deleted, registering it again", "node", c.opts.Config.Name)
+	if _, err := c.opts.Client.CoreV1().Nodes().Create(ctx, c.replacement(), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("registering node %s again: %w", c.opts.Config.Name, err)
 	}
 	return nil
 }
 
-// successor is the node to make in place of one that was deleted. Pods are kept away from it as they were from that one.
-func (c *Controller) successor() *v1.Node {
+// replacement returns the Node to create after a deletion. It keeps the deleted Node's cordon and taints.
+func (c *Controller) replacement() *v1.Node {
 	node := c.newestNode()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -157,7 +158,7 @@ func (c *Controller) successor() *v1.Node {
 	}
 	node.Spec.Unschedulable = c.seen.Spec.Unschedulable
 	node.Spec.Taints = slices.DeleteFunc(slices.Clone(c.seen.Spec.Taints), func(t v1.Taint) bool {
-		return strings.HasPrefix(t.Key, "node.kubernetes.io/") // they follow from the node's conditions
+		return strings.HasPrefix(t.Key, "node.kubernetes.io/") // the control plane derives these taints from conditions
 	})
 	return node
 }

@@ -33,7 +33,7 @@ func TestControllerTellsOncePerOutageWhatWasDownSinceWhenAndWhy(t *testing.T) {
 		}},
 		"container runtime": {runtimeDown, []string{
 			"Warning ContainerRuntimeDown container runtime is down: no answer",
-			"Normal ContainerRuntimeUp container runtime answers again; it was down since 2026-01-02T03:04:05Z",
+			"Normal ContainerRuntimeUp container runtime is up again; it was down since 2026-01-02T03:04:05Z",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

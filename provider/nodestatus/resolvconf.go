@@ -10,11 +10,11 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-// resolvConf is where hosts have what their pods' resolv.conf is made of.
+// resolvConf is the file on the host from which pods' DNS configuration is derived.
 const resolvConf = "/etc/resolv.conf"
 
-// reportResolvConf records an event if pods cannot get all search domains of the host, or reach none of its name servers: when this process first sees the file, as a kubelet
-// does when it starts, and whenever it changes.
+// reportResolvConf records an event if the host's resolv.conf exceeds the search domain limits for pods or lists only loopback
+// nameservers. It checks the file at startup, like the kubelet, and again whenever it changes.
 func (c *Controller) reportResolvConf(s *machine.State) {
 	if c.sent == nil || s.Facts == nil {
 		return
@@ -27,6 +27,6 @@ func (c *Controller) reportResolvConf(s *machine.State) {
 		c.Event(v1.EventTypeWarning, "CheckLimitsForResolvConf", problem)
 	}
 	if cri.OnlyLoopback(s.Facts.ResolvConf) {
-		c.Event(v1.EventTypeWarning, "ResolvConfLoopback", "The name servers in "+resolvConf+" of the host are on its loopback interface, where pods do not reach them.")
+		c.Event(v1.EventTypeWarning, "ResolvConfLoopback", "The host's "+resolvConf+" lists only loopback nameservers, which pods cannot reach.")
 	}
 }

@@ -3,7 +3,7 @@
 
 package nodestatus
 
-// reportSchedulable records an event when the node was cordoned or uncordoned, and one for a node that this process finds cordoned.
+// reportSchedulable records an event when the node is cordoned or uncordoned, or is already cordoned at startup.
 func (c *Controller) reportSchedulable() {
 	node, _ := c.view.get()
 	if node == nil || node.Spec.Unschedulable == c.cordoned {

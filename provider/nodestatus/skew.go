@@ -12,16 +12,15 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-// The clocks of host and node process count as apart above the one, and as together again below the other.
+// Hysteresis for clock skew between the host and the node process: it is raised above skewAlarm and cleared below skewClear.
 const (
 	skewAlarm = 10 * time.Second
 	skewClear = 5 * time.Second
 )
 
-// skew remembers whether the clocks are apart.
+// skew is true while the host's clock is considered skewed.
 type skew bool
 
-// next says whether the clocks are apart now.
 func (s skew) next(offset time.Duration) skew {
 	if s {
 		return offset.Abs() >= skewClear
@@ -29,17 +28,17 @@ func (s skew) next(offset time.Duration) skew {
 	return offset.Abs() > skewAlarm
 }
 
-// reportSkew records an event when the clocks come apart. Nothing depends on it but the times people read: what has to
-// be on time is timed by our own clock.
+// reportSkew records an event when the host's clock becomes skewed. Skew only affects displayed timestamps, because all deadlines
+// use the local clock.
 func (c *Controller) reportSkew(s *machine.State) {
 	if c.sent == nil {
-		return // no node to report it of
+		return // the node is not registered yet
 	}
 	was := c.skew
 	c.skew = was.next(s.ClockOffset)
 	if c.skew && !was {
 		c.Event(v1.EventTypeWarning, "HostClockSkew", fmt.Sprintf(
-			"The clock of host %s is %s off: times in container statuses and logs are the host's; synchronise its clock",
+			"The clock of host %s is off by %s, which affects timestamps in container statuses and logs; synchronize the host's clock",
 			s.Target, s.ClockOffset.Round(time.Second)))
 	}
 }

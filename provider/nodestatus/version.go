@@ -8,21 +8,20 @@ import (
 	"strings"
 )
 
-// KubernetesVersion is the Kubernetes release whose kubelet this node behaves like: the one of the API types it is
-// built with.
+// KubernetesVersion is the Kubernetes release whose kubelet Tombolo matches. It is also the version of the API types in use.
 const KubernetesVersion = "v1.37.2"
 
 var notAllowed = regexp.MustCompile(`[^0-9A-Za-z.-]+`)
 
-// KubeletVersion is what the node gives as its kubelet's version: the Kubernetes release, and the version of this
-// program as the semantic version's pre-release part, so that tools which compare versions can read it.
+// KubeletVersion returns the value of status.nodeInfo.kubeletVersion: KubernetesVersion with the Tombolo version as its
+// pre-release part, so that tools can parse it as a semantic version.
 func KubeletVersion(version string) string {
 	var parts []string
 	for part := range strings.SplitSeq(notAllowed.ReplaceAllString(version, "-"), ".") {
 		switch {
 		case part == "":
 		case len(part) > 1 && part[0] == '0' && strings.Trim(part, "0123456789") == "":
-			parts = append(parts, "g"+part) // a number may not begin with 0; such a one is an abbreviated commit
+			parts = append(parts, "g"+part) // semver forbids leading zeros; such a number is an abbreviated commit hash
 		default:
 			parts = append(parts, part)
 		}

@@ -18,11 +18,11 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// view is what the API says of the one node: a watch of that object alone, which is all that a node may see.
+// view caches this node's Node object. It watches by name, because the Node authorizer lets a node read only its own Node.
 type view struct {
 	name      string
 	reflector *cache.Reflector
-	// changed has a token when there is something the reader has not seen.
+	// changed is signaled after every update. Signals are coalesced.
 	changed chan struct{}
 
 	mu     sync.Mutex
@@ -49,18 +49,15 @@ func newView(client kubernetes.Interface, name string, clk clock.Clock) *view {
 	return v
 }
 
-// get returns the node as the API last showed it, nil if there is none; known says whether the API answered at all. The
-// node is shared.
+// get returns the cached Node, or nil if it does not exist, and whether the cache has synced. The Node must not be modified.
 func (v *view) get() (node *v1.Node, known bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.node, v.synced
 }
 
-// Add takes the node.
 func (v *view) Add(obj any) error { return v.put(obj) }
 
-// Update takes the node's new version.
 func (v *view) Update(obj any) error { return v.put(obj) }
 
 func (v *view) put(obj any) error {
@@ -74,7 +71,7 @@ func (v *view) put(obj any) error {
 	return nil
 }
 
-// Delete forgets the node, unless it was made anew meanwhile.
+// Delete clears the cached Node, unless it has already been recreated with another UID.
 func (v *view) Delete(obj any) error {
 	gone, ok := obj.(*v1.Node)
 	if !ok {
@@ -88,7 +85,6 @@ func (v *view) Delete(obj any) error {
 	return nil
 }
 
-// Replace takes the answer of a list.
 func (v *view) Replace(list []any, _ string) error {
 	var found *v1.Node
 	for _, obj := range list {
@@ -100,7 +96,6 @@ func (v *view) Replace(list []any, _ string) error {
 	return nil
 }
 
-// Resync does nothing: the reader asks for the newest state.
 func (v *view) Resync() error { return nil }
 
 func (v *view) change(f func()) {

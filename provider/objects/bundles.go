@@ -25,21 +25,20 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
-// errBundlesUnread is the kubelet's.
-var errBundlesUnread = &waitError{text: "ClusterTrustBundle informer has not yet synced", class: errdefs.ErrUnavailable}
+// errBundlesNotSynced uses the kubelet's text.
+var errBundlesNotSynced = &waitError{text: "ClusterTrustBundle informer has not yet synced", class: errdefs.ErrUnavailable}
 
-// bundles are all ClusterTrustBundles of the cluster: they are few, public, and chosen by their signer and labels. They are watched
-// from the first read on.
+// bundles caches all ClusterTrustBundles, which are few, public, and selected by signer and labels. The watch starts on first use.
 type bundles struct {
 	reflector *cache.Reflector
 	changed   func([]types.UID)
 	clock     clock.Clock
-	// wanted is closed at the first read, and read when all of them were read once.
-	wanted, read chan struct{}
+	// wanted is closed on first use, and synced after the first complete list.
+	wanted, synced chan struct{}
 
 	mu  sync.Mutex
 	all map[string]*certificatesv1.ClusterTrustBundle
-	// readers are the pods that read some.
+	// readers are the pods that have read any bundle.
 	readers map[types.UID]struct{}
 }
 
@@ -47,7 +46,7 @@ var _ cache.ReflectorStore = (*bundles)(nil)
 
 func newBundles(o Options) *bundles {
 	b := &bundles{
-		changed: o.Changed, clock: o.Clock, wanted: make(chan struct{}), read: make(chan struct{}),
+		changed: o.Changed, clock: o.Clock, wanted: make(chan struct{}), synced: make(chan struct{}),
 		all: map[string]*certificatesv1.ClusterTrustBundle{}, readers: map[types.UID]struct{}{},
 	}
 	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
@@ -71,7 +70,6 @@ func (b *bundles) run(ctx context.Context) {
 	}
 }
 
-// named returns the bundle of a name.
 func (b *bundles) named(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error) {
 	if err := b.await(ctx, pod.UID); err != nil {
 		return nil, err
@@ -85,7 +83,7 @@ func (b *bundles) named(ctx context.Context, pod *v1.Pod, name string) (*certifi
 	return bundle, nil
 }
 
-// signedBy returns the bundles of a signer that have the labels, sorted by name.
+// signedBy returns the signer's bundles that match the label selector, sorted by name.
 func (b *bundles) signedBy(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error) {
 	if err := b.await(ctx, pod.UID); err != nil {
 		return nil, err
@@ -101,7 +99,7 @@ func (b *bundles) signedBy(ctx context.Context, pod *v1.Pod, signer string, want
 	return out, nil
 }
 
-// await notes a reader and waits until the bundles were read once, for a bounded time.
+// await registers the pod as a reader, starts the watch if necessary, and waits up to syncTimeout for the cache to sync.
 func (b *bundles) await(ctx context.Context, uid types.UID) error {
 	b.mu.Lock()
 	b.readers[uid] = struct{}{}
@@ -111,14 +109,14 @@ func (b *bundles) await(ctx context.Context, uid types.UID) error {
 		close(b.wanted)
 	}
 	b.mu.Unlock()
-	if err := await(ctx, b.clock, b.read); err != nil {
+	if err := await(ctx, b.clock, b.synced); err != nil {
 		return err
 	}
 	select {
-	case <-b.read:
+	case <-b.synced:
 		return nil
 	default:
-		return errBundlesUnread
+		return errBundlesNotSynced
 	}
 }
 
@@ -128,10 +126,8 @@ func (b *bundles) forget(uid types.UID) {
 	delete(b.readers, uid)
 }
 
-// Add takes a new bundle.
 func (b *bundles) Add(obj any) error { return b.put(obj) }
 
-// Update takes a new version of a bundle.
 func (b *bundles) Update(obj any) error { return b.put(obj) }
 
 func (b *bundles) put(obj any) error {
@@ -142,7 +138,6 @@ func (b *bundles) put(obj any) error {
 	return err
 }
 
-// Delete drops a bundle.
 func (b *bundles) Delete(obj any) error {
 	bundle, err := bundleOf(obj)
 	if err == nil {
@@ -151,7 +146,6 @@ func (b *bundles) Delete(obj any) error {
 	return err
 }
 
-// Replace takes a complete list.
 func (b *bundles) Replace(list []any, _ string) error {
 	all := map[string]*certificatesv1.ClusterTrustBundle{}
 	for _, obj := range list {
@@ -164,18 +158,17 @@ func (b *bundles) Replace(list []any, _ string) error {
 	b.change(func() {
 		b.all = all
 		select {
-		case <-b.read:
+		case <-b.synced:
 		default:
-			close(b.read)
+			close(b.synced)
 		}
 	})
 	return nil
 }
 
-// Resync does nothing: readers ask for the newest state.
 func (b *bundles) Resync() error { return nil }
 
-// change changes what is known and tells everyone who read some of it: it may be theirs.
+// change applies do to the cache and notifies all readers, since any bundle may match their selectors.
 func (b *bundles) change(do func()) {
 	b.mu.Lock()
 	do()

@@ -68,7 +68,7 @@ func TestTrustBundlesThatWereNeverReadAreAnErrorInTheKubeletsWords(t *testing.T)
 		a.fail(errdefs.ErrUnavailable)
 		begin := time.Now()
 		_, err := o.TrustBundle(t.Context(), &v1.Pod{}, "x")
-		if !errdefs.IsUnavailable(err) || time.Since(begin) != firstAnswer || err.Error() != "ClusterTrustBundle informer has not yet synced" {
+		if !errdefs.IsUnavailable(err) || time.Since(begin) != syncTimeout || err.Error() != "ClusterTrustBundle informer has not yet synced" {
 			t.Errorf("got %v after %v", err, time.Since(begin))
 		}
 	})

@@ -13,11 +13,11 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
-// claimTimeout bounds reading a claim or what it is bound to.
+// claimTimeout bounds one GET of a PersistentVolumeClaim or PersistentVolume.
 const claimTimeout = 10 * time.Second
 
-// Claim returns a PersistentVolumeClaim of the pod's namespace. It is read anew with each call: a node may get claims of its pods,
-// and not watch them. The text of the error is the API's, and it has the class of its answer.
+// Claim returns a PersistentVolumeClaim in the pod's namespace. It is not cached, because a node may get but not watch the
+// claims of its pods. Errors keep the API server's message and have an errdefs class.
 func (o *Objects) Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.PersistentVolumeClaim, error) {
 	ctx, cancel := context.WithTimeout(ctx, claimTimeout)
 	defer cancel()
@@ -28,7 +28,7 @@ func (o *Objects) Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.Pers
 	return claim, nil
 }
 
-// PersistentVolume returns a PersistentVolume that a claim of the pod is bound to, in the way of Claim.
+// PersistentVolume returns a PersistentVolume that is bound to a pod's claim. Caching and errors are as for Claim.
 func (o *Objects) PersistentVolume(ctx context.Context, name string) (*v1.PersistentVolume, error) {
 	ctx, cancel := context.WithTimeout(ctx, claimTimeout)
 	defer cancel()

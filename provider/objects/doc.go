@@ -1,22 +1,21 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package objects reads what the pods of a node refer to: ConfigMaps, Secrets, Services and tokens of service accounts. It
-// asks for no more than the Node authorizer gives a node: each ConfigMap and each Secret is listed and watched by its own
-// name, from the first read for a pod until the last pod that read it is forgotten; tokens are bound to their pod. Services and
-// ClusterTrustBundles are public and read as a whole, the latter only once a pod wants one; so are the PodCertificateRequests of the node.
+// Package objects provides the API objects that a node's pods reference, such as ConfigMaps, Secrets, Services and service
+// account tokens. It needs only the permissions that the Node authorizer grants. Each ConfigMap and Secret is listed and watched
+// by name, from a pod's first read until the last such pod is forgotten, and tokens are bound to their pod. Services,
+// ClusterTrustBundles and the node's PodCertificateRequests are watched as collections, the latter two only once a pod needs them.
 //
-// What was read is kept, so that pods start and volumes stay whole while the API is away. That an object does not exist is
-// said only if the API said so; a list that failed says nothing.
+// Objects are cached, so pods can start and volumes keep their content during an API server outage. NotFound is returned only if
+// the API server confirmed that the object does not exist, never because a list failed.
 //
-// It must not know what an object is good for, except that one which a volume shows is followed for the pod's whole life,
-// while one that only a start needs is no longer watched when nobody has read it for a while. It writes nothing but
-// requests for tokens and certificates, and it tells nobody what is in a Secret, a token or a key.
+// The package must not know how an object is used, with one exception: an object mounted as a volume is watched for the pod's
+// lifetime, while the watch of one that is only needed at container start stops when idle. The package creates only TokenRequests
+// and PodCertificateRequests, and never logs the content of a Secret, token or key.
 //
 // # Concurrency
 //
-// Objects may be used by any number of goroutines. Run owns every goroutine, one for each watch and a few for the rest, and
-// joins them. A read waits for the first answer of the API for a bounded time and later not at all. The callback
-// Options.Changed is called without a lock held and must not block. Objects that were read are shared and must not be
-// changed.
+// Objects is safe for concurrent use. Run owns all goroutines (one per watch and a few others) and waits for them. A read blocks
+// only for the initial cache sync, and for a bounded time. Options.Changed is called without locks held and must not block.
+// Returned objects are shared and must not be modified.
 package objects

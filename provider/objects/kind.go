@@ -16,19 +16,19 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// kind is how objects of one kind are read.
+// kind describes how to list and watch ConfigMaps or Secrets.
 type kind[T metav1.Object] struct {
-	// name is the kind's name in errors and metrics, as the kubelet writes it.
+	// name is the kind as the kubelet spells it in errors. It is also a metric label value.
 	name string
-	// example is any object of the kind.
+	// example is an empty object that gives the reflector its expected type.
 	example T
 	list    func(ctx context.Context, namespace string, opts metav1.ListOptions) (runtime.Object, error)
 	watch   func(ctx context.Context, namespace string, opts metav1.ListOptions) (watch.Interface, error)
-	// immutable says of an object that it can never change.
+	// immutable reports whether the object is marked immutable.
 	immutable func(T) bool
-	// shown says whether a volume of the pod shows the object of that name.
-	shown func(pod *v1.Pod, name string) bool
-	// client tells what the API can do.
+	// mounted reports whether one of the pod's volumes references the named object.
+	mounted func(pod *v1.Pod, name string) bool
+	// client is only used to detect WatchList support.
 	client kubernetes.Interface
 }
 
@@ -42,7 +42,7 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 			return client.CoreV1().ConfigMaps(namespace).Watch(ctx, opts)
 		},
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
-		shown: func(pod *v1.Pod, name string) bool {
+		mounted: func(pod *v1.Pod, name string) bool {
 			return anySource(pod, func(v *v1.VolumeProjection) bool { return v.ConfigMap != nil && v.ConfigMap.Name == name })
 		},
 	}
@@ -58,13 +58,13 @@ func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 			return client.CoreV1().Secrets(namespace).Watch(ctx, opts)
 		},
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
-		shown: func(pod *v1.Pod, name string) bool {
+		mounted: func(pod *v1.Pod, name string) bool {
 			return anySource(pod, func(v *v1.VolumeProjection) bool { return v.Secret != nil && v.Secret.Name == name })
 		},
 	}
 }
 
-// anySource asks about each source of the pod's volumes, those that are a volume of their own included.
+// anySource reports whether matches accepts any of the pod's configMap volumes, secret volumes or projected volume sources.
 func anySource(pod *v1.Pod, matches func(*v1.VolumeProjection) bool) bool {
 	for i := range pod.Spec.Volumes {
 		v := &pod.Spec.Volumes[i]
@@ -90,8 +90,8 @@ func anySource(pod *v1.Pod, matches func(*v1.VolumeProjection) bool) bool {
 	return false
 }
 
-// only reads the one object of the name. The reads that fail are told to failed.
-func (k *kind[T]) only(namespace, name string, failed func(error)) cache.ListerWatcher {
+// listWatch returns a ListerWatcher for the single named object. It passes the error of every request to failed.
+func (k *kind[T]) listWatch(namespace, name string, failed func(error)) cache.ListerWatcher {
 	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()
 	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {

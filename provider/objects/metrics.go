@@ -14,11 +14,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		watches: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "tombolo_object_watches",
-			Help: "Number of ConfigMaps and Secrets that are watched for pods of the node.",
+			Help: "Number of ConfigMaps and Secrets being watched for the node's pods.",
 		}, []string{"kind"}),
 		tokens: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_token_requests_total",
-			Help: "Cumulative number of requests for tokens of service accounts, by how they ended.",
+			Help: "Cumulative number of service account token requests, by outcome.",
 		}, []string{"outcome"}),
 	}
 	if r != nil {

@@ -22,20 +22,20 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// firstAnswer bounds how long a read waits for the first answer of the API. It is longer than the kubelet's second, because
-// for about as long the Node authorizer may not know yet that a new pod refers to the object.
-const firstAnswer = 3 * time.Second
+// syncTimeout bounds how long a read waits for the initial cache sync. It exceeds the kubelet's 1 s, because the Node authorizer
+// can take about that long to learn that a new pod references the object.
+const syncTimeout = 3 * time.Second
 
-// Options are what Objects are made of.
+// Options configure Objects.
 type Options struct {
-	// Client reads objects and requests tokens, as the node.
+	// Client reads objects and requests tokens with the node's credentials.
 	Client kubernetes.Interface
-	// Node is the node's name.
+	// Node is the node name.
 	Node string
-	// Changed is told the pods that read an object which changed, appeared or went away since, or whose token or certificate was
-	// renewed. It must not block.
+	// Changed is called with the pods for which a previously read object was created, updated or deleted, or a token or
+	// certificate was renewed. It must not block.
 	Changed func(pods []types.UID)
-	// Event tells of a warning about a pod, without blocking. It may be nil.
+	// Event, if set, records a Warning event for a pod. It must not block.
 	Event func(pod *v1.Pod, reason, message string)
 	Clock clock.WithTicker
 	// Logger may be nil.
@@ -44,7 +44,7 @@ type Options struct {
 	Registerer prometheus.Registerer
 }
 
-// Objects reads what pods of one node refer to. See the package documentation.
+// Objects provides the API objects that one node's pods reference. See the package documentation.
 type Objects struct {
 	client     kubernetes.Interface
 	configMaps *watches[*v1.ConfigMap]
@@ -57,7 +57,7 @@ type Objects struct {
 
 var _ lifecycle.Objects = (*Objects)(nil)
 
-// New makes Objects. They do nothing before Run.
+// New returns an Objects whose watches start when Run is called.
 func New(o Options) *Objects {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -77,7 +77,7 @@ func New(o Options) *Objects {
 	}
 }
 
-// Run watches and renews until ctx ends. It is called once.
+// Run maintains the watches and renews tokens and certificates until ctx is canceled. It must be called only once.
 func (o *Objects) Run(ctx context.Context) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
@@ -86,49 +86,49 @@ func (o *Objects) Run(ctx context.Context) {
 	}
 }
 
-// ConfigMap returns a ConfigMap of the pod's namespace, as last known. The error is NotFound, with the kubelet's text, if
-// the API said that there is none; any other, but that of ctx, says that the API could not be asked or did not allow it.
+// ConfigMap returns the cached ConfigMap from the pod's namespace. The error is NotFound, with the kubelet's text, if the
+// ConfigMap does not exist. Any other error, except that of ctx, means the API server was unreachable or denied the request.
 func (o *Objects) ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error) {
 	return o.configMaps.get(ctx, pod, name)
 }
 
-// Secret returns a Secret of the pod's namespace in the way of ConfigMap.
+// Secret returns the cached Secret from the pod's namespace. Errors are as for ConfigMap.
 func (o *Objects) Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error) {
 	return o.secrets.get(ctx, pod, name)
 }
 
-// Services returns the Services of a namespace, without what no pod is told of them. The error is Unavailable, with the
-// kubelet's text, as long as they were never read.
+// Services returns the Services of a namespace, reduced to the fields needed for environment variables. Until the cache has
+// synced, the error is Unavailable, with the kubelet's text.
 func (o *Objects) Services(ctx context.Context, namespace string) ([]*v1.Service, error) {
-	return o.services.in(ctx, namespace)
+	return o.services.list(ctx, namespace)
 }
 
-// Token returns a token of the pod's service account that is good for the audience, or for the API server itself if that
-// is empty, and for the given time, an hour if that is zero. It is bound to the pod. A token that was given out is renewed
-// in time and given out again until it expires. Once it has, nobody waits for the API: the error is that of the last attempt to
-// renew it, and the pod is told of the next token. An error has the class of the API's answer.
+// Token returns a service account token bound to the pod. The audience defaults to the API server and the lifetime to one hour.
+// Tokens are cached until they expire and are renewed in the background. If a token expires because renewal keeps failing, Token
+// returns the last renewal error without blocking, and Options.Changed fires once renewal succeeds. Errors have an errdefs class.
 func (o *Objects) Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error) {
 	return o.tokens.get(ctx, pod, audience, expirationSeconds)
 }
 
-// PodCertificate returns the private key and the certificates, both in PEM, of one source of one projected volume of the pod. The signer
-// is asked for them at the first call, and again before they expire; old ones are given out until then. A refusal of the signer is final.
-// Any other error says that there is none yet.
+// PodCertificate returns the PEM private key and certificate chain for one source of a projected volume. The first call creates
+// a PodCertificateRequest. The certificate is renewed before it expires, and the old one is returned in the meantime. A denied
+// or failed request is permanent; any other error means that no certificate has been issued yet.
 func (o *Objects) PodCertificate(ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection) (key, chain []byte, err error) {
 	return o.keys.get(ctx, pod, volume, source, want)
 }
 
-// TrustBundle returns a ClusterTrustBundle, in the way of ConfigMap.
+// TrustBundle returns the cached ClusterTrustBundle with that name. Errors are as for ConfigMap.
 func (o *Objects) TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error) {
 	return o.bundles.named(ctx, pod, name)
 }
 
-// TrustBundles returns the ClusterTrustBundles of a signer that have the labels, sorted by name; none is no error.
+// TrustBundles returns the signer's ClusterTrustBundles that match the selector, sorted by name. An empty result is not an error.
 func (o *Objects) TrustBundles(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error) {
 	return o.bundles.signedBy(ctx, pod, signer, wanted)
 }
 
-// Expect begins to watch the ConfigMaps and Secrets that the variables and images of the pod need, so that they are known when they are read.
+// Expect starts watching the pod's image pull secrets and the ConfigMaps and Secrets that its environment variables reference,
+// so that they are already cached when they are read.
 func (o *Objects) Expect(pod *v1.Pod) {
 	for _, ref := range pod.Spec.ImagePullSecrets {
 		o.secrets.expect(pod, ref.Name)
@@ -154,7 +154,7 @@ func (o *Objects) Expect(pod *v1.Pod) {
 	}
 }
 
-// Forget drops what is kept for a pod that has ended. Nothing is read for it any more.
+// Forget releases the watches, tokens and keys held for a terminated pod.
 func (o *Objects) Forget(uid types.UID) {
 	o.configMaps.forget(uid)
 	o.secrets.forget(uid)
@@ -163,26 +163,24 @@ func (o *Objects) Forget(uid types.UID) {
 	o.keys.forget(uid)
 }
 
-// waitError says that the API gave no answer in time.
+// waitError reports that data from the API server is not available yet. It pairs the kubelet's text with an errdefs class.
 type waitError struct {
 	text  string
 	class error
 }
 
-// Error returns the kubelet's text.
 func (e *waitError) Error() string { return e.text }
 
-// Unwrap returns the class.
 func (e *waitError) Unwrap() error { return e.class }
 
-// await waits until done is closed, but no longer than for the first answer of the API. The error is that of ctx.
+// await waits until done is closed or syncTimeout elapses. A timeout is not an error: await fails only if ctx is done.
 func await(ctx context.Context, c clock.Clock, done <-chan struct{}) error {
 	select {
 	case <-done:
 		return nil
 	default:
 	}
-	timer := c.NewTimer(firstAnswer)
+	timer := c.NewTimer(syncTimeout)
 	defer timer.Stop()
 	select {
 	case <-done:

@@ -115,8 +115,8 @@ func TestFailedReadIsNeverTakenForAnAbsence(t *testing.T) {
 				a.fail(tc.failure)
 				begin := time.Now()
 				_, err := o.ConfigMap(t.Context(), podOf("a"), "m")
-				if !tc.is(err) || errdefs.IsNotFound(err) || time.Since(begin) != firstAnswer {
-					t.Errorf("after %v: %v; want another class, after %v", time.Since(begin), err, firstAnswer)
+				if !tc.is(err) || errdefs.IsNotFound(err) || time.Since(begin) != syncTimeout {
+					t.Errorf("after %v: %v; want another class, after %v", time.Since(begin), err, syncTimeout)
 				}
 				if want := "failed to sync configmap cache: " + tc.failure.Error(); err.Error() != want {
 					t.Errorf("text %q, want %q", err, want)
@@ -167,7 +167,7 @@ func TestLastKnownContentIsServedWhileTheAPIIsAway(t *testing.T) {
 		a.mu.Unlock()
 		time.Sleep(10 * time.Minute)
 		begin := time.Now()
-		if got := value(o, podOf("b"), "m"); got != "1" || time.Since(begin) > firstAnswer {
+		if got := value(o, podOf("b"), "m"); got != "1" || time.Since(begin) > syncTimeout {
 			t.Errorf("read %q after %v, want 1", got, time.Since(begin))
 		}
 	})
@@ -262,7 +262,7 @@ func TestSecretsThatVolumesShowAreKnown(t *testing.T) {
 		p.Spec.ImagePullSecrets = []v1.LocalObjectReference{{Name: "pull"}}
 	})
 	for name, want := range map[string]bool{"s": true, "p": true, "pull": false} {
-		if got := secretsOf(nil).shown(pod, name); got != want {
+		if got := secretsOf(nil).mounted(pod, name); got != want {
 			t.Errorf("secret %s shown by a volume: %v, want %v", name, got, want)
 		}
 	}
@@ -314,7 +314,7 @@ func TestServicesThatWereNeverReadAreAnErrorInTheKubeletsWords(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		o := New(Options{Client: fake.NewClientset(), Clock: clock.RealClock{}}) // and does not run
 		begin := time.Now()
-		if _, err := o.Services(t.Context(), "ns"); !errdefs.IsUnavailable(err) || time.Since(begin) != firstAnswer ||
+		if _, err := o.Services(t.Context(), "ns"); !errdefs.IsUnavailable(err) || time.Since(begin) != syncTimeout ||
 			err.Error() != "services have not yet been read at least once, cannot construct envvars" {
 			t.Errorf("after %v: %v", time.Since(begin), err)
 		}

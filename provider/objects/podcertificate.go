@@ -14,66 +14,66 @@ import (
 )
 
 const (
-	// overdueTime is how late the kubelet lets a new certificate be before it says so.
+	// overdueTime is how late a certificate refresh may be before a warning event is recorded, as in the kubelet.
 	overdueTime = 10 * time.Minute
-	// minCertificateAge is how long a certificate is used at least. The API sees to far more, by the signer's clock: one that
-	// differs from ours by more than a certificate's life must not lead to one request after the other.
+	// minCertificateAge is the minimum time before a refresh. API validation enforces far more, but by the signer's clock: this
+	// limit prevents a request loop if the clock skew exceeds the certificate's lifetime.
 	minCertificateAge = time.Minute
-	// maxCertificateJitter is how much later than it could, at most, the kubelet asks for a new certificate.
+	// maxCertificateJitter is the kubelet's maximum random delay after beginRefreshAt.
 	maxCertificateJitter = 5 * time.Minute
 )
 
-// Reasons of events, the kubelet's.
+// The kubelet's event reasons for pod certificates.
 const (
 	reasonOverdue = "CertificateOverdueForRefresh"
 	reasonExpired = "CertificateExpired"
 )
 
-// errNotIssued is the kubelet's.
+// errNotIssued uses the kubelet's text.
 var errNotIssued = &waitError{text: "credential bundle is not issued yet", class: errdefs.ErrUnavailable}
 
-// certificateKey names one source of one volume of a pod.
+// certificateKey identifies one source of a pod's projected volume.
 type certificateKey struct {
 	pod    types.UID
 	volume string
 	source int
 }
 
-// certificate is a key of a pod and what a signer says of it. turn guards requests, the lock of podCertificates guards the rest.
+// certificate is the state of one pod certificate. requestLock serializes API requests; podCertificates.mu guards the other fields.
 type certificate struct {
 	pod  *v1.Pod
 	want *v1.PodCertificateProjection
-	// turn holds a value while a request is being made.
-	turn chan struct{}
+	// requestLock is a one-slot semaphore, held while a PodCertificateRequest is being created.
+	requestLock chan struct{}
 
-	// private and chain are what the pod has, nil before the first answer. renewAt and notAfter say until when that will do.
+	// private and chain are the current PEM key and certificate chain, nil until the first certificate is issued.
 	private, chain    []byte
 	renewAt, notAfter time.Time
-	// asked is the request that was not answered yet, nil if there is none.
-	asked *request
-	// refusal is why there will be no certificate any more, failure why the last request could not be made.
-	refusal, failure error
-	// answered is closed when the first request was answered.
-	answered chan struct{}
-	// retryAt is when to ask again after a failure, and pause how long that was.
-	retryAt time.Time
-	pause   time.Duration
-	// overdue and expired say that this was told.
+	// pending is the request that the signer has not completed yet, or nil.
+	pending *request
+	// denial is the signer's permanent Denied or Failed result. failure is why the last request could not be created.
+	denial, failure error
+	// completed is closed when the signer completes the first request.
+	completed chan struct{}
+	// retryAt is the earliest time of the next request after a failure, according to retryBackoff.
+	retryAt      time.Time
+	retryBackoff time.Duration
+	// overdue and expired are set once the corresponding event has been recorded.
 	overdue, expired bool
 }
 
-// request is a PodCertificateRequest and the key it is for.
+// request is a pending PodCertificateRequest and its private key.
 type request struct {
 	name      types.NamespacedName
 	private   []byte
 	abandonAt time.Time
 }
 
-// problem is what is wrong with a certificate.
-func (k *certificate) problem() error {
+// err returns why the certificate cannot be used, or nil.
+func (k *certificate) err() error {
 	switch {
-	case k.refusal != nil:
-		return k.refusal
+	case k.denial != nil:
+		return k.denial
 	case k.private == nil:
 		return errNotIssued
 	default:
@@ -81,21 +81,21 @@ func (k *certificate) problem() error {
 	}
 }
 
-// take takes an answer over and says whether it is one. jitter returns a random duration below its argument.
-func (k *certificate) take(answer *certificatesv1.PodCertificateRequest, now time.Time, jitter func(time.Duration) time.Duration) bool {
-	name, s := k.asked.name.String(), answer.Status
+// complete applies the status of the pending request and reports whether the signer has issued, denied or failed it.
+func (k *certificate) complete(pcr *certificatesv1.PodCertificateRequest, now time.Time, jitter func(time.Duration) time.Duration) bool {
+	name, s := k.pending.name.String(), pcr.Status
 	for _, condition := range s.Conditions {
 		switch condition.Type {
 		case certificatesv1.PodCertificateRequestConditionTypeDenied:
-			k.refusal = fmt.Errorf("PodCertificateRequest %s was permanently denied: reason=%q message=%q: %w", name, condition.Reason, condition.Message, errdefs.ErrPermissionDenied)
+			k.denial = fmt.Errorf("PodCertificateRequest %s was permanently denied: reason=%q message=%q: %w", name, condition.Reason, condition.Message, errdefs.ErrPermissionDenied)
 		case certificatesv1.PodCertificateRequestConditionTypeFailed:
-			k.refusal = fmt.Errorf("PodCertificateRequest %s was permanently failed: reason=%q message=%q: %w", name, condition.Reason, condition.Message, errdefs.ErrFailedPrecondition)
+			k.denial = fmt.Errorf("PodCertificateRequest %s was permanently failed: reason=%q message=%q: %w", name, condition.Reason, condition.Message, errdefs.ErrFailedPrecondition)
 		case certificatesv1.PodCertificateRequestConditionTypeIssued:
 			if s.BeginRefreshAt == nil || s.NotAfter == nil {
-				continue // the API does not allow it
+				continue // API validation requires both fields
 			}
 			life := s.NotAfter.Sub(s.BeginRefreshAt.Time)
-			k.private, k.chain = k.asked.private, certificatesOnly(s.CertificateChain)
+			k.private, k.chain = k.pending.private, certificatesOnly(s.CertificateChain)
 			k.renewAt, k.notAfter = s.BeginRefreshAt.Add(jitter(min(maxCertificateJitter, max(1, life/4)))), s.NotAfter.Time
 			if soonest := now.Add(minCertificateAge); k.renewAt.Before(soonest) {
 				k.renewAt = soonest
@@ -104,19 +104,19 @@ func (k *certificate) take(answer *certificatesv1.PodCertificateRequest, now tim
 		default:
 			continue
 		}
-		k.asked = nil
+		k.pending = nil
 		select {
-		case <-k.answered:
+		case <-k.completed:
 		default:
-			close(k.answered)
+			close(k.completed)
 		}
 		return true
 	}
 	return false
 }
 
-func refusalReason(answer *certificatesv1.PodCertificateRequest) string {
-	for _, condition := range answer.Status.Conditions {
+func denialReason(pcr *certificatesv1.PodCertificateRequest) string {
+	for _, condition := range pcr.Status.Conditions {
 		if condition.Type == certificatesv1.PodCertificateRequestConditionTypeDenied {
 			return condition.Type
 		}
@@ -124,29 +124,29 @@ func refusalReason(answer *certificatesv1.PodCertificateRequest) string {
 	return certificatesv1.PodCertificateRequestConditionTypeFailed
 }
 
-// times are when something of a certificate may be due.
-func (k *certificate) times() []time.Time {
-	times := []time.Time{k.renewAt, k.retryAt, k.renewAt.Add(overdueTime), k.notAfter}
-	if k.asked != nil {
-		times = append(times, k.asked.abandonAt)
+// deadlines returns the times at which the certificate may need a request or an event.
+func (k *certificate) deadlines() []time.Time {
+	deadlines := []time.Time{k.renewAt, k.retryAt, k.renewAt.Add(overdueTime), k.notAfter}
+	if k.pending != nil {
+		deadlines = append(deadlines, k.pending.abandonAt)
 	}
-	return times
+	return deadlines
 }
 
-// lateness returns what tells that a certificate is late, each once.
-func (k *certificate) lateness(now time.Time, event func(*v1.Pod, string, string)) []func() {
+// overdueEvents returns functions that record the overdue and expired events, each at most once per issued certificate.
+func (k *certificate) overdueEvents(now time.Time, event func(*v1.Pod, string, string)) []func() {
 	if k.private == nil {
 		return nil
 	}
-	var tell []func()
+	var record []func()
 	pod := k.pod
 	if !k.overdue && now.After(k.renewAt.Add(overdueTime)) {
 		k.overdue = true
-		tell = append(tell, func() { event(pod, reasonOverdue, "PodCertificate refresh overdue") })
+		record = append(record, func() { event(pod, reasonOverdue, "PodCertificate refresh overdue") })
 	}
 	if !k.expired && now.After(k.notAfter) {
 		k.expired = true
-		tell = append(tell, func() { event(pod, reasonExpired, "PodCertificate expired") })
+		record = append(record, func() { event(pod, reasonExpired, "PodCertificate expired") })
 	}
-	return tell
+	return record
 }

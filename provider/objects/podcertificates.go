@@ -27,14 +27,13 @@ import (
 )
 
 const (
-	// abandonTime is after how long the kubelet takes a request that cannot be seen for deleted.
+	// abandonTime is how long the kubelet waits before it treats a request that is missing from its cache as deleted.
 	abandonTime = 10 * time.Minute
-	// certificateTimeout bounds the requests of one attempt.
+	// certificateTimeout bounds all API calls needed to create one PodCertificateRequest.
 	certificateTimeout = 10 * time.Second
 )
 
-// podCertificates ask signers for certificates of pods, and again before those expire. Keys are kept in memory only: after a restart
-// there are new ones.
+// podCertificates requests and renews pod certificates. Private keys are kept only in memory and are regenerated after a restart.
 type podCertificates struct {
 	client  kubernetes.Interface
 	node    string
@@ -42,24 +41,24 @@ type podCertificates struct {
 	event   func(pod *v1.Pod, reason, message string)
 	clock   clock.Clock
 	log     *slog.Logger
-	// jitter returns a random duration below its argument.
+	// jitter returns a random duration in [0, below).
 	jitter func(below time.Duration) time.Duration
-	// wanted is closed at the first read. news holds a value when something may be due.
-	wanted, news chan struct{}
-	requests     cache.Store
-	controller   cache.Controller
+	// wanted is closed on first use. wakeup is signaled when the next deadline may have changed.
+	wanted, wakeup chan struct{}
+	requests       cache.Store
+	controller     cache.Controller
 
-	mu   sync.Mutex
-	kept map[certificateKey]*certificate
+	mu      sync.Mutex
+	entries map[certificateKey]*certificate
 }
 
 func newPodCertificates(o Options) *podCertificates {
 	c := &podCertificates{
 		client: o.Client, node: o.Node, changed: o.Changed, event: o.Event, clock: o.Clock, log: o.Logger,
 		jitter: func(below time.Duration) time.Duration {
-			return rand.N(max(1, below)) //nolint:gosec // it spreads load and protects nothing.
+			return rand.N(max(1, below)) //nolint:gosec // jitter does not need a secure random source
 		},
-		wanted: make(chan struct{}), news: make(chan struct{}, 1), kept: map[certificateKey]*certificate{},
+		wanted: make(chan struct{}), wakeup: make(chan struct{}, 1), entries: map[certificateKey]*certificate{},
 	}
 	ours := fields.OneTermEqualSelector("spec.nodeName", o.Node).String()
 	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
@@ -75,13 +74,13 @@ func newPodCertificates(o Options) *podCertificates {
 	c.requests, c.controller = cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: lw, ObjectType: &certificatesv1.PodCertificateRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{
-			AddFunc: c.saw, UpdateFunc: func(_, obj any) { c.saw(obj) }, DeleteFunc: c.gone,
+			AddFunc: c.onUpdate, UpdateFunc: func(_, obj any) { c.onUpdate(obj) }, DeleteFunc: c.onDelete,
 		},
 	})
 	return c
 }
 
-// run watches requests from the first read on, and asks anew when that is due, until ctx ends.
+// run waits for the first use, then watches PodCertificateRequests and renews certificates until ctx is canceled.
 func (c *podCertificates) run(ctx context.Context) {
 	select {
 	case <-c.wanted:
@@ -91,28 +90,28 @@ func (c *podCertificates) run(ctx context.Context) {
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	watching.Go(func() { c.controller.RunWithContext(ctx) })
-	renewWhenDue(ctx, c.clock, c.news, c.due, c.ask)
+	renewWhenDue(ctx, c.clock, c.wakeup, c.due, c.ensureRequest)
 }
 
-// get returns the key and the certificates of a source of a volume. The first time it waits for the signer, for a bounded time.
+// get returns the key and certificate chain for a volume source. Until the first is issued, it waits up to syncTimeout for the signer.
 func (c *podCertificates) get(ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection) (key, chain []byte, err error) {
-	k := c.refer(certificateKey{pod: pod.UID, volume: volume, source: source}, pod, want)
+	k := c.register(certificateKey{pod: pod.UID, volume: volume, source: source}, pod, want)
 	if key, chain, err = c.current(k); key != nil || !errors.Is(err, errNotIssued) {
 		return key, chain, err
 	}
-	c.ask(ctx, k)
-	if err := await(ctx, c.clock, k.answered); err != nil {
+	c.ensureRequest(ctx, k)
+	if err := await(ctx, c.clock, k.completed); err != nil {
 		return nil, nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if k.private == nil && k.refusal == nil && k.failure != nil {
+	if k.private == nil && k.denial == nil && k.failure != nil {
 		return nil, nil, k.failure
 	}
-	return k.private, k.chain, k.problem()
+	return k.private, k.chain, k.err()
 }
 
-func (c *podCertificates) refer(key certificateKey, pod *v1.Pod, want *v1.PodCertificateProjection) *certificate {
+func (c *podCertificates) register(key certificateKey, pod *v1.Pod, want *v1.PodCertificateProjection) *certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
@@ -120,10 +119,10 @@ func (c *podCertificates) refer(key certificateKey, pod *v1.Pod, want *v1.PodCer
 	default:
 		close(c.wanted)
 	}
-	k := c.kept[key]
+	k := c.entries[key]
 	if k == nil {
-		k = &certificate{turn: make(chan struct{}, 1), answered: make(chan struct{})}
-		c.kept[key] = k
+		k = &certificate{requestLock: make(chan struct{}, 1), completed: make(chan struct{})}
+		c.entries[key] = k
 	}
 	k.pod, k.want = pod, want
 	return k
@@ -132,47 +131,47 @@ func (c *podCertificates) refer(key certificateKey, pod *v1.Pod, want *v1.PodCer
 func (c *podCertificates) current(k *certificate) (key, chain []byte, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return k.private, k.chain, k.problem()
+	return k.private, k.chain, k.err()
 }
 
-// ask makes a request unless there is one. After a failure it is due again after a pause.
-func (c *podCertificates) ask(ctx context.Context, k *certificate) {
+// ensureRequest creates a PodCertificateRequest unless one is pending, the signer has denied one, or a backoff is in effect.
+func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 	select {
-	case k.turn <- struct{}{}:
-		defer func() { <-k.turn }()
+	case k.requestLock <- struct{}{}:
+		defer func() { <-k.requestLock }()
 	case <-ctx.Done():
 		return
 	}
 	c.mu.Lock()
-	pod, want, needless := k.pod, k.want, k.asked != nil || k.refusal != nil || c.clock.Now().Before(k.retryAt)
+	pod, want, skip := k.pod, k.want, k.pending != nil || k.denial != nil || c.clock.Now().Before(k.retryAt)
 	c.mu.Unlock()
-	if needless {
+	if skip {
 		return
 	}
-	asked, err := c.request(ctx, pod, want)
+	pending, err := c.request(ctx, pod, want)
 	if ctx.Err() != nil && err != nil {
 		return
 	}
 	c.mu.Lock()
-	k.asked, k.failure = asked, err
+	k.pending, k.failure = pending, err
 	if err == nil {
-		k.pause, k.retryAt = 0, time.Time{}
+		k.retryBackoff, k.retryAt = 0, time.Time{}
 	} else {
-		k.pause = min(max(2*k.pause, firstTokenRetry), maxTokenRetry)
-		k.retryAt = c.clock.Now().Add(k.pause)
+		k.retryBackoff = min(max(2*k.retryBackoff, initialRetryDelay), maxRetryDelay)
+		k.retryAt = c.clock.Now().Add(k.retryBackoff)
 	}
 	c.mu.Unlock()
 	c.wake()
 	if err != nil {
-		c.log.Warn("asking for a certificate of a pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "signer", want.SignerName, "error", err)
+		c.log.Warn("Failed to request a pod certificate", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "signer", want.SignerName, "error", err)
 		return
 	}
-	if obj, found, _ := c.requests.GetByKey(asked.name.String()); found {
-		c.saw(obj) // it came before we knew its name
+	if obj, found, _ := c.requests.GetByKey(pending.name.String()); found {
+		c.onUpdate(obj) // the informer may have delivered the request before its generated name was recorded
 	}
 }
 
-// request makes a key and a PodCertificateRequest for it.
+// request generates a private key and creates a PodCertificateRequest for it.
 func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.PodCertificateProjection) (*request, error) {
 	ctx, cancel := context.WithTimeout(ctx, certificateTimeout)
 	defer cancel()
@@ -188,7 +187,7 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 	if err != nil {
 		return nil, fmt.Errorf("while generating keypair: %w", err)
 	}
-	made, err := c.client.CertificatesV1().PodCertificateRequests(pod.Namespace).Create(ctx, &certificatesv1.PodCertificateRequest{
+	created, err := c.client.CertificatesV1().PodCertificateRequests(pod.Namespace).Create(ctx, &certificatesv1.PodCertificateRequest{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: pod.Namespace, GenerateName: "req-",
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}},
@@ -204,43 +203,43 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 		return nil, fmt.Errorf("while creating PodCertificateRequest: %w", apierr.Classify(err))
 	}
 	return &request{
-		name: types.NamespacedName{Namespace: made.Namespace, Name: made.Name}, private: private, abandonAt: c.clock.Now().Add(abandonTime),
+		name: types.NamespacedName{Namespace: created.Namespace, Name: created.Name}, private: private, abandonAt: c.clock.Now().Add(abandonTime),
 	}, nil
 }
 
-// saw takes a request that may have been answered.
-func (c *podCertificates) saw(obj any) {
-	answer, ok := obj.(*certificatesv1.PodCertificateRequest)
+// onUpdate handles an added or updated PodCertificateRequest, and notifies the pod if the signer has completed it.
+func (c *podCertificates) onUpdate(obj any) {
+	pcr, ok := obj.(*certificatesv1.PodCertificateRequest)
 	if !ok {
 		return
 	}
 	c.mu.Lock()
-	k := c.waiting(types.NamespacedName{Namespace: answer.Namespace, Name: answer.Name})
-	if k == nil || !k.take(answer, c.clock.Now(), c.jitter) {
+	k := c.findPending(types.NamespacedName{Namespace: pcr.Namespace, Name: pcr.Name})
+	if k == nil || !k.complete(pcr, c.clock.Now(), c.jitter) {
 		c.mu.Unlock()
 		return
 	}
-	pod, refusal := k.pod, k.refusal
+	pod, denial := k.pod, k.denial
 	c.mu.Unlock()
-	if refusal != nil {
-		c.event(pod, refusalReason(answer), refusal.Error())
+	if denial != nil {
+		c.event(pod, denialReason(pcr), denial.Error())
 	}
 	c.changed([]types.UID{pod.UID})
 	c.wake()
 }
 
-// waiting returns whose request that is, nil if nobody waits for it. Call it with the lock held.
-func (c *podCertificates) waiting(name types.NamespacedName) *certificate {
-	for _, k := range c.kept {
-		if k.asked != nil && k.asked.name == name {
+// findPending returns the certificate that is waiting for the named request, or nil. The caller must hold c.mu.
+func (c *podCertificates) findPending(name types.NamespacedName) *certificate {
+	for _, k := range c.entries {
+		if k.pending != nil && k.pending.name == name {
 			return k
 		}
 	}
 	return nil
 }
 
-// gone takes it that a request was deleted. One that was not answered is made again.
-func (c *podCertificates) gone(obj any) {
+// onDelete handles a deleted PodCertificateRequest. A request that was still pending is recreated.
+func (c *podCertificates) onDelete(obj any) {
 	if last, ok := obj.(cache.DeletedFinalStateUnknown); ok {
 		obj = last.Obj
 	}
@@ -249,12 +248,12 @@ func (c *podCertificates) gone(obj any) {
 	}
 }
 
-// abandon gives a request up. Whoever has no certificate yet is told to ask again.
+// abandon drops a pending request and schedules a new one.
 func (c *podCertificates) abandon(name types.NamespacedName) {
 	c.mu.Lock()
-	k := c.waiting(name)
+	k := c.findPending(name)
 	if k != nil {
-		k.asked, k.retryAt = nil, c.clock.Now().Add(firstTokenRetry)
+		k.pending, k.retryAt = nil, c.clock.Now().Add(initialRetryDelay)
 	}
 	c.mu.Unlock()
 	if k != nil {
@@ -262,57 +261,57 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 	}
 }
 
-// due returns whose certificates to ask for now or, if there is none, how long it is until there may be one. It tells of
-// certificates that are late.
+// due returns the certificates that need a request now, and the time until the next deadline. It also records the events for
+// overdue and expired certificates.
 func (c *podCertificates) due() (due []*certificate, wait time.Duration) {
 	now := c.clock.Now()
 	wait = abandonTime
 	var events []func()
 	c.mu.Lock()
-	for _, k := range c.kept {
-		events = append(events, k.lateness(now, c.event)...)
-		if k.refusal != nil {
+	for _, k := range c.entries {
+		events = append(events, k.overdueEvents(now, c.event)...)
+		if k.denial != nil {
 			continue
 		}
-		for _, at := range k.times() {
+		for _, at := range k.deadlines() {
 			if at.After(now) {
 				wait = min(wait, at.Sub(now))
 			}
 		}
-		if k.asked != nil && !now.Before(k.asked.abandonAt) {
-			if _, found, _ := c.requests.GetByKey(k.asked.name.String()); found {
-				k.asked.abandonAt = now.Add(abandonTime)
+		if k.pending != nil && !now.Before(k.pending.abandonAt) {
+			if _, found, _ := c.requests.GetByKey(k.pending.name.String()); found {
+				k.pending.abandonAt = now.Add(abandonTime)
 			} else {
-				k.asked, k.retryAt = nil, now
+				k.pending, k.retryAt = nil, now
 			}
 		}
-		// The first request is made by whoever wants the certificate, the next one here.
+		// get creates the first request; this loop handles only renewals and retries.
 		wanted := !now.Before(k.renewAt) && !now.Before(k.retryAt)
-		if k.asked == nil && wanted && (k.private != nil || !k.retryAt.IsZero()) {
+		if k.pending == nil && wanted && (k.private != nil || !k.retryAt.IsZero()) {
 			due = append(due, k)
 		}
 	}
 	c.mu.Unlock()
-	for _, tell := range events {
-		tell()
+	for _, record := range events {
+		record()
 	}
 	return due, wait
 }
 
 func (c *podCertificates) wake() {
 	select {
-	case c.news <- struct{}{}:
+	case c.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// forget drops the keys of a pod.
+// forget drops a pod's keys and certificates.
 func (c *podCertificates) forget(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for key := range c.kept {
+	for key := range c.entries {
 		if key.pod == uid {
-			delete(c.kept, key)
+			delete(c.entries, key)
 		}
 	}
 }

@@ -126,7 +126,7 @@ func TestPodCertificateIsAskedForOnceAndAgainBeforeItExpires(t *testing.T) {
 				t.Errorf("got %q", got)
 			}
 		}
-		if took, n := time.Since(begin), s.requests(); took != 2*firstAnswer || n != 1 {
+		if took, n := time.Since(begin), s.requests(); took != 2*syncTimeout || n != 1 {
 			t.Errorf("%d requests in %v", n, took)
 		}
 		s.answer(issued, "", time.Hour, 2*time.Hour)
@@ -212,7 +212,7 @@ func TestPodCertificateRequestThatIsDeletedIsMadeAgain(t *testing.T) {
 		if err := api.Delete(t.Context(), "req-1", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(firstTokenRetry)
+		time.Sleep(initialRetryDelay)
 		if n := s.requests(); n != 2 {
 			t.Errorf("%d requests", n)
 		}
@@ -253,7 +253,7 @@ func TestPodCertificateIsAskedForAgainAfterFailures(t *testing.T) {
 		}
 		failing = false
 		mu.Unlock()
-		time.Sleep(maxTokenRetry)
+		time.Sleep(maxRetryDelay)
 		if n := s.requests(); n != 1 {
 			t.Errorf("%d requests", n)
 		}

@@ -18,13 +18,13 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// PEM types of what a pod gets.
+// PEM block types of the key and certificates projected into a pod.
 const (
 	keyBlock         = "PRIVATE KEY" // PKCS #8
 	certificateBlock = "CERTIFICATE"
 )
 
-// newKey makes a private key of one of the API's types, in PEM, and a request that proves that we have it and asks for nothing else.
+// newKey generates a PEM private key of the given keyType, and an empty CSR that proves possession of the key.
 func newKey(kind string) (private, request []byte, err error) {
 	key, err := generate(kind)
 	if err != nil {
@@ -58,7 +58,7 @@ func generate(kind string) (crypto.Signer, error) {
 	}
 }
 
-// certificatesOnly returns the certificates of a chain without what else a signer may have put there.
+// certificatesOnly re-encodes a PEM chain, dropping any headers and text between blocks that the signer added.
 func certificatesOnly(chain string) []byte {
 	var out bytes.Buffer
 	for block, rest := pem.Decode([]byte(chain)); block != nil; block, rest = pem.Decode(rest) {

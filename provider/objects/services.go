@@ -19,27 +19,27 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// errServicesUnread is the kubelet's.
-var errServicesUnread = &waitError{
+// errServicesNotSynced uses the kubelet's text.
+var errServicesNotSynced = &waitError{
 	text: "services have not yet been read at least once, cannot construct envvars", class: errdefs.ErrUnavailable,
 }
 
-// services are all Services of the cluster: which of them a pod is told of is known only when it starts.
+// services caches the Services of all namespaces, because the ones needed for environment variables are unknown until a pod starts.
 type services struct {
 	reflector *cache.Reflector
 	clock     clock.Clock
-	// read is closed when all of them were read once.
-	read chan struct{}
+	// synced is closed after the first complete list.
+	synced chan struct{}
 
 	mu sync.Mutex
-	// all are the services by namespace and name.
+	// all indexes the Services by namespace, then name.
 	all map[string]map[string]*v1.Service
 }
 
 var _ cache.ReflectorStore = (*services)(nil)
 
 func newServices(o Options) *services {
-	s := &services{clock: o.Clock, read: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
+	s := &services{clock: o.Clock, synced: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
 	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
 			return o.Client.CoreV1().Services(metav1.NamespaceAll).List(ctx, opts)
@@ -54,15 +54,15 @@ func newServices(o Options) *services {
 
 func (s *services) run(ctx context.Context) { s.reflector.RunWithContext(ctx) }
 
-// in returns the services of a namespace, sorted by name.
-func (s *services) in(ctx context.Context, namespace string) ([]*v1.Service, error) {
-	if err := await(ctx, s.clock, s.read); err != nil {
+// list returns the Services of a namespace, sorted by name.
+func (s *services) list(ctx context.Context, namespace string) ([]*v1.Service, error) {
+	if err := await(ctx, s.clock, s.synced); err != nil {
 		return nil, err
 	}
 	select {
-	case <-s.read:
+	case <-s.synced:
 	default:
-		return nil, errServicesUnread
+		return nil, errServicesNotSynced
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,10 +74,8 @@ func (s *services) in(ctx context.Context, namespace string) ([]*v1.Service, err
 	return out, nil
 }
 
-// Add takes a new service.
 func (s *services) Add(obj any) error { return s.put(obj) }
 
-// Update takes a new version of a service.
 func (s *services) Update(obj any) error { return s.put(obj) }
 
 func (s *services) put(obj any) error {
@@ -87,11 +85,10 @@ func (s *services) put(obj any) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	keep(s.all, service)
+	indexService(s.all, service)
 	return nil
 }
 
-// Delete drops a service.
 func (s *services) Delete(obj any) error {
 	service, err := serviceOf(obj)
 	if err != nil {
@@ -107,7 +104,6 @@ func (s *services) Delete(obj any) error {
 	return nil
 }
 
-// Replace takes a complete list.
 func (s *services) Replace(list []any, _ string) error {
 	all := map[string]map[string]*v1.Service{}
 	for _, obj := range list {
@@ -115,30 +111,29 @@ func (s *services) Replace(list []any, _ string) error {
 		if err != nil {
 			return err
 		}
-		keep(all, service)
+		indexService(all, service)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = all
 	select {
-	case <-s.read:
+	case <-s.synced:
 	default:
-		close(s.read)
+		close(s.synced)
 	}
 	return nil
 }
 
-// Resync does nothing: readers ask for the newest state.
 func (s *services) Resync() error { return nil }
 
-func keep(all map[string]map[string]*v1.Service, service *v1.Service) {
+func indexService(all map[string]map[string]*v1.Service, service *v1.Service) {
 	if all[service.Namespace] == nil {
 		all[service.Namespace] = map[string]*v1.Service{}
 	}
 	all[service.Namespace][service.Name] = service
 }
 
-// serviceOf checks what came and keeps no more of it than pods are told: there may be thousands.
+// serviceOf checks the type of obj and keeps only the fields needed for environment variables: a cluster may have thousands.
 func serviceOf(obj any) (*v1.Service, error) {
 	service, ok := obj.(*v1.Service)
 	if !ok {

@@ -25,134 +25,134 @@ import (
 )
 
 const (
-	// refusedPause is the time between two requests for the first token of a pod that the API server refuses.
-	refusedPause = 250 * time.Millisecond
-	// defaultTokenSeconds is how long a token is good for by default, in the API and so in the kubelet.
+	// forbiddenRetryInterval is the delay before a pod's first TokenRequest is retried after a 403 Forbidden.
+	forbiddenRetryInterval = 250 * time.Millisecond
+	// defaultTokenSeconds is the default token lifetime of the API server and the kubelet.
 	defaultTokenSeconds = 3600
-	// maxTokenSeconds is the longest life that the API lets a pod ask for.
+	// maxTokenSeconds is the largest expirationSeconds that API validation allows.
 	maxTokenSeconds = 1 << 32
-	// maxTokenAge is the age at which the kubelet renews a token, however long it is good for.
+	// maxTokenAge is the age at which the kubelet renews a token regardless of its lifetime.
 	maxTokenAge = 24 * time.Hour
-	// tokenSpread is the part of its age by which a token is renewed earlier than needed, at most: one in so many. Nodes that started together
-	// would ask for all of theirs within seconds.
-	tokenSpread = 10
-	// tokenTimeout bounds one request.
+	// tokenJitterDivisor moves each renewal forward by up to a tenth of the renewal age. Otherwise nodes that started together
+	// would renew all their tokens within seconds.
+	tokenJitterDivisor = 10
+	// tokenTimeout bounds one TokenRequest.
 	tokenTimeout = 10 * time.Second
-	// lookPeriod is for how long at most nobody looks for what is due: timers stand still while the machine sleeps.
-	lookPeriod = time.Minute
-	// firstTokenRetry and maxTokenRetry are the pauses after the first and after many failures to renew a token.
-	firstTokenRetry, maxTokenRetry = time.Second, 30 * time.Second
+	// recheckPeriod is the longest wait between checks for due renewals, because timers stop while the machine is suspended.
+	recheckPeriod = time.Minute
+	// initialRetryDelay and maxRetryDelay bound the backoff after a failed token renewal or PodCertificateRequest.
+	initialRetryDelay, maxRetryDelay = time.Second, 30 * time.Second
 )
 
-// tokenKey is what makes a token another one.
+// tokenKey identifies a cached token.
 type tokenKey struct {
-	pod                               types.UID
-	namespace, podName, account, aims string
-	seconds                           int64
+	pod                                   types.UID
+	namespace, podName, account, audience string
+	seconds                               int64
 }
 
-// token is one token of one pod. turn guards requests, the lock of tokens guards the rest.
+// token is one cached service account token. requestLock serializes API requests; tokens.mu guards the mutable fields.
 type token struct {
 	key tokenKey
-	// since is when it was first asked for.
+	// since is when the token was first requested.
 	since time.Time
-	// turn holds a value while a request for the token is under way.
-	turn chan struct{}
+	// requestLock is a one-slot semaphore, held while a TokenRequest is in flight.
+	requestLock chan struct{}
 
 	value string
-	// expires and renewAt are by our clock. renewAt is zero while there is no value.
+	// expires and renewAt use the local clock. renewAt is zero until the first token is issued.
 	expires, renewAt time.Time
-	// pause is the last one after a failure to renew, zero after a success.
-	pause time.Duration
-	// failure is why the last request failed, nil after a success.
+	// retryBackoff spaces out failed renewals and is reset by a successful request.
+	retryBackoff time.Duration
+	// failure is the error of the last request, or nil if it succeeded.
 	failure error
 }
 
-// tokens keep the tokens of pods and renew them.
+// tokens caches and renews the service account tokens of pods.
 type tokens struct {
 	client  kubernetes.Interface
 	changed func([]types.UID)
 	clock   clock.Clock
 	log     *slog.Logger
 	metrics *metrics
-	// jitter returns a random duration below its argument.
+	// jitter returns a random duration in [0, below).
 	jitter func(below time.Duration) time.Duration
-	// news holds a value when a token was added.
-	news chan struct{}
+	// wakeup is signaled when a token is added.
+	wakeup chan struct{}
 
-	mu   sync.Mutex
-	kept map[tokenKey]*token
+	mu      sync.Mutex
+	entries map[tokenKey]*token
 }
 
 func newTokens(o Options, m *metrics) *tokens {
 	return &tokens{
 		client: o.Client, changed: o.Changed, clock: o.Clock, log: o.Logger, metrics: m,
 		jitter: func(below time.Duration) time.Duration {
-			return rand.N(below) //nolint:gosec // it spreads load and protects nothing.
+			return rand.N(below) //nolint:gosec // jitter does not need a secure random source
 		},
-		news: make(chan struct{}, 1), kept: map[tokenKey]*token{},
+		wakeup: make(chan struct{}, 1), entries: map[tokenKey]*token{},
 	}
 }
 
-// get returns a token that is good now, an old one even if it is about to be renewed.
+// get returns an unexpired token, from the cache even if its renewal is due.
 func (t *tokens) get(ctx context.Context, pod *v1.Pod, audience string, seconds int64) (string, error) {
-	k := t.refer(tokenKey{
-		pod: pod.UID, namespace: pod.Namespace, podName: pod.Name, account: pod.Spec.ServiceAccountName, aims: audience,
+	k := t.register(tokenKey{
+		pod: pod.UID, namespace: pod.Namespace, podName: pod.Name, account: pod.Spec.ServiceAccountName, audience: audience,
 		seconds: cmp.Or(seconds, defaultTokenSeconds),
 	})
-	if value, ok, err := t.known(k); ok {
+	if value, ok, err := t.cached(k); ok {
 		return value, err
 	}
 	select {
-	case k.turn <- struct{}{}:
-		defer func() { <-k.turn }()
+	case k.requestLock <- struct{}{}:
+		defer func() { <-k.requestLock }()
 	case <-ctx.Done():
 		return "", ctx.Err()
 	}
-	if value, ok, err := t.known(k); ok {
+	if value, ok, err := t.cached(k); ok {
 		return value, err
 	}
-	if err := t.patientRequest(ctx, k); err != nil {
+	if err := t.requestWithRetry(ctx, k); err != nil {
 		return "", fmt.Errorf("failed to fetch token: %w", err)
 	}
 	select {
-	case t.news <- struct{}{}:
+	case t.wakeup <- struct{}{}:
 	default:
 	}
-	value, _, err := t.known(k)
+	value, _, err := t.cached(k)
 	return value, err
 }
 
-// patientRequest is request with some patience for a pod that is new: an API server may learn a moment later than the node that the node has it, and
-// refuses until then.
-func (t *tokens) patientRequest(ctx context.Context, k *token) error {
+// requestWithRetry requests a token and retries 403 Forbidden for up to syncTimeout, because the Node authorizer may learn of a
+// new pod slightly later than the node does.
+func (t *tokens) requestWithRetry(ctx context.Context, k *token) error {
 	for {
 		err := t.request(ctx, k)
-		if !errdefs.IsPermissionDenied(err) || t.clock.Since(k.since) >= firstAnswer {
+		if !errdefs.IsPermissionDenied(err) || t.clock.Since(k.since) >= syncTimeout {
 			return err
 		}
 		select {
-		case <-t.clock.After(refusedPause):
+		case <-t.clock.After(forbiddenRetryInterval):
 		case <-ctx.Done():
 			return err
 		}
 	}
 }
 
-func (t *tokens) refer(key tokenKey) *token {
+func (t *tokens) register(key tokenKey) *token {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	k := t.kept[key]
+	k := t.entries[key]
 	if k == nil {
-		k = &token{key: key, since: t.clock.Now(), turn: make(chan struct{}, 1)}
-		t.kept[key] = k
+		k = &token{key: key, since: t.clock.Now(), requestLock: make(chan struct{}, 1)}
+		t.entries[key] = k
 	}
 	return k
 }
 
-// known returns the last value, and says whether that is all there is to say now: it is good, or it has expired and cannot be renewed,
-// which is tried again by itself. Meanwhile its pod goes on with the files that it has, and must not wait with anything else.
-func (t *tokens) known(k *token) (value string, ok bool, err error) {
+// cached returns the cached token. ok means that the caller must not send a request: either the token is valid, or it has expired
+// and the renewal loop is retrying. In that case the pod keeps its current files, and its sync must not block on the API server.
+func (t *tokens) cached(k *token) (value string, ok bool, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
@@ -165,7 +165,7 @@ func (t *tokens) known(k *token) (value string, ok bool, err error) {
 	}
 }
 
-// request asks for a new value and keeps it. Call it with the token's turn.
+// request sends a TokenRequest and caches the result. The caller must hold k.requestLock.
 func (t *tokens) request(caller context.Context, k *token) error {
 	ctx, cancel := context.WithTimeout(caller, tokenTimeout)
 	defer cancel()
@@ -173,14 +173,14 @@ func (t *tokens) request(caller context.Context, k *token) error {
 		ExpirationSeconds: &k.key.seconds,
 		BoundObjectRef:    &authv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: k.key.podName, UID: k.key.pod},
 	}}
-	if k.key.aims != "" {
-		want.Spec.Audiences = []string{k.key.aims}
+	if k.key.audience != "" {
+		want.Spec.Audiences = []string{k.key.audience}
 	}
-	// The life of the token is counted from before it began, by our own clock, which may differ from the API server's.
+	// The lifetime is counted from before the request, by the local clock, because the API server's clock may differ.
 	began := t.clock.Now()
 	got, err := t.client.CoreV1().ServiceAccounts(k.key.namespace).CreateToken(ctx, k.key.account, want, metav1.CreateOptions{})
 	if err == nil && got.Status.Token == "" {
-		err = errors.New("the API server answered without a token")
+		err = errors.New("the API server returned an empty token")
 	}
 	if err != nil {
 		t.metrics.tokens.WithLabelValues("failed").Inc()
@@ -198,26 +198,26 @@ func (t *tokens) request(caller context.Context, k *token) error {
 		seconds = *granted
 	}
 	life, age := lifeOf(seconds)
-	age -= t.jitter(age / tokenSpread)
+	age -= t.jitter(age / tokenJitterDivisor)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	k.value, k.pause, k.failure = got.Status.Token, 0, nil
+	k.value, k.retryBackoff, k.failure = got.Status.Token, 0, nil
 	k.expires, k.renewAt = began.Add(life), began.Add(age)
 	return nil
 }
 
-// lifeOf returns how long a token of so many seconds is good for, and at what age it is renewed at the latest.
+// lifeOf returns a token's lifetime and the age by which it must be renewed: 80% of the lifetime, at most maxTokenAge.
 func lifeOf(seconds int64) (life, age time.Duration) {
 	life = time.Duration(min(seconds, maxTokenSeconds)) * time.Second
 	return life, min(life/10*8, maxTokenAge)
 }
 
-// run renews tokens when they are due, until ctx ends.
-func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.clock, t.news, t.due, t.renew) }
+// run renews tokens until ctx is canceled.
+func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.clock, t.wakeup, t.due, t.renew) }
 
-// renewWhenDue renews what is due, until ctx ends. due returns that or, if there is nothing, how long it is until there may be
-// something. It is asked again when there are news.
-func renewWhenDue[T any](ctx context.Context, c clock.Clock, news <-chan struct{}, due func() ([]T, time.Duration), renew func(context.Context, T)) {
+// renewWhenDue calls renew for each item that due returns, until ctx is canceled. If nothing is due, it sleeps for the duration
+// that due returns or until wakeup is signaled.
+func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struct{}, due func() ([]T, time.Duration), renew func(context.Context, T)) {
 	for ctx.Err() == nil {
 		now, wait := due()
 		for _, item := range now {
@@ -229,23 +229,23 @@ func renewWhenDue[T any](ctx context.Context, c clock.Clock, news <-chan struct{
 		if len(now) > 0 {
 			continue
 		}
-		timer := c.NewTimer(min(wait, lookPeriod))
+		timer := c.NewTimer(min(wait, recheckPeriod))
 		select {
 		case <-timer.C():
-		case <-news:
+		case <-wakeup:
 		case <-ctx.Done():
 		}
 		timer.Stop()
 	}
 }
 
-// due returns the tokens to renew now or, if there is none, how long it is until there may be one.
+// due returns the tokens to renew now, and the time until the next renewal.
 func (t *tokens) due() (due []*token, wait time.Duration) {
 	now := t.clock.Now()
 	wait = maxTokenAge
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, k := range t.kept {
+	for _, k := range t.entries {
 		switch {
 		case k.renewAt.IsZero():
 		case reached(k.renewAt, now):
@@ -257,15 +257,15 @@ func (t *tokens) due() (due []*token, wait time.Duration) {
 	return due, wait
 }
 
-// reached says whether a time has come by either of our clocks. The one that never leaps stands still while the machine sleeps, and tokens
-// expire all the same.
+// reached reports whether at has passed by either the monotonic or the wall clock. The monotonic clock stops while the machine is
+// suspended, but tokens still expire.
 func reached(at, now time.Time) bool { return !now.Before(at) || !now.Round(0).Before(at.Round(0)) }
 
-// renew gets a new value of a token and tells its pod. After a failure it is due again after a pause.
+// renew requests a new token and notifies its pod. A failed renewal is rescheduled with exponential backoff.
 func (t *tokens) renew(ctx context.Context, k *token) {
 	select {
-	case k.turn <- struct{}{}:
-		defer func() { <-k.turn }()
+	case k.requestLock <- struct{}{}:
+		defer func() { <-k.requestLock }()
 	case <-ctx.Done():
 		return
 	}
@@ -277,20 +277,20 @@ func (t *tokens) renew(ctx context.Context, k *token) {
 	if ctx.Err() != nil {
 		return
 	}
-	t.log.Warn("renewing a token of a pod", "pod", k.key.namespace+"/"+k.key.podName, "uid", k.key.pod, "account", k.key.account, "error", err)
+	t.log.Warn("Failed to renew a service account token", "pod", k.key.namespace+"/"+k.key.podName, "uid", k.key.pod, "account", k.key.account, "error", err)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	k.pause = min(max(2*k.pause, firstTokenRetry), maxTokenRetry)
-	k.renewAt = t.clock.Now().Add(k.pause + t.jitter(k.pause))
+	k.retryBackoff = min(max(2*k.retryBackoff, initialRetryDelay), maxRetryDelay)
+	k.renewAt = t.clock.Now().Add(k.retryBackoff + t.jitter(k.retryBackoff))
 }
 
-// forget drops the tokens of a pod.
+// forget drops a pod's tokens.
 func (t *tokens) forget(uid types.UID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for key := range t.kept {
+	for key := range t.entries {
 		if key.pod == uid {
-			delete(t.kept, key)
+			delete(t.entries, key)
 		}
 	}
 }

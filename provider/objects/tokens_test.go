@@ -134,7 +134,7 @@ func TestOldTokenIsUsedUntilItExpiresWhenRenewingFails(t *testing.T) {
 		}
 		time.Sleep(10 * time.Hour)
 		a.fail(nil)
-		time.Sleep(2 * maxTokenRetry)
+		time.Sleep(2 * maxRetryDelay)
 		if got := a.news(); got != "a" {
 			t.Errorf("told %q within a minute of the API's return, want a", got)
 		}

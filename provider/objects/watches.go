@@ -23,16 +23,15 @@ import (
 )
 
 const (
-	// sweepPeriod is how often watches that nobody needs are looked for.
+	// sweepPeriod is how often idle watches are stopped.
 	sweepPeriod = time.Minute
-	// idleTime is how long an object that no volume shows is watched after it was last read: the kubelet's five
-	// times syncFrequency.
+	// idleTime is how long an unmounted object stays watched after its last read: five times syncFrequency, as in the kubelet.
 	idleTime = 5 * time.Minute
-	// silence is after how long without an answer the API is taken to be away. One that is slow has answered by then.
-	silence = 30 * time.Second
+	// unreachableAfter is how long a watch may fail to sync before the API server is considered unreachable rather than slow.
+	unreachableAfter = 30 * time.Second
 )
 
-// watches keep the objects of one kind that pods refer to.
+// watches caches the ConfigMaps or the Secrets that pods reference, with one watch per object.
 type watches[T metav1.Object] struct {
 	kind    kind[T]
 	changed func([]types.UID)
@@ -40,38 +39,38 @@ type watches[T metav1.Object] struct {
 	log     *slog.Logger
 	metrics *metrics
 
-	// feeds are the goroutines of the watches.
-	feeds sync.WaitGroup
+	// reflectors tracks the goroutines of the watches.
+	reflectors sync.WaitGroup
 
 	mu sync.Mutex
-	// ctx is the life of the feeds, nil before run. ended says that no more are made.
+	// ctx is the parent context of all watches, nil before run. Once stopped is set, no new watches start.
 	ctx     context.Context
-	ended   bool
+	stopped bool
 	entries map[types.NamespacedName]*entry[T]
 }
 
-// entry is what is known of one object. The lock of its watches guards it.
+// entry is the cached state of one object, guarded by watches.mu.
 type entry[T metav1.Object] struct {
 	name types.NamespacedName
-	// pods are those that read the object, and whether a volume of theirs shows it.
+	// pods maps each pod that read the object to whether it mounts the object as a volume.
 	pods     map[types.UID]bool
 	lastRead time.Time
 
-	// object is the newest version, and found whether there is one. Both mean something only if the entry is known.
+	// object is the latest version, and found is whether the object exists. Both are valid only if known is set.
 	object T
 	found  bool
 	known  bool
-	// final says that the object is immutable: it is not watched any more.
+	// final is set for an immutable object, which is no longer watched.
 	final bool
 
-	// feed is the watch, nil while there is none. answered is closed when a complete answer came after it had begun.
-	feed     *feed[T]
-	answered chan struct{}
-	// missed says that a reader got no answer, so that the first one is a change to it. failure is why.
+	// active is the running watch, or nil. synced is closed when that watch delivers its first result.
+	active *objectWatch[T]
+	synced chan struct{}
+	// missed is set when a read failed, so that the next sync notifies the pods. failure is the last list or watch error.
 	missed  bool
 	failure error
-	// asked is when the watch began.
-	asked time.Time
+	// startedAt is when the watch started.
+	startedAt time.Time
 }
 
 func newWatches[T metav1.Object](o Options, k kind[T], m *metrics) *watches[T] {
@@ -80,7 +79,7 @@ func newWatches[T metav1.Object](o Options, k kind[T], m *metrics) *watches[T] {
 	}
 }
 
-// run lets feeds run, and ends those that are idle, until ctx ends.
+// run starts the pending watches and periodically stops idle ones, until ctx is canceled.
 func (w *watches[T]) run(ctx context.Context) {
 	w.mu.Lock()
 	w.ctx = ctx
@@ -95,62 +94,62 @@ func (w *watches[T]) run(ctx context.Context) {
 		case <-tick.C():
 			w.sweep()
 		case <-ctx.Done():
-			w.end()
+			w.shutdown()
 			return
 		}
 	}
 }
 
-// end joins the feeds when their context has ended.
-func (w *watches[T]) end() {
+// shutdown prevents new watches and waits for the canceled ones to exit.
+func (w *watches[T]) shutdown() {
 	w.mu.Lock()
-	w.ended = true
+	w.stopped = true
 	w.mu.Unlock()
-	w.feeds.Wait()
+	w.reflectors.Wait()
 }
 
-// get returns the object for a pod, which refers to it from now on until it is forgotten.
+// get returns the named object and registers the pod's reference to it, which lasts until forget.
 func (w *watches[T]) get(ctx context.Context, pod *v1.Pod, name string) (T, error) {
 	var none T
 	if name == "" {
 		return none, fmt.Errorf("object %q/%q not registered: %w", pod.Namespace, name, errdefs.ErrInvalidArgument)
 	}
-	e, answered := w.refer(pod, name)
-	if err := await(ctx, w.clock, answered); err != nil {
+	e, synced := w.register(pod, name)
+	if err := await(ctx, w.clock, synced); err != nil {
 		return none, err
 	}
-	return w.answer(e)
+	return w.cached(e)
 }
 
-// expect sees to it that the object is watched, and does not wait for it.
+// expect starts watching the object without waiting for the cache to sync.
 func (w *watches[T]) expect(pod *v1.Pod, name string) {
 	if name != "" {
-		w.refer(pod, name)
+		w.register(pod, name)
 	}
 }
 
-// refer notes that the pod reads the object, and sees to it that it is watched.
-func (w *watches[T]) refer(pod *v1.Pod, name string) (*entry[T], <-chan struct{}) {
+// register records the pod's reference to the object and ensures that the object is watched.
+func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struct{}) {
 	key := types.NamespacedName{Namespace: pod.Namespace, Name: name}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	e := w.entries[key]
 	if e == nil {
-		e = &entry[T]{name: key, pods: map[types.UID]bool{}, answered: make(chan struct{})}
+		e = &entry[T]{name: key, pods: map[types.UID]bool{}, synced: make(chan struct{})}
 		w.entries[key] = e
 	}
-	e.pods[pod.UID] = w.kind.shown(pod, name)
+	e.pods[pod.UID] = w.kind.mounted(pod, name)
 	e.lastRead = w.clock.Now()
 	w.start(e)
-	return e, e.answered
+	return e, e.synced
 }
 
-// answer returns what is known now. Of an object that was not watched for a while that is what it was then, if the API is away; else its answer has to
-// be waited for.
-func (w *watches[T]) answer(e *entry[T]) (object T, err error) {
+// cached returns the cached object. After an idle watch is restarted, the stale copy is returned only if the API server is
+// unreachable; otherwise reads fail until the watch has synced.
+func (w *watches[T]) cached(e *entry[T]) (object T, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	current := e.isAnswered() || w.isAway(e)
+	current := e.hasSynced() || w.apiUnreachable(e)
 	switch {
 	case e.known && e.found && current:
 		return e.object, nil
@@ -158,37 +157,37 @@ func (w *watches[T]) answer(e *entry[T]) (object T, err error) {
 		return object, apierr.Classify(apierrors.NewNotFound(v1.Resource(w.kind.name), e.name.Name))
 	}
 	e.missed = true
-	why := e.failure
-	if why == nil {
-		why = &waitError{text: "timed out waiting for the condition", class: errdefs.ErrUnavailable}
+	cause := e.failure
+	if cause == nil {
+		cause = &waitError{text: "timed out waiting for the condition", class: errdefs.ErrUnavailable}
 	}
-	return object, fmt.Errorf("failed to sync %s cache: %w", w.kind.name, why)
+	return object, fmt.Errorf("failed to sync %s cache: %w", w.kind.name, cause)
 }
 
-// isAway says whether the API is taken to be away, for what an object was when it was watched last. One that drops what it is sent gives no
-// error for a long time. Call it with the lock held.
-func (w *watches[T]) isAway(e *entry[T]) bool {
+// apiUnreachable reports whether the API server is considered unreachable, which permits serving a stale copy. The timeout
+// covers dropped packets, which cause no error for a long time. The caller must hold w.mu.
+func (w *watches[T]) apiUnreachable(e *entry[T]) bool {
 	switch {
-	case errdefs.IsUnavailable(e.failure), errdefs.IsUnauthorized(e.failure): // our certificate may have expired while the API was away
+	case errdefs.IsUnavailable(e.failure), errdefs.IsUnauthorized(e.failure): // the client certificate may have expired during the outage
 		return true
 	case e.failure == nil, errdefs.IsDeadlineExceeded(e.failure):
-		return w.clock.Since(e.asked) >= silence
+		return w.clock.Since(e.startedAt) >= unreachableAfter
 	default:
 		return false
 	}
 }
 
-// isAnswered says whether the API has answered since the object is watched. Call it with the lock held.
-func (e *entry[T]) isAnswered() bool {
+// hasSynced reports whether the current watch has delivered its first result. The caller must hold watches.mu.
+func (e *entry[T]) hasSynced() bool {
 	select {
-	case <-e.answered:
+	case <-e.synced:
 		return true
 	default:
 		return false
 	}
 }
 
-// forget drops the pod's references, and the objects that it was the last to refer to.
+// forget drops the pod's references and evicts the objects that no other pod references.
 func (w *watches[T]) forget(uid types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -204,40 +203,40 @@ func (w *watches[T]) forget(uid types.UID) {
 	}
 }
 
-// sweep ends the watches of objects that nobody has read for a while and that no volume shows. What is known is kept, in
-// case that the API is away when it is read again.
+// sweep stops the watches of idle objects that no pod mounts. The cached copy is kept in case the API server is unreachable at
+// the next read.
 func (w *watches[T]) sweep() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, e := range w.entries {
-		shown := slices.Contains(slices.Collect(maps.Values(e.pods)), true)
-		if e.feed == nil || !e.known || shown || w.clock.Since(e.lastRead) <= idleTime {
+		mounted := slices.Contains(slices.Collect(maps.Values(e.pods)), true)
+		if e.active == nil || !e.known || mounted || w.clock.Since(e.lastRead) <= idleTime {
 			continue
 		}
 		w.stop(e)
-		e.answered = make(chan struct{})
-		e.known = e.found // that there was none says nothing of later
+		e.synced = make(chan struct{})
+		e.known = e.found // a missing object may be created while it is not watched
 	}
 }
 
-// start begins to watch the object, unless it is watched or cannot change. Call it with the lock held.
+// start starts watching the object, unless it is already watched or is immutable. The caller must hold w.mu.
 func (w *watches[T]) start(e *entry[T]) {
-	if e.feed != nil || e.final || w.ctx == nil || w.ended {
+	if e.active != nil || e.final || w.ctx == nil || w.stopped {
 		return
 	}
-	ctx, cancel := context.WithCancel(w.ctx) //nolint:gosec // stop cancels it, or the end of run.
-	e.feed, e.failure, e.asked = &feed[T]{watches: w, entry: e, cancel: cancel}, nil, w.clock.Now()
+	ctx, cancel := context.WithCancel(w.ctx) //nolint:gosec // canceled by stop or when run returns
+	e.active, e.failure, e.startedAt = &objectWatch[T]{watches: w, entry: e, cancel: cancel}, nil, w.clock.Now()
 	w.metrics.watches.WithLabelValues(w.kind.name).Inc()
-	reflector := e.feed.reflector()
-	w.feeds.Go(func() { reflector.RunWithContext(ctx) })
+	reflector := e.active.reflector()
+	w.reflectors.Go(func() { reflector.RunWithContext(ctx) })
 }
 
-// stop ends the watch if there is one. Call it with the lock held.
+// stop cancels the object's watch, if any. The caller must hold w.mu.
 func (w *watches[T]) stop(e *entry[T]) {
-	if e.feed == nil {
+	if e.active == nil {
 		return
 	}
-	e.feed.cancel()
-	e.feed = nil
+	e.active.cancel()
+	e.active = nil
 	w.metrics.watches.WithLabelValues(w.kind.name).Dec()
 }

@@ -1,0 +1,139 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objects
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/tombolo-dev/tombolo/provider/apierr"
+)
+
+// minWatchTimeout is the minimum timeout requested for a watch. As in the kubelet, it is long because there may be many watches.
+const minWatchTimeout = 30 * time.Minute
+
+// watchBackoff applies after a failed list or watch. It peaks at 9 s with jitter, so volumes recover soon after an API outage.
+var watchBackoff = wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 10, Cap: 6 * time.Second}
+
+// objectWatch is the reflector store for one watch of a single object. It drops events that arrive after it was stopped or replaced.
+type objectWatch[T metav1.Object] struct {
+	watches *watches[T]
+	entry   *entry[T]
+	cancel  context.CancelFunc
+}
+
+var _ cache.ReflectorStore = (*objectWatch[*metav1.ObjectMeta])(nil)
+
+func (f *objectWatch[T]) reflector() *cache.Reflector {
+	k, name := &f.watches.kind, f.entry.name
+	backoff := watchBackoff
+	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, name.Name, f.failed), k.example, f, cache.ReflectorOptions{
+		Name: k.name, Clock: f.watches.clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
+	})
+}
+
+// failed records the error of a failed list or watch request.
+func (f *objectWatch[T]) failed(err error) {
+	if err == nil || errors.Is(err, context.Canceled) {
+		return
+	}
+	f.watches.mu.Lock()
+	defer f.watches.mu.Unlock()
+	if f.entry.active == f {
+		f.entry.failure = apierr.Classify(err)
+	}
+}
+
+func (f *objectWatch[T]) Add(obj any) error { return f.put(obj) }
+
+func (f *objectWatch[T]) Update(obj any) error { return f.put(obj) }
+
+func (f *objectWatch[T]) put(obj any) error {
+	object, err := f.objectOf(obj)
+	if err != nil {
+		return err
+	}
+	if object.GetName() == f.entry.name.Name {
+		f.store(object, true)
+	}
+	return nil
+}
+
+func (f *objectWatch[T]) Delete(obj any) error {
+	object, err := f.objectOf(obj)
+	if err != nil {
+		return err
+	}
+	if object.GetName() == f.entry.name.Name {
+		var none T
+		f.store(none, false)
+	}
+	return nil
+}
+
+func (f *objectWatch[T]) Replace(list []any, _ string) error {
+	var object T
+	found := false
+	for _, obj := range list {
+		listed, err := f.objectOf(obj)
+		if err != nil {
+			return err
+		}
+		if listed.GetName() == f.entry.name.Name {
+			object, found = listed, true
+		}
+	}
+	f.store(object, found)
+	return nil
+}
+
+func (f *objectWatch[T]) Resync() error { return nil }
+
+// objectOf checks the type of obj and strips its managedFields, which are unused.
+func (f *objectWatch[T]) objectOf(obj any) (T, error) {
+	object, ok := obj.(T)
+	if !ok {
+		return object, fmt.Errorf("watching %s %s: got a %T", f.watches.kind.name, f.entry.name, obj)
+	}
+	object.SetManagedFields(nil)
+	return object, nil
+}
+
+// store caches the latest version of the object. It notifies the referencing pods if the object changed or a read of it had failed.
+func (f *objectWatch[T]) store(object T, found bool) {
+	w, e := f.watches, f.entry
+	w.mu.Lock()
+	if e.active != f {
+		w.mu.Unlock()
+		return
+	}
+	changed := e.missed || e.known && (found != e.found || found && object.GetResourceVersion() != e.object.GetResourceVersion())
+	e.object, e.found, e.known = object, found, true
+	e.missed, e.failure = false, nil
+	if !e.hasSynced() {
+		close(e.synced)
+	}
+	if found && w.kind.immutable(object) {
+		e.final = true
+		w.stop(e)
+	}
+	var pods []types.UID
+	if changed {
+		pods = slices.Collect(maps.Keys(e.pods))
+	}
+	w.mu.Unlock()
+	if changed {
+		w.log.Debug("Referenced object changed", "kind", w.kind.name, "object", e.name.String(), "exists", found, "pods", len(pods))
+		w.changed(pods)
+	}
+}
