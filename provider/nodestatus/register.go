@@ -18,6 +18,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 const (
@@ -77,21 +79,21 @@ func (c *Controller) newestNode() *v1.Node {
 
 // register runs virtual-kubelet's NodeController until ctx is canceled, and restarts it with backoff when registration fails.
 func (c *Controller) register(ctx context.Context) {
-	backoff := initialRegisterBackoff
+	retry := backoff.Exponential(initialRegisterBackoff, maxRegisterBackoff)
 	for ctx.Err() == nil {
 		err := c.runNodeController(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		c.logger.Error("Failed to register the node, will retry", "node", c.opts.Config.Name, "after", backoff, "error", err)
-		timer := c.opts.Clock.NewTimer(backoff)
+		delay := retry.Step()
+		c.logger.Error("Failed to register the node, will retry", "node", c.opts.Config.Name, "after", delay, "error", err)
+		timer := c.opts.Clock.NewTimer(delay)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
 			return
 		case <-timer.C():
 		}
-		backoff = min(2*backoff, maxRegisterBackoff)
 	}
 }
 

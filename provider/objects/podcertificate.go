@@ -11,6 +11,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 const (
@@ -57,7 +58,7 @@ type certificate struct {
 	completed chan struct{}
 	// retryAt is the earliest time of the next request after a failure, according to retryBackoff.
 	retryAt      time.Time
-	retryBackoff time.Duration
+	retryBackoff wait.Backoff
 	// overdue and expired are set once the corresponding event has been recorded.
 	overdue, expired bool
 }

@@ -121,7 +121,7 @@ func (c *podCertificates) register(key certificateKey, pod *v1.Pod, want *v1.Pod
 	}
 	k := c.entries[key]
 	if k == nil {
-		k = &certificate{requestLock: make(chan struct{}, 1), completed: make(chan struct{})}
+		k = &certificate{requestLock: make(chan struct{}, 1), completed: make(chan struct{}), retryBackoff: newRetryBackoff()}
 		c.entries[key] = k
 	}
 	k.pod, k.want = pod, want
@@ -155,10 +155,9 @@ func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 	c.mu.Lock()
 	k.pending, k.failure = pending, err
 	if err == nil {
-		k.retryBackoff, k.retryAt = 0, time.Time{}
+		k.retryBackoff, k.retryAt = newRetryBackoff(), time.Time{}
 	} else {
-		k.retryBackoff = min(max(2*k.retryBackoff, initialRetryDelay), maxRetryDelay)
-		k.retryAt = c.clock.Now().Add(k.retryBackoff)
+		k.retryAt = c.clock.Now().Add(k.retryBackoff.Step())
 	}
 	c.mu.Unlock()
 	c.wake()
@@ -263,9 +262,9 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 
 // due returns the certificates that need a request now, and the time until the next deadline. It also records the events for
 // overdue and expired certificates.
-func (c *podCertificates) due() (due []*certificate, wait time.Duration) {
+func (c *podCertificates) due() (due []*certificate, sleep time.Duration) {
 	now := c.clock.Now()
-	wait = abandonTime
+	sleep = abandonTime
 	var events []func()
 	c.mu.Lock()
 	for _, k := range c.entries {
@@ -275,7 +274,7 @@ func (c *podCertificates) due() (due []*certificate, wait time.Duration) {
 		}
 		for _, at := range k.deadlines() {
 			if at.After(now) {
-				wait = min(wait, at.Sub(now))
+				sleep = min(sleep, at.Sub(now))
 			}
 		}
 		if k.pending != nil && !now.Before(k.pending.abandonAt) {
@@ -295,7 +294,7 @@ func (c *podCertificates) due() (due []*certificate, wait time.Duration) {
 	for _, record := range events {
 		record()
 	}
-	return due, wait
+	return due, sleep
 }
 
 func (c *podCertificates) wake() {

@@ -18,9 +18,11 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
@@ -44,6 +46,8 @@ const (
 	initialRetryDelay, maxRetryDelay = time.Second, 30 * time.Second
 )
 
+func newRetryBackoff() wait.Backoff { return backoff.Exponential(initialRetryDelay, maxRetryDelay) }
+
 // tokenKey identifies a cached token.
 type tokenKey struct {
 	pod                                   types.UID
@@ -63,7 +67,7 @@ type token struct {
 	// expires and renewAt use the local clock. renewAt is zero until the first token is issued.
 	expires, renewAt time.Time
 	// retryBackoff spaces out failed renewals and is reset by a successful request.
-	retryBackoff time.Duration
+	retryBackoff wait.Backoff
 	// failure is the error of the last request, or nil if it succeeded.
 	failure error
 }
@@ -144,7 +148,7 @@ func (t *tokens) register(key tokenKey) *token {
 	defer t.mu.Unlock()
 	k := t.entries[key]
 	if k == nil {
-		k = &token{key: key, since: t.clock.Now(), requestLock: make(chan struct{}, 1)}
+		k = &token{key: key, since: t.clock.Now(), requestLock: make(chan struct{}, 1), retryBackoff: newRetryBackoff()}
 		t.entries[key] = k
 	}
 	return k
@@ -201,7 +205,7 @@ func (t *tokens) request(caller context.Context, k *token) error {
 	age -= t.jitter(age / tokenJitterDivisor)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	k.value, k.retryBackoff, k.failure = got.Status.Token, 0, nil
+	k.value, k.retryBackoff, k.failure = got.Status.Token, newRetryBackoff(), nil
 	k.expires, k.renewAt = began.Add(life), began.Add(age)
 	return nil
 }
@@ -219,7 +223,7 @@ func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.clock, t.wakeup,
 // that due returns or until wakeup is signaled.
 func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struct{}, due func() ([]T, time.Duration), renew func(context.Context, T)) {
 	for ctx.Err() == nil {
-		now, wait := due()
+		now, sleep := due()
 		for _, item := range now {
 			if ctx.Err() != nil {
 				return
@@ -229,7 +233,7 @@ func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struc
 		if len(now) > 0 {
 			continue
 		}
-		timer := c.NewTimer(min(wait, recheckPeriod))
+		timer := c.NewTimer(min(sleep, recheckPeriod))
 		select {
 		case <-timer.C():
 		case <-wakeup:
@@ -240,9 +244,9 @@ func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struc
 }
 
 // due returns the tokens to renew now, and the time until the next renewal.
-func (t *tokens) due() (due []*token, wait time.Duration) {
+func (t *tokens) due() (due []*token, sleep time.Duration) {
 	now := t.clock.Now()
-	wait = maxTokenAge
+	sleep = maxTokenAge
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, k := range t.entries {
@@ -251,10 +255,10 @@ func (t *tokens) due() (due []*token, wait time.Duration) {
 		case reached(k.renewAt, now):
 			due = append(due, k)
 		default:
-			wait = min(wait, k.renewAt.Sub(now))
+			sleep = min(sleep, k.renewAt.Sub(now))
 		}
 	}
-	return due, wait
+	return due, sleep
 }
 
 // reached reports whether at has passed by either the monotonic or the wall clock. The monotonic clock stops while the machine is
@@ -280,8 +284,8 @@ func (t *tokens) renew(ctx context.Context, k *token) {
 	t.log.Warn("Failed to renew a service account token", "pod", k.key.namespace+"/"+k.key.podName, "uid", k.key.pod, "account", k.key.account, "error", err)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	k.retryBackoff = min(max(2*k.retryBackoff, initialRetryDelay), maxRetryDelay)
-	k.renewAt = t.clock.Now().Add(k.retryBackoff + t.jitter(k.retryBackoff))
+	delay := k.retryBackoff.Step()
+	k.renewAt = t.clock.Now().Add(delay + t.jitter(delay))
 }
 
 // forget drops a pod's tokens.
