@@ -118,7 +118,6 @@ func routeTo(ctx context.Context, config *rest.Config) (netip.Addr, error) {
 	return local.Addr().Unmap().WithZone(""), nil
 }
 
-// hostPort returns the host:port of u, defaulting the port by scheme.
 func hostPort(u *url.URL) string {
 	port := u.Port()
 	if port == "" {

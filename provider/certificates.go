@@ -57,7 +57,6 @@ func (o *Options) obtainIdentity(ctx context.Context) (*certificates, error) {
 	return c, nil
 }
 
-// identityOptions returns the options shared by the client and serving certificate managers.
 func (o *Options) identityOptions() identity.Options {
 	return identity.Options{
 		Node: o.Name, Dir: o.CertDir, Clock: o.Clock, UserAgent: userAgent(o.Version, "certificates"),

@@ -174,7 +174,6 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 	return n, nil
 }
 
-// podSources merges the pods from the API server with the static pods.
 func (o *Options) podSources(n *assembly, clients *clients) *staticpods.Mux {
 	return staticpods.New(staticpods.Options{
 		API: podsource.New(podsource.Options{

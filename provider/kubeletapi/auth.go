@@ -78,7 +78,6 @@ func (a access) attributes(u user.Info, node string, r *http.Request) []authoriz
 	return out
 }
 
-// verbOf maps an HTTP method to an API verb, or "" if there is none.
 func verbOf(method string) string {
 	switch method {
 	case http.MethodGet, http.MethodHead:
@@ -96,7 +95,6 @@ func verbOf(method string) string {
 	}
 }
 
-// auth authenticates and authorizes kubelet API requests.
 type auth struct {
 	authenticator.Request
 	authorizer.UnconditionalAuthorizer

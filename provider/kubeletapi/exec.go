@@ -11,7 +11,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// streamOptions are the streams that an exec or attach client requested.
 type streamOptions struct {
 	stdin, stdout, stderr, tty bool
 }
@@ -45,15 +44,7 @@ func isSet(query url.Values, names ...string) bool {
 
 // serveExec runs a command in a container and proxies its streams to the client.
 func (s *Server) serveExec(w http.ResponseWriter, r *http.Request) {
-	s.serveStream(w, r, func(ctx context.Context) (string, error) {
-		req, err := s.execRequest(r)
-		if err != nil {
-			return "", err
-		}
-		return callHost(ctx, &s.o, "requesting exec from the runtime", func(ctx context.Context) (string, error) {
-			return s.o.Runtime.Exec(ctx, req)
-		})
-	})
+	serveStream(s, w, r, "requesting exec from the runtime", s.execRequest, s.o.Runtime.Exec)
 }
 
 func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
@@ -84,15 +75,7 @@ func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
 
 // serveAttach proxies the streams of a container's main process to the client.
 func (s *Server) serveAttach(w http.ResponseWriter, r *http.Request) {
-	s.serveStream(w, r, func(ctx context.Context) (string, error) {
-		req, err := s.attachRequest(r)
-		if err != nil {
-			return "", err
-		}
-		return callHost(ctx, &s.o, "requesting attach from the runtime", func(ctx context.Context) (string, error) {
-			return s.o.Runtime.Attach(ctx, req)
-		})
-	})
+	serveStream(s, w, r, "requesting attach from the runtime", s.attachRequest, s.o.Runtime.Attach)
 }
 
 func (s *Server) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, error) {
@@ -119,12 +102,21 @@ func (s *Server) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, erro
 	}, nil
 }
 
-// serveStream rejects non-upgrade requests, gets the streaming server's URL from locate, and proxies the connection to it.
-func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, locate func(context.Context) (string, error)) {
+// serveStream rejects non-upgrade requests, converts r to a CRI request with build, gets the streaming server's URL from call,
+// and proxies the connection to that URL. what describes the call in errors.
+func serveStream[R any](s *Server, w http.ResponseWriter, r *http.Request, what string,
+	build func(*http.Request) (R, error), call func(context.Context, R) (string, error),
+) {
 	err := requireUpgrade(r)
 	var location string
 	if err == nil {
-		location, err = retryDuringStartup(r.Context(), &s.o, func() (string, error) { return locate(r.Context()) })
+		location, err = retryDuringStartup(r.Context(), &s.o, func() (string, error) {
+			req, err := build(r)
+			if err != nil {
+				return "", err
+			}
+			return callHost(r.Context(), &s.o, what, func(ctx context.Context) (string, error) { return call(ctx, req) })
+		})
 	}
 	if err == nil {
 		err = s.tunnel(w, r, location)

@@ -37,7 +37,7 @@ func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
 		writeText(w, logStatus(err), fmt.Sprintf("reading the log: %v", err))
 	default:
 		if r.Context().Err() == nil {
-			s.log.Warn("Failed to stream a container log to its end", "path", req.Path, "container", req.ContainerID, "err", err)
+			s.log.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
 		}
 		// The status is already sent, so abort the response to keep a truncated log from looking complete. The API server hides
 		// the abort from its own clients, so also append an error line.

@@ -4,6 +4,7 @@
 package kubeletapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -149,7 +150,6 @@ type Options struct {
 	Registerer prometheus.Registerer
 }
 
-// complete validates the options and applies defaults.
 func (o *Options) complete() error {
 	switch {
 	case o.NodeName == "":
@@ -166,12 +166,8 @@ func (o *Options) complete() error {
 	case o.StreamIdleTimeout < 0, o.CallTimeout < 0:
 		return errors.New("kubelet API: StreamIdleTimeout and CallTimeout must not be negative")
 	}
-	if o.StreamIdleTimeout == 0 {
-		o.StreamIdleTimeout = DefaultStreamIdleTimeout
-	}
-	if o.CallTimeout == 0 {
-		o.CallTimeout = DefaultCallTimeout
-	}
+	o.StreamIdleTimeout = cmp.Or(o.StreamIdleTimeout, DefaultStreamIdleTimeout)
+	o.CallTimeout = cmp.Or(o.CallTimeout, DefaultCallTimeout)
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}

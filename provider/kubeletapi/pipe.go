@@ -115,7 +115,6 @@ func (p *pipe) abort(outDone <-chan struct{}) {
 	}
 }
 
-// linger waits up to lingerTimeout for the client to close its connection.
 func (p *pipe) linger(ctx context.Context, inDone <-chan error) error {
 	timer := p.clock.NewTimer(lingerTimeout)
 	defer timer.Stop()

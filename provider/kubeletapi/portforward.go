@@ -4,7 +4,6 @@
 package kubeletapi
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 
@@ -14,15 +13,7 @@ import (
 
 // servePortForward proxies a port-forward stream to the pod's sandbox.
 func (s *Server) servePortForward(w http.ResponseWriter, r *http.Request) {
-	s.serveStream(w, r, func(ctx context.Context) (string, error) {
-		req, err := s.portForwardRequest(r)
-		if err != nil {
-			return "", err
-		}
-		return callHost(ctx, &s.o, "requesting port forwarding from the runtime", func(ctx context.Context) (string, error) {
-			return s.o.Runtime.PortForward(ctx, req)
-		})
-	})
+	serveStream(s, w, r, "requesting port forwarding from the runtime", s.portForwardRequest, s.o.Runtime.PortForward)
 }
 
 func (s *Server) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {

@@ -148,8 +148,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer s.requests.Done()
 	start := s.o.Clock.Now()
-	ended := s.metrics.begin(r)
-	defer func() { ended(s.o.Clock.Since(start)) }()
+	finish := s.metrics.begin(r)
+	defer func() { finish(s.o.Clock.Since(start)) }()
 
 	caller := s.authenticate(w, r)
 	if caller == nil {

@@ -97,7 +97,6 @@ func spdyBodyBytes(header []byte) uint32 { return binary.BigEndian.Uint32(header
 // betweenFrames reports whether the input forwarded so far ends on a frame boundary.
 func (s *spdyPings) betweenFrames() bool { return s.body == 0 || s.ping || s.goAway }
 
-// take returns and clears the held PING frames.
 func (s *spdyPings) take() []byte {
 	held := s.held
 	s.held, s.release = nil, false

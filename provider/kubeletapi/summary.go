@@ -155,7 +155,6 @@ func interfaceStats(i *runtimeapi.NetworkInterfaceUsage) stats.InterfaceStats {
 	}
 }
 
-// cpuAndMemory strips all stats except CPU and memory from the summary.
 func cpuAndMemory(s *stats.Summary) {
 	n := s.Node
 	s.Node = stats.NodeStats{NodeName: n.NodeName, StartTime: n.StartTime, CPU: n.CPU, Memory: n.Memory}

@@ -15,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// pod returns the pod named in the request path.
 func (s *Server) pod(r *http.Request) (*v1.Pod, error) {
 	known := s.o.PodsKnown() // read before the lookup, since the pod list may sync in between
 	pod, ok := s.o.Pods.Pod(r.PathValue("namespace"), r.PathValue("pod"))
@@ -42,7 +41,6 @@ func (s *Server) streamPod(r *http.Request) (*v1.Pod, error) {
 	return pod, nil
 }
 
-// streamContainer returns the pod and container named in a stream request.
 func (s *Server) streamContainer(r *http.Request) (*v1.Pod, *v1.Container, error) {
 	pod, err := s.streamPod(r)
 	if err != nil {

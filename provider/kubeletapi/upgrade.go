@@ -70,7 +70,7 @@ func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) 
 		NextProtos: []string{"http/1.1"},
 		// The runtime's certificate is self-signed and cannot be verified. The peer is trusted because the link is mutually
 		// authenticated and the host dials only its own runtime's streaming server.
-		InsecureSkipVerify: true, //nolint:gosec // see above
+		InsecureSkipVerify: true, //nolint:gosec // the authenticated link vouches for the peer
 	})
 	if err := secure.HandshakeContext(ctx); err != nil {
 		_ = conn.Close()
@@ -79,7 +79,6 @@ func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) 
 	return secure, nil
 }
 
-// parseLocation parses and validates a streaming URL returned by the runtime.
 func parseLocation(location string) (*url.URL, error) {
 	u, err := url.Parse(location)
 	if err != nil {

@@ -111,7 +111,6 @@ func (p *podUsage) memory() (bytes uint64) {
 // at returns when the pod's stats were sampled, by the host's clock.
 func (p *podUsage) at() time.Time { return p.containers[len(p.containers)-1].at() }
 
-// coreSeconds returns the cumulative CPU time in core-seconds.
 func coreSeconds(cpu *runtimeapi.CpuUsage) float64 {
 	return float64(cpu.GetUsageCoreNanoSeconds().GetValue()) / float64(time.Second)
 }

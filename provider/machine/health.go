@@ -37,7 +37,6 @@ func (h health) next(sent, now time.Time, err error) health {
 	return h
 }
 
-// failing reports whether the most recent request failed.
 func (h health) failing() bool { return h.failures > 0 }
 
 // outage returns the current outage, or nil while requests succeed or failures are still below the threshold.

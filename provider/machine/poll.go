@@ -15,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// pollResult holds the responses of one poll.
 type pollResult struct {
 	sent, received time.Time
 	// sawTraffic is true if any data arrived from the host during the poll, even if unrelated to it.

@@ -23,7 +23,6 @@ type request[T any] struct {
 	replies chan reply[T] // nil while no attempt is in flight
 }
 
-// reply is the result of one attempt of a request.
 type reply[T any] struct {
 	// done is false if the attempt is still in flight or none was started.
 	done           bool

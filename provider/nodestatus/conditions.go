@@ -48,12 +48,12 @@ var pressureWordings = []struct {
 func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
 	var out []v1.NodeCondition
 	for _, w := range pressureWordings {
-		status, words := v1.ConditionFalse, w.no
+		status, text := v1.ConditionFalse, w.no
 		old := condition(prior, w.kind)
 		if p.active(w.kind, now) || (s.Facts == nil && old != nil && old.Status == v1.ConditionTrue) {
-			status, words = v1.ConditionTrue, w.yes
+			status, text = v1.ConditionTrue, w.yes
 		}
-		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: words.reason, Message: words.message})
+		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})
 	}
 	out = append(out, ready(s, capacity, engine))
 	for i := range out {
@@ -94,7 +94,6 @@ func missingCapacity(capacity v1.ResourceList) error {
 	return errors.New("missing node capacity for resources: " + strings.Join(names, ", "))
 }
 
-// condition returns the condition of that type, or nil.
 func condition(list []v1.NodeCondition, kind v1.NodeConditionType) *v1.NodeCondition {
 	for i := range list {
 		if list[i].Type == kind {
@@ -113,11 +112,11 @@ func transitions(before, after []v1.NodeCondition) []string {
 	}
 	for _, w := range pressureWordings {
 		if active, ok := changed(w.kind); ok {
-			words := w.no
+			text := w.no
 			if active {
-				words = w.yes
+				text = w.yes
 			}
-			out = append(out, words.event)
+			out = append(out, text.event)
 		}
 	}
 	if active, ok := changed(v1.NodeReady); ok {

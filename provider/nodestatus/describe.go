@@ -56,9 +56,6 @@ var declaredFeatures = []string{
 	"InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers", "RestartAllContainersOnContainerExits",
 }
 
-// memoryReservation is the memory that the kubelet's default hard eviction threshold subtracts from allocatable.
-const memoryReservation = evictMemoryBytes
-
 // resources lists the capacity and allocatable entries that this package owns besides huge pages. Others are left untouched.
 var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage, v1.ResourcePods}
 
@@ -148,7 +145,7 @@ func (c *Config) capacity(f *host.Facts) v1.ResourceList {
 func allocatable(capacity v1.ResourceList) v1.ResourceList {
 	list := capacity.DeepCopy()
 	if memory, ok := list[v1.ResourceMemory]; ok {
-		free := memory.Value() - memoryReservation
+		free := memory.Value() - evictMemoryBytes
 		for _, pages := range cri.HugePages(capacity) {
 			free -= pages.Bytes
 		}

@@ -70,7 +70,6 @@ func (c *Controller) current() *registration {
 	return c.registered
 }
 
-// newestNode returns a copy of the most recently computed Node.
 func (c *Controller) newestNode() *v1.Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -14,11 +14,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
@@ -49,14 +46,7 @@ func newBundles(o Options) *bundles {
 		changed: o.Changed, clock: o.Clock, wanted: make(chan struct{}), synced: make(chan struct{}),
 		all: map[string]*certificatesv1.ClusterTrustBundle{}, readers: map[types.UID]struct{}{},
 	}
-	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			return o.Client.CertificatesV1().ClusterTrustBundles().List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			return o.Client.CertificatesV1().ClusterTrustBundles().Watch(ctx, opts)
-		},
-	}, o.Client)
+	lw := newListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles(), "", func(error) {})
 	b.reflector = cache.NewReflectorWithOptions(lw, &certificatesv1.ClusterTrustBundle{}, b,
 		cache.ReflectorOptions{Name: "clustertrustbundles", Clock: o.Clock})
 	return b
@@ -103,21 +93,15 @@ func (b *bundles) signedBy(ctx context.Context, pod *v1.Pod, signer string, want
 func (b *bundles) await(ctx context.Context, uid types.UID) error {
 	b.mu.Lock()
 	b.readers[uid] = struct{}{}
-	select {
-	case <-b.wanted:
-	default:
-		close(b.wanted)
-	}
+	ensureClosed(b.wanted)
 	b.mu.Unlock()
 	if err := await(ctx, b.clock, b.synced); err != nil {
 		return err
 	}
-	select {
-	case <-b.synced:
-		return nil
-	default:
+	if !isClosed(b.synced) {
 		return errBundlesNotSynced
 	}
+	return nil
 }
 
 func (b *bundles) forget(uid types.UID) {
@@ -157,11 +141,7 @@ func (b *bundles) Replace(list []any, _ string) error {
 	}
 	b.change(func() {
 		b.all = all
-		select {
-		case <-b.synced:
-		default:
-			close(b.synced)
-		}
+		ensureClosed(b.synced)
 	})
 	return nil
 }

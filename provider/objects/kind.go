@@ -4,13 +4,8 @@
 package objects
 
 import (
-	"context"
-
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
@@ -22,24 +17,19 @@ type kind[T metav1.Object] struct {
 	name string
 	// example is an empty object that gives the reflector its expected type.
 	example T
-	list    func(ctx context.Context, namespace string, opts metav1.ListOptions) (runtime.Object, error)
-	watch   func(ctx context.Context, namespace string, opts metav1.ListOptions) (watch.Interface, error)
+	// listWatch calls newListWatch for the objects of this kind in a namespace.
+	listWatch func(namespace, selector string, observe func(error)) cache.ListerWatcher
 	// immutable reports whether the object is marked immutable.
 	immutable func(T) bool
 	// mounted reports whether one of the pod's volumes references the named object.
 	mounted func(pod *v1.Pod, name string) bool
-	// client is only used to detect WatchList support.
-	client kubernetes.Interface
 }
 
 func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 	return kind[*v1.ConfigMap]{
-		name: "configmap", example: &v1.ConfigMap{}, client: client,
-		list: func(ctx context.Context, namespace string, opts metav1.ListOptions) (runtime.Object, error) {
-			return client.CoreV1().ConfigMaps(namespace).List(ctx, opts)
-		},
-		watch: func(ctx context.Context, namespace string, opts metav1.ListOptions) (watch.Interface, error) {
-			return client.CoreV1().ConfigMaps(namespace).Watch(ctx, opts)
+		name: "configmap", example: &v1.ConfigMap{},
+		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
+			return newListWatch(client, client.CoreV1().ConfigMaps(namespace), selector, observe)
 		},
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
@@ -50,12 +40,9 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 
 func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 	return kind[*v1.Secret]{
-		name: "secret", example: &v1.Secret{}, client: client,
-		list: func(ctx context.Context, namespace string, opts metav1.ListOptions) (runtime.Object, error) {
-			return client.CoreV1().Secrets(namespace).List(ctx, opts)
-		},
-		watch: func(ctx context.Context, namespace string, opts metav1.ListOptions) (watch.Interface, error) {
-			return client.CoreV1().Secrets(namespace).Watch(ctx, opts)
+		name: "secret", example: &v1.Secret{},
+		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
+			return newListWatch(client, client.CoreV1().Secrets(namespace), selector, observe)
 		},
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
@@ -88,23 +75,4 @@ func anySource(pod *v1.Pod, matches func(*v1.VolumeProjection) bool) bool {
 		}
 	}
 	return false
-}
-
-// listWatch returns a ListerWatcher for the single named object. It passes the error of every request to failed.
-func (k *kind[T]) listWatch(namespace, name string, failed func(error)) cache.ListerWatcher {
-	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()
-	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = selector
-			list, err := k.list(ctx, namespace, opts)
-			failed(err)
-			return list, err
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = selector
-			w, err := k.watch(ctx, namespace, opts)
-			failed(err)
-			return w, err
-		},
-	}, k.client)
 }

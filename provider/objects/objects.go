@@ -175,10 +175,8 @@ func (e *waitError) Unwrap() error { return e.class }
 
 // await waits until done is closed or syncTimeout elapses. A timeout is not an error: await fails only if ctx is done.
 func await(ctx context.Context, c clock.Clock, done <-chan struct{}) error {
-	select {
-	case <-done:
+	if isClosed(done) {
 		return nil
-	default:
 	}
 	timer := c.NewTimer(syncTimeout)
 	defer timer.Stop()
@@ -189,5 +187,29 @@ func await(ctx context.Context, c clock.Clock, done <-chan struct{}) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+func isClosed(ch <-chan struct{}) bool {
+	select {
+	case <-ch:
+		return true
+	default:
+		return false
+	}
+}
+
+// ensureClosed closes ch unless it is already closed. The caller must hold the lock that guards closing it.
+func ensureClosed(ch chan struct{}) {
+	if !isClosed(ch) {
+		close(ch)
+	}
+}
+
+// signal sends on a one-slot channel without blocking, so that signals are coalesced.
+func signal(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
 	}
 }

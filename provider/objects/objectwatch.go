@@ -12,6 +12,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/cache"
@@ -36,8 +37,9 @@ var _ cache.ReflectorStore = (*objectWatch[*metav1.ObjectMeta])(nil)
 
 func (f *objectWatch[T]) reflector() *cache.Reflector {
 	k, name := &f.watches.kind, f.entry.name
+	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name.Name).String()
 	backoff := watchBackoff
-	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, name.Name, f.failed), k.example, f, cache.ReflectorOptions{
+	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, f.failed), k.example, f, cache.ReflectorOptions{
 		Name: k.name, Clock: f.watches.clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
 	})
 }
@@ -120,9 +122,7 @@ func (f *objectWatch[T]) store(object T, found bool) {
 	changed := e.missed || e.known && (found != e.found || found && object.GetResourceVersion() != e.object.GetResourceVersion())
 	e.object, e.found, e.known = object, found, true
 	e.missed, e.failure = false, nil
-	if !e.hasSynced() {
-		close(e.synced)
-	}
+	ensureClosed(e.synced)
 	if found && w.kind.immutable(object) {
 		e.final = true
 		w.stop(e)

@@ -106,11 +106,7 @@ func (k *certificate) complete(pcr *certificatesv1.PodCertificateRequest, now ti
 			continue
 		}
 		k.pending = nil
-		select {
-		case <-k.completed:
-		default:
-			close(k.completed)
-		}
+		ensureClosed(k.completed)
 		return true
 	}
 	return false

@@ -16,9 +16,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
@@ -61,16 +59,7 @@ func newPodCertificates(o Options) *podCertificates {
 		wanted: make(chan struct{}), wakeup: make(chan struct{}, 1), entries: map[certificateKey]*certificate{},
 	}
 	ours := fields.OneTermEqualSelector("spec.nodeName", o.Node).String()
-	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = ours
-			return o.Client.CertificatesV1().PodCertificateRequests("").List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = ours
-			return o.Client.CertificatesV1().PodCertificateRequests("").Watch(ctx, opts)
-		},
-	}, o.Client)
+	lw := newListWatch(o.Client, o.Client.CertificatesV1().PodCertificateRequests(""), ours, func(error) {})
 	c.requests, c.controller = cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: lw, ObjectType: &certificatesv1.PodCertificateRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{
@@ -114,11 +103,7 @@ func (c *podCertificates) get(ctx context.Context, pod *v1.Pod, volume string, s
 func (c *podCertificates) register(key certificateKey, pod *v1.Pod, want *v1.PodCertificateProjection) *certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	select {
-	case <-c.wanted:
-	default:
-		close(c.wanted)
-	}
+	ensureClosed(c.wanted)
 	k := c.entries[key]
 	if k == nil {
 		k = &certificate{requestLock: make(chan struct{}, 1), completed: make(chan struct{}), retryBackoff: newRetryBackoff()}
@@ -160,7 +145,7 @@ func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 		k.retryAt = c.clock.Now().Add(k.retryBackoff.Step())
 	}
 	c.mu.Unlock()
-	c.wake()
+	signal(c.wakeup)
 	if err != nil {
 		c.log.Warn("Failed to request a pod certificate", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "signer", want.SignerName, "error", err)
 		return
@@ -224,7 +209,7 @@ func (c *podCertificates) onUpdate(obj any) {
 		c.event(pod, denialReason(pcr), denial.Error())
 	}
 	c.changed([]types.UID{pod.UID})
-	c.wake()
+	signal(c.wakeup)
 }
 
 // findPending returns the certificate that is waiting for the named request, or nil. The caller must hold c.mu.
@@ -256,7 +241,7 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 	}
 	c.mu.Unlock()
 	if k != nil {
-		c.wake()
+		signal(c.wakeup)
 	}
 }
 
@@ -297,14 +282,6 @@ func (c *podCertificates) due() (due []*certificate, sleep time.Duration) {
 	return due, sleep
 }
 
-func (c *podCertificates) wake() {
-	select {
-	case c.wakeup <- struct{}{}:
-	default:
-	}
-}
-
-// forget drops a pod's keys and certificates.
 func (c *podCertificates) forget(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

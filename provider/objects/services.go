@@ -13,8 +13,6 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 )
@@ -40,28 +38,18 @@ var _ cache.ReflectorStore = (*services)(nil)
 
 func newServices(o Options) *services {
 	s := &services{clock: o.Clock, synced: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
-	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			return o.Client.CoreV1().Services(metav1.NamespaceAll).List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			return o.Client.CoreV1().Services(metav1.NamespaceAll).Watch(ctx, opts)
-		},
-	}, o.Client)
+	lw := newListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), "", func(error) {})
 	s.reflector = cache.NewReflectorWithOptions(lw, &v1.Service{}, s, cache.ReflectorOptions{Name: "services", Clock: o.Clock})
 	return s
 }
 
 func (s *services) run(ctx context.Context) { s.reflector.RunWithContext(ctx) }
 
-// list returns the Services of a namespace, sorted by name.
 func (s *services) list(ctx context.Context, namespace string) ([]*v1.Service, error) {
 	if err := await(ctx, s.clock, s.synced); err != nil {
 		return nil, err
 	}
-	select {
-	case <-s.synced:
-	default:
+	if !isClosed(s.synced) {
 		return nil, errServicesNotSynced
 	}
 	s.mu.Lock()
@@ -116,11 +104,7 @@ func (s *services) Replace(list []any, _ string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = all
-	select {
-	case <-s.synced:
-	default:
-		close(s.synced)
-	}
+	ensureClosed(s.synced)
 	return nil
 }
 

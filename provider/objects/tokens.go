@@ -48,7 +48,6 @@ const (
 
 func newRetryBackoff() wait.Backoff { return backoff.Exponential(initialRetryDelay, maxRetryDelay) }
 
-// tokenKey identifies a cached token.
 type tokenKey struct {
 	pod                                   types.UID
 	namespace, podName, account, audience string
@@ -119,10 +118,7 @@ func (t *tokens) get(ctx context.Context, pod *v1.Pod, audience string, seconds 
 	if err := t.requestWithRetry(ctx, k); err != nil {
 		return "", fmt.Errorf("failed to fetch token: %w", err)
 	}
-	select {
-	case t.wakeup <- struct{}{}:
-	default:
-	}
+	signal(t.wakeup)
 	value, _, err := t.cached(k)
 	return value, err
 }
@@ -216,7 +212,6 @@ func lifeOf(seconds int64) (life, age time.Duration) {
 	return life, min(life/10*8, maxTokenAge)
 }
 
-// run renews tokens until ctx is canceled.
 func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.clock, t.wakeup, t.due, t.renew) }
 
 // renewWhenDue calls renew for each item that due returns, until ctx is canceled. If nothing is due, it sleeps for the duration
@@ -288,7 +283,6 @@ func (t *tokens) renew(ctx context.Context, k *token) {
 	k.renewAt = t.clock.Now().Add(delay + t.jitter(delay))
 }
 
-// forget drops a pod's tokens.
 func (t *tokens) forget(uid types.UID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -149,7 +149,7 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 func (w *watches[T]) cached(e *entry[T]) (object T, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	current := e.hasSynced() || w.apiUnreachable(e)
+	current := isClosed(e.synced) || w.apiUnreachable(e)
 	switch {
 	case e.known && e.found && current:
 		return e.object, nil
@@ -172,16 +172,6 @@ func (w *watches[T]) apiUnreachable(e *entry[T]) bool {
 		return true
 	case e.failure == nil, errdefs.IsDeadlineExceeded(e.failure):
 		return w.clock.Since(e.startedAt) >= unreachableAfter
-	default:
-		return false
-	}
-}
-
-// hasSynced reports whether the current watch has delivered its first result. The caller must hold watches.mu.
-func (e *entry[T]) hasSynced() bool {
-	select {
-	case <-e.synced:
-		return true
 	default:
 		return false
 	}
