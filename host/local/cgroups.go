@@ -5,9 +5,7 @@ package local
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"sync"
 
 	"github.com/containerd/errdefs"
@@ -15,45 +13,45 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
+	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 )
 
-// CgroupManager makes and removes control groups. Calls for one pod do not overlap.
+// CgroupManager creates and removes pod cgroups. Calls for the same pod never overlap.
 type CgroupManager interface {
 	Ensure(pod host.PodCgroup) (parent string, err error)
 	SetTiers(cpus int, burstableShares int64) error
-	// Exists says whether the pod has a group, or a part of one.
+	// Exists reports whether the pod's cgroup exists, even partially.
 	Exists(uid types.UID) bool
-	// Remove also kills what is left in the pod's group. Missing is success.
+	// Remove kills the processes left in the pod's cgroup and removes it. A missing cgroup is not an error.
 	Remove(uid types.UID) error
 }
 
-// listingsAfterRemoval is how often pods are listed until nobody looks any more whether a removed one has a control group again. The garbage
-// of pods is collected each minute, and a runtime is given four minutes to make a sandbox.
+// listingsAfterRemoval is the number of ListPods calls that check whether the cgroup of a removed pod has reappeared. Pod garbage
+// collection runs every minute, and the runtime has four minutes to create a sandbox.
 const listingsAfterRemoval = 6
 
-// podCgroups are the control groups of pods. Which way they are made is known when the runtime has told its driver.
+// podCgroups selects the CgroupManager for the runtime's cgroup driver and tracks the cgroups of recently removed pods.
 type podCgroups struct {
-	open func(driver string) CgroupManager
+	open         func(driver string) CgroupManager
+	detectDriver func(context.Context) (string, error)
 
 	mu      sync.Mutex
-	driver  string // that of the manager
+	driver  string // the driver that manager was opened for
 	manager CgroupManager
-	removed map[types.UID]int // pods that were removed, and in how many listings they are looked for yet
+	removed map[types.UID]int // remaining cgroup checks per removed pod
 }
 
-// remember has a removed pod looked for: the runtime may still fail to start a sandbox of it, and leave its control group.
-func (p *podCgroups) remember(uid types.UID) {
+// trackRemoved starts checking for the cgroup of a removed pod: an in-flight sandbox creation may still fail and leak it.
+func (p *podCgroups) trackRemoved(uid types.UID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.removed == nil {
-		p.removed = map[types.UID]int{}
-	}
 	p.removed[uid] = listingsAfterRemoval
 }
 
-// returned are the removed pods that have a control group again.
-func (p *podCgroups) returned() []types.UID {
+// leaked returns the removed pods whose cgroup has reappeared.
+func (p *podCgroups) leaked() []types.UID {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var out []types.UID
@@ -69,8 +67,8 @@ func (p *podCgroups) returned() []types.UID {
 	return out
 }
 
-// follow returns the manager for the driver that the runtime has by now. It may have another one when it was started anew.
-func (p *podCgroups) follow(driver string) CgroupManager {
+// setDriver returns the manager for driver. The runtime's cgroup driver can change when the runtime restarts.
+func (p *podCgroups) setDriver(driver string) CgroupManager {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.driver != driver {
@@ -79,78 +77,35 @@ func (p *podCgroups) follow(driver string) CgroupManager {
 	return p.manager
 }
 
-func openCgroups(driver string) CgroupManager { return podcgroup.New(driver) }
-
-// currentCgroups asks the runtime for its driver and returns the manager for that. It is NotImplemented if the runtime does not tell: a group
-// of the wrong driver would keep containers from starting, or leave them outside the limits of their pod.
-func (h *Host) currentCgroups(ctx context.Context) (CgroupManager, error) {
-	driver, err := h.cgroupDriver(ctx)
+// refresh queries the runtime's cgroup driver and returns its manager. It returns NotImplemented if the runtime reports no
+// driver: a cgroup of the wrong driver would prevent containers from starting, or leave them outside the pod's limits.
+func (p *podCgroups) refresh(ctx context.Context) (CgroupManager, error) {
+	driver, err := p.detectDriver(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return h.podCgroups.follow(driver), nil
+	return p.setDriver(driver), nil
 }
 
-// cgroups is currentCgroups, but content with what the runtime told last.
-func (h *Host) cgroups(ctx context.Context) (CgroupManager, error) {
-	h.podCgroups.mu.Lock()
-	manager := h.podCgroups.manager
-	h.podCgroups.mu.Unlock()
+// cached returns the manager for the last known cgroup driver, and queries the runtime only if no driver is known yet.
+func (p *podCgroups) cached(ctx context.Context) (CgroupManager, error) {
+	p.mu.Lock()
+	manager := p.manager
+	p.mu.Unlock()
 	if manager == nil {
-		return h.currentCgroups(ctx)
+		return p.refresh(ctx)
 	}
 	return manager, nil
 }
 
-// EnsurePodCgroup makes the control group of a pod. It is removed with the pod's directory.
-func (h *Host) EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (string, error) {
-	if err := checkUID(pod.UID); err != nil {
-		return "", err
-	}
-	switch pod.Class {
-	case v1.PodQOSGuaranteed, v1.PodQOSBurstable, v1.PodQOSBestEffort:
-	default:
-		return "", fmt.Errorf("%q is no quality of service class: %w", pod.Class, errdefs.ErrInvalidArgument)
-	}
-	manager, err := h.currentCgroups(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer h.lockPod(pod.UID)()
-	// The directory is what reminds of the group.
-	if err := ensureDir(h.root, podDir(pod.UID), privateDirMode); err != nil {
-		return "", err
-	}
-	return manager.Ensure(pod)
-}
-
-// SetCgroupTiers sets the weights of the classes.
-func (h *Host) SetCgroupTiers(ctx context.Context, burstableShares int64) error {
-	manager, err := h.cgroups(ctx)
-	if err != nil {
-		return err
-	}
-	return manager.SetTiers(h.cpus(), burstableShares)
-}
-
-// isKnown says whether the host has a directory or a control group of a pod. A group without a directory is one that the runtime has made
-// again, for a sandbox that it was still starting when the pod was removed.
-func (h *Host) isKnown(ctx context.Context, uid types.UID) bool {
-	if h.hasDir(uid) {
-		return true
-	}
-	manager, err := h.cgroups(ctx)
+func (p *podCgroups) exists(ctx context.Context, uid types.UID) bool {
+	manager, err := p.cached(ctx)
 	return err == nil && manager.Exists(uid)
 }
 
-func (h *Host) hasDir(uid types.UID) bool {
-	_, err := h.root.Lstat(podDir(uid))
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// removeCgroup removes the control group of a pod. Its lock is held.
-func (h *Host) removeCgroup(ctx context.Context, uid types.UID) error {
-	manager, err := h.cgroups(ctx)
+// remove removes the cgroup of a pod. The caller holds the pod's lock.
+func (p *podCgroups) remove(ctx context.Context, uid types.UID) error {
+	manager, err := p.cached(ctx)
 	switch {
 	case errdefs.IsNotImplemented(err):
 		return nil
@@ -158,4 +113,35 @@ func (h *Host) removeCgroup(ctx context.Context, uid types.UID) error {
 		return err
 	}
 	return manager.Remove(uid)
+}
+
+// EnsurePodCgroup creates the cgroup of a pod. RemovePod removes it together with the pod directory.
+func (h *Host) EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (string, error) {
+	if err := validate.UID(pod.UID); err != nil {
+		return "", err
+	}
+	switch pod.Class {
+	case v1.PodQOSGuaranteed, v1.PodQOSBurstable, v1.PodQOSBestEffort:
+	default:
+		return "", fmt.Errorf("unknown QoS class %q: %w", pod.Class, errdefs.ErrInvalidArgument)
+	}
+	manager, err := h.cgroups.refresh(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer h.dirs.Lock(pod.UID)()
+	// Garbage collection finds the cgroup through the pod directory.
+	if err := fsutil.EnsureDir(h.dirs.Root, poddir.Path(pod.UID), fsutil.PrivateDirMode); err != nil {
+		return "", err
+	}
+	return manager.Ensure(pod)
+}
+
+// SetCgroupTiers sets the CPU weights of the QoS cgroups.
+func (h *Host) SetCgroupTiers(ctx context.Context, burstableShares int64) error {
+	manager, err := h.cgroups.cached(ctx)
+	if err != nil {
+		return err
+	}
+	return manager.SetTiers(h.machine.CPUs(), burstableShares)
 }

@@ -17,6 +17,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // fakeCgroups notes which pods have a control group.
@@ -90,7 +91,7 @@ func TestPodCgroupLivesAsLongAsThePodsDirectory(t *testing.T) {
 	if err := h.RemovePod(t.Context(), "u", true); err != nil || groups.has("u") {
 		t.Errorf("removing it: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(h.rootDir, podsDir, "u")); !os.IsNotExist(err) {
+	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, poddir.PodsDir, "u")); !os.IsNotExist(err) {
 		t.Errorf("the directory: %v", err)
 	}
 }
@@ -147,7 +148,7 @@ func TestPodWhoseCgroupCameBackIsListed(t *testing.T) {
 			t.Errorf("listed %v", got)
 		}
 	}
-	if len(h.podCgroups.removed) != 0 {
+	if len(h.cgroups.removed) != 0 {
 		t.Error("it is looked for for ever")
 	}
 }

@@ -78,7 +78,7 @@ func TestDirectoriesInWhichPodsWouldBeRemovedAreRefused(t *testing.T) {
 
 func TestLogsGoOnAfterTheirDirectoryWasRemoved(t *testing.T) {
 	h, _ := newTestHost(t)
-	if err := os.RemoveAll(h.logsDir); err != nil {
+	if err := os.RemoveAll(h.dirs.LogsDir); err != nil {
 		t.Fatal(err)
 	}
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
@@ -94,7 +94,7 @@ func TestLogsGoOnAfterTheirDirectoryWasRemoved(t *testing.T) {
 
 func TestNoPodStartsWhereADiskHidesItsVolumes(t *testing.T) {
 	h, _ := newTestHost(t)
-	mountSmall(t, h.rootDir)
+	mountSmall(t, h.dirs.RootDir)
 	if err := h.EnsurePod(t.Context(), testPod, nil); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "restart the process") {
 		t.Errorf("got %v", err)
 	}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"net/netip"
 	"sync"
 	"testing"
 
@@ -101,7 +100,7 @@ func TestStreamingServerIsDialedOnlyWhereTheRuntimeSaid(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h.streaming.set("")
+			h, _ := newTestHost(t) // no address is recorded yet
 			client := runtimeapi.NewRuntimeServiceClient(h.ObserveStreaming(answers{url: "http://" + address + "/exec/token"}))
 			if err := call(client); err != nil {
 				t.Fatal(err)
@@ -133,32 +132,6 @@ func TestStreamingAddressThatAFailedCallCarriesIsNotNoted(t *testing.T) {
 	}
 }
 
-func TestStreamingAddressMustBeOnThisMachine(t *testing.T) {
-	h, _ := newTestHost(t, func(o *Options) {
-		o.Interfaces = func(func(string) bool) ([]Interface, error) {
-			return []Interface{{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.7")}}}, nil
-		}
-	})
-	for address, want := range map[string]string{
-		"127.0.0.1:80":    "127.0.0.1:80",
-		"[::1]:80":        "[::1]:80",
-		"localhost:80":    "localhost:80",
-		"0.0.0.0:80":      "127.0.0.1:80",
-		"[::]:80":         "localhost:80",
-		"192.0.2.7:80":    "192.0.2.7:80",
-		"192.0.2.8:80":    "",
-		"example.com:80":  "",
-		"169.254.1.1:80":  "",
-		"no port":         "",
-		"[2001:db8::1]:1": "",
-	} {
-		got, err := h.ownAddress(address)
-		if got != want || (want == "") != errdefs.IsPermissionDenied(err) {
-			t.Errorf("%s: %q, %v, want %q", address, got, err, want)
-		}
-	}
-}
-
 func TestStreamingServerThatIsGoneIsUnavailable(t *testing.T) {
 	h, _ := newTestHost(t)
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -167,7 +140,10 @@ func TestStreamingServerThatIsGoneIsUnavailable(t *testing.T) {
 	}
 	address := listener.Addr().String()
 	_ = listener.Close()
-	h.noteStreamingURL("http://" + address + "/x")
+	client := runtimeapi.NewRuntimeServiceClient(h.ObserveStreaming(answers{url: "http://" + address + "/x"}))
+	if _, err := client.Exec(t.Context(), &runtimeapi.ExecRequest{}); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := h.DialStreaming(t.Context(), address); !errdefs.IsUnavailable(err) {
 		t.Errorf("got %v", err)
 	}

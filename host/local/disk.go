@@ -6,61 +6,65 @@ package local
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"path/filepath"
 
-	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 )
 
-// Disk bounds what is left on the machine's disk beside what containers write there themselves. What is zero is the kubelet's default.
+// Disk configures container log rotation and image garbage collection. A zero field selects the kubelet's default.
 type Disk struct {
-	// LogMaxSize is the size in bytes from which a log file is rotated, and LogMaxFiles the most files of a container.
+	// LogMaxSize is the size in bytes at which a log file is rotated. LogMaxFiles is the maximum number of files per container.
 	LogMaxSize  int64
 	LogMaxFiles int
-	// ImageHigh and ImageLow are the percentages of the disk in use from which unused images are removed, and down to which. Images stay if
-	// ImageHigh is 100.
+	// ImageHigh is the disk usage in percent at which unused images are removed, and ImageLow the usage at which removal stops.
+	// An ImageHigh of 100 disables image garbage collection.
 	ImageHigh, ImageLow int
 }
 
-// TendDisk begins to rotate the logs of containers, to link them where collectors look for them, and to remove unused images when the disk
-// is nearly full, until Close. The links are beside a directory of pod logs that has its usual name: in /var/log/containers for
-// /var/log/pods. It is called once at the most.
+// TendDisk starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
+// "pods", it also maintains the symlinks for log collectors: /var/log/containers for /var/log/pods. Call it at most once.
 func (h *Host) TendDisk() {
-	links := ""
-	if filepath.Base(h.logsDir) == "pods" {
-		links = filepath.Join(filepath.Dir(h.logsDir), "containers")
+	o, links := h.opts, ""
+	if filepath.Base(o.PodLogsDir) == "pods" {
+		links = filepath.Join(filepath.Dir(o.PodLogsDir), "containers")
 	}
+	owned := func(uid types.UID) bool { return validate.UID(uid) == nil && h.dirs.Exists(uid) }
 	logs := podlogs.New(podlogs.Options{
-		Runtime: h.runtime, Ours: h.hasPod, Logs: h.logs.get, Dir: h.logsDir, LinksDir: links,
-		MaxSize: cmp.Or(h.disk.LogMaxSize, podlogs.DefaultMaxSize), MaxFiles: cmp.Or(h.disk.LogMaxFiles, podlogs.DefaultMaxFiles),
-		Clock: h.clock, Logger: h.logger,
+		Runtime: o.Runtime, Ours: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: links,
+		MaxSize: cmp.Or(o.Disk.LogMaxSize, podlogs.DefaultMaxSize), MaxFiles: cmp.Or(o.Disk.LogMaxFiles, podlogs.DefaultMaxFiles),
+		Clock: o.Clock, Logger: o.Logger,
 	})
 	images := imagegc.New(imagegc.Options{
-		Runtime: h.runtime, Disk: h.imageDisk,
-		High: cmp.Or(h.disk.ImageHigh, imagegc.DefaultHigh), Low: cmp.Or(h.disk.ImageLow, imagegc.DefaultLow),
-		Clock: h.clock, Logger: h.logger,
+		Runtime: o.Runtime, Disk: h.machine.ImageFS,
+		High: cmp.Or(o.Disk.ImageHigh, imagegc.DefaultHigh), Low: cmp.Or(o.Disk.ImageLow, imagegc.DefaultLow),
+		Clock: o.Clock, Logger: o.Logger,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
-	h.stopTending = cancel
-	h.tending.Go(func() { logs.Run(ctx) })
-	if h.disk.ImageHigh < 100 {
-		h.tending.Go(func() { images.Run(ctx) })
+	h.stopMaintenance = cancel
+	h.maintenance.Go(func() { logs.Run(ctx) })
+	if o.Disk.ImageHigh < 100 {
+		h.maintenance.Go(func() { images.Run(ctx) })
 	}
 }
 
-// hasPod says whether the pod's directory is ours.
-func (h *Host) hasPod(uid types.UID) bool { return checkUID(uid) == nil && h.hasDir(uid) }
-
-// imageDisk measures the file system of the runtime's images.
-func (h *Host) imageDisk(ctx context.Context) (host.Filesystem, error) {
-	path := h.imagePath(ctx)
-	if path == "" {
-		return host.Filesystem{}, fmt.Errorf("the runtime does not tell where its images are: %w", errdefs.ErrUnavailable)
+// stopDiskMaintenance stops the goroutines of TendDisk. It waits only until ctx is done, so a hung disk cannot block shutdown.
+func (h *Host) stopDiskMaintenance(ctx context.Context) {
+	if h.stopMaintenance == nil {
+		return
 	}
-	return measure(ctx, host.ImageFS, path)
+	h.stopMaintenance()
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		h.maintenance.Wait()
+	}()
+	select {
+	case <-stopped:
+	case <-ctx.Done():
+		h.opts.Logger.Warn("Timed out waiting for disk maintenance to stop; the filesystem may be hung")
+	}
 }

@@ -1,16 +1,16 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package local is package host done on the machine that the process runs on: facts from /proc, /sys and /etc, pod
-// directories and container logs through os.Root, so that no name and no symbolic link leads out of them, hooks whose runs
-// are recorded before they begin, and connections to the runtime's streaming server.
+// Package local implements host.Host for the machine that the process runs on. Host is a facade over the packages in internal,
+// one per concern: pod directories, volumes, lifecycle hooks, machine info, disk usage, pod watch, container logs, user
+// namespaces, image records and streaming. Pod directories and logs are accessed through os.Root, so neither a name nor a
+// symlink can escape them.
 //
-// It must not know who asks, or why, and it decides nothing about pods. Everything it creates is below the root
-// directory, in a pod's log directory, or was asked for by name as a hostPath. One process at a time may use a root
-// directory.
+// The package knows nothing about its callers and makes no pod lifecycle decisions. Everything it creates is in the root
+// directory, in a pod's log directory, or at a requested hostPath. Only one process at a time may use a root directory.
 //
 // # Concurrency
 //
-// A Host may be used by any number of goroutines. What changes the directories of one pod is done one after the other. A
-// running hook has a goroutine of its own, which Close joins.
+// A Host is safe for concurrent use. Changes to one pod's directories are serialized. Each running hook has its own goroutine,
+// which Close waits for.
 package local

@@ -21,6 +21,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/machine"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -59,7 +60,7 @@ func testSystem(t *testing.T) string {
 		"sys/devices/system/cpu/possible":  "0-3,6-11\n",
 		"sys/fs/cgroup/cgroup.controllers": "cpu memory pids\n",
 
-		"proc/self/cgroup": "1:name=x:/y\n0::/system.slice/tombolo.service\n",
+		"proc/1/cgroup": "1:name=x:/y\n0::/system.slice/tombolo.service\n",
 		"sys/fs/cgroup/system.slice/tombolo.service/memory.swap.max": "max\n",
 		"sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages":      "16\n",
 		"sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages":   "0\n",
@@ -68,6 +69,9 @@ func testSystem(t *testing.T) string {
 		"sys/module/apparmor/parameters/enabled":  "Y\n",
 	} {
 		put(t, filepath.Join(dir, path), text)
+	}
+	if err := os.Symlink("1", filepath.Join(dir, "proc/self")); err != nil {
+		t.Fatal(err)
 	}
 	return dir
 }
@@ -108,7 +112,7 @@ func TestFactsOfAMachine(t *testing.T) {
 		SwapBytes:       1 << 20,
 		PIDMax:          100000,
 		PIDsRunning:     812,
-		Filesystems:     []host.Filesystem{{Purpose: "nodefs", Path: h.rootDir}, {Purpose: "imagefs", Path: rt.imagePath}},
+		Filesystems:     []host.Filesystem{{Purpose: "nodefs", Path: h.dirs.RootDir}, {Purpose: "imagefs", Path: rt.imagePath}},
 		HugePages:       []host.HugePages{{PageBytes: 2 << 20, Count: 16}, {PageBytes: 1 << 30}},
 		SwapControl:     true,
 		Clock:           now,
@@ -119,8 +123,8 @@ func TestFactsOfAMachine(t *testing.T) {
 		Addresses:       []string{"10.0.0.5", "2001:db8::5"},
 		ResolvConf:      "nameserver 192.0.2.53\n",
 		Hosts:           "127.0.0.1 localhost\n",
-		RootDir:         h.rootDir,
-		PodLogsDir:      h.logsDir,
+		RootDir:         h.dirs.RootDir,
+		PodLogsDir:      h.dirs.LogsDir,
 		Version:         "v1",
 	}
 	sizes := cmpopts.IgnoreFields(host.Filesystem{}, "CapacityBytes", "AvailableBytes", "Inodes", "InodesAvailable")
@@ -130,53 +134,6 @@ func TestFactsOfAMachine(t *testing.T) {
 	for _, fs := range got.Filesystems {
 		if fs.CapacityBytes == 0 || fs.AvailableBytes > fs.CapacityBytes || fs.InodesAvailable > fs.Inodes {
 			t.Errorf("%+v", fs)
-		}
-	}
-}
-
-// TestAddressesOfBridgesAreNotTheHosts: the gateway of its pods is no address at which anybody finds the host.
-func TestAddressesOfBridgesAreNotTheHosts(t *testing.T) {
-	interfaces := []Interface{
-		{Name: "cni0", Addresses: []netip.Addr{netip.MustParseAddr("10.88.0.1"), netip.MustParseAddr("fd00:88::1")}},
-		{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.5")}},
-	}
-	for _, tt := range []struct {
-		default4, default6 string
-		want               []string
-	}{
-		{"eth0", "", []string{"192.0.2.5"}},
-		{"", "", []string{"10.88.0.1", "fd00:88::1", "192.0.2.5"}},
-	} {
-		if diff := cmp.Diff(tt.want, defaultRoutes{tt.default4, tt.default6}.sort(interfaces)); diff != "" {
-			t.Errorf("default routes %q and %q (-want +got):\n%s", tt.default4, tt.default6, diff)
-		}
-	}
-	routed := []Interface{{Name: "lo", Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("192.0.2.9")}}, {Name: "eth0"}}
-	if diff := cmp.Diff([]string{"192.0.2.9"}, defaultRoutes{"eth0", ""}.sort(routed)); diff != "" {
-		t.Errorf("a machine whose own address is told by BGP (-want +got):\n%s", diff)
-	}
-	routed[1].Addresses = []netip.Addr{netip.MustParseAddr("192.0.2.5")}
-	routed[0].Addresses = append(routed[0].Addresses, netip.MustParseAddr("2001:db8::53"))
-	if diff := cmp.Diff([]string{"192.0.2.5", "2001:db8::53"}, defaultRoutes{"eth0", ""}.sort(routed)); diff != "" {
-		t.Errorf("a machine that has an address of a service, too (-want +got):\n%s", diff)
-	}
-	interfaces[1].Addresses = append(interfaces[1].Addresses, netip.MustParseAddr("2001:db8::5"))
-	if diff := cmp.Diff([]string{"192.0.2.5", "2001:db8::5"}, defaultRoutes{"eth0", ""}.sort(interfaces)); diff != "" {
-		t.Errorf("with a second address that has no default route (-want +got):\n%s", diff)
-	}
-}
-
-func TestPodsAreToldOfNameServersThatTheyReach(t *testing.T) {
-	const stub, asked = "search lan\nnameserver\t127.0.0.53\noptions edns0\n", "nameserver 192.0.2.53\n"
-	for _, tt := range []struct{ own, resolved, want string }{
-		{stub, asked, asked}, {stub, "", stub}, {"nameserver 192.0.2.1\n", asked, "nameserver 192.0.2.1\n"},
-	} {
-		dir := t.TempDir()
-		put(t, filepath.Join(dir, "etc/resolv.conf"), tt.own)
-		put(t, filepath.Join(dir, "run/systemd/resolve/resolv.conf"), tt.resolved)
-		h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = dir })
-		if got := h.resolvConf(); got != tt.want {
-			t.Errorf("with %q and %q: %q, want %q", tt.own, tt.resolved, got, tt.want)
 		}
 	}
 }
@@ -220,7 +177,7 @@ func TestFactsAreToldInTimeBesideASilentRuntime(t *testing.T) {
 		if _, err := h.Facts(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if took := time.Since(began); took > runtimeFactsTimeout {
+		if took := time.Since(began); took > machine.RuntimeTimeout {
 			t.Errorf("they took %s", took)
 		}
 	})
@@ -249,10 +206,10 @@ func TestFilesThatAreNotTextAreMadeText(t *testing.T) {
 	system := t.TempDir()
 	put(t, filepath.Join(system, "etc/hosts"), "127.0.0.1 caf\xe9\n")
 	put(t, filepath.Join(system, "etc/os-release"), "PRETTY_NAME=\"\xff\"\n")
-	put(t, filepath.Join(system, "etc/resolv.conf"), strings.Repeat("x", 2*maxFactBytes))
+	put(t, filepath.Join(system, "etc/resolv.conf"), strings.Repeat("x", 2*machine.MaxFileSize))
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = system })
 	got, err := h.Facts(t.Context())
-	if err != nil || got.Hosts != "127.0.0.1 caf\uFFFD\n" || got.OSImage != "\uFFFD" || len(got.ResolvConf) != maxFactBytes {
+	if err != nil || got.Hosts != "127.0.0.1 caf\uFFFD\n" || got.OSImage != "\uFFFD" || len(got.ResolvConf) != machine.MaxFileSize {
 		t.Errorf("%q %q %d, %v", got.Hosts, got.OSImage, len(got.ResolvConf), err)
 	}
 }
@@ -265,70 +222,6 @@ func TestThisMachineHasFacts(t *testing.T) {
 	}
 	if got.BootID == "" || got.Hostname == "" || got.KernelVersion == "" || got.MemoryBytes == 0 || got.PIDMax == 0 || got.PIDsRunning == 0 {
 		t.Errorf("%+v", got)
-	}
-}
-
-func TestParsers(t *testing.T) {
-	for name, test := range map[string]struct{ got, want any }{
-		"cpus, one":             {parseCPUList([]byte("0\n")), 1},
-		"cpus, ranges":          {parseCPUList([]byte("0-1,4,6-7")), 5},
-		"cpus, none":            {parseCPUList(nil), 0},
-		"cpus, backwards":       {parseCPUList([]byte("3-1")), 0},
-		"cpus, absurd":          {parseCPUList([]byte("0-99999999999")), 0},
-		"cpus, not a number":    {parseCPUList([]byte("0-x")), 0},
-		"last cpu, one":         {parseLastCPU([]byte("0\n")), 0},
-		"last cpu, gaps":        {parseLastCPU([]byte("0,2,4,6")), 6},
-		"last cpu, unknown":     {parseLastCPU(nil), -1},
-		"os, quoted":            {parseOSRelease([]byte("ID=x\nPRETTY_NAME=\"A \\\"B\\\" \\$1\"\n")), `A "B" $1`},
-		"os, single quotes":     {parseOSRelease([]byte("PRETTY_NAME='A B'\n")), "A B"},
-		"os, bare":              {parseOSRelease([]byte("PRETTY_NAME=Alpine\n")), "Alpine"},
-		"os, missing":           {parseOSRelease([]byte("NAME=x\n")), ""},
-		"load, short":           {parseLoadavg([]byte("0.1 0.1")), uint64(0)},
-		"route":                 {parseDefaultRoute([]byte(testRoute)), "eth0"},
-		"route, none":           {parseDefaultRoute([]byte("Iface\n")), ""},
-		"route, rejecting":      {parseDefaultRoute([]byte("eth0 00000000 0 0201 0 0 0 00000000")), ""},
-		"route, down":           {parseDefaultRoute([]byte("eth0 00000000 0 0000 0 0 0 00000000")), ""},
-		"route6":                {parseDefaultRoute6([]byte(testRoute6)), "eth0"},
-		"huge pages":            {parseHugePageSizes([]string{"hugepages-1048576kB", "x", "hugepages-2048kB", "hugepages-kB", "hugepages-0kB", "hugepages-99999999999999kB", "hugepages-4MB"}), []uint64{2 << 20, 1 << 30}},
-		"own cgroup, v1":        {parseOwnCgroup([]byte("3:cpu:/a\n")), ""},
-		"meminfo, overflow":     {parseMeminfo([]byte("MemTotal: 18446744073709551615 kB"))["MemTotal"], uint64(0)},
-		"meminfo, without unit": {parseMeminfo([]byte("HugePages_Total: 5"))["HugePages_Total"], uint64(0)},
-	} {
-		if diff := cmp.Diff(test.want, test.got); diff != "" {
-			t.Errorf("%s: %s", name, diff)
-		}
-	}
-}
-
-func FuzzParsers(f *testing.F) {
-	for _, seed := range []string{testMeminfo, testRoute, testRoute6, "0-3,8", "0.20 0.18 0.12 1/812 11206", `PRETTY_NAME="a"`, "'", `"`} {
-		f.Add([]byte(seed))
-	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		parseMeminfo(data)
-		parseLoadavg(data)
-		parseOSRelease(data)
-		parseUint(data)
-		parseDefaultRoute(data)
-		parseDefaultRoute6(data)
-		parseOwnCgroup(data)
-		parseHugePageSizes([]string{string(data)})
-		if n := parseCPUList(data); n < 0 || n > maxCPUs {
-			t.Errorf("%d processors", n)
-		}
-		if n, ok := restartNumber(string(data)); n < 0 || (n > 0 && !ok) {
-			t.Errorf("restart number %d, %v", n, ok)
-		}
-		if record := parseHookRecord(data); record.result() == nil {
-			t.Error("a record without a result")
-		}
-	})
-}
-
-func TestControllersOfTheOldHierarchyAreThoseThatAreEnabled(t *testing.T) {
-	got := parseCgroups([]byte("#subsys_name\thierarchy\tnum_cgroups\tenabled\npids\t5\t80\t1\nmemory\t0\t80\t0\ncpu\t3\t9\t1\nbroken\n"))
-	if diff := cmp.Diff([]string{"cpu", "pids"}, got); diff != "" {
-		t.Error(diff)
 	}
 }
 

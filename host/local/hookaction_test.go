@@ -133,7 +133,7 @@ func TestHookEndsWithItsContainer(t *testing.T) {
 					rt.exec = exits(time.Hour, 0, "", "")
 					begin := time.Now()
 					time.AfterFunc(5500*time.Millisecond, func() { rt.set(end) })
-					want := &host.HookResult{ExitCode: -1, Output: "the container ended before its hook did", ContainerEnded: true}
+					want := &host.HookResult{ExitCode: -1, Output: "the container exited before the hook finished", ContainerEnded: true}
 					got, err := h.RunHook(t.Context(), req)
 					if diff := cmp.Diff(want, got); diff != "" || err != nil {
 						t.Errorf("%v %s", err, diff)
@@ -184,8 +184,7 @@ func TestRequestIsMadeOnceAndRecordedWithoutItsHeaders(t *testing.T) {
 	if n := calls.Load(); n != 1 {
 		t.Errorf("%d calls", n)
 	}
-	key := hookKey{uid: testUID, containerID: testContainer, kind: "preStop"}
-	data, err := os.ReadFile(filepath.Join(h.rootDir, key.path()))
+	data, err := os.ReadFile(filepath.Join(h.dirs.RootDir, recordFile))
 	if err != nil || strings.Contains(string(data), "secret") {
 		t.Errorf("record %s, %v", data, err)
 	}

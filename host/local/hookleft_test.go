@@ -6,6 +6,7 @@ package local
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,29 +15,44 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/sys/unix"
 	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/hooks"
 )
 
-// leave makes what a process leaves that was killed while a hook ran: a record without an end, and the file for the answer, which
-// somebody else has.
-func leave(t *testing.T, h *Host, record hookRecord) (key hookKey, answer *os.File) {
+// The files of the test container's preStop hook, relative to the root directory.
+const (
+	recordFile   = "pods/" + testUID + "/hooks/" + testContainer + ".preStop.json"
+	responseFile = "pods/" + testUID + "/hooks/" + testContainer + ".preStop.answer"
+)
+
+func uptime(t *testing.T) time.Duration {
 	t.Helper()
-	key = hookKey{uid: testUID, containerID: testContainer, kind: host.HookPreStop}
-	if err := h.writeHookRecord(key, &record); err != nil {
+	var now unix.Timespec
+	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &now); err != nil {
 		t.Fatal(err)
 	}
-	answer, err := h.createAnswer(key)
+	return time.Duration(now.Nano())
+}
+
+// leave creates the files of a process that was killed during a hook: a record without a result, and a response file that another
+// process has locked.
+func leave(t *testing.T, h *Host) *os.File {
+	t.Helper()
+	record := fmt.Sprintf(`{"begunAt":%q,"leavesAnswer":true,"uptime":%d}`, time.Now().Format(time.RFC3339Nano), uptime(t))
+	put(t, h.dirs.Abs(recordFile), record)
+	response, err := os.Create(h.dirs.Abs(responseFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = answer.Close() })
-	if _, err := answer.WriteString("0"); err != nil {
+	t.Cleanup(func() { _ = response.Close() })
+	if err := errors.Join(unix.Flock(int(response.Fd()), unix.LOCK_EX), second(response.WriteString("0"))); err != nil {
 		t.Fatal(err)
 	}
-	return key, answer
+	return response
 }
 
 func TestCommandThatOutlivedTheProcessBeforeIsWaitedFor(t *testing.T) {
@@ -51,7 +67,7 @@ func TestCommandThatOutlivedTheProcessBeforeIsWaitedFor(t *testing.T) {
 		for _, joinOnly := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
 				hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-					key, file := leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
+					file := leave(t, h)
 					time.AfterFunc(3*time.Second, func() {
 						if tc.answer != nil {
 							data, _ := proto.Marshal(tc.answer)
@@ -68,10 +84,10 @@ func TestCommandThatOutlivedTheProcessBeforeIsWaitedFor(t *testing.T) {
 							t.Errorf("%v %s", err, diff)
 						}
 					}
-					if took := time.Since(begin); took < 3*time.Second || took > 3*time.Second+answerPeriod {
+					if took := time.Since(begin); took < 3*time.Second || took > 3*time.Second+hooks.ResponsePollPeriod {
 						t.Errorf("it took %s", took)
 					}
-					if _, err := h.root.Lstat(key.answerPath()); !errors.Is(err, fs.ErrNotExist) || rt.ran() != 0 {
+					if _, err := h.dirs.Root.Lstat(responseFile); !errors.Is(err, fs.ErrNotExist) || rt.ran() != 0 {
 						t.Errorf("the answer: %v; the command ran %d times", err, rt.ran())
 					}
 				})
@@ -88,7 +104,7 @@ func TestCommandThatNeverReachedTheRuntimeIsBegun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 				rt.exec = exits(time.Second, 3, "", "")
-				_, file := leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
+				file := leave(t, h)
 				if err := errors.Join(died(file), file.Close()); err != nil {
 					t.Fatal(err)
 				}
@@ -111,15 +127,15 @@ func TestCommandThatWasSeenIsWaitedForWhateverBecomesOfItsAnswer(t *testing.T) {
 		want     *host.HookResult
 	}{
 		"the answer comes after the end": {true, &host.HookResult{ExitCode: 7}},
-		"the runtime was restarted":      {false, &host.HookResult{Output: unknownEnd}},
+		"the runtime was restarted":      {false, &host.HookResult{Output: "exit status is unknown: the runtime restarted while the hook was running"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
-				h.systemRoot = t.TempDir()
-				command := filepath.Join(h.systemRoot, "proc", "77")
-				fakeProcess(t, filepath.Join(h.systemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
-				_, file := leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
-				fakeProcess(t, command, 1, 77, "/pod/"+testContainer, sinceBoot())
+				h.hooks.SystemRoot = t.TempDir()
+				command := filepath.Join(h.hooks.SystemRoot, "proc", "77")
+				fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
+				file := leave(t, h)
+				fakeProcess(t, command, 1, 77, "/pod/"+testContainer, uptime(t))
 				if !tc.answered {
 					_, _ = file.WriteAt([]byte("2"), 0)
 					_ = file.Close()
@@ -142,9 +158,9 @@ func TestCommandThatWasSeenIsWaitedForWhateverBecomesOfItsAnswer(t *testing.T) {
 // TestCommandThatWasKilledIsInterruptedWhateverItLeft has a shell whose child lives on, as it does if the runtime kills the shell.
 func TestCommandThatWasKilledIsInterruptedWhateverItLeft(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
-		h.systemRoot = t.TempDir()
-		_, file := leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
-		fakeProcess(t, filepath.Join(h.systemRoot, "proc", "78"), 1, 77, "/pod/"+testContainer, sinceBoot())
+		h.hooks.SystemRoot = t.TempDir()
+		file := leave(t, h)
+		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "78"), 1, 77, "/pod/"+testContainer, uptime(t))
 		_ = file.Close()
 		begin := time.Now()
 		if got, err := h.RunHook(t.Context(), hook(time.Minute)); err != nil || !got.Interrupted || time.Since(begin) != 0 {
@@ -155,12 +171,12 @@ func TestCommandThatWasKilledIsInterruptedWhateverItLeft(t *testing.T) {
 
 func TestCommandThatIsGoneWithoutAnAnswerIsNotWaitedFor(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
-		h.systemRoot = t.TempDir()
-		fakeProcess(t, filepath.Join(h.systemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
-		leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
+		h.hooks.SystemRoot = t.TempDir()
+		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
+		leave(t, h)
 		begin := time.Now()
 		got, err := h.RunHook(t.Context(), hook(time.Minute))
-		if err != nil || !got.Interrupted || time.Since(begin) > 2*answerPatience {
+		if err != nil || !got.Interrupted || time.Since(begin) > 2*hooks.ResponseTimeout {
 			t.Errorf("after %s: %+v, %v", time.Since(begin), got, err)
 		}
 	})
@@ -173,12 +189,12 @@ func TestTimeAndContainerEndTheWaitForACommandThatWasLeft(t *testing.T) {
 		want    *host.HookResult
 	}{
 		"time":      {4 * time.Second, runtimeapi.ContainerState_CONTAINER_RUNNING, &host.HookResult{ExitCode: -1, TimedOut: true}},
-		"container": {time.Minute, runtimeapi.ContainerState_CONTAINER_EXITED, &host.HookResult{ExitCode: -1, ContainerEnded: true, Output: errHookContainer.Error()}},
+		"container": {time.Minute, runtimeapi.ContainerState_CONTAINER_EXITED, &host.HookResult{ExitCode: -1, ContainerEnded: true, Output: "the container exited before the hook finished"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-				h.systemRoot = t.TempDir() // shows no process
-				leave(t, h, hookRecord{BegunAt: time.Now(), Uptime: sinceBoot(), LeavesAnswer: true})
+				h.hooks.SystemRoot = t.TempDir() // shows no process
+				leave(t, h)
 				rt.set(func(r *fakeRuntime) { r.state = tc.state })
 				got, err := h.RunHook(t.Context(), hook(tc.timeout))
 				if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +21,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/hooks"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -90,7 +91,7 @@ func TestHookResultOutlivesTheProcess(t *testing.T) {
 // reopen starts the host process again.
 func reopen(t *testing.T, h *Host, rt *fakeRuntime) *Host {
 	t.Helper()
-	next, err := New(Options{RootDir: h.rootDir, PodLogsDir: h.logsDir, Runtime: rt})
+	next, err := New(Options{RootDir: h.dirs.RootDir, PodLogsDir: h.dirs.LogsDir, Runtime: rt})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,18 +99,15 @@ func reopen(t *testing.T, h *Host, rt *fakeRuntime) *Host {
 }
 
 func TestHookThatWasBegunBeforeACrashIsNotBegunAgain(t *testing.T) {
-	key := hookKey{uid: testUID, containerID: testContainer, kind: "preStop"}
 	for name, crash := range map[string]func(t *testing.T, h *Host){
 		"record says begun": func(t *testing.T, h *Host) {
-			if err := h.writeHookRecord(key, &hookRecord{BegunAt: time.Now()}); err != nil {
-				t.Fatal(err)
-			}
+			put(t, h.dirs.Abs(recordFile), fmt.Sprintf(`{"begunAt":%q}`, time.Now().Format(time.RFC3339Nano)))
 		},
 		"record is garbage": func(t *testing.T, h *Host) {
-			put(t, filepath.Join(h.rootDir, key.path()), "{\"command\":")
+			put(t, filepath.Join(h.dirs.RootDir, recordFile), "{\"command\":")
 		},
 		"record is empty": func(t *testing.T, h *Host) {
-			put(t, filepath.Join(h.rootDir, key.path()), "")
+			put(t, filepath.Join(h.dirs.RootDir, recordFile), "")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -129,8 +127,7 @@ func TestHookThatWasBegunBeforeACrashIsNotBegunAgain(t *testing.T) {
 
 func TestCrashBetweenRecordAndRenameLeavesTheHookUnbegun(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-		key := hookKey{uid: testUID, containerID: testContainer, kind: "preStop"}
-		put(t, filepath.Join(h.rootDir, key.path()+".new"), "{")
+		put(t, filepath.Join(h.dirs.RootDir, recordFile+".new"), "{")
 		rt.exec = exits(0, 0, "", "")
 		if got, err := h.RunHook(t.Context(), hook(time.Second)); err != nil || got.Interrupted {
 			t.Errorf("%+v, %v", got, err)
@@ -140,7 +137,7 @@ func TestCrashBetweenRecordAndRenameLeavesTheHookUnbegun(t *testing.T) {
 
 func TestHookIsRecordedBeforeItBegins(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-		path := filepath.Join(h.rootDir, hookKey{uid: testUID, containerID: testContainer, kind: "preStop"}.path())
+		path := filepath.Join(h.dirs.RootDir, recordFile)
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 			data, err := os.ReadFile(path)
 			if err != nil || strings.Contains(string(data), "endedAt") {
@@ -161,9 +158,9 @@ func TestRecordsOfHooksGoWithTheirContainers(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(0, 0, "", "")
 		rt.set(func(r *fakeRuntime) { r.containers = []*runtimeapi.Container{{Id: testContainer}, {Id: "kept"}} })
-		dir := filepath.Join(h.rootDir, podDir(testUID), hooksDir)
+		dir := filepath.Join(h.dirs.RootDir, poddir.Path(testUID), poddir.HooksDir)
 		put(t, filepath.Join(dir, "kept.preStop.json"), "{}")
-		for n := range fewHookRecords {
+		for n := range hooks.PruneThreshold {
 			put(t, filepath.Join(dir, fmt.Sprintf("gone%d.preStop.json", n)), "{}")
 		}
 		if _, err := h.RunHook(t.Context(), hook(time.Second)); err != nil {
@@ -178,11 +175,11 @@ func TestRecordsOfHooksGoWithTheirContainers(t *testing.T) {
 
 func TestHookWhoseRecordCannotBeReadIsNotBegun(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-		put(t, filepath.Join(h.rootDir, podDir(testUID)), "a file where the directory should be")
+		put(t, filepath.Join(h.dirs.RootDir, poddir.Path(testUID)), "a file where the directory should be")
 		if _, err := h.RunHook(t.Context(), hook(time.Second)); err == nil || rt.ran() != 0 {
 			t.Errorf("ran %d times, %v", rt.ran(), err)
 		}
-		if err := os.Remove(filepath.Join(h.rootDir, podDir(testUID))); err != nil {
+		if err := os.Remove(filepath.Join(h.dirs.RootDir, poddir.Path(testUID))); err != nil {
 			t.Fatal(err)
 		}
 		rt.exec = exits(0, 0, "", "")
@@ -196,7 +193,7 @@ func TestHookWhoseEndCannotBeRecordedIsRememberedAndNotRunAgain(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 			// The disk becomes read-only, or full, while the hook runs.
-			dir := filepath.Join(h.rootDir, podDir(testUID))
+			dir := filepath.Join(h.dirs.RootDir, poddir.Path(testUID))
 			if err := os.RemoveAll(dir); err != nil {
 				t.Error(err)
 			}
@@ -211,12 +208,17 @@ func TestHookWhoseEndCannotBeRecordedIsRememberedAndNotRunAgain(t *testing.T) {
 		if rt.ran() != 1 {
 			t.Errorf("ran %d times", rt.ran())
 		}
-		if err := os.Remove(filepath.Join(h.rootDir, podDir(testUID))); err != nil {
+		if err := os.Remove(filepath.Join(h.dirs.RootDir, poddir.Path(testUID))); err != nil {
 			t.Error(err)
 		}
-		put(t, filepath.Join(h.rootDir, podDir(testUID), "x"), "")
-		if err := h.RemovePod(t.Context(), testUID, true); err != nil || len(h.hooks.table) != 0 {
-			t.Errorf("%d results are remembered of a pod that is gone: %v", len(h.hooks.table), err)
+		put(t, filepath.Join(h.dirs.RootDir, poddir.Path(testUID), "x"), "")
+		if err := h.RemovePod(t.Context(), testUID, true); err != nil {
+			t.Error(err)
+		}
+		join := hook(time.Second)
+		join.JoinOnly = true
+		if got, err := h.RunHook(t.Context(), join); !errdefs.IsNotFound(err) {
+			t.Errorf("the result of a removed pod is still in memory: %+v, %v", got, err)
 		}
 	})
 }
@@ -377,9 +379,9 @@ func TestHookIsBegunOnceMoreAfterARestartOfTheRuntime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-				h.systemRoot = t.TempDir()
+				h.hooks.SystemRoot = t.TempDir()
 				if tc.visible {
-					fakeProcess(t, filepath.Join(h.systemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
+					fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
 				}
 				rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 					if rt.ran() > tc.restarts {
@@ -403,11 +405,11 @@ func TestHookIsBegunOnceMoreAfterARestartOfTheRuntime(t *testing.T) {
 // TestHookThatOutlivesTheRuntimeIsWaitedFor has a command that goes on for five seconds after containerd was killed.
 func TestHookThatOutlivesTheRuntimeIsWaitedFor(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-		h.systemRoot = t.TempDir()
-		process := filepath.Join(h.systemRoot, "proc", "77")
-		fakeProcess(t, filepath.Join(h.systemRoot, "proc", "7"), 1, 7, "/kubepods/pod1/"+testContainer, 0)
+		h.hooks.SystemRoot = t.TempDir()
+		process := filepath.Join(h.hooks.SystemRoot, "proc", "77")
+		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/kubepods/pod1/"+testContainer, 0)
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
-			fakeProcess(t, process, 1, 77, "/kubepods/pod1/"+testContainer, sinceBoot())
+			fakeProcess(t, process, 1, 77, "/kubepods/pod1/"+testContainer, uptime(t))
 			time.AfterFunc(5*time.Second, func() { _ = os.RemoveAll(process) })
 			return nil, errdefs.ErrUnavailable
 		}
@@ -422,32 +424,10 @@ func TestHookThatOutlivesTheRuntimeIsWaitedFor(t *testing.T) {
 	})
 }
 
-func TestOnlyWhatCameFromOutsideIsAnExec(t *testing.T) {
-	h, _ := newTestHost(t)
-	h.systemRoot = t.TempDir()
-	proc := filepath.Join(h.systemRoot, "proc")
-	group, begun := "/system.slice/cri-containerd-"+testContainer+".scope", time.Hour
-	fakeProcess(t, filepath.Join(proc, "10"), 1, 10, group, begun-time.Minute) // the container's first
-	fakeProcess(t, filepath.Join(proc, "11"), 10, 10, group, begun+time.Minute)
-	fakeProcess(t, filepath.Join(proc, "12"), 1, 12, group, begun-time.Second)
-	fakeProcess(t, filepath.Join(proc, "13"), 1, 13, "/elsewhere", begun+time.Second)
-	if got, visible := h.commandsIn(testContainer, begun); len(got) > 0 || !visible {
-		t.Errorf("%v are taken for commands, it is seen: %t", got, visible)
-	}
-	fakeProcess(t, filepath.Join(proc, "14"), 1, 14, group, begun)
-	fakeProcess(t, filepath.Join(proc, "16"), 10, 15, group, begun+time.Second) // its parent was killed
-	if got, _ := h.commandsIn(testContainer, begun); !slices.Equal(slices.Sorted(slices.Values(got)), []int{14, 16}) {
-		t.Errorf("%v are of commands, want 14 and 16", got)
-	}
-	if _, visible := h.commandsIn(strings.Repeat("e", 64), begun); visible {
-		t.Error("a container without processes is seen")
-	}
-}
-
 // fakeProcess writes what the kernel tells of a process.
 func fakeProcess(t *testing.T, dir string, parent, session int, group string, started time.Duration) {
 	t.Helper()
-	stat := fmt.Sprintf("%s (sh) S %d 1 %d 0 -1 4194560 0 0 0 0 0 0 0 0 20 0 1 0 %d", filepath.Base(dir), parent, session, started/ticks) + strings.Repeat(" 0", 30) + "\n"
+	stat := fmt.Sprintf("%s (sh) S %d 1 %d 0 -1 4194560 0 0 0 0 0 0 0 0 20 0 1 0 %d", filepath.Base(dir), parent, session, started/(10*time.Millisecond)) + strings.Repeat(" 0", 30) + "\n"
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -532,9 +512,9 @@ func TestJoinOnlyAnswersForARunAndBeginsNone(t *testing.T) {
 
 func TestHookOutputIsCutAndValid(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
-		rt.exec = exits(0, 0, strings.Repeat("ä", maxHookOutput)+"\xff", "err")
+		rt.exec = exits(0, 0, strings.Repeat("ä", hooks.MaxOutput)+"\xff", "err")
 		got, err := h.RunHook(t.Context(), hook(time.Second))
-		if err != nil || got.Output != strings.Repeat("ä", maxHookOutput/2) {
+		if err != nil || got.Output != strings.Repeat("ä", hooks.MaxOutput/2) {
 			t.Errorf("%d bytes, %v", len(got.Output), err)
 		}
 	})

@@ -25,7 +25,7 @@ func TestHostsFileChangesInPlace(t *testing.T) {
 		return path
 	}
 	path := ensure("127.0.0.1 localhost\n10.0.0.7 web\n")
-	if want := filepath.Join(h.rootDir, "pods", testUID, "etc-hosts"); path != want {
+	if want := filepath.Join(h.dirs.RootDir, "pods", testUID, "etc-hosts"); path != want {
 		t.Errorf("path %s, want %s", path, want)
 	}
 	if got := mode(t, path); got != 0o644 {

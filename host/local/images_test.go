@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/imagerecords"
 )
 
 func TestImageRecordsAreKeptReplacedAndRemoved(t *testing.T) {
@@ -46,12 +47,12 @@ func TestImageRecordsAreKeptReplacedAndRemoved(t *testing.T) {
 	want(records...)
 	put("sha256:a", "")
 	want(records[0], records[2])
-	entries, err := os.ReadDir(filepath.Join(h.rootDir, "images"))
+	entries, err := os.ReadDir(filepath.Join(h.dirs.RootDir, "images"))
 	if err != nil || len(entries) != 2 {
 		t.Errorf("files %v, %v", entries, err)
 	}
 	for _, e := range entries {
-		if got := mode(t, filepath.Join(h.rootDir, "images", e.Name())); got != 0o600 {
+		if got := mode(t, filepath.Join(h.dirs.RootDir, "images", e.Name())); got != 0o600 {
 			t.Errorf("%s has mode %v", e.Name(), got)
 		}
 	}
@@ -62,10 +63,10 @@ func TestBrokenImageRecordsDoNotHideTheOthers(t *testing.T) {
 	if err := h.PutImageRecord(t.Context(), host.ImageRecord{Key: "k", Content: []byte("1")}); err != nil {
 		t.Fatal(err)
 	}
-	dir := filepath.Join(h.rootDir, "images")
-	put(t, filepath.Join(dir, imageRecordFile("torn")), `{"key":"to`)
-	put(t, filepath.Join(dir, imageRecordFile("wrong")), `{"key":"another","content":"MQ=="}`)
-	put(t, filepath.Join(dir, ".new-"+imageRecordFile("unfinished")), `{"key":"unfinished","content":"MQ=="}`)
+	dir := filepath.Join(h.dirs.RootDir, "images")
+	put(t, filepath.Join(dir, imagerecords.FileName("torn")), `{"key":"to`)
+	put(t, filepath.Join(dir, imagerecords.FileName("wrong")), `{"key":"another","content":"MQ=="}`)
+	put(t, filepath.Join(dir, ".new-"+imagerecords.FileName("unfinished")), `{"key":"unfinished","content":"MQ=="}`)
 	if err := os.Mkdir(filepath.Join(dir, "dir.json"), 0o750); err != nil {
 		t.Fatal(err)
 	}
@@ -98,19 +99,19 @@ func TestImageRecordsHaveLimits(t *testing.T) {
 
 func TestThereIsRoomForTheRecordsOfAllImagesThatADiskHolds(t *testing.T) {
 	h, _ := newTestHost(t)
-	dir := filepath.Join(h.rootDir, imagesDir)
+	dir := filepath.Join(h.dirs.RootDir, "images")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	usual := strings.Repeat("x", 300)
 	for n := range 5000 {
-		put(t, filepath.Join(dir, fmt.Sprint(n, recordSuffix)), usual)
+		put(t, filepath.Join(dir, fmt.Sprint(n, ".json")), usual)
 	}
 	record := host.ImageRecord{Key: "pulled sha256:new", Content: []byte("{}")}
 	if err := h.PutImageRecord(t.Context(), record); err != nil {
 		t.Errorf("with 5000 others: %v", err)
 	}
-	put(t, filepath.Join(dir, "huge"+recordSuffix), strings.Repeat("x", host.MaxImageRecordsFiles))
+	put(t, filepath.Join(dir, "huge.json"), strings.Repeat("x", host.MaxImageRecordsFiles))
 	if err := h.PutImageRecord(t.Context(), host.ImageRecord{Key: "another", Content: []byte("{}")}); !errdefs.IsResourceExhausted(err) {
 		t.Errorf("with more than fits into an answer: %v", err)
 	}

@@ -19,6 +19,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 func TestMain(m *testing.M) {
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 const (
 	testUID       = "0a1b2c3d-0000-4000-8000-000000000001"
 	testContainer = "c0ffee"
+	tmpfs         = "tmpfs"
 )
 
 var testPod = host.Pod{UID: testUID, Namespace: "default", Name: "web"}
@@ -186,9 +188,9 @@ func put(t *testing.T, path, text string) {
 
 func TestSecondHostOnTheSameRootIsRefusedWithItsHolder(t *testing.T) {
 	h, runtime := newTestHost(t)
-	options := Options{RootDir: h.rootDir, PodLogsDir: h.logsDir, Runtime: runtime}
+	options := Options{RootDir: h.dirs.RootDir, PodLogsDir: h.dirs.LogsDir, Runtime: runtime}
 	_, err := New(options)
-	if !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), h.rootDir) || !strings.Contains(err.Error(), fmt.Sprint(os.Getpid())) {
+	if !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), h.dirs.RootDir) || !strings.Contains(err.Error(), fmt.Sprint(os.Getpid())) {
 		t.Errorf("got %v", err)
 	}
 	closeHost(t, h)
@@ -201,7 +203,7 @@ func TestSecondHostOnTheSameRootIsRefusedWithItsHolder(t *testing.T) {
 
 func TestLockOfADeadProcessIsNoHindrance(t *testing.T) {
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, lockFile), "4194304\n")
+	put(t, filepath.Join(dir, poddir.LockFile), "4194304\n")
 	h, err := New(Options{RootDir: dir, PodLogsDir: t.TempDir(), Runtime: newFakeRuntime()})
 	if err != nil {
 		t.Fatal(err)

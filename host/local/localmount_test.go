@@ -16,12 +16,13 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // mountedWith returns the options of the mount at a path in the root directory, nil if nothing is mounted there.
 func mountedWith(t *testing.T, h *Host, rel string) []string {
 	t.Helper()
-	mounts, err := h.mountsBelow(rel)
+	mounts, err := h.dirs.MountsBelow(rel)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,31 +43,31 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := h.real(localMountPath(testUID, "v")); made.Path != want || !made.Mounted {
+		if want := h.dirs.Abs(poddir.VolumePath(testUID, host.LocalVolumeMount, "v")); made.Path != want || !made.Mounted {
 			t.Fatalf("%+v, want %s", made, want)
 		}
-		got := mountedWith(t, h, localMountPath(testUID, "v"))
+		got := mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v"))
 		for _, want := range options[2:] {
 			if !slices.Contains(got, want) {
 				t.Errorf("mounted with %q, without %s", got, want)
 			}
 		}
 	}
-	if _, err := os.Stat(filepath.Join(h.real(localMountPath(testUID, "v")), "file")); err != nil {
+	if _, err := os.Stat(filepath.Join(h.dirs.Abs(poddir.VolumePath(testUID, host.LocalVolumeMount, "v")), "file")); err != nil {
 		t.Error(err)
 	}
-	part, err := h.EnsureSubPath(t.Context(), testUID, host.SubPath{Volume: "v", HostPath: h.real(localMountPath(testUID, "v")), Path: "file", Container: "c"})
+	part, err := h.EnsureSubPath(t.Context(), testUID, host.SubPath{Volume: "v", HostPath: h.dirs.Abs(poddir.VolumePath(testUID, host.LocalVolumeMount, "v")), Path: "file", Container: "c"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	rel, err := filepath.Rel(h.rootDir, part)
+	rel, err := filepath.Rel(h.dirs.RootDir, part)
 	if err != nil || !slices.Contains(mountedWith(t, h, rel), "noexec") {
 		t.Errorf("a part of it is mounted with %q, %v", mountedWith(t, h, rel), err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 0 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 0 {
 		t.Errorf("still mounted: %v, %v", mounts, err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "file")); err != nil {
@@ -118,7 +119,7 @@ func TestLocalVolumeHasNoMoreThanTheDirectory(t *testing.T) {
 	first := host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"nosuid", "ro"}}}
 	restricted := ensureVolume(t, h, first)
 	ensureVolume(t, h, host.Volume{Name: "w", Local: &host.LocalVolume{Path: restricted, MountOptions: []string{"noexec", "rw", "suid"}}})
-	got := mountedWith(t, h, localMountPath(testUID, "w"))
+	got := mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "w"))
 	for _, want := range []string{"noexec", "nosuid", "ro"} {
 		if !slices.Contains(got, want) {
 			t.Errorf("mounted with %q, without %s", got, want)
@@ -133,7 +134,7 @@ func TestUnknownMountOptionIsRefusedByName(t *testing.T) {
 	if !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), `mount option "sync"`) {
 		t.Errorf("got %v", err)
 	}
-	if mountedWith(t, h, localMountPath(testUID, "v")) != nil {
+	if mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v")) != nil {
 		t.Error("it is mounted")
 	}
 }
@@ -141,7 +142,7 @@ func TestUnknownMountOptionIsRefusedByName(t *testing.T) {
 func TestMountOptionsThatExcludeEachOtherDoNotFail(t *testing.T) {
 	h := newMountingHost(t)
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"noatime", "relatime", "strictatime"}}})
-	if got := mountedWith(t, h, localMountPath(testUID, "v")); slices.Contains(got, "noatime") || slices.Contains(got, "relatime") {
+	if got := mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v")); slices.Contains(got, "noatime") || slices.Contains(got, "relatime") {
 		t.Errorf("mounted with %q", got)
 	}
 }
@@ -166,7 +167,7 @@ func TestVolumeForOnePodIsRefusedToOthersUntilItsPodIsRemoved(t *testing.T) {
 	ensure("a", sole, false)
 	ensure("b", sole, true)
 	ensure("b", sole, true) // it got nothing by having asked
-	root := h.rootDir
+	root := h.dirs.RootDir
 	closeHost(t, h)
 	h = newMountingHost(t, func(o *Options) { o.RootDir = root })
 	ensure("b", sole, true)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // owned describes mode and group of a file.
@@ -168,7 +169,7 @@ func TestLocalVolumeThatWasNotGivenWholeIsGivenAgain(t *testing.T) {
 	if got := owned(t, dir); strings.HasSuffix(got, "4321") {
 		t.Fatalf("it was given: %s", got)
 	}
-	put(t, filepath.Join(h.rootDir, localVolumePath("torn", "v")), "{") // by a machine that went down
+	put(t, filepath.Join(h.dirs.RootDir, poddir.Path("torn"), "plugins/kubernetes.io~local-volume/v"), "{") // by a machine that went down
 	ensureVolume(t, h, v)
 	if got := owned(t, dir); !strings.HasSuffix(got, "4321") {
 		t.Errorf("it is %s", got)
@@ -186,8 +187,8 @@ func TestPathsThatWereJudgedLeadThroughNoLink(t *testing.T) {
 	for _, v := range []host.Volume{
 		{Local: &host.LocalVolume{Path: dir + "/link/sub", FSGroup: ptr.To[int64](4321)}},
 		{Local: &host.LocalVolume{Path: dir + "/link"}},
-		{HostPath: dir + "/link/new", HostPathType: hostPathDirectoryOrCreate},
-		{HostPath: dir + "/link/new", HostPathType: hostPathFileOrCreate},
+		{HostPath: dir + "/link/new", HostPathType: "DirectoryOrCreate"},
+		{HostPath: dir + "/link/new", HostPathType: "FileOrCreate"},
 	} {
 		v.Name, v.NoLinks = "v", true
 		if made, err := h.EnsureVolume(t.Context(), testUID, v); err == nil {
@@ -201,7 +202,7 @@ func TestPathsThatWereJudgedLeadThroughNoLink(t *testing.T) {
 	if entries, err := os.ReadDir(secret); err != nil || len(entries) != 1 {
 		t.Errorf("behind the link is %v, %v", entries, err)
 	}
-	for kind, name := range map[string]string{hostPathDirectoryOrCreate: "a/b", hostPathFileOrCreate: "file"} {
+	for kind, name := range map[string]string{"DirectoryOrCreate": "a/b", "FileOrCreate": "file"} {
 		v := host.Volume{Name: "v", HostPath: filepath.Join(dir, name), HostPathType: kind, NoLinks: true}
 		if path := ensureVolume(t, h, v); path != v.HostPath {
 			t.Errorf("made at %s", path)

@@ -21,6 +21,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 const testLog = `2026-05-01T12:00:00.000000001Z stdout F one
@@ -58,7 +59,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 }
 
 func logPath(h *Host, name string) string {
-	return filepath.Join(h.logsDir, podLogDir(testPod), "main", name)
+	return filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main", name)
 }
 
 func TestReadLogSelects(t *testing.T) {
@@ -180,14 +181,14 @@ func TestLogPathsThatLeadElsewhereAreRefused(t *testing.T) {
 	if err := os.Symlink(outside, link); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Symlink(filepath.Dir(outside), filepath.Join(h.logsDir, "dir")); err != nil {
+	if err := os.Symlink(filepath.Dir(outside), filepath.Join(h.dirs.LogsDir, "dir")); err != nil {
 		t.Fatal(err)
 	}
-	record := filepath.Join(h.rootDir, "pods", testUID, "hooks", "x.json")
+	record := filepath.Join(h.dirs.RootDir, "pods", testUID, "hooks", "x.json")
 	put(t, record, "{}")
 	for _, path := range []string{
-		"", "0.log", outside, link, h.logsDir,
-		filepath.Join(h.logsDir, "dir/secret.log"), h.logsDir + "/../logs/../../etc/passwd", h.logsDir + "x/0.log",
+		"", "0.log", outside, link, h.dirs.LogsDir,
+		filepath.Join(h.dirs.LogsDir, "dir/secret.log"), h.dirs.LogsDir + "/../logs/../../etc/passwd", h.dirs.LogsDir + "x/0.log",
 	} {
 		var out bytes.Buffer
 		err := h.ReadLog(t.Context(), host.LogRequest{Path: path, TailLines: -1, LimitBytes: -1}, &out, &out)
@@ -201,7 +202,7 @@ func TestLogPathsThatLeadElsewhereAreRefused(t *testing.T) {
 			t.Errorf("RemoveLogs %q: no error", path)
 		}
 	}
-	for _, path := range []string{record, filepath.Join(h.rootDir, lockFile)} {
+	for _, path := range []string{record, filepath.Join(h.dirs.RootDir, poddir.LockFile)} {
 		if _, err := h.ReadTail(t.Context(), path, 100); !errdefs.IsPermissionDenied(err) {
 			t.Errorf("ReadTail %q: %v", path, err)
 		}
@@ -303,21 +304,6 @@ func TestRemoveLogsRemovesOneRestart(t *testing.T) {
 	}
 }
 
-func FuzzBelow(f *testing.F) {
-	for _, seed := range []string{"/logs/a", "/logs/../a", "/logs", "/logsx", "", "/logs/\x00", "/logs//a/./b"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, path string) {
-		rel, ok := below("/logs", path)
-		if !ok {
-			return
-		}
-		if joined := filepath.Join("/logs", rel); !strings.HasPrefix(joined, "/logs/") || joined != filepath.Clean(path) {
-			t.Errorf("%q is %q below /logs", path, rel)
-		}
-	})
-}
-
 // FuzzReadLog reads files that a runtime or something else has written. Whatever is in them, the reader ends, and what it passes on
 // is in the file.
 func FuzzReadLog(f *testing.F) {
@@ -334,7 +320,7 @@ func FuzzReadLog(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Cleanup(func() { _ = h.Close(context.Background()) })
-	path := filepath.Join(h.logsDir, "0.log")
+	path := filepath.Join(h.dirs.LogsDir, "0.log")
 	f.Fuzz(func(t *testing.T, content []byte, tailLines, limitBytes int64, timestamps bool) {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)

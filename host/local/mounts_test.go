@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // TestMountWhoseServerIsGoneIsReplaced, or its container would never start again.
@@ -82,7 +83,7 @@ func TestPodEndsThoughItsDirectoryWasRemovedOnItsServer(t *testing.T) {
 	if err := withStaleMounts(t, func() error { return h.RemovePod(t.Context(), testUID, true) }); err != nil {
 		t.Error(err)
 	}
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 0 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 0 {
 		t.Errorf("%d mounts are left, %v", len(mounts), err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // shore is a directory of the host that a pod may have, "shared", and one that it may not, "secret".
@@ -56,7 +57,7 @@ func TestPinnedPathStaysWhatItWas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := filepath.Join(h.rootDir, "pods", testUID, "volume-hostpaths/c/2-"); !strings.HasPrefix(path, want) {
+	if want := filepath.Join(h.dirs.RootDir, "pods", testUID, "volume-hostpaths/c/2-"); !strings.HasPrefix(path, want) {
 		t.Errorf("path %s, want %s…", path, want)
 	}
 	swap(t, part, secret)
@@ -197,7 +198,7 @@ func TestPinnedPathHasWhatIsMountedBelowIt(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 0 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 0 {
 		t.Errorf("%d mounts are left, %v", len(mounts), err)
 	}
 }
@@ -233,7 +234,7 @@ func TestFilesArePinnedAndMissingDirectoriesMade(t *testing.T) {
 
 func TestOnlyWhatTheHostMadeForPodsIsGivenToThem(t *testing.T) {
 	h, _ := newTestHost(t)
-	pods := filepath.Join(h.rootDir, "pods")
+	pods := filepath.Join(h.dirs.RootDir, "pods")
 	for rel, made := range map[string]bool{
 		"u/etc-hosts": true, "u/volumes/kubernetes.io~secret/s": true, "u/containers/c/file": true, "u/volume-subpaths/v/c/0": true,
 		"u": false, "u/volumes": false, "u/volumes/kubernetes.io~secret": false, "u/volumes/kubernetes.io~empty-dir/v/link": false,

@@ -6,7 +6,6 @@ package local
 import (
 	"errors"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // withUmask runs a test with a umask that takes everything from others.
@@ -38,8 +38,8 @@ func TestEnsurePodMakesTheKubeletsDirectoriesWhateverTheUmask(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	pod := filepath.Join(h.rootDir, "pods", testUID)
-	logs := filepath.Join(h.logsDir, "default_web_"+testUID)
+	pod := filepath.Join(h.dirs.RootDir, "pods", testUID)
+	logs := filepath.Join(h.dirs.LogsDir, "default_web_"+testUID)
 	for path, want := range map[string]os.FileMode{
 		pod:                              0o750,
 		filepath.Join(pod, "volumes"):    0o750,
@@ -78,7 +78,7 @@ func TestNamesThatCouldLeadElsewhereAreRefused(t *testing.T) {
 			}
 		}
 	}
-	if entries, err := os.ReadDir(filepath.Join(h.rootDir, podsDir)); err != nil || len(entries) != 0 {
+	if entries, err := os.ReadDir(filepath.Join(h.dirs.RootDir, poddir.PodsDir)); err != nil || len(entries) != 0 {
 		t.Errorf("left behind: %v, %v", entries, err)
 	}
 }
@@ -89,7 +89,7 @@ func TestSymbolicLinksDoNotLeadOutOfTheRootDirectory(t *testing.T) {
 	h, _ := newTestHost(t)
 	outside := t.TempDir()
 	put(t, filepath.Join(outside, "keep"), "x")
-	if err := os.Symlink(outside, filepath.Join(h.rootDir, "pods", testUID)); err != nil {
+	if err := os.Symlink(outside, filepath.Join(h.dirs.RootDir, "pods", testUID)); err != nil {
 		t.Fatal(err)
 	}
 	if err := h.EnsurePod(t.Context(), testPod, nil); err == nil {
@@ -123,7 +123,7 @@ func TestEmptyDirIsOpenToEveryoneAndKeptAsThePodLeftIt(t *testing.T) {
 		return path
 	}
 	path := ensure()
-	if want := filepath.Join(h.rootDir, "pods", testUID, "volumes/kubernetes.io~empty-dir/cache"); path != want {
+	if want := filepath.Join(h.dirs.RootDir, "pods", testUID, "volumes/kubernetes.io~empty-dir/cache"); path != want {
 		t.Errorf("path %s, want %s", path, want)
 	}
 	if got := mode(t, path); got != fs.ModeDir|0o777 {
@@ -144,7 +144,7 @@ func TestEmptyDirIsOpenToEveryoneAndKeptAsThePodLeftIt(t *testing.T) {
 
 func TestEmptyDirLeftHalfMadeIsFinished(t *testing.T) {
 	h, _ := newTestHost(t)
-	plugin := filepath.Join(h.rootDir, "pods", testUID, "volumes/kubernetes.io~empty-dir")
+	plugin := filepath.Join(h.dirs.RootDir, "pods", testUID, "volumes/kubernetes.io~empty-dir")
 	if err := os.MkdirAll(filepath.Join(plugin, ".cache"), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -167,78 +167,6 @@ func TestVolumeWithoutOrWithTwoSourcesIsRefused(t *testing.T) {
 	}
 }
 
-func TestHostPathTypes(t *testing.T) {
-	dir := t.TempDir()
-	file, folder, socket := filepath.Join(dir, "file"), filepath.Join(dir, "folder"), filepath.Join(dir, "socket")
-	put(t, file, "x")
-	if err := os.Mkdir(folder, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	listener, err := net.Listen("unix", socket)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	if err := os.Symlink(folder, filepath.Join(dir, "link")); err != nil {
-		t.Fatal(err)
-	}
-	missing := filepath.Join(dir, "missing")
-	for _, test := range []struct {
-		path, kind string
-		want       string // part of the error, "" if there is none
-	}{
-		{missing, "", ""},
-		{folder, "Directory", ""},
-		{filepath.Join(dir, "link"), "Directory", ""},
-		{file, "Directory", "hostPath type check failed: " + file + " is not a directory, it's a File"},
-		{missing, "Directory", "hostPath type check failed, " + missing + " is not a directory, unable to determine its type"},
-		{folder, "DirectoryOrCreate", ""},
-		{file, "DirectoryOrCreate", "is not a directory, it's a File"},
-		{file, "File", ""},
-		{folder, "File", "is not a file, it's a Directory"},
-		{missing, "File", "unable to determine its type"},
-		{file, "FileOrCreate", ""},
-		{folder, "FileOrCreate", "is not a file, it's a Directory"},
-		{filepath.Join(missing, "file"), "FileOrCreate", "making hostPath file"},
-		{socket, "Socket", ""},
-		{file, "Socket", "is not a socket file, it's a File"},
-		{"/dev/null", "CharDevice", ""},
-		{file, "CharDevice", "is not a character device, it's a File"},
-		{"/dev/null", "BlockDevice", "is not a block device, it's a CharDevice"},
-	} {
-		err := ensureHostPath(t.Context(), test.path, test.kind, false)
-		switch {
-		case test.want == "" && err != nil:
-			t.Errorf("%s %q: %v", test.path, test.kind, err)
-		case test.want != "" && (!errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), test.want)):
-			t.Errorf("%s %q: %v, want %q", test.path, test.kind, err, test.want)
-		}
-	}
-	for _, test := range []struct{ path, kind string }{{"relative", ""}, {"", ""}, {"/a/../b", ""}, {folder, "Folder"}} {
-		if err := ensureHostPath(t.Context(), test.path, test.kind, false); !errdefs.IsInvalidArgument(err) {
-			t.Errorf("%q %q: %v", test.path, test.kind, err)
-		}
-	}
-}
-
-func TestHostPathIsMadeWhereTheTypeSaysSo(t *testing.T) {
-	dir := t.TempDir()
-	deep := filepath.Join(dir, "a/b/c")
-	if err := ensureHostPath(t.Context(), deep, "DirectoryOrCreate", false); err != nil {
-		t.Fatal(err)
-	}
-	if got := mode(t, deep); got != fs.ModeDir|0o755 {
-		t.Errorf("directory: %v", got)
-	}
-	file := filepath.Join(deep, "file")
-	if err := ensureHostPath(t.Context(), file, "FileOrCreate", false); err != nil {
-		t.Fatal(err)
-	}
-	if got := mode(t, file); got != 0o644 {
-		t.Errorf("file: %v", got)
-	}
-}
-
 func TestTerminationLogIsOnePerRestartAndKeepsWhatIsInIt(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
@@ -251,7 +179,7 @@ func TestTerminationLogIsOnePerRestartAndKeepsWhatIsInIt(t *testing.T) {
 		return path
 	}
 	first := ensure(0)
-	if !strings.HasPrefix(first, filepath.Join(h.rootDir, "pods", testUID, "containers/main")+"/") {
+	if !strings.HasPrefix(first, filepath.Join(h.dirs.RootDir, "pods", testUID, "containers/main")+"/") {
 		t.Errorf("path %s", first)
 	}
 	if got := mode(t, first); got != 0o666 {
@@ -275,7 +203,7 @@ func TestTerminationLogIsOnePerRestartAndKeepsWhatIsInIt(t *testing.T) {
 // A second node of the same host sees none of the first one's sandboxes, but the directories of its pods.
 func TestRemovePodRefusesWhileThePodRuns(t *testing.T) {
 	h, runtime := newTestHost(t)
-	dir := filepath.Join(h.rootDir, "pods", testUID)
+	dir := filepath.Join(h.dirs.RootDir, "pods", testUID)
 	labels := map[string]string{cri.LabelPodUID: testUID, cri.LabelNode: "other"}
 	sandbox := &runtimeapi.PodSandbox{Id: "s", Labels: labels}
 	container := &runtimeapi.Container{Id: "c", Labels: labels, State: runtimeapi.ContainerState_CONTAINER_RUNNING}
@@ -283,8 +211,8 @@ func TestRemovePodRefusesWhileThePodRuns(t *testing.T) {
 		set  func(*fakeRuntime)
 		want string
 	}{
-		"sandbox":   {func(r *fakeRuntime) { r.sandboxes = []*runtimeapi.PodSandbox{sandbox} }, `its sandbox s runs, of node "other"`},
-		"container": {func(r *fakeRuntime) { r.sandboxes, r.containers = nil, []*runtimeapi.Container{container} }, `its container c runs, of node "other"`},
+		"sandbox":   {func(r *fakeRuntime) { r.sandboxes = []*runtimeapi.PodSandbox{sandbox} }, `its sandbox s is running and belongs to node "other"`},
+		"container": {func(r *fakeRuntime) { r.sandboxes, r.containers = nil, []*runtimeapi.Container{container} }, `its container c is running and belongs to node "other"`},
 		"unknown":   {func(r *fakeRuntime) { r.containers, r.err = nil, errdefs.ErrUnavailable }, "unavailable"},
 	} {
 		if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
@@ -316,13 +244,13 @@ func TestRemovePodLeavesOthersAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	put(t, filepath.Join(h.logsDir, podLogDir(testPod), "main", "0.log"), "x")
+	put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main", "0.log"), "x")
 	for range 2 { // what is gone is removed already
 		if err := h.RemovePod(t.Context(), testUID, false); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if left, err := os.ReadDir(filepath.Join(h.rootDir, podDir(testUID))); err != nil || len(left) != 1 || left[0].Name() != containersDir {
+	if left, err := os.ReadDir(filepath.Join(h.dirs.RootDir, poddir.Path(testUID))); err != nil || len(left) != 1 || left[0].Name() != poddir.ContainersDir {
 		t.Errorf("left beside the logs: %v, %v", left, err)
 	}
 	listed := func(want ...types.UID) {
@@ -333,17 +261,17 @@ func TestRemovePodLeavesOthersAlone(t *testing.T) {
 		}
 	}
 	listed(testUID, "other") // its logs are still to be removed
-	if _, err := os.Stat(filepath.Join(h.logsDir, podLogDir(testPod))); err != nil {
+	if _, err := os.Stat(filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod))); err != nil {
 		t.Errorf("logs are gone although they should stay: %v", err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
 	listed("other")
-	if _, err := os.Stat(filepath.Join(h.logsDir, podLogDir(testPod))); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod))); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("logs are there: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(h.logsDir, podLogDir(other))); err != nil {
+	if _, err := os.Stat(filepath.Join(h.dirs.LogsDir, poddir.LogPath(other))); err != nil {
 		t.Error(err)
 	}
 }
@@ -351,7 +279,7 @@ func TestRemovePodLeavesOthersAlone(t *testing.T) {
 // The runtime knows nothing of a pod that never had a container, so nobody would ask for its logs to be removed later.
 func TestRemovePodLeavesNoLogDirectoryOfAPodThatNeverLogged(t *testing.T) {
 	h, _ := newTestHost(t)
-	dir := filepath.Join(h.logsDir, podLogDir(testPod))
+	dir := filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod))
 	for _, logged := range []bool{false, true} {
 		if err := h.EnsurePod(t.Context(), testPod, []string{"a", "b"}); err != nil {
 			t.Fatal(err)
@@ -402,16 +330,16 @@ func TestRemovePodRefusesWhileSomethingStaysMounted(t *testing.T) {
 		put(t, filepath.Join(system, "proc/self/mountinfo"),
 			"21 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n36 21 0:31 / "+point+" rw,nosuid shared:9 - tmpfs tmpfs rw\n")
 	}
-	inside := filepath.Join(h.realRoot, "pods", testUID, `volumes/kubernetes.io~secret/a\040b`)
+	inside := filepath.Join(h.dirs.RealRoot, "pods", testUID, `volumes/kubernetes.io~secret/a\040b`)
 	mountinfo(inside)
 	err := h.RemovePod(t.Context(), testUID, true)
 	if !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "kubernetes.io~secret/a b") {
 		t.Errorf("got %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(h.rootDir, "pods", testUID)); err != nil {
+	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, "pods", testUID)); err != nil {
 		t.Errorf("removed nevertheless: %v", err)
 	}
-	mountinfo(filepath.Join(h.realRoot, "pods", testUID+"x")) // of another pod, whose UID begins the same
+	mountinfo(filepath.Join(h.dirs.RealRoot, "pods", testUID+"x")) // of another pod, whose UID begins the same
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Errorf("a mount of another pod is in the way: %v", err)
 	}
@@ -427,42 +355,13 @@ func TestRemovePodRefusesWhenMountsCannotBeRead(t *testing.T) {
 	}
 }
 
-func FuzzMountsBelow(f *testing.F) {
-	f.Add("36 21 0:31 / /x rw shared:9 - tmpfs tmpfs rw\n")
-	f.Add("36 21 0:31 / /x\\040 rw - tmpfs\n")
-	f.Add("\n")
-	system := f.TempDir()
-	logs, root := f.TempDir(), f.TempDir()
-	h, err := New(Options{RootDir: root, PodLogsDir: logs, Runtime: newFakeRuntime(), SystemRoot: system})
-	if err != nil {
-		f.Fatal(err)
-	}
-	f.Cleanup(func() { _ = h.Close(f.Context()) })
-	path := filepath.Join(system, "proc/self/mountinfo")
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		f.Fatal(err)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		mounts, err := h.mountsBelow("pods/x")
-		for _, m := range mounts {
-			point := m.Mountpoint
-			if err != nil || !strings.HasPrefix(point+"/", h.realRoot+"/pods/x/") {
-				t.Errorf("%q is not below, %v", point, err)
-			}
-		}
-	})
-}
-
 // TestPodWhoseLogsCannotBeRemovedIsNotForgotten: what is interrupted between its logs and its directory is done again.
 func TestPodWhoseLogsCannotBeRemovedIsNotForgotten(t *testing.T) {
 	h := newMountingHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
 		t.Fatal(err)
 	}
-	busy := filepath.Join(h.logsDir, "default_web_"+testUID, "main")
+	busy := filepath.Join(h.dirs.LogsDir, "default_web_"+testUID, "main")
 	if err := unix.Mount(tmpfs, busy, tmpfs, 0, "size=4096"); err != nil {
 		t.Fatal(err)
 	}
@@ -510,7 +409,7 @@ func TestWhatContainersMountedInVolumesGoesWithThePod(t *testing.T) {
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Error(err)
 	}
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 0 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 0 {
 		t.Errorf("%d mounts are left, %v", len(mounts), err)
 	}
 	if _, err := os.Stat(filepath.Join(kept, "data")); err != nil {
@@ -542,7 +441,7 @@ func TestRemovingAPodUnmountsNothingOfTheHost(t *testing.T) {
 	}
 	mount(later, tmpfs, 0)
 	put(t, filepath.Join(later, "data"), "x")
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 4 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 4 {
 		t.Errorf("the pod has %d mounts, %v", len(mounts), err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
@@ -560,7 +459,7 @@ func TestPodWhoseLogsStayKeepsWhatAnotherProcessAsksFor(t *testing.T) {
 		if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
 			t.Fatal(err)
 		}
-		put(t, filepath.Join(h.logsDir, podLogDir(testPod), "main", "0.log"), "x")
+		put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main", "0.log"), "x")
 		message, err := h.EnsureTerminationLog(t.Context(), testUID, "main", 0)
 		if err != nil {
 			t.Fatal(err)

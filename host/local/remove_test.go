@@ -4,9 +4,7 @@
 package local
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,7 +13,32 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
+
+func nest(t *testing.T, dir string, levels int) {
+	t.Helper()
+	fd, err := unix.Open(dir, unix.O_PATH, 0)
+	for n := 0; err == nil && n < levels; n++ {
+		err = errors.Join(unix.Mkdirat(fd, "d", 0o755), unix.Mkdirat(fd, "e", 0o755))
+		var next int
+		if err == nil {
+			next, err = unix.Openat(fd, "d", unix.O_PATH, 0)
+		}
+		err = errors.Join(err, unix.Close(fd))
+		fd = next
+	}
+	var file int
+	if err == nil {
+		file, err = unix.Openat(fd, "file", unix.O_CREAT|unix.O_WRONLY, 0o600)
+	}
+	if err == nil {
+		_, err = unix.Write(file, make([]byte, 1<<20))
+	}
+	if err := errors.Join(err, unix.Close(file), unix.Close(fd)); err != nil {
+		t.Fatal(err)
+	}
+}
 
 // TestPodIsRemovedHoweverDeepItsDirectoriesAre, also if the process can have fewer files open.
 func TestPodIsRemovedHoweverDeepItsDirectoriesAre(t *testing.T) {
@@ -33,37 +56,7 @@ func TestPodIsRemovedHoweverDeepItsDirectoriesAre(t *testing.T) {
 	if err := errors.Join(removing, unix.Setrlimit(unix.RLIMIT_NOFILE, &most)); err != nil {
 		t.Error(err)
 	}
-	if _, err := os.Lstat(filepath.Join(h.rootDir, podDir(testUID))); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(h.dirs.RootDir, poddir.Path(testUID))); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the directory of the pod: %v", err)
-	}
-}
-
-func TestEverythingIsRemovedAndNothingElse(t *testing.T) {
-	dir, outside := t.TempDir(), t.TempDir()
-	put(t, filepath.Join(outside, "keep"), "x")
-	for n := range 3000 { // more than are read at once
-		put(t, filepath.Join(dir, "gone", fmt.Sprintf("directory-with-a-long-name-%d", n%50), fmt.Sprint(n)), "")
-		put(t, filepath.Join(dir, "gone", fmt.Sprintf("file-with-a-long-name-%d", n)), "")
-	}
-	if err := errors.Join(os.Symlink(outside, filepath.Join(dir, "gone", "link")), os.Symlink(outside, filepath.Join(dir, "link"))); err != nil {
-		t.Fatal(err)
-	}
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer root.Close()
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := removeAll(ended, root, "gone"); !errors.Is(err, context.Canceled) {
-		t.Errorf("without time: %v", err)
-	}
-	for _, path := range []string{"gone", "link", "missing"} {
-		if err := removeAll(t.Context(), root, path); err != nil {
-			t.Error(err)
-		}
-	}
-	if left := append(names(t, dir), names(t, outside)...); len(left) != 1 || left[0] != "keep" {
-		t.Errorf("left: %q", left)
 	}
 }

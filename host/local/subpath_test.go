@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
@@ -15,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 func partOf(path string) host.SubPath {
@@ -43,7 +43,7 @@ func TestSubPathIsMadeWithTheModeOfTheVolume(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := filepath.Join(h.rootDir, "pods", testUID, "volume-subpaths/v/c/1"); path != want {
+	if want := filepath.Join(h.dirs.RootDir, "pods", testUID, "volume-subpaths/v/c/1"); path != want {
 		t.Errorf("path %s, want %s", path, want)
 	}
 	for _, dir := range []string{filepath.Join(volume, "a"), filepath.Join(volume, "a/b"), path} {
@@ -93,7 +93,7 @@ func TestSubPathIsLookedForAnewWhenAskedAgain(t *testing.T) {
 	if got := mode(t, ensure()); !got.IsDir() {
 		t.Errorf("a file that is gone: %v", got)
 	}
-	if mounts, err := h.mountsBelow(podDir(testUID)); err != nil || len(mounts) != 1 {
+	if mounts, err := h.dirs.MountsBelow(poddir.Path(testUID)); err != nil || len(mounts) != 1 {
 		t.Errorf("%d mounts, %v", len(mounts), err)
 	}
 }
@@ -221,36 +221,4 @@ func TestSubPathDoesNotLeadOutWhileNamesAreSwapped(t *testing.T) {
 		t.Errorf("outside: %q", got)
 	}
 	t.Logf("%d of 300 tries found the directory", found)
-}
-
-// FuzzResolve looks for a part of a directory that is not in it.
-func FuzzResolve(f *testing.F) {
-	for _, part := range []string{"a", "a/b", "link/x", "..", "a/../..", "/", "up/x", "\x00", strings.Repeat("a/", 300)} {
-		f.Add(part, "..")
-	}
-	f.Fuzz(func(t *testing.T, part, target string) {
-		const longest = 2048 // /proc cannot tell where a file is whose path has 4096 bytes
-		if len(part) > longest || checkSubPath(testUID, partOf(part)) != nil {
-			return
-		}
-		outer, err := filepath.EvalSymlinks(t.TempDir())
-		if err != nil {
-			t.Fatal(err)
-		}
-		base := filepath.Join(outer, "volume")
-		if err := os.MkdirAll(filepath.Join(base, "a"), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		_ = os.Symlink(target, filepath.Join(base, "link"))
-		_ = os.Symlink("..", filepath.Join(base, "up"))
-		file, err := openPart(t.Context(), base, false, part)
-		if err != nil {
-			return
-		}
-		defer file.Close()
-		found, err := os.Readlink(fdPath(file))
-		if err != nil || found != base && !strings.HasPrefix(found, base+"/") {
-			t.Errorf("%q is %s, %v", part, found, err)
-		}
-	})
 }

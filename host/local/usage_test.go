@@ -19,6 +19,8 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/host/local/internal/usage"
 )
 
 func statsOf(name string, attempt uint32, bytes uint64, mountpoint string) *runtimeapi.ContainerStats {
@@ -56,9 +58,9 @@ func TestPodUsageCountsWhatAPodHasOnDisk(t *testing.T) {
 	dir := ensureVolume(t, h, host.Volume{Name: "cache", EmptyDir: true})
 	config := writeFiles(t, h, host.FileSet{Volume: "config", Kind: host.ConfigMapVolume, Files: []host.File{{Path: "a", Data: make([]byte, 8<<10), Mode: 0o644}}})
 	put(t, filepath.Join(dir, "a/b/c/file"), string(make([]byte, 64<<10)))
-	put(t, filepath.Join(h.logsDir, podLogDir(testPod), "main/0.log"), string(make([]byte, 12<<10)))
-	put(t, filepath.Join(h.logsDir, podLogDir(testPod), "setup/0.log"), string(make([]byte, 12<<10)))
-	put(t, filepath.Join(h.logsDir, podLogDir(testPod), "main/0.log.20260101-000000.gz"), string(make([]byte, 12<<10)))
+	put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main/0.log"), string(make([]byte, 12<<10)))
+	put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "setup/0.log"), string(make([]byte, 12<<10)))
+	put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main/0.log.20260101-000000.gz"), string(make([]byte, 12<<10)))
 	if _, err := h.EnsureHostsFile(t.Context(), testUID, make([]byte, 4<<10)); err != nil {
 		t.Fatal(err)
 	}
@@ -73,8 +75,8 @@ func TestPodUsageCountsWhatAPodHasOnDisk(t *testing.T) {
 	}
 	runtime.set(func(r *fakeRuntime) {
 		r.stats = []*runtimeapi.ContainerStats{
-			statsOf("main", 1, 7<<20, h.rootDir), statsOf("main", 0, 9<<20, h.rootDir), statsOf("side", 0, 3<<20, "/proc"),
-			statsOf("setup", 0, 5<<20, h.rootDir),
+			statsOf("main", 1, 7<<20, h.dirs.RootDir), statsOf("main", 0, 9<<20, h.dirs.RootDir), statsOf("side", 0, 3<<20, "/proc"),
+			statsOf("setup", 0, 5<<20, h.dirs.RootDir),
 		}
 	})
 	got := usageOf(t, h, true)
@@ -153,12 +155,12 @@ func TestPodWithTooManyFilesToCountTakesAtLeastWhatWasCounted(t *testing.T) {
 	}
 	dir := ensureVolume(t, h, host.Volume{Name: "d", EmptyDir: true})
 	put(t, filepath.Join(dir, "file"), string(make([]byte, 64<<10)))
-	h.measureTime = 0
+	h.usage.Timeout = 0
 	got := usageOf(t, h, false)
 	if got.Volumes["d"] > 64<<10 {
 		t.Errorf("counted %v although there was no time", got)
 	}
-	h.measureTime = measureTime
+	h.usage.Timeout = usage.DefaultTimeout
 	if got := usageOf(t, h, false); got.Volumes["d"] < 64<<10 {
 		t.Errorf("counted %v, want the file", got)
 	}
@@ -176,7 +178,7 @@ func TestVolumeWithTooManyFilesToCountDoesNotHideOthers(t *testing.T) {
 	put(t, filepath.Join(ensureVolume(t, h, host.Volume{Name: "b", EmptyDir: true}), "file"), string(make([]byte, 64<<10)))
 	begin := time.Now()
 	usageOf(t, h, false)
-	h.measureTime = time.Since(begin) / 5
+	h.usage.Timeout = time.Since(begin) / 5
 	for range 100 {
 		if usageOf(t, h, false).Volumes["b"] >= 64<<10 {
 			return

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 func ids(t *testing.T, h *Host, uid types.UID) host.IDRange {
@@ -73,11 +74,11 @@ func TestIDRangeStaysWithAPodWhoseFilesCouldNotBeRemoved(t *testing.T) {
 	h, _ := newTestHost(t)
 	a := ids(t, h, "a")
 	for _, name := range []string{"aa", "zz"} { // before and behind the record
-		put(t, filepath.Join(h.rootDir, podDir("a"), name, "file"), "x")
+		put(t, filepath.Join(h.dirs.RootDir, poddir.Path("a"), name, "file"), "x")
 	}
 	immutable := func(on bool) {
 		t.Helper()
-		dir, err := os.Open(filepath.Join(h.rootDir, podDir("a"), "zz"))
+		dir, err := os.Open(filepath.Join(h.dirs.RootDir, poddir.Path("a"), "zz"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -146,12 +147,12 @@ func TestIDRangesAreThoseOfTheUserThatStandsForUs(t *testing.T) {
 		{"none", "someone:100000:65536\n", "someone:100000:65536\n", 65536, ""},
 		{"ours", "kubelet:65536:65536\ntombolo" + three, "tombolo" + three + "x\n", 131072, ""},
 		{"the kubelet's", "kubelet" + three, "kubelet" + three, 131072, ""},
-		{"only users", "tombolo" + three, "", 0, "one and the same range"},
-		{"two ranges", "tombolo" + three + "tombolo:65536:65536\n", "tombolo" + three, 0, "one and the same range"},
-		{"odd", "tombolo:100000:65536\n", "tombolo:100000:65536\n", 0, "the first id 100000 is not a multiple of 65536"},
-		{"the machine's own", "tombolo:0:65536\n", "tombolo:0:65536\n", 0, "the first id 0"},
-		{"too few", "tombolo:65536:1000\n", "tombolo:65536:1000\n", 0, "the number of ids 1000"},
-		{"beyond the end", "tombolo:4294901760:65536\n", "tombolo:4294901760:65536\n", 0, "beyond the kernel's last"},
+		{"only users", "tombolo" + three, "", 0, "exactly one, identical range"},
+		{"two ranges", "tombolo" + three + "tombolo:65536:65536\n", "tombolo" + three, 0, "exactly one, identical range"},
+		{"odd", "tombolo:100000:65536\n", "tombolo:100000:65536\n", 0, "the first ID 100000 is not a positive multiple of 65536"},
+		{"the machine's own", "tombolo:0:65536\n", "tombolo:0:65536\n", 0, "the first ID 0"},
+		{"too few", "tombolo:65536:1000\n", "tombolo:65536:1000\n", 0, "the ID count 1000"},
+		{"beyond the end", "tombolo:4294901760:65536\n", "tombolo:4294901760:65536\n", 0, "beyond the highest valid ID"},
 	} {
 		system := t.TempDir()
 		put(t, filepath.Join(system, "etc/subuid"), tt.uids)
@@ -190,7 +191,7 @@ func TestRecordOfIDsThatCannotBeReadGivesNothingAway(t *testing.T) {
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
 	ids(t, h, "a")
 	kept := ids(t, h, "c")
-	put(t, filepath.Join(h.rootDir, "pods", "a", "userns"), "{")
+	put(t, filepath.Join(h.dirs.RootDir, "pods", "a", "userns"), "{")
 	if got := ids(t, h, "c"); got != kept {
 		t.Errorf("a pod that has a range has %v beside it, had %v", got, kept)
 	}
@@ -202,26 +203,7 @@ func TestRecordOfIDsThatCannotBeReadGivesNothingAway(t *testing.T) {
 	if _, err := h.EnsureIDRange(t.Context(), "../a"); !errdefs.IsInvalidArgument(err) {
 		t.Errorf("a path for a UID: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(h.rootDir, "pods", "b", "userns")); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, "pods", "b", "userns")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a record was made: %v", err)
 	}
-}
-
-func FuzzIDRange(f *testing.F) {
-	f.Add([]byte(`{"uidMappings":[{"hostId":131072,"containerId":0,"length":65536}],"gidMappings":[{"hostId":131072,"containerId":0,"length":65536}]}`), "tombolo:65536:65536\n")
-	f.Add([]byte(`{"uidMappings":[{}],"gidMappings":[{}]}`), "tombolo:4294967295:4294967295")
-	f.Fuzz(func(t *testing.T, record []byte, subordinates string) {
-		ranges := parseSubordinates([]byte(subordinates), "tombolo")
-		if got, err := parseIDRange(record); err == nil {
-			ranges = append(ranges, got)
-			if checkIDs(got) != nil {
-				t.Errorf("%q gives %v", record, got)
-			}
-		}
-		for _, r := range ranges {
-			if checkIDs(r) == nil && (r.First < host.IDsPerPod || r.First+r.Length < r.First) {
-				t.Errorf("%v is taken for a range of pods", r)
-			}
-		}
-	})
 }

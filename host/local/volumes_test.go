@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
 // newMountingHost returns a host that may mount, whose mounts are gone before its directories are.
@@ -139,7 +140,7 @@ func TestVolumesAreWhereAndHowTheyWereAskedFor(t *testing.T) {
 		"dtrwxrwxrwx group 0 on memory of 4 KiB": writeFiles(t, h, host.FileSet{Volume: "g", Kind: host.ProjectedVolume, SizeBytes: 4096}),
 		"dtrwxrwxrwx group 0 on memory of 8 KiB": writeFiles(t, h, host.FileSet{Volume: "h", Kind: host.DownwardAPIVolume, SizeBytes: 8192}),
 	} {
-		if strings.HasSuffix(want, "on disk") && !onDisk(t, h.rootDir) {
+		if strings.HasSuffix(want, "on disk") && !onDisk(t, h.dirs.RootDir) {
 			want = strings.TrimSuffix(want, "disk")
 		}
 		if got := describe(t, path); !strings.HasPrefix(got, want) {
@@ -159,7 +160,7 @@ func TestMemoryIsMountedOnceAndKeepsItsContent(t *testing.T) {
 	path := ensureVolume(t, h, memory)
 	put(t, filepath.Join(path, "file"), "x")
 	ensureVolume(t, h, memory)
-	mounts, err := h.mountsBelow(podDir(testUID))
+	mounts, err := h.dirs.MountsBelow(poddir.Path(testUID))
 	if err != nil || len(mounts) != 1 {
 		t.Errorf("%d mounts, %v", len(mounts), err)
 	}
@@ -188,7 +189,7 @@ func TestRemovePodUnmountsItsOwnMountsAlsoBusyOnesAndAfterARestart(t *testing.T)
 	}
 	defer busy.Close()
 	closeHost(t, h)
-	again, err := New(Options{RootDir: h.rootDir, PodLogsDir: h.logsDir, Runtime: newFakeRuntime(), Cgroups: newFakeCgroups().open})
+	again, err := New(Options{RootDir: h.dirs.RootDir, PodLogsDir: h.dirs.LogsDir, Runtime: newFakeRuntime(), Cgroups: newFakeCgroups().open})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,11 +197,11 @@ func TestRemovePodUnmountsItsOwnMountsAlsoBusyOnesAndAfterARestart(t *testing.T)
 	if err := again.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
-	mounts, err := again.mountsBelow(podsDir)
+	mounts, err := again.dirs.MountsBelow(poddir.PodsDir)
 	if err != nil || len(mounts) > 0 {
 		t.Errorf("still mounted: %v, %v", mounts, err)
 	}
-	if _, err := os.Stat(filepath.Join(h.rootDir, podDir(testUID))); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, poddir.Path(testUID))); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the pod's directory: %v", err)
 	}
 	if _, err := busy.WriteString("still works"); err != nil {
@@ -213,7 +214,7 @@ func TestWriteFilesReplacesContentAndMakesMountPoints(t *testing.T) {
 	set := secretFiles("one")
 	set.MountPoints = []string{"nested/dir"}
 	path := writeFiles(t, h, set)
-	if want := filepath.Join(h.rootDir, "pods", testUID, "volumes/kubernetes.io~secret/s"); path != want {
+	if want := filepath.Join(h.dirs.RootDir, "pods", testUID, "volumes/kubernetes.io~secret/s"); path != want {
 		t.Errorf("path %s, want %s", path, want)
 	}
 	if got := mode(t, filepath.Join(path, "nested/dir")); got != fs.ModeDir|0o755 {
@@ -257,7 +258,7 @@ func TestFileSetsThatAreWrongAreRefused(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if entries, err := os.ReadDir(filepath.Join(h.rootDir, podsDir)); err != nil || len(entries) != 0 {
+	if entries, err := os.ReadDir(filepath.Join(h.dirs.RootDir, poddir.PodsDir)); err != nil || len(entries) != 0 {
 		t.Errorf("left behind: %v, %v", entries, err)
 	}
 }
@@ -265,7 +266,7 @@ func TestFileSetsThatAreWrongAreRefused(t *testing.T) {
 // TestHugePagesAreMounted needs a machine that has reserved some.
 func TestHugePagesAreMounted(t *testing.T) {
 	h := newMountingHost(t)
-	if err := h.checkHugePages(2 << 20); err != nil {
+	if err := h.volumes.CheckHugePages(2 << 20); err != nil {
 		t.Skip(err)
 	}
 	path := ensureVolume(t, h, host.Volume{Name: "h", EmptyDir: true, HugePageBytes: 2 << 20, SizeBytes: 4 << 20, FSGroup: ptr.To[int64](4321)})
@@ -283,7 +284,7 @@ func TestHugePagesAreMounted(t *testing.T) {
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
-	if mounts, err := h.mountsBelow("."); err != nil || len(mounts) > 0 {
+	if mounts, err := h.dirs.MountsBelow("."); err != nil || len(mounts) > 0 {
 		t.Errorf("after the pod: %v, %v", mounts, err)
 	}
 }

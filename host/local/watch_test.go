@@ -18,6 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/watch"
 )
 
 const testDigestPeriod = 30 * time.Second
@@ -122,10 +123,10 @@ func TestWatchTellsEverythingThenChangesThenDigests(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		w.expect("idle for a digest period", nil)
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_EXITED)
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		w.expect("one exited", []types.UID{"a"})
 		rt.set(func(r *fakeRuntime) { r.containers, r.sandboxes = nil, nil })
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		w.expect("all gone", []types.UID{"a", "b"})
 		w.stop()
 	})
@@ -138,7 +139,7 @@ func TestWatchTellsADigestOfEachPod(t *testing.T) {
 		w := startWatch(t, h)
 		rt.set(func(r *fakeRuntime) { r.containers, r.sandboxes = nil, nil })
 		rt.run("b", runtimeapi.ContainerState_CONTAINER_EXITED)
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		synctest.Wait()
 		var got [][]uint64
 		for _, pods := range w.told {
@@ -178,7 +179,7 @@ func TestEndWakesTheWatchAtOnceAndManyWakeItOnce(t *testing.T) {
 		}
 		w := startWatch(t, h)
 		w.expect("at first", nil)
-		time.Sleep(relistPeriod / 2)
+		time.Sleep(watch.RelistPeriod / 2)
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		stopped := runtimeapi.ContainerEventType_CONTAINER_STOPPED_EVENT
 		events <- &runtimeapi.ContainerEventResponse{ContainerEventType: stopped}
@@ -188,12 +189,12 @@ func TestEndWakesTheWatchAtOnceAndManyWakeItOnce(t *testing.T) {
 		for range 1000 {
 			events <- &runtimeapi.ContainerEventResponse{ContainerEventType: stopped}
 		}
-		time.Sleep(relistGap)
+		time.Sleep(watch.MinRelistGap)
 		synctest.Wait()
 		if n := rt.listed() - before; n != 1 {
 			t.Errorf("%d events made %d lists", 1000, n)
 		}
-		time.Sleep(relistPeriod / 2)
+		time.Sleep(watch.RelistPeriod / 2)
 		before = rt.listed()
 		events <- &runtimeapi.ContainerEventResponse{
 			ContainerEventType: stopped,
@@ -270,19 +271,19 @@ func TestRuntimeThatTellsOfEndsIsLookedAtLessOftenUntilItsEventsBreakOff(t *test
 			synctest.Wait()
 			return rt.listed() - before
 		}
-		if n := looks(10 * relistPeriod); n != 10 {
+		if n := looks(10 * watch.RelistPeriod); n != 10 {
 			t.Errorf("%d looks in ten periods before the first event", n)
 		}
 		events <- &runtimeapi.ContainerEventResponse{ContainerEventType: runtimeapi.ContainerEventType_CONTAINER_CREATED_EVENT}
-		time.Sleep(relistPeriod)
-		if n := looks(10 * quietPeriod); n != 10 {
+		time.Sleep(watch.RelistPeriod)
+		if n := looks(10 * watch.EventedRelistPeriod); n != 10 {
 			t.Errorf("%d looks in ten long periods after it", n)
 		}
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		w.take()
 		broken <- errdefs.ErrUnavailable
 		w.expect("as soon as the events break off", []types.UID{"a"})
-		if n := looks(10 * relistPeriod); n != 10 {
+		if n := looks(10 * watch.RelistPeriod); n != 10 {
 			t.Errorf("%d looks in ten periods without events", n)
 		}
 		w.stop()
@@ -308,13 +309,13 @@ func TestEventsThatEndForEverAreAskedForLessAndLessOftenAndNotNeeded(t *testing.
 		w := startWatch(t, h)
 		time.Sleep(time.Hour)
 		mu.Lock()
-		if low, high := int(time.Hour/(2*maxFollowDelay)), int(time.Hour/maxFollowDelay)+10; opened < low || opened > high {
+		if low, high := int(time.Hour/(2*watch.MaxEventBackoff)), int(time.Hour/watch.MaxEventBackoff)+10; opened < low || opened > high {
 			t.Errorf("asked for events %d times in an hour, want %d to %d", opened, low, high)
 		}
 		mu.Unlock()
 		w.take()
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		if uids, _ := w.take(); len(uids) == 0 || cmp.Diff([]types.UID{"a"}, uids[len(uids)-1]) != "" {
 			t.Errorf("told of %v", uids)
 		}
@@ -355,7 +356,7 @@ func TestSlowReceiverGetsWhatChangedMeanwhileInOneMessage(t *testing.T) {
 		w.block = block
 		w.mu.Unlock()
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		synctest.Wait() // the relist of this very instant sees a alone
 		for _, uid := range []string{"b", "c"} {
 			rt.run(uid, runtimeapi.ContainerState_CONTAINER_RUNNING)
@@ -366,7 +367,7 @@ func TestSlowReceiverGetsWhatChangedMeanwhileInOneMessage(t *testing.T) {
 		w.block = nil
 		w.mu.Unlock()
 		close(block)
-		time.Sleep(relistPeriod)
+		time.Sleep(watch.RelistPeriod)
 		w.expect("after it", []types.UID{"b", "c"})
 		w.stop()
 	})

@@ -1,0 +1,5 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package containerlogs reads and removes container log files, and reads termination messages.
+package containerlogs

@@ -1,0 +1,5 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package fsutil has file helpers that are safe to use on directories that a pod can modify.
+package fsutil
