@@ -111,7 +111,7 @@ func TestThereIsRoomForTheRecordsOfAllImagesThatADiskHolds(t *testing.T) {
 	if err := h.PutImageRecord(t.Context(), record); err != nil {
 		t.Errorf("with 5000 others: %v", err)
 	}
-	put(t, filepath.Join(dir, "huge.json"), strings.Repeat("x", host.MaxImageRecordsFiles))
+	put(t, filepath.Join(dir, "huge.json"), strings.Repeat("x", host.MaxImageRecordsBytes))
 	if err := h.PutImageRecord(t.Context(), host.ImageRecord{Key: "another", Content: []byte("{}")}); !errdefs.IsResourceExhausted(err) {
 		t.Errorf("with more than fits into an answer: %v", err)
 	}

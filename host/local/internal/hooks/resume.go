@@ -167,7 +167,7 @@ func (r *Runner) readResponse(key hookKey) (*runtimeapi.ExecSyncResponse, respon
 	} else if err != nil {
 		return nil, responseNone, err
 	}
-	response, lost, err := connholder.ReadAnswer(file)
+	response, lost, err := connholder.ReadResponse(file)
 	if lost {
 		return nil, responseLost, err
 	}

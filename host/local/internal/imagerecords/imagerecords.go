@@ -149,7 +149,7 @@ func (s *Store) checkCapacity(name string) error {
 			used += info.Size()
 		}
 	}
-	if used+maxRecordFile > host.MaxImageRecordsFiles {
+	if used+maxRecordFile > host.MaxImageRecordsBytes {
 		return fmt.Errorf("%d image records already use %d bytes; remove unused images: %w", len(names), used, errdefs.ErrResourceExhausted)
 	}
 	return nil
