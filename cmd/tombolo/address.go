@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// isListenAddress says whether text is address:port. Port 0 is one that the system chooses.
+// isListenAddress reports whether text is [address]:port. Port 0 lets the kernel choose a port.
 func isListenAddress(text string) bool {
 	host, port, err := net.SplitHostPort(text)
 	if err != nil || host != "" && !sshlink.IsHost(host) {
@@ -22,7 +22,7 @@ func isListenAddress(text string) bool {
 	return err == nil
 }
 
-// isWebAddress says whether text is the URL of something that answers by HTTP, with a port that there can be.
+// isWebAddress reports whether text is an http or https URL with a host and a valid port.
 func isWebAddress(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https") && sshlink.IsPort(cmp.Or(u.Port(), "80"))

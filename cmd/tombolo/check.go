@@ -21,17 +21,17 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
-// defaultCheckTimeout lets a program be put on a host behind a slow link.
+// defaultCheckTimeout leaves time to upload the binary to a host over a slow link.
 const defaultCheckTimeout = time.Minute
 
-// checkFlags are the beginnings of the flags of "tombolo node" that matter to a check. The others are taken too, so that a check
-// can have the settings of the node, but are not shown.
+// checkFlags are the name prefixes of the "tombolo node" flags that affect a check. The other node flags are accepted but hidden,
+// so that a check can reuse the node's configuration.
 var checkFlags = []string{
 	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "config", "help", "host", "impersonate-node", "join-dir", "kubeconfig", "listen", "log-", "name", "output", "pod-logs-dir", "root-dir", "timeout",
 	"tls-cert-file", "v",
 }
 
-// checkOptions are the flags of "tombolo check": those of the node, and its own.
+// checkOptions are the flags of "tombolo check", which include those of "tombolo node".
 type checkOptions struct {
 	node    nodeOptions
 	output  outputFormat
@@ -42,21 +42,23 @@ func newCheckCommand(p *process) *cobra.Command {
 	o := &checkOptions{}
 	cmd := &cobra.Command{
 		Use:   "check [LINK]",
-		Short: "Check everything that a node needs, and say what to do",
-		Long: `Looks at the link to a host, the machine there (clock, container runtime, pod network, control groups, disks), certificates,
-and, with a kubeconfig or in a pod of the cluster, at the API and the rights of the node, verb by verb. For everything that is wrong
-it says what to do. Nothing is changed, neither on the host nor in the cluster, and a node that runs meanwhile is not disturbed.
-Only with reverse:// the node has to be stopped, for its host connects to whoever listens.
+		Short: "Run preflight checks for a node and suggest fixes",
+		Long: `Checks the link to the host, the host itself (clock, container runtime, pod network, cgroups, disks) and the certificates.
+With a kubeconfig, or when run in a pod, it also checks API server access and each RBAC permission that the node needs. Every
+warning and failure comes with a suggested fix.
 
-It takes the flags, the environment and the file of settings of 'tombolo node', so that what is checked is what the node would use.
-LINK stands in for --host.`,
+The checks change nothing on the host or in the cluster and are safe to run next to a live node. The exception is reverse://:
+stop the node first, because the check has to listen on the node's address.
+
+The command accepts the same flags, environment variables and config file as 'tombolo node', so it checks the configuration that
+the node would use. LINK is shorthand for --host.`,
 		Example: `  # this machine, as root
   tombolo check unix:///run/containerd/containerd.sock
 
   tombolo check tls://192.0.2.10:8470 --host-ca-file ca.crt --host-cert-file node-edge-1.crt --host-key-file node-edge-1.key
   tombolo check ssh://root@192.0.2.10 --host-ssh-known-hosts known_hosts --host-ssh-key-file id_ed25519
 
-  # with the settings of a node and its rights in the cluster, for a program
+  # the node's config file and RBAC permissions, with JSON output
   tombolo check --config /etc/tombolo/node.yaml --kubeconfig node.kubeconfig -o json`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
@@ -75,7 +77,7 @@ LINK stands in for --host.`,
 		},
 	}
 	o.addFlags(cmd.Flags())
-	p.takesFile(cmd, kindNode, o.validate)
+	p.addConfigFlag(cmd, kindNode, o.validate)
 	return cmd
 }
 
@@ -87,32 +89,32 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 			f.Hidden = f.Hidden && !strings.HasPrefix(f.Name, beginning)
 		}
 	})
-	fs.Lookup("host-ip").Hidden = true // is about pods
-	// What the link logs is in the findings.
+	fs.Lookup("host-ip").Hidden = true // affects only pods
+	// Link errors appear in the findings, so logging them would duplicate them.
 	level := fs.Lookup("log-level")
 	o.node.log.level, level.DefValue = "error", "error"
 	o.output.addFlag(fs)
-	fs.DurationVar(&o.timeout, "timeout", defaultCheckTimeout, "how long everything together may take")
+	fs.DurationVar(&o.timeout, "timeout", defaultCheckTimeout, "timeout for all checks together")
 }
 
-// validate reports everything that is wrong at once.
+// validate reports all invalid flags together.
 func (o *checkOptions) validate() error {
 	_, _, problems := o.node.checkHost()
 	problems = append(problems, o.node.log.check()...)
 	problems = append(problems, o.output.check())
 	if o.timeout <= 0 {
-		problems = append(problems, fmt.Errorf("--timeout %s: give more than zero", o.timeout))
+		problems = append(problems, fmt.Errorf("--timeout %s: must be positive", o.timeout))
 	}
 	return usage(problems)
 }
 
-// run checks once. A finding that something failed is an error.
+// run runs the checks and prints the report. It returns errFindings if a check failed.
 func (o *checkOptions) run(ctx context.Context, p *process) error {
 	logger, err := o.node.log.logger(p.stderr)
 	if err != nil {
 		return err
 	}
-	_, ssh, _ := o.node.checkHost() // validated
+	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
 	observed := check.Observe(ctx, check.Options{
 		Host:                o.node.hostOptions(p, ssh, logger),
 		Node:                o.node.name,
@@ -138,7 +140,7 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 	return err
 }
 
-// certificateFiles are the certificates of the kubelet API, if they come from files.
+// certificateFiles returns the kubelet API's serving certificate and client CA, if they are configured as files.
 func (o *checkOptions) certificateFiles() (files []check.CertificateFile) {
 	if o.node.certFile != "" {
 		files = append(files, check.CertificateFile{Flag: "--tls-cert-file", Path: o.node.certFile})
@@ -149,9 +151,9 @@ func (o *checkOptions) certificateFiles() (files []check.CertificateFile) {
 	return files
 }
 
-// sources are the identities that the node would use. Outside of a cluster and without a kubeconfig there are none.
+// sources returns the API credentials that the node would use: none outside a cluster without a kubeconfig.
 func (o *checkOptions) sources() []check.Source {
-	sources := o.givenSources()
+	sources := o.configuredSources()
 	if !o.node.identity.impersonate || len(sources) == 0 {
 		return sources
 	}
@@ -163,45 +165,46 @@ func (o *checkOptions) sources() []check.Source {
 	return []check.Source{s}
 }
 
-// givenSources are the sources without impersonation.
-func (o *checkOptions) givenSources() []check.Source {
+// configuredSources returns the API credentials before impersonation is applied.
+func (o *checkOptions) configuredSources() []check.Source {
 	if path := o.node.kubeconfig; path != "" {
 		config, err := clientcmd.BuildConfigFromFlags("", path)
 		return []check.Source{{What: "--kubeconfig " + path, Config: config, Err: err, Node: true}}
 	}
-	asker := check.Source{What: "the service account of this pod"}
+	bootstrap := check.Source{What: "the service account of this pod"}
 	if path := o.node.identity.bootstrapKubeconfig; path != "" {
-		asker.What = "--bootstrap-kubeconfig " + path
-		asker.Config, asker.Err = clientcmd.BuildConfigFromFlags("", path)
-	} else if asker.Config, asker.Err = rest.InClusterConfig(); errors.Is(asker.Err, rest.ErrNotInCluster) {
+		bootstrap.What = "--bootstrap-kubeconfig " + path
+		bootstrap.Config, bootstrap.Err = clientcmd.BuildConfigFromFlags("", path)
+	} else if bootstrap.Config, bootstrap.Err = rest.InClusterConfig(); errors.Is(bootstrap.Err, rest.ErrNotInCluster) {
 		return nil
 	}
-	sources := []check.Source{asker}
-	kept := filepath.Join(o.node.identity.certDir, "client-current.pem")
-	if own := ownConfig(asker.Config, kept); own != nil && o.node.identity.certDir != "" {
-		sources = append(sources, check.Source{What: "--cert-dir " + kept, Config: own, Node: true, Renewed: true})
+	sources := []check.Source{bootstrap}
+	stored := filepath.Join(o.node.identity.certDir, "client-current.pem")
+	if own := certificateConfig(bootstrap.Config, stored); own != nil && o.node.identity.certDir != "" {
+		sources = append(sources, check.Source{What: "--cert-dir " + stored, Config: own, Node: true, Renewed: true})
 	}
 	return sources
 }
 
-// ownConfig is a way to the API server with the certificate in a file instead, nil if there is none.
-func ownConfig(asker *rest.Config, path string) *rest.Config {
-	if asker == nil || !isFile(path) {
+// certificateConfig returns a copy of bootstrap that authenticates with the client certificate at path. It returns nil if
+// bootstrap is nil or the file does not exist.
+func certificateConfig(bootstrap *rest.Config, path string) *rest.Config {
+	if bootstrap == nil || !isFile(path) {
 		return nil
 	}
-	own := rest.AnonymousClientConfig(asker)
+	own := rest.AnonymousClientConfig(bootstrap)
 	own.CertFile, own.KeyFile = path, path
 	return own
 }
 
-// marks are how the statuses of findings look.
-var marks = map[check.Status]string{check.OK: "ok", check.Warning: "WARNING", check.Failed: "FAILED", check.Skipped: "skipped"}
+// statusLabels are the labels of the statuses in the text report.
+var statusLabels = map[check.Status]string{check.OK: "ok", check.Warning: "WARNING", check.Failed: "FAILED", check.Skipped: "skipped"}
 
-// printReport writes a report for people.
+// printReport writes the report as a text table.
 func printReport(w io.Writer, r *check.Report) error {
 	var out strings.Builder
 	for _, f := range r.Findings {
-		fmt.Fprintf(&out, "%-8s %-13s %s\n", marks[f.Status], f.Check, strings.ReplaceAll(f.Message, "\n", "; "))
+		fmt.Fprintf(&out, "%-8s %-13s %s\n", statusLabels[f.Status], f.Check, strings.ReplaceAll(f.Message, "\n", "; "))
 		if f.Remedy != "" {
 			fmt.Fprintf(&out, "%22s -> %s\n", "", f.Remedy)
 		}

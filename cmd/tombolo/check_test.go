@@ -67,7 +67,7 @@ func TestCheckTakesTheSettingsOfTheNode(t *testing.T) {
 	if code != exitUsage {
 		t.Errorf("exit %d", code)
 	}
-	for _, want := range []string{"--host-cert-file is empty", "--host-key-file is empty", `--output "xml"`, "--timeout 0s"} {
+	for _, want := range []string{"--host-cert-file is required", "--host-key-file is required", `--output "xml"`, "--timeout 0s"} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("%q is not in:\n%s", want, errs)
 		}
@@ -75,7 +75,7 @@ func TestCheckTakesTheSettingsOfTheNode(t *testing.T) {
 	if strings.Contains(errs, "--host-ca-file") || strings.Contains(errs, "--name") {
 		t.Error(errs)
 	}
-	for name, args := range map[string][]string{"--host is empty": {"check"}, `"b" is neither`: {"check", "unix:///a", "b"}} {
+	for name, args := range map[string][]string{"--host is required": {"check"}, `unknown command "b"`: {"check", "unix:///a", "b"}} {
 		if code, _, errs := execute(args...); code != exitUsage || !strings.Contains(errs, name) {
 			t.Errorf("%v: exit %d, %s", args, code, errs)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// shells are those for which there is a script, and what writes it.
+// shells lists the supported shells and their completion script generators.
 var shells = []struct {
 	name  string
 	write func(root *cobra.Command, p *process) error
@@ -30,9 +30,9 @@ func newCompletionCommand(p *process) *cobra.Command {
 	}
 	return &cobra.Command{
 		Use:   "completion " + strings.Join(names, "|"),
-		Short: "Write a script that lets a shell complete commands and flags",
-		Long:  "Writes a script that lets a shell complete commands, flags and their values.",
-		Example: `  # bash, for this session and for all
+		Short: "Generate a shell completion script",
+		Long:  "Prints a script that completes commands, flags and flag values in the specified shell.",
+		Example: `  # bash, for the current session and permanently
   source <(tombolo completion bash)
   tombolo completion bash > /etc/bash_completion.d/tombolo
 
@@ -51,12 +51,12 @@ func newCompletionCommand(p *process) *cobra.Command {
 					return shell.write(cmd.Root(), p)
 				}
 			}
-			return usageError{fmt.Errorf("%q: give one shell, %s", strings.Join(args, " "), strings.Join(names, ", "))}
+			return usageError{fmt.Errorf("%q: expected one shell: %s", strings.Join(args, " "), strings.Join(names, ", "))}
 		},
 	}
 }
 
-// choices are the flags that take one of a few values.
+// choices lists the valid values of enum flags.
 var choices = map[string][]string{
 	"log-format":           logFormats,
 	"log-level":            logLevels,
@@ -64,8 +64,8 @@ var choices = map[string][]string{
 	"memory-swap-behavior": {noSwap, limitedSwap},
 }
 
-// completeFlags says of every flag of a command and those below it how its values are completed: one of a few, a file, a directory,
-// or not at all. The names of flags tell.
+// completeFlags registers value completion for the flags of cmd and its subcommands. The flag's name determines whether it
+// completes to fixed choices, directories, files or nothing.
 func completeFlags(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		complete := cobra.NoFileCompletions
@@ -77,7 +77,7 @@ func completeFlags(cmd *cobra.Command) {
 		case isPath(f.Name, "file", "config", "kubeconfig", "policy", "hosts", "agent", "containerd"):
 			complete = cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault)
 		}
-		// It fails only for flags that have a completion or do not exist.
+		// Registration fails only if the flag does not exist or already has a completion function.
 		_ = cmd.RegisterFlagCompletionFunc(f.Name, complete)
 	})
 	for _, sub := range cmd.Commands() {
@@ -85,7 +85,7 @@ func completeFlags(cmd *cobra.Command) {
 	}
 }
 
-// isPath says whether the last word of a flag's name is one of those.
+// isPath reports whether the last word of the flag's name is one of words.
 func isPath(flag string, words ...string) bool {
 	return slices.Contains(words, flag[strings.LastIndex(flag, "-")+1:])
 }

@@ -14,28 +14,27 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 )
 
-// Kinds of files of settings.
+// Values of the kind field in config files.
 const (
 	kindNode = "NodeConfig"
 	kindHost = "HostConfig"
 )
 
-// configured is a sub-command that takes a file of settings.
+// configured is a subcommand that accepts a config file.
 type configured struct {
 	cmd  *cobra.Command
 	kind string
-	// validate finds everything that is wrong with the values of the flags.
+	// validate reports all invalid flag values.
 	validate func() error
 }
 
-// takesFile gives a sub-command that has all its flags the flag for a file of settings.
-func (p *process) takesFile(cmd *cobra.Command, kind string, validate func() error) {
-	cmd.Flags().String("config", "", "file of settings, a "+kind+"; 'tombolo config default' writes one")
+// addConfigFlag adds --config to cmd. It must be called after the other flags are registered.
+func (p *process) addConfigFlag(cmd *cobra.Command, kind string, validate func() error) {
+	cmd.Flags().String("config", "", "config file of kind "+kind+"; generate one with 'tombolo config default'")
 	p.configured = append(p.configured, configured{cmd, kind, validate})
 }
 
-// applySettings gives the flags of a sub-command that are not on the command line their values from the environment and from
-// the file of settings, if it takes one.
+// applySettings fills the flags that are not on the command line from the environment and, if cmd accepts one, the config file.
 func (p *process) applySettings(cmd *cobra.Command) error {
 	i := slices.IndexFunc(p.configured, func(c configured) bool { return c.cmd == cmd })
 	if i < 0 {
@@ -52,16 +51,16 @@ func (p *process) applySettings(cmd *cobra.Command) error {
 	}
 	file, err := settings.Read(path)
 	if err != nil {
-		return p.withOthers(p.configured[i], errors.New(prefixLines("--config: ", err)))
+		return p.withEnvErrors(p.configured[i], errors.New(prefixLines("--config: ", err)))
 	}
 	return p.applyFile(p.configured[i], file)
 }
 
-// applyFile does so with a file, which may be nil, and reports everything that is wrong at once. What is right by itself is
-// checked later, by the sub-command.
+// applyFile applies the environment and file, which may be nil. If that fails, it also validates the flags, so that all errors
+// are reported together. Otherwise the subcommand validates them later.
 func (p *process) applyFile(c configured, file *settings.File) error {
 	if file != nil && file.Kind() != c.kind {
-		return p.withOthers(c, fmt.Errorf("--config: the file is a %q, and %s takes a %s", file.Kind(), c.cmd.CommandPath(), c.kind))
+		return p.withEnvErrors(c, fmt.Errorf("--config: the file has kind %q, but %s requires kind %s", file.Kind(), c.cmd.CommandPath(), c.kind))
 	}
 	origins, problems := settings.Apply(c.cmd.Flags(), settings.Sources{File: file, LookupEnv: p.lookupEnv})
 	p.origins = origins
@@ -71,15 +70,15 @@ func (p *process) applyFile(c configured, file *settings.File) error {
 	return usage(append(problems, c.validate()))
 }
 
-// withOthers reports that a file cannot be used, together with what is wrong with the environment. What is missing may be in the
-// file, and is not reported.
-func (p *process) withOthers(c configured, err error) error {
+// withEnvErrors combines err, an unusable config file, with any errors in the environment. It does not validate the flags,
+// because the missing values may be in the file.
+func (p *process) withEnvErrors(c configured, err error) error {
 	origins, problems := settings.Apply(c.cmd.Flags(), settings.Sources{LookupEnv: p.lookupEnv})
 	p.origins = origins
 	return usage(append([]error{err}, problems...))
 }
 
-// usage is an error of usage if there are problems.
+// usage joins problems into a usageError, or returns nil if there are none.
 func usage(problems []error) error {
 	if err := errors.Join(problems...); err != nil {
 		return usageError{err}
@@ -87,7 +86,7 @@ func usage(problems []error) error {
 	return nil
 }
 
-// prefixLines puts a text before each line of an error.
+// prefixLines prepends prefix to each line of err's message.
 func prefixLines(prefix string, err error) string {
 	return prefix + strings.ReplaceAll(err.Error(), "\n", "\n"+prefix)
 }
@@ -95,9 +94,10 @@ func prefixLines(prefix string, err error) string {
 func newConfigCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "config",
-		Short: "Write and check files of settings",
-		Long: `Writes files of settings with all defaults, and checks files. 'tombolo node --config FILE' takes a NodeConfig, 'tombolo host
---config FILE' a HostConfig. The keys are the names of the flags: --host-ca-file is hostCAFile. A file need not have all of them.`,
+		Short: "Generate and validate config files",
+		Long: `Generates config files with all defaults, and validates existing ones. 'tombolo node --config FILE' reads a NodeConfig, and
+'tombolo host --config FILE' a HostConfig. Keys are the flag names in camelCase: --host-ca-file is hostCAFile. Omitted keys
+keep their defaults.`,
 		Example: `  tombolo config default node > node.yaml
   tombolo config check node.yaml`,
 		Args: noArgs,
@@ -110,8 +110,8 @@ func newConfigCommand(p *process) *cobra.Command {
 func newConfigDefaultCommand(p *process) *cobra.Command {
 	return &cobra.Command{
 		Use:   "default [node|host]",
-		Short: "Write a file with every setting and its default",
-		Long:  "Writes a file with every setting of 'tombolo node' or of 'tombolo host', what it means, and its default. Without a name, those of the node.",
+		Short: "Print a config file with all defaults",
+		Long:  "Prints a config file for 'tombolo node' (the default) or 'tombolo host' with every setting, its description and its default value.",
 		Example: `  tombolo config default node > node.yaml
   tombolo config default host > host.yaml`,
 		ValidArgs: []string{"node", "host"},
@@ -122,7 +122,7 @@ func newConfigDefaultCommand(p *process) *cobra.Command {
 			}
 			i := slices.IndexFunc(p.configured, func(c configured) bool { return c.cmd.Name() == name })
 			if i < 0 || len(args) > 1 {
-				return usageError{fmt.Errorf("%q: give node or host", strings.Join(args, " "))}
+				return usageError{fmt.Errorf("%q: must be node or host", strings.Join(args, " "))}
 			}
 			c := p.configured[i]
 			c.cmd.Flags().SortFlags = false
@@ -130,8 +130,8 @@ func newConfigDefaultCommand(p *process) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(p.stdout, "# Settings of '%s'. What is left out has the default that is here.\n"+
-				"# Flags and environment variables (TOMBOLO_...) win over this file. Check it with: tombolo config check FILE\n%s", c.cmd.CommandPath(), text)
+			_, err = fmt.Fprintf(p.stdout, "# Configuration for '%s'. Omitted keys default to the values shown here.\n"+
+				"# Flags and environment variables (TOMBOLO_...) override this file. Validate it with: tombolo config check FILE\n%s", c.cmd.CommandPath(), text)
 			return err
 		},
 	}
@@ -140,21 +140,21 @@ func newConfigDefaultCommand(p *process) *cobra.Command {
 func newConfigCheckCommand(p *process) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE [-- FLAGS]",
-		Short: "Check a file of settings",
-		Long: `Checks a file of settings, together with the environment and with flags after '--', as the sub-command that takes it would.
-Every problem is reported with its line. Files and addresses that it names are not looked at: 'tombolo check' does that.`,
+		Short: "Validate a config file",
+		Long: `Validates a config file together with the environment and any flags after '--', exactly as 'tombolo node' or 'tombolo host'
+would. Every error is reported with its line number. To verify the files and addresses that it references, run 'tombolo check'.`,
 		Example: `  tombolo config check /etc/tombolo/node.yaml
   tombolo config check /etc/tombolo/node.yaml -- --name edge-1`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return usageError{errors.New("no file: give the path of a file of settings")}
+				return usageError{errors.New("missing argument: expected the path of a config file")}
 			}
 			return p.checkFile(args[0], args[1:])
 		},
 	}
 }
 
-// checkFile checks a file as the sub-command that takes it would, with more flags.
+// checkFile validates a config file, combined with flags, as the subcommand for its kind would.
 func (p *process) checkFile(path string, flags []string) error {
 	file, err := settings.Read(path)
 	if err != nil {
@@ -162,14 +162,14 @@ func (p *process) checkFile(path string, flags []string) error {
 	}
 	i := slices.IndexFunc(p.configured, func(c configured) bool { return c.kind == file.Kind() })
 	if i < 0 {
-		return usageError{fmt.Errorf("%s: kind %q is not known: it must be %s (tombolo node) or %s (tombolo host)", path, file.Kind(), kindNode, kindHost)}
+		return usageError{fmt.Errorf("%s: unknown kind %q: must be %s (tombolo node) or %s (tombolo host)", path, file.Kind(), kindNode, kindHost)}
 	}
 	c := p.configured[i]
 	if err := c.cmd.ParseFlags(flags); err != nil {
 		return usageError{flagError{c.cmd, err}.explain()}
 	}
 	if more := c.cmd.Flags().Args(); len(more) > 0 {
-		return usageError{fmt.Errorf("%q: give one file, and after -- nothing but flags of %s", strings.Join(more, " "), c.cmd.CommandPath())}
+		return usageError{fmt.Errorf("%q: expected one file, followed only by -- and flags of %s", strings.Join(more, " "), c.cmd.CommandPath())}
 	}
 	if err := p.applyFile(c, file); err != nil {
 		return err
@@ -177,6 +177,6 @@ func (p *process) checkFile(path string, flags []string) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(p.stdout, "%s is a %s without problems\n", path, c.kind)
+	_, err = fmt.Fprintf(p.stdout, "%s is a valid %s\n", path, c.kind)
 	return err
 }

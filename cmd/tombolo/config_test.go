@@ -49,25 +49,25 @@ func TestDefaultsAreGolden(t *testing.T) {
 	if _, out, _ := execute("config", "default"); out != node {
 		t.Error("without a name: not those of the node")
 	}
-	if code, _, errs := execute("config", "default", "pki"); code != exitUsage || !strings.Contains(errs, `"pki": give node or host`) {
+	if code, _, errs := execute("config", "default", "pki"); code != exitUsage || !strings.Contains(errs, `"pki": must be node or host`) {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 }
 
 func TestFileThatIsRightIsSaidToBeRight(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: unix:///run/containerd/containerd.sock\nname: edge-1\nnodeLabels: {a: b}\nregisterWithTaints: []\n")
-	if code, out, errs := execute("config", "check", path); code != exitSuccess || !strings.Contains(out, "is a NodeConfig without problems") {
+	if code, out, errs := execute("config", "check", path); code != exitSuccess || !strings.Contains(out, "is a valid NodeConfig") {
 		t.Errorf("exit %d, %s%s", code, out, errs)
 	}
 	path = settingsFile(t, "HostConfig", "tlsCertFile: c\ntlsPrivateKeyFile: k\nclientCAFile: ca\n")
-	if code, out, errs := execute("config", "check", path); code != exitSuccess || !strings.Contains(out, "is a HostConfig without problems") {
+	if code, out, errs := execute("config", "check", path); code != exitSuccess || !strings.Contains(out, "is a valid HostConfig") {
 		t.Errorf("exit %d, %s%s", code, out, errs)
 	}
 }
 
 func TestFileMayNeedFlagsBesideIt(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: unix:///run/containerd/containerd.sock\n")
-	if code, _, errs := execute("config", "check", path); code != exitUsage || !strings.Contains(errs, "--name is empty") {
+	if code, _, errs := execute("config", "check", path); code != exitUsage || !strings.Contains(errs, "--name is required") {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 	if code, _, errs := execute("config", "check", path, "--", "--name=edge-1"); code != exitSuccess {
@@ -87,14 +87,14 @@ func TestAllProblemsAreReportedAtOnceWithWhereTheyComeFrom(t *testing.T) {
 	env := map[string]string{"TOMBOLO_MAX_PODS": "-4", "TOMBOLO_POD_MAX_PIDS": "few"}
 	code, _, errs := executeIn(env, "node", "--config", path, "--log-level=loud")
 	want := []string{
-		"Error: " + path + ", line 3: maxPod is no setting of a NodeConfig; did you mean maxPods?",
-		"Error: " + path + ", line 5: maxParallelStarts: give a number, without quotes",
-		`Error: environment variable TOMBOLO_POD_MAX_PIDS (--pod-max-pids): "few": give a number`,
+		"Error: " + path + ", line 3: unknown key maxPod in a NodeConfig; did you mean maxPods?",
+		"Error: " + path + ", line 5: maxParallelStarts: must be an integer, without quotes",
+		`Error: environment variable TOMBOLO_POD_MAX_PIDS (--pod-max-pids): "few": must be an integer`,
 		`Error: --name "Edge_1": `,
-		"Error: --host is empty",
-		"Error: --port 0: give a port from 1 to 65535 (--port comes from port in " + path + ", line 4)",
-		"Error: --log-level \"loud\": give debug, info, warn or error\n",
-		"Error: --max-pods -4: give at least 1 (--max-pods comes from TOMBOLO_MAX_PODS)",
+		"Error: --host is required",
+		"Error: --port 0: must be a port from 1 to 65535 (--port comes from port in " + path + ", line 4)",
+		"Error: --log-level \"loud\": must be debug, info, warn or error\n",
+		"Error: --max-pods -4: must be at least 1 (--max-pods comes from TOMBOLO_MAX_PODS)",
 		"(--name comes from name in " + path + ", line 6)",
 		"Run 'tombolo node --help' for usage.",
 	}
@@ -111,7 +111,7 @@ func TestAllProblemsAreReportedAtOnceWithWhereTheyComeFrom(t *testing.T) {
 func TestFileCanBeNamedInTheEnvironment(t *testing.T) {
 	path := settingsFile(t, "HostConfig", "root: here\ntlsCertFile: c\ntlsPrivateKeyFile: k\nclientCAFile: ca\n")
 	code, _, errs := executeIn(map[string]string{"TOMBOLO_CONFIG": path}, "host")
-	if want := `Error: --root "here": give an absolute path (--root comes from root in ` + path + ", line 3)\n"; code != exitUsage || !strings.HasPrefix(errs, want) {
+	if want := `Error: --root "here": must be an absolute path (--root comes from root in ` + path + ", line 3)\n"; code != exitUsage || !strings.HasPrefix(errs, want) {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 }
@@ -124,13 +124,13 @@ func TestFilesThatCannotBeTakenAreNamed(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"node", "--config", host}, `--config: the file is a "HostConfig", and tombolo node takes a NodeConfig`},
+		{[]string{"node", "--config", host}, `--config: the file has kind "HostConfig", but tombolo node requires kind NodeConfig`},
 		{[]string{"node", "--config", missing}, "--config: open " + missing},
 		{[]string{"config", "check", missing}, "Error: open " + missing},
-		{[]string{"config", "check", other}, `kind "Deployment" is not known: it must be NodeConfig`},
-		{[]string{"config", "check"}, "no file"},
-		{[]string{"config", "check", host, other}, "give one file"},
-		{[]string{"config", "check", host, "--", "more"}, "nothing but flags of tombolo host"},
+		{[]string{"config", "check", other}, `unknown kind "Deployment": must be NodeConfig`},
+		{[]string{"config", "check"}, "missing argument"},
+		{[]string{"config", "check", host, other}, "expected one file"},
+		{[]string{"config", "check", host, "--", "more"}, "followed only by -- and flags of tombolo host"},
 	} {
 		code, _, errs := execute(tc.args...)
 		if code != exitUsage || !strings.Contains(errs, tc.want) || strings.Count(errs, "Error: ") != 1 {
@@ -141,23 +141,23 @@ func TestFilesThatCannotBeTakenAreNamed(t *testing.T) {
 
 func TestAllWrongFlagsAreReportedAtOnce(t *testing.T) {
 	code, _, errs := execute("node", "--prot=1", "--max-pods", "many", "--nam", "x", "--host-ssh-sudo=perhaps", "--port")
-	want := `Error: --prot is no flag of "tombolo node"; did you mean --port?
-Error: --max-pods: "many": give a number
-Error: --nam is no flag of "tombolo node"; did you mean --name?
-Error: --host-ssh-sudo: "perhaps": give true or false
-Error: --port needs a value
+	want := `Error: unknown flag --prot for "tombolo node"; did you mean --port?
+Error: --max-pods: "many": must be an integer
+Error: unknown flag --nam for "tombolo node"; did you mean --name?
+Error: --host-ssh-sudo: "perhaps": must be true or false
+Error: --port requires a value
 Run 'tombolo node --help' for usage.
 `
 	if d := cmp.Diff(want, errs); code != exitUsage || d != "" {
 		t.Errorf("exit %d (-want +got):\n%s", code, d)
 	}
-	if _, _, errs := execute("version", "-x"); !strings.Contains(errs, `-x is no flag of "tombolo version"`) {
+	if _, _, errs := execute("version", "-x"); !strings.Contains(errs, `unknown flag -x for "tombolo version"`) {
 		t.Error(errs)
 	}
 }
 
 func TestUnknownCommandsComeWithASuggestion(t *testing.T) {
-	for arg, want := range map[string]string{"hots": `did you mean "tombolo host"?`, "nodes": `did you mean "tombolo node"?`, "zzzzzz": `sub-command nor a flag of "tombolo"` + "\n"} {
+	for arg, want := range map[string]string{"hots": `did you mean "tombolo host"?`, "nodes": `did you mean "tombolo node"?`, "zzzzzz": `unknown command "zzzzzz" for "tombolo"` + "\n"} {
 		if code, _, errs := execute(arg); code != exitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit %d, %s", arg, code, errs)
 		}
@@ -167,7 +167,7 @@ func TestUnknownCommandsComeWithASuggestion(t *testing.T) {
 func TestLogFlagsHaveTheKubeletsNameToo(t *testing.T) {
 	for _, name := range []string{"--log-format", "--logging-format"} {
 		code, _, errs := execute("host", name+"=xml")
-		if code != exitUsage || !strings.Contains(errs, `--log-format "xml": give text or json`) {
+		if code != exitUsage || !strings.Contains(errs, `--log-format "xml": must be text or json`) {
 			t.Errorf("%s: exit %d, %s", name, code, errs)
 		}
 	}
@@ -190,7 +190,7 @@ func TestVersionInJSONHasAStableForm(t *testing.T) {
 	if got["protocol"] != "tombolo.host.v1" || got["version"] != buildVersion() {
 		t.Errorf("%v", got)
 	}
-	if code, _, errs := execute("version", "-o", "xml"); code != exitUsage || !strings.Contains(errs, `--output "xml": give text or json`) {
+	if code, _, errs := execute("version", "-o", "xml"); code != exitUsage || !strings.Contains(errs, `--output "xml": must be text or json`) {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 	if code, out, _ := execute("--version"); code != exitSuccess || !strings.HasPrefix(out, "tombolo "+buildVersion()+" ") {
@@ -225,14 +225,14 @@ func TestCompletion(t *testing.T) {
 			t.Errorf("%s: exit %d, %d bytes, %s", shell, code, len(out), errs)
 		}
 	}
-	if code, _, errs := execute("completion", "csh"); code != exitUsage || !strings.Contains(errs, "give one shell, bash, zsh, fish, powershell") {
+	if code, _, errs := execute("completion", "csh"); code != exitUsage || !strings.Contains(errs, "expected one shell: bash, zsh, fish, powershell") {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 	for name, tc := range map[string]struct {
 		args []string
 		want string
 	}{
-		"commands":    {[]string{"ho"}, "host\tServe this machine's containerd to a node\n:4\n"},
+		"commands":    {[]string{"ho"}, "host\tExpose this machine's containerd to a node\n:4\n"},
 		"format":      {[]string{"node", "--log-format", ""}, "text\njson\n:4\n"},
 		"swap":        {[]string{"node", "--memory-swap-behavior", ""}, "NoSwap\nLimitedSwap\n:4\n"},
 		"directories": {[]string{"node", "--cert-dir", ""}, ":16\n"},

@@ -1,18 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command tombolo ties a machine that runs nothing but containerd to a Kubernetes cluster. Its sub-commands are
-// "node", which registers the machine and runs its pods, "host", which stands beside containerd on the machine,
-// "check", which says what is in the way of a node, "pki", which makes the certificates for the link between node and host, "token",
-// which makes tokens by which a host gets one from its node, "config", which writes and checks files of settings, "completion" and
-// "version".
+// Command tombolo turns a machine that runs only containerd into a Kubernetes node. The subcommand "node" registers the machine
+// and runs its pods, and "host" runs next to containerd on that machine. "check" runs preflight checks, "pki" and "token" provide
+// the mTLS certificates for the link, and "config" generates and validates config files.
 //
-// This package turns flags into options and options into running parts, and decides nothing else. Each sub-command has
-// its own file. The flags are the one list of settings; package settings gives them values from the environment and from files.
-// Exit codes are in exitCodes.
+// This package only converts flags to options and starts the components; each subcommand has its own file. The flags are the
+// single list of settings, and package settings fills them from the environment and config files. See exitCodes for exit codes.
 //
 // # Concurrency
 //
-// One sub-command runs per process, from run. The first SIGINT or SIGTERM cancels its context; a second one ends the
-// process at once.
+// Each process runs one subcommand, started by run. The first SIGINT or SIGTERM cancels the subcommand's context; a second one
+// kills the process.
 package main

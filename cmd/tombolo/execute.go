@@ -10,33 +10,33 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// stopPatience is how long a command may take to end after a signal, unless it stops in order.
-const stopPatience = time.Second
+// abandonTimeout is how long a command that needs no graceful shutdown gets to return after a signal.
+const abandonTimeout = time.Second
 
-// execute runs the command line. After a signal, a command that stops in order has the time it needs for that. Any other one ends
-// within a moment or is left behind and ends with the process: it waits for a terminal, a pipe or a dead network file system, and no
-// context ends that.
+// execute runs the command line. After a signal, it waits for a command that has called requireGracefulStop. Any other command is
+// abandoned after abandonTimeout, because it may be blocked on a terminal, a pipe or a dead network filesystem, none of which a
+// context can interrupt.
 func (p *process) execute(ctx context.Context, root *cobra.Command) (*cobra.Command, error) {
-	type end struct {
+	type result struct {
 		cmd *cobra.Command
 		err error
 	}
-	ended := make(chan end, 1)
+	ended := make(chan result, 1)
 	go func() {
 		cmd, err := root.ExecuteContextC(ctx)
-		ended <- end{cmd, err}
+		ended <- result{cmd, err}
 	}()
 	select {
 	case e := <-ended:
 		return e.cmd, e.err
 	case <-ctx.Done():
 	}
-	timer := p.clock.NewTimer(stopPatience)
+	timer := p.clock.NewTimer(abandonTimeout)
 	defer timer.Stop()
 	select {
 	case e := <-ended:
 		return e.cmd, e.err
-	case <-p.orderly:
+	case <-p.graceful:
 		e := <-ended
 		return e.cmd, e.err
 	case <-timer.C():
@@ -44,5 +44,5 @@ func (p *process) execute(ctx context.Context, root *cobra.Command) (*cobra.Comm
 	}
 }
 
-// stopInOrder says that from now on the command has to end in order. It is called once at most.
-func (p *process) stopInOrder() { close(p.orderly) }
+// requireGracefulStop makes execute wait for the command to return after a signal. It must be called at most once.
+func (p *process) requireGracefulStop() { close(p.graceful) }

@@ -11,21 +11,21 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// warnExposed tells people of keys that everybody on this machine may use, by the paths of their files and directories.
+// warnExposed prints a warning for each of the key files and directories that all users of this machine can access.
 func (p *process) warnExposed(paths ...string) {
 	for _, exposure := range pki.Exposed(paths...) {
-		_, _ = fmt.Fprintf(p.stderr, "Warning: %s\n", exposure) // the work goes on
+		_, _ = fmt.Fprintf(p.stderr, "Warning: %s\n", exposure) // a failed warning must not fail the command
 	}
 }
 
-// logExposed tells the log.
+// logExposed logs a warning for each of the key files and directories that all users of this machine can access.
 func logExposed(logger *slog.Logger, paths ...string) {
 	for _, exposure := range pki.Exposed(paths...) {
-		logger.Warn("a key is not secret", "reason", exposure.What, "remedy", exposure.Remedy)
+		logger.Warn("Private key has insecure permissions", "reason", exposure.What, "remedy", exposure.Remedy)
 	}
 }
 
-// keys are the files and directories of keys that the node reads.
+// keys returns the paths of the files and directories that hold the node's private keys.
 func (o *nodeOptions) keys() []string {
 	paths := []string{o.hostFiles.KeyFile, o.keyFile, o.ssh.keyFile, o.kubeconfig, o.identity.bootstrapKubeconfig}
 	if dir := o.identity.certDir; dir != "" {
@@ -34,7 +34,7 @@ func (o *nodeOptions) keys() []string {
 	return append(paths, keysOfJoinDir(o.join.dir)...)
 }
 
-// keysOfJoinDir are those with which hosts are joined, none without a directory.
+// keysOfJoinDir returns the join directory and the keys in it, or nil if dir is empty.
 func keysOfJoinDir(dir string) []string {
 	if dir == "" {
 		return nil

@@ -32,14 +32,14 @@ func TestKeysThatEverybodyMayUseAreWarnedOfWhereverTheyAreRead(t *testing.T) {
 		t.Errorf("making a certificate: exit %d, %s", code, errs)
 	}
 	log, _ := m.start(t)
-	log.await(t, "serving nodes")
-	if strings.Contains(log.String(), "not secret") {
+	log.await(t, "Serving nodes")
+	if strings.Contains(log.String(), "insecure permissions") {
 		t.Errorf("without a reason:\n%s", log)
 	}
 	own := expose(filepath.Join(m.pki, "host-edge-1.key"))
 	m.dir = t.TempDir()
 	log, _ = m.start(t)
-	log.await(t, `level=WARN msg="a key is not secret".* remedy="`+own)
+	log.await(t, `level=WARN msg="Private key has insecure permissions".* remedy="`+own)
 	if _, _, errs := execute("token", "list", "--join-dir", dir); errs != "" {
 		t.Errorf("without a reason: %s", errs)
 	}

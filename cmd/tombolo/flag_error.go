@@ -15,21 +15,21 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 )
 
-// flagError is what the parser of the command line stopped at.
+// flagError is a flag parsing error from pflag.
 type flagError struct {
 	cmd *cobra.Command
 	error
 }
 
-// all is everything that is wrong with the flags of a command line, since the parser stops at the first: what it stopped at is
-// taken out, and the rest parsed anew.
+// all returns every flag error in args. pflag stops at the first error, so all removes the offending flag and parses the
+// remaining arguments again.
 func (e flagError) all(p *process, args []string) error {
 	problems := []error{e.explain()}
 	for rest, ok := e.without(args); ok; rest, ok = e.without(rest) {
 		again := *p
 		cmd, flags, err := newRootCommand(&again).Find(rest)
 		if err != nil || cmd.CommandPath() != e.cmd.CommandPath() {
-			break // what was taken out belonged to the name of the command
+			break // the removed argument was part of the command name
 		}
 		if err = cmd.ParseFlags(flags); err == nil {
 			break
@@ -40,16 +40,16 @@ func (e flagError) all(p *process, args []string) error {
 	return errors.Join(problems...)
 }
 
-// explain says what is wrong and what to do.
+// explain rewrites the pflag error to name the flag and a remedy.
 func (e flagError) explain() error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
 	var missing *pflag.ValueRequiredError
 	switch {
 	case errors.As(e.error, &unknown) && unknown.GetSpecifiedShortnames() != "":
-		return fmt.Errorf("-%s is no flag of %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
+		return fmt.Errorf("unknown flag -%s for %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
 	case errors.As(e.error, &unknown):
-		problem := fmt.Sprintf("--%s is no flag of %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
+		problem := fmt.Sprintf("unknown flag --%s for %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
 		if near := settings.Nearest(unknown.GetSpecifiedName(), visibleFlags(e.cmd)); near != "" {
 			problem += fmt.Sprintf("; did you mean --%s?", near)
 		}
@@ -57,13 +57,13 @@ func (e flagError) explain() error {
 	case errors.As(e.error, &invalid):
 		return fmt.Errorf("--%s: %s", invalid.GetFlag().Name, settings.Remedy(invalid.GetFlag(), invalid.GetValue()))
 	case errors.As(e.error, &missing):
-		return fmt.Errorf("--%s needs a value", missing.GetFlag().Name)
+		return fmt.Errorf("--%s requires a value", missing.GetFlag().Name)
 	default:
 		return e.error
 	}
 }
 
-// without returns the arguments without the one that the parser stopped at, if it can be told.
+// without returns args without the offending flag. ok is false if that flag cannot be identified.
 func (e flagError) without(args []string) (rest []string, ok bool) {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
@@ -85,31 +85,31 @@ func (e flagError) without(args []string) (rest []string, ok bool) {
 		}
 		end := i + 1
 		if invalid != nil && end < len(args) {
-			end++ // the value
+			end++ // also remove the flag's value
 		}
 		return slices.Delete(slices.Clone(args), i, end), true
 	}
 	return nil, false
 }
 
-// swallowed finds flags whose value was forgotten, so that they took the next flag for it.
-func swallowed(cmd *cobra.Command) error {
+// checkMissingValues rejects flags that consumed the next flag as their value because their own value was omitted.
+func checkMissingValues(cmd *cobra.Command) error {
 	var problems []error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if next, ok := strings.CutPrefix(f.Value.String(), "--"); ok && cmd.Flags().Lookup(next) != nil {
-			problems = append(problems, fmt.Errorf("--%s needs a value, and --%s is a flag", f.Name, next))
+			problems = append(problems, fmt.Errorf("--%s requires a value, but is followed by the flag --%s", f.Name, next))
 		}
 	})
 	return usage(problems)
 }
 
-// guards are flags that keep others from a machine. One that is given without a value, as by a script whose variable is not set, would open it.
-var guards = []string{"policy", "host-policy", "node-name"}
+// securityFlags restrict access to a host. An empty value, as from an unset shell variable, would silently lift the restriction.
+var securityFlags = []string{"policy", "host-policy", "node-name"}
 
-// emptied finds guards on the command line and in the environment that have no value.
-func (p *process) emptied(cmd *cobra.Command) error {
+// checkEmptySecurityFlags rejects securityFlags that are set to an empty value on the command line or in the environment.
+func (p *process) checkEmptySecurityFlags(cmd *cobra.Command) error {
 	var problems []error
-	for _, name := range guards {
+	for _, name := range securityFlags {
 		f := cmd.Flags().Lookup(name)
 		if f == nil {
 			continue
@@ -120,13 +120,13 @@ func (p *process) emptied(cmd *cobra.Command) error {
 			value, given = p.lookupEnv(from)
 		}
 		if given && (value == "" || value == "[]") {
-			problems = append(problems, fmt.Errorf("%s is empty: give a value, or leave it out", from))
+			problems = append(problems, fmt.Errorf("%s is empty: set a value, or omit it", from))
 		}
 	}
 	return usage(problems)
 }
 
-// visibleFlags are the names of the flags that the help of a command shows.
+// visibleFlags returns the names of the flags of cmd that are not hidden.
 func visibleFlags(cmd *cobra.Command) (names []string) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {

@@ -31,16 +31,16 @@ import (
 const (
 	defaultContainerdSocket = "/run/containerd/containerd.sock"
 	defaultRootDir          = "/var/lib/tombolo"
-	defaultPodLogsDir       = "/var/log/pods" // the kubelet's
+	defaultPodLogsDir       = "/var/log/pods" // same as the kubelet
 	defaultHostListen       = ":8470"
-	// leaderFile is below the root directory.
+	// leaderFile, in the root directory, records which node owns the host.
 	leaderFile = "leader"
 )
 
 const (
-	// hostStopTimeout is how long calls that are under way may take to end when the process stops.
+	// hostStopTimeout is how long in-flight calls get to finish at shutdown.
 	hostStopTimeout = 5 * time.Second
-	// hookStopTimeout is how long running hooks may take after that.
+	// hookStopTimeout is how long running lifecycle hooks get to finish after the server has stopped.
 	hookStopTimeout = 2 * time.Second
 )
 
@@ -62,70 +62,68 @@ type hostOptions struct {
 }
 
 func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.containerd, "containerd", defaultContainerdSocket, "socket of containerd, a path or unix:///path")
-	fs.StringVar(&o.rootDir, "root", defaultRootDir, "directory for everything that is kept on this machine")
-	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory of the pods' log directories")
+	fs.StringVar(&o.containerd, "containerd", defaultContainerdSocket, "containerd socket, as a path or unix:///path")
+	fs.StringVar(&o.rootDir, "root", defaultRootDir, "root directory for Tombolo's state on this machine, such as pod directories and volumes")
+	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
 	o.disk.addFlags(fs, "")
-	fs.StringVar(&o.policy, "policy", "", "file that says what pods may do to this machine; without it, everything that a node asks for")
-	fs.StringVar(&o.listen, "listen", defaultHostListen, "address and port to serve nodes on")
+	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; if unset, every request from the node is allowed")
+	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept mTLS connections from nodes")
 	o.connect.addFlags(fs)
-	fs.BoolVar(&o.stdio, "stdio", false, "serve one node on standard input and output, and end with it: what a node runs over ssh://; without certificates, since who starts it is trusted")
-	fs.BoolVar(&o.inspect, "inspect", false, "serve nothing but what this machine and its runtime tell about themselves, beside the process that serves pods (--stdio): what tombolo check runs over ssh://")
-	fs.StringVar(&o.files.CertFile, "tls-cert-file", "", "certificate of this host (tombolo pki host)")
-	fs.StringVar(&o.files.KeyFile, "tls-private-key-file", "", "key of the certificate")
-	fs.StringVar(&o.files.CAFile, "client-ca-file", "", "authority that the certificates of nodes must come from")
-	fs.StringSliceVar(&o.nodes, "node-name", nil, "names in the certificates of the nodes that may lead this host, separated by commas (tombolo pki node --name); by default every node of the authority")
+	fs.BoolVar(&o.stdio, "stdio", false, "serve a single node on stdin and stdout and exit when it disconnects. Used by ssh://. No TLS: the caller is trusted")
+	fs.BoolVar(&o.inspect, "inspect", false, "read-only mode that serves only machine and runtime information and can run next to a host process that serves pods. Requires --stdio. Used by tombolo check over ssh://")
+	fs.StringVar(&o.files.CertFile, "tls-cert-file", "", "TLS certificate of this host, created by tombolo pki host")
+	fs.StringVar(&o.files.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
+	fs.StringVar(&o.files.CAFile, "client-ca-file", "", "CA bundle used to verify node certificates")
+	fs.StringSliceVar(&o.nodes, "node-name", nil, "comma-separated names of the nodes that may control this host, as in their certificates (tombolo pki node --name); if unset, any node with a certificate from the CA may")
 	o.files.Names = link.FileNames{CA: "--client-ca-file", Cert: "--tls-cert-file", Key: "--tls-private-key-file"}
-	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address and port for Prometheus, such as 127.0.0.1:8471; off by default")
+	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve Prometheus metrics, e.g. 127.0.0.1:8471; disabled if unset")
 	o.log.addFlags(fs)
 }
 
-// validate reports everything that is wrong at once. The files of a host that has joined are looked at only where it is to run.
-func (o *hostOptions) validate(here bool) error {
+// validate reports all invalid flags together. It looks for the certificate of a joined host only if onHost is set, because
+// "tombolo config check" may run on another machine.
+func (o *hostOptions) validate(onHost bool) error {
 	var problems []error
 	o.containerd = strings.TrimPrefix(o.containerd, link.SchemeUnix+"://")
 	for _, path := range []struct{ flag, value string }{
 		{"containerd", o.containerd}, {"root", o.rootDir}, {"pod-logs-dir", o.podLogsDir},
 	} {
 		if !filepath.IsAbs(path.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: give an absolute path", path.flag, path.value))
+			problems = append(problems, fmt.Errorf("--%s %q: must be an absolute path", path.flag, path.value))
 		}
 	}
 	problems = append(append(problems, o.log.check()...), o.disk.check()...)
 	if o.stdio {
 		problems = append(problems, o.checkStdio()...)
 	} else {
-		problems = append(append(problems, o.connect.check(o, here)...), o.checkServing()...)
+		problems = append(append(problems, o.connect.check(o, onHost)...), o.checkServing()...)
 	}
-	if len(problems) > 0 {
-		return usageError{errors.Join(problems...)}
-	}
-	return nil
+	return usage(problems)
 }
 
-// checkServing finds what is wrong with the flags for serving on a port.
+// checkServing validates the flags of a host that is reached over the network.
 func (o *hostOptions) checkServing() (problems []error) {
 	if o.inspect {
-		problems = append(problems, errors.New("--inspect is for --stdio: give both or neither"))
+		problems = append(problems, errors.New("--inspect requires --stdio: set both or neither"))
 	}
 	for _, file := range []struct{ flag, value, remedy string }{
-		{"tls-cert-file", o.files.CertFile, "make one with: tombolo pki host"},
-		{"tls-private-key-file", o.files.KeyFile, "it is made together with the certificate"},
-		{"client-ca-file", o.files.CAFile, "it is ca.crt of: tombolo pki init"},
+		{"tls-cert-file", o.files.CertFile, "create a certificate with tombolo pki host"},
+		{"tls-private-key-file", o.files.KeyFile, "use the key that was created with the certificate"},
+		{"client-ca-file", o.files.CAFile, "use the ca.crt created by tombolo pki init"},
 	} {
 		if file.value == "" && !o.joins() {
-			problems = append(problems, fmt.Errorf("--%s is empty: %s", file.flag, file.remedy))
+			problems = append(problems, fmt.Errorf("--%s is required: %s", file.flag, file.remedy))
 		}
 	}
 	if slices.ContainsFunc(o.nodes, func(name string) bool { return name == "" || name != strings.TrimSpace(name) }) {
-		problems = append(problems, fmt.Errorf("--node-name %q: a name is empty or has a blank beside it: give the names of nodes, separated by commas", strings.Join(o.nodes, ",")))
+		problems = append(problems, fmt.Errorf("--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.nodes, ",")))
 	}
 	for _, address := range []struct{ flag, value string }{{"listen", o.listen}, {"metrics-address", o.metricsAddress}} {
 		if address.flag == "metrics-address" && address.value == "" {
 			continue
 		}
 		if !isListenAddress(address.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: give address:port or :port, with a port up to 65535", address.flag, address.value))
+			problems = append(problems, fmt.Errorf("--%s %q: must be address:port or :port, with a port up to 65535", address.flag, address.value))
 		}
 	}
 	return problems
@@ -135,19 +133,20 @@ func newHostCommand(p *process) *cobra.Command {
 	o := &hostOptions{}
 	cmd := &cobra.Command{
 		Use:   "host",
-		Short: "Serve this machine's containerd to a node",
-		Long: `Runs beside containerd and serves it, and what else of this machine pods need, to nodes that show a certificate of
-the given authority, and for one of the names in --node-name if that is given. It starts whether or not containerd is up, and
-keeps no state but files below --root. Pods live on when it stops.
+		Short: "Expose this machine's containerd to a node",
+		Long: `Runs on the machine with containerd. Proxies CRI and handles what CRI does not cover, such as pod directories, volumes, logs
+and lifecycle hooks. Nodes authenticate with mTLS: the client certificate must be signed by --client-ca-file and, if --node-name
+is set, issued for one of those names. The process starts even if containerd is down and keeps its state only under --root.
+Pods keep running when it stops.
 
-With --connect it listens on no port: it connects to its node itself, for machines behind NAT or a firewall that lets nothing
-in. One TCP connection carries everything. If it ends, another one is made, for as long as it takes. Without --tls-cert-file
-and the like it uses the certificate of 'tombolo host join', and renews it.
+With --connect the host dials the node instead of listening, for machines behind NAT or a firewall that blocks inbound
+connections. All traffic uses one TCP connection, which is re-established indefinitely. If no certificate flags are set, the
+host uses the certificate from 'tombolo host join' and renews it automatically.
 
-With --stdio it serves the one node that started it, over SSH, and ends with it.`,
+With --stdio the host serves the single node that started it over SSH, and exits when that node disconnects.`,
 		Example: `  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1
 
-  # settings from a file
+  # with a config file
   tombolo host --config /etc/tombolo/host.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -162,12 +161,12 @@ With --stdio it serves the one node that started it, over SSH, and ends with it.
 		},
 	}
 	o.addFlags(cmd.Flags())
-	p.takesFile(cmd, kindHost, func() error { return o.validate(false) })
+	p.addConfigFlag(cmd, kindHost, func() error { return o.validate(false) })
 	cmd.AddCommand(newHostJoinCommand(p))
 	return cmd
 }
 
-// run serves until ctx ends.
+// run serves nodes until ctx is canceled.
 func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) error {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -216,7 +215,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	if err != nil {
 		return err
 	}
-	p.stopInOrder()
+	p.requireGracefulStop()
 	options.Host, options.Pins, options.Runtime = machine, machine, machine.ObserveStreaming(next.Conn(runtime))
 	if !o.stdio && o.connect.address == "" { // else it is not for nodes to choose whom they lead
 		options.LeaderFile = filepath.Join(o.rootDir, leaderFile)
@@ -253,21 +252,21 @@ func (o *hostOptions) dialRuntime(p *process, logger *slog.Logger) (runtime *grp
 	}, nil
 }
 
-// loadPolicy returns the policy of --policy, nil without one.
+// loadPolicy loads --policy. It returns nil if the flag is unset.
 func (o *hostOptions) loadPolicy(logger *slog.Logger) (remote.Policy, error) {
 	if o.policy == "" {
-		logger.Info("pods may do to this machine whatever a node asks for (--policy)")
+		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
 		return nil, nil
 	}
 	rules, err := policy.Load(o.policy, policy.Dirs{Pods: filepath.Join(o.rootDir, local.PodsDir), Logs: o.podLogsDir})
 	if err != nil {
 		return nil, fmt.Errorf("--policy: %w", err)
 	}
-	logger.Info("pods may do what the policy allows", "policy", o.policy)
+	logger.Info("Loaded host policy", "policy", o.policy)
 	return rules, nil
 }
 
-// serve runs the listeners until ctx ends or one of them fails.
+// serve runs the listeners until ctx is canceled or one of them fails.
 func (o *hostOptions) serve(ctx context.Context, server *remote.Server, nodes *access, registry *prometheus.Registry, logger *slog.Logger) error {
 	listener, err := nodes.listen(ctx)
 	if err != nil {
@@ -280,27 +279,27 @@ func (o *hostOptions) serve(ctx context.Context, server *remote.Server, nodes *a
 			return errors.Join(err, listener.Close())
 		}
 		group.Go(func() error { return metrics.serve(ctx) })
-		logger.Info("serving metrics", "address", metrics.address())
+		logger.Info("Serving metrics", "address", metrics.address())
 	}
-	begun := logger.With("version", buildVersion(), "address", listener.Addr().String(), "containerd", o.containerd, "root", o.rootDir)
+	started := logger.With("version", buildVersion(), "address", listener.Addr().String(), "containerd", o.containerd, "root", o.rootDir)
 	if o.connect.address != "" {
-		begun.Info("connecting to the node")
+		started.Info("Connecting to the node")
 	} else {
-		begun.Info("serving nodes")
+		started.Info("Serving nodes")
 	}
-	if nodes.keep != nil {
-		group.Go(func() error { nodes.keep(ctx); return nil })
+	if nodes.renew != nil {
+		group.Go(func() error { nodes.renew(ctx); return nil })
 	}
 	group.Go(func() error { return server.Serve(ctx, listener) })
 	err = group.Wait()
 	if err == nil {
-		logger.Info("stopped, pods were left alone")
+		logger.Info("Stopped; pods keep running")
 	}
 	return err
 }
 
-// boundedStop runs do, which ends some time after ctx does. A call that hangs in the kernel, for instance on a dead network
-// file system, must not keep the process from stopping: it is left behind then and ends with the process.
+// boundedStop runs do and, once ctx is canceled, waits at most hostStopTimeout for it to return. A call that is stuck in the
+// kernel, for example on a dead network filesystem, is abandoned so that the process can exit.
 func boundedStop(ctx context.Context, logger *slog.Logger, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -315,7 +314,7 @@ func boundedStop(ctx context.Context, logger *slog.Logger, do func() error) erro
 	case err := <-done:
 		return err
 	case <-late.Done():
-		logger.Warn("a call does not end, it is left behind", "waited", hostStopTimeout.String())
+		logger.Warn("Timed out waiting for in-flight calls to finish; abandoning them", "waited", hostStopTimeout.String())
 		return nil
 	}
 }

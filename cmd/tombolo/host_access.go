@@ -22,17 +22,16 @@ import (
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
-// access is how nodes get to this host.
+// access describes how nodes connect to this host.
 type access struct {
-	// credentials secure the connections or tell how that was done, nil where who started the process is at the other end.
+	// credentials perform the mTLS handshake or, with --connect, report its result. They are nil with --stdio.
 	credentials credentials.TransportCredentials
-	// listen begins to yield connections.
-	listen func(context.Context) (net.Listener, error)
-	// keep is to run meanwhile, if it is not nil.
-	keep func(context.Context)
+	listen      func(context.Context) (net.Listener, error)
+	// renew, if set, renews the certificate of a joined host until the context is canceled.
+	renew func(context.Context)
 }
 
-// access finds out how nodes get here, and reads what they and we are known by.
+// access loads the certificates and selects the transport: --stdio, --connect or --listen.
 func (o *hostOptions) access(p *process, logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
 	if o.stdio {
 		return &access{}, nil
@@ -42,7 +41,7 @@ func (o *hostOptions) access(p *process, logger *slog.Logger, registry *promethe
 		return nil, err
 	}
 	if len(o.nodes) == 0 && !o.joined() {
-		logger.Warn("any node of this authority may lead this host: --node-name", "client_ca_file", o.files.CAFile)
+		logger.Warn("Any node with a certificate from this CA can control this host; restrict it with --node-name", "client_ca_file", o.files.CAFile)
 	}
 	if o.connect.address != "" {
 		return o.connect.access(p, o, certificates, logger, registry)
@@ -59,11 +58,11 @@ func (o *hostOptions) access(p *process, logger *slog.Logger, registry *promethe
 	}, nil
 }
 
-// certificates reads what this host and its nodes are known by.
+// certificates loads the host's certificate and key, and the CA bundle that verifies nodes.
 func (o *hostOptions) certificates(logger *slog.Logger) (*link.Certificates, error) {
 	certificates, err := link.LoadCertificates(o.files, logger)
 	if err != nil && o.joined() {
-		return nil, errors.New(prefixLines("what this host got by joining is damaged, join again (tombolo host join) with a new token: ", err))
+		return nil, errors.New(prefixLines("the credentials from tombolo host join are corrupt; join again with a new token: ", err))
 	}
 	if err != nil {
 		return nil, err
@@ -74,43 +73,43 @@ func (o *hostOptions) certificates(logger *slog.Logger) (*link.Certificates, err
 	return certificates, nil
 }
 
-// joined says whether the files are those of tombolo host join.
+// joined reports whether the host uses the certificate from "tombolo host join".
 func (o *hostOptions) joined() bool {
 	return o.files.CertFile == joinedFiles(o.rootDir, nil).Pair()
 }
 
-// connectOptions are the flags for a host that connects to its node.
+// connectOptions are the flags for a reverse link, in which the host dials the node.
 type connectOptions struct {
 	address string
 	proxy   string
 }
 
 func (o *connectOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.address, "connect", "", "host:port of the node to connect to, instead of serving on --listen; the node is a tombolo node --host reverse://NAME")
-	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy through which to connect, http://[user:password@]host:port; by default the one in HTTPS_PROXY, unless NO_PROXY excludes the node (--connect)")
+	fs.StringVar(&o.address, "connect", "", "host:port of the node to dial instead of listening on --listen; the node must run with --host reverse://NAME")
+	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy for --connect, as http://[user:password@]host:port; defaults to HTTPS_PROXY unless NO_PROXY matches the node")
 }
 
-// joins says whether the host is to use what it got by joining.
+// joins reports whether the flags call for the certificate from "tombolo host join": --connect without certificate flags.
 func (o *hostOptions) joins() bool {
 	return o.connect.address != "" && o.files.CAFile == "" && o.files.CertFile == "" && o.files.KeyFile == ""
 }
 
-// check finds what is wrong with the flags, and here also with the lack of them.
-func (o *connectOptions) check(host *hostOptions, here bool) (problems []error) {
+// check validates the flags. If onHost is set and no certificate flags are, it also selects the files from "tombolo host join".
+func (o *connectOptions) check(host *hostOptions, onHost bool) (problems []error) {
 	if o.address == "" {
 		if o.proxy != "" {
-			problems = append(problems, errors.New("--proxy is for a host that connects to its node, and --connect is empty: leave it out, or give --connect"))
+			problems = append(problems, errors.New("--proxy requires --connect: omit it, or set --connect"))
 		}
 		return problems
 	}
 	if err := link.CheckConnect(o.address); err != nil {
 		problems = append(problems, fmt.Errorf("--connect %w", err))
 	}
-	if here && host.joins() {
+	if onHost && host.joins() {
 		problems = append(problems, host.useJoined()...)
 	}
 	if host.listen != defaultHostListen {
-		problems = append(problems, errors.New("--listen is for a host that nodes connect to, and --connect is given: leave one of them out"))
+		problems = append(problems, errors.New("--listen and --connect are mutually exclusive: omit one of them"))
 	}
 	if o.proxy != "" {
 		if _, err := reverse.ParseProxy(o.proxy); err != nil {
@@ -120,27 +119,27 @@ func (o *connectOptions) check(host *hostOptions, here bool) (problems []error) 
 	return problems
 }
 
-// useJoined takes the files that tombolo host join wrote.
+// useJoined selects the certificate files that "tombolo host join" wrote.
 func (o *hostOptions) useJoined() []error {
 	joined := joinedFiles(o.rootDir, nil)
 	if _, err := joined.Leaf(); errdefs.IsNotFound(err) {
-		return []error{fmt.Errorf("--connect needs a certificate, and %w: run tombolo host join first", err)}
+		return []error{fmt.Errorf("--connect requires a certificate: %w: run tombolo host join first", err)}
 	}
 	if len(o.nodes) > 0 {
-		return []error{errors.New("--node-name is for an authority that several nodes share, and this host has joined a node, which has its own: leave it out")}
+		return []error{errors.New("--node-name applies only to a CA shared by several nodes, but this host joined a node that has its own CA: omit it")}
 	}
-	o.files = link.Files{CAFile: joined.Authority(), CertFile: joined.Pair(), KeyFile: joined.Pair()} // which no flag names
+	o.files = link.Files{CAFile: joined.Authority(), CertFile: joined.Pair(), KeyFile: joined.Pair()} // no Names: no flag sets these paths
 	return nil
 }
 
-// access makes connections to the node.
+// access returns the transport that dials the node.
 func (o *connectOptions) access(p *process, host *hostOptions, certificates *link.Certificates, logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
 	proxy, err := o.proxyURL(p.lookupEnv)
 	if err != nil {
 		return nil, usageError{err}
 	}
 	if proxy != nil {
-		logger.Info("connecting through a proxy", "proxy", proxy.Host)
+		logger.Info("Connecting through a proxy", "proxy", proxy.Host)
 	}
 	connector, err := link.NewConnector(link.ConnectorOptions{
 		Address: o.address, Certificates: certificates, Nodes: host.nodes, Proxy: proxy, Clock: p.clock, Logger: logger, Registerer: registry,
@@ -150,12 +149,12 @@ func (o *connectOptions) access(p *process, host *hostOptions, certificates *lin
 	}
 	nodes := &access{credentials: connector.Credentials(), listen: func(context.Context) (net.Listener, error) { return connector, nil }}
 	if host.joined() {
-		nodes.keep = o.keeper(joinedFiles(host.rootDir, p.clock), certificates, proxy, logger).Run
+		nodes.renew = o.renewer(joinedFiles(host.rootDir, p.clock), certificates, proxy, logger).Run
 	}
 	return nodes, nil
 }
 
-// proxyURL is where the proxy is, nil if there is none on the way to the node.
+// proxyURL returns the proxy from --proxy or the environment, or nil for a direct connection.
 func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.URL, error) {
 	if o.proxy != "" {
 		return reverse.ParseProxy(o.proxy)
@@ -172,7 +171,7 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: o.address})
 	if err != nil || found == nil {
 		if err != nil {
-			err = errors.New("HTTPS_PROXY: not a URL; give http://host:port")
+			err = errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")
 		}
 		return nil, err
 	}

@@ -81,7 +81,7 @@ func TestHostThatConnectsServesItsNode(t *testing.T) {
 	}()
 	awaitFacts(t, c)
 	cancel()
-	if got := <-code; got != exitSuccess || !strings.Contains(log.String(), "pods were left alone") {
+	if got := <-code; got != exitSuccess || !strings.Contains(log.String(), "Stopped; pods keep running") {
 		t.Errorf("exit %d:\n%s", got, log)
 	}
 }
@@ -151,14 +151,14 @@ func TestFlagsOfAHostThatConnectsAreChecked(t *testing.T) {
 	}{
 		{m.connectArgs("node"), `--connect "node": give host:port`},
 		{m.connectArgs("https://node:1"), `--connect "https://node:1": give host:port`},
-		{m.connectArgs("node:1", "--listen", ":9"), "--listen is for a host that nodes connect to, and --connect is given"},
+		{m.connectArgs("node:1", "--listen", ":9"), "--listen and --connect are mutually exclusive"},
 		{m.connectArgs("node:1", "--proxy", "https://u:secret@proxy"), "--proxy: proxy: scheme \"https\""},
 		{m.connectArgs("node:1", "--proxy", "http://u:secret@proxy:99999"), "--proxy: proxy: the port is not from 1 to 65535"},
-		{m.args("--node-name", "edge-1,"), "a name is empty"},
-		{m.args("--node-name", "edge-1, edge-2"), "has a blank beside it"},
-		{[]string{"host", "--stdio", "--node-name", "edge-1"}, "--node-name is for a host that is reached over the network, and --stdio is given"},
-		{m.args("--proxy", "http://proxy"), "--proxy is for a host that connects to its node, and --connect is empty"},
-		{[]string{"host", "--stdio", "--connect", "node:1"}, "--connect is for a host that is reached over the network, and --stdio is given"},
+		{m.args("--node-name", "edge-1,"), `"edge-1,": must be comma-separated node names, none of them empty`},
+		{m.args("--node-name", "edge-1, edge-2"), `"edge-1, edge-2": must be comma-separated node names, none of them empty or surrounded by spaces`},
+		{[]string{"host", "--stdio", "--node-name", "edge-1"}, "--node-name applies only to a host that is reached over the network and conflicts with --stdio"},
+		{m.args("--proxy", "http://proxy"), "--proxy requires --connect"},
+		{[]string{"host", "--stdio", "--connect", "node:1"}, "--connect applies only to a host that is reached over the network and conflicts with --stdio"},
 	} {
 		code, _, errs := execute(tc.args...)
 		if code != exitUsage || !strings.Contains(errs, tc.want) || strings.Contains(errs, "secret") {
@@ -169,9 +169,9 @@ func TestFlagsOfAHostThatConnectsAreChecked(t *testing.T) {
 
 func TestHostIsForNodesOfItsNames(t *testing.T) {
 	m := newMachine(t)
-	const anybody = "any node of this authority may lead this host: --node-name"
+	const anybody = "Any node with a certificate from this CA can control this host; restrict it with --node-name"
 	log, stop := m.start(t)
-	c := m.connect(t, log.await(t, `serving nodes.* address=(\S+)`))
+	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
 	if _, err := c.Host.Facts(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -180,7 +180,7 @@ func TestHostIsForNodesOfItsNames(t *testing.T) {
 		t.Errorf("%d lines say that any node may lead:\n%s", n, log)
 	}
 	log, stop = m.start(t, "--node-name", "node-2,node-3")
-	address := log.await(t, `serving nodes.* address=(\S+)`)
+	address := log.await(t, `Serving nodes.* address=(\S+)`)
 	if _, err := m.connect(t, address).Host.Facts(t.Context()); err == nil {
 		t.Error("another node was answered")
 	}
@@ -190,7 +190,7 @@ func TestHostIsForNodesOfItsNames(t *testing.T) {
 		t.Errorf("it says that any node may lead:\n%s", log)
 	}
 	log, _ = m.start(t, "--node-name", "node-1")
-	if _, err := m.connect(t, log.await(t, `serving nodes.* address=(\S+)`)).Host.Facts(t.Context()); err != nil {
+	if _, err := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`)).Host.Facts(t.Context()); err != nil {
 		t.Errorf("its own node: %v", err)
 	}
 }

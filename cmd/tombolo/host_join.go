@@ -21,10 +21,10 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// maxInvitation bounds what is read from standard input.
+// maxInvitation is the maximum number of bytes of TOKEN@HOST:PORT that are read from stdin.
 const maxInvitation = 4096
 
-// joinedFiles are where a host keeps what it got by joining.
+// joinedFiles returns the store for the certificate, key and CA that the host receives when it joins.
 func joinedFiles(rootDir string, clk clock.Clock) join.Files {
 	return join.Files{Dir: filepath.Join(rootDir, "link"), Clock: clk}
 }
@@ -40,28 +40,28 @@ func newHostJoinCommand(p *process) *cobra.Command {
 	o := &hostJoinOptions{}
 	cmd := &cobra.Command{
 		Use:   "join TOKEN@HOST:PORT",
-		Short: "Get a certificate from the node, by a token that was made beside it",
-		Long: `Makes a key, has the node of the token sign a certificate for it, and keeps both below --root. The token says which authority
-the node must show, and is good for once. Afterwards 'tombolo host --connect HOST:PORT' needs no other files, and renews the
-certificate by itself. If it is interrupted, it can be run again with the same token.
+		Short: "Get this host's certificate from its node with a join token",
+		Long: `Generates a private key, sends a CSR to the node that issued the token, and stores the key and the certificate under --root.
+The token is single-use and pins the node's CA. Afterwards 'tombolo host --connect HOST:PORT' needs no certificate flags and
+renews the certificate automatically. An interrupted join can be retried with the same token.
 
-Users of this machine can see a token on a command line while it runs. '-' reads it from standard input.`,
+Other users of this machine can see a token on the command line in the process list. Pass '-' to read it from stdin instead.`,
 		Example: `  tombolo host join TOKEN@node.example.com:8470
   tombolo host --connect node.example.com:8470
 
-  # the token from a file that nobody else may read
+  # read the token from a private file
   tombolo host join - < token`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return usageError{errors.New("give TOKEN@host:port as tombolo token create prints it, or - to read it from standard input")}
+				return usageError{errors.New("expected one argument: TOKEN@host:port as printed by tombolo token create, or - to read it from stdin")}
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), p, args[0]) },
 	}
-	cmd.Flags().StringVar(&o.rootDir, "root", defaultRootDir, "directory for everything that is kept on this machine, as for tombolo host")
-	cmd.Flags().StringVar(&o.name, "name", "", "name that the certificate must have; by default the one that this host has already, or else any that the node gives")
-	cmd.Flags().StringVar(&o.proxy, "proxy", "", "HTTP proxy through which to connect, as for tombolo host")
+	cmd.Flags().StringVar(&o.rootDir, "root", defaultRootDir, "root directory for Tombolo's state on this machine; must match --root of tombolo host")
+	cmd.Flags().StringVar(&o.name, "name", "", "name that the certificate must be issued for; defaults to this host's current name or, on the first join, the name that the node assigns")
+	cmd.Flags().StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through, as for tombolo host")
 	return cmd
 }
 
@@ -75,7 +75,7 @@ func (o *hostJoinOptions) run(ctx context.Context, p *process, invitation string
 	}
 	var problems []error
 	if !filepath.IsAbs(o.rootDir) {
-		problems = append(problems, fmt.Errorf("--root %q: give an absolute path", o.rootDir))
+		problems = append(problems, fmt.Errorf("--root %q: must be an absolute path", o.rootDir))
 	}
 	token, endpoint, err := join.ParseInvitation(strings.TrimSpace(invitation))
 	if err != nil {
@@ -91,27 +91,27 @@ func (o *hostJoinOptions) run(ctx context.Context, p *process, invitation string
 	}
 	files := joinedFiles(o.rootDir, p.clock)
 	if cert, byToken := files.Joined(token); byToken && (o.name == "" || o.name == cert.Subject.CommonName) {
-		return o.tell(p, files, cert.Subject.CommonName, cert.NotAfter, "It joined with this token before. For another certificate, join with another token (tombolo token create).\n")
+		return o.printResult(p, files, cert.Subject.CommonName, cert.NotAfter, "The host already joined with this token. To get a new certificate, join with a new token (tombolo token create).\n")
 	}
-	id, err := o.ask(ctx, files, proxy, token)
+	id, err := o.requestCertificate(ctx, files, proxy, token)
 	if err != nil {
 		return fmt.Errorf("joining the node at %s with token %s: %w", endpoint, token.ID, err)
 	}
 	if err := files.Write(ctx, id); err != nil {
-		return fmt.Errorf("keeping what the node gave (run this again with the same token): %w", err)
+		return fmt.Errorf("storing the certificate (retry with the same token): %w", err)
 	}
-	return o.tell(p, files, id.Name, id.NotAfter, "")
+	return o.printResult(p, files, id.Name, id.NotAfter, "")
 }
 
-// tell says who the host is now, and what to do next.
-func (o *hostJoinOptions) tell(p *process, files join.Files, name string, until time.Time, more string) error {
-	_, err := fmt.Fprintf(p.stdout, "This host is %s, by the certificate %s until %s.\n%sGo on with: %s\n",
-		name, files.Pair(), day(until), more, o.next())
+// printResult prints the host's identity and the command to run next.
+func (o *hostJoinOptions) printResult(p *process, files join.Files, name string, until time.Time, more string) error {
+	_, err := fmt.Fprintf(p.stdout, "Joined as %s. Certificate %s is valid until %s.\n%sNext, run: %s\n",
+		name, files.Pair(), formatTime(until), more, o.connectCommand())
 	return err
 }
 
-// next is the command that connects a host that has joined.
-func (o *hostJoinOptions) next() string {
+// connectCommand returns the command line that connects the joined host to its node.
+func (o *hostJoinOptions) connectCommand() string {
 	command := "tombolo host --connect " + o.address
 	if o.rootDir != defaultRootDir {
 		command += " --root " + o.rootDir
@@ -119,35 +119,36 @@ func (o *hostJoinOptions) next() string {
 	return command
 }
 
-func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
 
-// ask has the node sign a certificate. Whatever could keep it from being kept shows before the token is used.
-func (o *hostJoinOptions) ask(ctx context.Context, files join.Files, proxy *url.URL, token join.Token) (*join.Identity, error) {
+// requestCertificate sends the CSR to the node. It stores the key first, so that an unwritable root directory is detected before
+// the token is consumed.
+func (o *hostJoinOptions) requestCertificate(ctx context.Context, files join.Files, proxy *url.URL, token join.Token) (*join.Identity, error) {
 	key, err := files.WishKey(ctx)
 	if err != nil {
 		return nil, err
 	}
-	wish, had := join.Wish{Name: o.name, Key: key}, ""
-	if former, err := files.Leaf(); err == nil && o.name == "" {
-		had = former.Subject.CommonName
-		wish.Name = had
+	request, currentName := join.Wish{Name: o.name, Key: key}, ""
+	if current, err := files.Leaf(); err == nil && o.name == "" {
+		currentName = current.Subject.CommonName
+		request.Name = currentName
 	}
-	id, err := link.Join(ctx, o.address, proxy, token, wish)
+	id, err := link.Join(ctx, o.address, proxy, token, request)
 	if !errors.Is(err, join.ErrRefused) {
 		return id, err
 	}
 	if cert, _ := files.Joined(token); cert != nil {
-		return nil, fmt.Errorf("%w (this host has joined that node already: it is %s until %s, go on with %s; for another certificate, join with another token)",
-			err, cert.Subject.CommonName, day(cert.NotAfter), o.next())
+		return nil, fmt.Errorf("%w (this host already joined that node as %s, valid until %s: run %s; to get a new certificate, join with a new token)",
+			err, cert.Subject.CommonName, formatTime(cert.NotAfter), o.connectCommand())
 	}
-	if had != "" {
-		return nil, fmt.Errorf("%w (this host is %s until now; --name gives it another name)", err, had)
+	if currentName != "" {
+		return nil, fmt.Errorf("%w (this host is currently named %s; set --name to change the name)", err, currentName)
 	}
 	return nil, err
 }
 
-// keeper renews the certificate that this host got by joining.
-func (o *connectOptions) keeper(files join.Files, certificates *link.Certificates, proxy *url.URL, logger *slog.Logger) *join.Keeper {
+// renewer returns the renewer for the certificate of a joined host.
+func (o *connectOptions) renewer(files join.Files, certificates *link.Certificates, proxy *url.URL, logger *slog.Logger) *join.Keeper {
 	return join.NewKeeper(join.KeeperOptions{Files: files, Logger: logger, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
 		return certificates.Renew(ctx, o.address, proxy, name)
 	}})

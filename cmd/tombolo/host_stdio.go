@@ -28,7 +28,7 @@ const (
 	predecessorPeriod = 200 * time.Millisecond
 )
 
-// checkStdio finds flags that make no sense together with --stdio.
+// checkStdio rejects flags that conflict with --stdio.
 func (o *hostOptions) checkStdio() (problems []error) {
 	for _, flag := range []struct {
 		name  string
@@ -38,7 +38,7 @@ func (o *hostOptions) checkStdio() (problems []error) {
 		{"tls-private-key-file", o.files.KeyFile != ""}, {"client-ca-file", o.files.CAFile != ""}, {"node-name", len(o.nodes) > 0},
 	} {
 		if flag.given {
-			problems = append(problems, fmt.Errorf("--%s is for a host that is reached over the network, and --stdio is given: leave one of them out", flag.name))
+			problems = append(problems, fmt.Errorf("--%s applies only to a host that is reached over the network and conflicts with --stdio: omit one of them", flag.name))
 		}
 	}
 	return problems
@@ -54,7 +54,7 @@ func (o *hostOptions) open(ctx context.Context, p *process, options local.Option
 	begin := p.clock.Now()
 	for logged := false; errdefs.IsFailedPrecondition(err) && p.clock.Since(begin) < predecessorPatience; machine, err = local.New(options) {
 		if !logged {
-			options.Logger.Info("waiting for the end of a process before this one", "error", err)
+			options.Logger.Info("Waiting for the previous host process to exit", "error", err)
 			logged = true
 		}
 		timer := p.clock.NewTimer(predecessorPeriod)
@@ -74,9 +74,9 @@ func (o *hostOptions) open(ctx context.Context, p *process, options local.Option
 	return machine, nil
 }
 
-// serveStdio serves the node at the other end of standard input and output until either of them ends it.
+// serveStdio serves one node on stdin and stdout until the node disconnects or ctx is canceled.
 func (o *hostOptions) serveStdio(ctx context.Context, p *process, server *remote.Server, logger *slog.Logger) error {
-	// With the node gone, a line of the log must not kill this process before it has ended what is under way.
+	// Once the node has disconnected, writing a log line raises SIGPIPE, which must not kill the process before it has shut down.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -84,10 +84,10 @@ func (o *hostOptions) serveStdio(ctx context.Context, p *process, server *remote
 	if err != nil {
 		return err
 	}
-	logger.Info("serving a node on standard input and output", "version", buildVersion(), "containerd", o.containerd, "root", o.rootDir)
+	logger.Info("Serving a node on stdin and stdout", "version", buildVersion(), "containerd", o.containerd, "root", o.rootDir)
 	err = boundedStop(ctx, logger, func() error { return server.Serve(ctx, listener) })
 	if err == nil {
-		logger.Info("stopped, pods were left alone")
+		logger.Info("Stopped; pods keep running")
 	}
 	return err
 }

@@ -106,7 +106,7 @@ func TestHostServesOneNodeOnStdioAndEndsWithIt(t *testing.T) {
 		t.Errorf("facts: %+v, %v", facts, err)
 	}
 	hangUp()
-	if code := <-h.code; code != exitSuccess || !strings.Contains(h.log.String(), "pods were left alone") {
+	if code := <-h.code; code != exitSuccess || !strings.Contains(h.log.String(), "Stopped; pods keep running") {
 		t.Errorf("exit code %d, log:\n%s", code, h.log)
 	}
 	// Nothing holds the root directory any more.
@@ -128,7 +128,7 @@ func TestHostOnStdioWaitsForTheOneBeforeIt(t *testing.T) {
 	first := m.startStdio(t)
 	_, hangUp := first.connect(t)
 	second := m.startStdio(t)
-	second.log.await(t, "waiting for the end of a process before this one.*(pid )")
+	second.log.await(t, "Waiting for the previous host process to exit.*(pid )")
 	hangUp()
 	machine, hangUp := second.connect(t)
 	defer hangUp()
@@ -145,7 +145,7 @@ func TestHostFlagsForTheNetworkAreNoUseOnStdio(t *testing.T) {
 	if code != exitUsage {
 		t.Errorf("exit %d", code)
 	}
-	for _, want := range []string{`--root "relative"`, "--listen is for", "--metrics-address is for", "--tls-cert-file is for", "--tls-private-key-file is for", "--client-ca-file is for"} {
+	for _, want := range []string{`--root "relative"`, "--listen applies only to", "--metrics-address applies only to", "--tls-cert-file applies only to", "--tls-private-key-file applies only to", "--client-ca-file applies only to"} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("%q is not named in:\n%s", want, errs)
 		}

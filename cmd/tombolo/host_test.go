@@ -126,7 +126,7 @@ func (m *machine) connect(t *testing.T, address string) *hostconn.Connection {
 func TestHostServesBeforeItsRuntimeIsUpAndWaitsForIt(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t)
-	c := m.connect(t, log.await(t, `serving nodes.* address=(\S+)`))
+	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
 	runtime := cri.NewClient(c.CRI, cri.ClientOptions{})
 	if _, err := runtime.Version(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "containerd at "+m.socket+" is not reachable") {
 		t.Errorf("without a runtime: %v", err)
@@ -155,7 +155,7 @@ func TestHostServesBeforeItsRuntimeIsUpAndWaitsForIt(t *testing.T) {
 	if code := stop(); code != exitSuccess {
 		t.Errorf("exit code %d after a signal", code)
 	}
-	if !strings.Contains(log.String(), "pods were left alone") {
+	if !strings.Contains(log.String(), "Stopped; pods keep running") {
 		t.Errorf("log:\n%s", log.String())
 	}
 }
@@ -180,7 +180,7 @@ func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
 		}
 	})
 	log, _ := m.start(t)
-	c := m.connect(t, log.await(t, `serving nodes.* address=(\S+)`))
+	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
 	log.await(t, "link cannot be made")
 	const why = "it does not speak gRPC but says "
 	for begin := time.Now(); time.Since(begin) < 3*time.Second; time.Sleep(200 * time.Millisecond) {
@@ -196,7 +196,7 @@ func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
 func TestStrangersAreRefusedWithOneLineEach(t *testing.T) {
 	m, strangers := newMachine(t), newMachine(t)
 	log, _ := m.start(t)
-	address := log.await(t, `serving nodes.* address=(\S+)`)
+	address := log.await(t, `Serving nodes.* address=(\S+)`)
 	c := strangers.connect(t, address)
 	if _, err := c.Host.Facts(t.Context()); err == nil {
 		t.Fatal("a stranger was answered")
@@ -212,7 +212,7 @@ func TestStrangersAreRefusedWithOneLineEach(t *testing.T) {
 func TestSecondHostOnOneRootDirectoryFails(t *testing.T) {
 	m := newMachine(t)
 	log, _ := m.start(t)
-	log.await(t, "serving nodes")
+	log.await(t, "Serving nodes")
 	code, _, errs := execute(m.args()...)
 	if code != exitFailure || !strings.Contains(errs, "in use by another tombolo process (pid ") {
 		t.Errorf("exit %d, %s", code, errs)
@@ -222,7 +222,7 @@ func TestSecondHostOnOneRootDirectoryFails(t *testing.T) {
 func TestMetricsAreServedOnlyWhereAsked(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t, "--metrics-address", "127.0.0.1:0")
-	address := log.await(t, `serving metrics.* address=(\S+)`)
+	address := log.await(t, `Serving metrics.* address=(\S+)`)
 	response, err := http.Get("http://" + address + "/metrics")
 	if err != nil {
 		t.Fatal(err)
@@ -237,8 +237,8 @@ func TestMetricsAreServedOnlyWhereAsked(t *testing.T) {
 	}
 	m = newMachine(t)
 	log, _ = m.start(t)
-	log.await(t, "serving nodes")
-	if strings.Contains(log.String(), "serving metrics") {
+	log.await(t, "Serving nodes")
+	if strings.Contains(log.String(), "Serving metrics") {
 		t.Error("served without being asked")
 	}
 }
@@ -250,7 +250,7 @@ func TestHostFlagsAreCheckedTogether(t *testing.T) {
 	}
 	for _, want := range []string{
 		`--root "relative"`, `--containerd "run/x.sock"`, `--listen "8470"`, `--metrics-address "x"`, `--pod-logs-dir ""`,
-		"--tls-cert-file is empty: make one with: tombolo pki host", "--tls-private-key-file is empty", "--client-ca-file is empty",
+		"--tls-cert-file is required: create a certificate with tombolo pki host", "--tls-private-key-file is required", "--client-ca-file is required",
 	} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("%q is not named in:\n%s", want, errs)
@@ -259,7 +259,7 @@ func TestHostFlagsAreCheckedTogether(t *testing.T) {
 }
 
 func TestLookingOnlyIsForStandardInputAndOutput(t *testing.T) {
-	if code, _, errs := execute(newMachine(t).args("--inspect")...); code != exitUsage || !strings.Contains(errs, "--inspect is for --stdio") {
+	if code, _, errs := execute(newMachine(t).args("--inspect")...); code != exitUsage || !strings.Contains(errs, "--inspect requires --stdio") {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 }
@@ -321,7 +321,7 @@ func TestProcessStopsAlthoughACallHangs(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Error(err)
 	}
-	if !strings.Contains(log.String(), "left behind") {
+	if !strings.Contains(log.String(), "abandoning them") {
 		t.Error(log.String())
 	}
 }
@@ -330,7 +330,7 @@ func TestProcessStopsAlthoughACallHangs(t *testing.T) {
 func TestGuardWithoutAValueIsNoOpenDoor(t *testing.T) {
 	for _, flag := range []string{"--policy=", "--node-name="} {
 		code, _, errs := execute("host", flag)
-		if want := strings.TrimSuffix(flag, "=") + " is empty: give a value, or leave it out"; code != exitUsage || !strings.Contains(errs, want) {
+		if want := strings.TrimSuffix(flag, "=") + " is empty: set a value, or omit it"; code != exitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit %d, %s", flag, code, errs)
 		}
 	}

@@ -15,20 +15,19 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// debugVerbosity is the --v from which on debug messages are written, as is the custom with Kubernetes' own programs.
+// debugVerbosity is the lowest --v that enables debug messages, following the Kubernetes convention.
 const debugVerbosity = 4
 
-// maxLibraryVerbosity is the most that the Kubernetes libraries are let say: from 8 on they log what the API answers, secrets
-// included.
+// maxLibraryVerbosity caps klog's verbosity: from level 8, client-go logs API response bodies, including Secrets.
 const maxLibraryVerbosity = 7
 
-// Formats of the log, and levels from the most to the fewest messages.
+// Valid values of --log-format and --log-level. Levels are in order of increasing severity.
 var (
 	logFormats = []string{"text", "json"}
 	logLevels  = []string{"debug", "info", "warn", "error"}
 )
 
-// logOptions are the flags that say what is logged and how. Logs go to standard error.
+// logOptions are the logging flags. Logs go to stderr.
 type logOptions struct {
 	verbosity int
 	format    string
@@ -36,33 +35,31 @@ type logOptions struct {
 }
 
 func (o *logOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.format, "log-format", logFormats[0], "format of the log: text or json")
-	fs.StringVar(&o.level, "log-level", "info", "which messages are logged: debug, info, warn or error, and what is worse")
-	fs.IntVarP(&o.verbosity, "v", "v", 0, "how much the Kubernetes libraries log: 0 for what an operator needs; 4 and more also mean --log-level=debug")
+	fs.StringVar(&o.format, "log-format", logFormats[0], "log format: text or json")
+	fs.StringVar(&o.level, "log-level", "info", "minimum severity to log: debug, info, warn or error")
+	fs.IntVarP(&o.verbosity, "v", "v", 0, "log verbosity of the Kubernetes libraries (klog); 4 or higher also implies --log-level=debug")
 	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "logging-format" { // the kubelet's name
+		if name == "logging-format" { // the kubelet's name for this flag
 			name = "log-format"
 		}
 		return pflag.NormalizedName(name)
 	})
 }
 
-// check finds what is wrong with the flags.
 func (o *logOptions) check() (problems []error) {
 	if !slices.Contains(logFormats, o.format) {
-		problems = append(problems, fmt.Errorf("--log-format %q: give text or json", o.format))
+		problems = append(problems, fmt.Errorf("--log-format %q: must be text or json", o.format))
 	}
 	if !slices.Contains(logLevels, o.level) {
-		problems = append(problems, fmt.Errorf("--log-level %q: give debug, info, warn or error", o.level))
+		problems = append(problems, fmt.Errorf("--log-level %q: must be debug, info, warn or error", o.level))
 	}
 	if o.verbosity < 0 {
-		problems = append(problems, fmt.Errorf("--v %d: give at least 0", o.verbosity))
+		problems = append(problems, fmt.Errorf("--v %d: must be at least 0", o.verbosity))
 	}
 	return problems
 }
 
-// logger makes the process's logger of flags that were checked, and sends what the Kubernetes libraries log with klog to it as
-// well.
+// logger creates the process's logger from validated flags and redirects klog to it.
 func (o *logOptions) logger(w io.Writer) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.level)); err != nil {
@@ -86,7 +83,7 @@ func (o *logOptions) logger(w io.Writer) (*slog.Logger, error) {
 	return logger, nil
 }
 
-// plainErrors lets errors be logged by their text. Those of some libraries would bring a stack trace along otherwise.
+// plainErrors logs errors as their message only, because errors from some libraries would otherwise print a stack trace.
 func plainErrors(_ []string, a slog.Attr) slog.Attr {
 	if err, ok := a.Value.Any().(error); ok {
 		a.Value = slog.StringValue(err.Error())

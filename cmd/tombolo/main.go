@@ -21,6 +21,6 @@ func main() {
 		return
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop) // gives the signals back their default: a second one ends the process at once
+	context.AfterFunc(ctx, stop) // restores default signal handling, so that a second signal kills the process
 	os.Exit(run(ctx, os.Args[1:], os.LookupEnv, os.Stdin, os.Stdout, os.Stderr))
 }

@@ -18,21 +18,21 @@ import (
 
 const (
 	metricsHeaderTimeout = 5 * time.Second
-	// metricsTimeout is for one request, and metricsIdleTimeout for a connection without any: anybody may connect.
+	// The endpoint is unauthenticated, so both requests and idle connections have a timeout.
 	metricsTimeout     = 30 * time.Second
 	metricsIdleTimeout = 90 * time.Second
 	metricsStopTimeout = time.Second
 )
 
-// metricsServer serves /metrics, and checks if there are any, in the clear, so its address should be a loopback one or one that
-// a network policy guards.
+// metricsServer serves /metrics and optional health checks over plain HTTP. Its address should be on loopback or protected by a
+// NetworkPolicy.
 type metricsServer struct {
 	listener net.Listener
 	mux      *http.ServeMux
 	server   *http.Server
 }
 
-// newMetricsServer listens on the address of --metrics-address.
+// newMetricsServer opens the listener for --metrics-address.
 func newMetricsServer(ctx context.Context, address string, registry *prometheus.Registry) (*metricsServer, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
@@ -45,7 +45,7 @@ func newMetricsServer(ctx context.Context, address string, registry *prometheus.
 	}}, nil
 }
 
-// handle serves a check: 200 if it is fine, else 503 with the reason. It is called before serve.
+// handle registers a health check that responds with 200, or with 503 and the error. It must be called before serve.
 func (m *metricsServer) handle(pattern string, check func() error) {
 	m.mux.HandleFunc(pattern, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
@@ -61,7 +61,7 @@ func (m *metricsServer) handle(pattern string, check func() error) {
 
 func (m *metricsServer) address() string { return m.listener.Addr().String() }
 
-// serve serves until ctx ends.
+// serve handles requests until ctx is canceled.
 func (m *metricsServer) serve(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -71,7 +71,7 @@ func (m *metricsServer) serve(ctx context.Context) error {
 		<-serving.Done()
 		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), metricsStopTimeout)
 		defer cancel()
-		// A scrape that does not end in time is cut off with the process.
+		// A scrape that outlasts the timeout is cut off when the process exits.
 		_ = m.server.Shutdown(stopping)
 	})
 	if err := m.server.Serve(m.listener); !errors.Is(err, http.ErrServerClosed) {

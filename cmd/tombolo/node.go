@@ -21,18 +21,20 @@ func newNodeCommand(p *process) *cobra.Command {
 	o := &nodeOptions{}
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "Register a host as a node and run its pods",
-		Long: `Registers the machine behind --host as a node of the cluster and runs the pods that are scheduled to it in the
-machine's containerd. It runs wherever it reaches the API server and the host, and waits for either. Pods live on when it
-stops; the next start takes them over.
+		Short: "Register a host as a Kubernetes node and run its pods",
+		Long: `Registers the machine at --host as a Node and runs the pods scheduled to it in that machine's containerd. The process can run
+anywhere that reaches both the API server and the host, and waits if either is unavailable. Pods keep running when it stops, and
+the next process adopts them.
 
-The node is system:node:<name> towards the API. --kubeconfig gives it that identity, and with --impersonate-node any identity
-will do that may impersonate the node. Else it asks the cluster for a client certificate, with the service account of its pod or
---bootstrap-kubeconfig, and renews it in time. If nothing in the cluster approves such requests by itself, the log names the
-request: kubectl certificate approve NAME.
+The node authenticates to the API server as system:node:<name>, in one of three ways:
+  - --kubeconfig holds the node's own credentials.
+  - With --impersonate-node, any identity that may impersonate the node is used.
+  - Otherwise the node uses TLS bootstrapping: it submits a CSR with --bootstrap-kubeconfig or its pod's service account, and
+    rotates the client certificate before it expires. If the CSR is not approved automatically, the log shows the command to
+    run: kubectl certificate approve NAME.
 
-The node says that it is not ready, with the reason HostLinkDown, while the host cannot be reached. It is never deleted.`,
-		Example: `  # a tombolo host at the other end of a link with certificates
+While the host is unreachable, the Node is NotReady with reason HostLinkDown. Tombolo never deletes the Node object.`,
+		Example: `  # a tombolo host, over mTLS
   tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \
     --host tls://192.0.2.10:8470 --host-ca-file ca.crt --host-cert-file node-edge-1.crt --host-key-file node-edge-1.key
 
@@ -43,7 +45,7 @@ The node says that it is not ready, with the reason HostLinkDown, while the host
   # this machine
   tombolo node --name here --kubeconfig node.kubeconfig --host unix:///run/containerd/containerd.sock
 
-  # settings from a file
+  # with a config file
   tombolo node --config /etc/tombolo/node.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -59,23 +61,23 @@ The node says that it is not ready, with the reason HostLinkDown, while the host
 		},
 	}
 	o.addFlags(cmd.Flags())
-	p.takesFile(cmd, kindNode, func() error {
+	p.addConfigFlag(cmd, kindNode, func() error {
 		_, err := o.validate()
 		return err
 	})
 	return cmd
 }
 
-// run is the node until ctx ends.
+// run runs the node until ctx is canceled.
 func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) (err error) {
 	config, bootstrap, err := o.restConfig()
 	if err := errors.Join(err, o.checkFiles()); err != nil {
-		return errors.Join(err, o.checkFilesOfLink())
+		return errors.Join(err, o.checkLinkCertificates())
 	}
 	logExposed(logger, o.keys()...)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	health := &provider.Health{Assembled: p.stopInOrder}
+	health := &provider.Health{Assembled: p.requireGracefulStop}
 	serving, stop := context.WithCancel(ctx)
 	served, err := o.identity.serveHealth(serving, registry, health, logger)
 	if err != nil {
@@ -100,12 +102,12 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 		})
 	})
 	if err == nil {
-		logger.Info("Stopped, pods were left alone", "node", o.name)
+		logger.Info("Stopped; pods keep running", "node", o.name)
 	}
 	return err
 }
 
-// hostOptions say how the host is reached.
+// hostOptions returns the options for connecting to the host.
 func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Logger) hostconn.Options {
 	return hostconn.Options{
 		Target: o.host, Files: o.hostFiles, ServerName: o.serverName, Listen: o.hostListen,

@@ -12,25 +12,25 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
-// tls are the files of the kubelet API.
+// tls returns the TLS files of the kubelet API.
 func (o *nodeOptions) tls() kubeletapi.TLSOptions {
 	return kubeletapi.TLSOptions{CertFile: o.certFile, KeyFile: o.keyFile, ClientCAFile: o.clientCAFile}
 }
 
-// checkFiles finds files that cannot be used before anything begins: some of them are needed only when the API server answers.
+// checkFiles rejects unusable files at startup. Otherwise some of them would be read only once the API server is reachable.
 func (o *nodeOptions) checkFiles() error {
 	problems := []error{o.tls().Check()}
 	if o.seccompDir != "" {
 		if info, err := os.Stat(o.seccompDir); err != nil || !info.IsDir() {
-			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: give a directory that is there", o.seccompDir))
+			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: must be an existing directory", o.seccompDir))
 		}
 	}
 	return errors.Join(problems...)
 }
 
-// checkFilesOfLink finds what is wrong with those that the link reads itself. It is for who stops here: one of them may be a pipe, which can
-// be read only once.
-func (o *nodeOptions) checkFilesOfLink() error {
+// checkLinkCertificates loads the link's certificates to report their errors. Call it only when startup has already failed: the
+// link loads the files itself, and a file may be a pipe that can be read only once.
+func (o *nodeOptions) checkLinkCertificates() error {
 	if o.hostFiles.CertFile == "" {
 		return nil
 	}

@@ -21,8 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
-// identityOptions are the flags that say who the node is and where its certificates come from. Where the kubelet has a flag of
-// the same meaning, the name is the kubelet's.
+// identityOptions are the flags for the node's API credentials and certificates. They use the kubelet's flag names where an
+// equivalent exists.
 type identityOptions struct {
 	impersonate         bool
 	bootstrapKubeconfig string
@@ -33,48 +33,49 @@ type identityOptions struct {
 }
 
 func (o *identityOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.bootstrapKubeconfig, "bootstrap-kubeconfig", "", "file that says how to reach the API server with an identity that may ask for the node's own; without it and --kubeconfig, the service account of the pod this runs in")
-	fs.BoolVar(&o.impersonate, "impersonate-node", false, "reach the API server as the node by impersonation, which the identity in --kubeconfig, or the service account of the pod this runs in, must have the right to; no certificate is asked for")
-	fs.StringVar(&o.certDir, "cert-dir", "", "directory in which certificates that the cluster issued are kept; without it, each start asks for new ones")
-	fs.BoolVar(&o.rotateServing, "rotate-server-certificates", false, "ask the cluster for the serving certificate of the kubelet API and renew it; somebody has to approve it, and until then one is served that nobody can verify")
-	fs.BoolVar(&o.clientCAFromCluster, "client-ca-from-cluster", false, "accept the client certificates that the API server accepts, by the ConfigMap kube-system/extension-apiserver-authentication, which the node must be allowed to read")
-	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address and port for Prometheus and for probes (/metrics, /healthz, /readyz) in the clear, such as 127.0.0.1:8472; off by default")
+	fs.StringVar(&o.bootstrapKubeconfig, "bootstrap-kubeconfig", "", "kubeconfig used to request the node's client certificate (TLS bootstrapping); if this and --kubeconfig are unset, the pod's service account is used")
+	fs.BoolVar(&o.impersonate, "impersonate-node", false, "impersonate the node instead of requesting a client certificate; the identity in --kubeconfig, or the pod's service account, needs the RBAC permission to impersonate it")
+	fs.StringVar(&o.certDir, "cert-dir", "", "directory in which to store certificates issued by the cluster; if unset, new ones are requested at every start")
+	fs.BoolVar(&o.rotateServing, "rotate-server-certificates", false, "request the kubelet API's serving certificate with a CSR and rotate it. The CSR needs approval; until then a self-signed certificate is served")
+	fs.BoolVar(&o.clientCAFromCluster, "client-ca-from-cluster", false, "verify client certificates on the kubelet API with the API server's client CA, from the ConfigMap kube-system/extension-apiserver-authentication; the node needs the RBAC permission to read it")
+	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP, e.g. 127.0.0.1:8472; disabled if unset")
 }
 
-// check finds what does not go together.
+// check rejects invalid and conflicting flags.
 func (o *identityOptions) check(n *nodeOptions) []error {
 	var problems []error
 	if o.bootstrapKubeconfig != "" && n.kubeconfig != "" {
-		problems = append(problems, errors.New("--bootstrap-kubeconfig is for getting an identity, and --kubeconfig has one: give one of them"))
+		problems = append(problems, errors.New("--bootstrap-kubeconfig and --kubeconfig are mutually exclusive: set only one of them"))
 	}
 	if o.bootstrapKubeconfig != "" && o.impersonate {
-		problems = append(problems, errors.New("--bootstrap-kubeconfig is for getting an identity, and --impersonate-node needs none: give one of them, or the file as --kubeconfig"))
+		problems = append(problems, errors.New("--bootstrap-kubeconfig and --impersonate-node are mutually exclusive: set only one of them, or pass the file as --kubeconfig"))
 	}
 	if o.certDir != "" && !filepath.IsAbs(o.certDir) {
-		problems = append(problems, fmt.Errorf("--cert-dir %q: give an absolute path", o.certDir))
+		problems = append(problems, fmt.Errorf("--cert-dir %q: must be an absolute path", o.certDir))
 	}
 	if o.rotateServing && n.certFile != "" {
-		problems = append(problems, errors.New("--rotate-server-certificates gets a serving certificate, and --tls-cert-file has one: give one of them"))
+		problems = append(problems, errors.New("--rotate-server-certificates and --tls-cert-file are mutually exclusive: set only one of them"))
 	}
 	if o.clientCAFromCluster && n.clientCAFile != "" {
-		problems = append(problems, errors.New("--client-ca-from-cluster finds the authorities of clients, and --client-ca-file has them: give one of them"))
+		problems = append(problems, errors.New("--client-ca-from-cluster and --client-ca-file are mutually exclusive: set only one of them"))
 	}
 	if o.metricsAddress != "" && !isListenAddress(o.metricsAddress) {
-		problems = append(problems, fmt.Errorf("--metrics-address %q: give address:port or :port, with a port up to 65535", o.metricsAddress))
+		problems = append(problems, fmt.Errorf("--metrics-address %q: must be address:port or :port, with a port up to 65535", o.metricsAddress))
 	}
 	return problems
 }
 
-// restConfig reads how the API server is reached. If bootstrap is set, the identity is only good for asking for another one.
+// restConfig loads the API client configuration. If bootstrap is true, its credentials serve only to request the node's client
+// certificate.
 func (o *nodeOptions) restConfig() (config *rest.Config, bootstrap bool, err error) {
-	if config, bootstrap, err = o.givenConfig(); err == nil && o.identity.impersonate {
+	if config, bootstrap, err = o.loadConfig(); err == nil && o.identity.impersonate {
 		return identity.Impersonate(config, o.name), false, nil
 	}
 	return config, bootstrap, err
 }
 
-// givenConfig is restConfig without impersonation.
-func (o *nodeOptions) givenConfig() (config *rest.Config, bootstrap bool, err error) {
+// loadConfig loads the API client configuration before impersonation is applied.
+func (o *nodeOptions) loadConfig() (config *rest.Config, bootstrap bool, err error) {
 	flag, path := "kubeconfig", o.kubeconfig
 	if o.identity.bootstrapKubeconfig != "" {
 		flag, path = "bootstrap-kubeconfig", o.identity.bootstrapKubeconfig
@@ -82,7 +83,7 @@ func (o *nodeOptions) givenConfig() (config *rest.Config, bootstrap bool, err er
 	if path == "" {
 		config, err := rest.InClusterConfig()
 		if errors.Is(err, rest.ErrNotInCluster) {
-			err = usageError{errors.New("--kubeconfig is empty and this is no pod of a cluster: give a kubeconfig file, or --bootstrap-kubeconfig")}
+			err = usageError{errors.New("--kubeconfig is required outside a cluster: set it, or set --bootstrap-kubeconfig")}
 		}
 		if err != nil {
 			return nil, false, err
@@ -94,12 +95,13 @@ func (o *nodeOptions) givenConfig() (config *rest.Config, bootstrap bool, err er
 		return nil, false, fmt.Errorf("--%s %q: %w", flag, path, err)
 	}
 	if server, _, err := rest.DefaultServerUrlFor(config); err != nil || !sshlink.IsPort(cmp.Or(server.Port(), "443")) {
-		return nil, false, fmt.Errorf("--%s %q: server %q is no address: give https://host:port, with a port from 1 to 65535", flag, path, config.Host)
+		return nil, false, fmt.Errorf("--%s %q: invalid server %q: must be https://host:port, with a port from 1 to 65535", flag, path, config.Host)
 	}
 	return config, flag == "bootstrap-kubeconfig", nil
 }
 
-// serveHealth serves metrics and the answers to probes until ctx ends, if an address was given. It returns once it listens.
+// serveHealth serves metrics and health probes on --metrics-address, if set, until ctx is canceled. It returns as soon as the
+// listener is open; wait blocks until the server has stopped.
 func (o *identityOptions) serveHealth(ctx context.Context, registry *prometheus.Registry, health *provider.Health, logger *slog.Logger) (wait func() error, err error) {
 	if o.metricsAddress == "" {
 		return func() error { return nil }, nil

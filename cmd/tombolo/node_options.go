@@ -29,20 +29,20 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// The kubelet's defaults for the flags of the same names.
+// These defaults match the kubelet flags of the same names.
 const (
 	defaultKubeletAddress = "0.0.0.0"
 	defaultKubeletPort    = 10250
 	defaultMaxPods        = 110
 )
 
-// The kubelet's names for what containers may use of swap.
+// Values of --memory-swap-behavior, as in the kubelet's memorySwap.swapBehavior.
 const (
 	noSwap      = "NoSwap"
 	limitedSwap = "LimitedSwap"
 )
 
-// defaultTaint keeps pods away that were not meant for a node at the end of a link.
+// defaultTaint keeps pods off a remote node unless they opt in with a toleration.
 const defaultTaint = "virtual-kubelet.io/provider=tombolo:NoSchedule"
 
 // nodeOptions are the flags of "tombolo node".
@@ -70,22 +70,17 @@ type nodeOptions struct {
 	keyFile      string
 	clientCAFile string
 
-	labels  map[string]string
-	taints  []string
-	maxPods int
-	// providerID is spec.providerID of the node.
-	providerID string
-	// capacity is by resource.
-	capacity map[string]string
-	// maxParallelStarts is of new pods.
+	labels            map[string]string
+	taints            []string
+	maxPods           int
+	providerID        string
+	capacity          map[string]string // by resource name
 	maxParallelStarts int
-	// maxParallelPulls is of images.
-	maxParallelPulls int
-	// seccompDir has profiles.
-	seccompDir    string
-	cgroupsPerQOS bool
-	maxPIDs       int64
-	swapBehavior  string
+	maxParallelPulls  int
+	seccompDir        string
+	cgroupsPerQOS     bool
+	maxPIDs           int64
+	swapBehavior      string
 
 	static staticOptions
 
@@ -99,68 +94,68 @@ type nodeOptions struct {
 }
 
 func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.name, "name", "", "name of the node")
-	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "file that says how to reach the API server as the node; without it, the node asks for an identity of its own")
+	fs.StringVar(&o.name, "name", "", "name of the Node object")
+	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the node's credentials; if unset, the node requests a client certificate through TLS bootstrapping")
 	o.identity.addFlags(fs)
 
-	fs.StringVar(&o.host, "host", "", "where the host is: tls://host:port of a tombolo host, ssh://user@host[:port] of a machine with an SSH server and containerd, reverse://name of a tombolo host that connects to --listen, or unix:///path/of/containerd.sock for this machine")
-	fs.StringVar(&o.hostFiles.CAFile, "host-ca-file", "", "authority that the host's certificate must come from (tls://, reverse://)")
-	fs.StringVar(&o.hostFiles.CertFile, "host-cert-file", "", "certificate of this node for the host (tombolo pki node) (tls://, reverse://)")
-	fs.StringVar(&o.hostFiles.KeyFile, "host-key-file", "", "key of that certificate (tls://, reverse://)")
+	fs.StringVar(&o.host, "host", "", "link to the host: tls://host:port (a tombolo host, over mTLS), ssh://user@host[:port] (a machine with an SSH server and containerd), reverse://name (a tombolo host that dials --listen) or unix:///path/to/containerd.sock (this machine)")
+	fs.StringVar(&o.hostFiles.CAFile, "host-ca-file", "", "CA bundle used to verify the host's certificate (tls://, reverse://)")
+	fs.StringVar(&o.hostFiles.CertFile, "host-cert-file", "", "certificate that the node presents to the host, created by tombolo pki node (tls://, reverse://)")
+	fs.StringVar(&o.hostFiles.KeyFile, "host-key-file", "", "private key for --host-cert-file (tls://, reverse://)")
 	o.hostFiles.Names = link.FileNames{CA: "--host-ca-file", Cert: "--host-cert-file", Key: "--host-key-file"}
-	fs.StringVar(&o.serverName, "host-server-name", "", "name in the host's certificate, if it is not the one in --host (tls://)")
-	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address and port to which the host connects (reverse://)")
+	fs.StringVar(&o.serverName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the one in --host (tls://)")
+	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address:port on which to accept the host's connection (reverse://)")
 	o.join.addFlags(fs)
-	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "directory for everything that is kept on the host (unix://, ssh://)")
-	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory of the pods' log directories on the host (unix://, ssh://)")
+	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "root directory for Tombolo's state on the host, such as pod directories and volumes (unix://, ssh://)")
+	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs on the host (unix://, ssh://)")
 	o.disk.addFlags(fs, " (unix://, ssh://)")
 	o.ssh.addFlags(fs)
 
-	fs.StringVar(&o.nodeIP, "node-ip", "", "address of this process at which the API server reaches the kubelet API; by default the one from which the API server is reached")
-	fs.StringVar(&o.nodeIPType, "node-ip-type", string(v1.NodeInternalIP), "type of that address in the node's status, InternalIP or ExternalIP; ExternalIP for clusters made with kind, whose network agent fails on the InternalIP of a node elsewhere")
-	fs.StringSliceVar(&o.hostIPs, "host-ip", nil, "addresses at which others reach the host, at most one of each family, for status.hostIP and for pods on the host's network; by default those of its default route")
-	fs.StringVar(&o.address, "address", defaultKubeletAddress, "address to serve the kubelet API on")
-	fs.IntVar(&o.port, "port", defaultKubeletPort, "port to serve the kubelet API on")
-	fs.StringVar(&o.certFile, "tls-cert-file", "", "serving certificate of the kubelet API; without it one is made that nobody can verify")
-	fs.StringVar(&o.keyFile, "tls-private-key-file", "", "key of that certificate")
-	fs.StringVar(&o.clientCAFile, "client-ca-file", "", "authority of the client certificates that the kubelet API accepts; without it only tokens are accepted")
+	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of this process at which the API server reaches the kubelet API; defaults to the source address used to reach the API server")
+	fs.StringVar(&o.nodeIPType, "node-ip-type", string(v1.NodeInternalIP), "type of --node-ip in the Node's status.addresses: InternalIP or ExternalIP. Use ExternalIP with kind, whose network agent fails on the InternalIP of a remote node")
+	fs.StringSliceVar(&o.hostIPs, "host-ip", nil, "IP addresses of the host, at most one per IP family, used for status.hostIP and hostNetwork pods; defaults to the addresses of the host's default route")
+	fs.StringVar(&o.address, "address", defaultKubeletAddress, "IP address on which to serve the kubelet API")
+	fs.IntVar(&o.port, "port", defaultKubeletPort, "port on which to serve the kubelet API")
+	fs.StringVar(&o.certFile, "tls-cert-file", "", "serving certificate for the kubelet API; if unset, a self-signed certificate is generated")
+	fs.StringVar(&o.keyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
+	fs.StringVar(&o.clientCAFile, "client-ca-file", "", "CA bundle used to verify client certificates on the kubelet API; if unset, only bearer tokens are accepted")
 
-	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels of the node, key=value separated by commas")
-	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints the node is registered with, key=value:effect separated by commas; "" for none`)
-	fs.StringVar(&o.providerID, "provider-id", "", "what the node is to the cloud of its cluster, such as tombolo://edge-1, so that the cloud's controllers leave it alone; counts only when the node is made")
-	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "number of pods the node takes")
-	fs.StringToStringVar(&o.capacity, "capacity", nil, "what the node says it has in place of what the host has, such as cpu=2,memory=4Gi; cpu, memory and ephemeral-storage, separated by commas")
-	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", provider.DefaultParallelStarts, "number of new pods that are started at the same time; more at once make most pods of a burst ready later")
-	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls, "number of images that the host pulls at the same time; others wait; 1 is a kubelet's default")
-	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory, on the machine this runs on, of seccomp profiles that are brought to the host for the pods that name them (localhostProfile); others are below seccomp in the host's root directory")
-	fs.BoolVar(&o.cgroupsPerQOS, "cgroups-per-qos", true, "make a control group for each pod and class of pods on the host; without, the container runtime makes those of containers only, and nothing limits a pod as a whole")
+	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels to set on the Node, as comma-separated key=value pairs")
+	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints to register the Node with, as comma-separated key=value:effect; "" for none`)
+	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of the Node, e.g. tombolo://edge-1, so that cloud controllers ignore the Node. Applied only at registration")
+	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")
+	fs.StringToStringVar(&o.capacity, "capacity", nil, "override the capacity detected on the host, e.g. cpu=2,memory=4Gi; supports cpu, memory and ephemeral-storage")
+	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", provider.DefaultParallelStarts, "maximum number of new pods that start in parallel; higher values delay readiness for most pods in a burst")
+	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls, "maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
+	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory of seccomp profiles on the machine that runs this process; a profile is copied to the host when a pod references it (localhostProfile). Other profiles are looked up in the seccomp directory under the host's root directory")
+	fs.BoolVar(&o.cgroupsPerQOS, "cgroups-per-qos", true, "create QoS and pod cgroups on the host; if false, only the runtime's container cgroups exist and pod-level limits are not enforced")
 
-	fs.Int64Var(&o.maxPIDs, "pod-max-pids", -1, "number of processes and threads a pod may have; -1 is no limit")
-	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "what containers may use of the host's swap: NoSwap, or LimitedSwap for a share that goes with their memory requests; burstable pods only, on hosts with cgroup v2")
+	fs.Int64Var(&o.maxPIDs, "pod-max-pids", -1, "maximum number of PIDs (processes and threads) per pod; -1 for no limit")
+	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
 
 	o.static.addFlags(fs)
-	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "addresses of the cluster's DNS service, separated by commas")
-	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "domain of the cluster's DNS names, such as cluster.local")
-	fs.StringVar(&o.clusterID, "cluster-id", "", "what tells this cluster's pods from those of other clusters on the same host; by default the UID that the Service default/kubernetes had when the node was first registered")
-	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil, "sysctls, or patterns that end with *, that pods may set besides the safe ones, separated by commas")
+	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service")
+	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster, e.g. cluster.local")
+	fs.StringVar(&o.clusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same host; defaults to the UID that the default/kubernetes Service had when the node first registered")
+	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil, "comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
 	o.log.addFlags(fs)
 }
 
-// nodeSettings are what the flags amount to where they are not plain values.
+// nodeSettings holds the parsed values of the flags that need parsing.
 type nodeSettings struct {
 	target link.Target
 	ssh    hostconn.SSH
 	nodeIP netip.Addr
-	// hostIPs are those of --host-ip in their usual form.
+	// hostIPs are the --host-ip addresses in canonical form.
 	hostIPs     []string
 	addressType v1.NodeAddressType
 	taints      []v1.Taint
-	// capacity is nil if all is as the host says.
+	// capacity is nil unless --capacity overrides a resource.
 	capacity v1.ResourceList
 	static   provider.StaticPods
 }
 
-// validate reports everything that is wrong at once, each with its flag and a remedy.
+// validate parses the flags and reports all invalid ones together, each with its name and a remedy.
 func (o *nodeOptions) validate() (*nodeSettings, error) {
 	var s nodeSettings
 	var problems []error
@@ -192,28 +187,28 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 			add(fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
 	}
-	if err := errors.Join(problems...); err != nil {
-		return nil, usageError{err}
+	if err := usage(problems); err != nil {
+		return nil, err
 	}
 	return &s, nil
 }
 
 func (o *nodeOptions) checkName() []error {
 	if o.name == "" {
-		return []error{errors.New("--name is empty: give the node a name")}
+		return []error{errors.New("--name is required: set the name of the Node")}
 	}
 	if why := validation.IsDNS1123Subdomain(o.name); len(why) > 0 {
 		return []error{fmt.Errorf("--name %q: %s", o.name, strings.Join(why, "; "))}
 	}
 	if len(o.name) > validation.LabelValueMaxLength && o.labels[v1.LabelHostname] == "" {
-		return []error{fmt.Errorf("--name %q: its label %s can have %d characters only: give a shorter name", o.name, v1.LabelHostname, validation.LabelValueMaxLength)}
+		return []error{fmt.Errorf("--name %q: the %s label is limited to %d characters: use a shorter name", o.name, v1.LabelHostname, validation.LabelValueMaxLength)}
 	}
 	return nil
 }
 
 func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problems []error) {
 	if o.host == "" {
-		return target, ssh, []error{errors.New("--host is empty: give tls://host:port of a tombolo host, ssh://user@host of a machine with an SSH server, reverse://name of a tombolo host that connects to this process, or unix:///run/containerd/containerd.sock for this machine")}
+		return target, ssh, []error{errors.New("--host is required: set tls://host:port (a tombolo host), ssh://user@host (a machine with an SSH server), reverse://name (a tombolo host that dials this process) or unix:///run/containerd/containerd.sock (this machine)")}
 	}
 	target, err := link.ParseTarget(o.host)
 	if err != nil {
@@ -228,7 +223,7 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 	}
 	for _, path := range []struct{ flag, value string }{{"root-dir", o.rootDir}, {"pod-logs-dir", o.podLogsDir}} {
 		if !filepath.IsAbs(path.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: give an absolute path", path.flag, path.value))
+			problems = append(problems, fmt.Errorf("--%s %q: must be an absolute path", path.flag, path.value))
 		}
 	}
 	problems = append(problems, o.disk.check()...)
@@ -240,7 +235,7 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 	return target, ssh, problems
 }
 
-// unusedHostFlags finds flags that are given although they are for other links.
+// unusedHostFlags rejects flags that are set but apply only to other link types.
 func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 	const withCertificates, withoutProcess = "tls:// or reverse://", "unix:// or ssh://"
 	for _, flag := range []struct {
@@ -259,30 +254,30 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
 	} {
 		if flag.given && !strings.Contains(flag.links, scheme+"://") {
-			problems = append(problems, fmt.Errorf("--%s is for a host behind %s, and --host is %s: leave it out", flag.name, flag.links, o.host))
+			problems = append(problems, fmt.Errorf("--%s applies only to %s, but --host is %s: omit it", flag.name, flag.links, o.host))
 		}
 	}
 	return problems
 }
 
-// checkLinkFiles finds what is wrong with the flags for a host that is known by its certificate.
+// checkLinkFiles validates the flags of the mTLS links, tls:// and reverse://.
 func (o *nodeOptions) checkLinkFiles() (problems []error) {
 	if !isListenAddress(o.hostListen) {
-		problems = append(problems, fmt.Errorf("--listen %q: give address:port or :port, with a port up to 65535", o.hostListen))
+		problems = append(problems, fmt.Errorf("--listen %q: must be address:port or :port, with a port up to 65535", o.hostListen))
 	}
 	if _, err := netip.ParseAddr(o.serverName); err != nil && strings.ContainsAny(o.serverName, ":/@ ") {
-		problems = append(problems, fmt.Errorf("--host-server-name %q: give a DNS name or an IP address, without a port", o.serverName))
+		problems = append(problems, fmt.Errorf("--host-server-name %q: must be a DNS name or an IP address, without a port", o.serverName))
 	}
 	if o.join.dir != "" {
 		return append(problems, o.join.check(o.hostFiles)...)
 	}
 	for _, file := range []struct{ flag, value, remedy string }{
-		{"host-ca-file", o.hostFiles.CAFile, "it is ca.crt of: tombolo pki init"},
-		{"host-cert-file", o.hostFiles.CertFile, "make one with: tombolo pki node"},
-		{"host-key-file", o.hostFiles.KeyFile, "it is made together with the certificate"},
+		{"host-ca-file", o.hostFiles.CAFile, "use the ca.crt created by tombolo pki init"},
+		{"host-cert-file", o.hostFiles.CertFile, "create a certificate with tombolo pki node"},
+		{"host-key-file", o.hostFiles.KeyFile, "use the key that was created with the certificate"},
 	} {
 		if file.value == "" {
-			problems = append(problems, fmt.Errorf("--%s is empty, and a host behind tls:// or reverse:// needs it: %s", file.flag, file.remedy))
+			problems = append(problems, fmt.Errorf("--%s is required for tls:// and reverse://: %s", file.flag, file.remedy))
 		}
 	}
 	return problems
@@ -295,9 +290,9 @@ func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
 		addr = addr.Unmap()
 		switch {
 		case err != nil, addr.Zone() != "", addr.IsUnspecified(), addr.IsMulticast(), addr.IsLoopback():
-			problems = append(problems, fmt.Errorf("--host-ip %q: give an IP address at which others reach the host", text))
+			problems = append(problems, fmt.Errorf("--host-ip %q: must be an IP address at which the host is reachable from other machines", text))
 		case families[addr.Is4()]:
-			problems = append(problems, fmt.Errorf("--host-ip %q: give one address of each family", text))
+			problems = append(problems, fmt.Errorf("--host-ip %q: set at most one address per IP family", text))
 		default:
 			families[addr.Is4()] = true
 			ips = append(ips, addr.String())
@@ -311,7 +306,7 @@ func (o *nodeOptions) checkAddressType() (v1.NodeAddressType, []error) {
 	case v1.NodeInternalIP, v1.NodeExternalIP:
 		return kind, nil
 	}
-	return "", []error{fmt.Errorf("--node-ip-type %q: give InternalIP or ExternalIP", o.nodeIPType)}
+	return "", []error{fmt.Errorf("--node-ip-type %q: must be InternalIP or ExternalIP", o.nodeIPType)}
 }
 
 func (o *nodeOptions) checkServing() (netip.Addr, []error) {
@@ -321,21 +316,21 @@ func (o *nodeOptions) checkServing() (netip.Addr, []error) {
 		addr, err := netip.ParseAddr(o.nodeIP)
 		switch {
 		case err != nil:
-			problems = append(problems, fmt.Errorf("--node-ip %q: give one IP address", o.nodeIP))
+			problems = append(problems, fmt.Errorf("--node-ip %q: must be a single IP address", o.nodeIP))
 		case addr.IsUnspecified(), addr.IsMulticast(), addr.Zone() != "":
-			problems = append(problems, fmt.Errorf("--node-ip %q: give an address that the API server can connect to, or leave it out", o.nodeIP))
+			problems = append(problems, fmt.Errorf("--node-ip %q: must be an address that the API server can connect to; omit it to detect one", o.nodeIP))
 		default:
 			nodeIP = addr.Unmap()
 		}
 	}
 	if _, err := netip.ParseAddr(o.address); err != nil || !sshlink.IsHost(o.address) {
-		problems = append(problems, fmt.Errorf("--address %q: give one IP address, such as :: or 0.0.0.0", o.address))
+		problems = append(problems, fmt.Errorf("--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address))
 	}
 	if o.port < 1 || o.port > 65535 {
-		problems = append(problems, fmt.Errorf("--port %d: give a port from 1 to 65535", o.port))
+		problems = append(problems, fmt.Errorf("--port %d: must be a port from 1 to 65535", o.port))
 	}
 	if (o.certFile == "") != (o.keyFile == "") {
-		problems = append(problems, errors.New("--tls-cert-file and --tls-private-key-file belong together: give both or neither"))
+		problems = append(problems, errors.New("--tls-cert-file and --tls-private-key-file must be used together: set both or neither"))
 	}
 	return nodeIP, problems
 }
@@ -343,22 +338,22 @@ func (o *nodeOptions) checkServing() (netip.Addr, []error) {
 func (o *nodeOptions) checkPods() []error {
 	var problems []error
 	if o.maxPods < 1 {
-		problems = append(problems, fmt.Errorf("--max-pods %d: give at least 1", o.maxPods))
+		problems = append(problems, fmt.Errorf("--max-pods %d: must be at least 1", o.maxPods))
 	}
 	if o.maxParallelStarts < 1 {
-		problems = append(problems, fmt.Errorf("--max-parallel-starts %d: give at least 1", o.maxParallelStarts))
+		problems = append(problems, fmt.Errorf("--max-parallel-starts %d: must be at least 1", o.maxParallelStarts))
 	}
 	if o.maxParallelPulls < 1 {
-		problems = append(problems, fmt.Errorf("--max-parallel-pulls %d: give at least 1", o.maxParallelPulls))
+		problems = append(problems, fmt.Errorf("--max-parallel-pulls %d: must be at least 1", o.maxParallelPulls))
 	}
 	if o.maxPIDs < -1 || o.maxPIDs == 0 {
-		problems = append(problems, fmt.Errorf("--pod-max-pids %d: give at least 1, or -1 for no limit", o.maxPIDs))
+		problems = append(problems, fmt.Errorf("--pod-max-pids %d: must be at least 1, or -1 for no limit", o.maxPIDs))
 	}
 	if o.maxPIDs > 0 && !o.cgroupsPerQOS {
-		problems = append(problems, errors.New("--pod-max-pids limits the control group of a pod, and --cgroups-per-qos=false makes none: leave one of them out"))
+		problems = append(problems, errors.New("--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"))
 	}
 	if o.swapBehavior != noSwap && o.swapBehavior != limitedSwap {
-		problems = append(problems, fmt.Errorf("--memory-swap-behavior %q: give %s or %s", o.swapBehavior, noSwap, limitedSwap))
+		problems = append(problems, fmt.Errorf("--memory-swap-behavior %q: must be %s or %s", o.swapBehavior, noSwap, limitedSwap))
 	}
 	return problems
 }
@@ -367,7 +362,7 @@ func (o *nodeOptions) checkCluster() []error {
 	var problems []error
 	for _, server := range o.clusterDNS {
 		if addr, err := netip.ParseAddr(server); err != nil || addr.Zone() != "" {
-			problems = append(problems, fmt.Errorf("--cluster-dns %q: give IP addresses, without a zone", server))
+			problems = append(problems, fmt.Errorf("--cluster-dns %q: must be IP addresses, without a zone", server))
 		}
 	}
 	if o.clusterDomain != "" {
@@ -381,10 +376,10 @@ func (o *nodeOptions) checkCluster() []error {
 	return problems
 }
 
-// listen is the address:port of the kubelet API.
+// listen returns the address:port of the kubelet API.
 func (o *nodeOptions) listen() string { return net.JoinHostPort(o.address, strconv.Itoa(o.port)) }
 
-// checkLabels finds labels that the API server would refuse, from a node in particular.
+// checkLabels rejects labels that are invalid or that the NodeRestriction admission plugin forbids a node to set.
 func checkLabels(labels map[string]string) []error {
 	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
@@ -395,14 +390,14 @@ func checkLabels(labels map[string]string) []error {
 			problems = append(problems, fmt.Errorf("--node-labels %s=%q: %s", key, labels[key], strings.Join(why, "; ")))
 		}
 		if reservedLabel(key) && !kubeletapis.IsKubeletLabel(key) {
-			problems = append(problems, fmt.Errorf("--node-labels %q: a node may not set this label of kubernetes.io or k8s.io itself; use one below %s, or set it with kubectl",
+			problems = append(problems, fmt.Errorf("--node-labels %q: a node may not set this kubernetes.io or k8s.io label on itself; use a key under %s, or set the label with kubectl",
 				key, strings.Join(kubeletapis.KubeletLabelNamespaces(), " or ")))
 		}
 	}
 	return problems
 }
 
-// reservedLabel says whether the label's key is in one of the name spaces that Kubernetes keeps for itself.
+// reservedLabel reports whether key is in the kubernetes.io or k8s.io label namespace.
 func reservedLabel(key string) bool {
 	prefix, _, ok := strings.Cut(key, "/")
 	if !ok {
@@ -416,23 +411,23 @@ func reservedLabel(key string) bool {
 	return false
 }
 
-// parseCapacity reads what a user says of resources that a host has.
+// parseCapacity parses --capacity.
 func parseCapacity(given map[string]string) (capacity v1.ResourceList, problems []error) {
 	known := []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage}
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		name := v1.ResourceName(key)
-		parse, example := parseSize, "4Gi (m is a thousandth)"
+		parse, example := parseSize, "4Gi (the suffix m means milli)"
 		if name == v1.ResourceCPU {
 			parse, example = resource.ParseQuantity, "2 or 500m"
 		}
 		quantity, err := parse(given[key])
 		switch {
 		case name == v1.ResourcePods:
-			problems = append(problems, errors.New("--capacity pods: that is --max-pods"))
+			problems = append(problems, errors.New("--capacity pods: use --max-pods instead"))
 		case !slices.Contains(known, name):
-			problems = append(problems, fmt.Errorf("--capacity %q: give cpu, memory or ephemeral-storage", key))
+			problems = append(problems, fmt.Errorf("--capacity %q: must be cpu, memory or ephemeral-storage", key))
 		case err != nil || quantity.Sign() <= 0:
-			problems = append(problems, fmt.Errorf("--capacity %s=%q: give a quantity above zero, such as %s", key, given[key], example))
+			problems = append(problems, fmt.Errorf("--capacity %s=%q: must be a positive quantity, e.g. %s", key, given[key], example))
 		default:
 			if capacity == nil {
 				capacity = v1.ResourceList{}
@@ -443,7 +438,7 @@ func parseCapacity(given map[string]string) (capacity v1.ResourceList, problems 
 	return capacity, problems
 }
 
-// parseTaints reads the kubelet's form of taints: key=value:effect or key:effect, separated by commas.
+// parseTaints parses taints in the kubelet's format: comma-separated key=value:effect or key:effect.
 func parseTaints(text string) (taints []v1.Taint, problems []error) {
 	type identity struct {
 		key    string
@@ -457,7 +452,7 @@ func parseTaints(text string) (taints []v1.Taint, problems []error) {
 		taint, err := parseTaint(part)
 		id := identity{taint.Key, taint.Effect}
 		if err == nil && seen[id] {
-			err = fmt.Errorf("--register-with-taints %q: there is one of this key and effect already", part)
+			err = fmt.Errorf("--register-with-taints %q: duplicate key and effect", part)
 		}
 		if err != nil {
 			problems = append(problems, err)
@@ -475,7 +470,7 @@ func parseTaint(text string) (v1.Taint, error) {
 	}
 	left, effect, ok := strings.Cut(text, ":")
 	if !ok {
-		return wrong("give key=value:effect or key:effect")
+		return wrong("must be key=value:effect or key:effect")
 	}
 	key, value, _ := strings.Cut(left, "=")
 	taint := v1.Taint{Key: key, Value: value, Effect: v1.TaintEffect(effect)}

@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// sshOptions are the flags for a host behind ssh://.
+// sshOptions are the flags for an ssh:// link.
 type sshOptions struct {
 	knownHosts []string
 	hostKeys   []string
@@ -30,20 +30,20 @@ type sshOptions struct {
 }
 
 func (o *sshOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringSliceVar(&o.knownHosts, "host-ssh-known-hosts", nil, "files in the format of OpenSSH's known_hosts that have the key of the host, and of each jump host (ssh://)")
-	fs.StringSliceVar(&o.hostKeys, "host-ssh-host-key", nil, "key of the host instead, a fingerprint (SHA256:...) or a public key (ssh-ed25519 AAAA...) (ssh://)")
-	fs.StringVar(&o.keyFile, "host-ssh-key-file", "", "private key to log in with (ssh://)")
-	fs.StringVar(&o.certFile, "host-ssh-cert-file", "", "OpenSSH certificate of that key, if there is one (ssh://)")
-	fs.StringVar(&o.agent, "host-ssh-agent", "", "socket of an agent that has the key, instead of --host-ssh-key-file (ssh://)")
-	fs.StringSliceVar(&o.jumps, "host-ssh-jump", nil, "jump hosts on the way, user@host[:port] separated by commas, the nearest one first (ssh://)")
-	fs.StringVar(&o.binaryDir, "host-ssh-binary-dir", "", "directory with tombolo-linux-ARCH for hosts of other architectures than this process (ssh://)")
-	fs.StringVar(&o.cacheDir, "host-ssh-cache-dir", sshlink.DefaultCacheDir, "directory on the host where tombolo is put (ssh://)")
-	fs.BoolVar(&o.sudo, "host-ssh-sudo", false, "become root on the host by sudo, which must not ask for a password (ssh://)")
-	fs.StringVar(&o.containerd, "host-containerd", defaultContainerdSocket, "socket of containerd on the host (ssh://)")
-	fs.StringVar(&o.policy, "host-policy", "", "file on the host that says what pods may do to it (ssh://)")
+	fs.StringSliceVar(&o.knownHosts, "host-ssh-known-hosts", nil, "OpenSSH known_hosts files with the keys of the host and of every jump host (ssh://)")
+	fs.StringSliceVar(&o.hostKeys, "host-ssh-host-key", nil, "pinned host key, instead of a known_hosts file: a fingerprint (SHA256:...) or a public key (ssh-ed25519 AAAA...) (ssh://)")
+	fs.StringVar(&o.keyFile, "host-ssh-key-file", "", "private key for SSH authentication (ssh://)")
+	fs.StringVar(&o.certFile, "host-ssh-cert-file", "", "optional OpenSSH certificate for --host-ssh-key-file (ssh://)")
+	fs.StringVar(&o.agent, "host-ssh-agent", "", "socket of an SSH agent to authenticate with, instead of --host-ssh-key-file (ssh://)")
+	fs.StringSliceVar(&o.jumps, "host-ssh-jump", nil, "comma-separated jump hosts, as user@host[:port], in the order of connection (ssh://)")
+	fs.StringVar(&o.binaryDir, "host-ssh-binary-dir", "", "directory of tombolo-linux-ARCH binaries for hosts whose architecture differs from this process's (ssh://)")
+	fs.StringVar(&o.cacheDir, "host-ssh-cache-dir", sshlink.DefaultCacheDir, "directory on the host to which the tombolo binary is uploaded (ssh://)")
+	fs.BoolVar(&o.sudo, "host-ssh-sudo", false, "run the host process as root with sudo, which must be passwordless (ssh://)")
+	fs.StringVar(&o.containerd, "host-containerd", defaultContainerdSocket, "containerd socket on the host (ssh://)")
+	fs.StringVar(&o.policy, "host-policy", "", "HostPolicy file on the host that restricts what pods may do there (ssh://)")
 }
 
-// validate finds what is wrong with the flags, which are for a host behind ssh://.
+// validate parses the flags for an ssh:// link and returns all errors.
 func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 	s := hostconn.SSH{
 		HostKeys:  sshlink.HostKeys{KnownFiles: o.knownHosts, Pinned: o.hostKeys},
@@ -53,7 +53,7 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 	var problems []error
 	add := func(err error) { problems = append(problems, err) }
 	if len(o.knownHosts) == 0 && len(o.hostKeys) == 0 {
-		add(errors.New("--host-ssh-known-hosts is empty, and so is --host-ssh-host-key: give a file with the host's key (ssh-keyscan writes one, compare it with the host's own), or its fingerprint"))
+		add(errors.New("--host-ssh-known-hosts or --host-ssh-host-key is required: set a file with the host key (create one with ssh-keyscan and verify it against the host), or the key's fingerprint"))
 	}
 	for _, text := range o.hostKeys {
 		if _, err := sshlink.ParsePinnedKey(text); err != nil {
@@ -62,11 +62,11 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 	}
 	switch {
 	case o.keyFile == "" && o.agent == "":
-		add(errors.New("--host-ssh-key-file is empty, and so is --host-ssh-agent: give one of them to log in with"))
+		add(errors.New("--host-ssh-key-file or --host-ssh-agent is required: set one of them to authenticate"))
 	case o.keyFile != "" && o.agent != "":
-		add(errors.New("--host-ssh-key-file and --host-ssh-agent are both given: leave one of them out"))
+		add(errors.New("--host-ssh-key-file and --host-ssh-agent are mutually exclusive: omit one of them"))
 	case o.keyFile == "" && o.certFile != "":
-		add(errors.New("--host-ssh-cert-file belongs to --host-ssh-key-file, and an agent has its own certificates: leave it out"))
+		add(errors.New("--host-ssh-cert-file requires --host-ssh-key-file; an agent provides its own certificates: omit it"))
 	}
 	for _, text := range o.jumps {
 		jump, err := sshlink.ParseAddress(text)
@@ -76,39 +76,34 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 		s.Jumps = append(s.Jumps, jump)
 	}
 	if len(o.jumps) > 0 && len(o.knownHosts) == 0 && len(o.hostKeys) > 0 {
-		add(errors.New("--host-ssh-known-hosts is empty, and the key of each --host-ssh-jump must be in it"))
+		add(errors.New("--host-ssh-known-hosts is required with --host-ssh-jump and must contain the key of every jump host"))
 	}
 	if err := sshlink.CheckCacheDir(o.cacheDir); err != nil {
 		add(fmt.Errorf("--host-ssh-cache-dir: %w", err))
 	}
 	if !filepath.IsAbs(o.containerd) {
-		add(fmt.Errorf("--host-containerd %q: give an absolute path", o.containerd))
+		add(fmt.Errorf("--host-containerd %q: must be an absolute path", o.containerd))
 	}
 	if o.policy != "" && !filepath.IsAbs(o.policy) {
-		add(fmt.Errorf("--host-policy %q: give an absolute path, of a file on the host", o.policy))
+		add(fmt.Errorf("--host-policy %q: must be an absolute path on the host", o.policy))
 	}
 	return s, problems
 }
 
-// unused finds flags that are given although the host is not behind ssh://.
+// unused rejects SSH flags that are set although the link is not ssh://.
 func (o *sshOptions) unused(host string) (problems []error) {
 	for _, flag := range []struct {
 		name  string
 		given bool
 	}{
-		{"known-hosts", len(o.knownHosts) > 0}, {"host-key", len(o.hostKeys) > 0}, {"key-file", o.keyFile != ""},
-		{"cert-file", o.certFile != ""}, {"agent", o.agent != ""}, {"jump", len(o.jumps) > 0}, {"binary-dir", o.binaryDir != ""},
-		{"cache-dir", o.cacheDir != sshlink.DefaultCacheDir}, {"sudo", o.sudo},
+		{"ssh-known-hosts", len(o.knownHosts) > 0}, {"ssh-host-key", len(o.hostKeys) > 0}, {"ssh-key-file", o.keyFile != ""},
+		{"ssh-cert-file", o.certFile != ""}, {"ssh-agent", o.agent != ""}, {"ssh-jump", len(o.jumps) > 0},
+		{"ssh-binary-dir", o.binaryDir != ""}, {"ssh-cache-dir", o.cacheDir != sshlink.DefaultCacheDir}, {"ssh-sudo", o.sudo},
+		{"containerd", o.containerd != defaultContainerdSocket}, {"policy", o.policy != ""},
 	} {
 		if flag.given {
-			problems = append(problems, fmt.Errorf("--host-ssh-%s is for a host behind ssh://, and --host is %s: leave it out", flag.name, host))
+			problems = append(problems, fmt.Errorf("--host-%s applies only to ssh://, but --host is %s: omit it", flag.name, host))
 		}
-	}
-	if o.containerd != defaultContainerdSocket {
-		problems = append(problems, fmt.Errorf("--host-containerd is for a host behind ssh://, and --host is %s: leave it out", host))
-	}
-	if o.policy != "" {
-		problems = append(problems, fmt.Errorf("--host-policy is for a host behind ssh://, and --host is %s: leave it out", host))
 	}
 	return problems
 }

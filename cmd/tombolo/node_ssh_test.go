@@ -49,16 +49,16 @@ func TestWrongSSHFlagsAreNamed(t *testing.T) {
 		"no user":               {[]string{"--host=ssh://edge"}, "use user@host"},
 		"a password":            {[]string{"--host=ssh://me:secret@edge"}, "there is a password"},
 		"a broken fingerprint":  {[]string{"--host-ssh-host-key=SHA256:x"}, "--host-ssh-host-key: "},
-		"no key":                {[]string{"--host-ssh-agent="}, "--host-ssh-key-file is empty, and so is --host-ssh-agent"},
+		"no key":                {[]string{"--host-ssh-agent="}, "--host-ssh-key-file or --host-ssh-agent is required"},
 		"key and agent":         {[]string{"--host-ssh-key-file=k"}, "--host-ssh-key-file and --host-ssh-agent"},
-		"certificate and agent": {[]string{"--host-ssh-cert-file=c"}, "--host-ssh-cert-file belongs to"},
+		"certificate and agent": {[]string{"--host-ssh-cert-file=c"}, "--host-ssh-cert-file requires --host-ssh-key-file"},
 		"a jump host":           {[]string{"--host-ssh-jump=b", "--host-ssh-known-hosts=k"}, `--host-ssh-jump: "b": use user@host`},
-		"unknown jump host":     {[]string{"--host-ssh-jump=a@b"}, "the key of each --host-ssh-jump"},
+		"unknown jump host":     {[]string{"--host-ssh-jump=a@b"}, "--host-ssh-known-hosts is required with --host-ssh-jump"},
 		"cache":                 {[]string{"--host-ssh-cache-dir=here"}, "--host-ssh-cache-dir: "},
 		"containerd":            {[]string{"--host-containerd=here"}, `--host-containerd "here"`},
 		"policy":                {[]string{"--host-policy=here"}, `--host-policy "here"`},
 		"root":                  {[]string{"--root-dir=here"}, `--root-dir "here"`},
-		"tls":                   {[]string{"--host-ca-file=ca"}, "--host-ca-file is for a host behind tls://"},
+		"tls":                   {[]string{"--host-ca-file=ca"}, "--host-ca-file applies only to tls://"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := parseNode(t, append(right, tc.args...)...).validate()
@@ -72,7 +72,7 @@ func TestWrongSSHFlagsAreNamed(t *testing.T) {
 
 func TestHostKeyMustBeGiven(t *testing.T) {
 	_, err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-agent=/agent").validate()
-	if err == nil || !strings.Contains(err.Error(), "--host-ssh-known-hosts is empty, and so is --host-ssh-host-key") || strings.Contains(err.Error(), "\n") {
+	if err == nil || !strings.Contains(err.Error(), "--host-ssh-known-hosts or --host-ssh-host-key is required") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("error = %v", err)
 	}
 }
@@ -86,7 +86,7 @@ func TestSSHFlagsAreForSSHOnly(t *testing.T) {
 		_, err := parseNode(t, append(args, "--host="+host)...).validate()
 		for _, arg := range args {
 			flag, _, _ := strings.Cut(arg, "=")
-			if err == nil || !strings.Contains(err.Error(), flag+" is for a host behind ssh://") {
+			if err == nil || !strings.Contains(err.Error(), flag+" applies only to ssh://") {
 				t.Errorf("%s with %s: %v", flag, host, err)
 			}
 		}

@@ -29,7 +29,7 @@ func TestWrongStaticPodFlagsAreNamedAndNoHeaderValueIsShown(t *testing.T) {
 		"--manifest-url ":        {"--manifest-url=ftp://u:secret@h"},
 		"from 1 to 65535":        {"--manifest-url=https://u:secret@h:99999/p"},
 		"--manifest-url-header":  {"--manifest-url=http://h", "--manifest-url-header=a b: secret"},
-		"without --manifest-url": {"--manifest-url-header=a:secret"},
+		"requires --manifest-url": {"--manifest-url-header=a:secret"},
 	} {
 		_, problems := parseNode(t, args...).static.validate()
 		if err := errors.Join(problems...); err == nil || !strings.Contains(err.Error(), flag) || strings.Contains(err.Error(), "secret") {

@@ -12,29 +12,28 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Forms in which a command prints its answer.
+// Values of --output.
 const (
 	outputText = "text"
 	outputJSON = "json"
 )
 
-// outputFormat is the flag for the form of an answer.
+// outputFormat is the --output flag.
 type outputFormat struct{ name string }
 
 func (o *outputFormat) addFlag(fs *pflag.FlagSet) {
-	fs.StringVarP(&o.name, "output", "o", outputText, "form of the answer: text or json")
+	fs.StringVarP(&o.name, "output", "o", outputText, "output format: text or json")
 }
 
 func (o *outputFormat) check() error {
 	if o.name != outputText && o.name != outputJSON {
-		return fmt.Errorf("--output %q: give %s or %s", o.name, outputText, outputJSON)
+		return fmt.Errorf("--output %q: must be %s or %s", o.name, outputText, outputJSON)
 	}
 	return nil
 }
 
 func (o *outputFormat) json() bool { return o.name == outputJSON }
 
-// printJSON writes a value with two spaces for each level.
 func printJSON(w io.Writer, value any) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -42,7 +41,7 @@ func printJSON(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// isFile says whether there is a file at the path.
+// isFile reports whether path is a regular file.
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()

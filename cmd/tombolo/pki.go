@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	defaultPKIDir            = "tombolo-pki"
-	defaultAuthorityValidity = 10 * 365 * 24 * time.Hour
-	defaultIssuedValidity    = 365 * 24 * time.Hour
+	defaultPKIDir         = "tombolo-pki"
+	defaultCAValidity     = 10 * 365 * 24 * time.Hour
+	defaultIssuedValidity = 365 * 24 * time.Hour
 )
 
-// pkiOptions are the flags of the pki sub-commands.
+// pkiOptions are the flags of the pki subcommands.
 type pkiOptions struct {
 	dir       string
 	name      string
@@ -32,9 +32,9 @@ type pkiOptions struct {
 }
 
 func (o *pkiOptions) addFlags(fs *pflag.FlagSet, validity time.Duration) {
-	fs.StringVar(&o.dir, "dir", defaultPKIDir, "directory of the authority and of what it issued; made with mode 0700")
-	fs.DurationVar(&o.validity, "validity", validity, "how long the certificate is valid from now")
-	fs.BoolVar(&o.force, "force", false, "replace files that are there already")
+	fs.StringVar(&o.dir, "dir", defaultPKIDir, "directory for the CA and the certificates it issues; created with mode 0700")
+	fs.DurationVar(&o.validity, "validity", validity, "how long the certificate is valid, starting now")
+	fs.BoolVar(&o.force, "force", false, "overwrite existing files")
 }
 
 func (o *pkiOptions) store() *pki.Store { return pki.NewStore(o.dir, o.force) }
@@ -42,11 +42,11 @@ func (o *pkiOptions) store() *pki.Store { return pki.NewStore(o.dir, o.force) }
 func newPKICommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pki",
-		Short: "Make the certificates for the link between nodes and hosts",
-		Long: `Makes a certificate authority, and certificates of hosts and nodes, as files of one directory.
+		Short: "Create the mTLS certificates for the link between nodes and hosts",
+		Long: `Creates a certificate authority (CA) and issues host and node certificates, as files in one directory.
 
-A host needs ca.crt and its own host-NAME.crt and host-NAME.key, a node ca.crt and its own node-NAME.crt and node-NAME.key.
-Keep ca.key where neither of them is.`,
+A host needs ca.crt, host-NAME.crt and host-NAME.key. A node needs ca.crt, node-NAME.crt and node-NAME.key.
+Do not copy ca.key to hosts or nodes.`,
 		Example: `  tombolo pki init
   tombolo pki host --name edge-1 --address 192.0.2.10 --address edge-1.example.com
   tombolo pki node --name edge-1`,
@@ -61,21 +61,21 @@ func newPKIInitCommand(p *process) *cobra.Command {
 	o := &pkiOptions{}
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Make the certificate authority",
-		Long:  "Makes the certificate authority that certificates of hosts and nodes come from. Its key stays with you.",
+		Short: "Create the certificate authority (CA)",
+		Long:  "Creates the CA that signs host and node certificates. Keep its private key, ca.key, off hosts and nodes.",
 		Example: `  tombolo pki init
   tombolo pki init --dir /root/tombolo-pki --validity 43800h`,
 		Args: noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if err := o.check("give the authority a name"); err != nil {
+			if err := o.check("set the name of the CA"); err != nil {
 				return err
 			}
 			files, err := o.store().Init(o.name, o.lifetime(p))
 			return o.report(p, files, err)
 		},
 	}
-	o.addFlags(cmd.Flags(), defaultAuthorityValidity)
-	cmd.Flags().StringVar(&o.name, "name", "tombolo", "name of the authority, for people who look at the certificate")
+	o.addFlags(cmd.Flags(), defaultCAValidity)
+	cmd.Flags().StringVar(&o.name, "name", "tombolo", "name of the CA in its certificate; informational only")
 	return cmd
 }
 
@@ -83,25 +83,25 @@ func newPKIHostCommand(p *process) *cobra.Command {
 	o := &pkiOptions{}
 	cmd := &cobra.Command{
 		Use:     "host",
-		Short:   "Make the certificate of a host",
-		Long:    "Makes the certificate with which a host answers its nodes. It has every name and address by which nodes reach it.",
+		Short:   "Issue a host certificate",
+		Long:    "Issues the server certificate that a host presents to nodes. It must list every DNS name and IP address that nodes use to reach the host.",
 		Example: `  tombolo pki host --name edge-1 --address 192.0.2.10 --address edge-1.example.com`,
 		Args:    noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if err := o.check("give the host a name, in the form of a DNS name"); err != nil {
+			if err := o.check("set the name of the host, in DNS name format"); err != nil {
 				return err
 			}
 			files, err := o.store().IssueHost(o.name, o.addresses, o.lifetime(p))
 			if err := o.report(p, files, err); err != nil || len(o.addresses) > 0 {
 				return err
 			}
-			_, err = fmt.Fprintln(p.stdout, "It has no --address, so the host has to connect to its node: tombolo host --connect.")
+			_, err = fmt.Fprintln(p.stdout, "The certificate has no --address, so the host must dial its node: tombolo host --connect.")
 			return err
 		},
 	}
 	o.addFlags(cmd.Flags(), defaultIssuedValidity)
 	cmd.Flags().StringVar(&o.name, "name", "", "name of the host")
-	cmd.Flags().StringSliceVar(&o.addresses, "address", nil, "IP address or DNS name, without a port, by which nodes reach the host; may be repeated, and be left out if it is the host that connects (tombolo host --connect)")
+	cmd.Flags().StringSliceVar(&o.addresses, "address", nil, "IP address or DNS name, without a port, at which nodes reach the host (subject alternative name); repeatable. Omit it if the host dials the node (tombolo host --connect)")
 	return cmd
 }
 
@@ -109,12 +109,12 @@ func newPKINodeCommand(p *process) *cobra.Command {
 	o := &pkiOptions{}
 	cmd := &cobra.Command{
 		Use:     "node",
-		Short:   "Make the certificate with which a node calls its host",
-		Long:    "Makes the certificate with which a node calls its host.",
+		Short:   "Issue a node certificate",
+		Long:    "Issues the client certificate that a node presents to its host.",
 		Example: `  tombolo pki node --name edge-1`,
 		Args:    noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if err := o.check("give the name of the Kubernetes node"); err != nil {
+			if err := o.check("set the name of the Kubernetes node"); err != nil {
 				return err
 			}
 			files, err := o.store().IssueNode(o.name, o.lifetime(p))
@@ -130,35 +130,35 @@ func (o *pkiOptions) lifetime(p *process) pki.Lifetime {
 	return pki.Lifetime{From: p.clock.Now(), Validity: o.validity}
 }
 
-// check reports everything that is wrong at once. The remedy is for a name that is missing.
+// check reports all invalid flags together. remedy is the hint for a missing --name.
 func (o *pkiOptions) check(remedy string) error {
 	var problems []error
 	if o.name == "" {
-		problems = append(problems, fmt.Errorf("--name is empty: %s", remedy))
+		problems = append(problems, fmt.Errorf("--name is required: %s", remedy))
 	}
 	if o.dir == "" {
-		problems = append(problems, fmt.Errorf("--dir is empty: give a directory, or leave it out for %s", defaultPKIDir))
+		problems = append(problems, fmt.Errorf("--dir is empty: set a directory, or omit the flag to use %s", defaultPKIDir))
 	}
 	for _, address := range o.addresses {
 		if !sshlink.IsHost(address) {
-			problems = append(problems, fmt.Errorf("--address %q: give an IP address or a DNS name, without a port", address))
+			problems = append(problems, fmt.Errorf("--address %q: must be an IP address or a DNS name, without a port", address))
 		}
 	}
 	if o.validity <= 0 {
-		problems = append(problems, fmt.Errorf("--validity %s: give more than zero", o.validity))
+		problems = append(problems, fmt.Errorf("--validity %s: must be positive", o.validity))
 	}
 	return usage(problems)
 }
 
-// report tells where the files are, or adds to an error what can be done about it.
+// report prints the paths of the new files or, if err is set, returns err with a remedy.
 func (o *pkiOptions) report(p *process, files *pki.Files, err error) error {
 	switch {
 	case errdefs.IsAlreadyExists(err):
-		return fmt.Errorf("%w (--force replaces it)", err)
+		return fmt.Errorf("%w (--force overwrites it)", err)
 	case errdefs.IsNotFound(err):
-		return fmt.Errorf("%w (make one with: tombolo pki init --dir %s)", err, o.dir)
+		return fmt.Errorf("%w (create a CA with: tombolo pki init --dir %s)", err, o.dir)
 	case errors.Is(err, pki.ErrDamaged):
-		return fmt.Errorf("%w: restore it, or make another one and new certificates: tombolo pki init --force --dir %s", err, o.dir)
+		return fmt.Errorf("%w: restore it, or create a new CA and reissue the certificates: tombolo pki init --force --dir %s", err, o.dir)
 	case errdefs.IsInvalidArgument(err):
 		return usageError{err}
 	case err != nil:

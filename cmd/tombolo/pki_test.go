@@ -61,12 +61,12 @@ func TestPKIErrorsSayWhatToDo(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"pki", "init", "--dir", dir}, exitFailure, "--force replaces it"},
+		{[]string{"pki", "init", "--dir", dir}, exitFailure, "--force overwrites it"},
 		{[]string{"pki", "node", "--dir", empty, "--name", "n"}, exitFailure, "tombolo pki init --dir " + empty},
-		{[]string{"pki", "node", "--dir", dir}, exitUsage, "--name is empty"},
-		{[]string{"pki", "host", "--dir", dir, "--address", "192.0.2.1"}, exitUsage, "--name is empty"},
+		{[]string{"pki", "node", "--dir", dir}, exitUsage, "--name is required"},
+		{[]string{"pki", "host", "--dir", dir, "--address", "192.0.2.1"}, exitUsage, "--name is required"},
 		{[]string{"pki", "host", "--dir", dir, "--name", "h", "--address", "192.0.2.1:80"}, exitUsage, `address "192.0.2.1:80"`},
-		{[]string{"pki", "host", "--dir", dir, "--name", "h", "--address", "300.0.2.1"}, exitUsage, `--address "300.0.2.1": give an IP address or a DNS name`},
+		{[]string{"pki", "host", "--dir", dir, "--name", "h", "--address", "300.0.2.1"}, exitUsage, `--address "300.0.2.1": must be an IP address or a DNS name`},
 		{[]string{"pki", "node", "--dir", dir, "--name", "Not_A_Name"}, exitUsage, `node name "Not_A_Name"`},
 		{[]string{"pki", "node", "--dir", dir, "--name", "n", "--validity", "1000000h"}, exitUsage, "choose a shorter validity"},
 	} {
@@ -75,7 +75,7 @@ func TestPKIErrorsSayWhatToDo(t *testing.T) {
 		}
 	}
 	_, _, errs := execute("pki", "init", "--dir=", "--name=", "--validity=0s")
-	for _, want := range []string{"--dir is empty", "--name is empty", "--validity 0s: give more than zero"} {
+	for _, want := range []string{"--dir is empty", "--name is required", "--validity 0s: must be positive"} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("%q is not in:\n%s", want, errs)
 		}

@@ -18,42 +18,41 @@ import (
 
 // Exit codes of the process.
 const (
-	exitSuccess = 0
-	exitFailure = 1
-	exitUsage   = 2
-	// exitFindings is that of a check that found something.
+	exitSuccess  = 0
+	exitFailure  = 1
+	exitUsage    = 2
 	exitFindings = 3
 )
 
-// exitCodes is what the exit codes mean, for people.
+// exitCodes documents the exit codes for --help and docs/cli.md.
 var exitCodes = []struct {
 	code    int
 	meaning string
 }{
-	{exitSuccess, "success, and an orderly stop by a signal"},
-	{exitFailure, "the work failed, or could not begin: a file that is needed is missing or damaged, an address is in use"},
-	{exitUsage, "the command line, the environment or a file of settings (--config) is wrong; nothing was done"},
-	{exitFindings, "tombolo check found something that failed; warnings alone are a success"},
+	{exitSuccess, "success, including graceful shutdown on a signal"},
+	{exitFailure, "runtime or startup failure, e.g. a required file is missing or corrupt, or an address is in use"},
+	{exitUsage, "invalid flag, environment variable or config file (--config); nothing was done"},
+	{exitFindings, "tombolo check reported a failure; warnings alone exit with 0"},
 }
 
-// process is what a sub-command may use of the world outside. Nothing else in this package touches the process's own
-// streams, environment or clock.
+// process holds a subcommand's external dependencies, so that tests can replace them. No other code in this package uses the real
+// standard streams, environment or clock.
 type process struct {
 	lookupEnv func(string) (string, bool)
 	stdin     io.Reader
 	stdout    io.Writer
 	stderr    io.Writer
 	clock     clock.WithTickerAndDelayedExecution
-	// orderly is closed once the command that runs has to end in order.
-	orderly chan struct{}
+	// graceful is closed once the running subcommand needs a graceful shutdown.
+	graceful chan struct{}
 
-	// configured are the sub-commands that take a file of settings, in the order of the help text.
+	// configured lists the subcommands that accept --config, in help order.
 	configured []configured
-	// origins are where the values of the sub-command that runs came from.
+	// origins records where the running subcommand's flag values came from.
 	origins settings.Origins
 }
 
-// subcommands is every sub-command, in the order of the help text.
+// subcommands lists the constructors of all subcommands, in help order.
 var subcommands = []func(*process) *cobra.Command{
 	newNodeCommand,
 	newHostCommand,
@@ -65,17 +64,17 @@ var subcommands = []func(*process) *cobra.Command{
 	newVersionCommand,
 }
 
-// usageError marks an error of the command line or the environment, as opposed to one of the work.
+// usageError marks an error in flags, environment variables or the config file. It results in exitUsage.
 type usageError struct{ error }
 
 func (e usageError) Unwrap() error { return e.error }
 
-// errFindings says that a check found something, which has been told already.
-var errFindings = errors.New("something failed")
+// errFindings indicates that a preflight check failed. The report has already been printed.
+var errFindings = errors.New("preflight checks failed")
 
-// run executes one command line and returns the exit code of the process. A cancelled ctx asks it to stop in order.
+// run executes one command line and returns the exit code. Canceling ctx requests a graceful shutdown.
 func run(ctx context.Context, args []string, lookupEnv func(string) (string, bool), stdin io.Reader, stdout, stderr io.Writer) int {
-	p := &process{lookupEnv: lookupEnv, stdin: stdin, stdout: stdout, stderr: stderr, clock: clock.RealClock{}, orderly: make(chan struct{})}
+	p := &process{lookupEnv: lookupEnv, stdin: stdin, stdout: stdout, stderr: stderr, clock: clock.RealClock{}, graceful: make(chan struct{})}
 	root := newRootCommand(p)
 	root.SetArgs(args)
 	cmd, err := p.execute(ctx, root)
@@ -89,7 +88,7 @@ func run(ctx context.Context, args []string, lookupEnv func(string) (string, boo
 		err = usageError{flag.all(p, args)}
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		fmt.Fprintf(stderr, "Error: %s\n", p.origins.Explain(say(line)))
+		fmt.Fprintf(stderr, "Error: %s\n", p.origins.Explain(sanitize(line)))
 	}
 	if usage := (usageError{}); errors.As(err, &usage) {
 		fmt.Fprintf(stderr, "Run '%s --help' for usage.\n", cmd.CommandPath())
@@ -102,22 +101,22 @@ func run(ctx context.Context, args []string, lookupEnv func(string) (string, boo
 func newRootCommand(p *process) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "tombolo",
-		Short: "Tie a machine that runs nothing but containerd to a Kubernetes cluster",
-		Long: `Tombolo makes a machine that runs nothing but containerd a node of a Kubernetes cluster.
+		Short: "Turn a machine that runs only containerd into a Kubernetes node",
+		Long: `Tombolo turns a machine that runs only containerd into a Kubernetes node.
 
-'tombolo host' runs on the machine beside containerd, 'tombolo node' runs wherever the Kubernetes API can be reached, and
-'tombolo pki' makes the certificates with which the two know each other. 'tombolo token' makes tokens by which a host that connects to
-its node gets one.
+'tombolo node' acts as the machine's kubelet and runs anywhere that can reach the Kubernetes API. It controls the machine (the
+host) over SSH, or over mTLS through 'tombolo host', which runs next to containerd. 'tombolo pki' creates the mTLS certificates.
+A host that dials its node can instead get its certificate with a join token from 'tombolo token'.
 
-Every flag can also be set by an environment variable: TOMBOLO_ and the flag's name in capitals with '_' for '-'. 'tombolo node'
-and 'tombolo host' read a file of settings, too (--config). Flags win over the environment, and that over the file.
+Every flag can also be set with an environment variable: --log-level is TOMBOLO_LOG_LEVEL. 'tombolo node' and 'tombolo host' also
+read a config file (--config). Flags take precedence over the environment, and the environment over the config file.
 
 Exit codes:
 ` + exitCodeTable(),
 		Example: `  # on the machine with containerd
   tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1
 
-  # beside the cluster, for a machine with nothing but an SSH server and containerd
+  # next to the cluster, for a machine that has only an SSH server and containerd
   tombolo node --name edge-1 --host ssh://root@192.0.2.10 --host-ssh-known-hosts known_hosts --host-ssh-key-file id_ed25519`,
 		Version:       buildVersion(),
 		SilenceErrors: true,
@@ -125,7 +124,7 @@ Exit codes:
 		Args:          noArgs,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			if err := errors.Join(swallowed(cmd), p.emptied(cmd)); err != nil {
+			if err := errors.Join(checkMissingValues(cmd), p.checkEmptySecurityFlags(cmd)); err != nil {
 				return err
 			}
 			return p.applySettings(cmd)
@@ -144,7 +143,7 @@ Exit codes:
 	return root
 }
 
-// exitCodeTable is the exit codes as lines of a help text.
+// exitCodeTable formats exitCodes for the help text.
 func exitCodeTable() string {
 	var lines []string
 	for _, e := range exitCodes {
@@ -153,15 +152,15 @@ func exitCodeTable() string {
 	return strings.Join(lines, "\n")
 }
 
-// noArgs refuses positional arguments, naming the first.
+// noArgs rejects positional arguments and suggests the closest subcommand for the first one.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	if err := swallowed(cmd); err != nil {
-		return err // which is why there is an argument
+	if err := checkMissingValues(cmd); err != nil {
+		return err // the missing flag value is the cause of the stray argument
 	}
-	problem := fmt.Sprintf("%q is neither a sub-command nor a flag of %q", args[0], cmd.CommandPath())
+	problem := fmt.Sprintf("unknown command %q for %q", args[0], cmd.CommandPath())
 	var names []string
 	for _, sub := range cmd.Commands() {
 		names = append(names, sub.Name())

@@ -29,12 +29,12 @@ func TestWrongCommandLinesAreUsageErrors(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"hots"}, `"hots" is neither a sub-command nor a flag of "tombolo"`},
-		{[]string{"version", "now"}, `"now" is neither a sub-command nor a flag of "tombolo version"`},
+		{[]string{"hots"}, `unknown command "hots" for "tombolo"`},
+		{[]string{"version", "now"}, `unknown command "now" for "tombolo version"`},
 		{[]string{"version", "--no-such-flag"}, "--no-such-flag"},
 		{[]string{"pki", "init", "--validity", "ten years"}, "--validity"},
-		{[]string{"pki", "init", "--dir", "--force"}, "--dir needs a value, and --force is a flag"},
-		{[]string{"node", "--kubeconfig", "--port", "10250"}, "--kubeconfig needs a value, and --port is a flag"},
+		{[]string{"pki", "init", "--dir", "--force"}, "--dir requires a value, but is followed by the flag --force"},
+		{[]string{"node", "--kubeconfig", "--port", "10250"}, "--kubeconfig requires a value, but is followed by the flag --port"},
 	} {
 		code, out, errs := execute(test.args...)
 		if code != exitUsage || out != "" || !strings.Contains(errs, test.want) || !strings.Contains(errs, "--help' for usage") {

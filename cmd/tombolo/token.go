@@ -22,7 +22,7 @@ const (
 	maxTokenValidity     = 7 * 24 * time.Hour
 )
 
-// tokenOptions are the flags of the token sub-commands.
+// tokenOptions are the flags of the token subcommands.
 type tokenOptions struct {
 	dir      string
 	validity time.Duration
@@ -30,28 +30,28 @@ type tokenOptions struct {
 }
 
 func (o *tokenOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.dir, "join-dir", "", "the directory that tombolo node was given with the same flag")
+	fs.StringVar(&o.dir, "join-dir", "", "the node's join directory, as set with tombolo node --join-dir")
 }
 
-// ledger opens the node's directory.
-func (o *tokenOptions) ledger(p *process) (*join.Ledger, error) {
+// openStore opens the token store in --join-dir.
+func (o *tokenOptions) openStore(p *process) (*join.Ledger, error) {
 	if o.dir == "" {
-		return nil, usageError{errors.New("--join-dir is empty: give the directory that tombolo node has")}
+		return nil, usageError{errors.New("--join-dir is required: set the directory that tombolo node uses")}
 	}
-	ledger, err := join.OpenLedger(o.dir, p.clock)
+	store, err := join.OpenLedger(o.dir, p.clock)
 	if err != nil {
 		return nil, fmt.Errorf("--join-dir: %w", err)
 	}
 	p.warnExposed(keysOfJoinDir(o.dir)...)
-	return ledger, nil
+	return store, nil
 }
 
 func newTokenCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Make the tokens by which a host joins its node, and take back what they gave",
-		Long: `A token lets one host get a certificate from its node, once. It is made beside the node, with the directory of its
---join-dir, and in a cluster within the node's pod, which knows the directory.`,
+		Short: "Manage join tokens and revoke host certificates",
+		Long: `A join token lets one host get a certificate from its node, once. Run these commands where the node runs, with the node's
+--join-dir. In a cluster, run them in the node's pod, where the directory is already configured.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470
 
   # in a cluster
@@ -67,19 +67,19 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 	o := &tokenOptions{}
 	cmd := &cobra.Command{
 		Use:     "create",
-		Short:   "Make a token that is good for once",
-		Long:    "Makes a token and prints it or, with --endpoint, the command that the host runs.",
+		Short:   "Create a single-use join token",
+		Long:    "Creates a single-use join token and prints it. With --endpoint, prints the complete command to run on the host.",
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470 --validity 10m`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.checkCreate(); err != nil {
 				return err
 			}
-			ledger, err := o.ledger(p)
+			store, err := o.openStore(p)
 			if err != nil {
 				return err
 			}
-			token, err := ledger.CreateToken(cmd.Context(), o.validity)
+			token, err := store.CreateToken(cmd.Context(), o.validity)
 			if err != nil {
 				return err
 			}
@@ -92,42 +92,39 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 		},
 	}
 	o.addFlags(cmd.Flags())
-	cmd.Flags().DurationVar(&o.validity, "validity", defaultTokenValidity, "how long the token is good, at most 168h")
-	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port at which the host reaches the node; with it, the command for the host is printed")
+	cmd.Flags().DurationVar(&o.validity, "validity", defaultTokenValidity, "how long the token is valid, at most 168h")
+	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port at which the host reaches the node; if set, the complete join command is printed")
 	return cmd
 }
 
-// checkCreate reports everything that is wrong at once.
+// checkCreate reports all invalid flags of "tombolo token create" together.
 func (o *tokenOptions) checkCreate() error {
 	var problems []error
 	if o.validity <= 0 || o.validity > maxTokenValidity {
-		problems = append(problems, fmt.Errorf("--validity %s: give more than 0 and at most %s", o.validity, maxTokenValidity))
+		problems = append(problems, fmt.Errorf("--validity %s: must be positive and at most %s", o.validity, maxTokenValidity))
 	}
 	if o.endpoint != "" {
 		if err := link.CheckConnect(o.endpoint); err != nil {
 			problems = append(problems, fmt.Errorf("--endpoint %w", err))
 		}
 	}
-	if err := errors.Join(problems...); err != nil {
-		return usageError{err}
-	}
-	return nil
+	return usage(problems)
 }
 
 func newTokenListCommand(p *process) *cobra.Command {
 	o := &tokenOptions{}
 	cmd := &cobra.Command{
 		Use:     "list",
-		Short:   "List tokens and the certificates that are good",
-		Long:    "Lists tokens, good and used and expired, and the certificates of hosts that joined.",
+		Short:   "List join tokens and valid host certificates",
+		Long:    "Lists join tokens (unused, used and expired) and the valid certificates of joined hosts.",
 		Example: `  tombolo token list --join-dir /var/lib/tombolo-join`,
 		Args:    noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			ledger, err := o.ledger(p)
+			store, err := o.openStore(p)
 			if err != nil {
 				return err
 			}
-			content, err := ledger.Read()
+			content, err := store.Read()
 			if err != nil {
 				return err
 			}
@@ -139,13 +136,13 @@ func newTokenListCommand(p *process) *cobra.Command {
 	return cmd
 }
 
-// describe is a table of what is in a ledger.
+// describe formats the tokens and the valid certificates as tables.
 func describe(content *join.Content, now time.Time) string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "TOKEN\tSTATE\tUNTIL")
+	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES")
 	for _, t := range content.Tokens {
-		state := "good for once"
+		state := "unused"
 		switch {
 		case !t.Used.IsZero():
 			state = fmt.Sprintf("used %s by %s", t.Used.UTC().Format(time.RFC3339), t.UsedBy)
@@ -154,8 +151,8 @@ func describe(content *join.Content, now time.Time) string {
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339))
 	}
-	_ = table.Flush() // writes to memory
-	fmt.Fprintln(table, "\nCERTIFICATE\tGIVEN FOR\tUNTIL")
+	_ = table.Flush() // writing to memory cannot fail
+	fmt.Fprintln(table, "\nCERTIFICATE\tISSUED FOR\tEXPIRES")
 	for _, c := range content.Good(now) {
 		fmt.Fprintf(table, "%s\t%s\t%s\n", c.Serial, c.By, c.NotAfter.UTC().Format(time.RFC3339))
 	}
@@ -167,12 +164,12 @@ func newTokenDeleteCommand(p *process) *cobra.Command {
 	o := &tokenOptions{}
 	cmd := &cobra.Command{
 		Use:     "delete ID",
-		Short:   "Take back a token",
-		Long:    "Takes back a token that was not used. One that was used is revoked with what it gave: tombolo token revoke.",
+		Short:   "Delete an unused join token",
+		Long:    "Deletes an unused join token. To invalidate the certificate that a used token was exchanged for, run 'tombolo token revoke'.",
 		Example: `  tombolo token delete --join-dir /var/lib/tombolo-join 0a1b2c3d`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return usageError{errors.New("give the ID of one token (tombolo token list)")}
+				return usageError{errors.New("expected one token ID (see tombolo token list)")}
 			}
 			return nil
 		},
@@ -181,14 +178,14 @@ func newTokenDeleteCommand(p *process) *cobra.Command {
 			if err != nil {
 				return usageError{err}
 			}
-			ledger, err := o.ledger(p)
+			store, err := o.openStore(p)
 			if err != nil {
 				return err
 			}
-			if err := ledger.DeleteToken(cmd.Context(), id); err != nil {
+			if err := store.DeleteToken(cmd.Context(), id); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(p.stdout, "token %s is not good any more\n", id)
+			_, err = fmt.Fprintf(p.stdout, "token %s deleted\n", id)
 			return err
 		},
 	}
@@ -200,21 +197,21 @@ func newTokenRevokeCommand(p *process) *cobra.Command {
 	o := &tokenOptions{}
 	cmd := &cobra.Command{
 		Use:   "revoke",
-		Short: "Revoke every certificate of the host, and every token that was not used",
-		Long: `The node ends the connection of its host within seconds and takes no other one until the host has joined with a new token. Pods
-on the host live on.`,
+		Short: "Revoke all host certificates and unused join tokens",
+		Long: `Revokes all of the host's certificates and all unused join tokens. The node disconnects the host within seconds and rejects it
+until it joins again with a new token. Pods on the host keep running.`,
 		Example: `  tombolo token revoke --join-dir /var/lib/tombolo-join`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			ledger, err := o.ledger(p)
+			store, err := o.openStore(p)
 			if err != nil {
 				return err
 			}
-			certificates, tokens, err := ledger.Revoke(cmd.Context())
+			certificates, tokens, err := store.Revoke(cmd.Context())
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(p.stdout, "%d certificates and %d tokens are not good any more\n", certificates, tokens)
+			_, err = fmt.Fprintf(p.stdout, "%d certificates and %d tokens revoked\n", certificates, tokens)
 			return err
 		},
 	}

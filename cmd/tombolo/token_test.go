@@ -59,7 +59,7 @@ func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
 		t.Fatalf("exit %d, %q, %s", code, out, errs)
 	}
 	root := filepath.Join(t.TempDir(), "root")
-	if code, out, errs = execute(append(command[1:], "--root", root)...); code != exitSuccess || !strings.Contains(out, "This host is edge-1") || !strings.Contains(out, "tombolo host --connect "+address) {
+	if code, out, errs = execute(append(command[1:], "--root", root)...); code != exitSuccess || !strings.Contains(out, "Joined as edge-1") || !strings.Contains(out, "tombolo host --connect "+address) {
 		t.Fatalf("exit %d, %q, %s", code, out, errs)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -74,7 +74,7 @@ func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
 		t.Errorf("exit %d, %q", code, out)
 	}
 	joinAgain(t, command, root)
-	if code, out, errs := execute("token", "revoke", "--join-dir", dir); code != exitSuccess || out != "1 certificates and 0 tokens are not good any more\n" {
+	if code, out, errs := execute("token", "revoke", "--join-dir", dir); code != exitSuccess || out != "1 certificates and 0 tokens revoked\n" {
 		t.Errorf("exit %d, %q, %s", code, out, errs)
 	}
 	log.await(t, `the node refuses this host: (certificate) `)
@@ -91,11 +91,11 @@ func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
 func joinAgain(t *testing.T, command []string, root string) {
 	t.Helper()
 	code, out, errs := execute(append(command[1:], "--root", root)...)
-	if code != exitSuccess || !strings.Contains(out, "This host is edge-1") || !strings.Contains(out, " --root "+root+"\n") || !strings.Contains(out, "It joined with this token before. For another certificate, join with another token") {
+	if code != exitSuccess || !strings.Contains(out, "Joined as edge-1") || !strings.Contains(out, " --root "+root+"\n") || !strings.Contains(out, "The host already joined with this token. To get a new certificate, join with a new token") {
 		t.Errorf("again: exit %d, %q, %s", code, out, errs)
 	}
 	code, _, errs = execute(append(command[1:], "--root", t.TempDir())...)
-	if code != exitFailure || !strings.Contains(errs, "the token was used already") || strings.Contains(errs, command[3]) || strings.Contains(errs, "has joined") {
+	if code != exitFailure || !strings.Contains(errs, "the token was used already") || strings.Contains(errs, command[3]) || strings.Contains(errs, "already joined") {
 		t.Errorf("another host: exit %d, %s", code, errs)
 	}
 	// A host that joined when that was not kept yet.
@@ -103,7 +103,7 @@ func joinAgain(t *testing.T, command []string, root string) {
 		t.Fatal(err)
 	}
 	code, _, errs = execute(append(command[1:], "--root", root)...)
-	if code != exitFailure || !strings.Contains(errs, "this host has joined that node already: it is edge-1 until") {
+	if code != exitFailure || !strings.Contains(errs, "this host already joined that node as edge-1, valid until") {
 		t.Errorf("again, of an older version: exit %d, %s", code, errs)
 	}
 }
@@ -116,7 +116,7 @@ func TestHostThatJoinedItsNodeIsForNoOther(t *testing.T) {
 		t.Fatalf("exit %d, %s", code, errs)
 	}
 	args := []string{"host", "--connect", address, "--root", root, "--pod-logs-dir", filepath.Join(root, "logs"), "--containerd", filepath.Join(root, "c.sock")}
-	if code, _, errs := execute(append(args, "--node-name", "edge-1")...); code != exitUsage || !strings.Contains(errs, "--node-name is for an authority that several nodes share") {
+	if code, _, errs := execute(append(args, "--node-name", "edge-1")...); code != exitUsage || !strings.Contains(errs, "--node-name applies only to a CA shared by several nodes") {
 		t.Errorf("with names: exit %d, %s", code, errs)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -125,7 +125,7 @@ func TestHostThatJoinedItsNodeIsForNoOther(t *testing.T) {
 	go func() { ended <- run(ctx, args, func(string) (string, bool) { return "", false }, nil, nil, log) }()
 	log.await(t, "link is up")
 	cancel()
-	if got := <-ended; got != exitSuccess || strings.Contains(log.String(), "any node of this authority") {
+	if got := <-ended; got != exitSuccess || strings.Contains(log.String(), "Any node with a certificate from this CA") {
 		t.Errorf("exit %d:\n%s", got, log)
 	}
 }
@@ -146,7 +146,7 @@ func TestDamagedFilesOfAHostThatJoinedAreNamedWithTheRemedy(t *testing.T) {
 			t.Fatal(err)
 		}
 		code, _, errs := execute("host", "--connect", address, "--root", root, "--pod-logs-dir", root, "--containerd", filepath.Join(root, "c.sock"))
-		if code != exitFailure || !strings.Contains(errs, path) || !strings.Contains(errs, "join again (tombolo host join) with a new token") || strings.Contains(errs, "-file") {
+		if code != exitFailure || !strings.Contains(errs, path) || !strings.Contains(errs, "tombolo host join are corrupt; join again with a new token") || strings.Contains(errs, "-file") {
 			t.Errorf("%s: exit %d, %s", name, code, errs)
 		}
 		_, token, _ = execute("token", "create", "--join-dir", dir)
@@ -180,10 +180,10 @@ func TestWhatKeepsAHostFromJoiningDoesNotUseItsTokenUp(t *testing.T) {
 	other, otherDir := joinableAs(t, "edge-2")
 	_, token, _ = execute("token", "create", "--join-dir", otherDir)
 	invitation = strings.TrimSpace(token) + "@" + other
-	if code, _, errs := execute("host", "join", invitation, "--root", root); code != exitFailure || !strings.Contains(errs, "this host is edge-1 until now; --name") {
+	if code, _, errs := execute("host", "join", invitation, "--root", root); code != exitFailure || !strings.Contains(errs, "this host is currently named edge-1; set --name") {
 		t.Errorf("another name: exit %d, %s", code, errs)
 	}
-	if code, out, errs := execute("host", "join", invitation, "--root", root, "--name", "edge-2"); code != exitSuccess || !strings.Contains(out, "This host is edge-2") {
+	if code, out, errs := execute("host", "join", invitation, "--root", root, "--name", "edge-2"); code != exitSuccess || !strings.Contains(out, "Joined as edge-2") {
 		t.Errorf("another name on purpose: exit %d, %q, %s", code, out, errs)
 	}
 }
@@ -194,7 +194,7 @@ func TestTokenOnStandardInputIsNotOnTheCommandLine(t *testing.T) {
 	var out, errs bytes.Buffer
 	code := run(t.Context(), []string{"host", "join", "-", "--root", t.TempDir()}, func(string) (string, bool) { return "", false },
 		strings.NewReader(strings.TrimSpace(token)+"@"+address+"\n"), &out, &errs)
-	if code != exitSuccess || !strings.Contains(out.String(), "This host is edge-1") {
+	if code != exitSuccess || !strings.Contains(out.String(), "Joined as edge-1") {
 		t.Errorf("exit %d, %q, %s", code, out.String(), errs.String())
 	}
 }
@@ -208,13 +208,13 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"token", "create"}, exitUsage, "--join-dir is empty"},
+		{[]string{"token", "create"}, exitUsage, "--join-dir is required"},
 		{[]string{"token", "create", "--join-dir", t.TempDir()}, exitFailure, "start tombolo node with it first"},
 		{[]string{"token", "create", "--join-dir", dir, "--validity", "1000h"}, exitUsage, "--validity 1000h0m0s"},
 		{[]string{"token", "create", "--join-dir", dir, "--endpoint", "node"}, exitUsage, `--endpoint "node"`},
-		{[]string{"token", "delete", "--join-dir", dir}, exitUsage, "give the ID of one token"},
+		{[]string{"token", "delete", "--join-dir", dir}, exitUsage, "expected one token ID"},
 		{[]string{"token", "delete", "x", "--join-dir", dir}, exitUsage, `there is no token "x"`},
-		{[]string{"host", "join"}, exitUsage, "give TOKEN@host:port"},
+		{[]string{"host", "join"}, exitUsage, "expected one argument: TOKEN@host:port"},
 		{[]string{"host", "join", token}, exitUsage, "give TOKEN@host:port"},
 		{[]string{"host", "join", token + "@node"}, exitUsage, `"node": give host:port`},
 		{[]string{"host", "join", token[:40] + "@node:1"}, exitUsage, "token"},
@@ -229,7 +229,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 	}
 	_, listed, _ := execute("token", "list", "--join-dir", dir)
 	id := strings.Split(token, ".")[1]
-	if !strings.Contains(listed, id) || !strings.Contains(listed, "good for once") {
+	if !strings.Contains(listed, id) || !strings.Contains(listed, "unused") {
 		t.Errorf("it was used up:\n%s", listed)
 	}
 	if code, out, _ := execute("token", "delete", id, "--join-dir", dir); code != exitSuccess || !strings.Contains(out, id) {
@@ -242,7 +242,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 	_, token, _ = execute("token", "create", "--join-dir", dir)
 	token = strings.TrimSpace(token)
 	id = strings.Split(token, ".")[1]
-	if code, out, errs := execute("token", "delete", token, "--join-dir", dir); code != exitSuccess || out != "token "+id+" is not good any more\n" {
+	if code, out, errs := execute("token", "delete", token, "--join-dir", dir); code != exitSuccess || out != "token "+id+" deleted\n" {
 		t.Errorf("exit %d, %s%s", code, out, errs)
 	}
 }

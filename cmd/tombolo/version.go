@@ -14,31 +14,31 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 )
 
-// What the linker sets in a release build (-X main.version=... and so on). The date is that of the commit, as in RFC 3339, so that
-// the same sources make the same program.
+// The linker sets these in release builds (-X main.version=...). date is the commit time in RFC 3339 format, which keeps builds
+// reproducible.
 var version, commit, date string
 
-// buildVersion returns the version of this build: what the linker was told, else what the Go tool recorded.
+// buildVersion returns the version set by the linker or, failing that, the module version recorded by the Go toolchain.
 func buildVersion() string { return newBuild().Version }
 
-// build is what this program was made of. Its form in JSON is stable: fields are added, never changed.
+// build describes this binary. Its JSON form is stable: fields may be added but never change.
 type build struct {
 	Version  string `json:"version"`
 	Commit   string `json:"commit"`
 	Date     string `json:"date"`
 	Go       string `json:"go"`
 	Platform string `json:"platform"`
-	// Protocol is what node and host speak with each other.
+	// Protocol is the protobuf package of the node-to-host protocol.
 	Protocol string `json:"protocol"`
 }
 
-// newBuild tells what is known of this build. What is not known is empty, but there is always a version.
+// newBuild returns the build information. Unknown fields are empty, but Version is always set.
 func newBuild() build {
 	info, _ := debug.ReadBuildInfo()
 	return describeBuild(build{Version: version, Commit: commit, Date: date}, info)
 }
 
-// describeBuild completes what the linker was told by what the Go tool recorded, which may be nil.
+// describeBuild fills the fields that the linker left empty from info, which may be nil.
 func describeBuild(b build, info *debug.BuildInfo) build {
 	b.Go, b.Platform = runtime.Version(), runtime.GOOS+"/"+runtime.GOARCH
 	b.Protocol = strings.TrimSuffix(hostpb.HostService_ServiceDesc.ServiceName, ".HostService")
@@ -61,7 +61,7 @@ func describeBuild(b build, info *debug.BuildInfo) build {
 	return b
 }
 
-// String is the build as one line.
+// String formats the build information as one line.
 func (b build) String() string {
 	text := fmt.Sprintf("tombolo %s %s %s protocol %s", b.Version, b.Go, b.Platform, b.Protocol)
 	if b.Commit != "" {
@@ -78,7 +78,7 @@ func newVersionCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the version",
-		Long:  "Prints the version of this program, what it was built from, and the version of what node and host speak with each other.",
+		Long:  "Prints the version, the build information and the version of the node-to-host protocol.",
 		Example: `  tombolo version
   tombolo version -o json`,
 		Args: noArgs,

@@ -12,18 +12,18 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Sources are where values come from besides the command line.
+// Sources are the sources of flag values other than the command line.
 type Sources struct {
-	// File may be nil.
+	// File is the config file, or nil if there is none.
 	File *File
-	// LookupEnv is os.LookupEnv or stands in for it.
+	// LookupEnv is os.LookupEnv or a replacement for it.
 	LookupEnv func(string) (string, bool)
 }
 
-// Origins say, by the names of flags, where values came from that are neither defaults nor on the command line.
+// Origins maps the name of each flag that was set from the environment or a config file to a description of that source.
 type Origins map[string]string
 
-// Apply gives each flag that is not on the command line its value, and returns everything that is wrong with the sources.
+// Apply sets the flags that are not on the command line from s, and returns all errors found in the sources.
 func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 	origins := Origins{}
 	entries, problems := s.File.match(flags)
@@ -45,7 +45,7 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 			return
 		}
 		value, err := text(f.Value.Type(), entry.value)
-		if err == nil && !given && (value != "" || f.Value.Type() != formMap) { // an empty map is what no flag amounts to
+		if err == nil && !given && (value != "" || f.Value.Type() != formMap) { // pflag rejects an empty map, which equals the default
 			if flags.Set(f.Name, value) != nil {
 				err = errors.New(Remedy(f, value))
 			}
@@ -59,7 +59,7 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 	return origins, problems
 }
 
-// match finds the flag of each entry, and the entries that are none's.
+// match maps flag names to the file's entries and returns an error for each unknown key.
 func (f *File) match(flags *pflag.FlagSet) (map[string]entry, []error) {
 	entries := map[string]entry{}
 	if f == nil {
@@ -79,21 +79,21 @@ func (f *File) match(flags *pflag.FlagSet) (map[string]entry, []error) {
 			entries[name] = e
 			continue
 		}
-		problem := fmt.Sprintf("%s, line %d: %s is no setting of a %s", f.path, e.line, e.key, f.kind)
+		problem := fmt.Sprintf("%s, line %d: unknown key %s in a %s", f.path, e.line, e.key, f.kind)
 		if near := Nearest(e.key, keys); near != "" {
 			problem += fmt.Sprintf("; did you mean %s?", near)
 		} else {
-			problem += ": leave it out"
+			problem += ": remove it"
 		}
 		problems = append(problems, fmt.Errorf("%s", problem))
 	}
 	return entries, problems
 }
 
-// flagInText finds flags in what is told to people.
+// flagInText matches flag names in an error message.
 var flagInText = regexp.MustCompile(`(?:^|[\s"(])--?([a-z][a-z0-9-]*)`)
 
-// Explain adds to one line about flags where the values of those came from that are not on the command line.
+// Explain appends to an error line the origin of each flag that it mentions and that was not set on the command line.
 func (o Origins) Explain(line string) string {
 	var notes []string
 	seen := map[string]bool{}

@@ -1,17 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package settings gives the flags of a command their values from a file and from the environment, and says where each value
-// came from.
+// Package settings sets a command's flags from a config file and the environment, and records where each value came from.
 //
-// The flags of a command are the one list of its settings. The key of a setting in a file and its environment variable follow
-// from the flag's name, its form from the flag's type, so that nothing can be forgotten: --host-ca-file is hostCAFile in a file and
-// TOMBOLO_HOST_CA_FILE in the environment. A flag on the command line wins over the environment, that over a file, and that over
-// the default.
+// The flags are the single list of settings. The config key and the environment variable are derived from the flag's name, and
+// the value format from its type: --host-ca-file is hostCAFile in a file and TOMBOLO_HOST_CA_FILE in the environment. The order
+// of precedence is command line, environment, config file, default.
 //
-// It must not know which settings there are or what they mean: whoever declares a flag checks its value.
+// The package must not depend on any specific setting: the code that declares a flag validates its value.
 //
 // # Concurrency
 //
-// Nothing here starts a goroutine. A File does not change once it is parsed; a flag set belongs to its caller.
+// The package starts no goroutines. A File is immutable once parsed; the caller owns the flag set.
 package settings

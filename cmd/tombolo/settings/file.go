@@ -13,30 +13,30 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// APIVersion is that of every file of settings.
+// APIVersion is the apiVersion of every config file.
 const APIVersion = "tombolo.dev/v1alpha1"
 
-// maxFileBytes bounds what is read of a file.
+// maxFileBytes is the maximum size of a config file.
 const maxFileBytes = 1 << 20
 
-// File is a file of settings. Whether they exist and are of the right form shows when they are applied.
+// File is a parsed config file. Unknown keys and wrong types are detected later, by Apply.
 type File struct {
 	path    string
 	kind    string
 	entries []entry
 }
 
-// entry is one key of a file.
+// entry is one top-level key of a config file.
 type entry struct {
 	key   string
 	line  int
 	value *yaml.Node
 }
 
-// Kind is what the file is for.
+// Kind returns the file's kind field.
 func (f *File) Kind() string { return f.kind }
 
-// Read reads a file. The error has every problem on a line of its own.
+// Read reads and parses a config file. The error lists each problem on its own line.
 func Read(path string) (*File, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -48,12 +48,12 @@ func Read(path string) (*File, error) {
 		return nil, err
 	}
 	if len(data) > maxFileBytes {
-		return nil, fmt.Errorf("%s is larger than %d bytes: it is no file of settings", path, maxFileBytes)
+		return nil, fmt.Errorf("%s is larger than %d bytes, the limit for a config file", path, maxFileBytes)
 	}
 	return Parse(path, data)
 }
 
-// Parse reads what is in a file of that path.
+// Parse parses data as a config file. path is used only in messages.
 func Parse(path string, data []byte) (*File, error) {
 	root, err := document(data)
 	if err != nil {
@@ -71,9 +71,9 @@ func Parse(path string, data []byte) (*File, error) {
 		seen[key.Value] = key.Line
 		switch {
 		case key.Kind != yaml.ScalarNode || key.Tag == "!!merge":
-			wrong(key.Line, "give a setting and its value")
+			wrong(key.Line, "expected a key and its value")
 		case twice:
-			wrong(key.Line, "%s is in line %d already: leave one of them out", key.Value, first)
+			wrong(key.Line, "duplicate key %s, already set in line %d: remove one of them", key.Value, first)
 		case key.Value == "apiVersion":
 			version = value.Value
 		case key.Value == "kind":
@@ -83,7 +83,7 @@ func Parse(path string, data []byte) (*File, error) {
 		}
 	}
 	if version != APIVersion {
-		wrong(max(1, seen["apiVersion"]), "apiVersion %q is not known: it must be %s", version, APIVersion)
+		wrong(max(1, seen["apiVersion"]), "unknown apiVersion %q: must be %s", version, APIVersion)
 	}
 	if err := errors.Join(problems...); err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func Parse(path string, data []byte) (*File, error) {
 	return f, nil
 }
 
-// document returns the mapping that the one document of a file consists of.
+// document returns the top-level mapping of data, which must hold at most one YAML document.
 func document(data []byte) (*yaml.Node, error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(data))
 	var first, second yaml.Node
@@ -102,19 +102,19 @@ func document(data []byte) (*yaml.Node, error) {
 		return nil, err
 	}
 	if err := decoder.Decode(&second); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is more than one document: make it one")
+		return nil, errors.New("the file contains more than one YAML document: merge them")
 	}
 	root := resolve(first.Content[0])
 	if root.Kind == yaml.ScalarNode && root.Tag == "!!null" {
 		return &yaml.Node{Kind: yaml.MappingNode}, nil
 	}
 	if root.Kind != yaml.MappingNode {
-		return nil, fmt.Errorf("line %d: give settings as key: value", root.Line)
+		return nil, fmt.Errorf("line %d: expected a mapping of key: value pairs", root.Line)
 	}
 	return root, nil
 }
 
-// resolve follows an alias.
+// resolve dereferences a YAML alias.
 func resolve(node *yaml.Node) *yaml.Node {
 	if node.Kind == yaml.AliasNode {
 		return node.Alias

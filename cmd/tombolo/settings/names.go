@@ -9,23 +9,22 @@ import (
 	"unicode"
 )
 
-// envPrefix begins the name of every environment variable that stands in for a flag.
 const envPrefix = "TOMBOLO_"
 
-// reserved are flags that are no settings of a node or a host. All but help and version have a variable.
+// reserved lists the flags that have no config key. All except help and version have an environment variable.
 var reserved = []string{"config", "help", "output", "timeout", "version"}
 
-// acronyms are words of flags that are written in capitals in a key, as in Kubernetes' own configuration files.
+// acronyms are the words in flag names that are capitalized in config keys, as in Kubernetes configuration files.
 var acronyms = map[string]string{
 	"ca": "CA", "dns": "DNS", "id": "ID", "ip": "IP", "pids": "PIDs", "qos": "QOS", "ssh": "SSH", "tls": "TLS", "url": "URL",
 }
 
-// EnvName returns the name of the environment variable that stands in for a flag.
+// EnvName returns the environment variable for a flag.
 func EnvName(flag string) string {
 	return envPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// Key returns the key in a file that stands in for a flag, "" for flags that have none.
+// Key returns the config key for a flag, or "" if the flag has none.
 func Key(flag string) string {
 	if slices.Contains(reserved, flag) {
 		return ""
@@ -43,14 +42,14 @@ func Key(flag string) string {
 	return strings.Join(words, "")
 }
 
-// Nearest returns the candidate that was most likely meant by name, "" if none is like it. Case and punctuation do not count.
+// Nearest returns the candidate most similar to name, or "" if none is close. It ignores case and punctuation.
 func Nearest(name string, candidates []string) string {
 	name = letters(name)
 	best, distance := "", max(1, len(name)/3)+1
 	for _, candidate := range candidates {
 		d := editDistance(name, letters(candidate))
 		if len(name) > 3 && d >= distance && (strings.HasPrefix(letters(candidate), name) || strings.HasSuffix(letters(candidate), name)) {
-			d = distance - 1 // a part of the name will do if there is nothing better
+			d = distance - 1 // a prefix or suffix match is the weakest acceptable match
 		}
 		if d < distance {
 			best, distance = candidate, d
@@ -59,7 +58,7 @@ func Nearest(name string, candidates []string) string {
 	return best
 }
 
-// letters are the letters and digits of a name, in lower case.
+// letters returns the letters and digits of name in lower case.
 func letters(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -69,7 +68,7 @@ func letters(name string) string {
 	}, name)
 }
 
-// editDistance is how many letters have to be added, taken away, replaced or exchanged with their neighbours to make b of a.
+// editDistance returns the number of insertions, deletions, substitutions and adjacent transpositions that turn a into b.
 func editDistance(a, b string) int {
 	rows := make([][]int, len(a)+1)
 	for i := range rows {

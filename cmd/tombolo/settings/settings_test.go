@@ -107,16 +107,16 @@ host-name: x
 `
 	_, origins, err := apply(t, file, map[string]string{"TOMBOLO_SUDO": "maybe"})
 	want := []string{
-		"x.yaml, line 3: nam is no setting of a TestConfig; did you mean name?",
-		"x.yaml, line 10: other is no setting of a TestConfig: leave it out",
-		"x.yaml, line 11: host-name is no setting of a TestConfig: leave it out",
-		"x.yaml, line 5: limit: \"9999999999999999999\": give a number",
-		"x.yaml, line 9: nodeLabels: line 9: give key: value, both as texts, in quotes if they could be read as something else",
-		"x.yaml, line 4: port: give a number, without quotes",
-		"environment variable TOMBOLO_SUDO (--sudo): \"maybe\": give true or false",
-		"x.yaml, line 6: sudo: give true or false",
-		"x.yaml, line 8: urlHeader: give a list of texts, such as [a, b]",
-		"x.yaml, line 7: validity: give a duration, such as 90s or 24h",
+		"x.yaml, line 3: unknown key nam in a TestConfig; did you mean name?",
+		"x.yaml, line 10: unknown key other in a TestConfig: remove it",
+		"x.yaml, line 11: unknown key host-name in a TestConfig: remove it",
+		"x.yaml, line 5: limit: \"9999999999999999999\": must be an integer",
+		"x.yaml, line 9: nodeLabels: line 9: must be a map of strings to strings; quote values that YAML would parse as another type",
+		"x.yaml, line 4: port: must be an integer, without quotes",
+		"environment variable TOMBOLO_SUDO (--sudo): \"maybe\": must be true or false",
+		"x.yaml, line 6: sudo: must be true or false",
+		"x.yaml, line 8: urlHeader: must be a list of strings, e.g. [a, b]",
+		"x.yaml, line 7: validity: must be a duration, e.g. 90s or 24h",
 	}
 	if d := cmp.Diff(want, strings.Split(err.Error(), "\n")); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
@@ -131,13 +131,13 @@ host-name: x
 
 func TestFilesThatAreNoneOfSettings(t *testing.T) {
 	for name, tc := range map[string]struct{ file, want string }{
-		"nothing":       {"", `x.yaml, line 1: apiVersion "" is not known: it must be tombolo.dev/v1alpha1`},
-		"version":       {"kind: A\napiVersion: v2\n", `x.yaml, line 2: apiVersion "v2" is not known`},
-		"twice":         {head + "port: 1\nport: 2\n", "x.yaml, line 4: port is in line 3 already"},
-		"two documents": {head + "---\n" + head, "more than one document"},
-		"a list":        {"- a\n", "line 1: give settings as key: value"},
+		"nothing":       {"", `x.yaml, line 1: unknown apiVersion "": must be tombolo.dev/v1alpha1`},
+		"version":       {"kind: A\napiVersion: v2\n", `x.yaml, line 2: unknown apiVersion "v2"`},
+		"twice":         {head + "port: 1\nport: 2\n", "x.yaml, line 4: duplicate key port, already set in line 3"},
+		"two documents": {head + "---\n" + head, "more than one YAML document"},
+		"a list":        {"- a\n", "line 1: expected a mapping of key: value pairs"},
 		"no YAML":       {"a: [", "x.yaml: yaml: "},
-		"merge":         {head + "<<: {port: 1}\n", "x.yaml, line 3: give a setting and its value"},
+		"merge":         {head + "<<: {port: 1}\n", "x.yaml, line 3: expected a key and its value"},
 		"null":          {"~\n", "apiVersion"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -153,7 +153,7 @@ func TestLargeFilesAreRefused(t *testing.T) {
 	if err := os.WriteFile(path, []byte(head+"#"+strings.Repeat("x", maxFileBytes)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "no file of settings") {
+	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "the limit for a config file") {
 		t.Error(err)
 	}
 	if _, err := Read(path + "-missing"); !errors.Is(err, os.ErrNotExist) {

@@ -14,7 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Forms of values. The names are those that package pflag has for the types of flags.
+// Flag types, as returned by pflag's Value.Type.
 const (
 	formBool     = "bool"
 	formDuration = "duration"
@@ -25,23 +25,22 @@ const (
 	formString   = "string"
 )
 
-// remedies say what to write for a value of a form.
+// remedies describe the valid values of each flag type.
 var remedies = map[string]string{
-	formBool:     "give true or false",
-	formInt:      "give a number",
-	formInt64:    "give a number",
-	formDuration: "give a duration, such as 90s or 24h",
-	formList:     "give texts, separated by commas",
-	formMap:      "give key=value, separated by commas",
+	formBool:     "must be true or false",
+	formInt:      "must be an integer",
+	formInt64:    "must be an integer",
+	formDuration: "must be a duration, e.g. 90s or 24h",
+	formList:     "must be comma-separated strings",
+	formMap:      "must be comma-separated key=value pairs",
 }
 
-// Remedy says what is wrong with a value that a flag does not take, and what to write. Lists and maps may hold secrets and are
-// not repeated.
+// Remedy returns the error text for a value that the flag rejected. It does not echo lists and maps, which may hold secrets.
 func Remedy(f *pflag.Flag, value string) string {
 	remedy, ok := remedies[f.Value.Type()]
 	switch {
 	case !ok:
-		return fmt.Sprintf("%q is no %s", value, f.Value.Type())
+		return fmt.Sprintf("%q is not a valid %s", value, f.Value.Type())
 	case f.Value.Type() == formList || f.Value.Type() == formMap:
 		return remedy
 	default:
@@ -49,8 +48,8 @@ func Remedy(f *pflag.Flag, value string) string {
 	}
 }
 
-// text returns what is written after a flag of the form to give it the value of a file. Errors say what to write in the file, and
-// nothing of the value, which may be secret.
+// text converts a YAML value to the command-line syntax for a flag of the given type. Errors describe the expected YAML and never
+// echo the value, which may be a secret.
 func text(form string, node *yaml.Node) (string, error) {
 	switch form {
 	case formBool:
@@ -60,13 +59,13 @@ func text(form string, node *yaml.Node) (string, error) {
 	case formDuration:
 		return scalar(node, "!!str", remedies[form])
 	case formString:
-		return scalar(node, "!!str", "give a text, in quotes if it could be read as something else")
+		return scalar(node, "!!str", "must be a string; quote values that YAML would parse as another type")
 	case formList:
 		return list(node)
 	case formMap:
 		return mapping(node)
 	default:
-		return "", fmt.Errorf("settings of the form %q have no place in a file", form)
+		return "", fmt.Errorf("flags of type %q are not supported in a config file", form)
 	}
 }
 
@@ -78,7 +77,7 @@ func scalar(node *yaml.Node, tag, remedy string) (string, error) {
 }
 
 func list(node *yaml.Node) (string, error) {
-	const remedy = "give a list of texts, such as [a, b]"
+	const remedy = "must be a list of strings, e.g. [a, b]"
 	if node.Kind != yaml.SequenceNode {
 		return "", errors.New(remedy)
 	}
@@ -94,7 +93,7 @@ func list(node *yaml.Node) (string, error) {
 }
 
 func mapping(node *yaml.Node) (string, error) {
-	const remedy = "give key: value, both as texts, in quotes if they could be read as something else"
+	const remedy = "must be a map of strings to strings; quote values that YAML would parse as another type"
 	if node.Kind != yaml.MappingNode {
 		return "", errors.New(remedy)
 	}
@@ -107,7 +106,7 @@ func mapping(node *yaml.Node) (string, error) {
 			return "", fmt.Errorf("line %d: %s", node.Content[i].Line, remedy)
 		}
 		if strings.Contains(key, "=") || seen[key] {
-			return "", fmt.Errorf("line %d: key %q is there twice or has a '='", node.Content[i].Line, key)
+			return "", fmt.Errorf("line %d: key %q is a duplicate or contains '='", node.Content[i].Line, key)
 		}
 		seen[key] = true
 		fields = append(fields, key+"="+value)
@@ -115,13 +114,13 @@ func mapping(node *yaml.Node) (string, error) {
 	return record(fields)
 }
 
-// record joins fields as flags of several values want them: by commas, in quotes where that matters.
+// record encodes fields as one CSV record, the syntax of pflag's list and map flags.
 func record(fields []string) (string, error) {
 	if len(fields) == 0 {
 		return "", nil
 	}
 	if len(fields) == 1 && fields[0] == "" {
-		return `""`, nil // the writer would leave it out
+		return `""`, nil // csv.Writer would write an empty line
 	}
 	var out bytes.Buffer
 	w := csv.NewWriter(&out)

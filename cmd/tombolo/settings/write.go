@@ -12,10 +12,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// commentWidth is where comments in a written file are broken.
+// commentWidth is the column at which comments in a generated config file wrap.
 const commentWidth = 110
 
-// Defaults returns a file of the kind with every setting, its meaning and its default. Flags that are hidden are left out.
+// Defaults returns a config file of the given kind with the help text and default of every flag that is not hidden.
 func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "apiVersion: %s\nkind: %s\n", APIVersion, kind)
@@ -40,7 +40,7 @@ func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 	return out.String(), failed
 }
 
-// Default returns the default of a flag that was not set, as a file has it.
+// Default returns the default value of an unset flag, typed as in a config file.
 func Default(f *pflag.Flag) (any, error) {
 	switch v := f.Value.(type) {
 	case pflag.SliceValue:
@@ -59,11 +59,11 @@ func Default(f *pflag.Flag) (any, error) {
 		_, err := fmt.Sscan(f.DefValue, &n)
 		return n, err
 	default:
-		return nil, fmt.Errorf("--%s is of the form %q, which has no place in a file", f.Name, f.Value.Type())
+		return nil, fmt.Errorf("--%s has type %q, which is not supported in a config file", f.Name, f.Value.Type())
 	}
 }
 
-// comment breaks a text into lines of comments.
+// comment wraps text into YAML comment lines.
 func comment(text string) string {
 	var out strings.Builder
 	width := 0

@@ -12,18 +12,18 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// passwords are those in URLs. Whoever mistypes one may have any letter in it.
+// passwords matches the password in a URL. It accepts any non-space character, because the URL may be malformed.
 var passwords = regexp.MustCompile(`(://[^\s:/@]*):\S*@`)
 
-// say is one line of an error for people: without the class that programs look at, and without secrets, which are on a command line that is
-// wrong just as well as on one that is right.
-func say(line string) string {
+// sanitize prepares one line of an error for display. It strips the errdefs class suffix and redacts passwords and join tokens,
+// which errors about the command line may echo.
+func sanitize(line string) string {
 	for _, class := range []error{errdefs.ErrInvalidArgument, errdefs.ErrFailedPrecondition} {
 		line = strings.TrimSuffix(line, ": "+class.Error())
 	}
 	return join.Redact(passwords.ReplaceAllStringFunc(line, func(found string) string {
 		if strings.HasSuffix(found, ":password@") {
-			return found // in a remedy
+			return found // a placeholder in a usage hint
 		}
 		return passwords.ReplaceAllString(found, "$1:…@")
 	}))
