@@ -4,6 +4,7 @@
 package link
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -18,41 +19,41 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// protocolHTTP2 is the only application protocol that is spoken over a tls:// link.
+// protocolHTTP2 is the only ALPN protocol of a tls:// link.
 const protocolHTTP2 = "h2"
 
-// Files name the PEM files that identify one end of a link.
+// Files holds the paths of the PEM files for one side of an mTLS link.
 type Files struct {
-	// CAFile has the authorities that the other end's certificate must come from.
+	// CAFile is the CA bundle that verifies the peer's certificate.
 	CAFile string
-	// CertFile and KeyFile are this end's certificate, with intermediate ones if there are any, and its key.
+	// CertFile is the local certificate, followed by any intermediates. KeyFile is its private key.
 	CertFile string
 	KeyFile  string
-	// Names are what errors call the files, such as the flags that name them. They are described where it is empty.
+	// Names identifies the files in errors, typically by flag. An empty name defaults to a description.
 	Names FileNames
 }
 
-// FileNames are what the files are called.
+// FileNames holds the names that errors use for Files.
 type FileNames struct{ CA, Cert, Key string }
 
-// Certificates are the contents of Files, read again when a file changes. While changed files are not usable, for instance
-// because only one of a pair was replaced yet, the former contents stay in use.
+// Certificates holds the contents of Files and reloads them when a file changes. While the files are invalid, for example because
+// only half of the key pair has been replaced, the previous contents stay in use.
 type Certificates struct {
 	files  Files
 	logger *slog.Logger
 
 	mu     sync.Mutex
 	loaded *identity
-	seen   [3]os.FileInfo // of the files when they were last read, usable or not
+	seen   [3]os.FileInfo // at the last load attempt, successful or not
 }
 
-// identity is one consistent reading of the files.
+// identity is a consistent snapshot of the files.
 type identity struct {
 	certificate tls.Certificate
-	authorities *x509.CertPool
+	caPool      *x509.CertPool
 }
 
-// LoadCertificates reads the files for the first time. An error names the file.
+// LoadCertificates loads the files. Errors name the affected file.
 func LoadCertificates(files Files, logger *slog.Logger) (*Certificates, error) {
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
@@ -67,12 +68,12 @@ func LoadCertificates(files Files, logger *slog.Logger) (*Certificates, error) {
 	return c, nil
 }
 
-// CheckUsage refuses a certificate of our own that the other end could never accept: usage is ServerAuth for a host and
-// ClientAuth for a node. An error is InvalidArgument and says how to make one that will do.
+// CheckUsage verifies that the local certificate allows usage: ServerAuth for a host, ClientAuth for a node. Errors are
+// InvalidArgument and name the command that issues a suitable certificate.
 func (c *Certificates) CheckUsage(usage x509.ExtKeyUsage) error {
 	leaf := c.current().certificate.Leaf
 	allowed := leaf.ExtKeyUsage
-	// A certificate that lists no usage at all is good for every one.
+	// A certificate without extended key usages is valid for all of them.
 	if len(allowed) == 0 && len(leaf.UnknownExtKeyUsage) == 0 ||
 		slices.Contains(allowed, usage) || slices.Contains(allowed, x509.ExtKeyUsageAny) {
 		return nil
@@ -81,24 +82,24 @@ func (c *Certificates) CheckUsage(usage x509.ExtKeyUsage) error {
 	if usage == x509.ExtKeyUsageClientAuth {
 		role, command = "a node", "tombolo pki node"
 	}
-	return fmt.Errorf("certificate %s of %q is not one of %s, make one with: %s: %w",
+	return fmt.Errorf("certificate %s of %q is not %s certificate; issue one with %s: %w",
 		c.files.CertFile, leaf.Subject.CommonName, role, command, errdefs.ErrInvalidArgument)
 }
 
-// clientConfig returns the configuration for one handshake with a server of that name.
+// clientConfig returns the TLS configuration for one handshake with serverName.
 func (c *Certificates) clientConfig(serverName string) *tls.Config {
 	id := c.current()
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		NextProtos:   []string{protocolHTTP2},
 		ServerName:   serverName,
-		RootCAs:      id.authorities,
+		RootCAs:      id.caPool,
 		Certificates: []tls.Certificate{id.certificate},
 	}
 }
 
-// serverConfig returns the configuration of a server for any number of handshakes with those nodes. No session is ever resumed: each
-// connection is checked against the authorities of that moment.
+// serverConfig returns a reusable TLS server configuration that accepts the given nodes. Session resumption is disabled, so that
+// every connection is verified against the current CA bundle.
 func (c *Certificates) serverConfig(nodes Nodes) *tls.Config {
 	base := &tls.Config{
 		MinVersion:             tls.VersionTLS13,
@@ -111,14 +112,14 @@ func (c *Certificates) serverConfig(nodes Nodes) *tls.Config {
 	config.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		id := c.current()
 		each := base.Clone()
-		each.ClientCAs = id.authorities
+		each.ClientCAs = id.caPool
 		each.Certificates = []tls.Certificate{id.certificate}
 		return each, nil
 	}
 	return config
 }
 
-// current returns what the files say, or what they said when they were last usable.
+// current reloads the files if they changed, and returns their last valid contents.
 func (c *Certificates) current() *identity {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,15 +130,15 @@ func (c *Certificates) current() *identity {
 	c.seen = now
 	loaded, err := c.files.read()
 	if err != nil {
-		c.logger.Warn("changed certificates are not usable, the former ones stay in use", "error", err)
+		c.logger.Warn("Failed to reload certificates; keeping the previous ones", "error", err)
 		return c.loaded
 	}
-	c.logger.Info("certificates were read again", "cert_file", c.files.CertFile, "not_after", loaded.certificate.Leaf.NotAfter)
+	c.logger.Info("Reloaded certificates", "cert_file", c.files.CertFile, "not_after", loaded.certificate.Leaf.NotAfter)
 	c.loaded = loaded
 	return loaded
 }
 
-// stat looks at the files without reading them. A missing one is nil.
+// stat returns the metadata of the files, with nil for a missing file.
 func (c *Certificates) stat() [3]os.FileInfo {
 	var infos [3]os.FileInfo
 	for i, path := range []string{c.files.CAFile, c.files.CertFile, c.files.KeyFile} {
@@ -161,21 +162,14 @@ func sameFiles(a, b [3]os.FileInfo) bool {
 	return true
 }
 
-// read reads the files. An error has a line for each thing that is wrong.
+// read loads the files. The error has one line per problem.
 func (f Files) read() (*identity, error) {
-	authorities, err := pki.ReadAuthorities(pki.NamedFile{Name: called(f.Names.CA, "the certificate authority"), Path: f.CAFile},
-		"give the file of the authority, which is ca.crt of tombolo pki init")
-	pair, pairErr := pki.ReadPair(pki.NamedFile{Name: called(f.Names.Cert, "the certificate"), Path: f.CertFile},
-		pki.NamedFile{Name: called(f.Names.Key, "the key"), Path: f.KeyFile})
+	caPool, err := pki.ReadAuthorities(pki.NamedFile{Name: cmp.Or(f.Names.CA, "the CA bundle"), Path: f.CAFile},
+		"use the CA certificate, such as ca.crt from tombolo pki init")
+	pair, pairErr := pki.ReadPair(pki.NamedFile{Name: cmp.Or(f.Names.Cert, "the certificate"), Path: f.CertFile},
+		pki.NamedFile{Name: cmp.Or(f.Names.Key, "the key"), Path: f.KeyFile})
 	if err := errors.Join(err, pairErr); err != nil {
 		return nil, err
 	}
-	return &identity{certificate: pair, authorities: authorities}, nil
-}
-
-func called(name, description string) string {
-	if name == "" {
-		return description
-	}
-	return name
+	return &identity{certificate: pair, caPool: caPool}, nil
 }

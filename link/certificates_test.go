@@ -81,7 +81,7 @@ func TestUnusableCertificatesLeaveTheFormerOnesInUse(t *testing.T) {
 			t.Fatalf("with one file of a pair replaced: %v", err)
 		}
 	}
-	if got := s.log.with("not usable"); len(got) != 1 {
+	if got := s.log.with("Failed to reload certificates"); len(got) != 1 {
 		t.Errorf("log: %q, want one line", got)
 	}
 	if err := os.Remove(hostFiles.CertFile); err != nil {

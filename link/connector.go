@@ -25,38 +25,38 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// attemptTimeout bounds one attempt to connect to a node, until its greeting.
+// attemptTimeout bounds one connection attempt, from dialing to the node's greeting.
 const attemptTimeout = 20 * time.Second
 
-// steadyAfter is how long a connection lasts that was a good one. After a shorter one the pauses go on growing, so that a node
-// that ends every connection is not called without end.
-const steadyAfter = 10 * time.Second
+// stableAfter is how long a connection must last to reset the backoff, so that a node that drops every connection is not
+// redialed in a tight loop.
+const stableAfter = 10 * time.Second
 
-// pauses are those between attempts: about half a second, growing to between seven and ten and a half.
-func pauses() wait.Backoff {
+// reconnectBackoff starts at about 0.5s and grows to between 7s and 10.5s, including jitter.
+func reconnectBackoff() wait.Backoff {
 	return wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.7, Jitter: 0.5, Steps: 10, Cap: 7 * time.Second}
 }
 
-// ConnectorOptions say which node a host connects to.
+// ConnectorOptions configures a Connector.
 type ConnectorOptions struct {
-	// Address is host:port.
+	// Address is the node's host:port.
 	Address string
-	// Certificates are the host's, and the authority of the node's.
+	// Certificates holds the host's certificate and the CA bundle that verifies the node.
 	Certificates *Certificates
-	// Nodes may be at the other end. Default: every one of the authority.
+	// Nodes lists the allowed nodes. By default, any node with a certificate from the CA is allowed.
 	Nodes Nodes
-	// Proxy is an HTTP proxy to ask for a tunnel, nil to connect directly.
+	// Proxy is an HTTP CONNECT proxy, or nil to connect directly.
 	Proxy *url.URL
-	// Clock is the real one by default.
+	// Clock defaults to the real clock.
 	Clock clock.Clock
-	// Logger is told when the link comes up or goes down, and why it cannot be made. Default: none.
+	// Logger logs link state changes and connection failures. Optional.
 	Logger *slog.Logger
-	// Registerer gets the metrics. Default: none.
+	// Registerer registers the metrics. Optional.
 	Registerer prometheus.Registerer
 }
 
-// Connector is the host's end of a reverse link: a listener that makes its connections itself, one at a time. It connects again
-// for as long as it takes, with pauses that grow to about ten seconds and differ from one host to the next.
+// Connector is the host side of a reverse link: a net.Listener whose Accept dials the node, one connection at a time. It retries
+// indefinitely, with jittered exponential backoff of up to about ten seconds.
 type Connector struct {
 	o          ConnectorOptions
 	serverName string
@@ -64,20 +64,20 @@ type Connector struct {
 	tracker    *tracker
 	metrics    *connectorMetrics
 
-	ctx    context.Context // ends with Close
+	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
-	free   chan struct{} // has an element while there is no connection
+	free   chan struct{} // a semaphore that is available while there is no connection
 
-	// Only of who took the element of free.
+	// Guarded by free.
 	backoff wait.Backoff
 	tried   bool
 }
 
 var _ net.Listener = (*Connector)(nil)
 
-// NewConnector returns a connector. It does not connect: Accept does.
+// NewConnector returns a Connector. It does not connect until Accept is called.
 func NewConnector(o ConnectorOptions) (*Connector, error) {
-	serverName, dial, err := wayTo(o.Address, o.Proxy)
+	serverName, dial, err := nodeDialer(o.Address, o.Proxy)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	}
 	c := &Connector{
 		o: o, serverName: serverName, dial: dial, tracker: newTracker(o.Address, o.Clock, o.Logger),
-		free: make(chan struct{}, 1), backoff: pauses(),
+		free: make(chan struct{}, 1), backoff: reconnectBackoff(),
 	}
 	c.metrics = newConnectorMetrics(o.Registerer, c)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -97,18 +97,18 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	return c, nil
 }
 
-// Addr is that of the node.
+// Addr returns the node's address.
 func (c *Connector) Addr() net.Addr { return nodeAddr(c.o.Address) }
 
-// Close ends Accept. The connection that was made stays as it is.
+// Close unblocks Accept. It does not close an established connection.
 func (c *Connector) Close() error {
 	c.tracker.close()
 	c.cancel()
 	return nil
 }
 
-// Accept returns the next connection on which the node has greeted. It waits for the end of the one before. The only error
-// is net.ErrClosed.
+// Accept waits until the previous connection is closed, and then dials until the node accepts a new one. The only error is
+// net.ErrClosed.
 func (c *Connector) Accept() (net.Conn, error) {
 	select {
 	case <-c.free:
@@ -116,14 +116,14 @@ func (c *Connector) Accept() (net.Conn, error) {
 		return nil, net.ErrClosed
 	}
 	for {
-		if !c.pause() {
+		if !c.waitBackoff() {
 			return nil, net.ErrClosed
 		}
 		secured, err := c.connect()
 		if err == nil {
 			c.metrics.attempts.WithLabelValues(attemptWelcome).Inc()
-			made := &conn{Conn: &connected{Conn: secured, ended: c.release(c.o.Clock.Now())}, tracker: c.tracker}
-			return &welcomed{Conn: made, state: secured.ConnectionState()}, nil
+			tracked := &conn{Conn: &notifyingConn{Conn: secured, onClose: c.release(c.o.Clock.Now())}, tracker: c.tracker}
+			return &acceptedConn{Conn: tracked, state: secured.ConnectionState()}, nil
 		}
 		if c.ctx.Err() != nil {
 			return nil, net.ErrClosed
@@ -133,8 +133,8 @@ func (c *Connector) Accept() (net.Conn, error) {
 	}
 }
 
-// pause waits before any attempt but the first, and says whether to go on.
-func (c *Connector) pause() bool {
+// waitBackoff delays every attempt except the first. It returns false if the Connector is closed.
+func (c *Connector) waitBackoff() bool {
 	if !c.tried {
 		c.tried = true
 		return c.ctx.Err() == nil
@@ -149,11 +149,11 @@ func (c *Connector) pause() bool {
 	}
 }
 
-// release returns what is to be done at the end of a connection that began at a time.
+// release returns the close callback for a connection that was established at begin.
 func (c *Connector) release(begin time.Time) func() {
 	return func() {
-		if c.o.Clock.Since(begin) >= steadyAfter {
-			c.backoff = pauses()
+		if c.o.Clock.Since(begin) >= stableAfter {
+			c.backoff = reconnectBackoff()
 		}
 		c.free <- struct{}{}
 	}
@@ -167,22 +167,22 @@ func (c *Connector) connect() (*tls.Conn, error) {
 		return nil, err
 	}
 	secured := tls.Client(raw, c.o.Certificates.hostConfig(reverse.Protocol, c.serverName, c.o.Nodes))
-	if err := c.introduce(ctx, secured); err != nil {
+	if err := c.handshake(ctx, secured); err != nil {
 		_ = raw.Close()
 		return nil, err
 	}
 	return secured, nil
 }
 
-// introduce shows who this is, and waits until the node says that it is welcome.
-func (c *Connector) introduce(ctx context.Context, secured *tls.Conn) error {
+// handshake performs the TLS handshake and waits for the node's greeting.
+func (c *Connector) handshake(ctx context.Context, secured *tls.Conn) error {
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return c.o.Certificates.explainNode(err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = secured.NetConn().Close() })
 	err := reverse.ReadGreeting(secured)
 	if !stop() {
-		return errors.Join(ctx.Err(), errors.New("no greeting of the node"))
+		return errors.Join(ctx.Err(), errors.New("no greeting received from the node"))
 	}
 	if err != nil {
 		return c.o.Certificates.explainGreeting(err)
@@ -190,7 +190,8 @@ func (c *Connector) introduce(ctx context.Context, secured *tls.Conn) error {
 	return nil
 }
 
-// Credentials are those of a gRPC server on the connections of Accept, which are secured already: they tell it who is at the other end.
+// Credentials returns gRPC server credentials for connections from Accept. Those already use TLS, so the credentials only expose
+// the peer's identity.
 func (c *Connector) Credentials() credentials.TransportCredentials {
 	return connectorCredentials{insecure.NewCredentials()}
 }
@@ -199,45 +200,45 @@ type connectorCredentials struct {
 	credentials.TransportCredentials
 }
 
-// ServerHandshake tells of the handshake that was made.
+// ServerHandshake returns the TLS state of the completed handshake.
 func (connectorCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	made, ok := raw.(*welcomed)
+	accepted, ok := raw.(*acceptedConn)
 	if !ok {
-		return nil, nil, errors.New("not a connection of a connector")
+		return nil, nil, errors.New("the connection was not created by a Connector")
 	}
 	return raw, credentials.TLSInfo{
-		State: made.state, CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
+		State: accepted.state, CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
 	}, nil
 }
 
-// Clone returns the same.
+// Clone returns c, which is stateless.
 func (c connectorCredentials) Clone() credentials.TransportCredentials { return c }
 
-// welcomed is a connection on which the node has greeted.
-type welcomed struct {
+// acceptedConn is a connection that the node has accepted, with its TLS state.
+type acceptedConn struct {
 	net.Conn
 	state tls.ConnectionState
 }
 
-// connected is a connection whose end is told once.
-type connected struct {
+// notifyingConn calls onClose when it is first closed.
+type notifyingConn struct {
 	net.Conn
-	once  sync.Once
-	ended func()
+	once    sync.Once
+	onClose func()
 }
 
-// Close ends the connection.
-func (c *connected) Close() error {
+// Close closes the connection.
+func (c *notifyingConn) Close() error {
 	err := c.Conn.Close()
-	c.once.Do(c.ended)
+	c.once.Do(c.onClose)
 	return err
 }
 
-// nodeAddr is host:port of a node.
+// nodeAddr is a node's host:port as a net.Addr.
 type nodeAddr string
 
-// Network is "tcp".
+// Network returns "tcp".
 func (nodeAddr) Network() string { return "tcp" }
 
-// String is host:port.
+// String returns host:port.
 func (a nodeAddr) String() string { return string(a) }

@@ -22,22 +22,21 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// maxHandshakes bounds how many peers a host may have that nothing is known of yet. With one more, the oldest of the busiest source is
-// sent away: a node is done within moments, those who only take up room are not.
+// maxHandshakes limits a host's unauthenticated connections. A real node authenticates quickly, so old ones are evicted first.
 const maxHandshakes = 64
 
-// ServerOptions are whom a server's credentials let in, and what they report to.
+// ServerOptions configures ServerCredentials.
 type ServerOptions struct {
-	// Nodes may connect. Default: every one of the authority.
+	// Nodes lists the allowed nodes. By default, any node with a certificate from the CA is allowed.
 	Nodes Nodes
-	// Logger gets one line for each connection that is accepted, and for those that are refused unless they are many. Default: none.
+	// Logger logs each accepted connection and, rate-limited, each rejected one. Optional.
 	Logger *slog.Logger
-	// Registerer gets the count of refused connections and the end of our own certificate. Default: none.
+	// Registerer registers the metrics for rejected connections and certificate expiry. Optional.
 	Registerer prometheus.Registerer
 }
 
-// ServerCredentials returns the credentials of a gRPC server that speaks TLS 1.3 and demands a client certificate. A peer
-// that cannot show one gets no byte of an answer beyond the handshake, and leaves a line in the log that says why, unless they are many.
+// ServerCredentials returns gRPC server credentials that require mTLS with TLS 1.3. A peer without a valid client certificate
+// receives nothing beyond the handshake, and the reason is logged subject to a rate limit.
 func (c *Certificates) ServerCredentials(o ServerOptions) credentials.TransportCredentials {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -45,49 +44,49 @@ func (c *Certificates) ServerCredentials(o ServerOptions) credentials.TransportC
 	return &serverCredentials{
 		TransportCredentials: credentials.NewTLS(c.serverConfig(o.Nodes)),
 		logger:               o.Logger,
-		guests:               connlimit.New(maxHandshakes),
-		refused:              ratelog.New(o.Logger, clock.RealClock{}),
+		limiter:              connlimit.New(maxHandshakes),
+		rejectLog:            ratelog.New(o.Logger, clock.RealClock{}),
 		metrics:              newMetrics(o.Registerer, c),
 	}
 }
 
-// serverCredentials reports the handshakes that fail.
+// serverCredentials adds a connection limit, logs and metrics to TLS credentials.
 type serverCredentials struct {
 	credentials.TransportCredentials
-	logger  *slog.Logger
-	guests  *connlimit.Limiter
-	refused *ratelog.Logger
-	metrics *metrics
+	logger    *slog.Logger
+	limiter   *connlimit.Limiter
+	rejectLog *ratelog.Logger
+	metrics   *metrics
 }
 
-// ServerHandshake secures a connection.
+// ServerHandshake performs the TLS handshake.
 func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	var busy atomic.Bool
-	known := s.guests.Add(raw.RemoteAddr(), func() {
-		busy.Store(true)
+	var evicted atomic.Bool
+	release := s.limiter.Add(raw.RemoteAddr(), func() {
+		evicted.Store(true)
 		_ = raw.Close()
 	})
 	secured, info, err := s.TransportCredentials.ServerHandshake(raw)
-	known()
+	release()
 	if err == nil {
-		s.logger.Info("connection accepted", "peer", raw.RemoteAddr().String(), "node", subject(info))
+		s.logger.Info("Accepted connection", "peer", raw.RemoteAddr().String(), "node", subject(info))
 		return secured, info, nil
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
-		// A load balancer or a port scan that connected and went away without a word was not refused.
-		s.logger.Debug("connection closed by the peer before the handshake", "peer", raw.RemoteAddr().String())
+		// A load balancer's health check or a port scan does not count as a rejection.
+		s.logger.Debug("Peer closed the connection before the TLS handshake", "peer", raw.RemoteAddr().String())
 		return nil, nil, err
 	}
-	reason := refusal(err)
-	if busy.Load() {
-		reason = "it took up room that others needed, and had not shown who it is"
+	reason := rejectionReason(err)
+	if evicted.Load() {
+		reason = "evicted before authenticating: too many unauthenticated connections"
 	}
 	s.metrics.refused.Inc()
-	s.refused.Warn("connection refused", "peer", raw.RemoteAddr().String(), "reason", reason)
+	s.rejectLog.Warn("Rejected connection", "peer", raw.RemoteAddr().String(), "reason", reason)
 	return nil, nil, err
 }
 
-// subject is the name in the peer's certificate.
+// subject returns the common name of the peer's certificate.
 func subject(info credentials.AuthInfo) string {
 	if secured, ok := info.(credentials.TLSInfo); ok && len(secured.State.PeerCertificates) > 0 {
 		return secured.State.PeerCertificates[0].Subject.CommonName
@@ -95,36 +94,36 @@ func subject(info credentials.AuthInfo) string {
 	return ""
 }
 
-// Clone returns a copy with the same reports.
+// Clone returns a copy that shares the limiter, logs and metrics.
 func (s *serverCredentials) Clone() credentials.TransportCredentials {
-	return &serverCredentials{TransportCredentials: s.TransportCredentials.Clone(), logger: s.logger, guests: s.guests, refused: s.refused, metrics: s.metrics}
+	return &serverCredentials{TransportCredentials: s.TransportCredentials.Clone(), logger: s.logger, limiter: s.limiter, rejectLog: s.rejectLog, metrics: s.metrics}
 }
 
-// refusal says in an operator's words why a handshake failed. The peer, of whom nothing is known, has a part in some of them.
-func refusal(err error) string {
+// rejectionReason describes a handshake error for an operator. It is sanitized, because an unauthenticated peer controls part of it.
+func rejectionReason(err error) string {
 	if name := (*nodeNameError)(nil); errors.As(err, &name) {
 		return name.Error()
 	}
-	return safetext.Short(wordsFor(err))
+	return safetext.Short(describeHandshakeError(err))
 }
 
-func wordsFor(err error) string {
+func describeHandshakeError(err error) string {
 	if header := (tls.RecordHeaderError{}); errors.As(err, &header) {
 		if looksLikeHTTP(header.RecordHeader[:]) {
-			return "the peer speaks plain HTTP, TLS 1.3 with a client certificate is required"
+			return "the peer sent plain HTTP; TLS 1.3 with a client certificate is required"
 		}
-		return "the peer does not speak TLS, TLS 1.3 with a client certificate is required"
+		return "the peer did not start a TLS handshake; TLS 1.3 with a client certificate is required"
 	}
 	if unverified := (*tls.CertificateVerificationError)(nil); errors.As(err, &unverified) && len(unverified.UnverifiedCertificates) > 0 {
 		return "certificate of " + unverified.UnverifiedCertificates[0].Subject.String() + ": " + unverified.Err.Error()
 	}
-	if strings.Contains(err.Error(), "ALPN") { // gRPC's own error, which has no type
+	if strings.Contains(err.Error(), "ALPN") { // gRPC has no error type for this
 		return "the peer does not offer HTTP/2 as the application protocol (ALPN)"
 	}
 	return err.Error()
 }
 
-// looksLikeHTTP says whether the first five bytes of a connection begin an HTTP/1 request or the preface of HTTP/2.
+// looksLikeHTTP reports whether the first five bytes of a connection start an HTTP/1 request or the HTTP/2 preface.
 func looksLikeHTTP(start []byte) bool {
 	for _, method := range []string{"GET ", "HEAD ", "POST ", "PUT ", "PATCH", "DELET", "CONNE", "OPTIO", "TRACE", "PRI *"} {
 		if strings.HasPrefix(string(start), method) {

@@ -1,15 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package link is how a node reaches a host. A Link dials one target and knows how the connection is doing: whether it is
-// up, since when, and what the last error was. A Connector is the host's end where it is the host that connects. Certificates are the
-// identities of both ends of a link; they are read again when their files change. How a host is reached over SSH is in sshlink,
-// how hosts are taken that connect by themselves in reverse.
+// Package link provides the transport between a node and its host. A Link dials one target and tracks the connection's state:
+// whether it is up, since when, and the last error. A Connector is the host side of a reverse link, in which the host dials.
+// Certificates holds the mTLS credentials of either side and reloads them when their files change. Packages sshlink and reverse
+// implement the ssh:// and reverse:// schemes.
 //
-// It must not know what goes over the connections, and imports nothing of this module but what is below it. A new kind of link is a new
-// scheme in ParseTarget and a new dial function.
+// The package does not know what the connections carry, and imports only its subpackages and internal helpers from this module.
+// To add a kind of link, add a scheme to ParseTarget and a dial function.
 //
 // # Concurrency
 //
-// Everything here may be used by any number of goroutines. The only goroutines are those of sshlink and reverse.
+// All types are safe for concurrent use. Only sshlink and reverse start goroutines.
 package link

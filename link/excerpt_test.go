@@ -43,7 +43,7 @@ func TestCertificateOfEndlessNamesDoesNotFillTheStatus(t *testing.T) {
 	if name := (x509.HostnameError{}); !errdefs.IsUnavailable(err) || !errors.As(err, &name) {
 		t.Errorf("its class is lost: %v", err)
 	}
-	for what, text := range map[string]string{"error": err.Error(), "state": l.State().Err.Error(), "log": log.with("link cannot be made")[0]} {
+	for what, text := range map[string]string{"error": err.Error(), "state": l.State().Err.Error(), "log": log.with("Failed to establish link")[0]} {
 		if len(text) > maxReason+200 || !strings.Contains(text, "dialing "+s.target().String()) || !strings.Contains(text, "not wanted.example.com") {
 			t.Errorf("%s: %d bytes: %s", what, len(text), text)
 		}
@@ -61,11 +61,11 @@ func TestEndOfAConnectionThatIsToldAtLengthDoesNotFillTheStatus(t *testing.T) {
 		"read":  func(c *conn) error { _, err := c.Read(nil); return err },
 		"write": func(c *conn) error { _, err := c.Write(nil); return err },
 	} {
-		for _, spoken := range []bool{false, true} {
+		for _, established := range []bool{false, true} {
 			tracker := newTracker("tls://host", clock.RealClock{}, (&lines{}).logger())
 			c := &conn{Conn: talker{}, tracker: tracker}
-			if spoken {
-				if err := c.hear([]byte("hello")); err != nil {
+			if established {
+				if err := c.identifyPeer([]byte("hello")); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -73,7 +73,7 @@ func TestEndOfAConnectionThatIsToldAtLengthDoesNotFillTheStatus(t *testing.T) {
 				t.Errorf("%s: %d bytes", what, len(err.Error()))
 			}
 			if got := tracker.get().Err; got == nil || len(got.Error()) > maxReason+100 || strings.Contains(got.Error(), "\n") {
-				t.Errorf("%s, spoken %v: %.200v", what, spoken, got)
+				t.Errorf("%s, spoken %v: %.200v", what, established, got)
 			}
 		}
 	}

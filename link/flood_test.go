@@ -41,7 +41,7 @@ func TestHostGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
 	sentAway := crowd(t, s.address(), strangers)
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
 	carries(t, dialled(t, s.Link), b.next(t))
-	if n := len(b.log.with("link cannot be made")); n > 0 {
+	if n := len(b.log.with("Failed to establish link")); n > 0 {
 		t.Errorf("it was kept out: %s", b.log.with(""))
 	}
 	for range sent { // the kernel may keep some back until there is room for them
@@ -65,7 +65,7 @@ func TestNodeGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
 	if text, err := greet(t, newLink(t, s.target(), a.files(a.node(valid())), &lines{})); err != nil || text != "hello" {
 		t.Errorf("%q, %v", text, err)
 	}
-	if got := s.log.await(t, "connection refused"); !strings.Contains(got, "it took up room that others needed") {
+	if got := s.log.await(t, "Rejected connection"); !strings.Contains(got, "too many unauthenticated connections") {
 		t.Error(got)
 	}
 }
@@ -94,7 +94,7 @@ func TestStrangersDoNotFillTheLog(t *testing.T) {
 		t.Errorf("counted %v", got)
 	}
 	for what, log := range map[string]*lines{"node": s.log, "host": served.log} {
-		if n := len(log.with("connection refused")); n == 0 || n > strangers/2 {
+		if n := len(log.with("Rejected connection")); n == 0 || n > strangers/2 {
 			t.Errorf("the log of the %s has %d lines", what, n)
 		}
 	}
@@ -102,7 +102,7 @@ func TestStrangersDoNotFillTheLog(t *testing.T) {
 
 func TestWhatStrangersSayIsShortAndPrintable(t *testing.T) {
 	err := fmt.Errorf("client requested unsupported application protocols ([%q\x1b[2J\n%s])", "h3", strings.Repeat("x", 60_000))
-	if got := refusal(err); len(got) > 400 || strings.ContainsAny(got, "\n\x1b") {
+	if got := rejectionReason(err); len(got) > 400 || strings.ContainsAny(got, "\n\x1b") {
 		t.Errorf("%d bytes: %q", len(got), got)
 	}
 }
@@ -131,7 +131,7 @@ func TestPeerThatResetsWithoutAWordIsNotCalledRefused(t *testing.T) {
 	carries(t, dialled(t, s.Link), b.next(t))
 	s.Close() // joins what is under way
 	for what, log := range map[string]*lines{"node": s.log, "host": served.log} {
-		if got := log.with("connection refused"); len(got) > 0 {
+		if got := log.with("Rejected connection"); len(got) > 0 {
 			t.Errorf("log of the %s: %q", what, got)
 		}
 	}

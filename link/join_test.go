@@ -141,11 +141,11 @@ func TestHostJoinsConnectsRenewsWithoutALossAndIsRevoked(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = node.SetReadDeadline(time.Now().Add(20 * time.Second))
-	if _, err := node.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "not good any more") {
+	if _, err := node.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "certificate was revoked") {
 		t.Errorf("the connection after the revocation: %v", err)
 	}
 	_ = host.Close()
-	b.log.await(t, "the node refuses this host: certificate ")
+	b.log.await(t, "the node rejected this host: certificate ")
 	if got := h.refusals(t)["revoked"]; got < 2 {
 		t.Errorf("counted %v", h.refusals(t))
 	}

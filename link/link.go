@@ -26,49 +26,49 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// Options say where a link leads.
+// Options configures a Link.
 type Options struct {
 	Target Target
-	// Certificates are the identity of this side and the authority of the other one. Required for SchemeTLS and SchemeReverse.
+	// Certificates holds the node's certificate and the CA bundle that verifies the host. Required for SchemeTLS and SchemeReverse.
 	Certificates *Certificates
-	// ServerName is the name that the host's certificate must carry, by default the host part of the target.
+	// ServerName is the name that the host's certificate must be valid for. It defaults to the host part of the target.
 	ServerName string
-	// SSH says how to log in to the host and what to start there. Required for SchemeSSH. Address and Note are set by New.
+	// SSH configures the login and the remote command. Required for SchemeSSH. New sets its Address and Note.
 	SSH *sshlink.Options
 	// Listen is the address:port to which the host connects. Required for SchemeReverse.
 	Listen string
-	// Desk is for SchemeReverse, and lets hosts join at the same port. Default: none can.
+	// Desk serves join requests on the listen port of a SchemeReverse link. If it is nil, hosts cannot join.
 	Desk *join.Server
-	// Recognize gets what the other end says first, FirstWords or more, and says why that is not the one that is looked for. Default: it is,
-	// whatever it says.
-	Recognize func(said []byte) error
+	// Recognize receives the first bytes from the peer, at least MinRecognizeBytes, and returns an error if the peer is not the
+	// expected kind of server. By default, every peer is accepted.
+	Recognize func(data []byte) error
 	Clock     clock.PassiveClock
-	// Logger is told when the link comes up or goes down. Default: none.
+	// Logger logs link state changes. Optional.
 	Logger *slog.Logger
-	// Registerer gets the metrics of a node's link. Default: none.
+	// Registerer registers the node's link metrics. Optional.
 	Registerer prometheus.Registerer
 }
 
 // Link dials one target.
 type Link struct {
-	target     Target
-	certs      *Certificates
-	serverName string
-	ssh        *sshlink.Dialer
-	reverse    *reverse.Acceptor
-	tracker    *tracker
-	refused    prometheus.Counter // certificates of somebody else, for SchemeTLS
-	hostEnds   atomic.Pointer[time.Time]
-	joins      bool // hosts join by a token
+	target       Target
+	certs        *Certificates
+	serverName   string
+	ssh          *sshlink.Dialer
+	reverse      *reverse.Acceptor
+	tracker      *tracker
+	refused      prometheus.Counter // rejected host certificates, for SchemeTLS
+	hostNotAfter atomic.Pointer[time.Time]
+	joins        bool // whether hosts join with a token
 }
 
-// New returns a link. It does not connect: Dial does, as often as it is called. For SchemeReverse it listens until Close.
+// New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
 func New(o Options) (*Link, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if (o.Target.Scheme == SchemeTLS || o.Target.Scheme == SchemeReverse) && o.Certificates == nil {
-		return nil, fmt.Errorf("target %s needs certificates: %w", o.Target, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("target %s requires certificates: %w", o.Target, errdefs.ErrInvalidArgument)
 	}
 	if o.Target.Scheme == SchemeTLS {
 		name, err := o.Target.serverName(o.ServerName)
@@ -85,7 +85,7 @@ func New(o Options) (*Link, error) {
 		refused:    newRefused(),
 		joins:      o.Desk != nil,
 	}
-	l.tracker.recognize, l.tracker.expected = o.Recognize, expectedAt(o.Target.Scheme)
+	l.tracker.recognize, l.tracker.hint = o.Recognize, peerHint(o.Target.Scheme)
 	var err error
 	switch o.Target.Scheme {
 	case SchemeSSH:
@@ -96,7 +96,7 @@ func New(o Options) (*Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.tracker.publish(o.Registerer)
+	l.tracker.register(o.Registerer)
 	if o.Target.Scheme == SchemeTLS && o.Registerer != nil {
 		o.Registerer.MustRegister(l.refused)
 	}
@@ -108,32 +108,32 @@ func New(o Options) (*Link, error) {
 
 func newSSH(o Options, t *tracker) (*sshlink.Dialer, error) {
 	if o.SSH == nil {
-		return nil, fmt.Errorf("target %s needs something to log in with: %w", o.Target, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("target %s requires SSH credentials: %w", o.Target, errdefs.ErrInvalidArgument)
 	}
 	address, err := sshlink.ParseAddress(o.Target.Address)
 	if err != nil {
 		return nil, fmt.Errorf("target %s: %w", o.Target, err)
 	}
 	options := *o.SSH
-	options.Address, options.Note = address, t.note
+	options.Address, options.Note = address, t.setWaiting
 	return sshlink.New(options, dialTCP)
 }
 
-// Target returns where the link leads.
+// Target returns the link's target.
 func (l *Link) Target() Target { return l.target }
 
-// State returns how the link is doing.
+// State returns the link's current state.
 func (l *Link) State() State { return l.tracker.get() }
 
-// Heard returns when the other end last said anything, were it the middle of a log, and the zero time if it never did.
+// Heard returns when the peer last sent any data, including stream data such as logs, or the zero time if it never has.
 func (l *Link) Heard() time.Time {
-	if at := l.tracker.heard.Load(); at != nil {
+	if at := l.tracker.lastSeen.Load(); at != nil {
 		return *at
 	}
 	return time.Time{}
 }
 
-// Close ends the reports of the link, and listening. Connections belong to whoever dialed them and stay open.
+// Close stops state tracking and listening. Connections stay open, because the callers of Dial own them.
 func (l *Link) Close() {
 	l.tracker.close()
 	if l.reverse != nil {
@@ -141,10 +141,10 @@ func (l *Link) Close() {
 	}
 }
 
-// Dial opens a new connection. The caller owns it. An error is Unavailable, unless ctx was cancelled. Its text is short: peers of whom
-// nothing is known have a part in it, and it gets into the status of a node.
+// Dial opens a connection, which the caller owns. Errors are Unavailable unless ctx was canceled. Their text is sanitized and
+// truncated, because unauthenticated peers influence it and it appears in the Node's status.
 func (l *Link) Dial(ctx context.Context) (net.Conn, error) {
-	if err := l.tracker.avoids(); err != nil {
+	if err := l.tracker.backoffError(); err != nil {
 		return nil, fmt.Errorf("%w: %w", err, errdefs.ErrUnavailable)
 	}
 	raw, err := l.dial(ctx)
@@ -156,8 +156,8 @@ func (l *Link) Dial(ctx context.Context) (net.Conn, error) {
 		l.tracker.failed(err)
 		return nil, fmt.Errorf("%w: %w", err, errdefs.ErrUnavailable)
 	}
-	if !l.joins { // those that joined renew their certificates, and keep the connection
-		l.noteExpiration(raw)
+	if !l.joins { // a joined host renews its certificate without reconnecting, so the presented expiry would become stale
+		l.recordExpiration(raw)
 	}
 	return &conn{Conn: raw, tracker: l.tracker}, nil
 }
@@ -185,28 +185,28 @@ func (l *Link) dial(ctx context.Context) (net.Conn, error) {
 	return secured, nil
 }
 
-// errClosed is why a link is down when this side closed its connection, because the other end no longer answered.
-var errClosed = errors.New("the connection no longer answered and was closed")
+// errClosed is the link's error after the local side closed an unresponsive connection.
+var errClosed = errors.New("the connection became unresponsive and was closed")
 
-// conn tells the tracker what becomes of a connection.
+// conn reports a connection's state changes to the tracker.
 type conn struct {
 	net.Conn
 	tracker *tracker
 
-	mu     sync.Mutex
-	heard  []byte // what the other end said before it was known to be the one that is looked for
-	spoken bool   // it is, and said something
-	ended  bool
+	mu          sync.Mutex
+	prefix      []byte // data received before the peer is recognized
+	established bool   // the peer has sent data and is recognized
+	ended       bool
 }
 
-// Read reads from the connection. The first byte proves that the other end accepted us.
+// Read reads from the connection. The first byte proves that the peer accepted the connection.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 {
-		if stranger := c.hear(p[:n]); stranger != nil {
-			return 0, stranger
+		if peerErr := c.identifyPeer(p[:n]); peerErr != nil {
+			return 0, peerErr
 		}
-		c.tracker.heard.Store(new(c.tracker.clock.Now()))
+		c.tracker.lastSeen.Store(new(c.tracker.clock.Now()))
 	}
 	if err != nil && !isTimeout(err) {
 		err = safetext.ExcerptError(err)
@@ -219,26 +219,26 @@ func (c *conn) Read(p []byte) (int, error) {
 func (c *conn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	if err != nil && !isTimeout(err) {
-		err = safetext.ExcerptError(c.lastWords(err))
+		err = safetext.ExcerptError(c.writeFailureCause(err))
 		c.end(err)
 	}
 	return n, err
 }
 
-// lastWords are why the other end went away, if it said so before it did: a write may find out first that it has gone. Reading does not
-// wait then, for the kernel has closed the connection.
-func (c *conn) lastWords(err error) error {
+// writeFailureCause returns the peer's reason for disconnecting, such as a TLS alert, if a write noticed the disconnect before a
+// read did. Its read cannot block, because the kernel has already closed the connection.
+func (c *conn) writeFailureCause(err error) error {
 	c.mu.Lock()
-	spoken := c.spoken
+	established := c.established
 	c.mu.Unlock()
-	if spoken || !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
+	if established || !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
 		return err
 	}
-	words := make([]byte, 10*FirstWords)
-	n, last := c.Conn.Read(words)
+	buf := make([]byte, 10*MinRecognizeBytes)
+	n, last := c.Conn.Read(buf)
 	if n > 0 {
-		if stranger := c.hear(words[:n]); stranger != nil {
-			return stranger
+		if peerErr := c.identifyPeer(buf[:n]); peerErr != nil {
+			return peerErr
 		}
 	}
 	if isAlert(last) {
@@ -253,7 +253,7 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
-// end records the first reason for which the connection ended.
+// end records the first error that terminated the connection.
 func (c *conn) end(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -261,33 +261,33 @@ func (c *conn) end(err error) {
 		return
 	}
 	c.ended = true
-	if c.spoken {
+	if c.established {
 		c.tracker.lost(c, err)
 		return
 	}
 	c.tracker.failed(c.explain(err))
 }
 
-// explain says what an error before the first byte means: with TLS 1.3 that is how a refused certificate shows.
+// explain interprets an error that occurs before the first byte, which is when TLS 1.3 reports a rejected client certificate.
 func (c *conn) explain(err error) error {
 	switch {
 	case isAlert(err):
-		return fmt.Errorf("%s refused our certificate: %w", c.tracker.target, err)
+		return fmt.Errorf("%s refused our certificate: %w", c.tracker.target, err) // package provider/check matches this text
 	case errors.Is(err, errClosed):
-		return fmt.Errorf("%s %w%s", c.tracker.target, errSilent, c.tracker.expected)
-	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE): // which of them is chance
-		return fmt.Errorf("%s %w%s", c.tracker.target, errHangsUp, c.tracker.expected)
+		return fmt.Errorf("%s %w%s", c.tracker.target, errNoResponse, c.tracker.hint)
+	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE): // timing decides which one occurs
+		return fmt.Errorf("%s %w%s", c.tracker.target, errClosedByPeer, c.tracker.hint)
 	}
 	return fmt.Errorf("%s closed the connection: %w", c.tracker.target, err)
 }
 
-// isAlert says whether err is a TLS alert of the other end. Its type is not exported; its operation is.
+// isAlert reports whether err is a TLS alert from the peer. crypto/tls does not export the type, so the operation is compared.
 func isAlert(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && op.Op == "remote error"
 }
 
-// isTimeout says whether err is a deadline of this side, which does not end a connection.
+// isTimeout reports whether err is a local deadline, which leaves the connection usable.
 func isTimeout(err error) bool {
 	var timeout net.Error
 	return errors.As(err, &timeout) && timeout.Timeout() && !errors.Is(err, syscall.ETIMEDOUT)

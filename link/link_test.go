@@ -247,10 +247,10 @@ func TestLinkIsUpOnceTheOtherEndSpoke(t *testing.T) {
 	if state := l.State(); state.Up || state.Err == nil || !strings.Contains(state.Err.Error(), s.target().String()) {
 		t.Errorf("after the connection ended: %+v", state)
 	}
-	if got := s.log.with("connection accepted"); len(got) != 1 || !strings.Contains(got[0], "node=node-1") {
+	if got := s.log.with("Accepted connection"); len(got) != 1 || !strings.Contains(got[0], "node=node-1") {
 		t.Errorf("log of the host: %q", got)
 	}
-	if len(log.with("link is up")) != 1 || len(log.with("link is down")) != 1 {
+	if len(log.with("Link is up")) != 1 || len(log.with("Link is down")) != 1 {
 		t.Errorf("log: %s", log.buf.String())
 	}
 }
@@ -292,7 +292,7 @@ func TestDialThatFailsIsUnavailableAndLoggedOnce(t *testing.T) {
 			t.Fatalf("got %v", err)
 		}
 	}
-	if got := log.with("link cannot be made"); len(got) != 1 || !strings.Contains(got[0], socket) {
+	if got := log.with("Failed to establish link"); len(got) != 1 || !strings.Contains(got[0], socket) {
 		t.Errorf("log: %q", got)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -306,7 +306,7 @@ func TestErrorsThatDifferOnlyInNumbersAreLoggedOnceAMinute(t *testing.T) {
 	log := &lines{}
 	clk := clocktesting.NewFakePassiveClock(time.Now())
 	tracked := newTracker("tls://192.0.2.1:1", clk, log.logger())
-	count := func() int { return len(log.with("link cannot be made")) }
+	count := func() int { return len(log.with("Failed to establish link")) }
 	for port := range 5 {
 		tracked.failed(fmt.Errorf("read tcp 192.0.2.2:%d->192.0.2.1:1: connection reset by peer", 40000+port))
 	}
@@ -364,7 +364,7 @@ func TestClosedLinkReportsNothing(t *testing.T) {
 	}
 	l.Close()
 	_ = conn.Close()
-	if got := log.with("link is down"); len(got) != 0 {
+	if got := log.with("Link is down"); len(got) != 0 {
 		t.Errorf("log: %q", got)
 	}
 }

@@ -18,7 +18,7 @@ type metrics struct {
 func newMetrics(registerer prometheus.Registerer, certificates *Certificates) *metrics {
 	m := &metrics{refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_host_connections_refused_total",
-		Help: "Connections whose handshake failed: no certificate, one that is not valid or of another node, or no TLS 1.3. Peers that went away by themselves are excluded.",
+		Help: "Number of connections rejected in the TLS handshake: a missing or invalid certificate, a node that is not allowed, or no TLS 1.3. Excludes peers that disconnected on their own.",
 	})}
 	if registerer != nil {
 		registerer.MustRegister(m.refused, expiration(certificates))
@@ -29,16 +29,16 @@ func newMetrics(registerer prometheus.Registerer, certificates *Certificates) *m
 func expiration(certificates *Certificates) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "tombolo_host_certificate_expiration_timestamp_seconds",
-		Help: "Unix time until which the host's own certificate is valid.",
+		Help: "Expiration time of the host's certificate, in seconds since the Unix epoch.",
 	}, func() float64 { return float64(certificates.current().certificate.Leaf.NotAfter.Unix()) })
 }
 
-// connectorMetrics are those of a host that connects to its node.
+// connectorMetrics are the metrics of a host that dials its node.
 type connectorMetrics struct {
 	attempts *prometheus.CounterVec
 }
 
-// Results of attempts to connect.
+// Values of the result label.
 const (
 	attemptWelcome = "welcome"
 	attemptFailed  = "failed"
@@ -47,7 +47,7 @@ const (
 func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *connectorMetrics {
 	m := &connectorMetrics{attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_host_connects_total",
-		Help: "Attempts to connect to the node, by result: welcome or failed.",
+		Help: "Number of attempts to connect to the node, by result: welcome (accepted) or failed.",
 	}, []string{"result"})}
 	for _, result := range []string{attemptWelcome, attemptFailed} {
 		m.attempts.WithLabelValues(result)
@@ -55,7 +55,7 @@ func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *connec
 	if registerer != nil {
 		registerer.MustRegister(m.attempts, expiration(c.o.Certificates), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "tombolo_host_link_up",
-			Help: "1 while the node speaks on the connection that this host made, else 0.",
+			Help: "1 if the host's connection to the node is open and has received data, 0 otherwise.",
 		}, c.tracker.up))
 	}
 	return m
@@ -64,54 +64,54 @@ func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *connec
 func newLosses() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_link_losses_total",
-		Help: "Connections to the host that ended after the host had spoken on them, whatever ended them.",
+		Help: "Number of established connections to the host that were lost, for any reason.",
 	})
 }
 
 func newRefused() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_host_certificates_refused_total",
-		Help: "Certificates that were shown in place of the host's: of another authority or name, or expired.",
+		Help: "Number of rejected host certificates: unknown CA, wrong name or expired.",
 	})
 }
 
-// noteExpiration remembers until when the certificate of the other end is valid.
-func (l *Link) noteExpiration(secured net.Conn) {
+// recordExpiration stores the expiry time of the peer's certificate.
+func (l *Link) recordExpiration(secured net.Conn) {
 	if c, ok := secured.(interface{ ConnectionState() tls.ConnectionState }); ok {
-		if shown := c.ConnectionState().PeerCertificates; len(shown) > 0 {
-			l.hostEnds.Store(&shown[0].NotAfter)
+		if chain := c.ConnectionState().PeerCertificates; len(chain) > 0 {
+			l.hostNotAfter.Store(&chain[0].NotAfter)
 		}
 	}
 }
 
-// expirations tell when the certificates of the link end: that of the node, and that of the host once it was seen. Who watches the node
-// may have no way to a host behind NAT.
+// expirations exports the expiry of the node's certificate and, once seen, the host's. The node exports both because Prometheus
+// may be unable to scrape a host behind NAT.
 func (l *Link) expirations() prometheus.Collector {
 	desc := prometheus.NewDesc("tombolo_node_link_certificate_expiration_timestamp_seconds",
-		"Unix time until which a certificate of the link to the host is valid, by the end that shows it.", []string{"end"}, nil)
+		"Expiration time of a link certificate, in seconds since the Unix epoch, by the end that presents it.", []string{"end"}, nil)
 	return prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
-		tell := func(end string, until time.Time) {
+		emit := func(end string, until time.Time) {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(until.Unix()), end)
 		}
-		tell("node", l.certs.current().certificate.Leaf.NotAfter)
-		if until := l.hostEnds.Load(); until != nil {
-			tell("host", *until)
+		emit("node", l.certs.current().certificate.Leaf.NotAfter)
+		if until := l.hostNotAfter.Load(); until != nil {
+			emit("host", *until)
 		}
 	})
 }
 
-// publish registers the metrics of a node's end. The registerer may be nil.
-func (t *tracker) publish(registerer prometheus.Registerer) {
+// register registers the node's link metrics. registerer may be nil.
+func (t *tracker) register(registerer prometheus.Registerer) {
 	if registerer == nil {
 		return
 	}
 	registerer.MustRegister(t.losses, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "tombolo_node_link_up",
-		Help: "1 while the host speaks on the connection to it, else 0.",
+		Help: "1 if the connection to the host is open and has received data, 0 otherwise.",
 	}, t.up))
 }
 
-// up is 1 or 0.
+// up returns the link's state as a gauge value.
 func (t *tracker) up() float64 {
 	if t.get().Up {
 		return 1

@@ -13,35 +13,35 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// Nodes are the names of the nodes that may lead a host: those in their certificates (common name). None at all: every node of the
-// authority may.
+// Nodes lists the certificate common names of the nodes that may control a host. If it is empty, any node with a certificate from
+// the CA may.
 type Nodes []string
 
-// nodeNameError is a node of the authority that may not lead this host. Its text is short, whatever the names are.
+// nodeNameError rejects a node whose valid certificate has a name that is not allowed. Its text is already sanitized and bounded.
 type nodeNameError struct{ text string }
 
-// Error says which node came, which ones may, and what to do.
+// Error names the rejected node, the allowed nodes and the remedy.
 func (e *nodeNameError) Error() string { return e.text }
 
-// check refuses the certificate of another node.
+// check rejects a peer whose common name is not allowed.
 func (n Nodes) check(state tls.ConnectionState) error {
 	if len(n) == 0 {
 		return nil
 	}
 	if len(state.PeerCertificates) == 0 {
-		return errors.New("the peer shows no certificate")
+		return errors.New("the peer presented no certificate")
 	}
 	name := state.PeerCertificates[0].Subject.CommonName
 	if slices.Contains(n, name) {
 		return nil
 	}
-	return &nodeNameError{fmt.Sprintf("the certificate is of the node %q, and only %s may lead this host (--node-name): "+
-		"give the node a certificate of that name (tombolo pki node --name %s), or this host another --node-name",
+	return &nodeNameError{fmt.Sprintf("the certificate belongs to the node %q, but only %s may control this host (--node-name): "+
+		"issue the node a certificate with an allowed name (tombolo pki node --name %s), or change this host's --node-name",
 		safetext.Short(name), safetext.Short(strings.Join(n, ", ")), safetext.Short(n[0]))}
 }
 
-// also is what verifies a connection, and then the name of the node at its other end.
-func (n Nodes) also(verify func(tls.ConnectionState) error) func(tls.ConnectionState) error {
+// after returns a function that calls verify and then checks the node's name.
+func (n Nodes) after(verify func(tls.ConnectionState) error) func(tls.ConnectionState) error {
 	return func(state tls.ConnectionState) error {
 		if err := verify(state); err != nil {
 			return err

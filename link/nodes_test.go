@@ -32,8 +32,8 @@ func TestHostServesOnlyNodesThatItIsMeantFor(t *testing.T) {
 	if err := <-s.results; err == nil {
 		t.Error("accepted")
 	}
-	got := s.log.with("connection refused")
-	for _, want := range []string{`the node \"node-1\"`, "only node-2, node-3 may lead this host", "--node-name", "tombolo pki node --name node-2", "peer=127.0.0.1"} {
+	got := s.log.with("Rejected connection")
+	for _, want := range []string{`the node \"node-1\"`, "only node-2, node-3 may control this host", "--node-name", "tombolo pki node --name node-2", "peer=127.0.0.1"} {
 		if len(got) != 1 || !strings.Contains(got[0], want) {
 			t.Errorf("log of the host: %q, want one line with %q", got, want)
 		}
@@ -50,12 +50,12 @@ func TestHostThatConnectsServesOnlyNodesThatItIsMeantFor(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	b := newBoat(t, s.address(), a.files(a.host(valid())), "node-2")
-	for _, want := range []string{`the node \"node-1\"`, "only node-2 may lead this host", "--node-name", "tombolo pki node --name node-2"} {
-		if line := b.log.await(t, "link cannot be made"); !strings.Contains(line, want) {
+	for _, want := range []string{`the node \"node-1\"`, "only node-2 may control this host", "--node-name", "tombolo pki node --name node-2"} {
+		if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, want) {
 			t.Errorf("log of the host: %q, want %q", line, want)
 		}
 	}
-	if line := s.log.await(t, "connection refused"); !strings.Contains(line, "--node-name") {
+	if line := s.log.await(t, "Rejected connection"); !strings.Contains(line, "--node-name") {
 		t.Errorf("log of the node: %q", line)
 	}
 	_ = b.Close()
@@ -97,7 +97,7 @@ func TestRefusalOfANameIsShortWhateverTheNamesAre(t *testing.T) {
 	if err == nil {
 		t.Fatal("accepted")
 	}
-	if got := refusal(err); len(got) > 1500 || strings.ContainsAny(got, "\n") || !strings.Contains(got, "another --node-name") {
+	if got := rejectionReason(err); len(got) > 1500 || strings.ContainsAny(got, "\n") || !strings.Contains(got, "change this host's --node-name") {
 		t.Errorf("%d bytes: %q", len(got), got)
 	}
 }

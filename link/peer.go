@@ -13,11 +13,11 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-// PeerCertificates returns the certificates that the host behind tls:// shows, its own first, and the name that it must be for.
-// Nothing of them is verified: they are for telling people what is wrong. Nothing is sent on the connection.
-func PeerCertificates(ctx context.Context, target Target, files Files, serverName string) (shown []*x509.Certificate, name string, err error) {
+// PeerCertificates returns the certificate chain of a tls:// host, leaf first, and the name that it must be valid for. The chain
+// is not verified and is for diagnostics only. No application data is sent.
+func PeerCertificates(ctx context.Context, target Target, files Files, serverName string) (chain []*x509.Certificate, name string, err error) {
 	if target.Scheme != SchemeTLS {
-		return nil, "", fmt.Errorf("target %s shows no certificates: %w", target, errdefs.ErrInvalidArgument)
+		return nil, "", fmt.Errorf("target %s is not a tls:// target: %w", target, errdefs.ErrInvalidArgument)
 	}
 	certificates, err := LoadCertificates(files, nil)
 	if err != nil {
@@ -32,7 +32,7 @@ func PeerCertificates(ctx context.Context, target Target, files Files, serverNam
 		return nil, "", err
 	}
 	config := certificates.clientConfig(serverName)
-	config.InsecureSkipVerify = true // the certificate is looked at, not believed
+	config.InsecureSkipVerify = true // the certificate is only inspected, never trusted
 	secured := tls.Client(raw, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return nil, "", errors.Join(err, raw.Close())

@@ -82,10 +82,10 @@ func TestRefusedCertificatesAreNamedOnBothEnds(t *testing.T) {
 			if got := testutil.ToFloat64(l.refused); got != refused {
 				t.Errorf("%v certificates of hosts are counted, want %v", got, refused)
 			}
-			if got := s.log.with("connection refused"); len(got) != 1 || !strings.Contains(got[0], test.wantHost) || !strings.Contains(got[0], "peer=127.0.0.1") {
+			if got := s.log.with("Rejected connection"); len(got) != 1 || !strings.Contains(got[0], test.wantHost) || !strings.Contains(got[0], "peer=127.0.0.1") {
 				t.Errorf("log of the host: %q, want one line with %q", got, test.wantHost)
 			}
-			const want = "# HELP tombolo_host_connections_refused_total Connections whose handshake failed: no certificate, one that is not valid or of another node, or no TLS 1.3. Peers that went away by themselves are excluded.\n" +
+			const want = "# HELP tombolo_host_connections_refused_total Number of connections rejected in the TLS handshake: a missing or invalid certificate, a node that is not allowed, or no TLS 1.3. Excludes peers that disconnected on their own.\n" +
 				"# TYPE tombolo_host_connections_refused_total counter\ntombolo_host_connections_refused_total 1\n"
 			if err := testutil.GatherAndCompare(s.refused, strings.NewReader(want), "tombolo_host_connections_refused_total"); err != nil {
 				t.Error(err)
@@ -151,7 +151,7 @@ func TestPeersWithoutTLS13AndACertificateGetNothing(t *testing.T) {
 			}
 			_, err = io.ReadAtLeast(conn, make([]byte, 1), 1)
 			return err
-		}, "does not speak TLS"},
+		}, "did not start a TLS handshake"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := serve(t, a.files(a.host(valid())))
@@ -161,7 +161,7 @@ func TestPeersWithoutTLS13AndACertificateGetNothing(t *testing.T) {
 			if err := <-s.results; err == nil {
 				t.Fatal("accepted")
 			}
-			if got := s.log.with("connection refused"); len(got) != 1 || !strings.Contains(got[0], test.want) {
+			if got := s.log.with("Rejected connection"); len(got) != 1 || !strings.Contains(got[0], test.want) {
 				t.Errorf("log: %q, want one line with %q", got, test.want)
 			}
 		})
@@ -200,7 +200,7 @@ func TestPeerThatGoesAwayWithoutAWordIsNotCalledRefused(t *testing.T) {
 	if err := <-s.results; err == nil {
 		t.Error("accepted")
 	}
-	if got := s.log.with("connection refused"); len(got) != 0 {
+	if got := s.log.with("Rejected connection"); len(got) != 0 {
 		t.Errorf("log: %q", got)
 	}
 }

@@ -4,6 +4,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -20,17 +21,17 @@ import (
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
-// On a reverse link the host begins the handshake, but it is still the host that serves and the node that calls. So a host's
-// certificate is one for serving and a node's one for calling on every kind of link, and neither end could pass for the other.
+// On a reverse link the host is the TLS client but still the gRPC server. Key usages follow the gRPC roles on every kind of link:
+// ServerAuth for a host and ClientAuth for a node, so that neither can impersonate the other.
 
-// newReverse listens for the host.
+// newReverse starts listening for the host.
 func newReverse(o Options, t *tracker) (*reverse.Acceptor, error) {
 	listener, err := Listen(context.Background(), o.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listening for the host on %s (--listen): %w", o.Listen, err)
 	}
 	t.trying = "waiting for " + t.target
-	t.note(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
+	t.setWaiting(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
 	options := reverse.Options{
 		Listener: listener, Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.Desk), Explain: o.Certificates.explainHost,
 		Refused: t.refused, Logger: o.Logger, Registerer: o.Registerer,
@@ -41,13 +42,13 @@ func newReverse(o Options, t *tracker) (*reverse.Acceptor, error) {
 	return reverse.Listen(options), nil
 }
 
-// acceptConfig is for the node's end of handshakes that hosts begin. A host's name is not looked at. With a desk, those that want to
-// join may do so without a certificate.
-func (c *Certificates) acceptConfig(desk *join.Server) *tls.Config {
+// acceptConfig returns the node's TLS server configuration for a reverse link. It does not verify the host's name. With a join
+// server, peers that use the join protocol need no certificate.
+func (c *Certificates) acceptConfig(joinServer *join.Server) *tls.Config {
 	base := &tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		NextProtos:             []string{reverse.Protocol},
-		ClientAuth:             tls.RequireAnyClientCert, // it is verified below, as one for serving
+		ClientAuth:             tls.RequireAnyClientCert, // VerifyConnection verifies it, with usage ServerAuth
 		SessionTicketsDisabled: true,
 	}
 	config := base.Clone()
@@ -55,15 +56,15 @@ func (c *Certificates) acceptConfig(desk *join.Server) *tls.Config {
 		id := c.current()
 		each := base.Clone()
 		each.Certificates = []tls.Certificate{id.certificate}
-		each.VerifyConnection = reverse.VerifyPeer(reverse.Protocol, x509.ExtKeyUsageServerAuth, id.authorities, time.Time{})
-		if desk == nil || !slices.Contains(hello.SupportedProtos, join.Protocol) {
+		each.VerifyConnection = reverse.VerifyPeer(reverse.Protocol, x509.ExtKeyUsageServerAuth, id.caPool, time.Time{})
+		if joinServer == nil || !slices.Contains(hello.SupportedProtos, join.Protocol) {
 			return each, nil
 		}
-		verify := reverse.VerifyPeer(join.Protocol, x509.ExtKeyUsageServerAuth, id.authorities, time.Time{})
-		each.NextProtos, each.ClientAuth, each.Certificates = []string{join.Protocol}, tls.RequestClientCert, []tls.Certificate{desk.Introduce(id.certificate)}
+		verify := reverse.VerifyPeer(join.Protocol, x509.ExtKeyUsageServerAuth, id.caPool, time.Time{})
+		each.NextProtos, each.ClientAuth, each.Certificates = []string{join.Protocol}, tls.RequestClientCert, []tls.Certificate{joinServer.Introduce(id.certificate)}
 		each.VerifyConnection = func(state tls.ConnectionState) error {
 			if len(state.PeerCertificates) == 0 {
-				return nil // it has a token, or gets nothing
+				return nil // the join server requires a token instead
 			}
 			return verify(state)
 		}
@@ -72,8 +73,8 @@ func (c *Certificates) acceptConfig(desk *join.Server) *tls.Config {
 	return config
 }
 
-// hostConfig is for the host's end of one handshake that it begins with one of those nodes. The name is not that of a certificate, but
-// lets what is in between find the way.
+// hostConfig returns the host's TLS client configuration for one handshake with an allowed node. serverName is sent as SNI for
+// routing, and is not verified.
 func (c *Certificates) hostConfig(protocol, serverName string, nodes Nodes) *tls.Config {
 	id := c.current()
 	return &tls.Config{
@@ -81,40 +82,40 @@ func (c *Certificates) hostConfig(protocol, serverName string, nodes Nodes) *tls
 		NextProtos:         []string{protocol},
 		ServerName:         serverName,
 		Certificates:       []tls.Certificate{id.certificate},
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies it, as one for calling
-		VerifyConnection:   nodes.also(reverse.VerifyPeer(protocol, x509.ExtKeyUsageClientAuth, id.authorities, id.certificate.Leaf.NotBefore)),
+		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the certificate, with usage ClientAuth
+		VerifyConnection:   nodes.after(reverse.VerifyPeer(protocol, x509.ExtKeyUsageClientAuth, id.caPool, id.certificate.Leaf.NotBefore)),
 	}
 }
 
-// explainHost says why the handshake with a host failed, and what to do about its certificate.
+// explainHost describes a failed handshake with a host, including the remedy.
 func (c *Certificates) explainHost(err error) string {
-	why := refusal(err)
+	why := rejectionReason(err)
 	switch {
 	case isUnverified(err):
-		why += fmt.Sprintf(" (a host must show one of the authority in %s, made with: tombolo pki host)", called(c.files.Names.CA, c.files.CAFile))
+		why += fmt.Sprintf(" (the host needs a certificate from the CA in %s, issued with tombolo pki host)", cmp.Or(c.files.Names.CA, c.files.CAFile))
 	case isAlert(err):
-		why += fmt.Sprintf(" (the host does not want to talk to this node; does its --client-ca-file have the authority of %s? and its --node-name, if it is given, the name in there?)", called(c.files.Names.Cert, c.files.CertFile))
+		why += fmt.Sprintf(" (the host rejected this node; check that its --client-ca-file contains the CA of %s, and that its --node-name, if set, lists that certificate's name)", cmp.Or(c.files.Names.Cert, c.files.CertFile))
 	}
 	return why
 }
 
-// explainNode does the same for the handshake with a node.
+// explainNode describes a failed handshake with a node, including the remedy.
 func (c *Certificates) explainNode(err error) error {
 	switch {
 	case isUnverified(err):
-		return fmt.Errorf("%s (a node must show one of the authority in %s, made with: tombolo pki node)", refusal(err), called(c.files.Names.CA, c.files.CAFile))
+		return fmt.Errorf("%s (the node needs a certificate from the CA in %s, issued with tombolo pki node)", rejectionReason(err), cmp.Or(c.files.Names.CA, c.files.CAFile))
 	case isAlert(err):
-		return fmt.Errorf("%w (is it the --listen of tombolo node --host reverse://…?)", err)
+		return fmt.Errorf("%w (check that the address is the --listen address of tombolo node --host reverse://…)", err)
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
-		return fmt.Errorf("%w: the connection was closed before it was secured (does the node run, behind what is in between?)", err)
+		return fmt.Errorf("%w: the connection was closed during the TLS handshake (check that the node is running behind any proxy or load balancer)", err)
 	}
-	return errors.New(refusal(err))
+	return errors.New(rejectionReason(err))
 }
 
-// explainGreeting says why a node did not greet. With TLS 1.3 that is where a refused certificate shows.
+// explainGreeting interprets an error from reading the greeting, which is when TLS 1.3 reports a rejected client certificate.
 func (c *Certificates) explainGreeting(err error) error {
 	if isAlert(err) {
-		return fmt.Errorf("the node refused our certificate: %w (is %s of the authority in its --host-ca-file, and valid? its log says more)", err, called(c.files.Names.Cert, c.files.CertFile))
+		return fmt.Errorf("the node refused our certificate: %w (check that %s is valid and issued by the CA in the node's --host-ca-file; see the node's log)", err, cmp.Or(c.files.Names.Cert, c.files.CertFile))
 	}
 	return err
 }
@@ -124,10 +125,10 @@ func isUnverified(err error) bool {
 	return errors.As(err, &unverified)
 }
 
-// CheckConnect says what is wrong with the address of a node, as InvalidArgument.
+// CheckConnect validates a node's host:port. Errors are InvalidArgument.
 func CheckConnect(address string) error {
 	if _, err := ParseTarget(SchemeTLS + "://" + address); err != nil {
-		return fmt.Errorf("%q: give host:port of the node, with a port from 1 to 65535: %w", address, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("%q: must be the node's host:port, with a port from 1 to 65535: %w", address, errdefs.ErrInvalidArgument)
 	}
 	return nil
 }

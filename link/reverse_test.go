@@ -182,16 +182,16 @@ func TestHostConnectsAndBothEndsKnowWhoTheOtherIs(t *testing.T) {
 	if state := s.State(); !state.Up || state.Err != nil {
 		t.Errorf("the node's end: %+v", state)
 	}
-	if len(b.log.with("link is up")) != 1 || testutil.ToFloat64(b.Connector.metrics.attempts.WithLabelValues(attemptWelcome)) != 1 {
+	if len(b.log.with("Link is up")) != 1 || testutil.ToFloat64(b.Connector.metrics.attempts.WithLabelValues(attemptWelcome)) != 1 {
 		t.Errorf("the host's end: %s", b.log.with(""))
 	}
 	if n, err := testutil.GatherAndCount(b.metrics, "tombolo_host_link_up", "tombolo_host_certificate_expiration_timestamp_seconds"); n != 2 || err != nil {
 		t.Errorf("%d metrics, %v", n, err)
 	}
-	made := host.(*welcomed).Conn.(*conn).Conn.(*connected).Conn.(*tls.Conn).NetConn()
+	made := host.(*acceptedConn).Conn.(*conn).Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
 	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn().(accepted).Conn
 	for end, raw := range map[string]net.Conn{"host": made, "node": taken} {
-		if got := userTimeout(t, raw); got != unacknowledgedTimeout {
+		if got := userTimeout(t, raw); got != tcpUserTimeout {
 			t.Errorf("the kernel of the %s waits %s for an acknowledgement", end, got)
 		}
 	}
@@ -229,7 +229,7 @@ func TestNewerConnectionTakesOverFromOneThatIsHalfDead(t *testing.T) {
 	// The first one never hears of its end, as after a silent cut.
 	second := newBoat(t, s.address(), files)
 	later := second.next(t)
-	if _, err := node.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "another connection, which takes over") {
+	if _, err := node.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "replaced by a newer connection") {
 		t.Errorf("the former connection: %v", err)
 	}
 	again := dialled(t, s.Link)
@@ -250,7 +250,7 @@ func TestConnectionThatNobodyTookYetGivesWayToANewerOne(t *testing.T) {
 	s := newShore(t, a.files(a.node(valid())))
 	files := a.files(a.host(valid()))
 	_ = newBoat(t, s.address(), files).next(t)
-	s.log.await(t, "the host has connected")
+	s.log.await(t, "Host connected")
 	later := newBoat(t, s.address(), files).next(t)
 	carries(t, dialled(t, s.Link), later)
 }
@@ -262,8 +262,8 @@ func TestSecondHostOfOneNameIsRefusedAndBothEndsSayWhy(t *testing.T) {
 	host, node := b.next(t), dialled(t, s.Link)
 	carries(t, node, host)
 	thief := newBoat(t, s.address(), a.files(a.host(valid())))
-	thief.log.await(t, "the node refuses this host: another host has this name and is connected with another certificate")
-	s.log.await(t, "connection refused")
+	thief.log.await(t, "the node rejected this host: another host has this name and is connected with another certificate")
+	s.log.await(t, "Rejected connection")
 	if got := s.refusals(t)["taken"]; got < 1 {
 		t.Errorf("counted %v", s.refusals(t))
 	}
@@ -295,11 +295,11 @@ func TestHostsThatAreNotTheNodesAreRefusedAndBothEndsSayWhatToDo(t *testing.T) {
 	}{
 		"another name": {
 			trusting(a.files(named("edge-2")), a), node, "name",
-			"the node is for reverse://edge-1 (--host), and the certificate of the host (--tls-cert-file) has the name edge-2", "has the name edge-2",
+			"the node expects reverse://edge-1 (--host), but the host's certificate (--tls-cert-file) has the name edge-2", "has the name edge-2",
 		},
 		"another authority": {
 			trusting(other.files(other.host(valid())), a), node, "handshake",
-			"(a host must show one of the authority in --host-ca-file", "refused our certificate: remote error: tls: bad certificate (is --tls-cert-file",
+			"(the host needs a certificate from the CA in --host-ca-file", "refused our certificate: remote error: tls: bad certificate (check that --tls-cert-file",
 		},
 		"expired": {
 			trusting(a.files(a.host(expired())), a), node, "handshake",
@@ -311,16 +311,16 @@ func TestHostsThatAreNotTheNodesAreRefusedAndBothEndsSayWhatToDo(t *testing.T) {
 		},
 		"a node of another authority": {
 			trusting(a.files(a.host(valid())), other), node, "handshake",
-			"does its --client-ca-file have the authority of --host-cert-file?", "(a node must show one of the authority in --client-ca-file",
+			"check that its --client-ca-file contains the CA of --host-cert-file,", "(the node needs a certificate from the CA in --client-ca-file",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newShore(t, tc.node)
 			b := newBoat(t, s.address(), tc.host)
-			if line := b.log.await(t, "link cannot be made"); !strings.Contains(line, tc.atHost) {
+			if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, tc.atHost) {
 				t.Errorf("the host says %s", line)
 			}
-			if line := s.log.await(t, "connection refused"); !strings.Contains(line, tc.atNode) || !strings.Contains(line, "127.0.0.1:") {
+			if line := s.log.await(t, "Rejected connection"); !strings.Contains(line, tc.atNode) || !strings.Contains(line, "127.0.0.1:") {
 				t.Errorf("the node says %s", line)
 			}
 			if got := s.refusals(t); got[tc.reason] < 1 || len(got) != 1 {
@@ -342,7 +342,7 @@ func TestNodeThatCannotBeVerifiedAsOneForCallingIsRefused(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.host(valid()))) // as if another host passed for the node
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
-	if line := b.log.await(t, "link cannot be made"); !strings.Contains(line, "incompatible key usage") {
+	if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, "incompatible key usage") {
 		t.Error(line)
 	}
 }
@@ -360,7 +360,7 @@ func TestPeersOfAnotherKindGetNothingFromANode(t *testing.T) {
 	}{
 		"no certificate":   {&tls.Config{NextProtos: []string{reverse.Protocol}}, "didn't provide a certificate"},
 		"another protocol": {&tls.Config{NextProtos: []string{"h2"}, Certificates: []tls.Certificate{certificate}}, "unsupported application protocols"},
-		"no protocol":      {&tls.Config{Certificates: []tls.Certificate{certificate}}, "does not name the protocol tombolo-link/1"},
+		"no protocol":      {&tls.Config{Certificates: []tls.Certificate{certificate}}, "did not negotiate the ALPN protocol tombolo-link/1"},
 		"an old version":   {&tls.Config{NextProtos: []string{reverse.Protocol}, Certificates: []tls.Certificate{certificate}, MaxVersion: tls.VersionTLS12}, "unsupported versions"},
 		"a browser":        {nil, "plain HTTP"},
 	} {
@@ -385,7 +385,7 @@ func TestPeersOfAnotherKindGetNothingFromANode(t *testing.T) {
 					t.Errorf("it was answered %q", got)
 				}
 			}
-			if line := s.log.await(t, "connection refused"); !strings.Contains(line, tc.want) {
+			if line := s.log.await(t, "Rejected connection"); !strings.Contains(line, tc.want) {
 				t.Errorf("%s, %v", line, err)
 			}
 			if got := s.refusals(t); got["handshake"] != 1 {
@@ -463,7 +463,7 @@ func TestConnectorWaitsForANodeThatIsNotThereYet(t *testing.T) {
 	address := listener.Addr().String()
 	_ = listener.Close()
 	b := newBoat(t, address, a.files(a.host(valid())))
-	if line := b.log.await(t, "link cannot be made"); !strings.Contains(line, "dialing "+address) || !strings.Contains(line, "refused") {
+	if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, "dialing "+address) || !strings.Contains(line, "refused") {
 		t.Error(line)
 	}
 }

@@ -17,57 +17,57 @@ import (
 )
 
 const (
-	// repeatedErrorInterval is how often the same error of a link is logged, unless it is one that is logged once.
+	// repeatedErrorInterval is the minimum time between log messages for the same error. logOnce effectively disables repeats.
 	repeatedErrorInterval = time.Minute
-	once                  = 365 * 24 * time.Hour
-	// maxLogged bounds how many errors are remembered for that.
+	logOnce               = 365 * 24 * time.Hour
+	// maxLogged bounds the number of errors remembered for deduplication.
 	maxLogged = 100
 )
 
-// State is how a link is doing.
+// State is the state of a link.
 type State struct {
-	// Up says that the other end has spoken on the newest connection, which has not ended since. A handshake alone is not
-	// enough: with TLS 1.3 the other end may refuse our certificate after it.
+	// Up is true if the newest connection is open and has received data. A completed handshake is not enough, because with
+	// TLS 1.3 the peer can still reject the client certificate afterwards.
 	Up bool
-	// Since is when Up last changed, or when the link was made.
+	// Since is when Up last changed, or when the link was created.
 	Since time.Time
-	// Err is why the link is down, nil while it is up or was never tried.
+	// Err is the reason why the link is down. It is nil while the link is up and before the first attempt.
 	Err error
-	// Waiting says that Err is only what a connection that is being made waits for.
+	// Waiting is true if Err describes a pending step of a connection attempt, not a failure.
 	Waiting bool
 }
 
-// tracker keeps the state of a link and logs its changes.
+// tracker holds a link's state and logs its changes.
 type tracker struct {
 	target string
-	trying string // what is being done for a connection, such as dialing the target
+	trying string // the prefix of connection errors, such as "dialing TARGET"
 	clock  clock.PassiveClock
 	logger *slog.Logger
 	losses prometheus.Counter
-	// recognize is that of Options, expected says what to do if it is somebody else. Both may be empty.
+	// recognize is Options.Recognize. hint is the remedy appended to errors about an unexpected peer. Both are optional.
 	recognize func([]byte) error
-	expected  string
+	hint      string
 
-	// heard is when the other end last said anything.
-	heard atomic.Pointer[time.Time]
+	// lastSeen is when the peer last sent data.
+	lastSeen atomic.Pointer[time.Time]
 
 	mu       sync.Mutex
 	state    State
-	current  *conn                // the connection that the state speaks of while up
-	logged   map[string]time.Time // until when each error is not repeated in the log
-	loggedUp bool                 // the newest line of the log says that the link is up
+	current  *conn                // the connection in use while the link is up
+	logged   map[string]time.Time // when each error may be logged again
+	loggedUp bool                 // the last message logged was "Link is up"
 	closed   bool
 
-	// stranger is who answered in place of the other end, who is left alone until a time.
-	stranger      error
-	strangerUntil time.Time
-	pauses        wait.Backoff
+	// After an unexpected peer responds, Dial returns peerErr without dialing until retryAt.
+	peerErr error
+	retryAt time.Time
+	backoff wait.Backoff
 }
 
 func newTracker(target string, clk clock.PassiveClock, logger *slog.Logger) *tracker {
 	return &tracker{
 		target: target, trying: "dialing " + target, clock: clk, logger: logger, losses: newLosses(), state: State{Since: clk.Now()},
-		pauses: strangerPauses(),
+		backoff: unexpectedPeerBackoff(),
 	}
 }
 
@@ -77,14 +77,14 @@ func (t *tracker) get() State {
 	return t.state
 }
 
-// close ends the reports: what becomes of connections from now on is the doing of this side.
+// close freezes the state, so that connections closed during shutdown are not reported as lost.
 func (t *tracker) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.closed = true
 }
 
-// connected records that the other end spoke on c.
+// connected records that c received data from the expected peer.
 func (t *tracker) connected(c *conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -92,32 +92,32 @@ func (t *tracker) connected(c *conn) {
 		return
 	}
 	t.current = c
-	t.pauses = strangerPauses()
+	t.backoff = unexpectedPeerBackoff()
 	if t.state.Up {
 		return
 	}
 	t.state = State{Up: true, Since: t.clock.Now()}
 	if !t.loggedUp {
 		t.loggedUp = true
-		t.logger.Info("link is up", "target", t.target)
+		t.logger.Info("Link is up", "target", t.target)
 	}
 }
 
-// failed records that a connection could not be made, or was refused before the other end spoke.
+// failed records that a connection attempt failed or was rejected before any data arrived.
 func (t *tracker) failed(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.closed || t.state.Up {
-		return // when up, another connection is in use; this one was of no consequence
+		return // if the link is up, another connection is in use and this failure is irrelevant
 	}
 	t.state.Err, t.state.Waiting = err, false
-	if t.due(err, repeatedErrorInterval) {
-		t.logger.Warn("link cannot be made", "target", t.target, "error", err)
+	if t.shouldLog(err, repeatedErrorInterval) {
+		t.logger.Warn("Failed to establish link", "target", t.target, "error", err)
 	}
 }
 
-// note records what a connection that is being made is waiting for, unless something more telling is known.
-func (t *tracker) note(waiting error) {
+// setWaiting records the pending step of a connection attempt, unless the state already holds a failure.
+func (t *tracker) setWaiting(waiting error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.closed && !t.state.Up && (t.state.Err == nil || t.state.Waiting) {
@@ -126,7 +126,7 @@ func (t *tracker) note(waiting error) {
 	}
 }
 
-// refused records why a peer was turned away that wanted to be the other end. It was logged already.
+// refused records why an inbound peer was rejected. The acceptor has already logged it.
 func (t *tracker) refused(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -135,7 +135,7 @@ func (t *tracker) refused(err error) {
 	}
 }
 
-// lost records that c ended after the other end had spoken on it.
+// lost records that the established connection c was terminated.
 func (t *tracker) lost(c *conn, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -144,20 +144,20 @@ func (t *tracker) lost(c *conn, err error) {
 	}
 	t.current = nil
 	t.losses.Inc()
-	if t.clock.Since(t.state.Since) >= steadyAfter {
-		t.logged = nil // else it goes up and down, and one line a minute will do
+	if t.clock.Since(t.state.Since) >= stableAfter {
+		t.logged = nil // a flapping link keeps its entries, and so logs once a minute
 	}
 	t.state = State{Since: t.clock.Now(), Err: fmt.Errorf("connection to %s lost: %w", t.target, err)}
-	if t.due(t.state.Err, repeatedErrorInterval) {
-		t.logger.Warn("link is down", "target", t.target, "error", err)
+	if t.shouldLog(t.state.Err, repeatedErrorInterval) {
+		t.logger.Warn("Link is down", "target", t.target, "error", err)
 	}
 }
 
-// numbers are what differs between errors that say the same: ephemeral ports and times.
+// numbers matches the parts that vary between repeats of an error, such as ephemeral ports and times.
 var numbers = regexp.MustCompile(`[0-9]+`)
 
-// due says whether an error is worth a line, and from then on not again for a while.
-func (t *tracker) due(err error, quiet time.Duration) bool {
+// shouldLog reports whether err is due to be logged. If so, it suppresses repeats for the quiet period.
+func (t *tracker) shouldLog(err error, quiet time.Duration) bool {
 	now, text := t.clock.Now(), numbers.ReplaceAllString(err.Error(), "0")
 	if now.Before(t.logged[text]) {
 		return false

@@ -15,29 +15,29 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// Schemes of targets.
+// Target schemes.
 const (
-	// SchemeUnix is a socket of the container runtime on the same machine.
+	// SchemeUnix is the container runtime's socket on the local machine.
 	SchemeUnix = "unix"
-	// SchemeTLS is a host process, reached over TCP with TLS 1.3 and certificates on both sides.
+	// SchemeTLS is a host process that the node dials over TCP, with mTLS (TLS 1.3).
 	SchemeTLS = "tls"
-	// SchemeSSH is a machine with an SSH server, on which a host process is started for each connection.
+	// SchemeSSH is a machine with an SSH server. The node starts a host process there for each connection.
 	SchemeSSH = "ssh"
-	// SchemeReverse is a host process that connects to this side, with TLS 1.3 and certificates on both sides.
+	// SchemeReverse is a host process that dials the node, with mTLS (TLS 1.3).
 	SchemeReverse = "reverse"
 )
 
-// Target is where a link leads.
+// Target identifies the host that a link connects to.
 type Target struct {
 	// Scheme is one of the Scheme constants.
 	Scheme string
-	// Address is a socket path for SchemeUnix, host:port for SchemeTLS, user@host:port for SchemeSSH and for SchemeReverse the name
-	// in the host's certificate.
+	// Address is a socket path for SchemeUnix, host:port for SchemeTLS, user@host:port for SchemeSSH, and the name in the host's
+	// certificate for SchemeReverse.
 	Address string
 }
 
-// ParseTarget reads a target from its text form: unix:///run/containerd/containerd.sock, tls://host:port,
-// ssh://user@host[:port] or reverse://name. An error is InvalidArgument.
+// ParseTarget parses unix:///run/containerd/containerd.sock, tls://host:port, ssh://user@host[:port] or reverse://name. Errors are
+// InvalidArgument.
 func ParseTarget(text string) (Target, error) {
 	scheme, address, ok := strings.Cut(text, "://")
 	if !ok {
@@ -46,7 +46,7 @@ func ParseTarget(text string) (Target, error) {
 	switch scheme {
 	case SchemeUnix:
 		if !filepath.IsAbs(address) {
-			return Target{}, fmt.Errorf("target %q: the path of the socket must be absolute, as in unix:///run/containerd/containerd.sock: %w", text, errdefs.ErrInvalidArgument)
+			return Target{}, fmt.Errorf("target %q: the socket path must be absolute, as in unix:///run/containerd/containerd.sock: %w", text, errdefs.ErrInvalidArgument)
 		}
 	case SchemeTLS:
 		host, port, err := net.SplitHostPort(address)
@@ -54,7 +54,7 @@ func ParseTarget(text string) (Target, error) {
 			return Target{}, fmt.Errorf("target %q: use tls://host:port: %w", text, errdefs.ErrInvalidArgument)
 		}
 		if !sshlink.IsPort(port) {
-			return Target{}, fmt.Errorf("target %q: give a port from 1 to 65535, as in tls://%s: %w", text, net.JoinHostPort(host, "8470"), errdefs.ErrInvalidArgument)
+			return Target{}, fmt.Errorf("target %q: use a port from 1 to 65535, as in tls://%s: %w", text, net.JoinHostPort(host, "8470"), errdefs.ErrInvalidArgument)
 		}
 	case SchemeSSH:
 		parsed, err := sshlink.ParseAddress(address)
@@ -64,26 +64,26 @@ func ParseTarget(text string) (Target, error) {
 		address = parsed.String()
 	case SchemeReverse:
 		if why := validation.IsDNS1123Subdomain(address); len(why) > 0 {
-			return Target{}, fmt.Errorf("target %q: use reverse://name, with the name in the host's certificate (no port belongs here): %w", text, errdefs.ErrInvalidArgument)
+			return Target{}, fmt.Errorf("target %q: use reverse://name, with the name in the host's certificate and without a port: %w", text, errdefs.ErrInvalidArgument)
 		}
 	default:
-		return Target{}, fmt.Errorf("target %q: scheme %q is not known, use unix, tls, ssh or reverse: %w", text, scheme, errdefs.ErrInvalidArgument)
+		return Target{}, fmt.Errorf("target %q: unsupported scheme %q: use unix, tls, ssh or reverse: %w", text, scheme, errdefs.ErrInvalidArgument)
 	}
 	return Target{Scheme: scheme, Address: address}, nil
 }
 
-// String returns the text form.
+// String returns the target in the form that ParseTarget accepts.
 func (t Target) String() string { return t.Scheme + "://" + t.Address }
 
-// serverName is the name that the host's certificate must carry: the one that is asked for, or else the host part of the target.
-func (t Target) serverName(asked string) (string, error) {
-	if asked != "" {
-		return asked, nil
+// serverName returns the name that the host's certificate must be valid for: override if set, otherwise the target's host part.
+func (t Target) serverName(override string) (string, error) {
+	if override != "" {
+		return override, nil
 	}
 	host, _, err := net.SplitHostPort(t.Address)
 	if err != nil {
 		return "", fmt.Errorf("target %s: %w: %w", t, err, errdefs.ErrInvalidArgument)
 	}
-	host, _, _ = strings.Cut(host, "%") // the zone of an IPv6 address is an interface of this side, which no certificate names
+	host, _, _ = strings.Cut(host, "%") // an IPv6 zone names a local interface and never appears in a certificate
 	return host, nil
 }

@@ -12,22 +12,22 @@ import (
 
 func TestParseTargetRefusesWhatCannotBeDialled(t *testing.T) {
 	for text, remedy := range map[string]string{
-		"tls://a:0":       "give a port from 1 to 65535, as in tls://a:8470",
-		"tls://[::1]:0":   "give a port from 1 to 65535, as in tls://[::1]:8470",
-		"tls://a:65536":   "give a port from 1 to 65535",
-		"tls://a:-1":      "give a port from 1 to 65535",
-		"tls://a:https":   "give a port from 1 to 65535",
-		"tls://a:1/path":  "give a port from 1 to 65535",
-		"tls://a:1?x=y":   "give a port from 1 to 65535",
+		"tls://a:0":       "use a port from 1 to 65535, as in tls://a:8470",
+		"tls://[::1]:0":   "use a port from 1 to 65535, as in tls://[::1]:8470",
+		"tls://a:65536":   "use a port from 1 to 65535",
+		"tls://a:-1":      "use a port from 1 to 65535",
+		"tls://a:https":   "use a port from 1 to 65535",
+		"tls://a:1/path":  "use a port from 1 to 65535",
+		"tls://a:1?x=y":   "use a port from 1 to 65535",
 		"tls://user@a:1":  "use tls://host:port",
 		"tls://a b:1":     "use tls://host:port",
 		"tls://a/b:1":     "use tls://host:port",
 		"tls://unix://:1": "use tls://host:port",
 		"ssh://edge":      "use user@host",
-		"ssh://a@edge:0":  "give a port from 1 to 65535",
+		"ssh://a@edge:0":  "use a port from 1 to 65535",
 		"http://edge":     "use unix, tls, ssh or reverse",
 		"reverse://":      "use reverse://name",
-		"reverse://a:1":   "no port belongs here",
+		"reverse://a:1":   "without a port",
 		"reverse://A_b":   "use reverse://name",
 	} {
 		got, err := ParseTarget(text)

@@ -13,35 +13,34 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// unacknowledgedTimeout is how long sent bytes may stay unacknowledged before the kernel gives a connection up. Without it
-// a connection whose other end vanished hangs for a quarter of an hour.
-const unacknowledgedTimeout = 15 * time.Second
+// tcpUserTimeout is the TCP_USER_TIMEOUT: how long sent data may stay unacknowledged before the kernel drops the connection. Without
+// it, a connection to a vanished peer hangs for about 15 minutes.
+const tcpUserTimeout = 15 * time.Second
 
-// unsentLimit is how many bytes may wait in a socket that the network has not taken yet, in bytes. They go before everything that is
-// written later: without a limit, a log or a forwarded port fills the kernel's buffer with megabytes, and every call waits for all of them.
-// test/bench/links shows what it does; with four times as much calls wait longer, and streams are not faster.
+// unsentLimit is the TCP_NOTSENT_LOWAT, in bytes. Without it, a log stream or port forward queues megabytes in the socket and
+// delays every RPC behind them. In test/bench/links, four times this value increases RPC latency without improving throughput.
 const unsentLimit = 32 << 10
 
-// synRepeats is how often the kernel repeats the first packet of a connection before it gives the address up, after a few seconds. It waits twice
-// as long each time, so that a way that is open again would not be noticed for long.
-const synRepeats = 1
+// synRetries is the TCP_SYNCNT, which makes a dial fail within a few seconds. The kernel doubles the delay between SYNs, so more
+// retries would be slow to notice that the network has recovered.
+const synRetries = 1
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	return (&net.Dialer{Control: prepareToDial}).DialContext(ctx, "tcp", address)
+	return (&net.Dialer{Control: setDialOptions}).DialContext(ctx, "tcp", address)
 }
 
-// prepareToDial is prepare for a socket that dials: in one that listens, TCP_SYNCNT is about answers.
-func prepareToDial(network, address string, raw syscall.RawConn) error {
+// setDialOptions adds TCP_SYNCNT to setSocketOptions. A listening socket omits it, because there it limits SYN-ACK retries.
+func setDialOptions(network, address string, raw syscall.RawConn) error {
 	var failed error
-	err := raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_SYNCNT, synRepeats) })
-	return errors.Join(err, failed, prepare(network, address, raw))
+	err := raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_SYNCNT, synRetries) })
+	return errors.Join(err, failed, setSocketOptions(network, address, raw))
 }
 
-// Listen listens for the other end of a link on address:port. The kernel gives its connections up as soon as those that this end dials:
-// after 15 seconds without an acknowledgement; and no more than 32 KiB wait to be sent.
+// Listen listens for a link's peer on address:port. Accepted connections have the same limits as dialed ones: they are dropped
+// after 15 seconds without an acknowledgment, and queue at most 32 KiB of unsent data.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
-	config := net.ListenConfig{Control: prepare} // what is accepted inherits it
-	config.SetMultipathTCP(false)                // from which not all is inherited
+	config := net.ListenConfig{Control: setSocketOptions} // accepted sockets inherit the options
+	config.SetMultipathTCP(false)                         // with MPTCP, they do not inherit all of them
 	l, err := config.Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
@@ -57,19 +56,19 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return accepted{c}, nil
+	return opaqueConn{c}, nil
 }
 
-// accepted hides that a connection is of TCP from gRPC, which would set the timeout to that of its pings: a few seconds of loss would
-// end the connection.
-type accepted struct{ net.Conn }
+// opaqueConn hides the *net.TCPConn from gRPC, which would set TCP_USER_TIMEOUT to its keepalive timeout. A few seconds of packet
+// loss would then drop the connection.
+type opaqueConn struct{ net.Conn }
 
-// prepare sets TCP_USER_TIMEOUT and TCP_NOTSENT_LOWAT on a socket before it is used.
-func prepare(_, _ string, raw syscall.RawConn) error {
+// setSocketOptions sets TCP_USER_TIMEOUT and TCP_NOTSENT_LOWAT.
+func setSocketOptions(_, _ string, raw syscall.RawConn) error {
 	var failed error
 	err := raw.Control(func(fd uintptr) {
 		failed = errors.Join(
-			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(unacknowledgedTimeout.Milliseconds())),
+			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(tcpUserTimeout.Milliseconds())),
 			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, unsentLimit))
 	})
 	return errors.Join(err, failed)

@@ -86,7 +86,7 @@ func TestKernelGivesConnectionsOfEitherEndUpInTimeAndKeepsLittleToSend(t *testin
 	if status.Code(err) != codes.Unimplemented {
 		t.Fatal(err)
 	}
-	served, ok := (<-conns).(accepted)
+	served, ok := (<-conns).(opaqueConn)
 	if !ok {
 		t.Fatal("gRPC sees a connection of TCP, and would set its own timeout")
 	}

@@ -13,7 +13,7 @@ import (
 	"syscall"
 )
 
-// dialUnix connects to a socket. Of what is no socket the kernel says that it refuses connections.
+// dialUnix connects to a socket. The kernel also returns ECONNREFUSED for a path that is not a socket, which gets its own error.
 func dialUnix(ctx context.Context, path string) (net.Conn, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", path)
 	if !errors.Is(err, syscall.ECONNREFUSED) {
@@ -24,8 +24,8 @@ func dialUnix(ctx context.Context, path string) (net.Conn, error) {
 	case statErr != nil || info.Mode().Type() == fs.ModeSocket:
 		return nil, err
 	case info.IsDir():
-		return nil, fmt.Errorf("%w: a directory and no socket%s", ErrStranger, expectedAt(SchemeUnix))
+		return nil, fmt.Errorf("%w: the path is a directory, not a socket%s", ErrUnexpectedPeer, peerHint(SchemeUnix))
 	default:
-		return nil, fmt.Errorf("%w: a file and no socket%s", ErrStranger, expectedAt(SchemeUnix))
+		return nil, fmt.Errorf("%w: the path is a file, not a socket%s", ErrUnexpectedPeer, peerHint(SchemeUnix))
 	}
 }

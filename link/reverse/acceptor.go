@@ -25,66 +25,65 @@ import (
 )
 
 const (
-	// handshakeTimeout bounds how long a peer may take until it is greeted.
+	// handshakeTimeout bounds the time from accepting a connection to sending the greeting.
 	handshakeTimeout = 10 * time.Second
-	// maxHandshakes bounds how many peers may be there that nothing is known of yet. With one more, the oldest of the busiest source is sent
-	// away: a host is done within moments, those who only take up room are not.
+	// maxHandshakes limits unauthenticated connections. A real host authenticates quickly, so old connections are evicted first.
 	maxHandshakes = 64
-	// acceptPause is for when nothing can be accepted, for instance because there are too many open files.
-	acceptPause = time.Second
-	// reviewPeriod is how often it is asked whether a certificate is still good.
-	reviewPeriod = 5 * time.Second
+	// acceptRetryDelay is the delay after an Accept error such as EMFILE.
+	acceptRetryDelay = time.Second
+	// revalidatePeriod is how often the connected host's certificate is checked for revocation and expiry.
+	revalidatePeriod = 5 * time.Second
 )
 
-// Options say whose connections are taken.
+// Options configures an Acceptor.
 type Options struct {
 	// Listener is closed by Close.
 	Listener net.Listener
-	// Name is the host's, which its certificate must have.
+	// Name is the host name that the peer's certificate must be valid for.
 	Name string
-	// TLS is for the server's end of a handshake. It must demand a certificate and verify all of it but the name.
+	// TLS is the server configuration. It must require a client certificate and verify everything except the name.
 	TLS *tls.Config
-	// Check says for each connection whether a host's certificate is good, and which host it is of, if more than one may be of the same.
-	// Default: it is good, and the host is who has its key.
-	Check func(*x509.Certificate) (who string, err error)
-	// Until is asked time and again while the host is connected, until when it has a good certificate: the one that it showed, or what that was
-	// renewed to. PermissionDenied ends the connection, as does that time. It is required with Check, and not used without.
-	Until func(who string) (time.Time, error)
-	// Others are what else may be spoken at the listener, by the protocol that both ends name in the handshake. They have the
-	// connection until they return, which they do soon and at the end of ctx. Default: nothing.
+	// Check validates the certificate of each connection and returns a host identity that stays the same across renewals. By
+	// default, every certificate is valid and its public key is the identity.
+	Check func(*x509.Certificate) (hostID string, err error)
+	// Until is polled while the host is connected, and returns when its certificate, including renewals, expires. The connection
+	// is closed at that time, or if Until returns PermissionDenied. Until is required with Check and ignored without it.
+	Until func(hostID string) (time.Time, error)
+	// Others maps additional ALPN protocols to handlers. A handler owns the connection until it returns, which it must do promptly
+	// and at the latest when ctx is done. Optional.
 	Others map[string]func(ctx context.Context, conn *tls.Conn)
-	// Explain says in an operator's words why a handshake failed. Default: what the error says.
+	// Explain describes a handshake error for an operator. The default is the error's message.
 	Explain func(error) string
-	// Refused is told of a peer that is not welcome although it showed a certificate. Default: nobody.
+	// Refused is called when a peer that presented a certificate is rejected. Optional.
 	Refused func(error)
-	// Clock is the real one by default.
+	// Clock defaults to the real clock.
 	Clock clock.Clock
-	// Logger gets one line for each connection that is accepted, and for those that are refused unless they are many. Default: none.
+	// Logger logs each accepted connection and, rate-limited, each rejected one. Optional.
 	Logger *slog.Logger
-	// Registerer gets the counts of connections that were refused or replaced. Default: none.
+	// Registerer registers the counters of rejected and replaced connections. Optional.
 	Registerer prometheus.Registerer
 }
 
-// Acceptor takes the connections of one host.
+// Acceptor accepts the connections of one host.
 type Acceptor struct {
-	o       Options
-	metrics *metrics
-	refused *ratelog.Logger
-	arrived chan struct{} // has an element when there may be something in waiting
-	done    chan struct{}
-	cancel  context.CancelFunc
-	group   sync.WaitGroup
+	o         Options
+	metrics   *metrics
+	rejectLog *ratelog.Logger
+	arrived   chan struct{} // signals that waiting may be set
+	done      chan struct{}
+	cancel    context.CancelFunc
+	group     sync.WaitGroup
 
-	guests *connlimit.Limiter
+	limiter *connlimit.Limiter
 
 	mu      sync.Mutex
 	holder  claim
-	current *conn // the newest connection, if it has not ended
-	waiting *conn // the same, until somebody takes it
+	current *conn // the newest connection, while it is open
+	waiting *conn // the newest connection, until Dial returns it
 	closed  bool
 }
 
-// Listen begins to accept.
+// Listen starts accepting connections.
 func Listen(o Options) *Acceptor {
 	if o.Explain == nil {
 		o.Explain = error.Error
@@ -100,20 +99,20 @@ func Listen(o Options) *Acceptor {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	a := &Acceptor{
-		o: o, metrics: newMetrics(o.Registerer), refused: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
-		done: make(chan struct{}), cancel: cancel, guests: connlimit.New(maxHandshakes),
+		o: o, metrics: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
+		done: make(chan struct{}), cancel: cancel, limiter: connlimit.New(maxHandshakes),
 	}
 	a.group.Go(func() { a.accept(ctx) })
 	if o.Check != nil {
-		a.group.Go(func() { a.review(ctx) })
+		a.group.Go(func() { a.revalidate(ctx) })
 	}
 	return a
 }
 
-// Addr is where hosts connect to.
+// Addr returns the listen address.
 func (a *Acceptor) Addr() net.Addr { return a.o.Listener.Addr() }
 
-// Dial returns the newest connection of the host that nobody has taken yet, and waits for one if need be. The caller owns it.
+// Dial returns the host's newest unclaimed connection, waiting for one if necessary. The caller owns the connection.
 func (a *Acceptor) Dial(ctx context.Context) (net.Conn, error) {
 	for {
 		a.mu.Lock()
@@ -133,7 +132,7 @@ func (a *Acceptor) Dial(ctx context.Context) (net.Conn, error) {
 	}
 }
 
-// Close ends everything but connections that were taken.
+// Close stops accepting and closes all connections except those that Dial has returned.
 func (a *Acceptor) Close() {
 	a.mu.Lock()
 	first := !a.closed
@@ -161,33 +160,33 @@ func (a *Acceptor) accept(ctx context.Context) {
 			return
 		}
 		if err != nil {
-			a.o.Logger.Warn("cannot accept connections of the host", "address", a.Addr().String(), "error", err)
-			if !a.pause(ctx, acceptPause) {
+			a.o.Logger.Warn("Failed to accept host connection", "address", a.Addr().String(), "error", err)
+			if !a.sleep(ctx, acceptRetryDelay) {
 				return
 			}
 			continue
 		}
-		a.welcome(ctx, raw)
+		a.startHandshake(ctx, raw)
 	}
 }
 
-// welcome lets peers in one after another, so that of a crowd those go that came first, not whoever was slow to be attended to.
-func (a *Acceptor) welcome(ctx context.Context, raw net.Conn) {
+// startHandshake registers the connection with the limiter before it starts a goroutine, so that eviction follows arrival order.
+func (a *Acceptor) startHandshake(ctx context.Context, raw net.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
-	known := a.guests.Add(raw.RemoteAddr(), func() {
-		a.refuse(raw, refusedBusy, errBusy)
+	release := a.limiter.Add(raw.RemoteAddr(), func() {
+		a.reject(raw, refusedBusy, errBusy)
 		cancel()
 	})
 	a.group.Go(func() {
 		defer cancel()
-		defer known()
-		a.receive(ctx, raw, known)
+		defer release()
+		a.handshake(ctx, raw, release)
 	})
 }
 
-// pause says whether to go on.
-func (a *Acceptor) pause(ctx context.Context, how time.Duration) bool {
-	timer := a.o.Clock.NewTimer(how)
+// sleep returns false if ctx is canceled before the duration elapses.
+func (a *Acceptor) sleep(ctx context.Context, duration time.Duration) bool {
+	timer := a.o.Clock.NewTimer(duration)
 	defer timer.Stop()
 	select {
 	case <-timer.C():
@@ -197,8 +196,8 @@ func (a *Acceptor) pause(ctx context.Context, how time.Duration) bool {
 	}
 }
 
-// receive secures one connection and finds out whose it is, before ctx ends.
-func (a *Acceptor) receive(ctx context.Context, raw net.Conn, known func()) {
+// handshake authenticates a connection and dispatches it by ALPN protocol. The connection is closed when ctx is done.
+func (a *Acceptor) handshake(ctx context.Context, raw net.Conn, release func()) {
 	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
 	secured := tls.Server(raw, a.o.TLS)
 	if err := secured.HandshakeContext(ctx); err != nil {
@@ -211,52 +210,52 @@ func (a *Acceptor) receive(ctx context.Context, raw net.Conn, known func()) {
 		_ = secured.Close()
 		return
 	}
-	known()
+	release()
 	if !a.admit(secured) {
 		_ = secured.Close()
 	}
 }
 
-var errBusy = errors.New("it took up room that others needed, and had not shown who it is")
+var errBusy = errors.New("evicted before authenticating: too many unauthenticated connections")
 
 func (a *Acceptor) handshakeFailed(raw net.Conn, err error) {
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, context.Canceled) {
-		a.o.Logger.Debug("connection closed by the peer before the handshake", "peer", raw.RemoteAddr().String())
+		a.o.Logger.Debug("Peer closed the connection before the TLS handshake", "peer", raw.RemoteAddr().String())
 		return
 	}
 	why := errors.New(a.o.Explain(err))
-	a.refuse(raw, refusedHandshake, why)
+	a.reject(raw, refusedHandshake, why)
 	if unverified := (*tls.CertificateVerificationError)(nil); errors.As(err, &unverified) {
-		a.o.Refused(fmt.Errorf("%s was refused: %w", raw.RemoteAddr(), why))
+		a.o.Refused(fmt.Errorf("rejected %s: %w", raw.RemoteAddr(), why))
 	}
 }
 
-// refuse counts and tells that somebody was sent away.
-func (a *Acceptor) refuse(raw net.Conn, reason string, why error) {
+// reject counts and logs a rejected connection.
+func (a *Acceptor) reject(raw net.Conn, reason string, why error) {
 	a.metrics.refused.WithLabelValues(reason).Inc()
-	a.refused.Warn("connection refused", "peer", raw.RemoteAddr().String(), "reason", why.Error())
+	a.rejectLog.Warn("Rejected connection", "peer", raw.RemoteAddr().String(), "reason", why.Error())
 }
 
-// admit greets whoever is at the other end, and says whether it stays.
+// admit authorizes the peer, sends the greeting and reports whether to keep the connection.
 func (a *Acceptor) admit(secured *tls.Conn) bool {
 	cert := secured.ConnectionState().PeerCertificates[0]
-	who, reason, err := a.judge(cert)
-	c := &conn{Conn: secured, ended: a.forget, who: who, until: cert.NotAfter}
+	hostID, reason, err := a.authorize(cert)
+	c := &conn{Conn: secured, onClose: a.forget, hostID: hostID, until: cert.NotAfter}
 	var old *conn
 	if err == nil {
 		reason = refusedTaken
-		old, err = a.take(c, claimOf(cert, who))
+		old, err = a.takeOver(c, claimOf(cert, hostID))
 	}
 	if err != nil {
-		a.refuse(secured, reason, err)
-		a.o.Refused(fmt.Errorf("%s was refused: %w", secured.RemoteAddr(), err))
+		a.reject(secured, reason, err)
+		a.o.Refused(fmt.Errorf("rejected %s: %w", secured.RemoteAddr(), err))
 		_ = greet(secured, err)
 		return false
 	}
 	if old != nil {
 		a.metrics.takeovers.Inc()
-		a.o.Logger.Info("another connection of the host takes over", "peer", secured.RemoteAddr().String(), "former", old.RemoteAddr().String())
-		old.end(errReplaced)
+		a.o.Logger.Info("Replacing host connection with a newer one", "peer", secured.RemoteAddr().String(), "former", old.RemoteAddr().String())
+		old.abort(errReplaced)
 	}
 	if err := greet(secured, nil); err != nil {
 		_ = c.Close()
@@ -265,53 +264,54 @@ func (a *Acceptor) admit(secured *tls.Conn) bool {
 	return a.offer(c)
 }
 
-// judge says whether a certificate is the host's, and still good.
-func (a *Acceptor) judge(cert *x509.Certificate) (who, reason string, err error) {
+// authorize checks the certificate's name and revocation status. On failure, reason is the metric label.
+func (a *Acceptor) authorize(cert *x509.Certificate) (hostID, reason string, err error) {
 	if err := checkName(cert, a.o.Name); err != nil {
 		return "", refusedName, err
 	}
 	if a.o.Check == nil {
 		return "", "", nil
 	}
-	who, err = a.o.Check(cert)
+	hostID, err = a.o.Check(cert)
 	reason = refusedRevoked
 	if err != nil && !errdefs.IsPermissionDenied(err) {
 		reason = refusedUnknown
 	}
-	return who, reason, err
+	return hostID, reason, err
 }
 
-// review ends the host's connection when the host has no good certificate any more. What cannot be read just now is as it was.
-func (a *Acceptor) review(ctx context.Context) {
-	for a.pause(ctx, reviewPeriod) {
+// revalidate closes the host's connection once its certificate is revoked or has expired. If Until fails for another reason, the
+// last known expiry applies.
+func (a *Acceptor) revalidate(ctx context.Context) {
+	for a.sleep(ctx, revalidatePeriod) {
 		c := a.newest()
 		if c == nil {
 			continue
 		}
-		until, err := a.o.Until(c.who)
+		until, err := a.o.Until(c.hostID)
 		if err == nil {
 			c.until = until
 		}
 		switch {
 		case errdefs.IsPermissionDenied(err):
-			a.refuse(c, refusedRevoked, err)
-			c.end(errRevoked)
+			a.reject(c, refusedRevoked, err)
+			c.abort(errRevoked)
 		case a.o.Clock.Now().After(c.until):
-			a.o.Logger.Warn("the host's certificate has expired and was not renewed", "not_after", c.until)
-			c.end(errExpired)
+			a.o.Logger.Warn("Host certificate expired without being renewed", "not_after", c.until)
+			c.abort(errExpired)
 		}
 	}
 }
 
-// newest is the connection that counts, nil if there is none.
+// newest returns the current connection, or nil.
 func (a *Acceptor) newest() *conn {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.current
 }
 
-// take gives the name to a connection if it may have it, and returns the one that had it until now.
-func (a *Acceptor) take(c *conn, by claim) (old *conn, err error) {
+// takeOver makes c the current connection if its host may claim the name, and returns the connection that it replaces.
+func (a *Acceptor) takeOver(c *conn, by claim) (old *conn, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err := a.holder.yield(by, a.current != nil); err != nil {
@@ -322,7 +322,7 @@ func (a *Acceptor) take(c *conn, by claim) (old *conn, err error) {
 	return old, nil
 }
 
-// offer lets Dial return a connection, unless it was replaced meanwhile.
+// offer makes c available to Dial, unless c has been replaced or the Acceptor is closed.
 func (a *Acceptor) offer(c *conn) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -334,11 +334,11 @@ func (a *Acceptor) offer(c *conn) bool {
 	case a.arrived <- struct{}{}:
 	default:
 	}
-	a.o.Logger.Info("the host has connected", "peer", c.RemoteAddr().String(), "host", a.o.Name)
+	a.o.Logger.Info("Host connected", "peer", c.RemoteAddr().String(), "host", a.o.Name)
 	return true
 }
 
-// forget is called at the end of a connection.
+// forget drops the references to a closed connection.
 func (a *Acceptor) forget(c *conn) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

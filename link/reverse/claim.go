@@ -12,47 +12,47 @@ import (
 	"time"
 )
 
-// claim says which host has the name. Its zero value is nobody.
+// claim identifies the host that holds the name. The zero value means that the name is unclaimed.
 type claim struct {
-	who    string
+	hostID string
 	issued time.Time
 }
 
-// claimOf is the claim of who has the certificate: what is known of that, or else its key.
-func claimOf(cert *x509.Certificate, who string) claim {
-	if who == "" {
+// claimOf returns the claim of a certificate's holder. Without an identity from Options.Check, the public key identifies the host.
+func claimOf(cert *x509.Certificate, hostID string) claim {
+	if hostID == "" {
 		key := sha256.Sum256(cert.RawSubjectPublicKeyInfo)
-		who = string(key[:])
+		hostID = string(key[:])
 	}
-	return claim{who: who, issued: cert.NotBefore}
+	return claim{hostID: hostID, issued: cert.NotBefore}
 }
 
-// errTaken is why a host is refused although its certificate has the right name.
+// errTaken rejects a host whose certificate is valid for a name that another host holds.
 var errTaken = errors.New("another host has this name")
 
-// yield says whether a host may have the name. The one that has it may always connect again. Another one, such as the same machine
-// with a new certificate, follows it once it is away, and only with a certificate that was issued later: so two hosts never
-// take a name from each other in turn.
+// yield returns an error unless the name may pass to the claim to. The holder can always reconnect. Any other host, including the
+// same machine after a new join, must wait until the holder disconnects and needs a newer certificate. This prevents two hosts
+// from taking the name in turn.
 func (c claim) yield(to claim, connected bool) error {
 	switch {
-	case c.issued.IsZero() || c.who == to.who:
+	case c.issued.IsZero() || c.hostID == to.hostID:
 		return nil
 	case connected:
-		return fmt.Errorf("%w and is connected with another certificate: give this one a name of its own, or stop the other one", errTaken)
+		return fmt.Errorf("%w and is connected with another certificate: use a unique name for this host, or stop the other host", errTaken)
 	case !to.issued.After(c.issued):
-		return fmt.Errorf("%w, with a certificate that was issued later: give this one a name of its own, or a new certificate", errTaken)
+		return fmt.Errorf("%w, with a certificate that was issued later: use a unique name or a new certificate for this host", errTaken)
 	}
 	return nil
 }
 
-// checkName says whether a certificate is that of the host.
+// checkName verifies that the certificate is valid for the host's name.
 func checkName(cert *x509.Certificate, name string) error {
 	if cert.VerifyHostname(name) == nil {
 		return nil
 	}
-	has := cert.DNSNames
-	if len(has) == 0 {
-		has = []string{cert.Subject.CommonName}
+	names := cert.DNSNames
+	if len(names) == 0 {
+		names = []string{cert.Subject.CommonName}
 	}
-	return fmt.Errorf("the node is for reverse://%s (--host), and the certificate of the host (--tls-cert-file) has the name %s", name, strings.Join(has, ", "))
+	return fmt.Errorf("the node expects reverse://%s (--host), but the host's certificate (--tls-cert-file) has the name %s", name, strings.Join(names, ", "))
 }

@@ -13,7 +13,7 @@ import (
 
 func TestNameIsYieldedToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
 	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	held := claim{who: "a", issued: noon}
+	held := claim{hostID: "a", issued: noon}
 	for name, tc := range map[string]struct {
 		holder, to claim
 		connected  bool
@@ -21,12 +21,12 @@ func TestNameIsYieldedToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
 	}{
 		"nobody has it":                     {claim{}, held, false, ""},
 		"the same connects again":           {held, held, true, ""},
-		"the same with a renewed one":       {held, claim{who: held.who, issued: noon.Add(time.Hour)}, true, ""},
-		"the same with its former one":      {held, claim{who: held.who, issued: noon.Add(-time.Hour)}, false, ""},
-		"another while it is there":         {held, claim{who: "b", issued: noon.Add(time.Hour)}, true, "is connected with another certificate"},
-		"another one, issued later":         {held, claim{who: "b", issued: noon.Add(time.Hour)}, false, ""},
-		"another one, issued earlier":       {held, claim{who: "b", issued: noon.Add(-time.Hour)}, false, "issued later"},
-		"another one, issued with the same": {held, claim{who: "b", issued: noon}, false, "issued later"},
+		"the same with a renewed one":       {held, claim{hostID: held.hostID, issued: noon.Add(time.Hour)}, true, ""},
+		"the same with its former one":      {held, claim{hostID: held.hostID, issued: noon.Add(-time.Hour)}, false, ""},
+		"another while it is there":         {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, true, "is connected with another certificate"},
+		"another one, issued later":         {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, false, ""},
+		"another one, issued earlier":       {held, claim{hostID: "b", issued: noon.Add(-time.Hour)}, false, "issued later"},
+		"another one, issued with the same": {held, claim{hostID: "b", issued: noon}, false, "issued later"},
 	} {
 		err := tc.holder.yield(tc.to, tc.connected)
 		if (err == nil) != (tc.refused == "") || err != nil && !strings.Contains(err.Error(), tc.refused) {

@@ -12,24 +12,23 @@ import (
 	"time"
 )
 
-// Reasons for which this side ends a connection.
+// Reasons for which the node closes a connection.
 var (
-	errReplaced = errors.New("the host has made another connection, which takes over")
-	errExpired  = errors.New("the host's certificate has expired and was not renewed")
-	errRevoked  = errors.New("the certificate of the host is not good any more")
+	errReplaced = errors.New("replaced by a newer connection from the host")
+	errExpired  = errors.New("the host's certificate expired without being renewed")
+	errRevoked  = errors.New("the host's certificate was revoked")
 )
 
-// conn is a connection of the host.
+// conn is an accepted host connection.
 type conn struct {
 	*tls.Conn
-	// who is the host as it was found out from its certificate, until when that or what followed it is known to be good. Only the
-	// acceptor's review changes until.
-	who   string
-	until time.Time
-	// ended is called once, at the end.
-	ended func(*conn)
-	once  sync.Once
-	cut   atomic.Pointer[error] // why this side ended it
+	// hostID comes from Options.Check. until is the last known expiry, including renewals; only Acceptor.revalidate updates it.
+	hostID string
+	until  time.Time
+	// onClose is called once, when the connection is closed or aborted.
+	onClose  func(*conn)
+	once     sync.Once
+	abortErr atomic.Pointer[error] // set by abort, returned by Read and Write
 }
 
 var _ net.Conn = (*conn)(nil)
@@ -37,31 +36,31 @@ var _ net.Conn = (*conn)(nil)
 // Read reads from the connection.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	return n, c.why(err)
+	return n, c.cause(err)
 }
 
 // Write writes to the connection.
 func (c *conn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	return n, c.why(err)
+	return n, c.cause(err)
 }
 
-func (c *conn) why(err error) error {
-	if why := c.cut.Load(); err != nil && why != nil {
+func (c *conn) cause(err error) error {
+	if why := c.abortErr.Load(); err != nil && why != nil {
 		return *why
 	}
 	return err
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (c *conn) Close() error {
-	c.once.Do(func() { c.ended(c) })
+	c.once.Do(func() { c.onClose(c) })
 	return c.Conn.Close()
 }
 
-// end ends the connection without a word to the other end, which may be half dead or a stranger.
-func (c *conn) end(why error) {
-	c.cut.Store(&why)
-	c.once.Do(func() { c.ended(c) })
+// abort closes the connection without a TLS close_notify, because the peer may be unresponsive or no longer trusted.
+func (c *conn) abort(why error) {
+	c.abortErr.Store(&why)
+	c.once.Do(func() { c.onClose(c) })
 	_ = c.NetConn().Close()
 }

@@ -12,37 +12,36 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// Protocol is what both ends of a link name as their application protocol (ALPN) in the handshake. After it the node speaks
-// first: a greeting, and then as a client of HTTP/2.
+// Protocol is the ALPN name of a reverse link. After the handshake, the node sends a greeting line and then acts as the HTTP/2
+// client.
 const Protocol = "tombolo-link/1"
 
 const (
-	greetingPrefix = "tombolo-node 1 "
-	welcome        = "welcome"
-	refused        = "refused "
-	// maxGreeting bounds a greeting, its end included.
+	greetingPrefix   = "tombolo-node 1 "
+	greetingAccepted = "welcome"
+	greetingRejected = "refused "
+	// maxGreeting is the size limit of a greeting in bytes, including the newline.
 	maxGreeting = 1024
 )
 
-// greet tells the host that it is welcome, or why not.
+// greet accepts the host or, if refusal is not nil, rejects it with that reason.
 func greet(w io.Writer, refusal error) error {
-	text := welcome
+	text := greetingAccepted
 	if refusal != nil {
-		text = refused + safetext.Printable(refusal.Error())
+		text = greetingRejected + safetext.Printable(refusal.Error())
 	}
 	line := greetingPrefix + text
 	_, err := io.WriteString(w, line[:min(len(line), maxGreeting-1)]+"\n")
 	return err
 }
 
-// ReadGreeting reads what the node says first, and nothing beyond it. An error says why the host is not welcome, or what
-// else is wrong.
+// ReadGreeting reads the node's greeting without consuming any later bytes. If the node rejects the host, the error has the reason.
 func ReadGreeting(r io.Reader) error {
 	var line strings.Builder
 	for one := make([]byte, 1); ; {
 		if _, err := io.ReadFull(r, one); err != nil {
 			if errors.Is(err, io.EOF) {
-				return errors.New("the node closed the connection without a word")
+				return errors.New("the node closed the connection without a greeting")
 			}
 			return err
 		}
@@ -50,16 +49,16 @@ func ReadGreeting(r io.Reader) error {
 			break
 		}
 		if line.Len() == maxGreeting {
-			return errors.New("the other end does not speak as a node does")
+			return errors.New("the peer is not a tombolo node: its greeting is too long")
 		}
 		line.WriteByte(one[0])
 	}
 	text, ok := strings.CutPrefix(line.String(), greetingPrefix)
 	if !ok {
-		return fmt.Errorf("the other end does not speak as a node of this version does: %q", line.String()[:min(line.Len(), 100)])
+		return fmt.Errorf("the peer is not a compatible tombolo node: unexpected greeting %q", line.String()[:min(line.Len(), 100)])
 	}
-	if why, ok := strings.CutPrefix(text, refused); ok {
-		return fmt.Errorf("the node refuses this host: %s", safetext.Printable(why))
+	if why, ok := strings.CutPrefix(text, greetingRejected); ok {
+		return fmt.Errorf("the node rejected this host: %s", safetext.Printable(why))
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func TestGreetingSaysWhetherTheHostIsWelcomeAndNothingBeyondItIsRead(t *testing.
 			t.Errorf("%d bytes", buf.Len())
 		}
 		err := ReadGreeting(&buf)
-		if err == nil || !strings.Contains(err.Error(), "refuses this host: "+safetext.Printable(reason)[:9]) || strings.ContainsAny(err.Error(), "\n\x1b") || buf.Len() > 0 {
+		if err == nil || !strings.Contains(err.Error(), "rejected this host: "+safetext.Printable(reason)[:9]) || strings.ContainsAny(err.Error(), "\n\x1b") || buf.Len() > 0 {
 			t.Errorf("%q: %v, left: %q", reason, err, buf.String())
 		}
 	}
@@ -39,11 +39,11 @@ func TestGreetingSaysWhetherTheHostIsWelcomeAndNothingBeyondItIsRead(t *testing.
 
 func TestGreetingOfSomethingElseIsAnError(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                         "closed the connection without a word",
-		"tombolo-node 1 welc":      "closed the connection without a word",
-		"tombolo-node 2 welcome\n": "not speak as a node of this version",
+		"":                         "closed the connection without a greeting",
+		"tombolo-node 1 welc":      "closed the connection without a greeting",
+		"tombolo-node 2 welcome\n": "not a compatible tombolo node",
 		"SSH-2.0-OpenSSH_9.2\r\n":  "SSH-2.0",
-		strings.Repeat("x", maxGreeting*2) + "\n": "does not speak as a node does",
+		strings.Repeat("x", maxGreeting*2) + "\n": "is not a tombolo node",
 	} {
 		if err := ReadGreeting(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: %v, want %q", text, err, want)

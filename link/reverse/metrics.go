@@ -5,7 +5,7 @@ package reverse
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// Reasons of refusals.
+// Values of the reason label.
 const (
 	refusedHandshake = "handshake"
 	refusedName      = "name"
@@ -24,11 +24,11 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 	m := &metrics{
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_node_host_connections_refused_total",
-			Help: "Connections of hosts that were not taken: the handshake failed, the name is another one, another host has the name, the certificate is not good any more, or it is not known whether it is, or the peer took up room that others needed. Peers that went away by themselves are excluded.",
+			Help: "Number of rejected host connections, by reason: handshake (TLS failed), name (wrong host name), taken (another host has the name), revoked, unknown (the revocation check failed) or busy (too many unauthenticated connections). Excludes peers that disconnected on their own.",
 		}, []string{"reason"}),
 		takeovers: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_node_host_takeovers_total",
-			Help: "Connections of the host that replaced one which this side believed alive. If it grows all the time, two machines have the same certificate.",
+			Help: "Number of host connections that replaced a connection the node considered alive. A steady increase means that two machines share a certificate.",
 		}),
 	}
 	for _, reason := range []string{refusedHandshake, refusedName, refusedTaken, refusedRevoked, refusedUnknown, refusedBusy} {

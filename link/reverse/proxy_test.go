@@ -97,15 +97,15 @@ func parseBasic(r *http.Request) (user, password string, ok bool) {
 
 func TestProxyThatRefusesIsNamedWithARemedyButNotItsPassword(t *testing.T) {
 	for answer, want := range map[string]string{
-		"HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n": `does not accept the user "u" with its password (407)`,
-		"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n":                  `does not accept the user "u" with its password (401)`,
-		"HTTP/1.1 403 Forbidden\r\nContent-Length: 5\r\n\r\n":                     `"403 Forbidden": does it allow CONNECT`,
-		"SSH-2.0-OpenSSH_9.2\r\n":                                                 "does not answer as an HTTP proxy does",
-		"HTTP/1.1 200 OK\r\n\r\nmore":                                             "more than an answer",
-		"HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", maxProxyAnswer):            "does not answer as an HTTP proxy does",
-		"HTTP/1.1 403 " + strings.Repeat("x", maxProxyAnswer/2) + "\r\n\r\n":      "does it allow CONNECT",
-		strings.Repeat("x", maxProxyAnswer/2) + "\r\n":                            "does not answer as an HTTP proxy does",
-		"": "does not answer as an HTTP proxy does",
+		"HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n": `rejected the credentials of user "u" (407)`,
+		"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n":                  `rejected the credentials of user "u" (401)`,
+		"HTTP/1.1 403 Forbidden\r\nContent-Length: 5\r\n\r\n":                     `"403 Forbidden": check that it allows CONNECT`,
+		"SSH-2.0-OpenSSH_9.2\r\n":                                                 "invalid HTTP response from the proxy",
+		"HTTP/1.1 200 OK\r\n\r\nmore":                                             "unexpected data after its response",
+		"HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", maxProxyResponse):          "invalid HTTP response from the proxy",
+		"HTTP/1.1 403 " + strings.Repeat("x", maxProxyResponse/2) + "\r\n\r\n":    "check that it allows CONNECT",
+		strings.Repeat("x", maxProxyResponse/2) + "\r\n":                          "invalid HTTP response from the proxy",
+		"": "invalid HTTP response from the proxy",
 	} {
 		proxy := fakeProxy(t, func(_ *http.Request, conn net.Conn) { _, _ = io.WriteString(conn, answer) })
 		proxy.User = url.UserPassword("u", "secret")
@@ -124,7 +124,7 @@ func TestProxyThatWantsAUserAsksForOne(t *testing.T) {
 		_, _ = io.WriteString(conn, "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n")
 	})
 	proxy.User = nil
-	if _, err := Through(proxy, dial)(t.Context(), "node:1"); err == nil || !strings.Contains(err.Error(), "wants to know who asks (407): give http://user:password@host:port") {
+	if _, err := Through(proxy, dial)(t.Context(), "node:1"); err == nil || !strings.Contains(err.Error(), "requires authentication (407): use http://user:password@host:port") {
 		t.Errorf("%v", err)
 	}
 }

@@ -80,11 +80,11 @@ func newReview(t *testing.T, until func(string) (time.Time, error)) *review {
 }
 
 // pass lets time pass once the acceptor waits for it.
-func (r *review) pass(how time.Duration) {
+func (r *review) pass(duration time.Duration) {
 	for !r.clock.HasWaiters() {
 		time.Sleep(time.Millisecond)
 	}
-	r.clock.Step(how)
+	r.clock.Step(duration)
 }
 
 // after lets time pass and returns why the connection ended.
@@ -99,16 +99,16 @@ func TestConnectionOutlivesItsCertificateIfThatWasRenewed(t *testing.T) {
 	renewed := time.Now().Add(2 * time.Hour)
 	asked := make(chan string, 10)
 	var unreadable atomic.Bool
-	r := newReview(t, func(who string) (time.Time, error) {
-		asked <- who
+	r := newReview(t, func(hostID string) (time.Time, error) {
+		asked <- hostID
 		if unreadable.Load() {
 			return time.Time{}, errors.New("the disk is gone")
 		}
 		return renewed, nil
 	})
 	r.pass(90 * time.Minute)
-	if who := <-asked; who != "a" {
-		t.Errorf("asked for %q", who)
+	if hostID := <-asked; hostID != "a" {
+		t.Errorf("asked for %q", hostID)
 	}
 	r.pass(0) // what that answer led to is done when the next pause has begun
 	if r.acceptor.newest() == nil {
@@ -119,7 +119,7 @@ func TestConnectionOutlivesItsCertificateIfThatWasRenewed(t *testing.T) {
 		t.Errorf("it ended with %v", err)
 	}
 	r.acceptor.Close()
-	if n := testutil.ToFloat64(r.acceptor.metrics.refused.WithLabelValues(refusedRevoked)); n != 0 || !strings.Contains(r.log.String(), "has expired and was not renewed") {
+	if n := testutil.ToFloat64(r.acceptor.metrics.refused.WithLabelValues(refusedRevoked)); n != 0 || !strings.Contains(r.log.String(), "expired without being renewed") {
 		t.Errorf("counted %v: %s", n, r.log)
 	}
 }
@@ -128,7 +128,7 @@ func TestConnectionOfARevokedHostEnds(t *testing.T) {
 	r := newReview(t, func(string) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("gone: %w", errdefs.ErrPermissionDenied)
 	})
-	if err := r.after(t, reviewPeriod); !errors.Is(err, errRevoked) {
+	if err := r.after(t, revalidatePeriod); !errors.Is(err, errRevoked) {
 		t.Errorf("it ended with %v", err)
 	}
 	r.acceptor.Close()

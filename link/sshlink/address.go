@@ -15,10 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// defaultPort is where SSH servers listen.
 const defaultPort = "22"
 
-// Address is a user on an SSH server.
+// Address identifies a user on an SSH server.
 type Address struct {
 	User string
 	// Host is a DNS name or an IP address.
@@ -26,22 +25,22 @@ type Address struct {
 	Port string
 }
 
-// ParseAddress reads user@host or user@host:port. An IPv6 address is in brackets. An error is InvalidArgument.
+// ParseAddress parses user@host or user@host:port, with an IPv6 address in brackets. Errors are InvalidArgument.
 func ParseAddress(text string) (Address, error) {
-	wrong := func(why string) (Address, error) {
+	invalid := func(why string) (Address, error) {
 		return Address{}, fmt.Errorf("%q: %s: %w", text, why, errdefs.ErrInvalidArgument)
 	}
 	at := strings.LastIndexByte(text, '@')
 	if at < 0 {
-		return wrong("use user@host or user@host:port")
+		return invalid("use user@host or user@host:port")
 	}
 	a := Address{User: text[:at], Port: defaultPort}
 	switch {
 	case strings.ContainsRune(a.User, ':'):
-		// The text may hold a secret, so it is not repeated.
-		return Address{}, fmt.Errorf("there is a password: use user@host, and a key to log in with: %w", errdefs.ErrInvalidArgument)
+		// The text may contain a password, so the error does not quote it.
+		return Address{}, fmt.Errorf("passwords are not supported: use user@host and authenticate with a key: %w", errdefs.ErrInvalidArgument)
 	case !isUser(a.User):
-		return wrong("the user's name is not one: use user@host or user@host:port")
+		return invalid("invalid user name: use user@host or user@host:port")
 	}
 	a.Host = text[at+1:]
 	if literal := strings.TrimSuffix(strings.TrimPrefix(a.Host, "["), "]"); len(a.Host) == len(literal)+2 {
@@ -49,21 +48,21 @@ func ParseAddress(text string) (Address, error) {
 	} else if strings.ContainsRune(a.Host, ':') {
 		host, port, err := net.SplitHostPort(a.Host)
 		if err != nil {
-			return wrong("use user@host:port, and brackets around an IPv6 address")
+			return invalid("use user@host:port, and brackets around an IPv6 address")
 		}
 		n, err := strconv.ParseUint(port, 10, 16)
 		if err != nil || n == 0 {
-			return wrong("give a port from 1 to 65535, or none for 22")
+			return invalid("use a port from 1 to 65535, or omit it for 22")
 		}
 		a.Host, a.Port = host, strconv.FormatUint(n, 10)
 	}
 	if !IsHost(a.Host) {
-		return wrong("the host is neither a DNS name nor an IP address: use user@host or user@host:port")
+		return invalid("the host is neither a DNS name nor an IP address: use user@host or user@host:port")
 	}
 	return a, nil
 }
 
-// isUser says whether text may be the name of a user: something visible without what separates the parts of an address.
+// isUser reports whether text is a plausible user name: printable ASCII without spaces, slashes, quotes or a leading dash.
 func isUser(text string) bool {
 	for _, r := range text {
 		if r <= ' ' || r > '~' || strings.ContainsRune(`/"'`, r) {
@@ -73,32 +72,31 @@ func isUser(text string) bool {
 	return text != "" && text[0] != '-'
 }
 
-// fourNumbers is what an IPv4 address looks like, right or wrong.
-var fourNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+\.\d+$`)
+// dottedQuad matches text that is shaped like an IPv4 address, valid or not.
+var dottedQuad = regexp.MustCompile(`^\d+\.\d+\.\d+\.\d+$`)
 
-// zoneName is what the zone of an IPv6 address may be: the unreserved characters of RFC 3986. Package netip takes any bytes for
-// one, also those that end an address.
+// zoneName restricts an IPv6 zone to the unreserved characters of RFC 3986. Package netip accepts any bytes, even delimiters.
 var zoneName = regexp.MustCompile(`^[\w.~-]*$`)
 
-// IsHost says whether text is an IP address or a DNS name. An IPv6 address may name an interface, as fe80::1%eth0 does. A name may
-// be in any case and end with a dot.
+// IsHost reports whether text is an IP address or a DNS name. An IPv6 address may have a zone, as in fe80::1%eth0. A name is
+// case-insensitive and may end with a dot.
 func IsHost(text string) bool {
 	if addr, err := netip.ParseAddr(text); err == nil {
 		return zoneName.MatchString(addr.Zone())
 	}
-	if fourNumbers.MatchString(text) {
-		return false // it was meant to be an address
+	if dottedQuad.MatchString(text) {
+		return false // a malformed IPv4 address, not a DNS name
 	}
 	return len(validation.IsDNS1123Subdomain(strings.ToLower(strings.TrimSuffix(text, ".")))) == 0
 }
 
-// HostPort is what is dialed.
+// HostPort returns the address to dial.
 func (a Address) HostPort() string { return net.JoinHostPort(a.Host, a.Port) }
 
-// String returns the text form, with the port.
+// String returns user@host:port.
 func (a Address) String() string { return a.User + "@" + a.HostPort() }
 
-// IsPort says whether text is the number of a port that one can connect to.
+// IsPort reports whether text is a port number from 1 to 65535.
 func IsPort(text string) bool {
 	n, err := strconv.ParseUint(text, 10, 16)
 	return err == nil && n > 0

@@ -16,45 +16,45 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// attempt is one way to the host, from the first connection on. It becomes the transport of a connection.
+// attempt is one connection attempt, including any jump hosts. On success it becomes the transport of a conn.
 type attempt struct {
 	d       *Dialer
-	clients []*ssh.Client // one for each server on the way, the host's last
+	clients []*ssh.Client // one per hop, the target host last
 
 	mu      sync.Mutex
-	open    []io.Closer // what ends the attempt when it is closed
+	open    []io.Closer // closed by abort
 	aborted bool
 }
 
-// errNoAnswer is a step that took too long.
-var errNoAnswer = errors.New("no answer")
+// errNoResponse means that a step timed out.
+var errNoResponse = errors.New("no response")
 
 func (a *attempt) run(ctx context.Context) (net.Conn, error) {
 	if err := a.login(ctx); err != nil {
 		return nil, err
 	}
-	where, err := a.look(ctx)
+	plat, err := a.detectPlatform(ctx)
 	if err != nil {
 		return nil, err
 	}
-	program, err := a.d.o.Binaries.find(where)
+	bin, err := a.d.o.Binaries.find(plat)
 	if err != nil {
 		return nil, err
 	}
-	for range maxUploads + 1 {
-		conn, missing, err := a.start(ctx, program, where)
+	for range maxUploadRetries + 1 {
+		conn, missing, err := a.start(ctx, bin, plat)
 		if err != nil || conn != nil {
 			return conn, err
 		}
-		a.d.o.Logger.Info("the program is put on the host", "reason", missing, "file", program.file(where), "bytes", program.size)
-		if err := a.upload(ctx, program, where); err != nil {
+		a.d.o.Logger.Info("Uploading binary to the host", "reason", missing, "file", bin.file(plat), "bytes", bin.size)
+		if err := a.upload(ctx, bin, plat); err != nil {
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("%s was put on the host %d times and is still not there: does something remove or change it?", program.file(where), maxUploads+1)
+	return nil, fmt.Errorf("%s is still missing or modified after %d uploads: check whether something on the host removes or changes it", bin.file(plat), maxUploadRetries+1)
 }
 
-// login opens connections and proves who we are to each server on the way.
+// login connects and authenticates to each jump host in turn, and then to the target.
 func (a *attempt) login(ctx context.Context) error {
 	hops := append(append([]Address(nil), a.d.o.Jumps...), a.d.o.Address)
 	for i, hop := range hops {
@@ -63,14 +63,14 @@ func (a *attempt) login(ctx context.Context) error {
 			return err
 		}
 		var raw net.Conn
-		err = a.within(ctx, a.d.limits.step, "connecting to "+hop.HostPort(), func(ctx context.Context) (err error) {
+		err = a.within(ctx, a.d.timeouts.step, "connecting to "+hop.HostPort(), func(ctx context.Context) (err error) {
 			raw, err = a.connect(ctx, hop)
 			return err
 		})
 		if err != nil {
 			return err
 		}
-		err = a.within(ctx, a.d.limits.step, "logging in as "+hop.String(), func(ctx context.Context) error {
+		err = a.within(ctx, a.d.timeouts.step, "logging in as "+hop.String(), func(ctx context.Context) error {
 			return a.authenticate(ctx, raw, hop, check)
 		})
 		if err != nil {
@@ -80,7 +80,7 @@ func (a *attempt) login(ctx context.Context) error {
 	return nil
 }
 
-// checker returns what decides about the keys of a server.
+// checker returns the host key checker for a hop. Pinned keys apply only to the target.
 func (a *attempt) checker(hop Address, target bool) (checker, error) {
 	if target && len(a.d.pinned) > 0 {
 		return pinnedChecker(a.d.pinned), nil
@@ -88,7 +88,7 @@ func (a *attempt) checker(hop Address, target bool) (checker, error) {
 	return knownChecker(a.d.o.HostKeys.KnownFiles, hop.HostPort())
 }
 
-// connect opens a connection to a server, through the one before it if there is one.
+// connect dials a hop, through the previous hop if there is one.
 func (a *attempt) connect(ctx context.Context, hop Address) (raw net.Conn, err error) {
 	if len(a.clients) == 0 {
 		raw, err = a.d.dial(ctx, hop.HostPort())
@@ -97,7 +97,7 @@ func (a *attempt) connect(ctx context.Context, hop Address) (raw net.Conn, err e
 		err = explainJump(err, a.d.o.Jumps[len(a.clients)-1], hop)
 	}
 	if err == nil {
-		a.keep(raw)
+		a.closeOnAbort(raw)
 	}
 	return raw, err
 }
@@ -129,34 +129,34 @@ func (a *attempt) authenticate(ctx context.Context, raw net.Conn, hop Address, c
 	return nil
 }
 
-// host is the client of the last server.
+// host returns the client of the last connected hop.
 func (a *attempt) host() *ssh.Client { return a.clients[len(a.clients)-1] }
 
-// within bounds a step: when ctx ends or the time is up, every connection is closed, which ends whatever the step waits for.
-func (a *attempt) within(ctx context.Context, limit time.Duration, doing string, step func(context.Context) error) error {
-	a.d.o.Note(fmt.Errorf("%s, which is not done yet", doing))
-	bounded, cancel := context.WithTimeout(ctx, limit)
+// within runs a step with a timeout. On timeout or cancellation it closes all connections, which unblocks the step.
+func (a *attempt) within(ctx context.Context, limit time.Duration, action string, step func(context.Context) error) error {
+	a.d.o.Note(fmt.Errorf("%s (in progress)", action))
+	stepCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	stop := context.AfterFunc(bounded, a.abort)
-	err := step(bounded)
+	stop := context.AfterFunc(stepCtx, a.abort)
+	err := step(stepCtx)
 	if !stop() && err == nil {
-		err = bounded.Err() // the connections are gone
+		err = stepCtx.Err() // abort has closed the connections
 	}
 	switch {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("%s: %w", doing, ctx.Err())
-	case errors.Is(bounded.Err(), context.DeadlineExceeded):
-		return fmt.Errorf("%s: %w within %s", doing, errNoAnswer, limit)
+		return fmt.Errorf("%s: %w", action, ctx.Err())
+	case errors.Is(stepCtx.Err(), context.DeadlineExceeded):
+		return fmt.Errorf("%s: %w within %s", action, errNoResponse, limit)
 	default:
-		return fmt.Errorf("%s: %w", doing, err)
+		return fmt.Errorf("%s: %w", action, err)
 	}
 }
 
-// session opens a session on the host.
+// session opens an SSH session on the target host.
 func (a *attempt) session(ctx context.Context) (session *ssh.Session, err error) {
-	err = a.within(ctx, a.d.limits.step, "opening a session on the host", func(context.Context) error {
+	err = a.within(ctx, a.d.timeouts.step, "opening a session on the host", func(context.Context) error {
 		if session, err = a.host().NewSession(); err != nil {
 			return explainSession(err)
 		}
@@ -165,8 +165,8 @@ func (a *attempt) session(ctx context.Context) (session *ssh.Session, err error)
 	return session, err
 }
 
-// keep has something closed at the end of the attempt.
-func (a *attempt) keep(c io.Closer) {
+// closeOnAbort registers c with abort, or closes it immediately if the attempt is already aborted.
+func (a *attempt) closeOnAbort(c io.Closer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.aborted {
@@ -176,7 +176,7 @@ func (a *attempt) keep(c io.Closer) {
 	a.open = append(a.open, c)
 }
 
-// abort closes every connection. The first one carries the others, and closing it never waits for its other end.
+// abort closes all connections. It never blocks on a peer, because the first connection is plain TCP and carries the others.
 func (a *attempt) abort() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -187,8 +187,8 @@ func (a *attempt) abort() {
 	a.open = nil
 }
 
-// ended returns, after abort, when the transports have ended, with the reason of the host's.
-func (a *attempt) ended() error {
+// waitClosed waits, after abort, until all SSH transports have shut down, and returns the error of the last hop.
+func (a *attempt) waitClosed() error {
 	var err error
 	for _, client := range a.clients {
 		err = client.Wait()
@@ -196,7 +196,7 @@ func (a *attempt) ended() error {
 	return err
 }
 
-// command is a command line for any login shell from words that are passed on as they are.
+// command quotes words into a command line that works in any login shell.
 func command(words ...string) string {
 	quoted := make([]string, 0, len(words))
 	for _, word := range words {
@@ -205,23 +205,23 @@ func command(words ...string) string {
 	return "exec " + strings.Join(quoted, " ")
 }
 
-// shell is a command line that runs a script, of one line and without quotes or exclamation marks, which some login shells
-// treat in ways of their own.
+// shell returns a command line that runs script with sh, collapsed to one line. The script must not contain single quotes or
+// exclamation marks, which some login shells interpret.
 func shell(script string, args ...string) string {
 	return command(append([]string{"sh", "-c", strings.Join(strings.Fields(script), " "), "tombolo"}, args...)...)
 }
 
-// ask runs a script to its end and returns the lines of its output that are for us.
-func (a *attempt) ask(ctx context.Context, script string, args ...string) ([]answer, error) {
+// runScript runs a script to completion and returns its result lines.
+func (a *attempt) runScript(ctx context.Context, script string, args ...string) ([]scriptResult, error) {
 	session, err := a.session(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer session.Close()
-	out, errs := &bounded{limit: maxAnswer}, &bounded{limit: maxAnswer}
+	out, errs := &limitedBuffer{limit: maxOutput}, &limitedBuffer{limit: maxOutput}
 	session.Stdout, session.Stderr = out, errs
 	if err := session.Run(shell(script, args...)); err != nil {
-		return nil, explainEnd(err, errs.text(), a.d.o)
+		return nil, explainExit(err, errs.text(), a.d.o)
 	}
-	return parseAnswers(out.data), nil
+	return parseResults(out.data), nil
 }

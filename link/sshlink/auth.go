@@ -18,38 +18,38 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// Identity says with what to log in. Files are read again for each connection.
+// Identity holds the SSH client credentials. Its files are reread for each connection.
 type Identity struct {
-	// KeyFile is a private key, CertFile an OpenSSH certificate of it if there is one.
+	// KeyFile is a private key. CertFile is an optional OpenSSH certificate for that key.
 	KeyFile  string
 	CertFile string
-	// AgentSocket is the socket of an agent that has the key, instead of KeyFile.
+	// AgentSocket is the socket of an SSH agent to use instead of KeyFile.
 	AgentSocket string
 }
 
-// credential is an Identity that was read.
+// credential is a loaded Identity.
 type credential struct {
 	signers []ssh.Signer
-	// source says in errors where they are from.
+	// source names the file or agent in errors.
 	source string
 	close  func()
 }
 
-// read returns the keys. Those of an agent can be used until ctx ends, or close is called.
+// read loads the keys. An agent's keys are usable until ctx is done or close is called.
 func (i Identity) read(ctx context.Context) (*credential, error) {
 	if i.AgentSocket != "" {
-		return i.ask(ctx)
+		return i.readAgent(ctx)
 	}
 	data, err := pki.ReadFile(i.KeyFile)
 	if err != nil {
-		return nil, fmt.Errorf("reading the key of --host-ssh-key-file: %w", err)
+		return nil, fmt.Errorf("reading --host-ssh-key-file: %w", err)
 	}
 	signer, err := ssh.ParsePrivateKey(data)
 	if missing := (*ssh.PassphraseMissingError)(nil); errors.As(err, &missing) {
-		return nil, fmt.Errorf("key %s has a passphrase, which nobody is here to type: use an agent, or a key without one: %w", i.KeyFile, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("key %s has a passphrase: use an SSH agent or an unencrypted key: %w", i.KeyFile, errdefs.ErrInvalidArgument)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("key %s is no private key as ssh-keygen makes them: %w: %w", i.KeyFile, err, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("%s is not an SSH private key: %w: %w", i.KeyFile, err, errdefs.ErrInvalidArgument)
 	}
 	c := &credential{signers: []ssh.Signer{signer}, source: i.KeyFile, close: func() {}}
 	if i.CertFile == "" {
@@ -63,31 +63,31 @@ func (i Identity) read(ctx context.Context) (*credential, error) {
 	return c, nil
 }
 
-// certify lets a key show its certificate.
+// certify returns a signer that presents the OpenSSH certificate in file.
 func certify(signer ssh.Signer, file string) (ssh.Signer, error) {
 	data, err := pki.ReadFile(file)
 	if err != nil {
-		return nil, fmt.Errorf("reading the certificate of --host-ssh-cert-file: %w", err)
+		return nil, fmt.Errorf("reading --host-ssh-cert-file: %w", err)
 	}
 	public, _, _, _, err := ssh.ParseAuthorizedKey(data)
 	if err != nil {
-		return nil, fmt.Errorf("certificate %s is not one of OpenSSH: %w: %w", file, err, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("%s is not an OpenSSH certificate: %w: %w", file, err, errdefs.ErrInvalidArgument)
 	}
 	certificate, ok := public.(*ssh.Certificate)
 	if !ok {
-		return nil, fmt.Errorf("%s is a key and no certificate: give the file that ends with -cert.pub: %w", file, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("%s is a public key, not a certificate: use the file that ends with -cert.pub: %w", file, errdefs.ErrInvalidArgument)
 	}
 	if !bytes.Equal(certificate.Key.Marshal(), signer.PublicKey().Marshal()) {
-		return nil, fmt.Errorf("certificate %s is of another key: %w", file, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("certificate %s does not match the private key: %w", file, errdefs.ErrInvalidArgument)
 	}
 	return ssh.NewCertSigner(certificate, signer)
 }
 
-// ask gets the keys of an agent. Its connection stays open, for the agent signs.
-func (i Identity) ask(ctx context.Context) (*credential, error) {
+// readAgent lists the SSH agent's keys. The connection stays open, because the agent does the signing.
+func (i Identity) readAgent(ctx context.Context) (*credential, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", i.AgentSocket)
 	if err != nil {
-		return nil, fmt.Errorf("asking the agent of --host-ssh-agent: %w", err)
+		return nil, fmt.Errorf("connecting to the SSH agent (--host-ssh-agent): %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	c := &credential{source: "the agent at " + i.AgentSocket, close: func() {
@@ -95,16 +95,16 @@ func (i Identity) ask(ctx context.Context) (*credential, error) {
 		_ = conn.Close()
 	}}
 	if c.signers, err = agent.NewClient(conn).Signers(); err == nil && len(c.signers) == 0 {
-		err = errors.New("it has no key: add one with ssh-add")
+		err = errors.New("the agent has no keys: add one with ssh-add")
 	}
 	if err != nil {
 		c.close()
-		return nil, fmt.Errorf("asking %s: %w", c.source, err)
+		return nil, fmt.Errorf("listing the keys of %s: %w", c.source, err)
 	}
 	return c, nil
 }
 
-// describe names the keys.
+// describe returns the fingerprints and the source of the keys.
 func (c *credential) describe() string {
 	var keys []string
 	for _, signer := range c.signers {
@@ -117,10 +117,10 @@ func (c *credential) describe() string {
 	return strings.Join(keys, ", ") + " of " + c.source
 }
 
-// remedy says what the owner of the host has to do.
+// remedy describes how to authorize the credential on the host.
 func (c *credential) remedy() string {
 	if certificate, ok := c.signers[0].PublicKey().(*ssh.Certificate); ok {
-		return fmt.Sprintf("its authority must be in TrustedUserCAKeys of sshd_config, the user among its principals %v, and it must be valid now", certificate.ValidPrincipals)
+		return fmt.Sprintf("its CA must be in TrustedUserCAKeys in sshd_config, the user must be among its principals %v, and it must be currently valid", certificate.ValidPrincipals)
 	}
-	return "its public key must be in ~/.ssh/authorized_keys there"
+	return "add its public key to ~/.ssh/authorized_keys on that server"
 }

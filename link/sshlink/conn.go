@@ -21,39 +21,39 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// endTimeout is how long the exit status may come after the end of the program's output.
-const endTimeout = 2 * time.Second
+// exitStatusTimeout is how long to wait for the exit status after the remote process's output ends.
+const exitStatusTimeout = 2 * time.Second
 
-// conn is the standard input and output of the program on the host. A deadline that passes ends it: what is under way on an
-// SSH channel cannot be taken back.
+// conn is the stdin and stdout of the remote process. An expired deadline closes the connection, because pending I/O on an SSH
+// channel cannot be canceled.
 type conn struct {
 	attempt *attempt
 	session *ssh.Session
 	input   io.WriteCloser
 	output  *bufio.Reader
 	log     *hostLog
-	// waited is the goroutine that waits for the program's end.
-	waited sync.WaitGroup
-	done   chan struct{} // closed at its end
-	end    error         // the reason, valid after that
+	// waited tracks the goroutine that waits for the remote process to exit.
+	waited  sync.WaitGroup
+	done    chan struct{} // closed when the session has ended
+	exitErr error         // valid once done is closed
 
-	mu      sync.Mutex
-	read    clock.Timer
-	write   clock.Timer
-	expired bool
-	closed  bool
-	heard   bool
+	mu       sync.Mutex
+	read     clock.Timer
+	write    clock.Timer
+	expired  bool
+	closed   bool
+	received bool
 }
 
 var _ net.Conn = (*conn)(nil)
 
-// start runs the program. Without a connection and an error, missing says why it has to be put on the host first.
-func (a *attempt) start(ctx context.Context, program *binary, where place) (_ net.Conn, missing string, err error) {
+// start runs the cached binary. If it must be uploaded first, start returns only missing, which is the reason.
+func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.Conn, missing string, err error) {
 	session, err := a.session(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	c := &conn{attempt: a, session: session, log: newHostLog(a.d.says), done: make(chan struct{})}
+	c := &conn{attempt: a, session: session, log: newHostLog(a.d.remoteLog), done: make(chan struct{})}
 	session.Stderr = c.log
 	if c.input, err = session.StdinPipe(); err != nil {
 		return nil, "", err
@@ -63,52 +63,52 @@ func (a *attempt) start(ctx context.Context, program *binary, where place) (_ ne
 		return nil, "", err
 	}
 	c.output = bufio.NewReader(output)
-	words := append([]string{program.file(where)}, a.d.o.Args...)
+	words := append([]string{bin.file(plat)}, a.d.o.Args...)
 	if a.d.o.Sudo {
 		words = append([]string{"sudo", "-n", "--"}, words...)
 	}
-	var said greeting
-	err = a.within(ctx, a.d.limits.start, "starting the program on the host", func(context.Context) error {
-		if err := session.Start(shell(startScript, append([]string{where.cache, program.sum}, words...)...)); err != nil {
+	var hello greeting
+	err = a.within(ctx, a.d.timeouts.start, "starting tombolo on the host", func(context.Context) error {
+		if err := session.Start(shell(startScript, append([]string{plat.cache, bin.sum}, words...)...)); err != nil {
 			return explainSession(err)
 		}
-		if said, err = readGreeting(c.output); errors.Is(err, io.EOF) {
-			return explainStart(session.Wait(), c.log.last()+"\n"+said.noise, a.d.o)
+		if hello, err = readGreeting(c.output); errors.Is(err, io.EOF) {
+			return explainStart(session.Wait(), c.log.last()+"\n"+hello.noise, a.d.o)
 		}
 		return err
 	})
 	switch {
-	case errors.Is(err, errNoAnswer) && c.log.waitingFor() != "":
-		return nil, "", fmt.Errorf("%w; the host said last: %s", err, c.log.waitingFor())
+	case errors.Is(err, errNoResponse) && c.log.latestMessage() != "":
+		return nil, "", fmt.Errorf("%w; last message from the host: %s", err, c.log.latestMessage())
 	case err != nil:
 		return nil, "", err
-	case said.answer.word == "unsafe":
-		return nil, "", unsafe(said.answer.rest)
-	case said.answer.word != "":
-		_ = session.Close() // it has ended by itself
-		return nil, said.answer.word, nil
-	case Greeting(said.version) != Greeting(a.d.o.Version):
-		return nil, "", fmt.Errorf("the program for the host is tombolo %s and this is %s: put the same version into --host-ssh-binary-dir", printable(said.version), a.d.o.Version)
+	case hello.result.word == "unsafe":
+		return nil, "", unsafeDirError(hello.result.rest)
+	case hello.result.word != "":
+		_ = session.Close() // the script has already exited
+		return nil, hello.result.word, nil
+	case Greeting(hello.version) != Greeting(a.d.o.Version):
+		return nil, "", fmt.Errorf("the binary for the host is tombolo %s but the node is %s: put the same version into --host-ssh-binary-dir", printable(hello.version), a.d.o.Version)
 	}
 	c.waited.Go(func() {
-		c.end = session.Wait()
+		c.exitErr = session.Wait()
 		close(c.done)
 	})
-	// The program serves; if it says nothing now, something swallows what it writes.
-	c.arm(&c.read, a.d.o.Clock.Now().Add(a.d.limits.step))
+	// The remote process is serving, so a lack of data from here on means that something is swallowing its output.
+	c.arm(&c.read, a.d.o.Clock.Now().Add(a.d.timeouts.step))
 	return c, "", nil
 }
 
-// greeting is what comes before the connection proper.
+// greeting is the output that precedes the gRPC stream.
 type greeting struct {
 	version string
-	answer  answer // of the script instead, if its word is not empty
-	noise   string // what else was written
+	result  scriptResult // set if the start script reported a result instead of running the binary
+	noise   string       // any other output
 }
 
-// readGreeting reads up to the greeting. An EOF comes with what was read until then.
+// readGreeting reads up to and including the greeting. On EOF, it also returns the output read so far.
 func readGreeting(r *bufio.Reader) (g greeting, err error) {
-	for read := 0; read < maxAnswer; {
+	for read := 0; read < maxOutput; {
 		line, err := r.ReadSlice('\n')
 		read += len(line)
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
@@ -120,51 +120,51 @@ func readGreeting(r *bufio.Reader) (g greeting, err error) {
 			g.version = version
 			return g, nil
 		}
-		if a, ok := parseAnswer(text); ok && a.word != "" {
-			g.answer = a
+		if a, ok := parseResult(text); ok && a.word != "" {
+			g.result = a
 			return g, nil
 		}
 		if text != "" {
 			g.noise += text + "\n"
 		}
 	}
-	return g, fmt.Errorf("the host writes something else than the program would, beginning with %q: is something printed by the login shell's start files?", g.noise[:min(len(g.noise), 200)])
+	return g, fmt.Errorf("unexpected output from the host, starting with %q: check that the login shell's startup files print nothing", g.noise[:min(len(g.noise), 200)])
 }
 
-// Read reads what the program writes.
+// Read reads from the remote process's stdout.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.output.Read(p)
 	if n > 0 {
-		c.hear()
+		c.markReceived()
 	}
 	if err != nil {
-		err = c.why(err)
+		err = c.cause(err)
 	}
 	return n, err
 }
 
-// hear lifts the deadline for the first bytes.
-func (c *conn) hear() {
+// markReceived clears the deadline for the first bytes.
+func (c *conn) markReceived() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.heard {
-		c.heard = true
+	if !c.received {
+		c.received = true
 		stopTimer(&c.read)
 	}
 }
 
-// Write writes to the program.
+// Write writes to the remote process's stdin.
 func (c *conn) Write(p []byte) (int, error) {
 	n, err := c.input.Write(p)
 	if err != nil {
-		err = c.why(err)
+		err = c.cause(err)
 	}
 	return n, err
 }
 
-// why says what an error of the channel comes from.
-func (c *conn) why(err error) error {
-	timer := c.attempt.d.o.Clock.NewTimer(endTimeout)
+// cause translates an SSH channel error into its cause: a deadline, Close, a lost connection or the remote process's exit.
+func (c *conn) cause(err error) error {
+	timer := c.attempt.d.o.Clock.NewTimer(exitStatusTimeout)
 	defer timer.Stop()
 	select {
 	case <-c.done:
@@ -183,14 +183,14 @@ func (c *conn) why(err error) error {
 	default:
 		return err
 	}
-	if missing := (*ssh.ExitMissingError)(nil); errors.As(c.end, &missing) {
-		// The program did not end, as far as we know: the way to it did.
-		return fmt.Errorf("the SSH connection ended: %w", errors.Join(safetext.ShortError(c.attempt.host().Wait()), io.ErrUnexpectedEOF))
+	if missing := (*ssh.ExitMissingError)(nil); errors.As(c.exitErr, &missing) {
+		// Without an exit status, the transport failed; the remote process may still be running.
+		return fmt.Errorf("the SSH connection was lost: %w", errors.Join(safetext.ShortError(c.attempt.host().Wait()), io.ErrUnexpectedEOF))
 	}
-	return explainEnd(c.end, c.log.last(), c.attempt.d.o)
+	return explainExit(c.exitErr, c.log.last(), c.attempt.d.o)
 }
 
-// Close ends the connection and with it the program, and waits for what this side has going.
+// Close closes the connection, which makes the remote process exit, and waits for the local goroutines.
 func (c *conn) Close() error {
 	c.mu.Lock()
 	first := !c.closed
@@ -202,14 +202,14 @@ func (c *conn) Close() error {
 		c.attempt.abort()
 	}
 	c.waited.Wait()
-	_ = c.attempt.ended()
+	_ = c.attempt.waitClosed()
 	return nil
 }
 
-// LocalAddr is the address of this side's end of the first connection.
+// LocalAddr returns the local address of the connection to the first hop.
 func (c *conn) LocalAddr() net.Addr { return c.attempt.clients[0].LocalAddr() }
 
-// RemoteAddr is the host.
+// RemoteAddr returns the target host's address.
 func (c *conn) RemoteAddr() net.Addr { return peer(c.attempt.d.o.Address.HostPort()) }
 
 // SetDeadline sets both deadlines.
@@ -217,13 +217,13 @@ func (c *conn) SetDeadline(t time.Time) error {
 	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
 }
 
-// SetReadDeadline sets when the connection ends if the deadline is not moved before.
+// SetReadDeadline closes the connection at t, unless the deadline is changed first.
 func (c *conn) SetReadDeadline(t time.Time) error {
 	c.arm(&c.read, t)
 	return nil
 }
 
-// SetWriteDeadline is the same for writes.
+// SetWriteDeadline is like SetReadDeadline, with a separate timer.
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	c.arm(&c.write, t)
 	return nil

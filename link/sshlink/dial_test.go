@@ -13,6 +13,10 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 // cached returns the programs in the machine's cache.
@@ -88,7 +92,7 @@ func TestWhatIsInTheCacheIsNotTrusted(t *testing.T) {
 	if err := os.Chmod(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	refused(t, d, dir, "others can write there", "--host-ssh-cache-dir")
+	refused(t, d, dir, "writable by another user", "--host-ssh-cache-dir")
 }
 
 func TestUploadThatWasCutIsRepaired(t *testing.T) {
@@ -96,7 +100,7 @@ func TestUploadThatWasCutIsRepaired(t *testing.T) {
 	program := serving + "\n" + strings.Repeat("# a long program\n", 100_000)
 	d, _ := newDialer(t, m.options(program))
 	m.set(func(m *machine) { m.cut = 300_000 })
-	refused(t, d, "putting the program on the host")
+	refused(t, d, "uploading the binary to the host")
 	m.set(func(m *machine) { m.cut = 0 })
 	// One left by a host that lost power; no process has such an id.
 	if _, err := os.Stat(filepath.Join(m.home(), ".cache/tombolo")); err != nil {
@@ -154,20 +158,20 @@ func TestFailuresOnTheHostAreToldWithARemedy(t *testing.T) {
 	}{
 		"the program fails": {
 			"echo 'Error: the root directory /x is in use by another tombolo process (pid 7)' >&2; exit 1", nil,
-			[]string{"exit status 1", "pid 7", "--root-dir"},
+			[]string{"exited with status 1", "pid 7", "--root-dir"},
 		},
 		"the program is not root": {"echo 'Error: mkdir /var/lib/tombolo: permission denied' >&2; exit 1", nil, []string{"--host-ssh-sudo"}},
-		"the program is killed":   {"kill -9 $$", nil, []string{"said nothing"}},
+		"the program is killed":   {"kill -9 $$", nil, []string{"(no output)"}},
 		"another version":         {strings.ReplaceAll(serving, testVersion, "v9"), nil, []string{"v9", testVersion, "--host-ssh-binary-dir"}},
-		"a chatty shell":          {"yes", nil, []string{"start files", `"y\ny\n`}},
+		"a chatty shell":          {"yes", nil, []string{"startup files", `"y\ny\n`}},
 		"sudo asks": {serving, func(m *machine, o *Options) {
 			o.Sudo = true
 			m.command("sudo", `test "$1" = -n && echo "sudo: a password is required" >&2; exit 1`)
-		}, []string{"sudo asks for a password", "edge ALL=(root) NOPASSWD: ALL"}},
+		}, []string{"sudo requires a password", "edge ALL=(root) NOPASSWD: ALL"}},
 		"no sudo": {serving, func(m *machine, o *Options) {
 			o.Sudo = true
 			m.command("sudo", `echo "sh: 1: exec: sudo: not found" >&2; exit 127`)
-		}, []string{"there is no sudo", "--host-ssh-sudo"}},
+		}, []string{"sudo is not installed", "--host-ssh-sudo"}},
 		"another system": {serving, func(m *machine, _ *Options) { m.command("uname", "echo Darwin arm64") }, []string{`"Darwin"`, "only Linux"}},
 		"another architecture": {serving, func(m *machine, _ *Options) { m.command("uname", "echo Linux riscv64") },
 			[]string{"linux/riscv64", "--host-ssh-binary-dir", "tombolo-linux-riscv64"}},
@@ -183,17 +187,17 @@ func TestFailuresOnTheHostAreToldWithARemedy(t *testing.T) {
 			}
 			o.Binaries.Dir = m.dir
 			write(m.t, filepath.Join(m.dir, "tombolo-linux-riscv64"), string(own), 0o755)
-		}, []string{"tombolo-linux-riscv64 is no program for linux/riscv64"}},
+		}, []string{"tombolo-linux-riscv64 is not a binary for linux/riscv64"}},
 		"an unknown architecture": {serving, func(m *machine, _ *Options) { m.command("uname", "echo Linux vax") }, []string{`"vax"`}},
 		"a forced command":        {serving, func(m *machine, _ *Options) { m.command("sh", "echo no") }, []string{"forced in authorized_keys"}},
 		"no sha256sum": {serving, func(m *machine, _ *Options) {
 			m.command("sha256sum", "echo 'sh: sha256sum: not found' >&2; exit 127")
-		}, []string{"no sha256sum on the host"}},
+		}, []string{"sha256sum is not installed on the host"}},
 		"a full disk": {serving, func(m *machine, _ *Options) {
 			m.command("cat", "echo 'cat: write error: No space left on device' >&2; exit 1")
-		}, []string{"make room"}},
-		"bytes that change on the way": {serving, func(m *machine, _ *Options) { m.command("cat", "tr a b") }, []string{"is not what was sent"}},
-		"a program that vanishes":      {serving, func(m *machine, _ *Options) { m.command("touch", `rm -rf "$1"/tombolo`) }, []string{"is still not there"}},
+		}, []string{"free up space"}},
+		"bytes that change on the way": {serving, func(m *machine, _ *Options) { m.command("cat", "tr a b") }, []string{"checksum mismatch after the upload"}},
+		"a program that vanishes":      {serving, func(m *machine, _ *Options) { m.command("touch", `rm -rf "$1"/tombolo`) }, []string{"is still missing or modified"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
@@ -251,10 +255,10 @@ func TestServerThatHangsIsGivenUp(t *testing.T) {
 			if step == "start" || step == "upload" {
 				limit = 5 * time.Second // what comes before has to be done in time
 			}
-			d.limits = limits{step: limit, start: limit, stall: limit}
-			want := []string{"no answer within"}
+			d.timeouts = timeouts{step: limit, start: limit, stall: limit}
+			want := []string{"no response within"}
 			if step == "start" {
-				want = append(want, "the host said last: waiting for something")
+				want = append(want, "last message from the host: waiting for something")
 			}
 			refused(t, d, want...)
 		})
@@ -267,13 +271,13 @@ func TestServerThatOpensNoFurtherSessionIsGivenUp(t *testing.T) {
 		m := newMachine(t)
 		m.set(func(m *machine) { m.sessions = sessions })
 		d, _ := newDialer(t, m.options(serving))
-		d.limits.step = time.Second
-		refused(t, d, "opening a session on the host", "no answer within")
+		d.timeouts.step = time.Second
+		refused(t, d, "opening a session on the host", "no response within")
 
 		m.set(func(m *machine) { m.opened = 0 })
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
-		d.limits.step = time.Hour
+		d.timeouts.step = time.Hour
 		if _, err := d.Dial(ctx); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%d sessions: %v", sessions, err)
 		}
@@ -302,7 +306,7 @@ func TestConnectionTellsWhyItEnded(t *testing.T) {
 	if _, err := io.WriteString(conn, "out of order\n"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := io.ReadAll(conn); err == nil || !strings.Contains(err.Error(), "exit status 3: Error: out of order") {
+	if _, err := io.ReadAll(conn); err == nil || !strings.Contains(err.Error(), "exited with status 3: Error: out of order") {
 		t.Errorf("got %v", err)
 	}
 	m2 := newMachine(t)
@@ -310,7 +314,7 @@ func TestConnectionTellsWhyItEnded(t *testing.T) {
 	conn = connect(t, d)
 	echo(t, conn, "x")
 	m2.cutAll()
-	if _, err := io.ReadAll(conn); err == nil || !strings.Contains(err.Error(), "the SSH connection ended") {
+	if _, err := io.ReadAll(conn); err == nil || !strings.Contains(err.Error(), "the SSH connection was lost") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -339,7 +343,7 @@ func TestDeadlineEndsTheConnection(t *testing.T) {
 func TestProgramThatFallsSilent(t *testing.T) {
 	m := newMachine(t)
 	d, _ := newDialer(t, m.options(serving))
-	d.limits.step = 5 * time.Second
+	d.timeouts.step = 5 * time.Second
 	conn := connect(t, d)
 	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("got %v", err)
@@ -369,7 +373,7 @@ func TestHostWithoutRoomIsSentNothing(t *testing.T) {
 				_ = connect(t, d).Close()
 				return
 			}
-			refused(t, d, tc.want, "KiB are missing", "make room", "--host-ssh-cache-dir")
+			refused(t, d, tc.want, "KiB are missing", "free up space", "--host-ssh-cache-dir")
 			if _, err := os.Stat(read); err == nil {
 				t.Error("the program was sent")
 			}
@@ -385,19 +389,21 @@ func TestProgramThatIsPutThereOrStartedInVainIsTriedEverMoreRarely(t *testing.T)
 	}{
 		"a full disk": {serving, func(m *machine) {
 			m.command("cat", "/bin/cat >/dev/null; echo 'cat: write error: No space left on device' >&2; exit 1")
-		}, maxUploadPause},
-		"bytes that change on the way": {serving, func(m *machine) { m.command("cat", "tr a b") }, maxUploadPause},
-		"no room":                      {serving, func(m *machine) { m.command("df", `echo F; echo "x 4 4 0 100% /"`) }, maxRefusalPause},
-		"a program that fails":         {"echo 'Error: no' >&2; exit 1", func(*machine) {}, maxRefusalPause},
+		}, maxUploadBackoff},
+		"bytes that change on the way": {serving, func(m *machine) { m.command("cat", "tr a b") }, maxUploadBackoff},
+		"no room":                      {serving, func(m *machine) { m.command("df", `echo F; echo "x 4 4 0 100% /"`) }, maxBackoff},
+		"a program that fails":         {"echo 'Error: no' >&2; exit 1", func(*machine) {}, maxBackoff},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
 			tc.change(m)
 			d, _ := newDialer(t, m.options(tc.program))
-			d.patience.pause = time.Hour
+			d.backoff.delays = backoff.Exponential(time.Hour, time.Hour)
+			d.backoff.clock = clocktesting.NewFakeClock(time.Now())
+			d.backoff.jitter = func(time.Duration) time.Duration { return 0 }
 			refused(t, d)
-			if d.patience.pause != tc.most {
-				t.Errorf("after many attempts the pause is %v, want %v", d.patience.pause, tc.most)
+			if got := d.backoff.until.Sub(d.backoff.clock.Now()); got != tc.most {
+				t.Errorf("after many attempts the backoff is %v, want %v", got, tc.most)
 			}
 		})
 	}

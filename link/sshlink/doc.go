@@ -1,17 +1,16 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package sshlink reaches a host on which there is nothing but an SSH server. A Dialer logs in, over jump hosts if there are
-// any, puts this program on the host unless it is there already, starts it and yields its standard input and output as a
-// net.Conn. Nothing is left running on the host when the connection ends.
+// Package sshlink connects to a host that has no tombolo installation, only an SSH server. A Dialer logs in, optionally through
+// jump hosts, uploads the tombolo binary unless it is cached, starts it, and returns its stdin and stdout as a net.Conn. The remote
+// process exits when the connection closes.
 //
-// Every host key is checked, and what is on the host is run only after its checksum was verified there in the same breath.
-// Errors say what is wrong in an operator's words, and what to do about it.
+// Host keys are always verified, and the script that executes the binary first verifies its checksum. Errors include a remedy.
 //
-// It must not know what goes over the connections nor what the program does. All that it needs on the host is a POSIX shell,
-// uname and sha256sum, as coreutils and busybox have them.
+// The package does not know what the connections carry or what the binary does. The host needs only a POSIX shell, uname and
+// sha256sum, from coreutils or busybox.
 //
 // # Concurrency
 //
-// A Dialer may be used by any number of goroutines. A connection has one goroutine of its own, which Close joins.
+// A Dialer is safe for concurrent use. Each connection runs one goroutine, which Close waits for.
 package sshlink

@@ -13,26 +13,27 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// What a server says of itself is in these errors at any length, and must not push out what we say.
+// SSH errors can contain server-supplied text of any length. The functions in this file truncate it, so that it cannot displace
+// the remedy.
 
-// explainLogin says why a login failed.
+// explainLogin adds the likely cause and remedy to a login error.
 func explainLogin(err error, hop Address, identity *credential) error {
 	var algorithms *ssh.AlgorithmNegotiationError
 	text, whole := err.Error(), err
 	err = safetext.ShortError(err)
 	switch {
 	case strings.Contains(text, "unable to authenticate"), strings.Contains(text, "Too many authentication failures"):
-		return loginError{fmt.Errorf("%s refused the %s: %s (%w)", hop, identity.describe(), identity.remedy(), err)}
+		return loginError{fmt.Errorf("%s rejected the %s: %s (%w)", hop, identity.describe(), identity.remedy(), err)}
 	case errors.As(err, &algorithms) && strings.Contains(text, "host key"):
-		return hostKeyError{fmt.Errorf("%s has no host key of a kind that it is known with: compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub (%w)", hop.HostPort(), err)}
+		return hostKeyError{fmt.Errorf("%s offers no host key of the known or pinned types: list its keys on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub (%w)", hop.HostPort(), err)}
 	case strings.HasSuffix(text, "EOF"), strings.Contains(text, "connection reset"):
-		return fmt.Errorf("%s closed the connection during the login: is it an SSH server, and does it let this address in (%w)", hop.HostPort(), err)
+		return fmt.Errorf("%s closed the connection during login: check that it is an SSH server and allows this client address (%w)", hop.HostPort(), err)
 	default:
 		return safetext.ExcerptError(whole)
 	}
 }
 
-// explainJump says why a jump host does not lead on.
+// explainJump describes a jump host's failure to forward a connection.
 func explainJump(err error, via, to Address) error {
 	var refused *ssh.OpenChannelError
 	err = safetext.ShortError(err)
@@ -40,80 +41,79 @@ func explainJump(err error, via, to Address) error {
 	case err == nil:
 		return nil
 	case errors.As(err, &refused) && refused.Reason == ssh.Prohibited:
-		return fmt.Errorf("jump host %s does not forward to %s: AllowTcpForwarding must be yes there, and PermitOpen or permitopen allow it (%w)", via, to.HostPort(), err)
+		return fmt.Errorf("jump host %s does not forward to %s: set AllowTcpForwarding yes on it, and allow the target in PermitOpen or permitopen (%w)", via, to.HostPort(), err)
 	default:
-		return fmt.Errorf("jump host %s does not reach %s: %w", via, to.HostPort(), err)
+		return fmt.Errorf("jump host %s cannot reach %s: %w", via, to.HostPort(), err)
 	}
 }
 
-// explainSession says why no command can be run.
+// explainSession describes a failure to open a session or run a command.
 func explainSession(err error) error {
-	if strings.HasPrefix(err.Error(), "ssh: command ") { // all of it would follow
-		err = errors.New("the request was refused")
+	if strings.HasPrefix(err.Error(), "ssh: command ") { // this error quotes the entire script
+		err = errors.New("the exec request was rejected")
 	}
-	return fmt.Errorf("the SSH server does not let a command be run (MaxSessions, ForceCommand): %w", safetext.ShortError(err))
+	return fmt.Errorf("the SSH server does not allow running a command (check MaxSessions and ForceCommand): %w", safetext.ShortError(err))
 }
 
-// endings are what programs on the host say before they end, in lower case, and what to do about it. The first that is found
-// counts.
-var endings = []struct {
-	says   []string
-	sudo   bool // only if sudo runs the program
-	remedy string
+// knownFailures maps lower-case fragments of a remote command's output to remedies. The first entry whose fragments all occur wins.
+var knownFailures = []struct {
+	fragments []string
+	sudo      bool // applies only with Options.Sudo
+	remedy    string
 }{
-	{[]string{"password is required"}, true, "sudo asks for a password: allow it without one, in /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
-	{[]string{"terminal is required"}, true, "sudo asks for a password: allow it without one, in /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
-	{[]string{"must have a tty"}, true, "sudo wants a terminal: add to /etc/sudoers.d on the host: Defaults:USER !requiretty"},
-	{[]string{"sudo", "not found"}, true, "there is no sudo on the host: log in as root and leave out --host-ssh-sudo, or install it"},
-	{[]string{"sudoers"}, true, "sudo does not let the user: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
-	{[]string{"not allowed to"}, true, "sudo does not let the user: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
-	{[]string{"sha256sum", "not found"}, false, "there is no sha256sum on the host: install coreutils or busybox"},
-	{[]string{"in use by another tombolo process"}, false, "another node or host process uses the root directory: stop it, or give this one its own --root-dir"},
-	{[]string{"no space left"}, false, "the disk of the host is full: make room, or choose another directory with --host-ssh-cache-dir"},
-	{[]string{"exec", "permission denied"}, false, "programs cannot be run from there, as with the mount option noexec: choose another directory with --host-ssh-cache-dir"},
-	{[]string{"read-only file system"}, false, "choose a directory that can be written, with --host-ssh-cache-dir or --root-dir"},
-	{[]string{"currently not available"}, false, "the user may not log in: give it a login shell"},
+	{[]string{"password is required"}, true, "sudo requires a password: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"terminal is required"}, true, "sudo requires a password: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"must have a tty"}, true, "sudo requires a terminal: add to /etc/sudoers.d on the host: Defaults:USER !requiretty"},
+	{[]string{"sudo", "not found"}, true, "sudo is not installed on the host: install it, or log in as root and omit --host-ssh-sudo"},
+	{[]string{"sudoers"}, true, "the user may not use sudo: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"not allowed to"}, true, "the user may not use sudo: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"sha256sum", "not found"}, false, "sha256sum is not installed on the host: install coreutils or busybox"},
+	{[]string{"in use by another tombolo process"}, false, "another node or host process uses the root directory: stop it, or set a different --root-dir"},
+	{[]string{"no space left"}, false, "the host's disk is full: free up space, or choose another directory with --host-ssh-cache-dir"},
+	{[]string{"exec", "permission denied"}, false, "the cache directory may be mounted noexec: choose another directory with --host-ssh-cache-dir"},
+	{[]string{"read-only file system"}, false, "choose a writable directory with --host-ssh-cache-dir or --root-dir"},
+	{[]string{"currently not available"}, false, "the user cannot log in: set a login shell for the user"},
 }
 
-// explainEnd says why a command ended: err is how, text what it wrote last.
-func explainEnd(err error, text string, o Options) error {
-	how := "ended"
+// explainExit describes how a remote command terminated. err is the session's result, and text is the command's last output.
+func explainExit(err error, text string, o Options) error {
+	how := "exited"
 	var exit *ssh.ExitError
 	var missing *ssh.ExitMissingError
 	switch {
 	case errors.As(err, &exit) && exit.Signal() != "":
-		how = "was ended by signal " + printable(exit.Signal())
+		how = "was killed by signal " + printable(exit.Signal())
 	case errors.As(err, &exit):
-		how = fmt.Sprintf("ended with exit status %d", exit.ExitStatus())
+		how = fmt.Sprintf("exited with status %d", exit.ExitStatus())
 	case errors.As(err, &missing):
-		how = "ended with the connection"
+		how = "was disconnected"
 	case err != nil:
 		return explainSession(err)
 	}
 	text = printable(text)
 	if text == "" {
-		return fmt.Errorf("the program on the host %s and said nothing", how)
+		return fmt.Errorf("remote command %s (no output)", how)
 	}
 	if remedy := remedyFor(text, o); remedy != "" {
-		return fmt.Errorf("the program on the host %s: %s; %s", how, text, remedy)
+		return fmt.Errorf("remote command %s: %s; %s", how, text, remedy)
 	}
-	return fmt.Errorf("the program on the host %s: %s", how, text)
+	return fmt.Errorf("remote command %s: %s", how, text)
 }
 
-// explainStart says why a program ended before it served. One that went with the connection may be fine.
+// explainStart describes an exit before the greeting. A lost connection causes no backoff, because the binary may be fine.
 func explainStart(err error, text string, o Options) error {
-	why := explainEnd(err, text, o)
+	why := explainExit(err, text, o)
 	if missing := (*ssh.ExitMissingError)(nil); errors.As(err, &missing) {
 		return why
 	}
-	return programError{why, maxRefusalPause}
+	return binaryError{why, maxBackoff}
 }
 
 func remedyFor(text string, o Options) string {
 	lower := strings.ToLower(text)
-	for _, e := range endings {
+	for _, e := range knownFailures {
 		found := o.Sudo || !e.sudo
-		for _, word := range e.says {
+		for _, word := range e.fragments {
 			found = found && strings.Contains(lower, word)
 		}
 		if found {
@@ -121,17 +121,17 @@ func remedyFor(text string, o Options) string {
 		}
 	}
 	if !o.Sudo && o.Address.User != "root" && (strings.Contains(lower, "permission denied") || strings.Contains(lower, "operation not permitted")) {
-		return "only root may do that: log in as root, or give --host-ssh-sudo"
+		return "root privileges are required: log in as root, or set --host-ssh-sudo"
 	}
 	return ""
 }
 
-// printable is what a host wrote as one line that is safe to show, cut to a length that fits into a condition.
+// printable turns remote output into one sanitized line that is short enough for a Node condition.
 func printable(text string) string {
 	text = safetext.Printable(strings.ReplaceAll(strings.TrimSpace(text), "\n", "; "))
-	const most = 600
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most]) + "..."
+	const maxRunes = 600
+	if runes := []rune(text); len(runes) > maxRunes {
+		text = string(runes[:maxRunes]) + "..."
 	}
 	return strings.TrimSpace(text)
 }

@@ -21,32 +21,32 @@ import (
 	"golang.org/x/crypto/ssh/knownhosts"
 )
 
-// fingerprintPrefix begins a fingerprint as ssh-keygen prints it.
+// fingerprintPrefix starts a fingerprint in ssh-keygen's format.
 const fingerprintPrefix = "SHA256:"
 
-// HostKeys say which host keys are accepted. There is no way to accept any.
+// HostKeys lists the trusted host keys. Host key verification cannot be disabled.
 type HostKeys struct {
-	// KnownFiles are in the format of OpenSSH's known_hosts. They are read again for each connection.
+	// KnownFiles are OpenSSH known_hosts files. They are reread for each connection.
 	KnownFiles []string
-	// Pinned are keys of the target, each a fingerprint (SHA256:...) or a public key (ssh-ed25519 AAAA...). With any of
-	// them the files do not count for the target. Jump hosts are always looked up in the files.
+	// Pinned lists the target's keys as fingerprints (SHA256:...) or public keys (ssh-ed25519 AAAA...). If it is set, KnownFiles
+	// is ignored for the target. Jump hosts are always verified against KnownFiles.
 	Pinned []string
 }
 
-// PinnedKey is a key that was given as such.
+// PinnedKey is a parsed entry of HostKeys.Pinned.
 type PinnedKey struct {
 	fingerprint string
 	key         ssh.PublicKey // nil if only the fingerprint is known
 }
 
-// ParsePinnedKey reads a fingerprint or a public key. An error is InvalidArgument.
+// ParsePinnedKey parses a fingerprint or a public key. Errors are InvalidArgument.
 func ParsePinnedKey(text string) (PinnedKey, error) {
 	if digest, ok := strings.CutPrefix(text, fingerprintPrefix); ok {
 		sum, err := base64.RawStdEncoding.Strict().DecodeString(strings.TrimRight(digest, "="))
 		if err != nil || len(sum) != sha256.Size {
-			return PinnedKey{}, fmt.Errorf("%q is no fingerprint: give what ssh-keygen -lf prints, SHA256: and 43 characters: %w", text, errdefs.ErrInvalidArgument)
+			return PinnedKey{}, fmt.Errorf("%q is not a valid fingerprint: must be SHA256: and 43 characters, as ssh-keygen -lf prints: %w", text, errdefs.ErrInvalidArgument)
 		}
-		// Not the text: it may have line breaks, which the decoder passes over.
+		// Re-encode the digest, because the decoder ignores line breaks in the text.
 		return PinnedKey{fingerprint: fingerprintPrefix + base64.RawStdEncoding.EncodeToString(sum)}, nil
 	}
 	key, _, _, rest, err := ssh.ParseAuthorizedKey([]byte(text))
@@ -54,25 +54,25 @@ func ParsePinnedKey(text string) (PinnedKey, error) {
 		return PinnedKey{}, fmt.Errorf("%q is neither a fingerprint (SHA256:...) nor a public key (ssh-ed25519 AAAA...): %w", text, errdefs.ErrInvalidArgument)
 	}
 	if _, ok := key.(*ssh.Certificate); ok {
-		return PinnedKey{}, fmt.Errorf("%q is a certificate: give the key itself, or its authority as @cert-authority in a known_hosts file: %w", text, errdefs.ErrInvalidArgument)
+		return PinnedKey{}, fmt.Errorf("%q is a certificate: pin the key itself, or list its CA as @cert-authority in a known_hosts file: %w", text, errdefs.ErrInvalidArgument)
 	}
 	return PinnedKey{fingerprint: ssh.FingerprintSHA256(key), key: key}, nil
 }
 
-// hostKeyError is a host key that was not accepted.
+// hostKeyError is a failed host key verification.
 type hostKeyError struct{ error }
 
-func (e hostKeyError) Unwrap() error          { return e.error }
-func (hostKeyError) mostPause() time.Duration { return maxRefusalPause }
+func (e hostKeyError) Unwrap() error             { return e.error }
+func (hostKeyError) backoffLimit() time.Duration { return maxBackoff }
 
-// checker decides about the keys of one host.
+// checker verifies the host key of one server.
 type checker struct {
-	// algorithms are what the host is asked for, so that it shows a key that is known rather than another one it has.
+	// algorithms are offered in the handshake, so that a server with several keys presents a known one.
 	algorithms []string
 	check      ssh.HostKeyCallback
 }
 
-// preferred are the algorithms to ask for where nothing is known of the key's kind, in the order of OpenSSH.
+// preferred returns the host key algorithms to offer when the key type is unknown, in OpenSSH's order.
 func preferred() []string {
 	return []string{
 		ssh.KeyAlgoED25519, ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521,
@@ -80,7 +80,7 @@ func preferred() []string {
 	}
 }
 
-// algorithmsOf are the signature algorithms of a type of key. SHA-1 is not among them.
+// algorithmsOf returns the signature algorithms for a key type, excluding SHA-1.
 func algorithmsOf(keyType string) []string {
 	if keyType == ssh.KeyAlgoRSA {
 		return []string{ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256}
@@ -88,7 +88,7 @@ func algorithmsOf(keyType string) []string {
 	return []string{keyType}
 }
 
-// pinnedChecker accepts the keys that were given as such.
+// pinnedChecker accepts only the pinned keys.
 func pinnedChecker(pinned []PinnedKey) checker {
 	var c checker
 	for _, pin := range pinned {
@@ -100,39 +100,39 @@ func pinnedChecker(pinned []PinnedKey) checker {
 	}
 	c.algorithms = unique(c.algorithms)
 	c.check = func(address string, _ net.Addr, key ssh.PublicKey) error {
-		shown := ssh.FingerprintSHA256(key)
+		presented := ssh.FingerprintSHA256(key)
 		var wanted []string
 		for _, pin := range pinned {
-			if pin.fingerprint == shown {
+			if pin.fingerprint == presented {
 				return nil
 			}
 			wanted = append(wanted, pin.fingerprint)
 		}
-		return hostKeyError{fmt.Errorf("%s showed the host key %s (%s) and not the pinned %s: somebody may be in between, or it has more than one key and another one was pinned; "+
-			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub", address, shown, key.Type(), strings.Join(wanted, " or "))}
+		return hostKeyError{fmt.Errorf("%s presented the host key %s (%s), not the pinned %s: either another of its keys was pinned, or this is a man-in-the-middle attack; "+
+			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub", address, presented, key.Type(), strings.Join(wanted, " or "))}
 	}
 	return c
 }
 
-// knownChecker accepts the keys that files have of a host.
+// knownChecker accepts the keys that the known_hosts files list for address.
 func knownChecker(files []string, address string) (checker, error) {
 	known, err := knownhosts.New(files...)
 	if err != nil {
-		return checker{}, fmt.Errorf("reading the known hosts of --host-ssh-known-hosts: %w: %w", err, errdefs.ErrInvalidArgument)
+		return checker{}, fmt.Errorf("reading --host-ssh-known-hosts: %w: %w", err, errdefs.ErrInvalidArgument)
 	}
-	// What files have of the host shows when it is asked for a key that they cannot have.
+	// Package knownhosts has no lookup function, but its error for a key that cannot match lists the known keys.
 	algorithms := certificateAlgorithms(files, address)
-	never, err := ssh.NewPublicKey(ed25519.PublicKey(make([]byte, ed25519.PublicKeySize)))
+	probe, err := ssh.NewPublicKey(ed25519.PublicKey(make([]byte, ed25519.PublicKeySize)))
 	if err != nil {
 		return checker{}, err
 	}
-	if mismatch := (*knownhosts.KeyError)(nil); errors.As(known(address, peer(address), never), &mismatch) {
+	if mismatch := (*knownhosts.KeyError)(nil); errors.As(known(address, peer(address), probe), &mismatch) {
 		for _, want := range mismatch.Want {
 			algorithms = append(algorithms, algorithmsOf(want.Key.Type())...)
 		}
 	}
 	if len(algorithms) == 0 {
-		algorithms = preferred() // so that the error tells which key the host has
+		algorithms = preferred() // complete the key exchange, so that the error can show the server's key
 	}
 	return checker{algorithms: unique(algorithms), check: func(address string, _ net.Addr, key ssh.PublicKey) error {
 		if err := known(address, peer(address), key); err != nil {
@@ -142,29 +142,30 @@ func knownChecker(files []string, address string) (checker, error) {
 	}}, nil
 }
 
-// explainUnknown says why the files do not have a key.
+// explainUnknown describes why the known_hosts files reject a key.
 func explainUnknown(err error, files []string, address string, key ssh.PublicKey) error {
-	shown := fmt.Sprintf("%s showed the host key %s (%s)", address, ssh.FingerprintSHA256(key), key.Type())
-	where := strings.Join(files, " and ")
+	presented := fmt.Sprintf("%s presented the host key %s (%s)", address, ssh.FingerprintSHA256(key), key.Type())
+	fileList := strings.Join(files, " and ")
 	var mismatch *knownhosts.KeyError
 	var revoked *knownhosts.RevokedError
 	switch {
 	case errors.As(err, &revoked):
-		return fmt.Errorf("%s, which is revoked in %s:%d", shown, revoked.Revoked.Filename, revoked.Revoked.Line)
+		return fmt.Errorf("%s, which is revoked in %s:%d", presented, revoked.Revoked.Filename, revoked.Revoked.Line)
 	case errors.As(err, &mismatch) && len(mismatch.Want) == 0:
-		return fmt.Errorf("%s, and %s has none of it: compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub, and if it is the same add the line: %s",
-			shown, where, knownhosts.Line([]string{knownhosts.Normalize(address)}, key))
+		return fmt.Errorf("%s, but has no entry in %s: compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub, and if the key matches, add the line: %s",
+			presented, fileList, knownhosts.Line([]string{knownhosts.Normalize(address)}, key))
 	case errors.As(err, &mismatch):
 		want := mismatch.Want[0]
-		return fmt.Errorf("%s, and line %d of %s has another one, %s: somebody may be in between, or the host was installed anew; "+
-			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub before that line is replaced",
-			shown, want.Line, want.Filename, ssh.FingerprintSHA256(want.Key))
+		return fmt.Errorf("%s, but line %d of %s has %s: either the host was reinstalled, or this is a man-in-the-middle attack; "+
+			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub before you replace that line",
+			presented, want.Line, want.Filename, ssh.FingerprintSHA256(want.Key))
 	default:
-		return fmt.Errorf("%s, which %s does not make good: %w", shown, where, err)
+		return fmt.Errorf("%s, which failed verification against %s: %w", presented, fileList, err)
 	}
 }
 
-// certificateAlgorithms are what a host is asked for that files have an authority of. Files are readable: they were just read.
+// certificateAlgorithms returns the certificate algorithms if a @cert-authority line matches address. It ignores read errors,
+// because the caller has just read the files.
 func certificateAlgorithms(files []string, address string) []string {
 	for _, file := range files {
 		rest, err := os.ReadFile(file)
@@ -182,8 +183,7 @@ func certificateAlgorithms(files []string, address string) []string {
 	return nil
 }
 
-// matches says whether patterns of known_hosts are for an address. It only chooses what to ask the host for; whether its
-// answer is accepted is decided elsewhere.
+// matches reports whether known_hosts patterns match an address. It only selects algorithms and plays no part in verification.
 func matches(patterns []string, address string) bool {
 	normal := knownhosts.Normalize(address)
 	matched := false
@@ -200,7 +200,7 @@ func matches(patterns []string, address string) bool {
 	return matched
 }
 
-// wildcard matches text with a pattern of * and ?.
+// wildcard matches text against a pattern with * and ?.
 func wildcard(pattern, text string) bool {
 	for ; pattern != ""; pattern, text = pattern[1:], text[1:] {
 		if pattern[0] == '*' {
@@ -228,7 +228,7 @@ func unique(list []string) []string {
 	return out
 }
 
-// peer is an address as a net.Addr.
+// peer is a host:port as a net.Addr.
 type peer string
 
 // Network returns "tcp".

@@ -16,21 +16,21 @@ import (
 )
 
 const (
-	// maxLine is how much of a line of the host's log is kept.
+	// maxLine is the number of bytes kept of each line of the host's log.
 	maxLine = 8 << 10
-	// maxLast is how many lines are kept for an error.
+	// maxLast is the number of lines kept for error messages.
 	maxLast = 5
 )
 
-// hostLog writes what the program on the host writes to standard error to our log: log lines in JSON with their level and
-// fields, anything else as it is.
+// hostLog relays the remote process's stderr to the node's log. JSON log records keep their level and fields; other lines are
+// logged as warnings.
 type hostLog struct {
 	log *ratelog.Logger
 
-	mu    sync.Mutex
-	begun []byte   // a line whose end did not come yet
-	lines []string // the last ones that are no log lines, or errors in the log
-	// latest is the last line that is worth showing.
+	mu      sync.Mutex
+	partial []byte   // an incomplete line
+	lines   []string // the most recent error records and unstructured lines
+	// latest is the most recent message at info level or above.
 	latest string
 }
 
@@ -42,10 +42,10 @@ func (l *hostLog) Write(p []byte) (int, error) {
 	defer l.mu.Unlock()
 	for rest := p; len(rest) > 0; {
 		line, after, ended := bytes.Cut(rest, []byte("\n"))
-		l.begun = append(l.begun, line[:min(len(line), maxLine-len(l.begun))]...)
+		l.partial = append(l.partial, line[:min(len(line), maxLine-len(l.partial))]...)
 		if ended {
-			l.line(strings.TrimSpace(string(l.begun)))
-			l.begun = l.begun[:0]
+			l.line(strings.TrimSpace(string(l.partial)))
+			l.partial = l.partial[:0]
 		}
 		rest = after
 	}
@@ -67,10 +67,10 @@ func (l *hostLog) line(text string) {
 		l.lines = append(l.lines, message)
 		l.lines = l.lines[max(0, len(l.lines)-maxLast):]
 	}
-	l.log.Log(level, "the host says", append([]any{"text", message}, fields...)...)
+	l.log.Log(level, "Host process output", append([]any{"text", message}, fields...)...)
 }
 
-// parseLogLine reads a line of slog in JSON.
+// parseLogLine parses a record from slog's JSON handler.
 func parseLogLine(text string) (level slog.Level, message string, fields []any, ok bool) {
 	var all map[string]any
 	if json.Unmarshal([]byte(text), &all) != nil {
@@ -92,20 +92,20 @@ func parseLogLine(text string) (level slog.Level, message string, fields []any, 
 	return level, message, fields, true
 }
 
-// waitingFor is what was said last.
-func (l *hostLog) waitingFor() string {
+// latestMessage returns the most recent message, which shows what a slow start is waiting for.
+func (l *hostLog) latestMessage() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return printable(l.latest)
 }
 
-// last is what was written last, without ordinary log lines.
+// last returns the most recent error records and unstructured output.
 func (l *hostLog) last() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	lines := l.lines
-	if begun := strings.TrimSpace(string(l.begun)); begun != "" {
-		lines = append(slices.Clip(lines), begun)
+	if partial := strings.TrimSpace(string(l.partial)); partial != "" {
+		lines = append(slices.Clip(lines), partial)
 	}
 	return strings.Join(lines, "\n")
 }

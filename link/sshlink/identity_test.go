@@ -69,7 +69,7 @@ func TestHostCertificateIsAccepted(t *testing.T) {
 	d, _ := newDialer(t, o)
 	refused(t, d, "line 1 of "+o.HostKeys.KnownFiles[0]) // a plain key is not what the file has
 	plain := m.key
-	for name, want := range map[string]string{host: "", "other.example.com": "does not make good"} {
+	for name, want := range map[string]string{host: "", "other.example.com": "failed verification against"} {
 		certificate := &ssh.Certificate{
 			Key: plain.PublicKey(), CertType: ssh.HostCert, ValidPrincipals: []string{name}, ValidBefore: ssh.CertTimeInfinity,
 		}
@@ -131,7 +131,7 @@ func TestOnlyTheRightKeyLogsIn(t *testing.T) {
 	o := m.options(serving)
 	o.Identity = Identity{KeyFile: writeKey(t, filepath.Join(t.TempDir(), "wrong"), private)}
 	d, _ := newDialer(t, o)
-	refused(t, d, "edge@"+m.address+" refused the key "+ssh.FingerprintSHA256(wrong.PublicKey())+" of "+o.Identity.KeyFile, "authorized_keys")
+	refused(t, d, "edge@"+m.address+" rejected the key "+ssh.FingerprintSHA256(wrong.PublicKey())+" of "+o.Identity.KeyFile, "authorized_keys")
 	// The file is read again for each connection.
 	block, err := ssh.MarshalPrivateKey(private, "")
 	if err != nil || block == nil {
@@ -216,13 +216,13 @@ func TestAgentLogsIn(t *testing.T) {
 
 	o.Identity.AgentSocket = serveAgent(t, other)
 	d, _ = newDialer(t, o)
-	refused(t, d, "refused the key", "of the agent at "+o.Identity.AgentSocket)
+	refused(t, d, "rejected the key", "of the agent at "+o.Identity.AgentSocket)
 	o.Identity.AgentSocket = serveAgent(t)
 	d, _ = newDialer(t, o)
-	refused(t, d, "it has no key", "ssh-add")
+	refused(t, d, "the agent has no keys", "ssh-add")
 	o.Identity.AgentSocket = filepath.Join(t.TempDir(), "nobody")
 	d, _ = newDialer(t, o)
-	refused(t, d, "asking the agent", "nobody")
+	refused(t, d, "connecting to the SSH agent", "nobody")
 
 	silent, err := net.Listen("unix", filepath.Join(t.TempDir(), "silent"))
 	if err != nil {
@@ -231,8 +231,8 @@ func TestAgentLogsIn(t *testing.T) {
 	defer silent.Close()
 	o.Identity.AgentSocket = silent.Addr().String()
 	d, _ = newDialer(t, o)
-	d.limits.step = time.Second
-	refused(t, d, "no answer within")
+	d.timeouts.step = time.Second
+	refused(t, d, "no response within")
 }
 
 // through makes a dialer over a chain of jump hosts.
@@ -267,7 +267,7 @@ func TestJumpHostsLeadToTheHost(t *testing.T) {
 		})
 	}
 	near.cutAll()
-	if _, err := conn.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "the SSH connection ended") {
+	if _, err := conn.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "the SSH connection was lost") {
 		t.Errorf("after the first jump host was cut off: %v", err)
 	}
 }
@@ -302,7 +302,7 @@ func TestJumpHostsAreCheckedAndTheirFailuresNamed(t *testing.T) {
 		}
 		d.o.Address.Port = strings.TrimPrefix(listener.Addr().String(), "127.0.0.1:")
 		_ = listener.Close()
-		refused(t, d, "jump host edge@"+jump.address+" does not reach", "refused")
+		refused(t, d, "jump host edge@"+jump.address+" cannot reach", "refused")
 	})
 }
 
@@ -322,14 +322,14 @@ func TestOptionsThatCannotWorkAreNamedTogether(t *testing.T) {
 		"several": {func(o *Options) {
 			o.HostKeys, o.Identity, o.CacheDir = HostKeys{Pinned: []string{"x"}}, Identity{KeyFile: "/nowhere/key"}, "relative"
 		}, []string{`host key "x" is neither`, "/nowhere/key", `cache directory "relative"`}},
-		"nothing to check with": {func(o *Options) { o.HostKeys = HostKeys{} }, []string{"nothing to check the host keys with"}},
-		"jump without a file":   {func(o *Options) { o.Jumps = []Address{o.Address} }, []string{"nothing to check the host keys with"}},
+		"nothing to check with": {func(o *Options) { o.HostKeys = HostKeys{} }, []string{"no known_hosts file to verify host keys with"}},
+		"jump without a file":   {func(o *Options) { o.Jumps = []Address{o.Address} }, []string{"no known_hosts file to verify host keys with"}},
 		"missing file":          {func(o *Options) { o.HostKeys.KnownFiles = []string{"/nowhere/known"} }, []string{"/nowhere/known"}},
 		"broken file":           {func(o *Options) { o.HostKeys.KnownFiles = []string{known(t, "host what ever")} }, []string{"known_hosts:1"}},
 		"passphrase":            {func(o *Options) { o.Identity.KeyFile = locked }, []string{locked, "has a passphrase"}},
-		"public key":            {func(o *Options) { o.Identity.KeyFile = public }, []string{public, "no private key"}},
+		"public key":            {func(o *Options) { o.Identity.KeyFile = public }, []string{public, "not an SSH private key"}},
 		"key as certificate":    {func(o *Options) { o.Identity.CertFile = public }, []string{public, "-cert.pub"}},
-		"no certificate":        {func(o *Options) { o.Identity.CertFile = m.clientFile }, []string{m.clientFile, "not one of OpenSSH"}},
+		"no certificate":        {func(o *Options) { o.Identity.CertFile = m.clientFile }, []string{m.clientFile, "not an OpenSSH certificate"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := m.options(serving)
@@ -343,7 +343,7 @@ func TestOptionsThatCannotWorkAreNamedTogether(t *testing.T) {
 					t.Errorf("%q is not in %v", want, err)
 				}
 			}
-			if strings.Contains(err.Error(), "nothing to") && !errdefs.IsInvalidArgument(err) {
+			if strings.Contains(err.Error(), "no known_hosts file") && !errdefs.IsInvalidArgument(err) {
 				t.Errorf("class of %v", err)
 			}
 		})

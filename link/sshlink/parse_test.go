@@ -36,10 +36,10 @@ func TestParseAddress(t *testing.T) {
 	}
 	for text, remedy := range map[string]string{
 		"edge":          "use user@host",
-		"@edge":         "user's name",
-		"-o@edge":       "user's name",
-		"a b@edge":      "user's name",
-		"a/b@edge":      "user's name",
+		"@edge":         "invalid user name",
+		"-o@edge":       "invalid user name",
+		"a b@edge":      "invalid user name",
+		"a/b@edge":      "invalid user name",
 		"me@":           "neither a DNS name nor",
 		"me@a b":        "neither a DNS name nor",
 		"me@300.0.2.1":  "neither a DNS name nor",
@@ -117,19 +117,19 @@ func FuzzParsePinnedKey(f *testing.F) {
 }
 
 func TestAnswerOfTheHostIsReadAmongOtherLines(t *testing.T) {
-	place1, err := parsePlace(parseAnswers([]byte("Welcome!\r\n\ntombolo: machine Linux aarch64\r\ntombolo: cache /home/e d/.cache/tombolo\n")))
-	if want := (place{arch: "arm64", cache: "/home/e d/.cache/tombolo"}); err != nil || place1 != want {
+	place1, err := parsePlatform(parseResults([]byte("Welcome!\r\n\ntombolo: machine Linux aarch64\r\ntombolo: cache /home/e d/.cache/tombolo\n")))
+	if want := (platform{arch: "arm64", cache: "/home/e d/.cache/tombolo"}); err != nil || place1 != want {
 		t.Errorf("%+v, %v", place1, err)
 	}
 	for output, want := range map[string]string{
-		"":                              "did not answer",
-		"tombolo: machine Linux x86_64": "did not answer",
-		"tombolo: cache /x":             "did not answer",
+		"":                              "did not report the output of uname",
+		"tombolo: machine Linux x86_64": "did not report the output of uname",
+		"tombolo: cache /x":             "did not report the output of uname",
 		"tombolo: machine Linux":        `""`,
 		"tombolo: machine Linux x86_64\ntombolo: cache .cache": "--host-ssh-cache-dir",
 		"tombolo: machine Linux x86_64\ntombolo: cache /":      "--host-ssh-cache-dir",
 	} {
-		if got, err := parsePlace(parseAnswers([]byte(output))); err == nil || !strings.Contains(err.Error(), want) {
+		if got, err := parsePlatform(parseResults([]byte(output))); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %+v, %v", output, got, err)
 		}
 	}
@@ -140,12 +140,12 @@ func FuzzParsePlace(f *testing.F) {
 	f.Add([]byte("tombolo: machine Darwin arm64\n"))
 	f.Add([]byte("tombolo: \ntombolo: cache //\n\x00"))
 	f.Fuzz(func(t *testing.T, output []byte) {
-		where, err := parsePlace(parseAnswers(output))
+		plat, err := parsePlatform(parseResults(output))
 		if err != nil {
 			return
 		}
-		if _, known := machines[where.arch]; !known || !path.IsAbs(where.cache) || where.cache == "/" || strings.Contains(where.cache, "\n") {
-			t.Errorf("%q is %+v", output, where)
+		if _, known := machines[plat.arch]; !known || !path.IsAbs(plat.cache) || plat.cache == "/" || strings.Contains(plat.cache, "\n") {
+			t.Errorf("%q is %+v", output, plat)
 		}
 	})
 }
@@ -159,12 +159,12 @@ func FuzzReadGreeting(f *testing.F) {
 		reader := bufio.NewReader(strings.NewReader(text + "\n" + Greeting("v1") + "after"))
 		got, err := readGreeting(reader)
 		if err != nil {
-			if len(text) < maxAnswer-100 {
+			if len(text) < maxOutput-100 {
 				t.Errorf("%q: %v", text, err)
 			}
 			return
 		}
-		if strings.Contains(text, greetingPrefix) || strings.Contains(text, answerPrefix) {
+		if strings.Contains(text, greetingPrefix) || strings.Contains(text, resultPrefix) {
 			return
 		}
 		rest := make([]byte, 5)
@@ -185,7 +185,7 @@ func TestHostsLogKeepsItsLevelsAndFields(t *testing.T) {
 			t.Errorf("wrote %d, %v", n, err)
 		}
 	}
-	for _, want := range []string{`level=INFO msg="the host says" text=serving host.n=3 host.pod=a/b`, `level=ERROR msg="the host says" text=broken`, `level=WARN msg="the host says" text=plain`} {
+	for _, want := range []string{`level=INFO msg="Host process output" text=serving host.n=3 host.pod=a/b`, `level=ERROR msg="Host process output" text=broken`, `level=WARN msg="Host process output" text=plain`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in\n%s", want, out.String())
 		}
@@ -207,7 +207,7 @@ func TestHostThatGoesOnTalkingDoesNotFillTheLog(t *testing.T) {
 		for range each {
 			_, _ = log.Write([]byte("blah\n"))
 		}
-		if got := log.waitingFor(); got != "blah" {
+		if got := log.latestMessage(); got != "blah" {
 			t.Errorf("what it said last is %q", got)
 		}
 	}
@@ -226,8 +226,8 @@ func FuzzHostLog(f *testing.F) {
 			_, _ = log.Write(rest[:n])
 			rest = rest[n:]
 		}
-		if len(log.begun) > maxLine || len(log.lines) > maxLast {
-			t.Errorf("keeps %d bytes and %d lines", len(log.begun), len(log.lines))
+		if len(log.partial) > maxLine || len(log.lines) > maxLast {
+			t.Errorf("keeps %d bytes and %d lines", len(log.partial), len(log.lines))
 		}
 	})
 }
@@ -236,7 +236,7 @@ func TestCommandLinesSurviveAnyShell(t *testing.T) {
 	if d := cmp.Diff(`exec 'sh' 'a b' 'it'\''s' ''`, command("sh", "a b", "it's", "")); d != "" {
 		t.Error(d)
 	}
-	for _, script := range []string{lookScript, startScript, uploadScript} {
+	for _, script := range []string{detectScript, startScript, uploadScript} {
 		if strings.ContainsAny(script, "'!") {
 			t.Errorf("a quote or an exclamation mark in %q", script)
 		}

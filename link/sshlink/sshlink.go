@@ -21,70 +21,70 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
-// limits bound the steps on the way to the host.
-type limits struct {
-	// step is for what needs a few round trips: a login, a question.
+// timeouts bound the steps of a connection attempt.
+type timeouts struct {
+	// step applies to operations of a few round trips, such as a login or a short script.
 	step time.Duration
-	// start is how long the program may take to serve. It waits for its predecessor for a while.
+	// start is how long the remote process may take to serve. It may have to wait for its predecessor to exit.
 	start time.Duration
-	// stall is how long an upload may stand still.
+	// stall is how long an upload may make no progress.
 	stall time.Duration
 }
 
-var usualLimits = limits{step: 30 * time.Second, start: time.Minute, stall: 15 * time.Second}
+var defaultTimeouts = timeouts{step: 30 * time.Second, start: time.Minute, stall: 15 * time.Second}
 
-// ConnectTimeout bounds Dial as a whole. Each of its steps is bounded on its own and much closer; this leaves time for an upload
-// over a slow line.
+// ConnectTimeout is an overall limit for Dial that leaves time for an upload over a slow network. Each step has its own, much
+// shorter timeout.
 const ConnectTimeout = time.Hour
 
-// DefaultCacheDir is where the program is kept on the host, below the home of who logs in.
+// DefaultCacheDir is the default binary cache on the host, in the SSH user's home directory.
 const DefaultCacheDir = "~/.cache/tombolo"
 
-// Options say where a Dialer leads and what it starts there.
+// Options configures a Dialer.
 type Options struct {
-	// Address is the host, Jumps the jump hosts on the way to it, the first one first.
+	// Address is the target host. Jumps lists the jump hosts in connection order.
 	Address Address
 	Jumps   []Address
 
 	HostKeys HostKeys
 	Identity Identity
 
-	// Binaries are the programs to put on hosts, CacheDir is where: an absolute path, or one that begins with ~/. It must belong
-	// to who logs in, and nobody else may write there.
+	// Binaries provides the binaries to upload. CacheDir is their directory on the host, absolute or starting with ~/. It must be
+	// owned and writable only by the SSH user.
 	Binaries *Binaries
 	CacheDir string
-	// Args are the arguments of the program, which begins by writing Greeting(Version) to its standard output.
+	// Args are the arguments of the remote process, which must first write Greeting(Version) to stdout.
 	Args    []string
 	Version string
-	// Sudo runs it as root by sudo, which must not ask for a password.
+	// Sudo runs the binary as root. It requires passwordless sudo.
 	Sudo bool
 
-	// Clock is the real one by default.
+	// Clock defaults to the real clock.
 	Clock clock.WithDelayedExecution
-	// Logger gets what the program writes to standard error, unless that is too much, and what happens on the way. Default: none.
+	// Logger receives progress messages and, rate-limited, the remote process's stderr. Optional.
 	Logger *slog.Logger
-	// Note is told what Dial waits for where that may take long. Default: nobody.
+	// Note is called with a description of each step that Dial may block on. Optional.
 	Note func(error)
-	// Registerer gets the count of host keys that were refused. Default: none.
+	// Registerer registers the counter of rejected host keys. Optional.
 	Registerer prometheus.Registerer
 }
 
-// Dialer opens connections to the program on one host.
+// Dialer opens connections to a tombolo process that it starts on one host.
 type Dialer struct {
-	o       Options
-	limits  limits
-	pinned  []PinnedKey
-	refused prometheus.Counter
-	// dial opens the connection to the first server.
+	o        Options
+	timeouts timeouts
+	pinned   []PinnedKey
+	refused  prometheus.Counter
+	// dial connects to the first hop.
 	dial func(ctx context.Context, address string) (net.Conn, error)
 
-	says     *ratelog.Logger // what the host does
-	once     sync.Mutex      // held by who puts the program on the host
-	patience *patience
+	remoteLog *ratelog.Logger // relays the remote process's stderr
+	uploadMu  sync.Mutex      // serializes uploads
+	backoff   *dialBackoff
 }
 
-// New checks the options and reads the files that they name. dial opens a TCP connection that is given up when its other end
-// vanishes. All that is wrong is reported at once, as InvalidArgument where it is not that a file cannot be read.
+// New validates the options and the files that they name. dial must open TCP connections that detect a vanished peer. The error
+// joins all problems; each is InvalidArgument unless a file is unreadable.
 func New(o Options, dial func(ctx context.Context, address string) (net.Conn, error)) (*Dialer, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
@@ -101,9 +101,9 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 	if o.CacheDir == "" {
 		o.CacheDir = DefaultCacheDir
 	}
-	d := &Dialer{o: o, limits: usualLimits, dial: dial, says: ratelog.NewTrusted(o.Logger, o.Clock), patience: newPatience(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
+	d := &Dialer{o: o, timeouts: defaultTimeouts, dial: dial, remoteLog: ratelog.NewTrusted(o.Logger, o.Clock), backoff: newDialBackoff(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_host_keys_refused_total",
-		Help: "Host keys of SSH servers that were not accepted: unknown, changed or revoked ones.",
+		Help: "Number of rejected SSH host keys: unknown, changed or revoked.",
 	})}
 	var problems []error
 	for _, text := range o.HostKeys.Pinned {
@@ -117,10 +117,10 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 		_, err := knownChecker(o.HostKeys.KnownFiles, o.Address.HostPort())
 		problems = append(problems, err)
 	} else if len(d.pinned) == 0 || len(o.Jumps) > 0 {
-		problems = append(problems, fmt.Errorf("there is nothing to check the host keys with: %w", errdefs.ErrInvalidArgument))
+		problems = append(problems, fmt.Errorf("no known_hosts file to verify host keys with: %w", errdefs.ErrInvalidArgument))
 	}
 	if o.Identity.AgentSocket == "" {
-		// An agent may come later.
+		// Only key files are validated here, because an agent may start later.
 		_, err := o.Identity.read(context.Background())
 		problems = append(problems, err)
 	}
@@ -134,38 +134,38 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 	return d, nil
 }
 
-// CheckCacheDir says what is wrong with a CacheDir, as InvalidArgument.
+// CheckCacheDir validates Options.CacheDir. Errors are InvalidArgument.
 func CheckCacheDir(dir string) error {
 	below, home := strings.CutPrefix(dir, "~/")
 	if strings.ContainsAny(dir, "\r\n\x00") || home && below == "" || !home && (!filepath.IsAbs(dir) || filepath.Clean(dir) == "/") {
-		return fmt.Errorf("cache directory %q: give an absolute path, or one that begins with ~/: %w", dir, errdefs.ErrInvalidArgument)
+		return fmt.Errorf("cache directory %q: must be an absolute path or start with ~/: %w", dir, errdefs.ErrInvalidArgument)
 	}
 	return nil
 }
 
-// Dial logs in, starts the program, which it puts on the host if need be, and returns when it serves. The caller owns the
-// connection. After a login or a host key that was refused, and after a program that could not be put on the host or ended before it
-// served, it waits for a while before it tries again: up to a minute, and up to ten where the program was sent in vain.
+// Dial logs in, uploads the binary if necessary, starts it, and returns once it serves. The caller owns the connection. After a
+// rejected login or host key, a failed upload or an early exit, the next Dial backs off for up to a minute, or up to ten minutes
+// if an upload was wasted.
 func (d *Dialer) Dial(ctx context.Context) (net.Conn, error) {
-	if err := d.patience.wait(ctx); err != nil {
+	if err := d.backoff.wait(ctx); err != nil {
 		return nil, err
 	}
 	a := &attempt{d: d}
 	conn, err := a.run(ctx)
-	d.patience.note(err)
+	d.backoff.record(err)
 	if err != nil {
 		a.abort()
-		_ = a.ended()
+		_ = a.waitClosed()
 		return nil, err
 	}
 	return conn, nil
 }
 
-// greetingPrefix begins the greeting. The number is that of what follows it: gRPC.
+// greetingPrefix starts the greeting. Its number is the version of the protocol that follows; 1 is gRPC.
 const greetingPrefix = "tombolo-host 1 "
 
-// Greeting is what the program writes before anything else, once it serves. It begins a line of its own whatever a login
-// shell wrote before it.
+// Greeting returns the first output of the remote process, which signals that it serves. The leading newline separates it from
+// any output of the login shell.
 func Greeting(version string) string {
 	return "\n" + greetingPrefix + strings.Join(strings.Fields(version), "_") + "\n"
 }

@@ -15,29 +15,29 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// conn is standard input and output as one connection.
+// conn adapts stdin and stdout to a net.Conn.
 type conn struct {
 	in  io.Reader
 	out io.Writer
-	// ended is called once at the end of the connection.
-	ended func()
-	once  sync.Once
-	err   error
+	// onClose is called once, when the connection is closed.
+	onClose func()
+	once    sync.Once
+	err     error
 }
 
 var _ net.Conn = (*conn)(nil)
 
-func newConn(in io.Reader, out io.Writer, ended func()) (_ *conn, err error) {
+func newConn(in io.Reader, out io.Writer, onClose func()) (_ *conn, err error) {
 	if in, err = interruptible(in); err != nil {
 		return nil, err
 	}
 	if out, err = interruptible(out); err != nil {
 		return nil, err
 	}
-	return &conn{in: in, out: out, ended: ended}, nil
+	return &conn{in: in, out: out, onClose: onClose}, nil
 }
 
-// interruptible makes of a file one whose reads and writes end when it is closed, if the kernel can do that.
+// interruptible returns a non-blocking duplicate of an *os.File, so that Close interrupts pending I/O if the file is pollable.
 func interruptible[T any](stream T) (T, error) {
 	file, ok := any(stream).(*os.File)
 	if !ok {
@@ -50,17 +50,17 @@ func interruptible[T any](stream T) (T, error) {
 	if err := unix.SetNonblock(fd, true); err != nil {
 		return stream, errors.Join(fmt.Errorf("opening %s: %w", file.Name(), err), unix.Close(fd))
 	}
-	again, _ := any(os.NewFile(uintptr(fd), file.Name())).(T)
-	return again, nil
+	dup, _ := any(os.NewFile(uintptr(fd), file.Name())).(T)
+	return dup, nil
 }
 
-// Read reads what the node sends.
+// Read reads from stdin.
 func (c *conn) Read(p []byte) (int, error) { return c.in.Read(p) }
 
-// Write writes to the node.
+// Write writes to stdout.
 func (c *conn) Write(p []byte) (int, error) { return c.out.Write(p) }
 
-// Close ends the connection.
+// Close closes both streams.
 func (c *conn) Close() error {
 	c.once.Do(func() {
 		for _, stream := range []any{c.in, c.out} {
@@ -68,12 +68,12 @@ func (c *conn) Close() error {
 				c.err = errors.Join(c.err, closer.Close())
 			}
 		}
-		c.ended()
+		c.onClose()
 	})
 	return c.err
 }
 
-// addr is the address of both ends.
+// addr is the placeholder address of both peers.
 type addr struct{}
 
 // Network returns "stdio".
@@ -82,10 +82,10 @@ func (addr) Network() string { return "stdio" }
 // String returns "stdio".
 func (addr) String() string { return "stdio" }
 
-// LocalAddr is "stdio".
+// LocalAddr returns "stdio".
 func (c *conn) LocalAddr() net.Addr { return addr{} }
 
-// RemoteAddr is "stdio".
+// RemoteAddr returns "stdio".
 func (c *conn) RemoteAddr() net.Addr { return addr{} }
 
 // SetDeadline sets both deadlines.
@@ -93,7 +93,7 @@ func (c *conn) SetDeadline(t time.Time) error {
 	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
 }
 
-// SetReadDeadline is os.ErrNoDeadline for standard inputs that know of none.
+// SetReadDeadline returns os.ErrNoDeadline if stdin does not support deadlines.
 func (c *conn) SetReadDeadline(t time.Time) error {
 	if in, ok := c.in.(interface{ SetReadDeadline(time.Time) error }); ok {
 		return in.SetReadDeadline(t)
@@ -101,7 +101,7 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 	return os.ErrNoDeadline
 }
 
-// SetWriteDeadline is os.ErrNoDeadline for standard outputs that know of none.
+// SetWriteDeadline returns os.ErrNoDeadline if stdout does not support deadlines.
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	if out, ok := c.out.(interface{ SetWriteDeadline(time.Time) error }); ok {
 		return out.SetWriteDeadline(t)

@@ -1,12 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package stdio is the host's end of an ssh:// link: it makes a connection of the standard input and output of this process, at the other
-// end of which is the node that started it.
+// Package stdio implements the host side of an ssh:// link. It exposes the process's stdin and stdout as a connection to the node
+// that started the process, and does not know what the connection carries.
 //
-// It must not know what goes over the connection.
-//
-// # Concurrency
-//
-// The listener and its connection may be used by any number of goroutines.
+// The listener and its connection are safe for concurrent use.
 package stdio

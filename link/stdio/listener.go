@@ -12,29 +12,29 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// Options say what is served.
+// Options configures Listen.
 type Options struct {
-	// Version is that of this program, which the node is greeted with.
+	// Version is the version of this binary, which the greeting reports to the node.
 	Version string
-	// Ended is called once, at the end of the connection.
+	// Ended is called once, when the connection is closed.
 	Ended func()
 }
 
-// listener yields one connection and then nothing until it is closed.
+// listener returns one connection, and then blocks until it is closed.
 type listener struct {
 	conn   chan net.Conn
 	closed chan struct{}
 	once   sync.Once
 }
 
-// Listen greets the node at the other end of in and out, and returns a listener for the one connection that they are.
+// Listen writes the greeting to out and returns a listener whose only connection reads from in and writes to out.
 func Listen(in io.Reader, out io.Writer, o Options) (net.Listener, error) {
 	raw, err := newConn(in, out, o.Ended)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := io.WriteString(raw, sshlink.Greeting(o.Version)); err != nil {
-		return nil, fmt.Errorf("greeting the node: %w", err)
+		return nil, fmt.Errorf("sending the greeting to the node: %w", err)
 	}
 	l := &listener{conn: make(chan net.Conn, 1), closed: make(chan struct{})}
 	l.conn <- raw
@@ -51,11 +51,11 @@ func (l *listener) Accept() (net.Conn, error) {
 	}
 }
 
-// Close ends Accept. The connection stays as it is.
+// Close unblocks Accept. It does not close the connection.
 func (l *listener) Close() error {
 	l.once.Do(func() { close(l.closed) })
 	return nil
 }
 
-// Addr is "stdio".
+// Addr returns "stdio".
 func (l *listener) Addr() net.Addr { return addr{} }

@@ -17,11 +17,11 @@ import (
 
 func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 	for name, refusal := range map[string]error{
-		"login": loginError{errors.New("no")}, "host key": hostKeyError{errors.New("no")}, "program": programError{errors.New("no"), maxRefusalPause},
+		"login": loginError{errors.New("no")}, "host key": hostKeyError{errors.New("no")}, "program": binaryError{errors.New("no"), maxBackoff},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := newPatience(clock.RealClock{})
+				p := newDialBackoff(clock.RealClock{})
 				p.jitter = func(time.Duration) time.Duration { return 0 }
 				waited := func() time.Duration {
 					begin := time.Now()
@@ -34,20 +34,20 @@ func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 					if got := waited(); got != want {
 						t.Errorf("waited %v, want %v", got, want)
 					}
-					p.note(fmt.Errorf("dialing: %w", refusal))
+					p.record(fmt.Errorf("dialing: %w", refusal))
 				}
 				time.Sleep(time.Hour)
 				if got := waited(); got != 0 {
 					t.Errorf("waited %v after an hour", got)
 				}
 				for _, other := range []error{nil, errors.New("connection refused")} {
-					p.note(refusal)
-					p.note(other)
+					p.record(refusal)
+					p.record(other)
 					if got := waited(); got != 0 {
 						t.Errorf("waited %v after %v: it says that the host may be coming back", got, other)
 					}
 				}
-				p.note(refusal)
+				p.record(refusal)
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
 				if err := p.wait(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -60,21 +60,35 @@ func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 
 func TestUploadsInVainComeMoreRarelyStill(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := newPatience(clock.RealClock{})
+		p := newDialBackoff(clock.RealClock{})
 		p.jitter = func(time.Duration) time.Duration { return 0 }
 		begin, attempts := time.Now(), 0
 		for ; time.Since(begin) < 24*time.Hour; attempts++ {
 			if err := p.wait(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			p.note(fmt.Errorf("dialing: %w", programError{errors.New("no space left"), maxUploadPause}))
+			p.record(fmt.Errorf("dialing: %w", binaryError{errors.New("no space left"), maxUploadBackoff}))
 		}
 		if attempts < 100 || attempts > 160 {
 			t.Errorf("%d attempts in a day", attempts)
 		}
-		p.note(programError{context.Canceled, maxUploadPause})
+		p.record(binaryError{context.Canceled, maxUploadBackoff})
 		if err := p.wait(t.Context()); err != nil || !p.until.IsZero() {
 			t.Errorf("who gave up by itself has to wait until %v, %v", p.until, err)
+		}
+	})
+}
+
+func TestBackoffContinuesFromTheCappedDelay(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		b := newDialBackoff(clock.RealClock{})
+		b.jitter = func(time.Duration) time.Duration { return 0 }
+		for range 20 {
+			b.record(loginError{errors.New("no")})
+		}
+		b.record(binaryError{errors.New("no space left"), maxUploadBackoff})
+		if got := time.Until(b.until); got != 2*maxBackoff {
+			t.Errorf("the delay is %v, want %v", got, 2*maxBackoff)
 		}
 	})
 }

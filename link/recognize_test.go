@@ -71,7 +71,7 @@ func TestWhoIsNotTheOtherEndIsNamedOnceAndCalledEverMoreSeldom(t *testing.T) {
 		_, err = io.ReadAll(conn)
 		return err
 	}
-	const want = "something else is there than was expected: it speaks HTTP: give the socket of containerd"
+	const want = "unexpected peer: it speaks HTTP: use the containerd socket"
 	for range 600 { // a call each second, for ten minutes
 		if err := call(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Fatalf("got %v", err)
@@ -84,7 +84,7 @@ func TestWhoIsNotTheOtherEndIsNamedOnceAndCalledEverMoreSeldom(t *testing.T) {
 	if _, err := l.Dial(t.Context()); !errdefs.IsUnavailable(err) {
 		t.Errorf("got %v", err)
 	}
-	if err := l.Hopeless(); !errors.Is(err, ErrStranger) {
+	if err := l.PeerError(); !errors.Is(err, ErrUnexpectedPeer) {
 		t.Errorf("got %v", err)
 	}
 	if state := l.State(); state.Up || state.Err == nil || !strings.Contains(state.Err.Error(), want) {
@@ -112,7 +112,7 @@ func TestOtherEndIsRecognizedByItsFirstWordsHoweverTheyArrive(t *testing.T) {
 		if _, err := io.ReadFull(c, make([]byte, 1)); err != nil {
 			t.Fatal(err)
 		}
-		if up := tracked.get().Up; up != (i+1 >= FirstWords) {
+		if up := tracked.get().Up; up != (i+1 >= MinRecognizeBytes) {
 			t.Errorf("after %d bytes: up is %v", i+1, up)
 		}
 	}
@@ -133,11 +133,11 @@ func TestLinkThatGoesUpAndDownIsLoggedOnceAMinute(t *testing.T) {
 	for range 30 {
 		cycle(time.Second)
 	}
-	if up, down := len(log.with("link is up")), len(log.with("link is down")); up != 2 || down != 1 {
+	if up, down := len(log.with("Link is up")), len(log.with("Link is down")); up != 2 || down != 1 {
 		t.Errorf("%d times up and %d times down within half a minute", up, down)
 	}
 	cycle(time.Hour)
-	if up, down := len(log.with("link is up")), len(log.with("link is down")); up != 2 || down != 2 {
+	if up, down := len(log.with("Link is up")), len(log.with("Link is down")); up != 2 || down != 2 {
 		t.Errorf("%d times up and %d times down with one that lasted", up, down)
 	}
 }
@@ -149,10 +149,10 @@ func TestWhoHangsUpIsNamedOnceHoweverThatShows(t *testing.T) {
 	for _, err := range []error{io.EOF, os.NewSyscallError("read", syscall.ECONNRESET), &net.OpError{Op: "write", Err: syscall.EPIPE}, io.EOF} {
 		(&conn{tracker: tracked}).end(err)
 	}
-	if l.tracker = tracked; l.Hopeless() == nil {
+	if l.tracker = tracked; l.PeerError() == nil {
 		t.Error("there seems to be hope")
 	}
-	if got := log.with("closes connections without an answer"); len(got) != 1 || len(log.with("")) != 1 {
+	if got := log.with("closes connections without responding"); len(got) != 1 || len(log.with("")) != 1 {
 		t.Errorf("log: %q", log.with(""))
 	}
 }
@@ -161,7 +161,7 @@ func TestPathThatIsNoSocketIsNamed(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	write(t, file, nil)
-	for path, want := range map[string]string{dir: "a directory and no socket", file: "a file and no socket"} {
+	for path, want := range map[string]string{dir: "a directory, not a socket", file: "a file, not a socket"} {
 		l, err := New(Options{Target: Target{Scheme: SchemeUnix, Address: path}, Clock: clocktesting.NewFakePassiveClock(time.Now())})
 		if err != nil {
 			t.Fatal(err)
@@ -182,10 +182,10 @@ func TestWhoIsNotTheOtherEndIsNamedAlthoughAWriteFindsOutFirst(t *testing.T) {
 	tracked := newTracker("unix:///s", clocktesting.NewFakePassiveClock(time.Now()), (&lines{}).logger())
 	tracked.recognize = func(said []byte) error { return errors.New("it says " + string(said)) }
 	c := &conn{Conn: brokenPipe{}, tracker: tracked}
-	if _, err := c.Write(nil); !errors.Is(err, ErrStranger) || !strings.Contains(err.Error(), "it says HTTP/1.1 400") {
+	if _, err := c.Write(nil); !errors.Is(err, ErrUnexpectedPeer) || !strings.Contains(err.Error(), "it says HTTP/1.1 400") {
 		t.Errorf("got %v", err)
 	}
-	if state := tracked.get(); !errors.Is(state.Err, ErrStranger) {
+	if state := tracked.get(); !errors.Is(state.Err, ErrUnexpectedPeer) {
 		t.Errorf("%+v", state)
 	}
 }
