@@ -4,6 +4,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -62,7 +63,7 @@ type Connector struct {
 	serverName string
 	dial       join.Dial
 	tracker    *tracker
-	metrics    *connectorMetrics
+	attempts   *prometheus.CounterVec
 
 	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
@@ -84,14 +85,12 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	c := &Connector{
 		o: o, serverName: serverName, dial: dial, tracker: newTracker(o.Address, o.Clock, o.Logger),
 		free: make(chan struct{}, 1), backoff: reconnectBackoff(),
 	}
-	c.metrics = newConnectorMetrics(o.Registerer, c)
+	c.attempts = newConnectorMetrics(o.Registerer, c)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.free <- struct{}{}
 	return c, nil
@@ -121,14 +120,14 @@ func (c *Connector) Accept() (net.Conn, error) {
 		}
 		secured, err := c.connect()
 		if err == nil {
-			c.metrics.attempts.WithLabelValues(attemptWelcome).Inc()
+			c.attempts.WithLabelValues(attemptWelcome).Inc()
 			tracked := &conn{Conn: &notifyingConn{Conn: secured, onClose: c.release(c.o.Clock.Now())}, tracker: c.tracker}
 			return &acceptedConn{Conn: tracked, state: secured.ConnectionState()}, nil
 		}
 		if c.ctx.Err() != nil {
 			return nil, net.ErrClosed
 		}
-		c.metrics.attempts.WithLabelValues(attemptFailed).Inc()
+		c.attempts.WithLabelValues(attemptFailed).Inc()
 		c.tracker.failed(safetext.ExcerptError(fmt.Errorf("%s: %w", c.tracker.trying, err)))
 	}
 }

@@ -4,6 +4,7 @@
 package link
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -38,15 +39,13 @@ type ServerOptions struct {
 // ServerCredentials returns gRPC server credentials that require mTLS with TLS 1.3. A peer without a valid client certificate
 // receives nothing beyond the handshake, and the reason is logged subject to a rate limit.
 func (c *Certificates) ServerCredentials(o ServerOptions) credentials.TransportCredentials {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &serverCredentials{
 		TransportCredentials: credentials.NewTLS(c.serverConfig(o.Nodes)),
 		logger:               o.Logger,
 		limiter:              connlimit.New(maxHandshakes),
 		rejectLog:            ratelog.New(o.Logger, clock.RealClock{}),
-		metrics:              newMetrics(o.Registerer, c),
+		refused:              newServerMetrics(o.Registerer, c),
 	}
 }
 
@@ -56,7 +55,7 @@ type serverCredentials struct {
 	logger    *slog.Logger
 	limiter   *connlimit.Limiter
 	rejectLog *ratelog.Logger
-	metrics   *metrics
+	refused   prometheus.Counter
 }
 
 // ServerHandshake performs the TLS handshake.
@@ -81,7 +80,7 @@ func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials
 	if evicted.Load() {
 		reason = "evicted before authenticating: too many unauthenticated connections"
 	}
-	s.metrics.refused.Inc()
+	s.refused.Inc()
 	s.rejectLog.Warn("Rejected connection", "peer", raw.RemoteAddr().String(), "reason", reason)
 	return nil, nil, err
 }
@@ -96,7 +95,7 @@ func subject(info credentials.AuthInfo) string {
 
 // Clone returns a copy that shares the limiter, logs and metrics.
 func (s *serverCredentials) Clone() credentials.TransportCredentials {
-	return &serverCredentials{TransportCredentials: s.TransportCredentials.Clone(), logger: s.logger, limiter: s.limiter, rejectLog: s.rejectLog, metrics: s.metrics}
+	return &serverCredentials{TransportCredentials: s.TransportCredentials.Clone(), logger: s.logger, limiter: s.limiter, rejectLog: s.rejectLog, refused: s.refused}
 }
 
 // rejectionReason describes a handshake error for an operator. It is sanitized, because an unauthenticated peer controls part of it.

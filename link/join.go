@@ -35,14 +35,10 @@ func nodeDialer(address string, proxy *url.URL) (serverName string, dial join.Di
 	if err := CheckConnect(address); err != nil {
 		return "", nil, err
 	}
-	serverName, _, err = net.SplitHostPort(address)
-	return serverName, func(ctx context.Context) (net.Conn, error) { return proxyDialer(proxy)(ctx, address) }, err
-}
-
-// proxyDialer returns a dialer that uses proxy, or dials directly if proxy is nil.
-func proxyDialer(proxy *url.URL) reverse.Dialer {
-	if proxy == nil {
-		return dialTCP
+	dialAddress := reverse.Dialer(dialTCP)
+	if proxy != nil {
+		dialAddress = reverse.Through(proxy, dialTCP)
 	}
-	return reverse.Through(proxy, dialTCP)
+	serverName, _, err = net.SplitHostPort(address)
+	return serverName, func(ctx context.Context) (net.Conn, error) { return dialAddress(ctx, address) }, err
 }

@@ -4,6 +4,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -64,9 +65,7 @@ type Link struct {
 
 // New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
 func New(o Options) (*Link, error) {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if (o.Target.Scheme == SchemeTLS || o.Target.Scheme == SchemeReverse) && o.Certificates == nil {
 		return nil, fmt.Errorf("target %s requires certificates: %w", o.Target, errdefs.ErrInvalidArgument)
 	}

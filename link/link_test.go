@@ -184,13 +184,13 @@ func newMeasuredLink(t *testing.T, target Target, files Files, log *lines, regis
 // requireMetrics compares the metrics of a node's link.
 func requireMetrics(t *testing.T, registry *prometheus.Registry, up, losses int) {
 	t.Helper()
-	want := fmt.Sprintf(`# HELP tombolo_node_host_certificates_refused_total Certificates that were shown in place of the host's: of another authority or name, or expired.
+	want := fmt.Sprintf(`# HELP tombolo_node_host_certificates_refused_total Number of rejected host certificates: unknown CA, wrong name or expired.
 # TYPE tombolo_node_host_certificates_refused_total counter
 tombolo_node_host_certificates_refused_total 0
-# HELP tombolo_node_link_losses_total Connections to the host that ended after the host had spoken on them, whatever ended them.
+# HELP tombolo_node_link_losses_total Number of established connections to the host that were lost, for any reason.
 # TYPE tombolo_node_link_losses_total counter
 tombolo_node_link_losses_total %d
-# HELP tombolo_node_link_up 1 while the host speaks on the connection to it, else 0.
+# HELP tombolo_node_link_up 1 if the connection to the host is open and has received data, 0 otherwise.
 # TYPE tombolo_node_link_up gauge
 tombolo_node_link_up %d
 `, losses, up)

@@ -11,19 +11,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-type metrics struct {
-	refused prometheus.Counter
-}
-
-func newMetrics(registerer prometheus.Registerer, certificates *Certificates) *metrics {
-	m := &metrics{refused: prometheus.NewCounter(prometheus.CounterOpts{
+// newServerMetrics registers the metrics of a listening host, and returns its counter of rejected connections.
+func newServerMetrics(registerer prometheus.Registerer, certificates *Certificates) prometheus.Counter {
+	refused := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_host_connections_refused_total",
 		Help: "Number of connections rejected in the TLS handshake: a missing or invalid certificate, a node that is not allowed, or no TLS 1.3. Excludes peers that disconnected on their own.",
-	})}
+	})
 	if registerer != nil {
-		registerer.MustRegister(m.refused, expiration(certificates))
+		registerer.MustRegister(refused, expiration(certificates))
 	}
-	return m
+	return refused
 }
 
 func expiration(certificates *Certificates) prometheus.Collector {
@@ -33,32 +30,28 @@ func expiration(certificates *Certificates) prometheus.Collector {
 	}, func() float64 { return float64(certificates.current().certificate.Leaf.NotAfter.Unix()) })
 }
 
-// connectorMetrics are the metrics of a host that dials its node.
-type connectorMetrics struct {
-	attempts *prometheus.CounterVec
-}
-
 // Values of the result label.
 const (
 	attemptWelcome = "welcome"
 	attemptFailed  = "failed"
 )
 
-func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *connectorMetrics {
-	m := &connectorMetrics{attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
+// newConnectorMetrics registers the metrics of a host that dials its node, and returns its counter of attempts.
+func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *prometheus.CounterVec {
+	attempts := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_host_connects_total",
 		Help: "Number of attempts to connect to the node, by result: welcome (accepted) or failed.",
-	}, []string{"result"})}
+	}, []string{"result"})
 	for _, result := range []string{attemptWelcome, attemptFailed} {
-		m.attempts.WithLabelValues(result)
+		attempts.WithLabelValues(result)
 	}
 	if registerer != nil {
-		registerer.MustRegister(m.attempts, expiration(c.o.Certificates), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		registerer.MustRegister(attempts, expiration(c.o.Certificates), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "tombolo_host_link_up",
 			Help: "1 if the host's connection to the node is open and has received data, 0 otherwise.",
 		}, c.tracker.up))
 	}
-	return m
+	return attempts
 }
 
 func newLosses() prometheus.Counter {

@@ -61,7 +61,7 @@ func TestHostThatConnectsServesOnlyNodesThatItIsMeantFor(t *testing.T) {
 	_ = b.Close()
 	right := newBoat(t, s.address(), a.files(a.host(valid())), "node-1")
 	carries(t, dialled(t, s.Link), right.next(t))
-	if n := testutil.ToFloat64(b.Connector.metrics.attempts.WithLabelValues(attemptFailed)); n < 1 {
+	if n := testutil.ToFloat64(b.attempts.WithLabelValues(attemptFailed)); n < 1 {
 		t.Errorf("%v attempts were counted", n)
 	}
 }

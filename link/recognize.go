@@ -4,8 +4,13 @@
 package link
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"syscall"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -73,13 +78,7 @@ func (t *tracker) unexpectedPeer(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.peerErr, t.retryAt = err, t.clock.Now().Add(t.backoff.Step())
-	if t.closed || t.state.Up {
-		return
-	}
-	t.state.Err, t.state.Waiting = err, false
-	if t.shouldLog(err, logOnce) {
-		t.logger.Warn("Failed to establish link", "target", t.target, "error", err)
-	}
+	t.failedLocked(err, logOnce)
 }
 
 // PeerError returns the link's error if waiting for the link is pointless: the peer is the wrong kind of server, or accepts
@@ -100,4 +99,21 @@ func (t *tracker) backoffError() error {
 		return t.peerErr
 	}
 	return nil
+}
+
+// dialUnix connects to a socket. The kernel also returns ECONNREFUSED for a path that is not a socket, which gets its own error.
+func dialUnix(ctx context.Context, path string) (net.Conn, error) {
+	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", path)
+	if !errors.Is(err, syscall.ECONNREFUSED) {
+		return conn, err
+	}
+	info, statErr := os.Stat(path)
+	switch {
+	case statErr != nil || info.Mode().Type() == fs.ModeSocket:
+		return nil, err
+	case info.IsDir():
+		return nil, fmt.Errorf("%w: the path is a directory, not a socket%s", ErrUnexpectedPeer, peerHint(SchemeUnix))
+	default:
+		return nil, fmt.Errorf("%w: the path is a file, not a socket%s", ErrUnexpectedPeer, peerHint(SchemeUnix))
+	}
 }

@@ -182,14 +182,14 @@ func TestHostConnectsAndBothEndsKnowWhoTheOtherIs(t *testing.T) {
 	if state := s.State(); !state.Up || state.Err != nil {
 		t.Errorf("the node's end: %+v", state)
 	}
-	if len(b.log.with("Link is up")) != 1 || testutil.ToFloat64(b.Connector.metrics.attempts.WithLabelValues(attemptWelcome)) != 1 {
+	if len(b.log.with("Link is up")) != 1 || testutil.ToFloat64(b.attempts.WithLabelValues(attemptWelcome)) != 1 {
 		t.Errorf("the host's end: %s", b.log.with(""))
 	}
 	if n, err := testutil.GatherAndCount(b.metrics, "tombolo_host_link_up", "tombolo_host_certificate_expiration_timestamp_seconds"); n != 2 || err != nil {
 		t.Errorf("%d metrics, %v", n, err)
 	}
 	made := host.(*acceptedConn).Conn.(*conn).Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
-	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn().(accepted).Conn
+	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn().(opaqueConn).Conn
 	for end, raw := range map[string]net.Conn{"host": made, "node": taken} {
 		if got := userTimeout(t, raw); got != tcpUserTimeout {
 			t.Errorf("the kernel of the %s waits %s for an acknowledgement", end, got)
@@ -268,7 +268,7 @@ func TestSecondHostOfOneNameIsRefusedAndBothEndsSayWhy(t *testing.T) {
 		t.Errorf("counted %v", s.refusals(t))
 	}
 	carries(t, node, host)
-	if testutil.ToFloat64(thief.Connector.metrics.attempts.WithLabelValues(attemptFailed)) < 1 {
+	if testutil.ToFloat64(thief.Connector.attempts.WithLabelValues(attemptFailed)) < 1 {
 		t.Error("the attempt was not counted")
 	}
 }
@@ -360,7 +360,7 @@ func TestPeersOfAnotherKindGetNothingFromANode(t *testing.T) {
 	}{
 		"no certificate":   {&tls.Config{NextProtos: []string{reverse.Protocol}}, "didn't provide a certificate"},
 		"another protocol": {&tls.Config{NextProtos: []string{"h2"}, Certificates: []tls.Certificate{certificate}}, "unsupported application protocols"},
-		"no protocol":      {&tls.Config{Certificates: []tls.Certificate{certificate}}, "did not negotiate the ALPN protocol tombolo-link/1"},
+		"no protocol":      {&tls.Config{Certificates: []tls.Certificate{certificate}}, "did not negotiate the protocol tombolo-link/1"},
 		"an old version":   {&tls.Config{NextProtos: []string{reverse.Protocol}, Certificates: []tls.Certificate{certificate}, MaxVersion: tls.VersionTLS12}, "unsupported versions"},
 		"a browser":        {nil, "plain HTTP"},
 	} {
@@ -433,7 +433,7 @@ func TestHostTriesAgainWithPausesThatGrowAndDiffer(t *testing.T) {
 	var shortest, longest time.Duration
 	differ := map[time.Duration]bool{}
 	for range 50 {
-		b := pauses()
+		b := reconnectBackoff()
 		first := b.Step()
 		for range 20 {
 			last := b.Step()

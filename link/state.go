@@ -107,11 +107,15 @@ func (t *tracker) connected(c *conn) {
 func (t *tracker) failed(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.failedLocked(err, repeatedErrorInterval)
+}
+
+func (t *tracker) failedLocked(err error, quiet time.Duration) {
 	if t.closed || t.state.Up {
 		return // if the link is up, another connection is in use and this failure is irrelevant
 	}
 	t.state.Err, t.state.Waiting = err, false
-	if t.shouldLog(err, repeatedErrorInterval) {
+	if t.shouldLog(err, quiet) {
 		t.logger.Warn("Failed to establish link", "target", t.target, "error", err)
 	}
 }

@@ -4,6 +4,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"log/slog"
@@ -38,9 +39,7 @@ type Renewer struct{ o RenewerOptions }
 
 // NewRenewer returns a Renewer. Call Run to start it.
 func NewRenewer(o RenewerOptions) *Renewer {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Renewer{o: o}
 }
 

@@ -4,6 +4,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -42,16 +43,12 @@ type Server struct {
 
 // NewServer returns a Server.
 func NewServer(o ServerOptions) *Server {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Server{o: o, requests: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Ledger.clock)}
 }
 
 // Check calls Store.Check.
-func (s *Server) Check(cert *x509.Certificate) (lineage string, err error) {
-	return s.o.Ledger.Check(cert)
-}
+func (s *Server) Check(cert *x509.Certificate) (string, error) { return s.o.Ledger.Check(cert) }
 
 // Until calls Store.Until.
 func (s *Server) Until(lineage string) (time.Time, error) { return s.o.Ledger.Until(lineage) }

@@ -4,6 +4,7 @@
 package reverse
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -94,9 +95,7 @@ func Listen(o Options) *Acceptor {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	ctx, cancel := context.WithCancel(context.Background())
 	a := &Acceptor{
 		o: o, metrics: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),

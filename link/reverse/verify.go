@@ -16,7 +16,7 @@ import (
 func VerifyPeer(protocol string, usage x509.ExtKeyUsage, roots *x509.CertPool, since time.Time) func(tls.ConnectionState) error {
 	return func(state tls.ConnectionState) error {
 		if state.NegotiatedProtocol != protocol {
-			return errors.New("the peer did not negotiate the ALPN protocol " + protocol)
+			return errors.New("the peer did not negotiate the protocol " + protocol)
 		}
 		chain := state.PeerCertificates
 		if len(chain) == 0 {

@@ -44,8 +44,6 @@ type binary struct {
 // file returns the binary's path on the host.
 func (b *binary) file(plat platform) string { return path.Join(plat.cache, b.sum, "tombolo") }
 
-func (b *binary) open() (*os.File, error) { return os.Open(b.path) }
-
 // find returns the binary for a host's platform.
 func (b *Binaries) find(plat platform) (*binary, error) {
 	own := plat.arch == runtime.GOARCH

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 
 	"golang.org/x/crypto/ssh"
@@ -74,7 +75,7 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 	a.d.uploadMu.Lock()
 	defer a.d.uploadMu.Unlock()
 	action := fmt.Sprintf("uploading the binary to the host (%d MiB)", bin.size>>20)
-	file, err := bin.open()
+	file, err := os.Open(bin.path)
 	if err != nil {
 		return fmt.Errorf("%s: %w", action, err)
 	}

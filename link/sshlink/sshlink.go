@@ -4,6 +4,7 @@
 package sshlink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,18 +90,12 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Note == nil {
 		o.Note = func(error) {}
 	}
-	if o.Binaries == nil {
-		o.Binaries = &Binaries{}
-	}
-	if o.CacheDir == "" {
-		o.CacheDir = DefaultCacheDir
-	}
+	o.Binaries = cmp.Or(o.Binaries, &Binaries{})
+	o.CacheDir = cmp.Or(o.CacheDir, DefaultCacheDir)
 	d := &Dialer{o: o, timeouts: defaultTimeouts, dial: dial, remoteLog: ratelog.NewTrusted(o.Logger, o.Clock), backoff: newDialBackoff(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_host_keys_refused_total",
 		Help: "Number of rejected SSH host keys: unknown, changed or revoked.",
