@@ -8,6 +8,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,10 +19,13 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/orphan"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -32,7 +36,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// Runtime is the part of CRI that the engine's parts use together; each part declares its own share.
+// Runtime combines the CRI methods that the engine's components declare.
 type Runtime interface {
 	pleg.Runtime
 	podsync.Runtime
@@ -44,41 +48,40 @@ type Runtime interface {
 	exithook.Runtime
 }
 
-// Options configure New. All fields but Heard, MaxParallelStarts, MaxParallelPulls, Profiles, NoPodCgroups, MaxPIDs, LimitedSwap, UnsafeSysctls,
-// ClusterDNS, ClusterDomain, RuntimeClasses, Node, Logger and Registerer are required.
+// Options configure New. Source, Runtime, Host, Machine, Objects, Sink, Recorder, Identity, MaxPods and Clock are required.
 type Options struct {
 	Source  PodSource
 	Runtime Runtime
 	Host    host.Host
 	Machine Machine
-	// Heard returns when anything last came from the host, so that a loss is not dated from when it shows. It may be nil.
+	// Heard, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
 	Heard    func() time.Time
 	Objects  Objects
 	Sink     status.Sink
 	Recorder record.EventRecorder
 	Identity cri.Identity
-	// ClusterDNS and ClusterDomain are the kubelet's settings of these names.
+	// ClusterDNS and ClusterDomain are the kubelet settings of the same names.
 	ClusterDNS    []string
 	ClusterDomain string
-	// MaxPods is the most pods that may be active at once.
+	// MaxPods is the maximum number of active pods.
 	MaxPods int
-	// MaxParallelStarts is how many new pods may be started at once; zero is podsync.DefaultParallelStarts.
+	// MaxParallelStarts limits how many new pods start concurrently. Zero means podsync.DefaultParallelStarts.
 	MaxParallelStarts int
-	// MaxParallelPulls is how many images may be pulled at once; zero is no limit.
+	// MaxParallelPulls limits concurrent image pulls. Zero means no limit.
 	MaxParallelPulls int
-	// Profiles has the seccomp profiles that are beside the node; nil if there are none.
+	// Profiles provides the Localhost seccomp profiles that are stored with the node process. It may be nil.
 	Profiles podsync.Profiles
-	// NoPodCgroups leaves the control groups of pods to the runtime.
+	// NoPodCgroups disables pod and QoS cgroups and leaves cgroup placement to the runtime.
 	NoPodCgroups bool
-	// MaxPIDs is how many processes and threads a pod may have; zero is no limit.
+	// MaxPIDs is the per-pod PID limit. Zero means no limit.
 	MaxPIDs int64
-	// LimitedSwap gives burstable containers a share of the host's swap, see cri.Swap.
+	// LimitedSwap gives the containers of Burstable pods a share of the host's swap. See cri.Swap.
 	LimitedSwap bool
-	// UnsafeSysctls are sysctls that pods may set besides the safe ones, see admission.ValidateSysctlPattern.
+	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones. See admission.ValidateSysctlPattern.
 	UnsafeSysctls []string
-	// RuntimeClasses knows the runtime classes of the cluster; without it there are none.
+	// RuntimeClasses looks up the cluster's RuntimeClasses. If it is nil, no RuntimeClass exists.
 	RuntimeClasses podsync.RuntimeClasses
-	// Node returns the node object as last known, nil before. Admission compares pods with it. It may be nil itself.
+	// Node, if set, returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
 	Node       func() *v1.Node
 	Clock      clock.WithTicker
 	Logger     *slog.Logger
@@ -105,6 +108,7 @@ type Engine struct {
 	opts     Options
 	log      *slog.Logger
 	clock    clock.WithTicker
+	pods     *podstore.Store
 	pleg     *pleg.PLEG
 	status   *status.Manager
 	sync     *podsync.Syncer
@@ -123,34 +127,20 @@ type Engine struct {
 	tiers    tiers
 	metrics  *metrics
 
-	// workers is made by Run, because workers live as long as Run's context.
+	// Run creates workers and orphans, because the pod workers are bound to its context.
 	workers *podworker.Workers
+	orphans *orphan.Manager
 
-	mu sync.RWMutex
-	// desired is what the source wants, terminating pods included, with the resources that they ask for.
-	desired map[types.UID]*v1.Pod
-	// rejected are desired pods that admission refused; they have no worker.
-	rejected map[types.UID]struct{}
-	// misplaced are desired pods that do not match the node as last known. What is known of the node may be older than the pod, so
-	// housekeeping checks them once more before they are refused; until then they have no worker.
-	misplaced map[types.UID]struct{}
-	// seen are the pods that parts of the engine may remember something of.
-	seen   map[types.UID]struct{}
-	synced bool
-	// tending are runtime pods that should not be there and are dealt with.
-	tending map[types.UID]struct{}
-	// strays are when to deal again with what the runtime has of pods that nobody wants, after that failed.
-	strays   map[types.UID]strayRetry
-	loopSeen time.Time
+	// admitHandlers run in order for every new pod. The first rejection wins.
+	admitHandlers admission.Handlers
+	// podCleanups release a component's per-pod state. They run in order in the sync loop once a pod is gone, and must not block.
+	podCleanups []func(types.UID)
 
-	// collecting holds a token for each orphan that is being collected, asking one for each of which the API is asked.
-	collecting, asking chan struct{}
-
-	// remains asks, once, for the garbage that an earlier process had no time to remove.
-	remains sync.Once
+	lastHeartbeat atomic.Pointer[time.Time] // nil until the sync loop starts
+	initialGC     sync.Once                 // collects the garbage that the previous node process left behind
 }
 
-// New assembles an engine. It does nothing until Run.
+// New returns an Engine, which is idle until Run is called.
 func New(o Options) (*Engine, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -159,17 +149,15 @@ func New(o Options) (*Engine, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	e := &Engine{
-		opts: o, log: o.Logger, clock: o.Clock,
-		messages: newMessages(o.Host), shown: shown{last: map[types.UID]*cri.PodStatus{}, made: map[types.UID]bool{}}, refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
-		desired: map[types.UID]*v1.Pod{}, rejected: map[types.UID]struct{}{}, misplaced: map[types.UID]struct{}{}, seen: map[types.UID]struct{}{},
-		tending: map[types.UID]struct{}{}, strays: map[types.UID]strayRetry{}, collecting: make(chan struct{}, collectParallel),
-		asking: make(chan struct{}, collectParallel),
+		opts: o, log: o.Logger, clock: o.Clock, pods: podstore.New(), admitHandlers: admission.DefaultHandlers(),
+		messages: newMessages(o.Host), refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
+		shown: shown{last: map[types.UID]*cri.PodStatus{}, made: map[types.UID]bool{}},
 	}
 	e.assemble()
 	return e, nil
 }
 
-// assemble makes the parts and introduces them to each other.
+// assemble creates and wires the engine's components.
 func (e *Engine) assemble() {
 	o := e.opts
 	e.pleg = pleg.New(pleg.Options{
@@ -216,27 +204,35 @@ func (e *Engine) assemble() {
 		ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
 	})
 	e.gc = gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: o.Host, Pods: e.removable, Spent: e.spent, Recorder: o.Recorder, Clock: o.Clock,
+		Runtime: o.Runtime, Logs: o.Host, Dirs: o.Host, Spent: e.spent, Recorder: o.Recorder, Clock: o.Clock,
+		Pods: func(uid types.UID) (removable, known bool) { return e.orphans.Removable(uid) },
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
 	})
 	e.evict = evict.New(evict.Options{
 		Usage: o.Host, Pods: e.livePods, Evict: e.evictPod, Clock: o.Clock, Logger: part(o.Logger, "evict"), Registerer: o.Registerer,
 	})
+	e.podCleanups = []func(types.UID){
+		e.messages.forget, e.sync.Forget, e.term.Forget, e.exits.Forget, e.probes.Remove, e.shown.forget, e.evicted.forget, o.Objects.Forget,
+	}
 }
 
 func part(l *slog.Logger, name string) *slog.Logger { return l.With("part", name) }
 
-// Run runs the engine until ctx ends and returns when all its goroutines have ended. Containers live on.
+// Run runs the engine until ctx is canceled and returns after all its goroutines have exited. Containers keep running.
 func (e *Engine) Run(ctx context.Context) error {
 	e.workers = podworker.New(ctx, podworker.Options{
 		Steps: e, Cache: e.pleg, Clock: e.clock, Heard: e.opts.Heard, Warn: e.warn,
 		Logger: part(e.log, "podworker"), Registerer: e.opts.Registerer,
 	})
+	e.orphans = orphan.New(orphan.Options{
+		Pods: e.pods, Workers: e.workers, PLEG: e.pleg, GetLive: e.opts.Source.Live, Stop: e.SyncTerminatingRuntimePod,
+		Collect: e.gc.Collect, Grace: removedGrace, Killed: e.metrics.orphans, Clock: e.clock, Logger: e.log,
+	})
 	var wg sync.WaitGroup
 	for _, run := range []func(context.Context){e.opts.Source.Run, e.pleg.Run, e.status.Run, e.gc.Run, e.probes.Run, e.evict.Run, e.images.Run} {
 		wg.Go(func() { run(ctx) })
 	}
-	e.loop(ctx, &wg)
+	e.syncLoop(ctx, &wg)
 	wg.Wait()
 	e.workers.Wait()
 	return nil

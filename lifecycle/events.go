@@ -17,66 +17,62 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// removedGrace is what the containers of a pod get whose API object vanished under them (a force delete): the least
-// the runtime layer gives.
+// removedGrace is the minimum grace period. It applies to a pod whose API object is already gone, as after a force deletion.
 const removedGrace = time.Second
 
-// handlePod takes one change of the desired state.
 func (e *Engine) handlePod(ev PodEvent) {
 	if ev.Pod != nil {
-		e.log.Debug("pod event", "type", ev.Type.String(), "pod", ev.Pod.Namespace+"/"+ev.Pod.Name, "uid", ev.Pod.UID)
+		e.log.Debug("Received pod event", "type", ev.Type.String(), "pod", ev.Pod.Namespace+"/"+ev.Pod.Name, "uid", ev.Pod.UID)
 	}
 	switch ev.Type {
 	case SourceSynced:
-		e.mu.Lock()
-		e.synced = true
-		e.mu.Unlock()
+		e.pods.MarkSynced()
 		e.retryResizes()
 	case PodAdded:
-		e.added(ev.Pod)
+		e.handlePodAdded(ev.Pod)
 		e.retryResizes()
 	case PodUpdated:
-		e.updated(ev.Pod)
+		e.handlePodUpdated(ev.Pod)
 	case PodReconciled:
-		e.reconciled(ev.Pod)
+		e.handlePodReconciled(ev.Pod)
 	case PodRemoved:
-		e.removed(ev.Pod)
+		e.handlePodRemoved(ev.Pod)
 	}
 }
 
-func (e *Engine) added(pod *v1.Pod) {
+func (e *Engine) handlePodAdded(pod *v1.Pod) {
 	if podrules.Static(pod) && !e.workers.Known(pod.UID) {
-		e.beginAnew(pod.UID) // it may have been refused when its manifest was there before
+		e.resetPod(pod.UID) // the same manifest may have been added and rejected before
 	}
 	rejection := e.admit(pod)
-	e.remember(pod)
+	e.pods.Put(pod)
 	e.status.Observe(pod)
 	switch {
 	case rejection == nil:
 	case rejection.Reason == admission.ReasonNodeAffinity:
-		e.misplace(pod.UID)
+		e.pods.MarkDeferred(pod.UID) // the cached Node may be older than the pod, so housekeeping checks again
 		return
 	default:
 		e.reject(pod, rejection)
 		return
 	}
 	allocated := e.resizes.Add(pod)
-	if !e.workers.Known(pod.UID) && e.waitsToStart(pod) { // a worker has to know that its pod is wanted again
+	if !e.workers.Known(pod.UID) && e.waitsToStart(pod) { // an existing worker must learn that its pod was added again
 		return
 	}
 	e.workers.Update(podworker.Update{Type: podworker.Create, Pod: allocated})
 }
 
-func (e *Engine) updated(pod *v1.Pod) {
-	old := e.remember(pod)
+func (e *Engine) handlePodUpdated(pod *v1.Pod) {
+	old := e.pods.Put(pod)
 	e.status.Observe(pod)
-	if e.isRejected(pod.UID) {
+	if e.pods.Rejected(pod.UID) {
 		if pod.DeletionTimestamp != nil {
 			e.status.Finish(pod)
 		}
 		return
 	}
-	if e.isMisplaced(pod.UID) && pod.DeletionTimestamp == nil {
+	if e.pods.Deferred(pod.UID) && pod.DeletionTimestamp == nil {
 		return
 	}
 	if old != nil {
@@ -88,19 +84,19 @@ func (e *Engine) updated(pod *v1.Pod) {
 	e.retryResizes()
 }
 
-// reconciled takes a change of the status alone, which is nearly always our own. A phase that another writer made terminal
-// ends the pod; the condition of a readiness gate may make it ready or unready.
-func (e *Engine) reconciled(pod *v1.Pod) {
-	if podrules.Static(pod) { // it shows what the API has of a static pod, which is no wish
+// handlePodReconciled handles a status-only change, usually the node's own write. Two changes by other clients require a sync: a
+// terminal phase, which terminates the pod, and a readiness gate condition, which may change the pod's readiness.
+func (e *Engine) handlePodReconciled(pod *v1.Pod) {
+	if podrules.Static(pod) { // the event carries the mirror pod's status, which is not desired state
 		e.status.Observe(pod)
 		return
 	}
-	e.remember(pod)
+	e.pods.Put(pod)
 	e.status.Observe(pod)
 	if podrules.Terminal(pod.Status.Phase) {
 		e.retryResizes()
 	}
-	if e.isRejected(pod.UID) || e.isMisplaced(pod.UID) || e.workers.TerminationRequested(pod.UID) {
+	if e.pods.Rejected(pod.UID) || e.pods.Deferred(pod.UID) || e.workers.TerminationRequested(pod.UID) {
 		return
 	}
 	if podrules.Terminal(pod.Status.Phase) || status.ReadyIsStale(pod) {
@@ -108,15 +104,11 @@ func (e *Engine) reconciled(pod *v1.Pod) {
 	}
 }
 
-func (e *Engine) removed(pod *v1.Pod) {
-	e.mu.Lock()
-	delete(e.desired, pod.UID)
-	delete(e.rejected, pod.UID)
-	delete(e.misplaced, pod.UID)
-	e.mu.Unlock()
+func (e *Engine) handlePodRemoved(pod *v1.Pod) {
+	e.pods.Delete(pod.UID)
 	if e.workers.Known(pod.UID) {
 		kill := podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(pod)}
-		if grace := removedGrace; !podrules.Static(pod) { // a static pod is always ended this way
+		if grace := removedGrace; !podrules.Static(pod) { // removal is how a static pod is deleted, so it keeps its grace period
 			kill.Grace = &grace
 		}
 		e.workers.Update(kill)
@@ -125,81 +117,44 @@ func (e *Engine) removed(pod *v1.Pod) {
 	e.retryResizes()
 }
 
-// waitsToStart says whether a static pod must wait: for another one of its name, whose manifest it replaces, to end, or until what its
-// last life left in the runtime is dealt with. Housekeeping starts it then.
+// waitsToStart reports whether a static pod must wait for its predecessor of the same name to terminate, or for the cleanup of its
+// own previous run. Housekeeping starts the pod afterwards.
 func (e *Engine) waitsToStart(pod *v1.Pod) bool {
-	return podrules.Static(pod) && (e.tended(pod.UID) || e.workers.NameInUse(pod) || len(e.replaced(pod)) > 0)
+	return podrules.Static(pod) && (e.orphans.InFlight(pod.UID) || e.workers.NameInUse(pod) || len(e.orphans.ReplacedBy(pod)) > 0)
 }
 
-// replaced are the pods that a static one replaces and that this process knows from the runtime alone: an earlier process started
-// them, and their manifest changed while none ran.
-func (e *Engine) replaced(pod *v1.Pod) []pleg.PodRecord {
-	pods, _, _ := e.pleg.Observation()
-	return slices.DeleteFunc(pods, func(p pleg.PodRecord) bool {
-		sameName := p.Namespace == pod.Namespace && p.Name == pod.Name
-		return !p.Static || !p.Running || !sameName || p.UID == pod.UID || e.workers.Known(p.UID)
-	})
-}
-
-// remember keeps the newest version of a desired pod and returns the one before.
-func (e *Engine) remember(pod *v1.Pod) (old *v1.Pod) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	old = e.desired[pod.UID]
-	e.desired[pod.UID] = pod
-	e.seen[pod.UID] = struct{}{}
-	return old
-}
-
-// admit checks a new pod. A pod that was accepted before, by this process or one before it, is never refused later: the
-// API has its start time, or, if the process died before that was written, the runtime may have something of it.
+// admit runs the admit handlers for a new pod. A pod that this or an earlier node process admitted is never rejected later. Such a
+// pod has a start time in its status or, if the process exited before writing it, may have sandboxes or containers.
 func (e *Engine) admit(pod *v1.Pod) *admission.Rejection {
 	if pod.DeletionTimestamp != nil || pod.Status.StartTime != nil || podrules.Terminal(pod.Status.Phase) || e.inRuntime(pod.UID) {
 		return nil
 	}
-	return admission.Check(pod, e.admissionFacts())
+	facts := e.admissionFacts()
+	for i, active := range facts.ActivePods {
+		facts.ActivePods[i] = e.resizes.Allocated(active)
+	}
+	return e.admitHandlers.Admit(pod, facts)
 }
 
-// inRuntime says whether the runtime has something of the pod.
 func (e *Engine) inRuntime(uid types.UID) bool {
 	pods, _, _ := e.pleg.Observation()
 	return slices.ContainsFunc(pods, func(p pleg.PodRecord) bool { return p.UID == uid })
 }
 
-// misplace puts a pod off that does not match the node as last known.
-func (e *Engine) misplace(uid types.UID) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.misplaced[uid] = struct{}{}
-}
-
-func (e *Engine) isMisplaced(uid types.UID) bool {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	_, ok := e.misplaced[uid]
-	return ok
-}
-
-// placed says whether a pod may run now. One that was put off is checked once more.
-func (e *Engine) placed(pod *v1.Pod) bool {
-	e.mu.Lock()
-	_, ok := e.misplaced[pod.UID]
-	delete(e.misplaced, pod.UID)
-	e.mu.Unlock()
-	if !ok {
+// admitDeferred repeats admission if it was deferred for the pod, and reports whether the pod may start. A second rejection is final.
+func (e *Engine) admitDeferred(pod *v1.Pod) bool {
+	if !e.pods.TakeDeferred(pod.UID) {
 		return true
 	}
-	if rejection := e.admit(pod); rejection != nil {
+	rejection := e.admit(pod)
+	if rejection != nil {
 		e.reject(pod, rejection)
-		return false
 	}
-	return true
+	return rejection == nil
 }
 
 func (e *Engine) reject(pod *v1.Pod, r *admission.Rejection) {
-	e.mu.Lock()
-	e.rejected[pod.UID] = struct{}{}
-	e.mu.Unlock()
+	e.pods.MarkRejected(pod.UID)
 	e.metrics.rejections.WithLabelValues(r.Reason).Inc()
 	e.warn(pod, r.Reason, r.Message)
 	e.status.Reject(pod, r.Reason, r.Message)

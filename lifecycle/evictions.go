@@ -51,7 +51,7 @@ func (v *evictions) forget(uid types.UID) {
 
 // livePods returns the pods that may run and are not on their way out, with what they were allocated.
 func (e *Engine) livePods() []*v1.Pod {
-	pods := e.nodeFacts().ActivePods
+	pods := e.activePods()
 	out := make([]*v1.Pod, 0, len(pods))
 	for _, pod := range pods {
 		if !e.workers.TerminationRequested(pod.UID) {
@@ -63,7 +63,7 @@ func (e *Engine) livePods() []*v1.Pod {
 
 // evictPod fails a pod that takes too much of the host's disk and ends it with the kubelet's grace period.
 func (e *Engine) evictPod(pod *v1.Pod, why evict.Verdict) bool {
-	current, ok := e.pod(pod.UID)
+	current, ok := e.pods.Get(pod.UID)
 	if !ok || e.workers.TerminationRequested(pod.UID) || !e.evicted.note(pod.UID, &status.Failure{Reason: evict.Reason, Message: why.Message}) {
 		return false
 	}
@@ -79,7 +79,7 @@ func (e *Engine) wasEvicted(uid types.UID) bool {
 	if e.evicted.failure(uid) != nil {
 		return true
 	}
-	pod, ok := e.pod(uid)
+	pod, ok := e.pods.Get(uid)
 	return ok && pod.Status.Phase == v1.PodFailed && pod.Status.Reason == evict.Reason
 }
 
@@ -94,7 +94,7 @@ func (e *Engine) spent(uid types.UID) bool {
 
 // toldEnded says whether the API has the pod as one that has ended.
 func (e *Engine) toldEnded(uid types.UID) bool {
-	pod, ok := e.pod(uid)
+	pod, ok := e.pods.Get(uid)
 	return ok && podrules.Terminal(pod.Status.Phase)
 }
 

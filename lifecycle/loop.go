@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
@@ -20,22 +21,20 @@ import (
 )
 
 const (
-	// housekeepingPeriod is the kubelet's.
-	housekeepingPeriod = 2 * time.Second
-	// loopThreshold is how long the main loop may be silent before the node is unhealthy, the kubelet's
-	// max(2 x syncFrequency, 5 minutes).
+	housekeepingPeriod = 2 * time.Second // as in the kubelet
+	// loopThreshold is how long the sync loop may stall before the node is unhealthy: the kubelet's max(2 x syncFrequency, 5m).
 	loopThreshold = 5 * time.Minute
 )
 
-// loop is the main loop. Nothing in it waits for a pod, the runtime or the API; what has to wait is started in wg.
-func (e *Engine) loop(ctx context.Context, wg *sync.WaitGroup) {
-	e.gather(ctx)
+// syncLoop is the engine's main loop. It never blocks on a pod, the runtime or the API server; blocking work is started in wg.
+func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
+	e.awaitFirstRelist(ctx)
 	tick := e.clock.NewTicker(housekeepingPeriod)
 	defer tick.Stop()
 	retry := e.clock.NewTimer(resizeFirstRetry)
 	defer retry.Stop()
 	for {
-		e.beat()
+		e.heartbeat()
 		select {
 		case <-ctx.Done():
 			return
@@ -56,9 +55,9 @@ func (e *Engine) loop(ctx context.Context, wg *sync.WaitGroup) {
 	}
 }
 
-// gather takes the desired state as it comes until it is known what runs, and only then decides about the pods: before, one
-// that runs could be taken for a new one and be refused.
-func (e *Engine) gather(ctx context.Context) {
+// awaitFirstRelist stores pod events until the PLEG has listed the runtime, and only then admits the added pods. Admitting earlier
+// could mistake a running pod for a new one and reject it.
+func (e *Engine) awaitFirstRelist(ctx context.Context) {
 	var added []types.UID
 	for {
 		select {
@@ -68,19 +67,19 @@ func (e *Engine) gather(ctx context.Context) {
 			switch ev.Type {
 			case PodAdded:
 				added = append(added, ev.Pod.UID)
-				e.remember(ev.Pod)
+				e.pods.Put(ev.Pod)
 			case PodUpdated, PodReconciled:
 				if !podrules.Static(ev.Pod) {
-					e.remember(ev.Pod)
+					e.pods.Put(ev.Pod)
 				}
 			default:
 				e.handlePod(ev)
 			}
 		case <-e.pleg.Observed():
-			e.beat()
+			e.heartbeat()
 			for _, uid := range added {
-				if pod, ok := e.pod(uid); ok {
-					e.added(pod)
+				if pod, ok := e.pods.Get(uid); ok {
+					e.handlePodAdded(pod)
 				}
 			}
 			e.retryResizes()
@@ -89,20 +88,16 @@ func (e *Engine) gather(ctx context.Context) {
 	}
 }
 
-func (e *Engine) beat() {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.loopSeen = e.clock.Now()
-}
+func (e *Engine) heartbeat() { e.lastHeartbeat.Store(ptr.To(e.clock.Now())) }
 
-// handleRuntime wakes the worker of a pod whose containers changed. That one has ended is shown at once: the worker may be busy for long, and
-// whoever sends requests to the pod should know.
+// handleRuntime wakes the worker of a pod whose containers changed. A container exit is published immediately, because the worker
+// may be busy for a long time and the pod should stop receiving traffic.
 func (e *Engine) handleRuntime(ev pleg.Event) {
 	if ev.Type == pleg.ContainerRemoved {
 		return
 	}
-	pod, ok := e.pod(ev.UID)
-	if !ok || e.isRejected(ev.UID) {
+	pod, ok := e.pods.Get(ev.UID)
+	if !ok || e.pods.Rejected(ev.UID) {
 		return
 	}
 	if ev.Type == pleg.ContainerDied {
@@ -111,33 +106,29 @@ func (e *Engine) handleRuntime(ev pleg.Event) {
 	e.update(podworker.Sync, pod)
 }
 
-// hasEnded says whether the newest observation has the container, and as ended.
+// hasExited reports whether the PLEG cache shows the container as exited.
 func (e *Engine) hasEnded(uid types.UID, id string) bool {
 	now, err := e.pleg.Get(uid)
 	return err == nil && slices.ContainsFunc(now.Containers, func(c cri.ContainerStatus) bool { return c.ID == id && c.State == cri.ContainerExited })
 }
 
-// Healthy is nil while the engine can see the runtime and its main loop turns.
+// Healthy returns nil if the PLEG is healthy and the sync loop is running.
 func (e *Engine) Healthy() error {
 	if err := e.pleg.Healthy(); err != nil {
 		return fmt.Errorf("PLEG is not healthy: %w", err)
 	}
-	e.mu.RLock()
-	begun := !e.loopSeen.IsZero()
-	e.mu.RUnlock()
-	if !begun {
+	if e.lastHeartbeat.Load() == nil {
 		return errNotTurning
 	}
 	return e.Turning()
 }
 
-var errNotTurning = errors.New("the main loop of the engine does not turn")
+var errNotTurning = errors.New("pod sync loop is not running")
 
-// Turning is nil unless the main loop began and does not turn any more. Nothing outside of this process can bring that about.
+// LoopHealthy returns an error only if the sync loop has started and then stalled. No failure outside this process can cause that,
+// so the result is suitable for a liveness probe.
 func (e *Engine) Turning() error {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	if !e.loopSeen.IsZero() && e.clock.Since(e.loopSeen) > loopThreshold {
+	if last := e.lastHeartbeat.Load(); last != nil && e.clock.Since(*last) > loopThreshold {
 		return errNotTurning
 	}
 	return nil

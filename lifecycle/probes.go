@@ -34,8 +34,8 @@ func (s *shown) forget(uid types.UID) {
 
 // handleProbe shows a result at once and wakes the worker, which does what follows from it.
 func (e *Engine) handleProbe(u probe.Update) {
-	pod, ok := e.pod(u.UID)
-	if !ok || e.isRejected(u.UID) {
+	pod, ok := e.pods.Get(u.UID)
+	if !ok || e.pods.Rejected(u.UID) {
 		return
 	}
 	pod = e.resizes.Allocated(pod)

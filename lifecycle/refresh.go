@@ -50,7 +50,7 @@ func (e *Engine) Refresh(pods []types.UID) {
 
 func (e *Engine) handleRefreshes() {
 	for _, uid := range e.refresh.take() {
-		if pod, ok := e.pod(uid); ok && !e.isRejected(uid) {
+		if pod, ok := e.pods.Get(uid); ok && !e.pods.Rejected(uid) {
 			e.update(podworker.Sync, pod)
 		}
 	}

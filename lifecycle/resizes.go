@@ -35,7 +35,7 @@ func (e *Engine) fits() resize.Fits {
 	if !e.Synced() {
 		return nil
 	}
-	facts := e.nodeFacts()
+	facts := e.admissionFacts()
 	return func(pod *v1.Pod, allocated func(*v1.Pod) *v1.Pod) (reason, message string) {
 		now := facts
 		now.ActivePods = make([]*v1.Pod, len(facts.ActivePods))
@@ -97,7 +97,7 @@ func (e *Engine) retryResizes() {
 		return
 	}
 	for _, uid := range e.resizes.Retry(fits) {
-		if pod, ok := e.pod(uid); ok {
+		if pod, ok := e.pods.Get(uid); ok {
 			e.update(podworker.Change, pod)
 		}
 	}

@@ -175,7 +175,7 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 	if cached, ok := e.status.Get(pod.UID); ok {
 		in.Cached = &cached
 	}
-	if newest, ok := e.pod(pod.UID); ok { // a readiness gate may have closed since the pod's worker got its version
+	if newest, ok := e.pods.Get(pod.UID); ok { // a readiness gate may have closed since the pod's worker got its version
 		view := *pod
 		view.Status = newest.Status
 		in.Pod = &view

@@ -12,48 +12,21 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Synced says whether the desired set is complete: whether the source has told of every pod that was there when it began.
-func (e *Engine) Synced() bool {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	return e.synced
-}
+// Synced reports whether the pod source has delivered its initial list, so that the set of desired pods is complete.
+func (e *Engine) Synced() bool { return e.pods.Synced() }
 
-// Pods returns the desired pods as the API last showed them. The pods are shared.
-func (e *Engine) Pods() []*v1.Pod {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	out := make([]*v1.Pod, 0, len(e.desired))
-	for _, pod := range e.desired {
-		out = append(out, pod)
-	}
-	return out
-}
+// Pods returns the latest version of every desired pod. The pods are shared and must not be modified.
+func (e *Engine) Pods() []*v1.Pod { return e.pods.List(nil) }
 
-// Pod finds a desired pod by name. While an old pod of the name is going away beside a new one, it is the new one.
+// Pod returns a desired pod by name. If a terminating pod and its replacement share the name, Pod returns the replacement.
 func (e *Engine) Pod(namespace, name string) (*v1.Pod, bool) {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	var found *v1.Pod
-	for _, pod := range e.desired {
-		if pod.Namespace == namespace && pod.Name == name && (found == nil || newer(pod, found)) {
-			found = pod
-		}
-	}
-	return found, found != nil
+	return e.pods.GetByName(namespace, name)
 }
 
-func newer(a, b *v1.Pod) bool {
-	if (a.DeletionTimestamp == nil) != (b.DeletionTimestamp == nil) {
-		return a.DeletionTimestamp == nil
-	}
-	return b.CreationTimestamp.Before(&a.CreationTimestamp)
-}
-
-// RuntimeStatus returns the newest observation of a pod; an empty one if there is none.
+// RuntimeStatus returns the pod's latest runtime status from the PLEG cache, or an empty status if there is none.
 func (e *Engine) RuntimeStatus(uid types.UID) (*cri.PodStatus, error) { return e.pleg.Get(uid) }
 
-// Observed returns the pods that the runtime has, by the newest list of each, whether or not anybody wants them.
+// Observed returns the UIDs of all pods that the PLEG last listed in the runtime, whether or not they are desired.
 func (e *Engine) Observed() []types.UID {
 	pods, _, _ := e.pleg.Observation()
 	uids := make([]types.UID, len(pods))
@@ -63,62 +36,54 @@ func (e *Engine) Observed() []types.UID {
 	return uids
 }
 
-// Status returns the status last computed for a pod, which may be newer than the API's.
+// Status returns the last status generated for a pod, which may not have been written to the API server yet.
 func (e *Engine) Status(uid types.UID) (v1.PodStatus, bool) { return e.status.Get(uid) }
 
-// MayRun says whether a container of the pod of that UID may run, which is so while nothing proves otherwise. Call it only while
-// Run runs the pod source.
+// MayRun reports whether the pod may have running containers; it is true until proven otherwise. It must only be called after
+// Run has started the pod source.
 func (e *Engine) MayRun(uid types.UID) bool {
 	return e.workers.CouldHaveRunningContainers(uid) || e.pleg.MayRun(uid)
 }
 
-// admissionFacts is what admission needs to know of the node. Pods about which nothing is decided yet do not count.
+func (e *Engine) couldHaveRunningContainers(uid types.UID) bool {
+	return !e.pods.Rejected(uid) && e.workers.CouldHaveRunningContainers(uid)
+}
+
+// admissionFacts returns the node state for admission. Its active pods have their desired resources, not the allocated ones.
 func (e *Engine) admissionFacts() admission.Facts {
-	facts := e.nodeFacts()
-	for i, pod := range facts.ActivePods {
-		facts.ActivePods[i] = e.resizes.Allocated(pod)
+	return admission.Facts{
+		MaxPods: e.opts.MaxPods, Host: e.opts.Machine.Facts(), UnsafeSysctls: e.opts.UnsafeSysctls,
+		Node: e.node(), ActivePods: e.activePods(),
 	}
-	return facts
 }
 
-// nodeFacts are the facts for admission with what the pods ask for in place of what they were allocated.
-func (e *Engine) nodeFacts() admission.Facts {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	facts := admission.Facts{MaxPods: e.opts.MaxPods, Host: e.opts.Machine.Facts(), UnsafeSysctls: e.opts.UnsafeSysctls}
-	if e.opts.Node != nil {
-		facts.Node = e.opts.Node()
-	}
-	for uid, pod := range e.desired {
-		// Of a pod that has ended, the API may not have told yet; and of one that is only being stopped somebody may have told it.
-		ended := podrules.Terminal(pod.Status.Phase) && !e.workers.TerminationRequested(uid)
-		if e.workers.Known(uid) && e.workers.CouldHaveRunningContainers(uid) && !ended {
-			facts.ActivePods = append(facts.ActivePods, pod)
-		}
-	}
-	return facts
+// activePods returns the admitted pods that may have running containers.
+func (e *Engine) activePods() []*v1.Pod {
+	return e.pods.List(func(pod *v1.Pod) bool {
+		// The API phase alone is unreliable: it lags behind the worker, and another client may set it while containers are stopping.
+		terminated := podrules.Terminal(pod.Status.Phase) && !e.workers.TerminationRequested(pod.UID)
+		return e.workers.Known(pod.UID) && e.workers.CouldHaveRunningContainers(pod.UID) && !terminated
+	})
 }
 
-// nodeLabels returns the labels of the node as last known. They are shared.
+// node returns the cached Node, or nil if there is none yet. The object is shared and must not be modified.
+func (e *Engine) node() *v1.Node {
+	if e.opts.Node == nil {
+		return nil
+	}
+	return e.opts.Node()
+}
+
 func (e *Engine) nodeLabels() map[string]string {
-	if e.opts.Node == nil {
-		return nil
+	if node := e.node(); node != nil {
+		return node.Labels
 	}
-	node := e.opts.Node()
-	if node == nil {
-		return nil
-	}
-	return node.Labels
+	return nil
 }
 
-// allocatable returns what the node can give to pods, nil as long as that is not known. It is shared.
 func (e *Engine) allocatable() v1.ResourceList {
-	if e.opts.Node == nil {
-		return nil
+	if node := e.node(); node != nil {
+		return node.Status.Allocatable
 	}
-	node := e.opts.Node()
-	if node == nil {
-		return nil
-	}
-	return node.Status.Allocatable
+	return nil
 }

@@ -12,62 +12,69 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// ReasonUnsupported is the reason of pods that ask for something this node cannot do.
+// ReasonUnsupported is the rejection reason for pods that set a field this node does not support.
 const ReasonUnsupported = "UnsupportedPodSpec"
 
-// maxMessage bounds the length of a message in bytes, below the API's limit of 1024 for events and with room for
-// "Pod was rejected: ".
+// maxMessage limits a rejection message, in bytes. It leaves room for "Pod was rejected: " within the 1024-byte limit of events.
 const maxMessage = 1000
 
-// Rejection says why a pod is not run. The pod becomes Failed with the reason and "Pod was rejected: <message>", and an
-// event tells the same.
+// Rejection explains why a pod is not admitted. The pod fails with Reason and the message "Pod was rejected: <Message>", and a
+// warning event is recorded.
 type Rejection struct {
 	// Reason is one of the kubelet's admission reasons or ReasonUnsupported.
 	Reason string
-	// Field is the first field in the way; "" if it is not one field's fault.
+	// Field is the path of the first offending field, or "" if the rejection is not caused by a field.
 	Field string
-	// Message names all fields in the way, with remedies, or says what the node lacks.
+	// Message lists the offending fields with their remedies, or describes what the node lacks.
 	Message string
 }
 
-// Facts are what a decision needs to know besides the pod.
+// Facts are the node state that admission checks a pod against.
 type Facts struct {
-	// MaxPods is the most pods that may be active at once. Zero takes the node's allocatable pods.
+	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count.
 	MaxPods int
-	// ActivePods are the other pods that count as running.
+	// ActivePods are the admitted pods that may have running containers.
 	ActivePods []*v1.Pod
-	// Node is the node object. Without it only the number of pods is compared.
+	// Node is the Node object. If it is nil, the checks for resources, affinity, taints and node conditions are skipped.
 	Node *v1.Node
-	// Host are the facts of the machine. Without them its kernel is taken for a recent one with AppArmor.
+	// Host describes the host. If it is nil, a recent kernel with AppArmor is assumed.
 	Host *host.Facts
-	// UnsafeSysctls are sysctls that are allowed besides the safe ones, see ValidateSysctlPattern.
+	// UnsafeSysctls lists the sysctls allowed in addition to the safe ones. See ValidateSysctlPattern.
 	UnsafeSysctls []string
 }
 
-// Check returns nil if the pod may run. A pod is checked once, before anything is done for it.
-func Check(pod *v1.Pod, facts Facts) *Rejection {
-	if r := checkOS(pod, facts.Node); r != nil {
-		return r
-	}
-	if r := checkPressure(pod, facts.Node); r != nil {
-		return r
-	}
-	if found := violations(pod); len(found) > 0 {
-		return &Rejection{Reason: ReasonUnsupported, Field: found[0].path, Message: unsupportedMessage(found)}
-	}
-	if r := checkSysctls(pod, facts); r != nil {
-		return r
-	}
-	if r := checkNode(pod, facts); r != nil {
-		return r
-	}
-	return checkAppArmor(pod, facts)
+// Handler is one admission check, like the kubelet's PodAdmitHandler. It returns nil to admit the pod, and must not block.
+type Handler func(pod *v1.Pod, facts Facts) *Rejection
+
+// Handlers is an ordered list of admission checks.
+type Handlers []Handler
+
+// DefaultHandlers returns the built-in admission checks. Callers may modify the list.
+func DefaultHandlers() Handlers {
+	return Handlers{checkOS, checkPressure, checkFields, checkSysctls, checkNode, checkAppArmor}
 }
 
-// unsupportedMessage lists the violations, as many as there is room for.
-func unsupportedMessage(found []violation) string {
+// Admit runs the handlers in order and returns the first rejection, or nil if all of them admit the pod.
+func (h Handlers) Admit(pod *v1.Pod, facts Facts) *Rejection {
+	for _, handler := range h {
+		if r := handler(pod, facts); r != nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// Check runs DefaultHandlers and returns nil if the pod may run. A pod is checked before anything is created for it.
+func Check(pod *v1.Pod, facts Facts) *Rejection { return DefaultHandlers().Admit(pod, facts) }
+
+// checkFields rejects a pod that sets unsupported fields, and lists as many of them as fit in maxMessage.
+func checkFields(pod *v1.Pod, _ Facts) *Rejection {
+	found := violations(pod)
+	if len(found) == 0 {
+		return nil
+	}
 	var b strings.Builder
-	b.WriteString("this node cannot run the pod as it is written: ")
+	b.WriteString("the pod uses fields that this node does not support: ")
 	for i, v := range found {
 		text := v.path + " (" + v.note + ")"
 		if i > 0 {
@@ -79,5 +86,5 @@ func unsupportedMessage(found []violation) string {
 		}
 		b.WriteString(text)
 	}
-	return b.String()
+	return &Rejection{Reason: ReasonUnsupported, Field: found[0].path, Message: b.String()}
 }

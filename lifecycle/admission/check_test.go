@@ -123,7 +123,7 @@ spec:
 	volumes: [{name: s, nfs: {server: x}}]
 	containers: [{name: a, stdin: true, resources: {claims: [{name: d}]}}, {name: b, ports: [{hostPort: 1}]}]
 `)
-	const want = "this node cannot run the pod as it is written: " +
+	const want = "the pod uses fields that this node does not support: " +
 		"metadata.annotations[tombolo.dev/prestop-on-exit] (with true, preStop also runs after a container ended by itself; use true or false); " +
 		"spec.volumes[0].nfs (mount it on the host and use a hostPath); " +
 		"spec.containers[0].resources.claims (devices are not allocated; remove them); " +

@@ -5,6 +5,7 @@ package admission
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/go-logr/logr"
 	v1 "k8s.io/api/core/v1"
@@ -16,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// The kubelet's reasons for pods that do not fit a node. A lack of a resource is "OutOf" and the resource's name.
+// The kubelet's rejection reasons. The reason for an insufficient resource is "OutOf" followed by the resource name.
 const (
 	reasonOSLabel     = "PodOSSelectorNodeLabelDoesNotMatch"
 	reasonOSField     = "PodOSNotSupported"
@@ -27,16 +28,16 @@ const (
 	predicateTaints   = "TaintToleration"
 )
 
-// ReasonNodeAffinity is that of a pod whose node selector or affinity does not match the node.
+// ReasonNodeAffinity is the rejection reason for a pod whose node selector or node affinity does not match the Node.
 const ReasonNodeAffinity = "NodeAffinity"
 
-// operatingSystem is that of every host.
+// operatingSystem is the only host OS that Tombolo supports.
 const operatingSystem = string(v1.Linux)
 
-// checkOS compares the operating system that the pod asks for with the node's.
-func checkOS(pod *v1.Pod, node *v1.Node) *Rejection {
+// checkOS rejects a pod whose kubernetes.io/os label or spec.os does not match the node.
+func checkOS(pod *v1.Pod, facts Facts) *Rejection {
 	nodeOS := operatingSystem
-	if node != nil && node.Labels[v1.LabelOSStable] != "" {
+	if node := facts.Node; node != nil && node.Labels[v1.LabelOSStable] != "" {
 		nodeOS = node.Labels[v1.LabelOSStable]
 	}
 	if label, ok := pod.Labels[v1.LabelOSStable]; ok && label != nodeOS {
@@ -51,8 +52,7 @@ func checkOS(pod *v1.Pod, node *v1.Node) *Rejection {
 	return nil
 }
 
-// checkNode compares the pod with what the node has. The scheduler did so already for most pods; those that were bound
-// by their author, and those bound before the node changed, are found here.
+// checkNode repeats the scheduler's checks, to catch pods that bypassed the scheduler or were bound before the Node changed.
 func checkNode(pod *v1.Pod, facts Facts) *Rejection {
 	others := others(pod, facts)
 	if r := checkCount(others, facts); r != nil {
@@ -70,7 +70,7 @@ func checkNode(pod *v1.Pod, facts Facts) *Rejection {
 	return checkPlacement(pod, others, facts.Node)
 }
 
-// checkGroupsPolicy refuses a policy that the node's runtime does not say it knows: it would add the groups of the image.
+// checkGroupsPolicy rejects supplementalGroupsPolicy Strict unless the runtime supports it: the image's groups would be added anyway.
 func checkGroupsPolicy(pod *v1.Pod, node *v1.Node) *Rejection {
 	sc := pod.Spec.SecurityContext
 	if sc == nil || ptr.Deref(sc.SupplementalGroupsPolicy, v1.SupplementalGroupsPolicyMerge) != v1.SupplementalGroupsPolicyStrict {
@@ -85,15 +85,8 @@ func checkGroupsPolicy(pod *v1.Pod, node *v1.Node) *Rejection {
 	}
 }
 
-// others are the active pods beside this one.
 func others(pod *v1.Pod, facts Facts) []*v1.Pod {
-	out := make([]*v1.Pod, 0, len(facts.ActivePods))
-	for _, other := range facts.ActivePods {
-		if other.UID != pod.UID {
-			out = append(out, other)
-		}
-	}
-	return out
+	return slices.DeleteFunc(slices.Clone(facts.ActivePods), func(other *v1.Pod) bool { return other.UID == pod.UID })
 }
 
 func checkCount(others []*v1.Pod, facts Facts) *Rejection {
@@ -107,8 +100,8 @@ func checkCount(others []*v1.Pod, facts Facts) *Rejection {
 	return nil
 }
 
-// checkResources adds up requests. A resource that every node has and this one does not declare is not compared: the node's
-// facts may not be known yet.
+// checkResources compares the sum of all requests with allocatable. CPU, memory and ephemeral storage are skipped if the Node does
+// not report them, because the host's capacity may not be known yet.
 func checkResources(pod *v1.Pod, others []*v1.Pod, allocatable v1.ResourceList) *Rejection {
 	wanted := resource.PodRequests(pod, resource.PodResourcesOptions{})
 	used := v1.ResourceList{}
@@ -136,7 +129,7 @@ func checkResources(pod *v1.Pod, others []*v1.Pod, allocatable v1.ResourceList) 
 	return nil
 }
 
-// amount is the quantity in the kubelet's unit: thousandths for cpu, else whole ones.
+// amount returns a quantity in the kubelet's unit: millicores for CPU, whole units otherwise.
 func amount(name v1.ResourceName, list v1.ResourceList) int64 {
 	q := list[name]
 	if name == v1.ResourceCPU {
@@ -153,7 +146,7 @@ func insufficient(name v1.ResourceName, requested, used, capacity int64) *Reject
 	}
 }
 
-// checkPlacement looks at affinity, node name, ports of the host and NoExecute taints, as the kubelet does.
+// checkPlacement checks node affinity, node name, host ports and NoExecute taints, as the kubelet does.
 func checkPlacement(pod *v1.Pod, others []*v1.Pod, node *v1.Node) *Rejection {
 	if match, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(node); err != nil || !match {
 		return predicate(ReasonNodeAffinity, "node(s) didn't match Pod's node affinity/selector")

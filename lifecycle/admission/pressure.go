@@ -15,14 +15,13 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// reasonPressure is the reason of pods that the node has no room for in its memory or on its disk, as with a kubelet.
+// reasonPressure is the kubelet's rejection reason for a node under memory, disk or PID pressure.
 const reasonPressure = "Evicted"
 
-// pressures are the conditions of a node that keep pods away.
 var pressures = []v1.NodeConditionType{v1.NodeMemoryPressure, v1.NodeDiskPressure, v1.NodePIDPressure}
 
-// shortages are what the node is short of. The node may be nil.
-func shortages(node *v1.Node) []v1.NodeConditionType {
+// activePressures returns the pressure conditions that are true on the node, which may be nil.
+func activePressures(node *v1.Node) []v1.NodeConditionType {
 	if node == nil {
 		return nil
 	}
@@ -35,18 +34,18 @@ func shortages(node *v1.Node) []v1.NodeConditionType {
 	return out
 }
 
-// checkPressure refuses pods that would make it worse: those that the scheduler knew nothing of it for, or that tolerate it. Where only memory is
-// short, those that ask for some have it.
-func checkPressure(pod *v1.Pod, node *v1.Node) *Rejection {
-	short := shortages(node)
-	if len(short) == 0 || cri.Critical(pod) {
+// checkPressure rejects non-critical pods on a node under pressure, which arrive if the scheduler missed the condition or the pod
+// tolerates its taint. Memory pressure alone only rejects BestEffort pods that do not tolerate it.
+func checkPressure(pod *v1.Pod, facts Facts) *Rejection {
+	active := activePressures(facts.Node)
+	if len(active) == 0 || cri.Critical(pod) {
 		return nil
 	}
-	if slices.Equal(short, []v1.NodeConditionType{v1.NodeMemoryPressure}) &&
+	if slices.Equal(active, []v1.NodeConditionType{v1.NodeMemoryPressure}) &&
 		(podrules.QOSClass(pod) != v1.PodQOSBestEffort || toleratesMemoryPressure(pod)) {
 		return nil
 	}
-	return &Rejection{Reason: reasonPressure, Message: fmt.Sprintf("The node had condition: %v. ", short)}
+	return &Rejection{Reason: reasonPressure, Message: fmt.Sprintf("The node had condition: %v. ", active)}
 }
 
 func toleratesMemoryPressure(pod *v1.Pod) bool {

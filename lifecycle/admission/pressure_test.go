@@ -34,7 +34,7 @@ func TestPodsThatWouldMakePressureWorseAreRefused(t *testing.T) {
 			for _, condition := range tt.short {
 				node.Status.Conditions = append(node.Status.Conditions, v1.NodeCondition{Type: condition, Status: v1.ConditionTrue})
 			}
-			r := checkPressure(parse(t, "spec: {"+tt.spec+"}"), node)
+			r := checkPressure(parse(t, "spec: {"+tt.spec+"}"), Facts{Node: node})
 			if r == nil {
 				r = &Rejection{}
 			}

@@ -1,0 +1,11 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package orphan stops and removes what the runtime should not have:
+//
+//   - An orphan is a runtime pod that is neither desired nor owned by a pod worker. A cached list can be wrong, so the deletion is
+//     confirmed with a live API read before a running orphan is killed, or one that this process never saw is removed.
+//   - A stray is a sandbox or container that started after its pod had finished, such as the result of an abandoned RunPodSandbox.
+//
+// A Manager is safe for concurrent use and never blocks its caller: API and runtime calls run in one goroutine per pod.
+package orphan
