@@ -1,26 +1,24 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lifecycle is the engine that makes pods happen on a machine: what a kubelet does between the API and the
-// runtime. It joins its sub-packages, each of one documented part:
+// Package lifecycle runs pods on a host: it does the kubelet's work between the API server and the container runtime. Engine
+// wires these components together:
 //
-//	podworker    one goroutine and one state machine per pod UID      admission  which pods are taken
-//	pleg         what runs                                            resize     resources of what runs
-//	podsync      from observation to actions                          image, volume, podenv
-//	termination  how containers end                                   gc         what is left of the dead
-//	exithook     hooks after a natural end                            podrules   questions that several ask
-//	probe        whether containers have started, live and are ready  podref     what events refer to
-//	evict        which pods take too much of the host's disk
-//	status       what the API is told                                 downward   what pods are told of themselves
+//	admission    admission checks                   podworker    one goroutine and state machine per pod
+//	pleg         pod lifecycle event generator      podsync      computes and applies sandbox and container actions
+//	termination  graceful container termination     exithook     preStop hooks after a container exits on its own
+//	probe        startup, liveness and readiness    resize       in-place pod resize
+//	status       pod status generation and updates  evict        eviction for exceeded ephemeral storage limits
+//	gc           container and sandbox GC           image, volume, podenv, downward, podref, podrules
 //
-// It sees the outside through a few small interfaces: PodSource (what should run), Runtime (CRI), host.Host (files,
-// hooks, facts), Machine (the state of the node) and status.Sink (the API). It must not know client-go's informers, gRPC,
-// virtual-kubelet, or whether the machine is this one.
+// The engine reaches the outside through small interfaces: PodSource (desired pods), Runtime (CRI), host.Host (files, hooks and
+// machine info), Machine (node state) and status.Sink (API server). It must not depend on client-go informers, gRPC,
+// virtual-kubelet, or on whether the host is remote.
 //
 // # Concurrency
 //
-// Engine.Run owns every goroutine of the engine and joins them before it returns. One main loop takes pod events,
-// PLEG events and ticks and never blocks on a pod: all it does is to update maps and wake pod workers. It decides
-// nothing before the first complete observation of the runtime. Whatever belongs to one pod happens in the goroutine of
-// its worker. When Run's context ends, workers stop where they are and containers live on.
+// Engine.Run owns all goroutines of the engine and waits for them before it returns. A single sync loop handles pod events, PLEG
+// events and timers. It only updates maps and wakes pod workers, so it never blocks on a pod, and it makes no decision before the
+// first complete relist. All work for one pod runs in that pod's worker. When the context of Run is canceled, the workers stop and
+// containers keep running.
 package lifecycle

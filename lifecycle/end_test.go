@@ -46,7 +46,7 @@ func TestPodWhoseVolumesCannotBeRemovedSaysSo(t *testing.T) {
 		w.api.delete("a", 1)
 		w.eventually("told", 10*time.Second, func() bool {
 			for len(w.recorder.Events) > 0 {
-				if strings.Contains(<-w.recorder.Events, "FailedUnmount The pod stays until its volumes can be removed from the host: ") {
+				if strings.Contains(<-w.recorder.Events, "FailedUnmount Pod termination is blocked until its volumes can be removed from the host: ") {
 					return true
 				}
 			}

@@ -48,7 +48,7 @@ type Runtime interface {
 	exithook.Runtime
 }
 
-// Options configure New. Source, Runtime, Host, Machine, Objects, Sink, Recorder, Identity, MaxPods and Clock are required.
+// Options configure New. Source, Runtime, Host, Machine, Objects, Sink, Recorder, Identity and Clock are required.
 type Options struct {
 	Source  PodSource
 	Runtime Runtime
@@ -63,7 +63,7 @@ type Options struct {
 	// ClusterDNS and ClusterDomain are the kubelet settings of the same names.
 	ClusterDNS    []string
 	ClusterDomain string
-	// MaxPods is the maximum number of active pods.
+	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count.
 	MaxPods int
 	// MaxParallelStarts limits how many new pods start concurrently. Zero means podsync.DefaultParallelStarts.
 	MaxParallelStarts int
@@ -105,27 +105,27 @@ func (o *Options) validate() error {
 
 // Engine runs the pods of one node.
 type Engine struct {
-	opts     Options
-	log      *slog.Logger
-	clock    clock.WithTicker
-	pods     *podstore.Store
-	pleg     *pleg.PLEG
-	status   *status.Manager
-	sync     *podsync.Syncer
-	images   *image.Manager
-	term     *termination.Terminator
-	exits    *exithook.Runner
-	volumes  *volume.Manager
-	probes   *probe.Manager
-	resizes  *resize.Manager
-	evict    *evict.Manager
-	evicted  evictions
-	gc       *gc.Collector
-	messages *messages
-	shown    shown
-	refresh  *refreshes
-	tiers    tiers
-	metrics  *metrics
+	opts       Options
+	log        *slog.Logger
+	clock      clock.WithTicker
+	pods       *podstore.Store
+	pleg       *pleg.PLEG
+	status     *status.Manager
+	sync       *podsync.Syncer
+	images     *image.Manager
+	term       *termination.Terminator
+	exits      *exithook.Runner
+	volumes    *volume.Manager
+	probes     *probe.Manager
+	resizes    *resize.Manager
+	evict      *evict.Manager
+	evicted    evictions
+	gc         *gc.Collector
+	messages   *messages
+	published  published
+	refresh    *refreshes
+	qosCgroups qosCgroups
+	metrics    *metrics
 
 	// Run creates workers and orphans, because the pod workers are bound to its context.
 	workers *podworker.Workers
@@ -151,7 +151,8 @@ func New(o Options) (*Engine, error) {
 	e := &Engine{
 		opts: o, log: o.Logger, clock: o.Clock, pods: podstore.New(), admitHandlers: admission.DefaultHandlers(),
 		messages: newMessages(o.Host), refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
-		shown: shown{last: map[types.UID]*cri.PodStatus{}, made: map[types.UID]bool{}},
+		published: published{last: map[types.UID]*cri.PodStatus{}, newSandbox: map[types.UID]bool{}},
+		evicted:   evictions{pods: map[types.UID]*status.Failure{}},
 	}
 	e.assemble()
 	return e, nil
@@ -204,15 +205,15 @@ func (e *Engine) assemble() {
 		ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
 	})
 	e.gc = gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: o.Host, Spent: e.spent, Recorder: o.Recorder, Clock: o.Clock,
+		Runtime: o.Runtime, Logs: o.Host, Dirs: o.Host, Spent: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
 		Pods: func(uid types.UID) (removable, known bool) { return e.orphans.Removable(uid) },
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
 	})
 	e.evict = evict.New(evict.Options{
-		Usage: o.Host, Pods: e.livePods, Evict: e.evictPod, Clock: o.Clock, Logger: part(o.Logger, "evict"), Registerer: o.Registerer,
+		Usage: o.Host, Pods: e.evictablePods, Evict: e.evictPod, Clock: o.Clock, Logger: part(o.Logger, "evict"), Registerer: o.Registerer,
 	})
 	e.podCleanups = []func(types.UID){
-		e.messages.forget, e.sync.Forget, e.term.Forget, e.exits.Forget, e.probes.Remove, e.shown.forget, e.evicted.forget, o.Objects.Forget,
+		e.messages.forget, e.sync.Forget, e.term.Forget, e.exits.Forget, e.probes.Remove, e.published.forget, e.evicted.forget, o.Objects.Forget,
 	}
 }
 

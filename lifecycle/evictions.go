@@ -16,27 +16,24 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// evictions are the pods that this process evicted, and why. Its zero value is ready.
+// evictions records the pods that this process evicted, with the reason.
 type evictions struct {
 	mu   sync.Mutex
 	pods map[types.UID]*status.Failure
 }
 
-// note keeps why a pod is evicted, unless it is already.
-func (v *evictions) note(uid types.UID, why *status.Failure) bool {
+// add records an eviction. It returns false if the pod was already evicted.
+func (v *evictions) add(uid types.UID, why *status.Failure) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.pods[uid] != nil {
 		return false
 	}
-	if v.pods == nil {
-		v.pods = map[types.UID]*status.Failure{}
-	}
 	v.pods[uid] = why
 	return true
 }
 
-// failure returns why a pod is evicted, nil if it is not.
+// failure returns the reason for the pod's eviction, or nil if it was not evicted.
 func (v *evictions) failure(uid types.UID) *status.Failure {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -49,11 +46,9 @@ func (v *evictions) forget(uid types.UID) {
 	delete(v.pods, uid)
 }
 
-// livePods returns the pods that may run and are not on their way out, with what they were allocated.
-func (e *Engine) livePods() []*v1.Pod {
-	pods := e.activePods()
-	out := make([]*v1.Pod, 0, len(pods))
-	for _, pod := range pods {
+// evictablePods returns the active pods that are not terminating, with their allocated resources.
+func (e *Engine) evictablePods() (out []*v1.Pod) {
+	for _, pod := range e.activePods() {
 		if !e.workers.TerminationRequested(pod.UID) {
 			out = append(out, e.resizes.Allocated(pod))
 		}
@@ -61,20 +56,20 @@ func (e *Engine) livePods() []*v1.Pod {
 	return out
 }
 
-// evictPod fails a pod that takes too much of the host's disk and ends it with the kubelet's grace period.
+// evictPod fails a pod that exceeded an ephemeral storage limit and terminates it with the kubelet's eviction grace period.
 func (e *Engine) evictPod(pod *v1.Pod, why evict.Verdict) bool {
 	current, ok := e.pods.Get(pod.UID)
-	if !ok || e.workers.TerminationRequested(pod.UID) || !e.evicted.note(pod.UID, &status.Failure{Reason: evict.Reason, Message: why.Message}) {
+	if !ok || e.workers.TerminationRequested(pod.UID) || !e.evicted.add(pod.UID, &status.Failure{Reason: evict.Reason, Message: why.Message}) {
 		return false
 	}
-	e.log.Info("evicting a pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "message", why.Message)
+	e.log.Info("Evicting pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "message", why.Message)
 	e.warn(pod, evict.Reason, why.Message)
 	grace := evict.Grace
 	e.workers.Update(podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(current), Grace: &grace})
 	return true
 }
 
-// wasEvicted says whether a pod was evicted, by this process or one before it.
+// wasEvicted reports whether this or an earlier node process evicted the pod.
 func (e *Engine) wasEvicted(uid types.UID) bool {
 	if e.evicted.failure(uid) != nil {
 		return true
@@ -83,28 +78,22 @@ func (e *Engine) wasEvicted(uid types.UID) bool {
 	return ok && pod.Status.Phase == v1.PodFailed && pod.Status.Reason == evict.Reason
 }
 
-// spent says whether nothing is kept of the containers of a pod that has ended: it was evicted, or the disk is nearly full now and the API has its
-// end. Their layers, logs and images are what can be had without an eviction.
-func (e *Engine) spent(uid types.UID) bool {
+// reclaimable reports whether GC may remove all containers of a terminated pod: it was evicted, or the host is under disk pressure
+// and the API server has its terminal phase. This frees layers, logs and images without evicting a running pod.
+func (e *Engine) reclaimable(uid types.UID) bool {
 	if e.workers.CouldHaveRunningContainers(uid) {
 		return false
 	}
-	return e.wasEvicted(uid) || e.toldEnded(uid) && e.opts.Machine.Facts().DiskPressure()
-}
-
-// toldEnded says whether the API has the pod as one that has ended.
-func (e *Engine) toldEnded(uid types.UID) bool {
 	pod, ok := e.pods.Get(uid)
-	return ok && podrules.Terminal(pod.Status.Phase)
+	return e.wasEvicted(uid) || ok && podrules.Terminal(pod.Status.Phase) && e.opts.Machine.Facts().DiskPressure()
 }
 
-// freeEvicted removes the containers of an evicted pod that has ended: their layers and logs are what it was evicted for. What
-// cannot be removed now is garbage like any other.
+// freeEvicted removes the containers of a terminated, evicted pod to free its layers and logs. Periodic GC retries after a failure.
 func (e *Engine) freeEvicted(ctx context.Context, pod *v1.Pod) {
 	if !e.wasEvicted(pod.UID) {
 		return
 	}
 	if err := e.gc.Collect(ctx, pod.UID); err != nil && ctx.Err() == nil {
-		e.log.Warn("removing the containers of an evicted pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+		e.log.Warn("Failed to remove the containers of an evicted pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 	}
 }

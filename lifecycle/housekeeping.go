@@ -19,7 +19,7 @@ import (
 // has synced it only starts waiting pods, because a pod that is missing from the desired set may still exist.
 func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	desired, synced := e.pods.UIDs()
-	for _, uid := range e.workers.TakeReturned(desired) {
+	for _, uid := range e.workers.TakeRestartable(desired) {
 		e.resetPod(uid)
 		if pod, ok := e.pods.Get(uid); ok {
 			e.metrics.restarted.WithLabelValues(podrules.StaticLabel(podrules.Static(pod))).Inc()
@@ -30,7 +30,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	if !synced {
 		return
 	}
-	e.initialGC.Do(e.gc.Soon)
+	e.initialGC.Do(e.gc.Trigger)
 	e.workers.Forget(desired)
 	withStatus := maps.Clone(desired)
 	for _, uid := range e.pods.ListSeen(e.workers.Known) { // a removed pod keeps its status while it terminates
@@ -39,7 +39,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	e.status.Retain(withStatus)
 	active := e.activePods()
 	e.metrics.setPods(e.Pods(), active)
-	e.setTiers(ctx, wg, active)
+	e.updateQOSCgroups(ctx, wg, active)
 	runtimePods, _, _ := e.pleg.Observation() // the sync loop only starts after the first relist
 	e.orphans.Sync(ctx, wg, runtimePods, desired)
 	e.cleanUpRemovedPods(runtimePods, desired)

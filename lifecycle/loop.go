@@ -101,13 +101,13 @@ func (e *Engine) handleRuntime(ev pleg.Event) {
 		return
 	}
 	if ev.Type == pleg.ContainerDied {
-		e.show(e.resizes.Allocated(pod), e.status.SetSoon)
+		e.republish(e.resizes.Allocated(pod), e.status.SetSoon)
 	}
 	e.update(podworker.Sync, pod)
 }
 
 // hasExited reports whether the PLEG cache shows the container as exited.
-func (e *Engine) hasEnded(uid types.UID, id string) bool {
+func (e *Engine) hasExited(uid types.UID, id string) bool {
 	now, err := e.pleg.Get(uid)
 	return err == nil && slices.ContainsFunc(now.Containers, func(c cri.ContainerStatus) bool { return c.ID == id && c.State == cri.ContainerExited })
 }
@@ -118,18 +118,18 @@ func (e *Engine) Healthy() error {
 		return fmt.Errorf("PLEG is not healthy: %w", err)
 	}
 	if e.lastHeartbeat.Load() == nil {
-		return errNotTurning
+		return errLoopStalled
 	}
-	return e.Turning()
+	return e.LoopHealthy()
 }
 
-var errNotTurning = errors.New("pod sync loop is not running")
+var errLoopStalled = errors.New("pod sync loop is not running")
 
 // LoopHealthy returns an error only if the sync loop has started and then stalled. No failure outside this process can cause that,
 // so the result is suitable for a liveness probe.
-func (e *Engine) Turning() error {
+func (e *Engine) LoopHealthy() error {
 	if last := e.lastHeartbeat.Load(); last != nil && e.clock.Since(*last) > loopThreshold {
-		return errNotTurning
+		return errLoopStalled
 	}
 	return nil
 }

@@ -22,42 +22,43 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// Limits of a termination message, the kubelet's.
+// The kubelet's limits for a termination message.
 const (
 	messageFileBytes = 4096
 	messageLogBytes  = 2048
 	messageLogLines  = 80
 )
 
-// logRecordBytes is more than a record of a log has beside its text: a time, the stream, a tag and what is between them.
+// logRecordBytes is an upper bound on the overhead of one CRI log record: timestamp, stream, tag and separators.
 const logRecordBytes = 64
 
 const (
-	// messageTimeout bounds reading the messages of one observation, so that a file that cannot be read holds its pod up no
-	// longer than that.
+	// messageTimeout bounds the reads for one runtime status, so that an unreadable file cannot block the pod for longer.
 	messageTimeout = 10 * time.Second
-	// messageTries is how often a message is waited for that does not come in time. Then the container's end is told
-	// without it.
-	messageTries = 3
+	// messageAttempts is the number of timed-out reads after which a container's exit is reported without a message.
+	messageAttempts = 3
 )
 
-// messages keeps the termination message of every container that ended and that the runtime still has. They are read once,
-// while the container's file is still there, so that computing a status stays a pure function.
+// messages caches the termination messages of exited containers. Each message is read once, while its file still exists, so that
+// status generation can be a pure function.
 type messages struct {
 	logs host.LogReader
 	mu   sync.Mutex
-	byID map[types.UID]map[string]string
-	// late counts, by container id, the reads that were not answered in time.
-	late map[types.UID]map[string]int
+	byID map[types.UID]map[string]message // by pod UID and container ID
+}
+
+type message struct {
+	text     string
+	final    bool // text is not read again
+	timeouts int
 }
 
 func newMessages(logs host.LogReader) *messages {
-	return &messages{logs: logs, byID: map[types.UID]map[string]string{}, late: map[types.UID]map[string]int{}}
+	return &messages{logs: logs, byID: map[types.UID]map[string]message{}}
 }
 
-// collect reads the messages of containers that ended since the last call, and drops those of containers that the runtime
-// has no more. An error is one of the link: the message exists and must not be lost, unless the host is asked for it again
-// and again and does not answer in time.
+// collect reads the messages of newly exited containers and drops those of removed containers. It only returns link errors, after
+// which the caller must retry so that the message is not lost. After messageAttempts timeouts the message is left empty.
 func (m *messages) collect(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) error {
 	m.retain(pod.UID, rs)
 	bounded, cancel := context.WithTimeout(ctx, messageTimeout)
@@ -65,41 +66,35 @@ func (m *messages) collect(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) 
 	var errs []error
 	for i := range rs.Containers {
 		cs := &rs.Containers[i]
-		if cs.State != cri.ContainerExited || m.has(pod.UID, cs.ID) {
+		msg := m.get(pod.UID, cs.ID)
+		if cs.State != cri.ContainerExited || msg.final {
 			continue
 		}
 		text, err := m.read(bounded, pod, cs)
 		switch {
 		case err == nil:
-			m.put(pod.UID, cs.ID, text)
+			msg.text, msg.final = text, true
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case isLate(err) && m.countLate(pod.UID, cs.ID) >= messageTries:
-			m.put(pod.UID, cs.ID, "")
-		default:
+		case isTimeout(err):
+			msg.timeouts++
+			msg.final = msg.timeouts >= messageAttempts
+		}
+		m.put(pod.UID, cs.ID, msg)
+		if !msg.final {
 			errs = append(errs, fmt.Errorf("reading the termination message of container %q: %w", cs.Name, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// isLate says whether the host did not answer in time. A link that is down is another matter: it will be up again.
-func isLate(err error) bool {
+// isTimeout reports whether a read timed out. Errors from a disconnected link do not count, because the link will reconnect.
+func isTimeout(err error) bool {
 	return errdefs.IsDeadlineExceeded(err) || errors.Is(err, context.DeadlineExceeded)
 }
 
-func (m *messages) countLate(uid types.UID, id string) int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.late[uid] == nil {
-		m.late[uid] = map[string]int{}
-	}
-	m.late[uid][id]++
-	return m.late[uid][id]
-}
-
 func (m *messages) read(ctx context.Context, pod *v1.Pod, cs *cri.ContainerStatus) (string, error) {
-	if known, ok := published(pod, cs.ID); ok {
+	if known, ok := messageFromStatus(pod, cs.ID); ok {
 		return known, nil
 	}
 	text, err := m.readFile(ctx, cs)
@@ -109,14 +104,14 @@ func (m *messages) read(ctx context.Context, pod *v1.Pod, cs *cri.ContainerStatu
 	return m.readLog(ctx, cs)
 }
 
-// published finds the message in the API's copy of the status: the file goes when the pod ends, the message stays.
-func published(pod *v1.Pod, id string) (string, bool) {
+// messageFromStatus returns the message already published in the pod's status, which outlives the termination log file.
+func messageFromStatus(pod *v1.Pod, id string) (string, bool) {
 	want := cri.APIContainerID(id)
 	all := slices.Concat(
 		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses, pod.Status.EphemeralContainerStatuses)
 	for i := range all {
 		for _, t := range []*v1.ContainerStateTerminated{all[i].State.Terminated, all[i].LastTerminationState.Terminated} {
-			if t != nil && t.ContainerID == want && t.Reason != status.ReasonStatusUnknown { // that was our own guess
+			if t != nil && t.ContainerID == want && t.Reason != status.ReasonStatusUnknown { // the node synthesizes that state
 				return t.Message, true
 			}
 		}
@@ -137,8 +132,8 @@ func fallsBackToLogs(cs *cri.ContainerStatus) bool {
 		cs.ExitCode != 0 && cs.Reason != "ContainerCannotRun"
 }
 
-// readLog returns the end of the container's log. Its last lines may be long and the link slow, so the host is asked for as much of
-// the file as has to be seen, and for more only if what is wanted begins within a long line.
+// readLog returns the tail of the container's log. Because the link may be slow, it starts with a small read and only enlarges it
+// if the tail begins inside a long line.
 func (m *messages) readLog(ctx context.Context, cs *cri.ContainerStatus) (string, error) {
 	if cs.LogPath == "" {
 		return "", nil
@@ -150,7 +145,7 @@ func (m *messages) readLog(ctx context.Context, cs *cri.ContainerStatus) (string
 		}
 		whole := int64(len(b)) < limit
 		if !whole {
-			_, b, _ = bytes.Cut(b, []byte("\n")) // the first record may lack its beginning
+			_, b, _ = bytes.Cut(b, []byte("\n")) // the first record may be truncated
 		}
 		if text, enough := endOfLog(b); whole || enough {
 			return text, nil
@@ -158,8 +153,8 @@ func (m *messages) readLog(ctx context.Context, cs *cri.ContainerStatus) (string
 	}
 }
 
-// endOfLog returns the text of the last records of a log, as much as a message has, and whether there was as much. A record that was
-// not completed does not count as a line.
+// endOfLog returns the text of the last log records, up to the message limits, and whether a limit was reached. An unterminated
+// record does not count as a line.
 func endOfLog(log []byte) (text string, enough bool) {
 	records := bytes.SplitAfter(log, []byte("\n"))
 	if more := len(records) - 1 - messageLogLines; more >= 0 {
@@ -174,7 +169,7 @@ func endOfLog(log []byte) (text string, enough bool) {
 	return string(out[max(0, len(out)-messageLogBytes):]), enough || len(out) >= messageLogBytes
 }
 
-// onlyLinkErrors drops errors that say something of the file: then there is no message.
+// onlyLinkErrors drops errors about the file itself, which only mean that there is no message.
 func onlyLinkErrors(ctx context.Context, err error) error {
 	if err != nil && (errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || ctx.Err() != nil) {
 		return err
@@ -182,42 +177,32 @@ func onlyLinkErrors(ctx context.Context, err error) error {
 	return nil
 }
 
-func (m *messages) has(uid types.UID, id string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	_, ok := m.byID[uid][id]
-	return ok
-}
-
-func (m *messages) get(uid types.UID, id string) string {
+func (m *messages) get(uid types.UID, id string) message {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.byID[uid][id]
 }
 
-func (m *messages) put(uid types.UID, id, text string) {
+func (m *messages) put(uid types.UID, id string, msg message) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.byID[uid] == nil {
-		m.byID[uid] = map[string]string{}
+		m.byID[uid] = map[string]message{}
 	}
-	m.byID[uid][id] = text
+	m.byID[uid][id] = msg
 }
 
-// retain keeps those of the containers in the observation.
+// retain drops the entries of containers that are not in the runtime status.
 func (m *messages) retain(uid types.UID, rs *cri.PodStatus) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	gone := func(id string) bool {
+	maps.DeleteFunc(m.byID[uid], func(id string, _ message) bool {
 		return !slices.ContainsFunc(rs.Containers, func(cs cri.ContainerStatus) bool { return cs.ID == id })
-	}
-	maps.DeleteFunc(m.byID[uid], func(id, _ string) bool { return gone(id) })
-	maps.DeleteFunc(m.late[uid], func(id string, _ int) bool { return gone(id) })
+	})
 }
 
 func (m *messages) forget(uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.byID, uid)
-	delete(m.late, uid)
 }

@@ -45,19 +45,19 @@ func TestMessageThatNeverComesIsGivenUp(t *testing.T) {
 		err   error
 		tries int // that fail; -1 for all
 	}{
-		{"no answer in time", context.DeadlineExceeded, messageTries - 1},
-		{"no answer in time, said by the link", fmt.Errorf("calling the host: %w", context.DeadlineExceeded), messageTries - 1},
+		{"no answer in time", context.DeadlineExceeded, messageAttempts - 1},
+		{"no answer in time, said by the link", fmt.Errorf("calling the host: %w", context.DeadlineExceeded), messageAttempts - 1},
 		{"the link is down", errdefs.ErrUnavailable, -1},
 		{"there is no file", errdefs.ErrNotFound, 0},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
 			m := newMessages(&slowLogs{late: "bad", err: tt.err})
-			for i := range 3 * messageTries {
+			for i := range 3 * messageAttempts {
 				err := m.collect(t.Context(), pod, rs)
 				if wantErr := tt.tries < 0 || i < tt.tries; (err != nil) != wantErr {
 					t.Fatalf("try %d: %v", i, err)
 				}
-				if got := m.get("u", "good"); got != "left in good" {
+				if got := m.get("u", "good").text; got != "left in good" {
 					t.Fatalf("the other container's message is %q", got)
 				}
 			}
@@ -75,7 +75,7 @@ func TestGuessedEndIsNoMessageOfTheContainer(t *testing.T) {
 	if err := m.collect(t.Context(), pod, &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("good")}}); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.get("u", "good"); got != "left in good" {
+	if got := m.get("u", "good").text; got != "left in good" {
 		t.Errorf("the message is %q, want what the container left", got)
 	}
 }
@@ -86,7 +86,7 @@ func TestCancelledReadOfAMessageIsNoLateOne(t *testing.T) {
 	m := newMessages(&slowLogs{late: "bad", err: context.DeadlineExceeded})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for range 3 * messageTries {
+	for range 3 * messageAttempts {
 		if err := m.collect(ctx, pod, rs); err == nil {
 			t.Fatal("the message was given up though nobody waited for it")
 		}

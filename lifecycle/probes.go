@@ -16,47 +16,47 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// shown is the observation that each pod's status was last made from, so that a probe's result can be shown while the pod's
-// worker is busy. Its lock is held while a status is made, because each is made from the one before.
-type shown struct {
+// published holds the runtime status from which each pod's API status was last generated, so that a probe result can be published
+// while the pod worker is busy. mu is held during status generation, because each status builds on the previous one.
+type published struct {
 	mu   sync.Mutex
 	last map[types.UID]*cri.PodStatus
-	// made are the pods that got a sandbox since their observation.
-	made map[types.UID]bool
+	// newSandbox marks the pods whose sandbox became ready after the runtime status in last.
+	newSandbox map[types.UID]bool
 }
 
-func (s *shown) forget(uid types.UID) {
+func (s *published) forget(uid types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.last, uid)
-	delete(s.made, uid)
+	delete(s.newSandbox, uid)
 }
 
-// handleProbe shows a result at once and wakes the worker, which does what follows from it.
+// handleProbe publishes a probe result immediately and wakes the pod worker to act on it.
 func (e *Engine) handleProbe(u probe.Update) {
 	pod, ok := e.pods.Get(u.UID)
 	if !ok || e.pods.Rejected(u.UID) {
 		return
 	}
 	pod = e.resizes.Allocated(pod)
-	e.show(pod, e.status.Set)
+	e.republish(pod, e.status.Set)
 	e.workers.Update(podworker.Update{Type: podworker.Sync, Pod: pod})
 }
 
-// show makes the status that was last made anew, with what is known since. A pod of which none was made, or the last, has nothing to show.
-func (e *Engine) show(pod *v1.Pod, set func(*v1.Pod, v1.PodStatus)) {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	rs := e.shown.last[pod.UID]
+// republish regenerates the pod's status from its last runtime status. It does nothing before the first status or after the final one.
+func (e *Engine) republish(pod *v1.Pod, set func(*v1.Pod, v1.PodStatus)) {
+	e.published.mu.Lock()
+	defer e.published.mu.Unlock()
+	rs := e.published.last[pod.UID]
 	if rs == nil {
 		return
 	}
 	in := e.statusInput(pod, rs, false)
-	in.Completed = true // it may have ended before its deadline, which only another observation tells
+	in.Completed = true // only a fresh runtime status can show whether the pod completed before its active deadline
 	set(pod, status.Generate(in))
 }
 
-// podIP is where the pod is asked.
+// podIP returns the address that probes and HTTP hooks connect to.
 func (e *Engine) podIP(pod *v1.Pod, rs *cri.PodStatus) string {
 	return podrules.PodIP(pod, rs.IPs, e.opts.Machine.HostIPs())
 }

@@ -13,10 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 )
 
-// refreshes are the pods whose workers are to be woken because something they refer to changed.
+// refreshes queues the pods that need a sync because an object they reference has changed.
 type refreshes struct {
-	// wanted holds a value while there may be one.
-	wanted chan struct{}
+	wanted chan struct{} // signals the sync loop that pods may be non-empty
 
 	mu   sync.Mutex
 	pods map[types.UID]struct{}
@@ -26,7 +25,6 @@ func newRefreshes() *refreshes {
 	return &refreshes{wanted: make(chan struct{}, 1), pods: map[types.UID]struct{}{}}
 }
 
-// take returns the pods and forgets them.
 func (r *refreshes) take() []types.UID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -35,7 +33,7 @@ func (r *refreshes) take() []types.UID {
 	return pods
 }
 
-// Refresh tells that objects changed which the pods refer to, or tokens of theirs. Their workers are woken. It never blocks.
+// Refresh wakes the workers of pods whose referenced objects or tokens have changed. It never blocks.
 func (e *Engine) Refresh(pods []types.UID) {
 	e.refresh.mu.Lock()
 	for _, uid := range pods {

@@ -17,20 +17,19 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 )
 
-// How long after its start the node first tries the changes of resources that wait, and how often after that, as the
-// kubelet does. Whatever may have made room tries them at once.
+// The kubelet's initial delay and period for retrying pending resizes. Events that may free resources also trigger a retry.
 const (
 	resizeFirstRetry = 30 * time.Second
 	resizeRetry      = 3 * time.Minute
 )
 
-// update tells a pod's worker of the pod with what it was allocated, which is all that workers ever see of it.
+// update sends a pod to its worker. Workers only ever see a pod's allocated resources, not the desired ones.
 func (e *Engine) update(t podworker.UpdateType, pod *v1.Pod) {
 	e.workers.Update(podworker.Update{Type: t, Pod: e.resizes.Allocated(pod)})
 }
 
-// fits compares a pod that asks for other resources with the node as it is now. It is nil while not all pods are known: the
-// missing ones would be taken for room.
+// fits returns the admission check for a resize against the current node state. It returns nil until the pod source has synced,
+// because the resources of pods not yet delivered would look free.
 func (e *Engine) fits() resize.Fits {
 	if !e.Synced() {
 		return nil
@@ -47,13 +46,13 @@ func (e *Engine) fits() resize.Fits {
 			return v1.PodReasonInfeasible, "In-place resize of containers with swap is not supported."
 		}
 		if e.opts.NoPodCgroups && podLevelChanges(pod, before) {
-			return v1.PodReasonInfeasible, "In-place resize of pod-level resources is not supported on a node without control groups for pods (--cgroups-per-qos=false)."
+			return v1.PodReasonInfeasible, "In-place resize of pod-level resources is not supported on a node without pod cgroups (--cgroups-per-qos=false)."
 		}
 		return admission.CheckResize(pod, before, now)
 	}
 }
 
-// swap is what containers may use of the machine's swap, nothing before it is known.
+// swap returns the host's swap configuration. It is empty until machine info is available, and on cgroup v1.
 func (e *Engine) swap() cri.Swap {
 	facts := e.opts.Machine.Facts()
 	if facts == nil || facts.CgroupVersion != 2 {
@@ -62,8 +61,8 @@ func (e *Engine) swap() cri.Swap {
 	return cri.Swap{Bytes: facts.SwapBytes, Control: facts.SwapControl, Limited: e.opts.LimitedSwap}
 }
 
-// swapChanges says whether a change of memory would change what a container that goes on running may use of swap, which the
-// kubelet does not do either.
+// swapChanges reports whether a memory resize would change the swap limit of a container without restarting it. The kubelet does not
+// support that either.
 func swapChanges(swap cri.Swap, pod, allocated *v1.Pod) bool {
 	before := map[string]*v1.Container{}
 	for _, c := range podrules.Containers(allocated) {
@@ -82,12 +81,11 @@ func swapChanges(swap cri.Swap, pod, allocated *v1.Pod) bool {
 	return false
 }
 
-// podLevelChanges says whether what the pod as a whole may have is to change, which the group of the pod limits.
+// podLevelChanges reports whether a resize changes pod-level resources, which the pod cgroup enforces.
 func podLevelChanges(pod, allocated *v1.Pod) bool {
 	return !equality.Semantic.DeepEqual(pod.Spec.Resources, allocated.Spec.Resources)
 }
 
-// retryResizes tries the changes of resources that wait for room.
 func (e *Engine) retryResizes() {
 	if !e.resizes.Waiting() {
 		return

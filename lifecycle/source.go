@@ -16,11 +16,11 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
-// PodEventType says how the desired state of one pod changed.
+// PodEventType is the kind of change to a desired pod.
 type PodEventType int
 
-// The changes a pod source reports. SourceSynced carries no pod: it says once that everything the source knew at its
-// first complete list has been delivered. Before it, the absence of a pod proves nothing.
+// Pod event types. SourceSynced carries no pod and is sent once, after all pods of the source's initial list have been delivered.
+// Until then, a pod that has not been delivered may still exist.
 const (
 	PodAdded PodEventType = iota
 	PodUpdated
@@ -34,26 +34,25 @@ func (t PodEventType) String() string {
 	return [...]string{"added", "updated", "reconciled", "removed", "synced"}[t]
 }
 
-// PodEvent is one change of the desired state. The pod is shared and must not be changed.
+// PodEvent is one change to the desired state. The pod is shared and must not be modified.
 type PodEvent struct {
 	Type PodEventType
-	// Pod is the newest version. For PodRemoved it is the last version that was seen.
+	// Pod is the latest version of the pod. For PodRemoved it is the last version seen.
 	Pod *v1.Pod
 }
 
-// PodSource says what should run. Pods are told apart by UID: a pod deleted and made again under the same name is
-// two pods.
+// PodSource provides the desired pods. Pods are identified by UID, so a pod recreated under the same name is a different pod.
 type PodSource interface {
-	// Run watches until ctx ends. It retries for ever and never takes a failed list for an empty one.
+	// Run watches pods until ctx is canceled. It retries indefinitely and never treats a failed list as an empty one.
 	Run(ctx context.Context)
-	// Events delivers the changes in order: of one snapshot first removals, then additions, updates and reconciles.
+	// Events delivers changes in order. Within one snapshot the order is removals, additions, updates, reconciles.
 	Events() <-chan PodEvent
-	// Live reads the pod from the API itself, past every cache. The error is NotFound when it does not exist.
+	// Live reads a pod from the API server, bypassing caches. It returns a NotFound error if the pod does not exist.
 	Live(ctx context.Context, namespace, name string) (*v1.Pod, error)
 }
 
-// Objects reads what pods refer to in the API. Each part of the engine declares its own share. Who provides them calls
-// Engine.Refresh when something that was read for a pod changed.
+// Objects reads the API objects that pods reference. The implementation must call Engine.Refresh when an object that was read for
+// a pod changes.
 type Objects interface {
 	image.Secrets
 	podenv.Objects
@@ -61,23 +60,22 @@ type Objects interface {
 	volume.Claims
 	volume.TrustBundles
 	volume.PodCertificates
-	// Expect begins to ask for what the variables and images of a pod refer to, which is read when the images are there.
+	// Expect prefetches the objects that a pod's environment variables and images reference, which are read after the image pulls.
 	Expect(pod *v1.Pod)
-	// Forget drops what is kept for a pod that has ended.
+	// Forget drops the objects cached for a terminated pod.
 	Forget(uid types.UID)
 }
 
-// Machine is what the engine needs to know of the remote machine from moment to moment. The answers are those of the
-// last poll: no method blocks.
+// Machine provides the current state of the host. Its methods return the results of the last poll and never block.
 type Machine interface {
-	// Facts are the newest known facts, nil before the first answer of the host.
+	// Facts returns the latest machine info, or nil before the host's first response.
 	Facts() *host.Facts
-	// RuntimeReady is nil when the runtime last said that it is ready.
+	// RuntimeReady returns nil if the runtime last reported the RuntimeReady condition as true.
 	RuntimeReady() error
-	// NetworkReady is nil when the runtime last said that pod networks can be made.
+	// NetworkReady returns nil if the runtime last reported the NetworkReady condition as true.
 	NetworkReady() error
-	// HostIPs are the addresses for status.hostIPs, at most one of each family.
+	// HostIPs returns the addresses for status.hostIPs, at most one per IP family.
 	HostIPs() []string
-	// ClockOffset is how far the host's clock is ahead of ours.
+	// ClockOffset returns how far the host's clock is ahead of the local clock.
 	ClockOffset() time.Duration
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -26,11 +27,11 @@ import (
 
 var _ podworker.Steps = (*Engine)(nil)
 
-// SyncPod publishes the pod's status and brings the pod closer to its spec.
+// SyncPod publishes the pod's status and reconciles its sandbox and containers with its spec.
 func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Pod, rs *cri.PodStatus) (podworker.Outcome, error) {
 	var out podworker.Outcome
 	if st, ok := e.status.Get(pod.UID); ok && !podrules.Terminal(st.Phase) && status.PastDeadline(pod, st.StartTime, e.clock.Now()) {
-		fresh, err := e.observe(ctx, pod.UID) // it may have ended in time, while the link was down
+		fresh, err := e.observe(ctx, pod.UID) // the pod may have completed before its deadline while the link was down
 		if err != nil {
 			return out, err
 		}
@@ -44,7 +45,7 @@ func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Po
 	}
 	restarts := podrules.RestartAllTriggered(pod, rs)
 	if st.Reason != status.ReasonDeadlineExceeded && e.evicted.failure(pod.UID) == nil && !restarts && e.exits.Complete(pod, rs) {
-		out.Terminal = true // sidecars, which may still run, are stopped after the hooks
+		out.Terminal = true // termination stops any running sidecars after the exit hooks
 		return out, nil
 	}
 	deadline, limited := status.Deadline(pod, st.StartTime)
@@ -63,10 +64,10 @@ func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Po
 		out.Terminal = true
 		return out, nil
 	}
-	if !limited || status.IsDone(pod, &st) && !restarts { // what is left to do then is to stop sidecars, for which they have their grace period
+	if !limited || status.IsDone(pod, &st) && !restarts { // a completed pod only has sidecars to stop, and they get their grace period
 		return e.syncActive(ctx, pod, rs)
 	}
-	// What still goes on when the pod's time is up, a pull for instance, is abandoned.
+	// Cancel in-flight work, such as an image pull, when activeDeadlineSeconds expires.
 	active, cancel := context.WithTimeout(ctx, deadline.Sub(e.clock.Now()))
 	defer cancel()
 	out, err = e.syncActive(active, pod, rs)
@@ -77,7 +78,7 @@ func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Po
 	return out, err
 }
 
-// syncActive brings a pod closer to its spec that has neither ended nor used up its time.
+// syncActive reconciles a pod that is not terminal and has not exceeded its active deadline.
 func (e *Engine) syncActive(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) (podworker.Outcome, error) {
 	var out podworker.Outcome
 	if err := e.ready(pod); err != nil {
@@ -90,7 +91,7 @@ func (e *Engine) syncActive(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus)
 	}
 	result := e.sync.Sync(ctx, pod, rs)
 	if result.Acted {
-		out.Acted = e.clock.Now() // before the request, or the observation asked for may be too old for the next step
+		out.Acted = e.clock.Now() // taken before the relist request, so that the relist is recent enough for the next sync
 	}
 	switch {
 	case result.Resized:
@@ -104,19 +105,19 @@ func (e *Engine) syncActive(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus)
 	if result.Err == nil {
 		return out, nil
 	}
-	// A container that could not be started has its reason now: show it without waiting for the next step.
-	e.show(pod, e.status.Set)
+	// Publish the waiting reason of a container that failed to start, without waiting for the next sync.
+	e.republish(pod, e.status.Set)
 	if !result.BackoffUntil.IsZero() {
 		return out, &podworker.RetryError{Err: result.Err, At: result.BackoffUntil}
 	}
 	return out, result.Err
 }
 
-// ready says whether the machine can take a new pod. The link's own state needs no question: without it there is no
-// fresh observation, and without one no step.
+// ready returns an error if the host cannot start the pod yet. The link needs no check, because every sync waits for a fresh
+// runtime status first.
 func (e *Engine) ready(pod *v1.Pod) error {
 	if e.opts.Machine.Facts() == nil {
-		return fmt.Errorf("the facts of the host are not known yet: %w", errdefs.ErrUnavailable)
+		return fmt.Errorf("host machine info is not available yet: %w", errdefs.ErrUnavailable)
 	}
 	if err := e.opts.Machine.RuntimeReady(); err != nil {
 		return fmt.Errorf("container runtime is not ready: %w: %w", err, errdefs.ErrUnavailable)
@@ -128,12 +129,12 @@ func (e *Engine) ready(pod *v1.Pod) error {
 	return nil
 }
 
-// publish computes the pod's status from an observation and hands it to the status manager.
+// publish generates the pod's API status from its runtime status and passes it to the status manager.
 func (e *Engine) publish(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, terminal bool) (v1.PodStatus, error) {
 	return e.publishBy(ctx, e.status.Set, pod, rs, terminal)
 }
 
-// publishBy is publish by the given method of the status manager.
+// publishBy is publish with a choice of the status manager's setter.
 func (e *Engine) publishBy(
 	ctx context.Context, set func(*v1.Pod, v1.PodStatus), pod *v1.Pod, rs *cri.PodStatus, terminal bool,
 ) (v1.PodStatus, error) {
@@ -141,13 +142,13 @@ func (e *Engine) publishBy(
 	if err := e.messages.collect(ctx, pod, rs); err != nil {
 		return v1.PodStatus{}, err
 	}
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	delete(e.shown.made, pod.UID)
+	e.published.mu.Lock()
+	defer e.published.mu.Unlock()
+	delete(e.published.newSandbox, pod.UID)
 	st := status.Generate(e.statusInput(pod, rs, terminal))
-	e.shown.last[pod.UID] = rs
+	e.published.last[pod.UID] = rs
 	if terminal {
-		delete(e.shown.last, pod.UID)
+		delete(e.published.last, pod.UID)
 	}
 	if e.status.Phase(pod.UID) == v1.PodPending && st.Phase == v1.PodRunning {
 		e.metrics.start.Observe(e.clock.Since(e.workers.FirstSeen(pod.UID)).Seconds())
@@ -156,15 +157,16 @@ func (e *Engine) publishBy(
 	return st, nil
 }
 
-// statusInput gathers what the pod's status is made from. Call it with the lock of shown held.
+// statusInput collects the inputs of status.Generate. The caller must hold e.published.mu.
 func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) status.Input {
 	in := status.Input{
 		Probes: e.probes, Starting: func(cs *cri.ContainerStatus) bool { return e.sync.AwaitsPostStart(pod, cs) },
-		Pod: pod, Runtime: rs, SandboxMade: e.shown.made[pod.UID], Ended: func(cs *cri.ContainerStatus) bool { return e.hasEnded(pod.UID, cs.ID) }, Terminal: terminal, HostIPs: e.opts.Machine.HostIPs(), Now: e.clock.Now(),
+		Pod: pod, Runtime: rs, SandboxMade: e.published.newSandbox[pod.UID], Terminal: terminal, HostIPs: e.opts.Machine.HostIPs(), Now: e.clock.Now(),
+		Ended: func(cs *cri.ContainerStatus) bool { return e.hasExited(pod.UID, cs.ID) },
 		WaitingReason: func(container string) (string, string, bool) {
 			return e.sync.WaitingReason(pod.UID, container)
 		},
-		TerminationMessage: func(cs *cri.ContainerStatus) string { return e.messages.get(pod.UID, cs.ID) },
+		TerminationMessage: func(cs *cri.ContainerStatus) string { return e.messages.get(pod.UID, cs.ID).text },
 		Resize:             e.resizes.Conditions(pod.UID),
 		Failure:            e.evicted.failure(pod.UID),
 		Completed:          e.exits.Completed(pod, rs),
@@ -175,7 +177,7 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 	if cached, ok := e.status.Get(pod.UID); ok {
 		in.Cached = &cached
 	}
-	if newest, ok := e.pods.Get(pod.UID); ok { // a readiness gate may have closed since the pod's worker got its version
+	if newest, ok := e.pods.Get(pod.UID); ok { // a readiness gate may have changed since the worker received the pod
 		view := *pod
 		view.Status = newest.Status
 		in.Pod = &view
@@ -186,32 +188,32 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 	return in
 }
 
-// sandboxReady tells that containers of the pod can be started, before their images are pulled.
+// sandboxReady publishes the PodReadyToStartContainers condition without waiting for image pulls.
 func (e *Engine) sandboxReady(pod *v1.Pod) {
-	e.shown.mu.Lock()
-	defer e.shown.mu.Unlock()
-	e.shown.made[pod.UID] = true
+	e.published.mu.Lock()
+	defer e.published.mu.Unlock()
+	e.published.newSandbox[pod.UID] = true
 	if last, ok := e.status.Get(pod.UID); ok {
 		e.status.SetSoon(pod, status.WithSandbox(pod, last, e.clock.Now()))
 	}
 }
 
-// publishTime is how long a pod that terminates may be kept by what is to be told of it.
-const publishTime = time.Second
+// publishTimeout limits how long publishing a status may delay a pod's termination.
+const publishTimeout = time.Second
 
-// SyncTerminatingPod stops every container of the pod by the deadline, after the hooks of those that ended by themselves.
+// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers by the deadline.
 func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, deadline time.Time) error {
 	e.probes.StopStartupAndLiveness(pod.UID)
 	rs = e.sync.Interpret(pod, rs)
-	brief, cancel := context.WithTimeout(ctx, publishTime)
-	_, err := e.publish(brief, pod, rs, false)
+	publishCtx, cancel := context.WithTimeout(ctx, publishTimeout)
+	_, err := e.publish(publishCtx, pod, rs, false)
 	cancel()
 	if err != nil && ctx.Err() == nil {
-		// It is told at the end of this step. A message that cannot be read must not keep the pod running, nor use up its grace period.
-		e.log.Warn("publishing that a pod terminates", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+		// An unreadable termination message must not block termination or use up the grace period. The status is published again below.
+		e.log.Warn("Failed to publish the status of a terminating pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 	}
 	if exithook.NeedsClock(pod, rs) && e.opts.Machine.Facts() == nil && e.clock.Now().Before(deadline) {
-		return fmt.Errorf("it is not known yet what the host's clock says, by which the ends of containers are judged: %w", errdefs.ErrUnavailable)
+		return fmt.Errorf("host clock offset, which is needed to evaluate container exit times, is not known yet: %w", errdefs.ErrUnavailable)
 	}
 	rs, err = e.exits.Run(ctx, pod, rs, deadline)
 	if err != nil {
@@ -229,17 +231,17 @@ func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.Po
 	if err != nil {
 		return err
 	}
-	if pod.DeletionTimestamp == nil { // who reads how it ended, the controller of a Job for instance, reads that once
-		if after, err = e.pleg.GetExplained(ctx, pod.UID); err != nil {
+	if pod.DeletionTimestamp == nil { // clients such as the Job controller read the exit reason only once, so wait for OOMKilled
+		if after, err = e.pleg.GetWithExitReasons(ctx, pod.UID); err != nil {
 			return err
 		}
 	}
 	e.probes.Remove(pod.UID)
-	_, err = e.publishBy(ctx, e.status.SetSoon, pod, after, true) // the next step says the same, with the terminal phase
+	_, err = e.publishBy(ctx, e.status.SetSoon, pod, after, true) // SyncTerminatedPod follows with the same status and the terminal phase
 	return err
 }
 
-// SyncTerminatingRuntimePod stops every container of an orphan. All that is known of it comes from the runtime.
+// SyncTerminatingRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.
 func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
 	rs, err := e.observe(ctx, p.UID)
 	if err != nil {
@@ -254,49 +256,44 @@ func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.Run
 
 func (e *Engine) kill(ctx context.Context, req termination.Request) error {
 	err := e.term.KillPod(ctx, req)
-	if err == nil {
-		return nil
-	}
-	if req.Pod != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
+	if err != nil && req.Pod != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 		e.warn(req.Pod, "FailedKillPod", fmt.Sprintf("error killing pod: %v", err))
 	}
 	return err
 }
 
-// observe makes an observation of the pod that is newer than the call.
+// observe requests a relist of the pod and returns a runtime status that is newer than the call.
 func (e *Engine) observe(ctx context.Context, uid types.UID) (*cri.PodStatus, error) {
-	begin := e.clock.Now() // before the request, or the observation asked for may be too old for us
+	begin := e.clock.Now() // taken before the request, so that the requested relist counts as newer
 	e.pleg.RequestRelist(uid)
 	return e.pleg.GetNewerThan(ctx, uid, begin)
 }
 
-// observeStopped looks at the pod anew and makes sure that nothing of it runs.
+// observeStopped relists the pod and returns an error if any of its containers may still be running.
 func (e *Engine) observeStopped(ctx context.Context, before *cri.PodStatus) (*cri.PodStatus, error) {
 	e.pleg.Ended(before.UID)
 	after, err := e.observe(ctx, before.UID)
 	if err != nil {
 		return nil, err
 	}
-	for _, containers := range [][]cri.ContainerStatus{after.Containers, after.ExitHooks} {
-		for i := range containers {
-			if cs := &containers[i]; cs.MayRun() {
-				return nil, fmt.Errorf("container %q of pod %s is %s after it was stopped", cs.Name, before.UID, cs.State)
-			}
+	for _, cs := range slices.Concat(after.Containers, after.ExitHooks) {
+		if cs.MayRun() {
+			return nil, fmt.Errorf("container %q of pod %s is %s after it was stopped", cs.Name, before.UID, cs.State)
 		}
 	}
 	return after, nil
 }
 
-// SyncTerminatedPod releases the pod's directory and makes its status final, after which the API object may go.
+// SyncTerminatedPod removes the pod's volumes and directory and finalizes its status, which allows the API object to be deleted.
 func (e *Engine) SyncTerminatedPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) error {
-	if !neverBegun(pod, rs) {
+	if !neverStarted(pod, rs) {
 		if _, err := e.publish(ctx, pod, rs, true); err != nil {
 			return err
 		}
 	}
 	if err := e.cleanUp(ctx, pod); err != nil {
 		if ctx.Err() == nil && !cri.OutcomeUnknown(err) {
-			e.warn(pod, volume.ReasonUnmount, "The pod stays until its volumes can be removed from the host: "+err.Error())
+			e.warn(pod, volume.ReasonUnmount, "Pod termination is blocked until its volumes can be removed from the host: "+err.Error())
 		}
 		return err
 	}
@@ -306,22 +303,22 @@ func (e *Engine) SyncTerminatedPod(ctx context.Context, pod *v1.Pod, rs *cri.Pod
 	return nil
 }
 
-// cleanUp removes the pod's volumes and directory. The host refuses that while something of the pod runs: it may have finished what was given
-// up when the pod was deleted, such as the making of a sandbox, after it was seen that nothing runs. That is stopped first.
+// cleanUp removes the pod's volumes and directory. The host rejects this while part of the pod is running, which happens when an
+// abandoned call such as RunPodSandbox completes after the pod was seen as stopped. cleanUp then stops the pod and retries once.
 func (e *Engine) cleanUp(ctx context.Context, pod *v1.Pod) error {
 	err := e.volumes.Cleanup(ctx, pod.UID)
 	if !errdefs.IsFailedPrecondition(err) {
 		return err
 	}
-	late := &podworker.RuntimePod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}
-	if stopping := e.SyncTerminatingRuntimePod(ctx, late, e.clock.Now().Add(removedGrace)); stopping != nil {
-		return errors.Join(err, stopping)
+	stray := &podworker.RuntimePod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}
+	if stopErr := e.SyncTerminatingRuntimePod(ctx, stray, e.clock.Now().Add(removedGrace)); stopErr != nil {
+		return errors.Join(err, stopErr)
 	}
 	return e.volumes.Cleanup(ctx, pod.UID)
 }
 
-// neverBegun says whether a pod ended before anything of it was made, as one that was refused: its status says why, and there is nothing to add.
-func neverBegun(pod *v1.Pod, rs *cri.PodStatus) bool {
-	told := &pod.Status
-	return podrules.Terminal(told.Phase) && len(told.ContainerStatuses)+len(told.InitContainerStatuses) == 0 && len(rs.Containers)+len(rs.Sandboxes) == 0
+// neverStarted reports whether a pod became terminal before anything was created for it, like a rejected pod. Its status is final.
+func neverStarted(pod *v1.Pod, rs *cri.PodStatus) bool {
+	st := &pod.Status
+	return podrules.Terminal(st.Phase) && len(st.ContainerStatuses)+len(st.InitContainerStatuses) == 0 && len(rs.Containers)+len(rs.Sandboxes) == 0
 }

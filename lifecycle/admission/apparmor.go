@@ -15,10 +15,10 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// reasonAppArmor is the kubelet's reason for pods that ask for a profile the host cannot give.
+// reasonAppArmor is the kubelet's rejection reason for an AppArmor profile that the host cannot enforce.
 const reasonAppArmor = "AppArmor"
 
-// checkAppArmor refuses a pod that asks for a profile on a host without AppArmor, and a profile without a name.
+// checkAppArmor rejects a pod that requires a profile on a host without AppArmor, or has a Localhost profile with an empty name.
 func checkAppArmor(pod *v1.Pod, facts Facts) *Rejection {
 	profiles := appArmorProfiles(pod)
 	required := func(p *v1.AppArmorProfile) bool { return p.Type != v1.AppArmorProfileTypeUnconfined }
@@ -40,7 +40,7 @@ func cannotEnforce(why string) *Rejection {
 	return &Rejection{Reason: reasonAppArmor, Message: "Cannot enforce AppArmor: " + why}
 }
 
-// appArmorProfiles are all that the pod names, in fields and in the annotations that came before them.
+// appArmorProfiles returns the profiles from the pod's security contexts and from the deprecated beta annotations.
 func appArmorProfiles(pod *v1.Pod) []*v1.AppArmorProfile {
 	var out []*v1.AppArmorProfile
 	if sc := pod.Spec.SecurityContext; sc != nil && sc.AppArmorProfile != nil {

@@ -1,21 +1,15 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package admission decides whether this node can run a pod as it is written. It is an allow-list: each field of a pod
-// has a rule, and what no rule covers, be it a field that the Kubernetes API gained after this was written, refuses the
-// pod. So nothing that a pod asks for is ever silently left out. A refused pod becomes Failed, with a message that names
-// every field in the way and what to do about it.
+// Package admission decides whether this node can run a pod. It is an allowlist: every pod field has a rule, and a field without
+// one, such as a field added in a later Kubernetes version, rejects the pod. No field is silently ignored. A rejected pod becomes
+// Failed, with a message that lists the unsupported fields and their remedies.
 //
-// The rules (rules.go) are data: the table in docs/limits.md is made from them, and a test walks the types of the API
-// and fails for a field without a rule.
+// The rules in rules.go are data. The tables in docs/limits.md are generated from them, and a test fails if an API field has no
+// rule. The package also implements the kubelet's predicates that only need the pod, the other active pods and the Node: pod count,
+// resource requests, node affinity, taints and operating system.
 //
-// Beside the rules stand the kubelet's own predicates that need nothing but the pod, its neighbours and the node
-// object: number of pods, requested resources, node affinity, taints and operating system.
-//
-// It must not know how a field is carried out, nor talk to anyone. A pod that was accepted is not asked about again;
-// what changes in a running pod is only warned of (CheckUpdate), because killing it would be worse than not following.
-//
-// # Concurrency
-//
-// Pure functions. None keeps or changes its arguments.
+// An admitted pod is never checked again. An unsupported update only produces a warning (CheckUpdate), because killing the pod would
+// be worse than ignoring the update. All functions are pure: they perform no I/O and neither keep nor modify their arguments. The
+// package must not depend on how a field is implemented.
 package admission

@@ -52,10 +52,10 @@ func TestLimitsDocumentIsCurrent(t *testing.T) {
 func limitsTables() string {
 	var b strings.Builder
 	table := func(title, prefix string, lists ...[]rule) {
-		fmt.Fprintf(&b, "\n### %s\n\n| field | what happens | remarks |\n|---|---|---|\n", title)
+		fmt.Fprintf(&b, "\n### %s\n\n| Field | Status | Notes |\n|---|---|---|\n", title)
 		for _, rules := range lists {
 			for _, r := range rules {
-				if r.verdict != inside {
+				if r.verdict != nested {
 					fmt.Fprintf(&b, "| `%s` | %s | %s |\n", strings.TrimPrefix(prefix+r.path, "spec."), what(r), r.note)
 				}
 			}
@@ -73,12 +73,12 @@ func limitsTables() string {
 func what(r rule) string {
 	switch r.verdict {
 	case supported:
-		return "works"
-	case elsewhere:
-		return "not the node's business"
+		return "supported"
+	case controlPlane:
+		return "handled by the control plane"
 	case limited:
-		return "refused unless `" + strings.Join(r.values, "` or `") + "`"
+		return "rejected unless `" + strings.Join(r.values, "` or `") + "`"
 	default:
-		return "refused"
+		return "rejected"
 	}
 }

@@ -12,10 +12,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// anyAddress is every address of the host.
 const anyAddress = "0.0.0.0"
 
-// checkPorts refuses a pod that wants a port of the host that another pod has.
+// checkPorts rejects a pod whose host ports conflict with those of another active pod.
 func checkPorts(pod *v1.Pod, others []*v1.Pod) *Rejection {
 	wanted := hostPorts(pod)
 	if len(wanted) == 0 {
@@ -23,7 +22,7 @@ func checkPorts(pod *v1.Pod, others []*v1.Pod) *Rejection {
 	}
 	for _, other := range others {
 		for _, taken := range hostPorts(other) {
-			if slices.ContainsFunc(wanted, taken.clashes) {
+			if slices.ContainsFunc(wanted, taken.conflicts) {
 				return predicate(predicatePorts, "node(s) didn't have free ports for the requested pod ports")
 			}
 		}
@@ -31,37 +30,26 @@ func checkPorts(pod *v1.Pod, others []*v1.Pod) *Rejection {
 	return nil
 }
 
-// hostPort is a port of the host that a pod takes.
 type hostPort struct {
 	protocol v1.Protocol
 	address  string
 	port     int32
 }
 
-func (p hostPort) clashes(q hostPort) bool {
+func (p hostPort) conflicts(q hostPort) bool {
 	return p.protocol == q.protocol && p.port == q.port &&
 		(p.address == q.address || p.address == anyAddress || q.address == anyAddress)
 }
 
-// hostPorts are those of the containers that run side by side: regular ones and sidecars.
+// hostPorts returns the host ports of the pod's long-running containers: regular containers and sidecars.
 func hostPorts(pod *v1.Pod) []hostPort {
 	var out []hostPort
-	add := func(c *v1.Container) {
+	for kind, c := range podrules.Containers(pod) {
 		for _, p := range c.Ports {
-			if p.HostPort > 0 {
-				out = append(out, hostPort{
-					protocol: cmp.Or(p.Protocol, v1.ProtocolTCP), address: cmp.Or(p.HostIP, anyAddress), port: p.HostPort,
-				})
+			if p.HostPort > 0 && (kind == podrules.RegularContainer || kind == podrules.Sidecar) {
+				out = append(out, hostPort{protocol: cmp.Or(p.Protocol, v1.ProtocolTCP), address: cmp.Or(p.HostIP, anyAddress), port: p.HostPort})
 			}
 		}
-	}
-	for i := range pod.Spec.InitContainers {
-		if podrules.IsSidecar(&pod.Spec.InitContainers[i]) {
-			add(&pod.Spec.InitContainers[i])
-		}
-	}
-	for i := range pod.Spec.Containers {
-		add(&pod.Spec.Containers[i])
 	}
 	return out
 }

@@ -8,9 +8,9 @@ import (
 	"k8s.io/component-helpers/resource"
 )
 
-// CheckResize says whether a pod that runs with what it was allocated may have what it asks for now. The reason is "" if it
-// may and v1.PodReasonDeferred if the node has no room for it now, even if it never had: its size may change. What does not grow
-// always fits, also on a node that has become too small for its pods. Facts.ActivePods have what they were allocated.
+// CheckResize checks whether a running pod can be resized from its allocated to its desired resources. The reason is "" if it can,
+// and v1.PodReasonDeferred if it does not fit, even if it exceeds allocatable, because the node's size may change. A request that
+// does not grow always fits, even on an overcommitted node. Facts.ActivePods must have their allocated resources.
 func CheckResize(pod, allocated *v1.Pod, facts Facts) (reason, message string) {
 	if facts.Node == nil {
 		return "", ""

@@ -3,35 +3,35 @@
 
 package admission
 
-// verdict says what happens to a field that is set.
+import "slices"
+
+// verdict is how admission treats a field that is set.
 type verdict int
 
 const (
-	// refused rejects the pod. It is the zero value so that a rule that forgets to decide is safe.
-	refused verdict = iota
-	// supported fields do what the Kubernetes documentation says, with everything below them.
+	// rejected fields fail admission. It is the zero value, so that a rule without a verdict fails safe.
+	rejected verdict = iota
+	// supported fields, including their subfields, behave as documented by Kubernetes.
 	supported
-	// elsewhere marks fields that ask nothing of a node: the scheduler or the API server acts on them.
-	elsewhere
-	// limited fields may have one of the rule's values only, those that ask for what happens anyway.
+	// controlPlane fields need nothing from a node: the scheduler or the API server implements them.
+	controlPlane
+	// limited fields are rejected unless they have one of the rule's values.
 	limited
-	// inside means that the fields below have rules of their own.
-	inside
+	// nested fields have separate rules for their subfields.
+	nested
 )
 
-// rule decides over one field.
+// rule is the admission policy for one field.
 type rule struct {
-	// path is the field's path with "[]" for any element of a list, "[hugepages-*]" for huge pages of any size and "[*]" for any
-	// key of a map that has no rule of its own.
+	// path is the field path. "[]" matches any list element, "[hugepages-*]" huge pages of any size, and "[*]" any map key that
+	// has no rule of its own.
 	path    string
 	verdict verdict
 	values  []string
-	// note completes "<field>: " for a refused or limited field and tells what to do instead. For others it is a remark
-	// for the documentation.
+	// note appears in docs/limits.md. For a rejected or limited field it is also part of the rejection message and names the remedy.
 	note string
 }
 
-// ruleIndex finds rules by path.
 var ruleIndex = index(allRules())
 
 func index(rules []rule) map[string]rule {
@@ -42,15 +42,11 @@ func index(rules []rule) map[string]rule {
 	return out
 }
 
-// allRules are the rules with full paths, in the order of documentation.
+// allRules returns all rules with full paths, in documentation order.
 func allRules() []rule {
-	var out []rule
-	out = append(out, podRules...)
-	out = append(out, prefixed("spec.securityContext.", podSecurityRules)...)
-	out = append(out, prefixed("spec.volumes[].", volumeRules)...)
+	out := slices.Concat(podRules, prefixed("spec.securityContext.", podSecurityRules), prefixed("spec.volumes[].", volumeRules))
 	for _, list := range []string{"spec.containers[].", "spec.initContainers[].", "spec.ephemeralContainers[]."} {
-		out = append(out, prefixed(list, containerRules)...)
-		out = append(out, prefixed(list+"securityContext.", containerSecurityRules)...)
+		out = slices.Concat(out, prefixed(list, containerRules), prefixed(list+"securityContext.", containerSecurityRules))
 	}
 	return out
 }

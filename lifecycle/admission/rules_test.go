@@ -47,7 +47,7 @@ func requireRules(t *testing.T, typ reflect.Type, pattern string, used map[strin
 				continue
 			}
 			path := pattern + "." + jsonName(f)
-			if r, ok := requireRule(t, path, used); ok && r.verdict == inside {
+			if r, ok := requireRule(t, path, used); ok && r.verdict == nested {
 				requireRules(t, f.Type, path, used)
 			}
 		}
@@ -73,7 +73,7 @@ func TestRulesAreComplete(t *testing.T) {
 			t.Errorf("two rules for %s", r.path)
 		}
 		seen[r.path] = true
-		if (r.verdict == refused || r.verdict == limited) && r.note == "" {
+		if (r.verdict == rejected || r.verdict == limited) && r.note == "" {
 			t.Errorf("the rule for %s does not say what to do instead", r.path)
 		}
 		if (r.verdict == limited) != (len(r.values) > 0) {
@@ -85,14 +85,14 @@ func TestRulesAreComplete(t *testing.T) {
 // TestEveryRuleIsCarriedOut sets each field alone and looks whether the pod is refused as its rule says.
 func TestEveryRuleIsCarriedOut(t *testing.T) {
 	for _, r := range allRules() {
-		if r.verdict == inside {
+		if r.verdict == nested {
 			continue
 		}
 		pod := &v1.Pod{}
 		path := strings.NewReplacer("[]", "[0]", "[*]", "[example.com/thing]", "[hugepages-*]", "[hugepages-2Mi]").Replace(r.path)
 		setField(reflect.ValueOf(&pod.Spec).Elem(), strings.Split(strings.ReplaceAll(strings.TrimPrefix(path, "spec."), "example.com", "example@com"), "."), !slices.Contains(r.values, "true"))
 		found := violations(pod)
-		if r.verdict == supported || r.verdict == elsewhere {
+		if r.verdict == supported || r.verdict == controlPlane {
 			if len(found) > 0 {
 				t.Errorf("%s is refused: %v", path, found)
 			}

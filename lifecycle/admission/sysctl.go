@@ -14,17 +14,16 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// reasonSysctl is the kubelet's reason for pods that ask for a sysctl that is not allowed.
+// reasonSysctl is the kubelet's rejection reason for a forbidden sysctl.
 const reasonSysctl = "SysctlForbidden"
 
-// maxSysctl is the API's limit of the length of a name.
+// maxSysctl is the API server's maximum length for a sysctl name.
 const maxSysctl = 253
 
-// sysctlPattern is the API's form of a name, with an asterisk for any end.
+// sysctlPattern matches the API server's format for a sysctl name, with an optional trailing wildcard.
 var sysctlPattern = regexp.MustCompile(`^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*([a-z0-9][-_a-z0-9]*)?[a-z0-9*]$`)
 
-// safeSysctls are the kubelet's: those that belong to the pod and to nobody else, with the version of the kernel from which
-// on they do.
+// safeSysctls is the kubelet's list of sysctls that are isolated per pod, each with the kernel version that introduced the isolation.
 var safeSysctls = []struct{ name, kernel string }{
 	{"kernel.shm_rmid_forced", ""},
 	{"net.ipv4.ip_local_port_range", ""},
@@ -42,8 +41,8 @@ var safeSysctls = []struct{ name, kernel string }{
 	{"net.ipv4.tcp_slow_start_after_idle", "4.15"},
 }
 
-// ValidateSysctlPattern says what is wrong with a pattern of sysctls that shall be allowed: a name, or the beginning of names
-// and an asterisk. Only what the kernel keeps for each pod apart can be allowed.
+// ValidateSysctlPattern validates an --allowed-unsafe-sysctls entry, which is a sysctl name or a prefix followed by "*". Only
+// namespaced sysctls can be allowed.
 func ValidateSysctlPattern(pattern string) error {
 	if len(pattern) > maxSysctl || !sysctlPattern.MatchString(pattern) {
 		return fmt.Errorf("sysctl %q must have at most %d characters and match regex %s", pattern, maxSysctl, sysctlPattern)
@@ -54,7 +53,7 @@ func ValidateSysctlPattern(pattern string) error {
 	return nil
 }
 
-// checkSysctls refuses what is neither safe nor allowed by whoever runs the node.
+// checkSysctls rejects a pod that sets a sysctl that is neither safe nor listed in Facts.UnsafeSysctls.
 func checkSysctls(pod *v1.Pod, facts Facts) *Rejection {
 	if pod.Spec.SecurityContext == nil {
 		return nil
@@ -74,7 +73,7 @@ func checkSysctl(pod *v1.Pod, name string, facts Facts) error {
 	if !safeSysctl(name, facts) && !allowedSysctl(name, facts.UnsafeSysctls) {
 		return fmt.Errorf("%q not allowlisted", name)
 	}
-	// What a pod shares with the host it must not set for the host.
+	// A pod must not set sysctls in a namespace that it shares with the host.
 	switch ns, _, _ := sysctlhelper.GetNamespace(name); {
 	case ns == sysctlhelper.IPCNamespace && pod.Spec.HostIPC, ns == sysctlhelper.NetNamespace && pod.Spec.HostNetwork,
 		ns == sysctlhelper.UserNamespace && ptr.Deref(pod.Spec.HostUsers, true):
@@ -92,8 +91,8 @@ func safeSysctl(name string, facts Facts) bool {
 	return false
 }
 
-// kernelAtLeast compares the host's kernel. A host that has not told anything yet is taken for a recent one: a pod that is
-// refused stays refused.
+// kernelAtLeast compares the host's kernel version. It assumes a recent kernel until machine info is available, because a rejection
+// is permanent.
 func kernelAtLeast(facts Facts, minimum string) bool {
 	if facts.Host == nil {
 		return true
@@ -102,7 +101,6 @@ func kernelAtLeast(facts Facts, minimum string) bool {
 	return err == nil && kernel.AtLeast(version.MustParseGeneric(minimum))
 }
 
-// allowedSysctl compares with names and with patterns that end with an asterisk.
 func allowedSysctl(name string, patterns []string) bool {
 	for _, pattern := range patterns {
 		pattern = sysctlhelper.NormalizeName(pattern)

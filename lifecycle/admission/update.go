@@ -10,18 +10,17 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 )
 
-// ReasonUnsupportedUpdate is the reason of warnings about changes to a running pod that this node does not follow.
+// ReasonUnsupportedUpdate is the event reason for a change to a running pod that this node ignores.
 const ReasonUnsupportedUpdate = "UnsupportedPodUpdate"
 
-// Problem is a change to a running pod that has no effect. It is told by a warning; the pod runs on as it is.
+// Problem describes an ignored change to a running pod. It is reported as a warning event, and the pod keeps running.
 type Problem struct {
 	Reason  string
 	Field   string
 	Message string
 }
 
-// CheckUpdate returns what the change from old to new asks for in vain. What was unsupported before and did not change
-// is not told again.
+// CheckUpdate returns the unsupported changes between two versions of a pod. Unsupported fields that did not change are omitted.
 func CheckUpdate(old, updated *v1.Pod) []Problem {
 	var out []Problem
 	before := map[string]any{}
@@ -32,14 +31,10 @@ func CheckUpdate(old, updated *v1.Pod) []Problem {
 		if was, known := before[v.path]; known && equality.Semantic.DeepEqual(was, v.value) {
 			continue
 		}
-		out = append(out, problem(v.path, v.note))
+		out = append(out, Problem{
+			Reason: ReasonUnsupportedUpdate, Field: v.path,
+			Message: fmt.Sprintf("the change to %s has no effect on this node: %s", v.path, v.note),
+		})
 	}
 	return out
-}
-
-func problem(field, note string) Problem {
-	return Problem{
-		Reason: ReasonUnsupportedUpdate, Field: field,
-		Message: fmt.Sprintf("the change of %s has no effect on this node: %s", field, note),
-	}
 }

@@ -16,17 +16,17 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// unknownNote is the note for a field that has no rule.
-const unknownNote = "it is not known to this version of Tombolo; remove it"
+// unknownNote is the rejection note for a field that has no rule.
+const unknownNote = "unknown to this version of Tombolo; remove it"
 
-// violation is a field that stands in the way of running a pod.
+// violation is an unsupported field that a pod sets.
 type violation struct {
 	path  string
 	note  string
 	value any
 }
 
-// violations walks over everything that the pod sets, in the order of the API's types.
+// violations returns the unsupported fields that a pod sets, in the order of the API types.
 func violations(pod *v1.Pod) []violation {
 	w := walker{rules: ruleIndex}
 	w.annotations(pod.Annotations)
@@ -34,7 +34,7 @@ func violations(pod *v1.Pod) []violation {
 	return w.found
 }
 
-// walker collects violations. path is where it is, pattern the same as rules write it.
+// walker collects violations. In its methods, path is the concrete field path and pattern is the same path in rule notation.
 type walker struct {
 	rules map[string]rule
 	found []violation
@@ -44,7 +44,7 @@ func (w *walker) report(path, note string, v reflect.Value) {
 	w.found = append(w.found, violation{path: path, note: note, value: v.Interface()})
 }
 
-// field decides over one field or one entry of a map.
+// field applies the rule for one struct field or map entry.
 func (w *walker) field(v reflect.Value, path, pattern string) {
 	if isUnset(v) {
 		return
@@ -53,16 +53,15 @@ func (w *walker) field(v reflect.Value, path, pattern string) {
 	switch {
 	case !known:
 		w.report(path, unknownNote, v)
-	case r.verdict == supported || r.verdict == elsewhere:
+	case r.verdict == supported || r.verdict == controlPlane:
 	case r.verdict == limited && slices.Contains(r.values, fmt.Sprint(reflect.Indirect(v))):
-	case r.verdict == inside:
+	case r.verdict == nested:
 		w.descend(v, path, pattern)
 	default:
 		w.report(path, r.note, v)
 	}
 }
 
-// descend goes to the fields below a value.
 func (w *walker) descend(v reflect.Value, path, pattern string) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -76,7 +75,7 @@ func (w *walker) descend(v reflect.Value, path, pattern string) {
 	case reflect.Map:
 		w.entries(v, path, pattern)
 	default:
-		// A rule says "inside" of something without an inside. A test keeps this from happening; refuse all the same.
+		// A nested rule on a scalar is a bug that a test catches. Reject the field to fail safe.
 		w.report(path, unknownNote, v)
 	}
 }
@@ -121,7 +120,7 @@ func (w *walker) annotations(annotations map[string]string) {
 	}
 }
 
-// isUnset says whether a field asks for nothing: nil, empty, or the zero of its type.
+// isUnset reports whether a field is nil, empty or zero.
 func isUnset(v reflect.Value) bool {
 	if q, ok := reflect.TypeAssert[resource.Quantity](v); ok {
 		return q.IsZero()
@@ -134,7 +133,6 @@ func isUnset(v reflect.Value) bool {
 	}
 }
 
-// jsonName is the name of a field as users write it.
 func jsonName(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	return name

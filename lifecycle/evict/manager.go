@@ -20,54 +20,50 @@ import (
 )
 
 const (
-	// Period is how often the kubelet looks at what pods take.
+	// Period is the interval between usage checks, as in the kubelet.
 	Period = 10 * time.Second
-	// Grace is what the kubelet gives a pod that took too much.
+	// Grace is the kubelet's grace period for a pod that exceeded a storage limit.
 	Grace = time.Second
-	// parallel is how many pods are measured at once.
+	// parallel limits concurrent measurements.
 	parallel = 4
-	// A pod whose files take long to count is left alone for rest times as long as that took, but at most for longestRest.
-	rest        = 10
-	longestRest = 2 * time.Minute
+	// After a measurement, a pod is skipped for cooldownFactor times its duration, up to maxCooldown.
+	cooldownFactor = 10
+	maxCooldown    = 2 * time.Minute
 )
 
-// Options are what a Manager needs. All but Logger and Registerer are required.
+// Options configure New. All fields except Logger and Registerer are required.
 type Options struct {
 	Usage host.UsageReader
-	// Pods returns the pods that run, in the version that counts. They are shared.
+	// Pods returns the running pods with their allocated resources. The pods are shared and must not be modified.
 	Pods func() []*v1.Pod
-	// Evict begins to end a pod, without blocking, and says whether it did: the pod may be on its way out already.
-	Evict func(pod *v1.Pod, why Verdict) bool
-	Clock clock.WithTicker
-	// Logger is told of pods that cannot be measured.
+	// Evict starts terminating a pod without blocking. It returns false if the pod is already terminating.
+	Evict      func(pod *v1.Pod, why Verdict) bool
+	Clock      clock.WithTicker
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 }
 
-// Manager looks for pods that take too much.
+// Manager periodically checks pods against their storage limits.
 type Manager struct {
-	opts    Options
-	log     *slog.Logger
-	metrics *metrics
-	slots   chan struct{}
-	// old is for telling once of a host that cannot measure.
-	old sync.Once
+	opts            Options
+	metrics         *metrics
+	slots           chan struct{}
+	warnUnsupported sync.Once
 
 	mu sync.Mutex
-	// next is when a pod may be measured again, zero while it is.
+	// next is when each pod may be measured again. It is zero while a measurement is in flight.
 	next map[types.UID]time.Time
 }
 
-// New returns a Manager, which does nothing before Run.
+// New returns a Manager, which is idle until Run is called.
 func New(o Options) *Manager {
-	m := &Manager{opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), slots: make(chan struct{}, parallel), next: map[types.UID]time.Time{}}
-	if m.log == nil {
-		m.log = slog.New(slog.DiscardHandler)
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	return m
+	return &Manager{opts: o, metrics: newMetrics(o.Registerer), slots: make(chan struct{}, parallel), next: map[types.UID]time.Time{}}
 }
 
-// Run looks at the pods each Period until ctx ends.
+// Run checks the pods every Period until ctx is canceled.
 func (m *Manager) Run(ctx context.Context) {
 	ticker := m.opts.Clock.NewTicker(Period)
 	defer ticker.Stop()
@@ -78,14 +74,14 @@ func (m *Manager) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
-			m.pass(ctx, &wg)
+			m.checkPods(ctx, &wg)
 		}
 	}
 }
 
-// pass begins to measure every pod with limits whose turn it is.
-func (m *Manager) pass(ctx context.Context, wg *sync.WaitGroup) {
-	m.awake()
+// checkPods starts a measurement for every pod that has limits and is neither being measured nor in its cooldown.
+func (m *Manager) checkPods(ctx context.Context, wg *sync.WaitGroup) {
+	m.expireCooldowns()
 	for _, pod := range m.opts.Pods() {
 		limits := limitsOf(pod)
 		if limits == (Limits{}) || !m.begin(pod.UID) {
@@ -95,7 +91,7 @@ func (m *Manager) pass(ctx context.Context, wg *sync.WaitGroup) {
 			select {
 			case m.slots <- struct{}{}:
 				begin := m.opts.Clock.Now()
-				m.look(ctx, pod, limits)
+				m.checkPod(ctx, pod, limits)
 				m.end(pod.UID, m.opts.Clock.Since(begin))
 				<-m.slots
 			case <-ctx.Done():
@@ -107,7 +103,7 @@ func (m *Manager) pass(ctx context.Context, wg *sync.WaitGroup) {
 func (m *Manager) begin(uid types.UID) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, waits := m.next[uid]; waits {
+	if _, busy := m.next[uid]; busy {
 		return false
 	}
 	m.next[uid] = time.Time{}
@@ -117,35 +113,34 @@ func (m *Manager) begin(uid types.UID) bool {
 func (m *Manager) end(uid types.UID, took time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.next[uid] = m.opts.Clock.Now().Add(min(rest*took, longestRest))
+	m.next[uid] = m.opts.Clock.Now().Add(min(cooldownFactor*took, maxCooldown))
 }
 
-// awake forgets the pods that have rested.
-func (m *Manager) awake() {
+func (m *Manager) expireCooldowns() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.opts.Clock.Now()
 	maps.DeleteFunc(m.next, func(_ types.UID, at time.Time) bool { return !at.IsZero() && !now.Before(at) })
 }
 
-// look measures a pod and judges it.
-func (m *Manager) look(ctx context.Context, pod *v1.Pod, limits Limits) {
+// checkPod measures a pod's usage and evicts the pod if it exceeds a limit.
+func (m *Manager) checkPod(ctx context.Context, pod *v1.Pod, limits Limits) {
 	begin := m.opts.Clock.Now()
 	usage, err := m.opts.Usage.PodUsage(ctx, host.Pod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}, limits.Storage)
 	m.metrics.took.Observe(m.opts.Clock.Since(begin).Seconds())
 	if errdefs.IsNotImplemented(err) {
-		m.old.Do(func() {
-			m.log.Warn("the host cannot tell what pods take of its disk; nothing limits them; update it", "error", err)
+		m.warnUnsupported.Do(func() {
+			m.opts.Logger.Warn("Host cannot measure pod disk usage; storage limits are not enforced until the host is upgraded", "error", err)
 		})
 		return
 	}
 	if err != nil {
 		if ctx.Err() == nil && !errdefs.IsUnavailable(err) {
-			m.log.Warn("cannot tell what a pod takes of the host's disk; it is not limited", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+			m.opts.Logger.Warn("Failed to measure pod disk usage; skipping its storage limit check", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 		}
 		return
 	}
-	if why, over := judge(pod, usage); over && m.opts.Evict(pod, why) {
+	if why, over := exceededLimit(pod, usage); over && m.opts.Evict(pod, why) {
 		m.metrics.evictions.WithLabelValues(why.Signal).Inc()
 	}
 }

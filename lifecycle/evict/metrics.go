@@ -14,11 +14,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		evictions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_evictions",
-			Help: "Number of pods that were evicted, by what they exceeded.",
+			Help: "Cumulative number of pod evictions, by eviction signal.",
 		}, []string{"eviction_signal"}),
 		took: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "tombolo_pod_disk_usage_duration_seconds",
-			Help:    "Duration in seconds of measuring what a pod with limits takes of the host's disk.",
+			Help:    "Duration in seconds of measuring the disk usage of a pod that has storage limits.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 4, 9),
 		}),
 	}

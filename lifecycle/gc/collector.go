@@ -20,14 +20,14 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Period is how long Run waits between passes, the kubelet's period of container garbage collection.
+// Period is the interval between passes, the same as the kubelet's container GC period.
 const Period = time.Minute
 
-// parallel is how many pods are swept at once.
+// parallel limits how many pods one pass sweeps concurrently.
 const parallel = 8
 
-// Containers is the part of the runtime that concerns containers. Lists hold only objects of this node and are complete
-// if there is no error; with an empty UID they are of all pods. What is gone already is removed with success.
+// Containers is the container part of CRI that a Collector uses. A successful list is complete and contains only this node's
+// objects; an empty UID selects all pods. Removing an object that does not exist succeeds.
 type Containers interface {
 	ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error)
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
@@ -35,60 +35,57 @@ type Containers interface {
 	RemoveContainer(ctx context.Context, id string) error
 }
 
-// Sandboxes is the part of the runtime that concerns sandboxes, with the contract of Containers. With a sandbox go its network,
-// torn down once more in case that its stop was cut short, and its containers.
+// Sandboxes is the sandbox part of CRI, with the same contract as Containers. RemoveSandbox also removes the sandbox's containers
+// and tears down its network again, in case the stop was interrupted.
 type Sandboxes interface {
 	ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeapi.PodSandbox, error)
 	RemoveSandbox(ctx context.Context, id string) error
 }
 
-// Runtime is what a Collector asks of the runtime.
+// Runtime is the part of CRI that a Collector uses.
 type Runtime interface {
 	Containers
 	Sandboxes
 }
 
-// Logs removes the log files of one container record. Missing files are success.
+// Logs removes the log files of one container instance. Missing files are not an error.
 type Logs interface {
 	RemoveLogs(ctx context.Context, path string) error
 }
 
-// Dirs knows the directories of pods on the host. A missing directory is removed with success; one with a mount below it
-// is FailedPrecondition and tried again at the next pass.
+// Dirs lists and removes pod directories on the host. Removing a missing directory succeeds. A directory that contains a mount
+// fails with FailedPrecondition and is retried in the next pass.
 type Dirs interface {
 	ListPods(ctx context.Context) ([]types.UID, error)
 	RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error
 }
 
-// PodState says what is known of a pod. removable means that everything it left may go: the API has it no more and all
-// of it has stopped. known means that it exists or is being terminated, so that its older remains may go. With neither,
-// nothing of it is touched.
+// PodState reports what may be collected for a pod. removable means that the pod is deleted and stopped, so everything may be
+// removed. known means that it exists or is terminating, so only older instances may be. If both are false, the pod is skipped.
 type PodState func(uid types.UID) (removable, known bool)
 
-// Options are what a Collector needs. Runtime, Logs, Dirs, Pods and Clock are required.
+// Options configure New. Runtime, Logs, Dirs, Pods and Clock are required.
 type Options struct {
 	Runtime Runtime
 	Logs    Logs
 	Dirs    Dirs
 	Pods    PodState
-	// Spent, if it is set, says that a pod that still exists was ended to free the host's disk: none of its dead containers stays.
+	// Spent, if set, reports whether all dead containers of an existing pod may be removed to reclaim disk space.
 	Spent  func(uid types.UID) bool
 	Clock  clock.WithTicker
 	Logger *slog.Logger
-	// Recorder and Node, if both are set, get the event ContainerGCFailed when a pass had errors.
+	// If Recorder and Node are both set, a failed pass records a ContainerGCFailed event on the Node.
 	Recorder record.EventRecorder
 	Node     *v1.ObjectReference
 }
 
-// Collector removes garbage. See the package documentation for its concurrency.
+// Collector removes dead containers, sandboxes and pod directories. It is safe for concurrent use.
 type Collector struct {
-	opts Options
-	log  *slog.Logger
-	soon chan struct{}
+	opts    Options
+	trigger chan struct{}
 
-	mu sync.Mutex
-	// busy are the pods that are being swept.
-	busy map[types.UID]bool
+	mu   sync.Mutex
+	busy map[types.UID]bool // pods that are being swept
 }
 
 // New returns a Collector.
@@ -96,10 +93,10 @@ func New(o Options) *Collector {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Collector{opts: o, log: o.Logger, soon: make(chan struct{}, 1), busy: map[types.UID]bool{}}
+	return &Collector{opts: o, trigger: make(chan struct{}, 1), busy: map[types.UID]bool{}}
 }
 
-// Run makes a pass each Period, and when Soon asks for one, until ctx ends.
+// Run performs a pass every Period, and after each Trigger, until ctx is canceled.
 func (c *Collector) Run(ctx context.Context) {
 	ticker := c.opts.Clock.NewTicker(Period)
 	defer ticker.Stop()
@@ -107,33 +104,33 @@ func (c *Collector) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-c.soon:
+		case <-c.trigger:
 		case <-ticker.C():
 		}
 		c.report(ctx, c.pass(ctx))
 	}
 }
 
-// Soon asks Run for a pass now, and never blocks.
-func (c *Collector) Soon() {
+// Trigger requests an immediate pass from Run. It never blocks.
+func (c *Collector) Trigger() {
 	select {
-	case c.soon <- struct{}{}:
-	default: // it has been asked already
+	case c.trigger <- struct{}{}:
+	default: // a pass is already requested
 	}
 }
 
-// report tells of a failed pass, unless there was nobody to ask.
+// report logs a failed pass and, unless the host was unreachable, records an event.
 func (c *Collector) report(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
-	c.log.Warn("garbage collection is not complete; it is tried again", "error", err, "after", Period)
+	c.opts.Logger.Warn("Garbage collection failed; retrying", "error", err, "after", Period)
 	if c.opts.Recorder != nil && c.opts.Node != nil && !errdefs.IsUnavailable(err) {
 		c.opts.Recorder.Event(c.opts.Node, v1.EventTypeWarning, "ContainerGCFailed", err.Error())
 	}
 }
 
-// pass removes the garbage of all pods.
+// pass garbage-collects all pods.
 func (c *Collector) pass(ctx context.Context) error {
 	plans, err := c.plans(ctx, "")
 	if err != nil {
@@ -141,7 +138,7 @@ func (c *Collector) pass(ctx context.Context) error {
 	}
 	dirs, err := c.opts.Dirs.ListPods(ctx)
 	if err != nil {
-		return fmt.Errorf("listing the directories of pods: %w", err)
+		return fmt.Errorf("listing pod directories: %w", err)
 	}
 	for _, uid := range dirs {
 		if _, seen := plans[uid]; !seen {
@@ -161,18 +158,17 @@ func (c *Collector) pass(ctx context.Context) error {
 				defer mu.Unlock()
 				errs = append(errs, err)
 			}
-			return nil // one pod's trouble is not another's
+			return nil // one pod's failure must not affect the others
 		})
 	}
-	_ = group.Wait() // never an error: they are in errs
+	_ = group.Wait() // errors are collected in errs
 	return errors.Join(errs...)
 }
 
-// Collect removes the garbage of one pod now. It is for a pod that has just ended or gone; like Run it leaves what may
-// not be removed yet.
+// Collect garbage-collects one pod immediately, typically after it terminated or was deleted. It applies the same rules as Run.
 func (c *Collector) Collect(ctx context.Context, uid types.UID) error {
 	if uid == "" {
-		return fmt.Errorf("collecting garbage of one pod: its UID is missing: %w", errdefs.ErrInvalidArgument)
+		return fmt.Errorf("garbage-collecting pod: UID must not be empty: %w", errdefs.ErrInvalidArgument)
 	}
 	plans, err := c.plans(ctx, uid)
 	if err != nil {
@@ -185,7 +181,7 @@ func (c *Collector) Collect(ctx context.Context, uid types.UID) error {
 	return c.sweep(ctx, p)
 }
 
-// plans lists the runtime's objects of one pod, or of all, and plans what to remove. Both lists must arrive.
+// plans lists the sandboxes and containers of one pod, or of all pods if uid is empty, and plans their removal.
 func (c *Collector) plans(ctx context.Context, uid types.UID) (map[types.UID]*plan, error) {
 	sandboxes, err := c.opts.Runtime.ListSandboxes(ctx, uid)
 	if err != nil {

@@ -404,8 +404,8 @@ func TestAPassThatIsAskedForIsMadeAtOnce(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		go c.Run(ctx)
-		c.Soon()
-		c.Soon()
+		c.Trigger()
+		c.Trigger()
 		synctest.Wait()
 		if calls := m.sortedCalls(); !slices.Contains(calls, "remove g-web-0") {
 			t.Errorf("nothing was removed: %q", calls)

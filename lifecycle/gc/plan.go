@@ -13,32 +13,29 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// plan says what of one pod is removed, in this order.
+// plan lists the objects to remove for one pod, in removal order.
 type plan struct {
 	uid        types.UID
 	containers []deadContainer
 	sandboxes  []deadSandbox
-	// everything says that the pod is gone: its directory and logs go too, once nothing of it is in the runtime.
-	everything bool
-	// spent says that none of its dead containers stays, although the pod exists.
-	spent bool
-	// remains says that the runtime has something of the pod that is not removed here.
-	remains bool
+	deleted    bool // the pod is deleted: remove its directory and logs too, once the runtime has nothing left
+	reclaim    bool // the pod exists, but all its dead containers are removed to free disk space
+	remains    bool // the runtime has objects of the pod that this plan keeps
 }
 
 type deadContainer struct {
 	id string
-	// unknown says that the runtime lost it: it may be running, so it is stopped first.
+	// unknown is set for CONTAINER_UNKNOWN. Such a container may be running, so it is stopped first.
 	unknown bool
 }
 
 type deadSandbox struct {
 	id string
-	// containers are those of its containers that have to be gone before.
+	// containers must be removed before the sandbox.
 	containers []string
 }
 
-// planAll plans for every pod that the runtime has something of. Objects without a UID are nobody's.
+// planAll returns a plan for every pod in the lists. Objects without a pod UID are ignored.
 func (c *Collector) planAll(sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container) map[types.UID]*plan {
 	sandboxesOf := map[types.UID][]*runtimeapi.PodSandbox{}
 	for _, s := range sandboxes {
@@ -63,24 +60,23 @@ func (c *Collector) planAll(sandboxes []*runtimeapi.PodSandbox, containers []*ru
 	return plans
 }
 
-// planPod plans for one pod.
 func (c *Collector) planPod(uid types.UID, sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container) *plan {
 	removable, known := c.opts.Pods(uid)
-	p := &plan{uid: uid, everything: removable, spent: c.opts.Spent != nil && c.opts.Spent(uid)}
+	p := &plan{uid: uid, deleted: removable, reclaim: c.opts.Spent != nil && c.opts.Spent(uid)}
 	if !removable && !known {
 		p.remains = true
 		return p
 	}
 	p.planContainers(containers)
 	p.planSandboxes(sandboxes, containers)
-	if p.everything {
+	if p.deleted {
 		p.leaveToSandboxes()
 	}
 	return p
 }
 
-// leaveToSandboxes takes out the containers that the runtime removes with their sandbox, which saves a call for each. One that it
-// lost may run, and is stopped and removed before.
+// leaveToSandboxes drops the containers that RemoveSandbox removes anyway, which saves one call each. Containers in an unknown state
+// may be running, so they are still stopped and removed first.
 func (p *plan) leaveToSandboxes() {
 	lost, left := map[string]bool{}, map[string]bool{}
 	for _, c := range p.containers {
@@ -96,18 +92,10 @@ func (p *plan) leaveToSandboxes() {
 	p.containers = slices.DeleteFunc(p.containers, func(c deadContainer) bool { return left[c.id] })
 }
 
-// planContainers takes every container that does not run. While the pod exists and is not spent, the newest of each name that has
-// run stays, and one that was made after it and is still to start. The newest is the one with the highest restart number: the
-// runtime does not know when a container that it lost was created, and the host's clock may have been set back.
+// planContainers selects all containers that are not running. Unless the pod is deleted or being reclaimed, it keeps the newest
+// instance of each name that has run, and a newer one that is created but not started.
 func (p *plan) planContainers(containers []*runtimeapi.Container) {
-	containers = slices.Clone(containers)
-	slices.SortFunc(containers, func(a, b *runtimeapi.Container) int {
-		return cmp.Or(
-			cmp.Compare(b.GetMetadata().GetAttempt(), a.GetMetadata().GetAttempt()),
-			cmp.Compare(b.GetCreatedAt(), a.GetCreatedAt()),
-			cmp.Compare(b.GetId(), a.GetId()),
-		)
-	})
+	containers = newestFirst(containers, func(c *runtimeapi.Container) uint32 { return c.GetMetadata().GetAttempt() })
 	seen, kept := map[string]bool{}, map[string]bool{}
 	for _, c := range containers {
 		name := c.GetMetadata().GetName()
@@ -116,9 +104,9 @@ func (p *plan) planContainers(containers []*runtimeapi.Container) {
 		switch {
 		case c.GetState() == runtimeapi.ContainerState_CONTAINER_RUNNING:
 			p.remains = true
-		case !p.everything && !p.spent && created && newest:
-			p.remains = true // it may be being started: the one that ended before it has the log of the previous run
-		case !p.everything && !p.spent && !created && !kept[name]:
+		case !p.deleted && !p.reclaim && created && newest:
+			p.remains = true // it may be starting; the previous instance is kept too, for its log
+		case !p.deleted && !p.reclaim && !created && !kept[name]:
 			kept[name], p.remains = true, true
 		default:
 			p.containers = append(p.containers, deadContainer{
@@ -126,32 +114,24 @@ func (p *plan) planContainers(containers []*runtimeapi.Container) {
 			})
 		}
 	}
-	slices.Reverse(p.containers) // the oldest first
+	slices.Reverse(p.containers) // remove the oldest first
 }
 
-// planSandboxes takes every sandbox that is not ready and whose containers all go, except the newest while the pod
-// exists.
+// planSandboxes selects the sandboxes that are not ready and keep no containers. An existing pod keeps its newest sandbox.
 func (p *plan) planSandboxes(sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container) {
-	going := map[string]bool{}
+	removed := map[string]bool{}
 	for _, c := range p.containers {
-		going[c.id] = true
+		removed[c.id] = true
 	}
 	inside, occupied := map[string][]string{}, map[string]bool{}
 	for _, c := range containers {
 		id := c.GetPodSandboxId()
 		inside[id] = append(inside[id], c.GetId())
-		occupied[id] = occupied[id] || !going[c.GetId()]
+		occupied[id] = occupied[id] || !removed[c.GetId()]
 	}
-	sandboxes = slices.Clone(sandboxes)
-	slices.SortFunc(sandboxes, func(a, b *runtimeapi.PodSandbox) int {
-		return cmp.Or(
-			cmp.Compare(b.GetMetadata().GetAttempt(), a.GetMetadata().GetAttempt()),
-			cmp.Compare(b.GetCreatedAt(), a.GetCreatedAt()),
-			cmp.Compare(b.GetId(), a.GetId()),
-		)
-	})
+	sandboxes = newestFirst(sandboxes, func(s *runtimeapi.PodSandbox) uint32 { return s.GetMetadata().GetAttempt() })
 	for i, s := range sandboxes {
-		newest := i == 0 && !p.everything
+		newest := i == 0 && !p.deleted
 		if newest || occupied[s.GetId()] || s.GetState() == runtimeapi.PodSandboxState_SANDBOX_READY {
 			p.remains = true
 			continue
@@ -159,4 +139,17 @@ func (p *plan) planSandboxes(sandboxes []*runtimeapi.PodSandbox, containers []*r
 		p.sandboxes = append(p.sandboxes, deadSandbox{id: s.GetId(), containers: inside[s.GetId()]})
 	}
 	slices.Reverse(p.sandboxes)
+}
+
+type object interface {
+	GetId() string
+	GetCreatedAt() int64
+}
+
+// newestFirst returns a sorted copy of objects. The attempt takes precedence over the creation time, because a container in an
+// unknown state has no creation time and the host's clock may have been set back.
+func newestFirst[T object](objects []T, attempt func(T) uint32) []T {
+	return slices.SortedFunc(slices.Values(objects), func(a, b T) int {
+		return cmp.Or(cmp.Compare(attempt(b), attempt(a)), cmp.Compare(b.GetCreatedAt(), a.GetCreatedAt()), cmp.Compare(b.GetId(), a.GetId()))
+	})
 }

@@ -14,24 +14,23 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// unknownGrace is how long a container in unknown state has to stop before its record is removed: the least the kubelet
-// gives to any container.
+// unknownGrace is the grace period for stopping a container in an unknown state before its removal: the kubelet's minimum.
 const unknownGrace = 2 * time.Second
 
-// sweep carries out a plan, unless the pod is being swept already: the runtime refuses to remove what it is removing. What
-// fails is left, with everything that depends on it, to the next pass.
+// sweep executes a plan, unless the pod is already being swept: the runtime rejects concurrent removals of one object. An object
+// that cannot be removed is left to the next pass, with everything that depends on it.
 func (c *Collector) sweep(ctx context.Context, p *plan) error {
 	if !c.begin(p.uid) {
 		return nil
 	}
 	defer c.end(p.uid)
-	if removable, known := c.opts.Pods(p.uid); p.everything && !removable || !p.everything && !known {
-		return nil // the answer changed while others were swept
+	if removable, known := c.opts.Pods(p.uid); p.deleted && !removable || !p.deleted && !known {
+		return nil // the pod's state changed after planning
 	}
 	var errs []error
 	gone := map[string]bool{}
 	for _, dead := range p.containers {
-		if err := c.removeContainer(ctx, dead, !p.everything); err != nil {
+		if err := c.removeContainer(ctx, dead, !p.deleted); err != nil {
 			errs = append(errs, err)
 			continue
 		}
@@ -46,9 +45,9 @@ func (c *Collector) sweep(ctx context.Context, p *plan) error {
 		}
 	}
 	if n := len(p.containers) + len(p.sandboxes); n > 0 {
-		c.log.Debug("removed remains of a pod", "uid", p.uid, "containers", len(gone), "sandboxes", len(p.sandboxes), "errors", len(errs))
+		c.opts.Logger.Debug("Removed dead containers and sandboxes", "uid", p.uid, "containers", len(gone), "sandboxes", len(p.sandboxes), "errors", len(errs))
 	}
-	if len(errs) == 0 && p.everything && !p.remains {
+	if len(errs) == 0 && p.deleted && !p.remains {
 		if err := c.opts.Dirs.RemovePod(ctx, p.uid, true); err != nil {
 			errs = append(errs, fmt.Errorf("removing the directory of pod %s: %w", p.uid, err))
 		}
@@ -72,8 +71,8 @@ func (c *Collector) end(uid types.UID) {
 	delete(c.busy, uid)
 }
 
-// removeContainer removes a container record. Its log files go first, so that none is left without a record that names
-// it; those of a pod that is gone go with its log directory instead.
+// removeContainer removes a container's logs and then the container, so that no log file is orphaned. withLogs is false for a
+// deleted pod, whose whole log directory is removed later.
 func (c *Collector) removeContainer(ctx context.Context, dead deadContainer, withLogs bool) error {
 	if dead.unknown {
 		if err := c.opts.Runtime.StopContainer(ctx, dead.id, unknownGrace); err != nil {
@@ -94,7 +93,7 @@ func (c *Collector) removeContainer(ctx context.Context, dead deadContainer, wit
 func (c *Collector) removeLogs(ctx context.Context, id string) error {
 	status, err := c.opts.Runtime.ContainerStatus(ctx, id)
 	if errdefs.IsNotFound(err) {
-		return nil // removed in the meantime, by one who knew its logs
+		return nil // a concurrent removal has already deleted the logs
 	}
 	if err != nil {
 		return fmt.Errorf("finding the logs of container %q: %w", id, err)

@@ -4,6 +4,7 @@
 package pleg
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -12,24 +13,22 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// cache holds the newest observation of each pod, and lets readers wait for newer ones.
+// cache holds the latest status of each pod and lets readers wait for a newer one.
 type cache struct {
 	mu      sync.Mutex
 	entries map[types.UID]*entry
-	// pending are pods that are known to have changed and are not inspected yet: a list newer than their entry says
-	// nothing of what they are.
+	// pending marks pods with an inspection queued or in flight. A newer complete list does not make their status current.
 	pending map[types.UID]bool
-	// listed is when the last complete list was begun. What has no entry was absent then.
+	// listed is the start time of the last complete list. A pod without an entry was absent at that time.
 	listed  time.Time
 	waiters map[types.UID]chan struct{}
 }
 
-// entry is what is known of one pod.
 type entry struct {
-	status *cri.PodStatus // the last good observation, never nil
-	err    error          // of the last inspection
-	seen   time.Time      // when the newest observation was begun, be it good, failed or without a change
-	// absent says that a list of the pod alone had nothing of it. The next complete list makes the entry superfluous.
+	status *cri.PodStatus // last good status, never nil
+	err    error          // error of the last inspection
+	seen   time.Time      // start of the latest observation, including failed and unchanged ones
+	// absent is set if a single-pod list found nothing. The next complete list removes the entry.
 	absent bool
 }
 
@@ -44,38 +43,35 @@ func newCache() *cache {
 func (c *cache) get(uid types.UID) (*cri.PodStatus, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.read(uid)
+	return c.readLocked(uid)
 }
 
-// read returns the entry's content. The lock is held.
-func (c *cache) read(uid types.UID) (*cri.PodStatus, error) {
+func (c *cache) readLocked(uid types.UID) (*cri.PodStatus, error) {
 	if e := c.entries[uid]; e != nil {
 		return e.status, e.err
 	}
 	return &cri.PodStatus{UID: uid, ObservedAt: c.listed}, nil
 }
 
-// newerThan returns what get does if the pod was observed after t, and otherwise a channel that is closed when it is worth
-// asking again.
+// newerThan is like get if the pod was observed after t. Otherwise it returns a channel that is closed when the caller should retry.
 func (c *cache) newerThan(uid types.UID, t time.Time) (*cri.PodStatus, <-chan struct{}, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.newer(uid, t) {
-		status, err := c.read(uid)
+	if c.newerLocked(uid, t) {
+		status, err := c.readLocked(uid)
 		return status, nil, err
 	}
-	return nil, c.waiter(uid), nil
+	return nil, c.waiterLocked(uid), nil
 }
 
-// changed returns a channel that is closed when it is worth asking again.
+// changed returns a channel that is closed when the pod's entry may have changed.
 func (c *cache) changed(uid types.UID) <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.waiter(uid)
+	return c.waiterLocked(uid)
 }
 
-// waiter returns the channel that notify closes. The lock is held.
-func (c *cache) waiter(uid types.UID) chan struct{} {
+func (c *cache) waiterLocked(uid types.UID) chan struct{} {
 	changed := c.waiters[uid]
 	if changed == nil {
 		changed = make(chan struct{})
@@ -84,53 +80,43 @@ func (c *cache) waiter(uid types.UID) chan struct{} {
 	return changed
 }
 
-// newer says that the pod was observed after t. The lock is held.
-func (c *cache) newer(uid types.UID, t time.Time) bool {
+func (c *cache) newerLocked(uid types.UID, t time.Time) bool {
 	if e := c.entries[uid]; e != nil {
 		return e.seen.After(t)
 	}
 	return !c.pending[uid] && c.listed.After(t)
 }
 
-// begin notes that an inspection of the pod is on its way.
+// begin marks the pod as pending.
 func (c *cache) begin(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.pending[uid] = true
 }
 
-// end notes that it is over without a result.
+// end clears the pod's pending mark without storing a result.
 func (c *cache) end(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.pending, uid)
-	c.notify(uid)
+	c.notifyLocked(uid)
 }
 
-// set stores a good observation. One that has no IPs because the sandbox stopped keeps those of the one before: the API
-// expects an ended pod to keep its address.
+// set stores a good status. If the status has no IPs because the sandbox has stopped, it inherits the previous IPs: API clients
+// expect a terminated pod to keep its address.
 func (c *cache) set(status *cri.PodStatus) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.entries[status.UID]
-	if before != nil && len(status.IPs) == 0 && !anyReady(status) {
+	if before != nil && len(status.IPs) == 0 && !slices.ContainsFunc(status.Sandboxes, func(s cri.SandboxStatus) bool { return s.Ready }) {
 		status.IPs = before.status.IPs
 	}
 	c.entries[status.UID] = &entry{status: status, seen: status.ObservedAt}
 	delete(c.pending, status.UID)
-	c.notify(status.UID)
+	c.notifyLocked(status.UID)
 }
 
-func anyReady(status *cri.PodStatus) bool {
-	for i := range status.Sandboxes {
-		if status.Sandboxes[i].Ready {
-			return true
-		}
-	}
-	return false
-}
-
-// fail stores that an inspection begun at that time failed.
+// fail stores the error of an inspection that started at the given time, and keeps the last good status.
 func (c *cache) fail(uid types.UID, at time.Time, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -140,10 +126,10 @@ func (c *cache) fail(uid types.UID, at time.Time, err error) {
 	}
 	c.entries[uid] = &entry{status: status, err: err, seen: at}
 	delete(c.pending, uid)
-	c.notify(uid)
+	c.notifyLocked(uid)
 }
 
-// confirm stores that a list begun at that time showed no change of the pod.
+// confirm records that a list that started at the given time showed no change to the pod.
 func (c *cache) confirm(uid types.UID, at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -151,28 +137,27 @@ func (c *cache) confirm(uid types.UID, at time.Time) {
 	if e := c.entries[uid]; e != nil && at.After(e.seen) {
 		e.seen = at
 	}
-	c.notify(uid)
+	c.notifyLocked(uid)
 }
 
-// remove forgets a pod that was absent from a complete list.
 func (c *cache) remove(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.entries, uid)
 	delete(c.pending, uid)
-	c.notify(uid)
+	c.notifyLocked(uid)
 }
 
-// absent stores that a list of the pod alone, begun at that time, had nothing of it.
+// absent records that a single-pod list that started at the given time found nothing.
 func (c *cache) absent(uid types.UID, at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.entries[uid] = &entry{status: &cri.PodStatus{UID: uid, ObservedAt: at}, seen: at, absent: true}
 	delete(c.pending, uid)
-	c.notify(uid)
+	c.notifyLocked(uid)
 }
 
-// absentSince returns when the newest list was begun that had nothing of the pod, zero if there is an observation of it.
+// absentSince returns the start time of the latest list that lacked the pod, or zero if the pod is cached as present.
 func (c *cache) absentSince(uid types.UID) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -186,7 +171,7 @@ func (c *cache) absentSince(uid types.UID) time.Time {
 	}
 }
 
-// complete notes that a list begun at that time is worked in: what has no entry and is not pending was absent.
+// complete records a processed full list: a pod that has no entry and is not pending was absent at the given time.
 func (c *cache) complete(at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -197,12 +182,11 @@ func (c *cache) complete(at time.Time) {
 		}
 	}
 	for uid := range c.waiters {
-		c.notify(uid)
+		c.notifyLocked(uid)
 	}
 }
 
-// notify wakes those who wait for the pod. The lock is held.
-func (c *cache) notify(uid types.UID) {
+func (c *cache) notifyLocked(uid types.UID) {
 	if changed := c.waiters[uid]; changed != nil {
 		close(changed)
 		delete(c.waiters, uid)

@@ -1,38 +1,31 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pleg finds out what runs: it lists sandboxes and containers of the runtime at short intervals, compares each
-// pod with what it was, inspects pods that changed, keeps the newest observation of each in a cache and tells what
-// changed by events. The name is the kubelet's: pod lifecycle event generator.
+// Package pleg is the pod lifecycle event generator, as in the kubelet. It lists the runtime's sandboxes and containers, inspects
+// the pods that changed, caches the latest status of each pod and emits events. It must not depend on the desired state. A pod is
+// only considered absent after a complete list; a failed list changes nothing.
 //
-// It must not know what should run. Absence is concluded only from a complete list: a list that fails changes nothing.
-//
-// A relist lists everything and hands every changed pod to an inspection of its own, which asks for the status of the
-// pod's sandboxes and containers. Inspections run beside each other and beside further relists, one per pod at a time, so
-// that a container whose status never comes makes only its own pod stale. A pod whose inspection fails keeps its
-// last good observation next to the error, and is inspected again after a pause that grows. A single pod is listed and
-// inspected on demand: after our own actions (RequestRelist), to see their effect at once, and when somebody waits for an
-// observation that is not there yet (GetNewerThan). A pod of which a container was killed is inspected once more a second
-// later, when the runtime knows for what reason.
+// A relist starts one inspection per changed pod, which fetches the status of the pod's sandboxes and containers. Inspections run
+// concurrently with each other and with later relists, at most one per pod, so a hung status call only makes its own pod stale.
+// After a failed inspection the cache keeps the last good status with the error, and the inspection is retried with backoff.
+// RequestRelist and GetNewerThan list and inspect a single pod on demand. A pod with a killed container is inspected again one
+// second later, when the runtime knows the exit reason.
 //
 // # Watching
 //
-// A host may look at the runtime from beside it and tell which pods changed (host.PodWatcher). Then relists are rare: one
-// when the watch begins, since anything may have happened before, one when the host's digest of everything is not ours at
-// a moment at which nothing is under way, and one every few minutes as a safety net. Each pod that is named is listed and
-// inspected alone, unless the digest that comes with its name is that of what is known of it. A worker that is busy with a pod
-// causes most of what the host tells of it, and looks at it when it is done: Hold puts off other looks until then, and Ended those
-// at a pod of which only the removal is left. While there is no watch everything is relisted every second, as in the kubelet.
+// If the host can watch the runtime (host.PodWatcher), each pod it reports is listed and inspected individually, unless the reported
+// digest matches the cache. Full relists then only run when the watch starts, when the host's overall digest differs from the
+// cache while the PLEG is idle, and every few minutes as a safety net. Most reported changes are caused by a pod worker, which
+// requests its own relist, so Hold and Ended defer watch-triggered inspections. Without a watch the PLEG relists every second.
 //
 // # Observation times
 //
-// The time of an observation is read from the local clock before its first call is made: whatever had happened by then is
-// in it. Times of the host's clock are never compared with ours. GetNewerThan waits for an observation of that kind.
+// An observation's time is read from the local clock before its first runtime call, so it includes everything that happened before
+// that time. Host timestamps are never compared with local ones.
 //
 // # Concurrency
 //
-// Run owns one loop, which alone changes records and decides what is done, and the goroutines that make calls for it. All
-// of them have ended when Run returns. The other methods may be called by any number of goroutines, before Run
-// too. Observations are immutable once published. Events of one pod are in order, and the cache already holds the
-// observation that an event came from, or a newer one.
+// Run owns one loop, which makes all decisions and is the only writer of pod records, and the goroutines that make runtime calls.
+// All of them have exited when Run returns. The other methods are safe for concurrent use, even before Run. Cached statuses are
+// immutable. The events of one pod are ordered, and the cache is updated before an event is sent.
 package pleg

@@ -13,8 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// inspect asks for the status of everything that was listed of a pod. What has vanished since is left out; any other
-// error is that of the whole.
+// inspect fetches the status of every sandbox and container in a snapshot. It skips objects that have been removed since the list;
+// any other error fails the whole inspection.
 func (p *PLEG) inspect(ctx context.Context, s *snapshot) (*cri.PodStatus, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.o.InspectTimeout)
 	defer cancel()

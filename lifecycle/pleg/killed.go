@@ -12,12 +12,12 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// lateReason is when a container that was killed is looked at once more: the runtime may learn only after its end that the
-// kernel killed it for want of memory, which no list shows.
-const lateReason = time.Second
+// exitReasonDelay is the delay before a killed container is inspected again. The runtime may only learn of an OOM kill after the
+// exit, and lists do not show the reason.
+const exitReasonDelay = time.Second
 
-// killedSince says whether a container was killed since the given states, as far as is known for no particular reason.
-// Without states nobody saw when it was.
+// killedSince reports whether a container was killed, with no specific reason yet, since the given states. It returns false for nil
+// states, because the kill may then be old.
 func killedSince(before map[string]state, status *cri.PodStatus) bool {
 	if before == nil {
 		return false
@@ -31,37 +31,32 @@ func killedSince(before map[string]state, status *cri.PodStatus) bool {
 	return false
 }
 
-// explanation is when the runtime has had the time to learn why a container was killed.
-type explanation struct {
-	// asked is closed when another inspection was asked for, which is newer than at.
-	asked chan struct{}
-	at    time.Time
+// delayedInspection is the follow-up inspection that fetches the exit reason of a killed container.
+type delayedInspection struct {
+	// requested is closed once the inspection has been requested. The inspection is newer than at.
+	requested chan struct{}
+	at        time.Time
 }
 
-// inspectLater asks for one more inspection of the pod.
 func (l *loop) inspectLater(ctx context.Context, uid types.UID) {
-	e := &explanation{asked: make(chan struct{})}
+	e := &delayedInspection{requested: make(chan struct{})}
 	l.p.mu.Lock()
-	l.p.late[uid] = e
+	l.p.delayed[uid] = e
 	l.p.mu.Unlock()
 	l.tasks.Go(func() {
-		defer close(e.asked)
-		timer := l.p.o.Clock.NewTimer(lateReason)
-		defer timer.Stop()
-		select {
-		case <-ctx.Done():
-		case <-timer.C():
+		defer close(e.requested)
+		if l.p.sleep(ctx, exitReasonDelay) {
 			l.p.RequestInspection(uid)
-			e.at = l.p.o.Clock.Now().Add(-1) // the inspection may begin in this very moment
+			e.at = l.p.o.Clock.Now().Add(-1) // the inspection may start at the same clock reading
 		}
 	})
 }
 
-// GetExplained is Get, but waits until the runtime has had the time to learn why containers of the pod were killed. It returns the error of
-// ctx, and no observation, when ctx ends first.
-func (p *PLEG) GetExplained(ctx context.Context, uid types.UID) (*cri.PodStatus, error) {
+// GetWithExitReasons is like Get, but if a container was just killed it waits until the runtime has had time to report the reason,
+// such as OOMKilled. If ctx is canceled first, it returns nil and the context's error.
+func (p *PLEG) GetWithExitReasons(ctx context.Context, uid types.UID) (*cri.PodStatus, error) {
 	p.mu.Lock()
-	e := p.late[uid]
+	e := p.delayed[uid]
 	p.mu.Unlock()
 	if e == nil {
 		return p.Get(uid)
@@ -69,7 +64,7 @@ func (p *PLEG) GetExplained(ctx context.Context, uid types.UID) (*cri.PodStatus,
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-e.asked:
+	case <-e.requested:
 		return p.GetNewerThan(ctx, uid, e.at)
 	}
 }

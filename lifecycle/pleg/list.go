@@ -5,7 +5,6 @@ package pleg
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -13,22 +12,23 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// snapshot is what a list tells of one pod.
+// snapshot holds one pod's sandboxes and containers from one list.
 type snapshot struct {
 	uid        types.UID
 	name       string
 	namespace  string
-	at         time.Time // when the list was begun
+	at         time.Time // start of the list
 	sandboxes  []*runtimeapi.PodSandbox
 	containers []*runtimeapi.Container
 }
 
-// list asks for everything that is ours, or for one pod. It is complete or fails.
+// list lists the sandboxes and containers of one pod, or of all pods if uid is empty. It never returns a partial result.
 func (p *PLEG) list(ctx context.Context, uid types.UID) (map[types.UID]*snapshot, time.Time, error) {
 	at := p.o.Clock.Now()
 	var sandboxes []*runtimeapi.PodSandbox
@@ -48,11 +48,8 @@ func (p *PLEG) list(ctx context.Context, uid types.UID) (map[types.UID]*snapshot
 	return group(sandboxes, containers, at), at, nil
 }
 
-// group sorts sandboxes and containers by the pod they belong to. A container whose sandbox is gone still makes its pod
-// visible; one that names no pod is left out.
-func group(
-	sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container, at time.Time,
-) map[types.UID]*snapshot {
+// group groups sandboxes and containers by pod UID. Containers without a sandbox are included; objects without a UID are skipped.
+func group(sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container, at time.Time) map[types.UID]*snapshot {
 	pods := map[types.UID]*snapshot{}
 	pod := func(uid, name, namespace string) *snapshot {
 		s := pods[types.UID(uid)]
@@ -77,7 +74,7 @@ func group(
 	return pods
 }
 
-// state is that of a container or sandbox.
+// state is the state of a container or sandbox.
 type state int
 
 const (
@@ -88,7 +85,7 @@ const (
 	unknown
 )
 
-// states returns the state of every container and sandbox by id.
+// states returns the state of every container and sandbox by ID.
 func (s *snapshot) states() map[string]state {
 	out := make(map[string]state, len(s.sandboxes)+len(s.containers))
 	for _, box := range s.sandboxes {
@@ -116,7 +113,6 @@ func stateOf(s runtimeapi.ContainerState) state {
 	}
 }
 
-// mayRun says that something of the pod runs or cannot be ruled out to.
 func (s *snapshot) mayRun() bool {
 	for _, state := range s.states() {
 		if state == running || state == unknown {
@@ -126,33 +122,26 @@ func (s *snapshot) mayRun() bool {
 	return false
 }
 
-// static says that the pod does not come from the API, as its annotations on a sandbox tell.
+// static reports whether the annotations of a sandbox mark the pod as a static pod.
 func (s *snapshot) static() bool {
 	return slices.ContainsFunc(s.sandboxes, func(box *runtimeapi.PodSandbox) bool {
 		return cri.Static(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: box.GetAnnotations()}})
 	})
 }
 
-// compare returns what happened between two states of one pod's containers and sandboxes, and whether anything differs
-// at all: a container that was created but not started is a change that is no event.
+// compare returns the events between two states of a pod's containers and sandboxes, and whether anything changed. A container that
+// was created but not started is a change without an event.
 //
 //	now      before   events
 //	running  other    ContainerStarted
 //	exited   other    ContainerDied
-//	unknown  other    PodSync (the kubelet has no event for it, and learns of a lost container a minute later)
+//	unknown  other    PodSync (the kubelet emits nothing and only notices at its next resync, a minute later)
 //	created  other    none
 //	absent   exited   ContainerRemoved
 //	absent   other    ContainerDied, ContainerRemoved
 func compare(uid types.UID, before, now map[string]state) (events []Event, changed bool) {
-	ids := slices.Collect(maps.Keys(before))
-	for id := range now {
-		if _, ok := before[id]; !ok {
-			ids = append(ids, id)
-		}
-	}
-	slices.Sort(ids)
 	sync := false
-	for _, id := range ids {
+	for _, id := range sets.List(sets.KeySet(before).Union(sets.KeySet(now))) {
 		was, is := before[id], now[id]
 		if was == is {
 			continue

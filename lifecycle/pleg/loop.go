@@ -12,38 +12,38 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// loop is the state of Run. Only its goroutine touches it; calls are made by tasks, whose results come back to it.
+// loop is the state of Run and is confined to its goroutine. Runtime calls run in tasks, which post their results back to the loop.
 type loop struct {
 	p       *PLEG
 	tasks   sync.WaitGroup
-	results chan func(context.Context) // what a finished task lets the loop do
+	results chan func(context.Context) // callbacks that tasks post for the loop to run
 
-	records  map[types.UID]*record
-	inflight map[types.UID]*flight
-	queue    []*flight
-	slots    int                     // inspections that may start before others must wait
-	deferred map[types.UID]time.Time // requests that wait for the pod's flight
-	told     map[types.UID]told      // what the host told that waits for the pod's flight, or for its release
-	retries  map[types.UID]*retry    // pods whose last observation failed
-	retryDue clock.Timer             // for the earliest of them
-	crowded  clock.Timer             // ends the wait for inspections that are slow
+	records   map[types.UID]*record
+	inflight  map[types.UID]*inspection
+	queue     []*inspection
+	slots     int                         // free inspection slots
+	deferred  map[types.UID]time.Time     // requests waiting for the pod's in-flight inspection
+	changes   map[types.UID]pendingChange // watch events waiting for the pod's in-flight inspection or hold
+	retries   map[types.UID]*retry        // pods whose last list or inspection failed
+	retryDue  clock.Timer                 // fires for the earliest retry
+	slowTimer clock.Timer                 // wakes the loop to release the slots of slow inspections
 
-	listing   bool
-	once      bool      // relist anew as soon as the relist under way is over
-	lastStart time.Time // of a relist
-	lastErr   bool      // the last relist failed
-	due       clock.Timer
+	listing     bool
+	relistAgain bool      // start another relist as soon as the current one completes
+	lastStart   time.Time // start of the last relist
+	lastErr     bool      // the last relist failed
+	due         clock.Timer
 
-	watch watching
+	watch watchState
 }
 
-// record is what is known to the events: what has been told of a pod.
+// record is the pod state against which the next list is compared to generate events.
 type record struct {
-	states map[string]state // nil if all of it may be from before the first look at anything
-	at     time.Time        // of the newest list that was compared
-	// again says that the last inspection failed, or that another one was asked for.
-	again bool
-	// listed is what the newest list told of the pod, also one that could not be compared yet. It is never nil.
+	states map[string]state // nil until inspected, if the pod may predate the first relist
+	at     time.Time        // start of the latest list that was compared
+	// reinspect is set if the last inspection failed or RequestInspection was called.
+	reinspect bool
+	// listed is the pod's latest snapshot, even if it has not been compared yet. It is never nil.
 	listed *snapshot
 }
 
@@ -52,10 +52,10 @@ func newLoop(p *PLEG) *loop {
 		p:        p,
 		results:  make(chan func(context.Context)),
 		records:  map[types.UID]*record{},
-		inflight: map[types.UID]*flight{},
+		inflight: map[types.UID]*inspection{},
 		slots:    inspectParallel,
 		deferred: map[types.UID]time.Time{},
-		told:     map[types.UID]told{},
+		changes:  map[types.UID]pendingChange{},
 		retries:  map[types.UID]*retry{},
 	}
 }
@@ -63,16 +63,16 @@ func newLoop(p *PLEG) *loop {
 func (l *loop) run(ctx context.Context) {
 	l.due = l.p.o.Clock.NewTimer(l.p.o.RelistPeriod)
 	defer l.due.Stop()
-	l.retryDue = l.p.o.Clock.NewTimer(longestRetry)
+	l.retryDue = l.p.o.Clock.NewTimer(maxRetryDelay)
 	defer l.retryDue.Stop()
-	l.crowded = l.p.o.Clock.NewTimer(slowAfter)
-	defer l.crowded.Stop()
+	l.slowTimer = l.p.o.Clock.NewTimer(slowAfter)
+	defer l.slowTimer.Stop()
 	if l.p.o.Watcher != nil {
 		l.tasks.Go(func() { l.keepWatching(ctx) })
 	}
 	l.relist(ctx)
 	for {
-		// A relist goes before requests, so that it is not starved by them.
+		// Give a due relist priority, so that requests cannot starve it.
 		select {
 		case <-ctx.Done():
 			return
@@ -86,42 +86,41 @@ func (l *loop) run(ctx context.Context) {
 			return
 		case <-l.due.C():
 			l.relist(ctx)
-		case then := <-l.results:
-			then(ctx)
+		case callback := <-l.results:
+			callback(ctx)
 		case <-l.retryDue.C():
 			l.retryFailed(ctx)
-		case <-l.crowded.C():
+		case <-l.slowTimer.C():
 		case <-l.p.wake:
-			for uid, asked := range l.p.takeRequests() {
-				l.request(ctx, uid, asked)
+			for uid, requested := range l.p.takeRequests() {
+				l.request(ctx, uid, requested)
 			}
-			l.heedAll(ctx)
+			l.inspectAllDue(ctx)
 		}
-		l.passSlow()
+		l.releaseSlowSlots()
 		l.startQueued(ctx)
 		l.p.metrics.stale.Set(float64(l.stale()))
 	}
 }
 
-// task runs work in a goroutine of its own, and what work returns in the loop.
+// task runs work in a new goroutine, then runs the callback that work returns in the loop.
 func (l *loop) task(ctx context.Context, work func() func(context.Context)) {
 	l.tasks.Go(func() {
 		l.post(ctx, work())
 	})
 }
 
-// post lets the loop do something. It says whether the loop took it, which it does unless ctx ended.
-func (l *loop) post(ctx context.Context, then func(context.Context)) bool {
+// post passes a callback to the loop. It returns false if ctx is canceled first.
+func (l *loop) post(ctx context.Context, callback func(context.Context)) bool {
 	select {
-	case l.results <- then:
+	case l.results <- callback:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-// relist begins a list of everything. The next one begins a period after this one is worked in: a short one, or, while the
-// host tells of changes, a long one.
+// relist starts a full list unless one is in flight. The next one is scheduled after this one has been processed.
 func (l *loop) relist(ctx context.Context) {
 	if l.listing {
 		return
@@ -139,101 +138,92 @@ func (l *loop) relist(ctx context.Context) {
 			l.p.metrics.duration.Observe(l.p.o.Clock.Since(start).Seconds())
 			l.listing = false
 			l.due.Reset(l.period(err))
-			if l.once {
-				l.once = false
+			if l.relistAgain {
+				l.relistAgain = false
 				l.relist(ctx)
 			}
 		}
 	})
 }
 
-// relisted works a complete list in. A failed one changes nothing.
+// relisted processes the result of a full list. A failed list changes nothing.
 func (l *loop) relisted(ctx context.Context, pods map[types.UID]*snapshot, at time.Time, err error) {
 	if err != nil {
 		if ctx.Err() == nil && !l.lastErr {
-			l.p.o.Logger.Warn("Relisting failed, keeping the last observation", "error", err)
+			l.p.o.Logger.Warn("Failed to relist pods; keeping the cached statuses", "error", err)
 		}
 		l.lastErr = true
 		return
 	}
 	if l.lastErr {
-		l.p.o.Logger.Info("Relisting succeeded again")
+		l.p.o.Logger.Info("Relisting recovered")
 		l.lastErr = false
 	}
 	for uid, s := range pods {
 		if l.records[uid] != nil || !l.p.cache.absentSince(uid).After(at) {
-			l.consider(ctx, s)
+			l.inspectIfChanged(ctx, s)
 		}
 	}
 	for uid, r := range l.records {
 		if pods[uid] == nil && l.inflight[uid] == nil && at.After(r.at) && at.After(r.listed.at) {
-			l.vanished(uid, r)
+			l.removePod(uid, r)
 		}
 	}
 	for uid := range l.retries {
 		if l.records[uid] == nil && l.inflight[uid] == nil {
-			l.forgive(uid)
+			l.resetBackoff(uid)
 		}
 	}
-	l.count()
+	l.p.metrics.count(l.records)
 	l.p.cache.complete(at)
 	l.p.setComplete(at)
 }
 
-// count publishes how much there is.
-func (l *loop) count() {
-	snapshots := make([]*snapshot, 0, len(l.records))
-	for _, r := range l.records {
-		snapshots = append(snapshots, r.listed)
-	}
-	l.p.metrics.count(snapshots)
-}
-
-// consider inspects a pod if it changed. One that is in flight is looked at again after it, and a list that is older than
-// what is known of the pod says nothing.
-func (l *loop) consider(ctx context.Context, s *snapshot) {
-	r := l.note(s)
+// inspectIfChanged inspects a listed pod if it changed. If an inspection is in flight, the pod is relisted afterwards. A snapshot
+// older than the pod's record is ignored.
+func (l *loop) inspectIfChanged(ctx context.Context, s *snapshot) {
+	r := l.updateRecord(s)
 	if f := l.inflight[s.uid]; f != nil {
-		f.passed = true
+		f.seenByRelist = true
 		l.postpone(s.uid, s.at)
 		return
 	}
-	if s.at.Before(r.at) || l.waits(s) {
+	if s.at.Before(r.at) || l.inBackoff(s) {
 		return
 	}
-	if _, changed := compare(s.uid, r.states, s.states()); changed || r.again {
-		l.fly(ctx, &flight{uid: s.uid, snapshot: s})
+	if _, changed := compare(s.uid, r.states, s.states()); changed || r.reinspect {
+		l.queueInspection(ctx, &inspection{uid: s.uid, snapshot: s})
 	} else {
 		r.at = s.at
 		l.p.cache.confirm(s.uid, s.at)
-		l.forgive(s.uid)
+		l.resetBackoff(s.uid)
 	}
 }
 
-// note keeps what a list told of a pod.
-func (l *loop) note(s *snapshot) *record {
+// updateRecord stores a snapshot in the pod's record, which it creates if necessary.
+func (l *loop) updateRecord(s *snapshot) *record {
 	r := l.records[s.uid]
 	if r == nil {
 		r = &record{}
 		if !l.p.cache.absentSince(s.uid).IsZero() {
-			r.states = map[string]state{} // all of it is new
+			r.states = map[string]state{} // an earlier list showed the pod as absent, so all its objects are new
 		}
 		l.records[s.uid] = r
 	}
 	if r.listed == nil || r.listed.at.Before(s.at) {
-		l.watch.moved = l.watch.moved || r.listed == nil || !sameObjects(r.listed, s)
+		l.watch.dirty = l.watch.dirty || r.listed == nil || !sameObjects(r.listed, s)
 		r.listed = s
 		l.p.setPod(s)
 	}
 	return r
 }
 
-// vanished works in that a pod was absent from a complete list.
-func (l *loop) vanished(uid types.UID, r *record) {
+// removePod drops a pod that a successful list no longer contains, and emits its final events.
+func (l *loop) removePod(uid types.UID, r *record) {
 	events, _ := compare(uid, r.states, nil)
 	delete(l.records, uid)
-	l.forgive(uid)
-	l.watch.moved = true
+	l.resetBackoff(uid)
+	l.watch.dirty = true
 	l.p.dropPod(uid)
 	l.p.cache.remove(uid)
 	for _, e := range events {

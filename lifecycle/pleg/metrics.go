@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// metrics are the kubelet's, and one of our own for what cannot happen there.
 type metrics struct {
 	duration    prometheus.Histogram
 	podDuration prometheus.Histogram
@@ -29,11 +29,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_relist_duration_seconds",
-			Help: "Duration in seconds of relisting all pods. Inspections of changed pods go on beside it and are not included.",
+			Help: "Duration in seconds of relisting all pods, excluding the concurrent inspections of changed pods.",
 		}),
 		podDuration: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_pod_relist_duration_seconds",
-			Help: "Duration in seconds of relisting a single pod on demand, without its inspection.",
+			Help: "Duration in seconds of relisting a single pod on demand, excluding its inspection.",
 		}),
 		interval: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_relist_interval_seconds",
@@ -41,19 +41,19 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}),
 		lastSeen: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "kubelet_pleg_last_seen_seconds",
-			Help: "Unix time in seconds when the runtime was last seen: when the last successful relist began, or later if the host tells of changes.",
+			Help: "Unix time in seconds when the PLEG last observed the runtime, through a successful list or a matching digest from the host.",
 		}),
 		discarded: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_pleg_discard_events",
-			Help: "The number of events dropped because their reader was too slow.",
+			Help: "Number of events discarded because the event channel was full.",
 		}),
 		stale: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "tombolo_pleg_stale_pods",
-			Help: "The number of pods that changed and whose inspection takes long or failed.",
+			Help: "Number of pods whose cached status is outdated because their inspection is slow or has failed.",
 		}),
 		mismatches: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_pleg_digest_mismatches_total",
-			Help: "The number of relists because the host saw other containers than were known here.",
+			Help: "Number of relists triggered because the host's container digest did not match the PLEG cache.",
 		}),
 		pods: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "kubelet_running_pods",
@@ -70,18 +70,17 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-// count counts what the newest lists show.
-func (m *metrics) count(pods []*snapshot) {
+func (m *metrics) count(records map[types.UID]*record) {
 	ready := 0
 	states := map[string]int{}
-	for _, s := range pods {
-		for _, box := range s.sandboxes {
+	for _, r := range records {
+		for _, box := range r.listed.sandboxes {
 			if box.GetState() == runtimeapi.PodSandboxState_SANDBOX_READY {
 				ready++
 				break
 			}
 		}
-		for _, c := range s.containers {
+		for _, c := range r.listed.containers {
 			states[cri.StateOf(c.GetState()).String()]++
 		}
 	}

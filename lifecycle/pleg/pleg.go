@@ -4,6 +4,7 @@
 package pleg
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
@@ -22,30 +24,28 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// What the kubelet's generic PLEG uses.
+// These values match the kubelet's generic PLEG.
 const (
 	// DefaultRelistPeriod is the time from the end of one relist to the start of the next.
 	DefaultRelistPeriod = time.Second
-	// DefaultRelistThreshold is how old the last successful list may be before Healthy complains.
+	// DefaultRelistThreshold is how long the runtime may go unobserved before Healthy returns an error.
 	DefaultRelistThreshold = 3 * time.Minute
-	// eventCapacity is how many events wait for a slow reader before further ones are dropped and counted.
+	// eventCapacity is the size of the event buffer. Events that do not fit are dropped and counted.
 	eventCapacity = 1000
 )
 
 const (
-	// DefaultInspectTimeout bounds one inspection of one pod. Since a slow inspection delays nobody else, it leaves an
-	// overloaded host ample time; the kubelet, whose inspections wait for each other, has two minutes for each call.
+	// DefaultInspectTimeout bounds one pod inspection. It is generous because a slow inspection does not delay other pods. The
+	// kubelet, which inspects serially, allows two minutes per call.
 	DefaultInspectTimeout = 30 * time.Second
-	// inspectParallel is how many inspections start before others must wait, and slowAfter is how long one can make
-	// others wait: from then on it does not count.
+	// inspectParallel is the number of inspection slots. An inspection that takes longer than slowAfter releases its slot.
 	inspectParallel = 16
 	slowAfter       = time.Second
-	// callsParallel is how many calls one inspection makes at a time.
+	// callsParallel limits the concurrent runtime calls of one inspection.
 	callsParallel = 8
 )
 
-// Runtime is what is asked of the container runtime. The lists contain only what is ours, and of one pod if uid is not
-// empty. All methods only read.
+// Runtime is the read-only part of CRI that the PLEG uses. Lists contain only this node's objects, and only one pod's if uid is set.
 type Runtime interface {
 	ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeapi.PodSandbox, error)
 	ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error)
@@ -55,11 +55,10 @@ type Runtime interface {
 
 var _ Runtime = (*cri.Client)(nil)
 
-// EventType says what happened.
+// EventType is the kind of a pod lifecycle event.
 type EventType int
 
-// The events. The id is that of a container or of a sandbox, whose start and end are told in the same way. PodSync has
-// none: something changed that is worth a look.
+// Event types. Sandboxes produce the same events as containers, with the sandbox ID. PodSync has no ID and only requests a sync.
 const (
 	ContainerStarted EventType = iota
 	ContainerDied
@@ -72,63 +71,62 @@ func (t EventType) String() string {
 	return [...]string{"ContainerStarted", "ContainerDied", "ContainerRemoved", "PodSync"}[t]
 }
 
-// Event is one change of one pod.
+// Event is a pod lifecycle event.
 type Event struct {
 	UID         types.UID
 	Type        EventType
 	ContainerID string
 }
 
-// PodRecord is what a list tells of one pod.
+// PodRecord summarizes a pod as last listed.
 type PodRecord struct {
 	UID       types.UID
 	Name      string
 	Namespace string
-	// Running says that a sandbox is ready, that a container runs, or that the runtime lost a container which may run.
+	// Running is true if a sandbox is ready, or a container is running or in an unknown state.
 	Running bool
-	// Static says that the pod does not come from the API.
+	// Static is true for a static pod.
 	Static bool
 }
 
-// Options are what a PLEG needs. Runtime must be set.
+// Options configure New. Runtime is required.
 type Options struct {
 	Runtime Runtime
-	// Watcher tells which pods change, so that an idle link is quiet. Without it, or while it fails, everything is listed
-	// again and again. Labels select the same sandboxes and containers for it that Runtime lists.
+	// Watcher reports pod changes, so that an idle link carries no relists. If it is nil or failing, the PLEG polls. Labels must
+	// select the same sandboxes and containers that Runtime lists.
 	Watcher host.PodWatcher
 	Labels  map[string]string
-	// Clock is the real one if nil.
+	// Clock defaults to the real clock.
 	Clock clock.WithTicker
-	// Logger discards if nil.
+	// Logger may be nil.
 	Logger *slog.Logger
-	// RelistPeriod, RelistThreshold, InspectTimeout, SafetyPeriod and DigestPeriod are the defaults if zero.
+	// RelistPeriod, RelistThreshold, InspectTimeout, SafetyPeriod and DigestPeriod use their defaults if zero.
 	RelistPeriod    time.Duration
 	RelistThreshold time.Duration
 	InspectTimeout  time.Duration
 	SafetyPeriod    time.Duration
 	DigestPeriod    time.Duration
-	// Registerer registers the metrics unless it is nil.
+	// Registerer may be nil.
 	Registerer prometheus.Registerer
 }
 
-// PLEG observes the runtime. Make it with New and let it work with Run.
+// PLEG observes the runtime. Create it with New and start it with Run.
 type PLEG struct {
 	o       Options
 	cache   *cache
 	events  chan Event
 	metrics *metrics
 
-	mu       sync.Mutex
-	requests map[types.UID]time.Time // pods to relist, and what the list has to be newer than
-	// inspections are those of them that have to be inspected even if the list shows no change.
-	inspections map[types.UID]struct{}
-	held, ended map[types.UID]struct{}
-	late        map[types.UID]*explanation // of pods of which a container was killed
-	pods        map[types.UID]PodRecord    // by the newest list of each
-	listedAt    time.Time                  // when the last complete list was begun; zero before the first
-	seenAt      time.Time                  // when the newest list was, or the host last told that nothing changed
-	wake        chan struct{}              // holds one token when there are requests, or a pod was released
-	observed    chan struct{}              // closed after the first complete list
+	mu          sync.Mutex
+	requests    map[types.UID]time.Time          // pods to relist, with the time that the list must be newer than
+	forced      sets.Set[types.UID]              // requested pods to inspect even if the list shows no change
+	held, ended sets.Set[types.UID]              // see Hold and Ended
+	delayed     map[types.UID]*delayedInspection // pods with a killed container
+	pods        map[types.UID]PodRecord          // each pod as last listed
+	listedAt    time.Time                        // start of the last complete list; zero before the first
+	seenAt      time.Time                        // start of the latest list, or arrival of the latest matching digest
+	wake        chan struct{}                    // signals new requests or a released hold
+	observed    chan struct{}                    // closed after the first complete list
 }
 
 // New returns a PLEG that has not observed anything yet.
@@ -139,32 +137,25 @@ func New(o Options) *PLEG {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	for _, d := range []struct {
-		value *time.Duration
-		usual time.Duration
-	}{
-		{&o.RelistPeriod, DefaultRelistPeriod}, {&o.RelistThreshold, DefaultRelistThreshold},
-		{&o.InspectTimeout, DefaultInspectTimeout},
-		{&o.SafetyPeriod, DefaultSafetyPeriod}, {&o.DigestPeriod, DefaultDigestPeriod},
-	} {
-		if *d.value <= 0 {
-			*d.value = d.usual
-		}
-	}
+	o.RelistPeriod = cmp.Or(max(o.RelistPeriod, 0), DefaultRelistPeriod)
+	o.RelistThreshold = cmp.Or(max(o.RelistThreshold, 0), DefaultRelistThreshold)
+	o.InspectTimeout = cmp.Or(max(o.InspectTimeout, 0), DefaultInspectTimeout)
+	o.SafetyPeriod = cmp.Or(max(o.SafetyPeriod, 0), DefaultSafetyPeriod)
+	o.DigestPeriod = cmp.Or(max(o.DigestPeriod, 0), DefaultDigestPeriod)
 	return &PLEG{
 		o:        o,
 		cache:    newCache(),
 		events:   make(chan Event, eventCapacity),
 		metrics:  newMetrics(o.Registerer),
-		requests: map[types.UID]time.Time{}, inspections: map[types.UID]struct{}{}, held: map[types.UID]struct{}{}, ended: map[types.UID]struct{}{},
-		late:     map[types.UID]*explanation{},
+		requests: map[types.UID]time.Time{}, forced: sets.New[types.UID](), held: sets.New[types.UID](), ended: sets.New[types.UID](),
+		delayed:  map[types.UID]*delayedInspection{},
 		pods:     map[types.UID]PodRecord{},
 		wake:     make(chan struct{}, 1),
 		observed: make(chan struct{}),
 	}
 }
 
-// Run observes until ctx ends, and returns after all its goroutines have. It is called once.
+// Run observes the runtime until ctx is canceled, and returns after all its goroutines have exited. It must be called only once.
 func (p *PLEG) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	l := newLoop(p)
@@ -173,50 +164,48 @@ func (p *PLEG) Run(ctx context.Context) {
 	l.run(ctx)
 }
 
-// Events delivers what changed. It has one reader. Events beyond its capacity are dropped and counted, so the reader has
-// to look at each pod now and then without one. It is never closed.
+// Events returns the event channel, which has a single reader and is never closed. Events are dropped when the buffer is full, so
+// the reader must also resync each pod periodically.
 func (p *PLEG) Events() <-chan Event { return p.events }
 
-// RequestRelist asks for one pod to be observed anew, soon. It does not wait.
+// RequestRelist schedules a relist of one pod. It does not block.
 func (p *PLEG) RequestRelist(uid types.UID) { p.request(uid, p.o.Clock.Now()) }
 
-// RequestInspection is RequestRelist after a change that no list tells of, such as one of resources: everything of the pod is
-// inspected anew, and an event PodSync follows.
+// RequestInspection is like RequestRelist, for changes that a list does not show, such as a resize. It forces a full inspection of
+// the pod, followed by a PodSync event.
 func (p *PLEG) RequestInspection(uid types.UID) {
 	p.mu.Lock()
-	p.inspections[uid] = struct{}{}
+	p.forced.Insert(uid)
 	p.mu.Unlock()
 	p.RequestRelist(uid)
 }
 
-// request asks for an observation of the pod that is newer than t.
+// request schedules an observation of the pod that is newer than t.
 func (p *PLEG) request(uid types.UID, t time.Time) {
 	p.mu.Lock()
 	if before, ok := p.requests[uid]; !ok || before.Before(t) {
 		p.requests[uid] = t
 	}
 	p.mu.Unlock()
-	p.poke()
+	p.wakeLoop()
 }
 
-// poke wakes the loop.
-func (p *PLEG) poke() {
+func (p *PLEG) wakeLoop() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
 	}
 }
 
-// takeInspection says whether an inspection of the pod was asked for since the last call.
+// takeInspection reports whether RequestInspection was called for the pod, and clears that request.
 func (p *PLEG) takeInspection(uid types.UID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	_, asked := p.inspections[uid]
-	delete(p.inspections, uid)
-	return asked
+	requested := p.forced.Has(uid)
+	delete(p.forced, uid)
+	return requested
 }
 
-// takeRequests empties the requests.
 func (p *PLEG) takeRequests() map[types.UID]time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -225,27 +214,27 @@ func (p *PLEG) takeRequests() map[types.UID]time.Time {
 	return taken
 }
 
-// Get returns the newest observation of the pod, which is never nil: an empty one with the UID if nothing of it is known.
-// With an error, the last inspection failed, and the observation is the last good one.
+// Get returns the pod's latest cached status. The status is never nil: for an unknown pod it only has the UID. If the last
+// inspection failed, Get returns that error together with the last good status.
 func (p *PLEG) Get(uid types.UID) (*cri.PodStatus, error) { return p.cache.get(uid) }
 
-// GetNewerThan is Get, but waits for an observation that was begun after t (also one that failed). If there is none it asks
-// for one, so that nobody waits for a relist. It returns the error of ctx, and no observation, when ctx ends first.
+// GetNewerThan is like Get, but waits for an observation, successful or not, that started after t, and requests one if necessary.
+// If ctx is canceled first, it returns nil and the context's error.
 func (p *PLEG) GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error) {
 	status, changed, err := p.cache.newerThan(uid, t)
 	if changed == nil {
 		return status, err
 	}
-	if !t.IsZero() { // any observation will do, and the first relist brings one
+	if !t.IsZero() { // for a zero t the first relist is sufficient
 		p.request(uid, t)
 	}
-	ask := p.o.Clock.NewTicker(p.o.RelistPeriod)
-	defer ask.Stop()
+	ticker := p.o.Clock.NewTicker(p.o.RelistPeriod)
+	defer ticker.Stop()
 	for changed != nil {
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-ask.C():
+		case <-ticker.C():
 			p.request(uid, t)
 		case <-changed:
 		}
@@ -254,12 +243,12 @@ func (p *PLEG) GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*c
 	return status, err
 }
 
-// GetOther blocks until the last good observation of the pod is another one than seen, which came from the cache too, or ctx
-// ends. It asks the runtime for nothing.
+// GetOther blocks until the pod's cached status differs from seen, which must also come from the cache, or until ctx is canceled.
+// It does not request a relist, and it ignores failed inspections.
 func (p *PLEG) GetOther(ctx context.Context, uid types.UID, seen *cri.PodStatus) (*cri.PodStatus, error) {
 	for {
 		changed := p.cache.changed(uid)
-		if status, err := p.cache.get(uid); err == nil && ctx.Err() == nil && other(status, seen) {
+		if status, err := p.cache.get(uid); err == nil && ctx.Err() == nil && differs(status, seen) {
 			return status, nil
 		}
 		select {
@@ -270,31 +259,30 @@ func (p *PLEG) GetOther(ctx context.Context, uid types.UID, seen *cri.PodStatus)
 	}
 }
 
-// other says whether two observations are not the same. What is not there has no object of its own.
-func other(a, b *cri.PodStatus) bool {
+// differs compares two cached statuses by identity. Empty statuses are allocated on each read, so their times are compared instead.
+func differs(a, b *cri.PodStatus) bool {
 	something := len(a.Sandboxes)+len(a.Containers)+len(a.ExitHooks) > 0
 	return a != b && (something || !a.ObservedAt.Equal(b.ObservedAt))
 }
 
-// Observation returns all pods by the newest list of each, and when the last complete list was begun; ok is false before the
-// first.
+// Observation returns every pod as last listed, and the start time of the last complete list. ok is false before the first one.
 func (p *PLEG) Observation() (pods []PodRecord, observedAt time.Time, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Collect(maps.Values(p.pods)), p.listedAt, !p.listedAt.IsZero()
 }
 
-// MayRun says whether, by the newest list, something of the pod runs or cannot be ruled out to.
+// MayRun reports whether the pod, as last listed, has a ready sandbox or a container that is running or in an unknown state.
 func (p *PLEG) MayRun(uid types.UID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.pods[uid].Running
 }
 
-// Observed is closed once Observation has something to return.
+// Observed returns a channel that is closed after the first complete list.
 func (p *PLEG) Observed() <-chan struct{} { return p.observed }
 
-// setComplete notes that a complete list begun at that time is worked in.
+// setComplete records that the complete list that started at the given time has been processed.
 func (p *PLEG) setComplete(at time.Time) {
 	p.mu.Lock()
 	if p.listedAt.IsZero() {
@@ -305,7 +293,7 @@ func (p *PLEG) setComplete(at time.Time) {
 	p.touch(at)
 }
 
-// touch notes that the runtime was seen at that time.
+// touch records a successful observation of the runtime, for Healthy.
 func (p *PLEG) touch(at time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -330,13 +318,13 @@ func (p *PLEG) dropPod(uid types.UID) {
 	defer p.mu.Unlock()
 	delete(p.pods, uid)
 	delete(p.ended, uid)
-	delete(p.late, uid)
+	delete(p.delayed, uid)
 }
 
-// errNeverListed is the kubelet's text.
+// errNeverListed uses the kubelet's wording.
 var errNeverListed = errors.New("pleg has yet to be successful")
 
-// Healthy returns nil while lists succeed or the host tells that nothing changed, and otherwise the kubelet's explanation for the node's condition.
+// Healthy returns nil while lists succeed or the host's digests match. Otherwise it returns the kubelet's error for the Ready condition.
 func (p *PLEG) Healthy() error {
 	p.mu.Lock()
 	last, never := p.seenAt, p.listedAt.IsZero()
@@ -350,12 +338,23 @@ func (p *PLEG) Healthy() error {
 	return nil
 }
 
-// send delivers an event or drops it.
+// sleep waits for d and reports whether it elapsed before ctx was canceled.
+func (p *PLEG) sleep(ctx context.Context, d time.Duration) bool {
+	timer := p.o.Clock.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C():
+		return true
+	}
+}
+
 func (p *PLEG) send(e Event) {
 	select {
 	case p.events <- e:
 	default:
 		p.metrics.discarded.Inc()
-		p.o.Logger.Error("Event channel is full, dropping an event", "uid", e.UID, "type", e.Type.String())
+		p.o.Logger.Error("Event channel is full, discarding event", "uid", e.UID, "type", e.Type.String())
 	}
 }

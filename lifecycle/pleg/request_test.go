@@ -133,7 +133,7 @@ func TestReasonThatTheRuntimeLearnsLateIsSeen(t *testing.T) {
 				drain(p)
 				inspected := len(rt.Calls("ContainerStatus"))
 				rt.MarkOOM(pod.Containers["main"])
-				time.Sleep(10 * lateReason)
+				time.Sleep(10 * exitReasonDelay)
 				synctest.Wait()
 				if n := len(rt.Calls("ContainerStatus")) - inspected; n != tc.more {
 					t.Errorf("%d more inspections, want %d", n, tc.more)
@@ -158,7 +158,7 @@ func TestReasonOfAKillBeforeThePodsFirstLookIsSeen(t *testing.T) {
 		p.RequestRelist("a")
 		synctest.Wait()
 		rt.MarkOOM(pod.Containers["main"])
-		if st, err := p.GetExplained(t.Context(), "a"); err != nil || st.Newest("main").Reason != cri.ReasonOOMKilled {
+		if st, err := p.GetWithExitReasons(t.Context(), "a"); err != nil || st.Newest("main").Reason != cri.ReasonOOMKilled {
 			t.Errorf("observed %+v, %v", st.Newest("main"), err)
 		}
 	})
@@ -177,7 +177,7 @@ func TestReasonThatIsSeenTogetherWithARemovalIsTold(t *testing.T) {
 		if err := rt.Client().RemoveContainer(t.Context(), pod.Containers["old"]); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(lateReason)
+		time.Sleep(exitReasonDelay)
 		synctest.Wait()
 		wantEvents(t, p, Event{UID: "a", Type: ContainerRemoved, ContainerID: pod.Containers["old"]}, Event{UID: "a", Type: PodSync})
 	})
@@ -201,7 +201,7 @@ func TestWhoAsksForTheReasonOfAKillWaitsForIt(t *testing.T) {
 	for name, tc := range map[string]struct {
 		code int32
 		wait time.Duration
-	}{"killed": {cri.ExitKilled, lateReason}, "ended by itself": {1, 0}} {
+	}{"killed": {cri.ExitKilled, exitReasonDelay}, "ended by itself": {1, 0}} {
 		t.Run(name, func(t *testing.T) {
 			observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 				pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
@@ -211,7 +211,7 @@ func TestWhoAsksForTheReasonOfAKillWaitsForIt(t *testing.T) {
 				synctest.Wait()
 				begin := time.Now()
 				rt.MarkOOM(pod.Containers["main"])
-				st, err := p.GetExplained(t.Context(), "a")
+				st, err := p.GetWithExitReasons(t.Context(), "a")
 				if err != nil || (st.Newest("main").Reason == cri.ReasonOOMKilled) != (tc.wait > 0) {
 					t.Errorf("observed %+v, %v", st.Newest("main"), err)
 				}
@@ -300,7 +300,7 @@ func TestOlderListDoesNotUndoANewerObservation(t *testing.T) {
 		if l.records["a"] == nil {
 			t.Error("the older list was taken for absence")
 		}
-		l.records["a"] = &record{listed: newer["a"], again: true} // its first inspection failed
+		l.records["a"] = &record{listed: newer["a"], reinspect: true} // its first inspection failed
 		l.relisted(t.Context(), nil, at, nil)
 		if l.records["a"] == nil {
 			t.Error("the older list was taken for absence of what could not be inspected yet")

@@ -8,42 +8,40 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
-// A pod whose observation failed is looked at again after a pause that doubles with each failure in a row. The longest one
-// is short enough for a worker that waits for the pod.
+// A failed list or inspection of a pod is retried with exponential backoff. The limit is low because a pod worker may be waiting.
 const (
-	firstRetry   = time.Second
-	longestRetry = 10 * time.Second
+	initialRetryDelay = time.Second
+	maxRetryDelay     = 10 * time.Second
 )
 
-// retry is a pod whose last observation failed.
+// retry is the backoff state of a pod whose last list or inspection failed.
 type retry struct {
-	failures int
-	at       time.Time // of the next attempt
-	// states are those of the list whose inspection failed, nil if the list itself failed.
+	backoff wait.Backoff
+	at      time.Time // next attempt
+	// states are the listed states that failed inspection, or nil if the list itself failed.
 	states map[string]state
 }
 
-// retryLater plans the next observation of a pod after a failure.
 func (l *loop) retryLater(uid types.UID, states map[string]state) {
 	r := l.retries[uid]
 	if r == nil {
-		r = &retry{}
+		r = &retry{backoff: backoff.Exponential(initialRetryDelay, maxRetryDelay)}
 		l.retries[uid] = r
 	}
-	pause := min(firstRetry<<min(r.failures, 8), longestRetry)
-	r.failures++
-	r.at = l.p.o.Clock.Now().Add(pause)
+	r.at = l.p.o.Clock.Now().Add(r.backoff.Step())
 	r.states = states
 	l.armRetries()
 }
 
-// forgive forgets the failures of a pod.
-func (l *loop) forgive(uid types.UID) { delete(l.retries, uid) }
+func (l *loop) resetBackoff(uid types.UID) { delete(l.retries, uid) }
 
-// waits says whether the pod is as it was when its inspection failed, and the time for the next one has not come.
-func (l *loop) waits(s *snapshot) bool {
+// inBackoff reports whether the pod's retry is not due yet and the pod has not changed since its inspection failed.
+func (l *loop) inBackoff(s *snapshot) bool {
 	r := l.retries[s.uid]
 	if r == nil || r.states == nil || !l.p.o.Clock.Now().Before(r.at) {
 		return false
@@ -52,7 +50,7 @@ func (l *loop) waits(s *snapshot) bool {
 	return !changed
 }
 
-// retryFailed observes the pods whose time has come.
+// retryFailed requests an observation of every pod whose retry is due.
 func (l *loop) retryFailed(ctx context.Context) {
 	now := l.p.o.Clock.Now()
 	for uid, r := range l.retries {
@@ -63,12 +61,12 @@ func (l *loop) retryFailed(ctx context.Context) {
 	l.armRetries()
 }
 
-// armRetries sets the timer to the earliest attempt to come.
+// armRetries sets the retry timer to the earliest upcoming attempt.
 func (l *loop) armRetries() {
 	now := l.p.o.Clock.Now()
-	next := longestRetry
+	next := maxRetryDelay
 	for uid, r := range l.retries {
-		if r.at.After(now) || l.inflight[uid] == nil { // else it is under way
+		if r.at.After(now) || l.inflight[uid] == nil { // skip a due retry that is already in flight
 			next = min(next, max(r.at.Sub(now), 0))
 		}
 	}

@@ -15,7 +15,7 @@ func TestRetryThatCameDueMeanwhileIsNotPutOff(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := New(Options{Runtime: fakecri.Start(t, fakecri.Options{}).Client()})
 		l := newLoop(p)
-		l.retryDue = p.o.Clock.NewTimer(longestRetry)
+		l.retryDue = p.o.Clock.NewTimer(maxRetryDelay)
 		l.retries["a"] = &retry{at: time.Now()}
 		l.retryLater("b", nil)
 		begin := time.Now()

@@ -10,31 +10,32 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 const (
-	// DefaultSafetyPeriod is the time between relists while the host tells of changes.
+	// DefaultSafetyPeriod is the interval between full relists while the host's watch is active.
 	DefaultSafetyPeriod = 5 * time.Minute
-	// DefaultDigestPeriod is how often the host tells that nothing changed.
+	// DefaultDigestPeriod is how often the host sends its digest when nothing changes.
 	DefaultDigestPeriod = 30 * time.Second
-	// firstWatchPause and longestWatchPause bound the pause before a watch that ended is begun again.
-	firstWatchPause   = time.Second
-	longestWatchPause = 30 * time.Second
+	// initialWatchDelay and maxWatchDelay bound the exponential backoff before a failed watch is restarted.
+	initialWatchDelay = time.Second
+	maxWatchDelay     = 30 * time.Second
 )
 
-// watching is the loop's side of a watch.
-type watching struct {
-	// live says that the watch has told what there is, and not ended since.
+// watchState is the loop's view of the host's watch.
+type watchState struct {
+	// live is set from the first message of a watch until the watch fails.
 	live bool
-	// moved says that what we know of a pod changed since the last message.
-	moved bool
-	// mismatches counts the digests in a row that were not ours.
+	// dirty is set if a pod record changed since the last watch message.
+	dirty bool
+	// mismatches counts consecutive digests that did not match the cache.
 	mismatches uint
-	// told says that the log has how the watch stands.
-	told bool
+	// logged is set once a watch failure has been logged.
+	logged bool
 }
 
-// period is the time to the next relist after one that ended with err.
+// period returns the delay until the next relist, given the error of the last one.
 func (l *loop) period(err error) time.Duration {
 	if l.watch.live && err == nil {
 		return l.p.o.SafetyPeriod
@@ -42,15 +43,14 @@ func (l *loop) period(err error) time.Duration {
 	return l.p.o.RelistPeriod
 }
 
-// keepWatching watches until ctx ends. A host that cannot watch is asked again now and then: it may be replaced by a newer
-// one.
+// keepWatching watches pods until ctx is canceled. A host without watch support is retried occasionally, since it may be upgraded.
 func (l *loop) keepWatching(ctx context.Context) {
 	req := host.WatchRequest{Labels: l.p.o.Labels, DigestPeriod: l.p.o.DigestPeriod}
-	pause := firstWatchPause
+	retries := backoff.Exponential(initialWatchDelay, maxWatchDelay)
 	for {
 		first := true
 		err := l.p.o.Watcher.WatchPods(ctx, req, func(pods host.PodsChanged) error {
-			pause = firstWatchPause
+			retries = backoff.Exponential(initialWatchDelay, maxWatchDelay)
 			begins := first
 			first = false
 			if !l.post(ctx, func(ctx context.Context) { l.changed(ctx, begins, pods) }) {
@@ -61,49 +61,44 @@ func (l *loop) keepWatching(ctx context.Context) {
 		if !l.post(ctx, func(context.Context) { l.watchEnded(err) }) {
 			return
 		}
-		wait := pause
+		delay := retries.Step()
 		if errdefs.IsNotImplemented(err) {
-			wait = l.p.o.SafetyPeriod
+			delay = l.p.o.SafetyPeriod
 		}
-		timer := l.p.o.Clock.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !l.p.sleep(ctx, delay) {
 			return
-		case <-timer.C():
 		}
-		pause = min(2*pause, longestWatchPause)
 	}
 }
 
-// changed works in what the host tells. The first message of a watch leads to a relist of ours that begins after it:
-// whatever changes from then on is told. The pods a later one names are looked at one by one, unless their digests are known.
+// changed handles a watch message. The first message triggers a full relist that starts after it, so no change is missed. Later
+// messages name the pods to relist individually.
 func (l *loop) changed(ctx context.Context, begins bool, pods host.PodsChanged) {
 	if begins {
-		l.p.o.Logger.Info("The host tells which pods change", "pods", len(pods.UIDs))
-		l.watch = watching{live: true}
-		l.once = l.listing
+		l.p.o.Logger.Info("Watching pod changes on the host", "pods", len(pods.UIDs))
+		l.watch = watchState{live: true}
+		l.relistAgain = l.listing
 		l.relist(ctx)
 		return
 	}
 	now := l.p.o.Clock.Now()
 	for i, uid := range pods.UIDs {
-		t := told{since: now, at: now}
+		t := pendingChange{since: now, at: now}
 		if len(pods.Digests) == len(pods.UIDs) {
 			t.digest = &pods.Digests[i]
 		}
-		l.hear(ctx, uid, t)
+		l.recordChange(ctx, uid, t)
 	}
-	quiet := len(pods.UIDs) == 0 && !l.watch.moved && !l.listing && len(l.inflight) == 0 && len(l.told) == 0
-	l.watch.moved = false
-	l.count()
+	quiet := len(pods.UIDs) == 0 && !l.watch.dirty && !l.listing && len(l.inflight) == 0 && len(l.changes) == 0
+	l.watch.dirty = false
+	l.p.metrics.count(l.records)
 	if quiet {
 		l.checkDigest(ctx, pods.Digest, now)
 	}
 }
 
-// checkDigest compares what the host sees with what we know, at a moment at which nothing is under way. One that differs leads
-// to a relist. If that does not help, the next ones do so ever more rarely.
+// checkDigest compares the host's digest with the cache while the PLEG is idle. A mismatch triggers a relist; if it persists, only
+// the 2nd, 4th, 8th and so on do.
 func (l *loop) checkDigest(ctx context.Context, digest uint64, now time.Time) {
 	if digest == l.digest() {
 		l.watch.mismatches = 0
@@ -113,12 +108,12 @@ func (l *loop) checkDigest(ctx context.Context, digest uint64, now time.Time) {
 	l.watch.mismatches++
 	if n := l.watch.mismatches; n&(n-1) == 0 {
 		l.p.metrics.mismatches.Inc()
-		l.p.o.Logger.Warn("The host sees other containers than we know of, relisting", "times", n)
+		l.p.o.Logger.Warn("Container digest of the host does not match the cache; relisting", "times", n)
 		l.relist(ctx)
 	}
 }
 
-// digest is that of everything the newest lists told.
+// digest returns the digest of all pods as last listed.
 func (l *loop) digest() uint64 {
 	var objects []host.ObjectState
 	for _, r := range l.records {
@@ -127,17 +122,17 @@ func (l *loop) digest() uint64 {
 	return host.PodsDigest(objects)
 }
 
-// watchEnded goes back to relists at short intervals.
+// watchEnded falls back to polling.
 func (l *loop) watchEnded(err error) {
 	log := l.p.o.Logger.Debug
 	switch {
 	case l.watch.live:
 		log = l.p.o.Logger.Warn
-	case !l.watch.told && errdefs.IsNotImplemented(err):
+	case !l.watch.logged && errdefs.IsNotImplemented(err):
 		log = l.p.o.Logger.Info
 	}
-	log("The host does not tell which pods change, relisting at short intervals", "error", err)
-	l.watch = watching{told: true}
+	log("Failed to watch pod changes on the host; falling back to polling", "error", err)
+	l.watch = watchState{logged: true}
 	if !l.listing {
 		l.due.Reset(l.p.o.RelistPeriod)
 	}

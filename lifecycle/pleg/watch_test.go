@@ -220,7 +220,7 @@ func TestPodsAreRelistedWhenTheWatchComesBack(t *testing.T) {
 		rt.Exit(pod.Containers["main"], 1)
 		rt.Mend()
 		w.setRefuse(nil)
-		time.Sleep(longestWatchPause)
+		time.Sleep(maxWatchDelay)
 		synctest.Wait()
 		wantEvents(t, p, Event{UID: "a", Type: ContainerDied, ContainerID: pod.Containers["main"]})
 		if err := p.Healthy(); err != nil {
@@ -369,7 +369,7 @@ func TestPodThatKeepsFailingIsInspectedEverMoreRarely(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		if n := len(rt.Calls("ContainerStatus")); n < 6 || n > 12 {
-			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, longestRetry)
+			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, maxRetryDelay)
 		}
 		if _, err := p.Get("good"); err != nil {
 			t.Errorf("Get of another pod = %v", err)
@@ -379,7 +379,7 @@ func TestPodThatKeepsFailingIsInspectedEverMoreRarely(t *testing.T) {
 		w.names("good")
 		wantEvents(t, p, Event{UID: "good", Type: ContainerDied, ContainerID: good.Containers["main"]})
 		fault.Remove()
-		time.Sleep(longestRetry)
+		time.Sleep(maxRetryDelay)
 		synctest.Wait()
 		if st, err := p.Get("bad"); err != nil || st.Newest("main").State != cri.ContainerRunning {
 			t.Errorf("Get = %+v, %v, want the pod %s", st, err, bad.Sandbox)
@@ -393,7 +393,7 @@ func TestFailingPodIsNotInspectedAtEachRelist(t *testing.T) {
 		rt.Seed(fakecri.Pod{UID: "bad", Name: "bad", Containers: []string{"main"}})
 		relists(60)
 		if n := len(rt.Calls("ContainerStatus")); n > 12 {
-			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, longestRetry)
+			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, maxRetryDelay)
 		}
 		if _, err := p.Get("bad"); !errdefs.IsUnknown(err) {
 			t.Errorf("Get = %v, want the error of the inspection", err)

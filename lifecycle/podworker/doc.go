@@ -1,11 +1,11 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podworker drives each pod through its life: one goroutine and one state machine per pod UID.
+// Package podworker runs one goroutine and one state machine per pod UID, like the kubelet's pod workers.
 //
 //	         Update(create, sync)
 //	(none) ─────────────────────► SYNC ───────────────┐
-//	                                │ terminatingAt set: deleted, terminal phase, killed, orphan, or ended by itself
+//	                                │ terminatingAt set: deleted, terminal phase, killed, orphaned or completed
 //	                                ▼
 //	                           TERMINATING  repeated until every container has stopped
 //	                                │ terminatedAt set
@@ -13,18 +13,15 @@
 //	                           TERMINATED   repeated until the pod's directories are released
 //	                                │ finished
 //	                                ▼
-//	                           remembered until the UID is no longer desired
+//	                           tracked until the UID is no longer desired
 //
-// The phase is derived from times that are only ever set, so it cannot go back. The steps themselves belong to the
-// Steps interface; this package decides when which step runs, with what deadline, and that a step never acts on an
-// observation older than the end of the step before it.
-//
-// It must not know what a step does, the runtime, the API client, or volumes.
+// The phase is derived from timestamps that are never cleared, so it only moves forward. The Steps interface implements the work of
+// each phase. This package decides which step runs when and with what deadline, and ensures that a step never sees a runtime status
+// older than the previous step's changes. It must not depend on what a step does, the runtime, the API client or volumes.
 //
 // # Concurrency
 //
-// Workers may be used by any number of goroutines. Update never blocks. For one UID steps run one after the other; the
-// newest update wins and intermediate ones are dropped. A running step is cancelled when its pod begins to
-// terminate or its termination deadline gets shorter. Every goroutine belongs to Workers and ends when its pod is
-// finished or the context of New ends; Wait joins them.
+// Workers is safe for concurrent use, and Update never blocks. The steps of one pod run serially; the latest update wins and
+// intermediate ones are dropped. A running step is canceled when its pod starts terminating or its termination deadline is
+// shortened. A worker's goroutine exits when its pod is finished or the context of New is canceled; Wait waits for all of them.
 package podworker

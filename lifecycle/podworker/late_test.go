@@ -30,11 +30,11 @@ func TestDeadlineThatPassedWhileTheHostWasOutOfReach(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var s state
-			s.admit(&Update{Type: Create, Pod: pod(60)}, pod(60), t0.Add(-time.Hour))
-			s.admit(&tc.update, tc.update.Pod, t0)
-			s.lost(t0.Add(tc.lost))
-			s.lost(t0.Add(tc.reached - time.Millisecond))
-			s.reached(t0.Add(tc.reached))
+			s.apply(&Update{Type: Create, Pod: pod(60)}, pod(60), t0.Add(-time.Hour))
+			s.apply(&tc.update, tc.update.Pod, t0)
+			s.hostLost(t0.Add(tc.lost))
+			s.hostLost(t0.Add(tc.reached - time.Millisecond))
+			s.hostReached(t0.Add(tc.reached))
 			if got := s.deadline.Sub(t0); got != tc.want {
 				t.Errorf("deadline is %s after the request, want %s", got, tc.want)
 			}
@@ -50,10 +50,10 @@ func TestLostTimeEndsWithTheFirstDeadline(t *testing.T) {
 		after time.Duration
 		pod   *v1.Pod
 	}{{-time.Hour, pod(60)}, {0, deleted(60, 40, t0)}, {3 * time.Second, deleted(60, 16, t0)}} {
-		s.admit(&Update{Type: Change, Pod: u.pod}, u.pod, t0.Add(u.after))
-		s.lost(t0.Add(u.after))
+		s.apply(&Update{Type: Change, Pod: u.pod}, u.pod, t0.Add(u.after))
+		s.hostLost(t0.Add(u.after))
 	}
-	s.reached(t0.Add(32 * time.Second))
+	s.hostReached(t0.Add(32 * time.Second))
 	if got := s.deadline.Sub(t0); got != 40*time.Second {
 		t.Errorf("deadline is %s after the request, want 40s", got)
 	}
@@ -76,15 +76,15 @@ func TestDeadlineRecedesAtMostOnceAndOnlyForALostHost(t *testing.T) {
 			switch rng.IntN(4) {
 			case 0:
 				u := randomUpdate(rng, now)
-				s.admit(&u, u.Pod, now)
+				s.apply(&u, u.Pod, now)
 			case 1:
 				if s.phase() == PhaseTerminating {
-					s.lost(now)
+					s.hostLost(now)
 				}
 			default:
 				if s.phase() == PhaseTerminating {
 					reaching = true
-					s.reached(now)
+					s.hostReached(now)
 				}
 			}
 			if before.IsZero() || !s.deadline.After(before) {
@@ -114,7 +114,7 @@ func TestBudgetOfAPodThatEndsByItselfBeginsOnce(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var s state
-			s.admit(&Update{Type: Create, Pod: pod(60)}, pod(60), t0)
+			s.apply(&Update{Type: Create, Pod: pod(60)}, pod(60), t0)
 			var begun time.Time
 			if tc.begun > 0 {
 				begun = t0.Add(tc.begun)

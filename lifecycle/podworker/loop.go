@@ -10,12 +10,13 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// job is one step to do, taken from a worker under the lock.
+// job is a snapshot of a worker's state for one step, taken under the lock.
 type job struct {
 	phase    Phase
 	update   UpdateType
@@ -23,15 +24,14 @@ type job struct {
 	runtime  *RuntimePod
 	deadline time.Time
 	begun    time.Time
-	ctx      context.Context //nolint:containedctx // lives for this one step and is passed on explicitly.
+	ctx      context.Context //nolint:containedctx // scoped to this step and passed on explicitly.
 	cancel   context.CancelFunc
 }
 
-// run is the goroutine of one worker.
 func (w *Workers) run(wk *worker) {
-	timer := w.clock.NewTimer(resyncInterval)
+	timer := w.opts.Clock.NewTimer(resyncInterval)
 	defer timer.Stop()
-	var lastAct time.Time // when a step may have changed something that nobody has looked at since
+	var lastAct time.Time // when a step last may have changed the runtime
 	for {
 		select {
 		case <-w.ctx.Done():
@@ -43,7 +43,7 @@ func (w *Workers) run(wk *worker) {
 		acted, err := w.step(wk, j, lastAct)
 		j.cancel()
 		if err != nil {
-			acted = w.clock.Now()
+			acted = w.opts.Clock.Now()
 		}
 		if acted.After(lastAct) {
 			lastAct = acted
@@ -59,13 +59,7 @@ func (w *Workers) run(wk *worker) {
 	}
 }
 
-type resettable interface {
-	C() <-chan time.Time
-	Stop() bool
-	Reset(d time.Duration) bool
-}
-
-func resetTimer(t resettable, d time.Duration) {
+func resetTimer(t clock.Timer, d time.Duration) {
 	if !t.Stop() {
 		select {
 		case <-t.C():
@@ -79,7 +73,7 @@ func resetTimer(t resettable, d time.Duration) {
 func (w *Workers) take(wk *worker) job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	j := job{phase: wk.state.phase(), update: Sync, pod: wk.pod, runtime: wk.runtime, deadline: wk.state.deadline, begun: w.clock.Now()}
+	j := job{phase: wk.state.phase(), update: Sync, pod: wk.pod, runtime: wk.runtime, deadline: wk.state.deadline, begun: w.opts.Clock.Now()}
 	if wk.pending != nil {
 		j.update = wk.pending.Type
 		wk.pending = nil
@@ -89,24 +83,24 @@ func (w *Workers) take(wk *worker) job {
 	return j
 }
 
-// step waits for an observation newer than the last act and does the work. It says when it changed something last, zero if
-// that can be seen already.
+// step waits for a runtime status newer than lastAct and runs the job. It returns when the job last changed the runtime, or zero if
+// the cache already reflects all changes.
 func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, err error) {
-	begin := w.clock.Now()
-	defer func() { w.metrics.observe(j, w.clock.Since(begin)) }()
+	begin := w.opts.Clock.Now()
+	defer func() { w.metrics.observe(j, w.opts.Clock.Since(begin)) }()
 	if j.pod == nil {
-		return time.Time{}, w.steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.deadline)
+		return time.Time{}, w.opts.Steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.deadline)
 	}
-	status, err := w.cache.GetNewerThan(j.ctx, wk.uid, lastAct)
+	status, err := w.opts.Cache.GetNewerThan(j.ctx, wk.uid, lastAct)
 	if err != nil {
-		if j.ctx.Err() == nil && !errdefs.IsUnavailable(err) { // a lost link is not the pod's trouble
-			w.warn(j.pod, "FailedSync", "error determining status: "+err.Error())
+		if w.opts.Warn != nil && j.ctx.Err() == nil && !errdefs.IsUnavailable(err) { // a link outage is not reported on each pod
+			w.opts.Warn(j.pod, "FailedSync", "error determining status: "+err.Error())
 		}
 		return time.Time{}, err
 	}
-	j.pod = w.begin(wk, j) // it may have changed while the observation was waited for
+	j.pod = w.begin(wk, j) // the pod may have been updated during the wait
 	if j.phase == PhaseTerminating {
-		j.deadline = w.reached(wk, begin)
+		j.deadline = w.hostReached(wk, begin)
 	}
 	return w.dispatch(wk, j, status)
 }
@@ -114,53 +108,52 @@ func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, e
 func (w *Workers) dispatch(wk *worker, j job, status *cri.PodStatus) (acted time.Time, err error) {
 	switch j.phase {
 	case PhaseSync:
-		out, err := w.steps.SyncPod(j.ctx, j.update, j.pod, status)
+		out, err := w.opts.Steps.SyncPod(j.ctx, j.update, j.pod, status)
 		w.wakeAt(wk, out.WakeAt)
 		if out.Terminal && err == nil {
 			w.completed(wk, out.Begun)
 		}
 		return out.Acted, err
 	case PhaseTerminating:
-		return time.Time{}, w.steps.SyncTerminatingPod(j.ctx, j.pod, status, j.deadline)
+		return time.Time{}, w.opts.Steps.SyncTerminatingPod(j.ctx, j.pod, status, j.deadline)
 	default:
-		return time.Time{}, w.steps.SyncTerminatedPod(j.ctx, j.pod, status)
+		return time.Time{}, w.opts.Steps.SyncTerminatedPod(j.ctx, j.pod, status)
 	}
 }
 
-// logFailure is loud for the first failure in a row. A step that was interrupted for a newer update has not failed.
+// logFailure logs the first of consecutive failures as a warning. A step that a newer update interrupted is not a failure.
 func (w *Workers) logFailure(wk *worker, j job, err error) {
 	if wk.pending != nil || errors.Is(err, context.Canceled) {
 		return
 	}
-	log := w.log.Warn
+	log := w.opts.Logger.Warn
 	if wk.failing {
-		log = w.log.Debug
+		log = w.opts.Logger.Debug
 	}
 	wk.failing = true
-	log("step of a pod failed, trying again", "uid", wk.uid, "phase", j.phase.String(), "error", err)
+	log("Failed to sync pod; retrying", "uid", wk.uid, "phase", j.phase.String(), "error", err)
 }
 
-// begin counts a pod at its first step, and returns its newest version.
+// begin records the start metrics on a pod's first step, and returns the latest version of the pod.
 func (w *Workers) begin(wk *worker, j job) *v1.Pod {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !wk.begun {
 		wk.begun = true
-		w.metrics.begun(j, w.clock.Since(wk.state.firstSeen))
+		w.metrics.begun(j, w.opts.Clock.Since(wk.state.firstSeen))
 	}
 	return wk.pod
 }
 
-// reached notes that the host answered, for which the step has waited since the given time, and returns the deadline that
-// holds now.
-func (w *Workers) reached(wk *worker, since time.Time) time.Time {
+// hostReached records that the host responded to a step that has waited since the given time, and returns the current deadline.
+func (w *Workers) hostReached(wk *worker, since time.Time) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	now := w.clock.Now()
+	now := w.opts.Clock.Now()
 	if now.Sub(since) >= longWait {
-		wk.state.lost(since)
+		wk.state.hostLost(since)
 	}
-	wk.state.reached(now)
+	wk.state.hostReached(now)
 	return wk.state.deadline
 }
 
@@ -170,33 +163,33 @@ func (w *Workers) wakeAt(wk *worker, at time.Time) {
 	wk.state.wakeAt = at
 }
 
-// completed records that the pod ended by itself.
+// completed starts the termination of a pod that completed on its own.
 func (w *Workers) completed(wk *worker, begun time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if wk.state.complete(wk.pod, begun, w.clock.Now()) {
-		w.log.Info("pod ended by itself", "uid", wk.uid)
+	if wk.state.complete(wk.pod, begun, w.opts.Clock.Now()) {
+		w.opts.Logger.Info("Pod completed; starting termination", "uid", wk.uid)
 	}
 }
 
-// lostSince is since when the host has been away that a step could not reach.
+// lostSince returns the start of the outage that made a step fail.
 func (w *Workers) lostSince(j job, err error, now time.Time) time.Time {
 	if loss, ok := errors.AsType[*podrules.LossError](err); ok {
 		return loss.Since
 	}
-	return podrules.LostSince(j.begun, now, w.heard)
+	return podrules.LostSince(j.begun, now, w.opts.Heard)
 }
 
-// advance moves the state after a step. It returns when the next step is due, or that there is none.
+// advance updates the state after a step. It returns the delay until the next step, and whether the worker is done.
 func (w *Workers) advance(wk *worker, j job, err error) (time.Duration, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	wk.cancelStep = nil
-	now := w.clock.Now()
+	now := w.opts.Clock.Now()
 	if err != nil {
 		w.logFailure(wk, j, err)
 		if j.phase == PhaseTerminating && errdefs.IsUnavailable(err) {
-			wk.state.lost(w.lostSince(j, err, now))
+			wk.state.hostLost(w.lostSince(j, err, now))
 		}
 		return wk.state.untilDue(w.retryDelay(j.phase, err, now), now), false
 	}
@@ -209,12 +202,12 @@ func (w *Workers) advance(wk *worker, j job, err error) (time.Duration, bool) {
 		return 0, true
 	case j.phase == PhaseTerminating:
 		wk.state.terminatedAt = now
-		wk.poke()
+		wk.signal()
 	case j.phase == PhaseTerminated:
 		wk.state.finished = true
 		return 0, true
 	case wk.state.phase() != PhaseSync:
-		wk.poke()
+		wk.signal()
 	}
 	return wk.state.untilDue(w.retryDelay(j.phase, nil, now), now), false
 }

@@ -23,17 +23,17 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_pod_worker_duration_seconds",
-			Help:    "Duration in seconds of one step of a pod worker, waiting for a fresh observation included.",
+			Help:    "Duration in seconds of one pod worker sync, including the wait for a fresh runtime status.",
 			Buckets: prometheus.DefBuckets,
 		}, []string{"operation_type"}),
 		start: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "kubelet_pod_worker_start_duration_seconds",
-			Help:    "Duration in seconds from the first sight of a pod to the begin of its first sync.",
+			Help:    "Duration in seconds from the node first seeing a pod to the start of its first sync.",
 			Buckets: prometheus.DefBuckets,
 		}),
 		containers: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "kubelet_containers_per_pod_count",
-			Help:    "Number of regular containers of each pod that got a worker.",
+			Help:    "Number of regular containers per pod.",
 			Buckets: prometheus.ExponentialBuckets(1, 2, 5),
 		}),
 		working: prometheus.NewGaugeVec(prometheus.GaugeOpts{
@@ -47,7 +47,6 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-// begun counts a pod whose first step begins.
 func (m *metrics) begun(j job, waited time.Duration) {
 	if j.phase == PhaseSync {
 		m.start.Observe(waited.Seconds())
@@ -63,10 +62,10 @@ func (m *metrics) observe(j job, took time.Duration) {
 	m.duration.WithLabelValues(op).Observe(took.Seconds())
 }
 
-// working is a combination of the labels of kubelet_working_pods.
+// working is a label set of kubelet_working_pods.
 type working struct{ lifecycle, config, static string }
 
-// setWorking counts all pods. What has none is shown as zero, so that a series does not end where its pods do.
+// setWorking updates kubelet_working_pods. Unused label sets are set to zero, so that their series do not disappear.
 func (m *metrics) setWorking(byUID map[types.UID]*worker, desired map[types.UID]struct{}) {
 	counts := map[working]int{}
 	for _, phase := range []Phase{PhaseSync, PhaseTerminating, PhaseTerminated} {
@@ -78,7 +77,7 @@ func (m *metrics) setWorking(byUID map[types.UID]*worker, desired map[types.UID]
 		counts[working{phase.String(), "runtime_only", "unknown"}] = 0
 	}
 	for uid, wk := range byUID {
-		phase := min(wk.state.phase(), PhaseTerminated) // a finished pod is only remembered
+		phase := min(wk.state.phase(), PhaseTerminated) // finished pods count as terminated
 		labels := working{lifecycle: phase.String(), config: "runtime_only", static: "unknown"}
 		if wk.pod != nil {
 			labels.config, labels.static = "orphan", podrules.StaticLabel(podrules.Static(wk.pod))

@@ -10,10 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// The questions below have an answer for UIDs without a worker too: before the first complete view of what is
-// desired, an unknown pod may be anything; after it, an unknown pod has been dealt with.
-
-// CouldHaveRunningContainers says whether a container of the pod may be running.
+// CouldHaveRunningContainers reports whether the pod may have running containers. For a pod without a worker it is true until the
+// first call to Forget, because the desired set is incomplete before that.
 func (w *Workers) CouldHaveRunningContainers(uid types.UID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -23,7 +21,7 @@ func (w *Workers) CouldHaveRunningContainers(uid types.UID) bool {
 	return !w.synced
 }
 
-// TerminationRequested says whether the pod is on its way out.
+// TerminationRequested reports whether the pod is terminating or has terminated.
 func (w *Workers) TerminationRequested(uid types.UID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -31,8 +29,8 @@ func (w *Workers) TerminationRequested(uid types.UID) bool {
 	return ok && !wk.state.terminatingAt.IsZero()
 }
 
-// ContentRemovable says whether the pod's dead containers, sandboxes and logs may be removed. desired says whether the API
-// still has the pod.
+// ContentRemovable reports whether all of the pod's dead containers, sandboxes and logs may be removed. desired is whether the pod
+// still exists in the API server. For a pod without a worker the result is false until the first call to Forget.
 func (w *Workers) ContentRemovable(uid types.UID, desired bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -42,7 +40,7 @@ func (w *Workers) ContentRemovable(uid types.UID, desired bool) bool {
 	return w.synced && !desired
 }
 
-// NameInUse says whether another pod of the pod's namespace and name may have running containers.
+// NameInUse reports whether another pod with the same namespace and name may have running containers.
 func (w *Workers) NameInUse(pod *v1.Pod) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -58,7 +56,7 @@ func (w *Workers) NameInUse(pod *v1.Pod) bool {
 	return false
 }
 
-// FirstSeen returns when the pod of a worker was first heard of, zero if there is none.
+// FirstSeen returns when the pod's worker received its first update, or zero if the pod has no worker.
 func (w *Workers) FirstSeen(uid types.UID) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -68,7 +66,7 @@ func (w *Workers) FirstSeen(uid types.UID) time.Time {
 	return time.Time{}
 }
 
-// Known says whether there is a worker for the UID.
+// Known reports whether the pod has a worker.
 func (w *Workers) Known(uid types.UID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -76,7 +74,7 @@ func (w *Workers) Known(uid types.UID) bool {
 	return ok
 }
 
-// Finished says whether the pod has ended for good: nothing more is done for it.
+// Finished reports whether the pod's worker has completed all phases.
 func (w *Workers) Finished(uid types.UID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

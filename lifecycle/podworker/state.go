@@ -11,10 +11,10 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Phase is the kind of work a pod is due.
+// Phase is the state of a pod worker. It determines which step runs next.
 type Phase int
 
-// The phases in the only order they can follow each other.
+// Worker phases, in the order in which a pod passes through them.
 const (
 	PhaseSync Phase = iota
 	PhaseTerminating
@@ -28,32 +28,32 @@ func (p Phase) String() string {
 }
 
 const (
-	// minGrace is the least a pod gets to stop, as in the kubelet's pod worker.
+	// minGrace is the minimum grace period, as in the kubelet's pod workers.
 	minGrace = time.Second
-	// lateGrace is what a pod still gets whose deletion deadline passed while no node process was running: enough for a
-	// short hook, never more than the pod's own grace period.
+	// lateGrace is the grace period left to a pod whose deletion deadline passed while no node process was running. It allows for a
+	// short preStop hook and is capped at the pod's own grace period.
 	lateGrace = podrules.LateGrace
-	// longWait is how long a step may wait for an observation before that counts as a host that cannot be reached.
+	// longWait is how long a step may wait for a runtime status before the host counts as unreachable.
 	longWait = 2 * time.Second
 )
 
-// state is what is known of one pod's progress. Times are only ever set, never cleared.
+// state tracks one pod's progress. firstSeen, terminatingAt and terminatedAt are never cleared.
 type state struct {
 	firstSeen     time.Time
 	terminatingAt time.Time // termination was requested
 	terminatedAt  time.Time // every container has stopped
 	finished      bool
 	deleted       bool
-	// deadline is when the last container must have been killed. It is zero before termination is requested and only
-	// moves closer after, but for the one time that reached moves it. first is what it was at first.
+	// deadline is when the last container must be killed; it is zero until termination is requested. It only moves earlier, except
+	// for one extension by hostReached. first is its initial value.
 	deadline, first time.Time
-	// grace is the shortest grace period that was asked for, zero before termination is requested.
+	// grace is the shortest grace period requested so far, or zero until termination is requested.
 	grace time.Duration
-	// lostAt is when a step first could not reach the host, zero if the last one could. late says that the deadline was
-	// moved for that.
-	lostAt time.Time
-	late   bool
-	// wakeAt is when the next sync is due at the latest, zero if that does not matter.
+	// lostAt is when the host became unreachable, or zero if the last step reached it. extended is set once hostReached has
+	// extended the deadline.
+	lostAt   time.Time
+	extended bool
+	// wakeAt is the latest time for the next sync, or zero if there is none.
 	wakeAt time.Time
 }
 
@@ -70,7 +70,7 @@ func (s *state) phase() Phase {
 	}
 }
 
-// untilDue is the time to the next step, which would be due after delay if there were no time to wake at.
+// untilDue returns the delay until the next step, shortened to wakeAt during the sync phase.
 func (s *state) untilDue(delay time.Duration, now time.Time) time.Duration {
 	if s.wakeAt.IsZero() || s.phase() != PhaseSync {
 		return delay
@@ -78,21 +78,19 @@ func (s *state) untilDue(delay time.Duration, now time.Time) time.Duration {
 	return min(delay, max(s.wakeAt.Sub(now), 0))
 }
 
-// born makes the state of a pod that had ended before this process saw it, with nothing of it running: only its resources are
-// to be released.
-func (s *state) born(now time.Time) {
+// initTerminated initializes the state of a pod that was already terminal and stopped when first seen, and only needs cleanup.
+func (s *state) initTerminated(now time.Time) {
 	s.firstSeen, s.terminatingAt, s.terminatedAt = now, now, now
 }
 
-// admitted says what an update did to the state.
-type admitted struct {
+type applyResult struct {
 	becameTerminating bool
 	shortened         bool
 }
 
-// admit folds an update into the state. It decides whether the pod terminates and by when.
-func (s *state) admit(u *Update, known *v1.Pod, now time.Time) admitted {
-	var out admitted
+// apply updates the state from an update. It decides whether the pod terminates, and by which deadline.
+func (s *state) apply(u *Update, known *v1.Pod, now time.Time) applyResult {
+	var out applyResult
 	if s.firstSeen.IsZero() {
 		s.firstSeen = now
 	}
@@ -106,7 +104,7 @@ func (s *state) admit(u *Update, known *v1.Pod, now time.Time) admitted {
 	if s.phase() != PhaseTerminating {
 		return out
 	}
-	s.ask(graceOf(u, known))
+	s.limitGrace(graceOf(u, known))
 	out.shortened = s.shorten(nextDeadline(s, u, known, now)) && !out.becameTerminating
 	return out
 }
@@ -118,14 +116,13 @@ func requestsTermination(u *Update) bool {
 	return u.Pod.DeletionTimestamp != nil || podrules.Terminal(u.Pod.Status.Phase)
 }
 
-// ask notes that the pod shall end within a grace period.
-func (s *state) ask(grace time.Duration) {
+func (s *state) limitGrace(grace time.Duration) {
 	if s.grace == 0 || grace < s.grace {
 		s.grace = grace
 	}
 }
 
-// graceOf is the grace period that the update asks for.
+// graceOf returns the grace period that an update requests, at least minGrace.
 func graceOf(u *Update, known *v1.Pod) time.Duration {
 	switch {
 	case u.Grace != nil:
@@ -139,31 +136,29 @@ func graceOf(u *Update, known *v1.Pod) time.Duration {
 	}
 }
 
-// lost notes that a step could not reach the host.
-func (s *state) lost(now time.Time) {
+func (s *state) hostLost(now time.Time) {
 	if s.lostAt.IsZero() {
 		s.lostAt = now
 	}
 }
 
-// reached notes that the host can be reached. A budget counts only time in which it could be used: where the host could
-// not be reached from before the deadline until after it, the pod gets the lost time back, once and no more of it than a pod
-// gets whose deadline passed while no node process was running. A forced deletion gets nothing, and nobody gets more time than there
-// was before it was shortened, if that is not over yet.
-func (s *state) reached(now time.Time) {
+// hostReached records that the host is reachable. If an outage spanned the deadline, the pod gets the lost part of its grace period
+// back, once and up to lateGrace. A force deletion gets no extension, and a shortened deadline is never extended beyond the
+// original one while that is still in the future.
+func (s *state) hostReached(now time.Time) {
 	left, lost := podrules.LostTime(s.deadline, s.lostAt, now)
 	s.lostAt = time.Time{}
-	if !lost || s.late || s.grace <= minGrace {
+	if !lost || s.extended || s.grace <= minGrace {
 		return
 	}
-	s.late = true
+	s.extended = true
 	s.deadline = now.Add(min(left, s.grace))
 	if now.Before(s.first) && s.first.Before(s.deadline) {
 		s.deadline = s.first
 	}
 }
 
-// shorten moves the deadline closer and says whether it did. The first deadline is no shortening.
+// shorten moves the deadline earlier and reports whether it did. Setting the first deadline does not count.
 func (s *state) shorten(d time.Time) bool {
 	if s.deadline.IsZero() {
 		s.deadline, s.first = d, d
@@ -176,7 +171,7 @@ func (s *state) shorten(d time.Time) bool {
 	return false
 }
 
-// nextDeadline is the deadline the update alone would give.
+// nextDeadline returns the deadline that the update alone implies.
 func nextDeadline(s *state, u *Update, known *v1.Pod, now time.Time) time.Time {
 	pod := u.Pod
 	if pod == nil {
@@ -197,36 +192,36 @@ func nextDeadline(s *state, u *Update, known *v1.Pod, now time.Time) time.Time {
 	return s.deadline
 }
 
-// firstDeadline gives a pod its whole grace period, except a pod that was already being deleted when this process first
-// saw it: its budget began with the deletion.
+// firstDeadline grants the full grace period, unless the pod was already being deleted when this process first saw it. In that case
+// the grace period started with the deletion.
 func firstDeadline(s *state, pod *v1.Pod, now time.Time) time.Time {
 	grace := max(gracePeriod(pod), minGrace)
 	if pod.DeletionTimestamp == nil || s.firstSeen.Before(now) {
 		return now.Add(grace)
 	}
-	return leftOf(pod.DeletionTimestamp.Time, grace, now)
+	return clampDeadline(pod.DeletionTimestamp.Time, grace, now)
 }
 
-// complete notes that the pod ended by itself, and says whether that is news. It gets its whole grace period, unless an
-// earlier process began to end it at a time that is not zero: its budget began then.
+// complete starts the termination of a pod that completed on its own, and returns false if it was already terminating. The grace
+// period starts now, or at begun if an earlier node process started the termination.
 func (s *state) complete(pod *v1.Pod, begun, now time.Time) bool {
 	if !s.terminatingAt.IsZero() {
 		return false
 	}
 	grace := max(gracePeriod(pod), minGrace)
 	s.terminatingAt = now
-	s.ask(grace)
+	s.limitGrace(grace)
 	if begun.IsZero() {
 		s.shorten(now.Add(grace))
 	} else {
-		s.shorten(leftOf(begun.Add(grace), grace, now))
+		s.shorten(clampDeadline(begun.Add(grace), grace, now))
 	}
 	return true
 }
 
-// leftOf is when a budget ends that began before this process saw the pod: at its end, but neither before a late pod has had
-// its time nor later than a whole grace period from now.
-func leftOf(end time.Time, grace time.Duration, now time.Time) time.Time {
+// clampDeadline limits the deadline of a termination that started before this process saw the pod to between lateGrace and one
+// full grace period from now.
+func clampDeadline(end time.Time, grace time.Duration, now time.Time) time.Time {
 	floor, whole := now.Add(min(grace, lateGrace)), now.Add(grace)
 	switch {
 	case end.Before(floor):
@@ -238,17 +233,17 @@ func leftOf(end time.Time, grace time.Duration, now time.Time) time.Time {
 	}
 }
 
-// repeatedDeletion gives the deadline of a pod that is being deleted and is told so again: the one it has (a change of its
-// labels repeats the same grace period), unless the grace period asked for now is shorter than what is left.
+// repeatedDeletion returns the deadline after another update of a pod that is being deleted. Unrelated updates, such as label
+// changes, repeat the grace period, so the deadline only moves if the requested period is shorter than the time left.
 func repeatedDeletion(s *state, pod *v1.Pod, now time.Time) time.Time {
-	asked := max(podrules.Seconds(*pod.DeletionGracePeriodSeconds), minGrace)
-	if left := s.deadline.Sub(now); asked < left {
-		return now.Add(asked)
+	requested := max(podrules.Seconds(*pod.DeletionGracePeriodSeconds), minGrace)
+	if left := s.deadline.Sub(now); requested < left {
+		return now.Add(requested)
 	}
 	return s.deadline
 }
 
-// gracePeriod is the pod's grace period before it is clamped: that of the deletion, else that of the spec.
+// gracePeriod returns the pod's deletion grace period, or else that of its spec, without applying minGrace.
 func gracePeriod(pod *v1.Pod) time.Duration {
 	return podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
 }

@@ -108,7 +108,7 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 				if st.update.Pod != nil {
 					known = st.update.Pod
 				}
-				s.admit(&st.update, known, t0.Add(st.at))
+				s.apply(&st.update, known, t0.Add(st.at))
 			}
 			if s.phase() != PhaseTerminating {
 				t.Fatalf("phase = %s, want terminating", s.phase())
@@ -133,7 +133,7 @@ func TestProgressIsMonotonic(t *testing.T) {
 		for range 30 {
 			now = now.Add(time.Duration(rng.IntN(5000)) * time.Millisecond)
 			u := randomUpdate(rng, now)
-			s.admit(&u, u.Pod, now)
+			s.apply(&u, u.Pod, now)
 			if rng.IntN(8) == 0 && s.phase() == PhaseTerminating {
 				s.terminatedAt = now
 			}

@@ -14,10 +14,10 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// UpdateType says why a pod needs work.
+// UpdateType is the reason for an Update, like the kubelet's SyncPodType.
 type UpdateType int
 
-// The reasons for work. Sync is a wake-up without news; Kill ends the pod.
+// Update types. Sync requests a sync without a spec change, and Kill terminates the pod.
 const (
 	Create UpdateType = iota
 	Change
@@ -30,27 +30,25 @@ func (t UpdateType) String() string {
 	return [...]string{"create", "update", "sync", "kill"}[t]
 }
 
-// RuntimePod is a pod that the runtime has and the API has not: everything known of it was read from its labels and
-// annotations.
+// RuntimePod identifies a pod that exists in the runtime but not in the API server. It is known only from CRI labels and annotations.
 type RuntimePod struct {
 	UID       types.UID
 	Namespace string
 	Name      string
 }
 
-// Update asks for work on one pod.
+// Update requests work on one pod.
 type Update struct {
 	Type UpdateType
-	// Pod is the newest spec. It is shared and must not be changed. It is nil only for an orphan.
+	// Pod is the latest spec. It is shared and must not be modified. It is nil only for an orphan.
 	Pod *v1.Pod
-	// Runtime names an orphan; only with type Kill. If a worker knows the pod's spec, that is used instead.
+	// Runtime identifies an orphan and is only valid with Kill. If the worker knows the pod's spec, the spec is used instead.
 	Runtime *RuntimePod
-	// Grace overrides the grace period of a Kill; it can only shorten.
+	// Grace overrides the grace period of a Kill. It can only shorten an existing deadline.
 	Grace *time.Duration
 }
 
-// ended says that the API already has a terminal phase of the pod.
-func (u *Update) ended() bool { return u.Pod != nil && podrules.Terminal(u.Pod.Status.Phase) }
+func (u *Update) terminal() bool { return u.Pod != nil && podrules.Terminal(u.Pod.Status.Phase) }
 
 func (u *Update) orphan() bool { return u.Pod == nil && u.Runtime != nil }
 
@@ -61,38 +59,36 @@ func (u *Update) uid() types.UID {
 	return u.Runtime.UID
 }
 
-// Steps are what is done for a pod. The context of a step ends when the pod's situation changed so that the step should
-// return early, or the process stops. A step is called again until it returns no error; every step must be
-// idempotent. status is an observation newer than what the steps before it may have changed.
+// Steps implements the work of each phase. A step's context is canceled when an update makes the step obsolete or the process
+// shuts down. A step is retried until it succeeds and must be idempotent. status is newer than any change made by earlier steps.
 type Steps interface {
-	// SyncPod brings the pod closer to its spec.
+	// SyncPod reconciles the pod with its spec.
 	SyncPod(ctx context.Context, u UpdateType, pod *v1.Pod, status *cri.PodStatus) (Outcome, error)
-	// SyncTerminatingPod stops every container by the deadline. No error means that none is running any more, as an observation
-	// shows that is newer than all that was done.
+	// SyncTerminatingPod stops all containers by the deadline. It only succeeds if a status newer than its own calls shows that no
+	// container is running.
 	SyncTerminatingPod(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, deadline time.Time) error
-	// SyncTerminatingRuntimePod does the same for an orphan.
+	// SyncTerminatingRuntimePod is SyncTerminatingPod for an orphan.
 	SyncTerminatingRuntimePod(ctx context.Context, pod *RuntimePod, deadline time.Time) error
-	// SyncTerminatedPod releases what the pod holds and makes its status final.
+	// SyncTerminatedPod releases the pod's resources and finalizes its status.
 	SyncTerminatedPod(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) error
 }
 
-// Outcome is how a sync without an error ended.
+// Outcome is the result of SyncPod.
 type Outcome struct {
-	// Terminal says that the pod ended by itself and shall be terminated. Begun is when an earlier process began with that, zero
-	// if none did: the pod's grace period runs since.
+	// Terminal is true if the pod completed on its own and must be terminated. Begun is when an earlier node process started that
+	// termination, and with it the grace period, or zero if none did.
 	Terminal bool
 	Begun    time.Time
-	// Acted is when something was last changed in the runtime, zero if nothing was: the next step must not begin before that
-	// can be seen.
+	// Acted is when the sync last changed the runtime, or zero if it did not. The next step waits for a newer runtime status.
 	Acted time.Time
-	// WakeAt is when the pod is due again at the latest, whatever else is told. Zero is no such time.
+	// WakeAt, if not zero, is the latest time for the next sync, even if no update arrives.
 	WakeAt time.Time
 }
 
-// Cache tells what runs.
+// Cache provides the runtime status of pods. The PLEG implements it.
 type Cache interface {
-	// MayRun says whether, by the newest list, something of the pod runs or cannot be ruled out to.
+	// MayRun reports whether the pod, as last listed, may have a running sandbox or container.
 	MayRun(uid types.UID) bool
-	// GetNewerThan blocks until there is an observation of the pod that began after t, or ctx ends.
+	// GetNewerThan blocks until it has a status of the pod that was observed after t, or until ctx is canceled.
 	GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error)
 }

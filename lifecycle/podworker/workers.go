@@ -21,28 +21,21 @@ type Options struct {
 	Steps Steps
 	Cache Cache
 	Clock clock.WithTicker
-	// Heard returns when anything last came from the host. It may be nil: then a loss is as old as the failure that shows it.
+	// Heard returns when data last arrived from the host. If it is nil, a link outage is dated from the first failed call.
 	Heard func() time.Time
-	// Warn reports a pod that could not be observed (the kubelet's FailedSync event). It may be nil.
+	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
 	Warn func(pod *v1.Pod, reason, message string)
-	// Logger may be nil.
-	Logger *slog.Logger
-	// Registerer may be nil.
+	// Logger and Registerer may be nil.
+	Logger     *slog.Logger
 	Registerer prometheus.Registerer
-	// Jitter returns a number in [0,1) that spreads retries. It may be nil.
+	// Jitter returns a number in [0,1) that is used to spread retries. It may be nil.
 	Jitter func() float64
 }
 
-// Workers are the workers of all pods.
+// Workers manages the workers of all pods.
 type Workers struct {
-	ctx     context.Context //nolint:containedctx // the lifetime of every worker goroutine; Update has no context of its own.
-	steps   Steps
-	cache   Cache
-	clock   clock.WithTicker
-	heard   func() time.Time
-	warn    func(*v1.Pod, string, string)
-	log     *slog.Logger
-	jitter  func() float64
+	ctx     context.Context //nolint:containedctx // bounds every worker goroutine; Update takes no context.
+	opts    Options
 	metrics *metrics
 
 	wg     sync.WaitGroup
@@ -51,50 +44,38 @@ type Workers struct {
 	synced bool
 }
 
-// worker is one pod. Its fields but wake are guarded by Workers.mu.
+// worker is the state of one pod. All fields except wake are guarded by Workers.mu.
 type worker struct {
 	uid     types.UID
 	state   state
 	pending *Update
-	// pod is the newest known spec, nil for an orphan; runtime is set for an orphan.
-	pod     *v1.Pod
-	runtime *RuntimePod
-	// restart says that the pod was wanted again, under the same UID, when it was on its way out.
-	restart bool
-	// begun says that a step of the pod began.
-	begun bool
-	// failing says that the last step failed.
-	failing bool
-	// cancelStep ends the context of the running step, nil when none runs.
-	cancelStep context.CancelFunc
+	// pod is the latest known spec. For an orphan, pod is nil and runtime is set.
+	pod        *v1.Pod
+	runtime    *RuntimePod
+	restart    bool               // the pod was added again, with the same UID, while terminating
+	begun      bool               // the first step has started
+	failing    bool               // the last step failed
+	cancelStep context.CancelFunc // cancels the running step; nil between steps
 	wake       chan struct{}
 }
 
-// New returns Workers without pods. ctx bounds every worker: when it ends they stop where they are and containers live on.
+// New returns Workers with no pods. When ctx is canceled, all workers stop and containers keep running.
 func New(ctx context.Context, o Options) *Workers {
-	w := &Workers{
-		ctx: ctx, steps: o.Steps, cache: o.Cache, clock: o.Clock, heard: o.Heard, warn: o.Warn, log: o.Logger,
-		jitter: o.Jitter, metrics: newMetrics(o.Registerer), byUID: map[types.UID]*worker{},
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	if w.log == nil {
-		w.log = slog.New(slog.DiscardHandler)
+	if o.Jitter == nil {
+		o.Jitter = rand.Float64
 	}
-	if w.warn == nil {
-		w.warn = func(*v1.Pod, string, string) {}
-	}
-	if w.jitter == nil {
-		w.jitter = rand.Float64
-	}
-	return w
+	return &Workers{ctx: ctx, opts: o, metrics: newMetrics(o.Registerer), byUID: map[types.UID]*worker{}}
 }
 
-// Wait returns when every worker has ended, which they do after the context of New ended.
+// Wait blocks until all workers have exited, which they do once the context of New is canceled.
 func (w *Workers) Wait() { w.wg.Wait() }
 
-// Update hands an update to the pod's worker and makes one if there is none. It never blocks. An update of a finished
-// pod is dropped.
+// Update passes an update to the pod's worker, which it starts if necessary. It never blocks. Updates for a finished pod are dropped.
 func (w *Workers) Update(u Update) {
-	now := w.clock.Now()
+	now := w.opts.Clock.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.ctx.Err() != nil {
@@ -112,14 +93,14 @@ func (w *Workers) Update(u Update) {
 	if wk.state.finished {
 		return
 	}
-	wk.learn(&u)
-	if !known && u.ended() && !w.cache.MayRun(wk.uid) {
-		wk.state.born(now)
+	wk.mergeSpec(&u)
+	if !known && u.terminal() && !w.opts.Cache.MayRun(wk.uid) {
+		wk.state.initTerminated(now)
 	}
-	change := wk.state.admit(&u, wk.pod, now)
+	change := wk.state.apply(&u, wk.pod, now)
 	wk.pending = &u
 	if change.becameTerminating {
-		w.log.Info("termination requested", "uid", wk.uid, "by", u.Type.String(), "deadline", wk.state.deadline)
+		w.opts.Logger.Info("Pod termination requested", "uid", wk.uid, "by", u.Type.String(), "deadline", wk.state.deadline)
 	}
 	if (change.becameTerminating || change.shortened) && wk.cancelStep != nil {
 		wk.cancelStep()
@@ -127,11 +108,11 @@ func (w *Workers) Update(u Update) {
 	if !known {
 		w.wg.Go(func() { w.run(wk) })
 	}
-	wk.poke()
+	wk.signal()
 }
 
-// learn keeps the newest spec. A known spec is never replaced by less.
-func (wk *worker) learn(u *Update) {
+// mergeSpec stores the update's spec. If the update has none, it inherits the spec that the worker already knows.
+func (wk *worker) mergeSpec(u *Update) {
 	switch {
 	case u.Pod != nil:
 		wk.pod = u.Pod
@@ -142,14 +123,14 @@ func (wk *worker) learn(u *Update) {
 	}
 }
 
-func (wk *worker) poke() {
+func (wk *worker) signal() {
 	select {
 	case wk.wake <- struct{}{}:
 	default:
 	}
 }
 
-// Forget drops the memory of finished pods that are not in desired. Call it only with a complete desired set.
+// Forget drops the finished pods that are not in desired. It must only be called with a complete desired set.
 func (w *Workers) Forget(desired map[types.UID]struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -162,9 +143,9 @@ func (w *Workers) Forget(desired map[types.UID]struct{}) {
 	w.metrics.setWorking(w.byUID, desired)
 }
 
-// TakeReturned drops the memory of finished pods that were removed and are wanted again, under the same UID, since before they had
-// finished, and returns them: they can be created anew.
-func (w *Workers) TakeReturned(desired map[types.UID]struct{}) (again []types.UID) {
+// TakeRestartable drops and returns the finished pods that are desired and were added again, with the same UID, while they were
+// terminating. The caller can then create new workers for them.
+func (w *Workers) TakeRestartable(desired map[types.UID]struct{}) (again []types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for uid, wk := range w.byUID {
@@ -176,7 +157,7 @@ func (w *Workers) TakeReturned(desired map[types.UID]struct{}) (again []types.UI
 	return again
 }
 
-// retryDelay is how long after a step its pod is due again.
+// retryDelay returns the jittered delay until the pod's next step.
 func (w *Workers) retryDelay(phase Phase, err error, now time.Time) time.Duration {
-	return time.Duration(float64(baseDelay(phase, err, now)) * (1 + w.jitter()/2))
+	return time.Duration(float64(baseDelay(phase, err, now)) * (1 + w.opts.Jitter()/2))
 }

@@ -434,16 +434,16 @@ func TestPodWantedAgainUnderItsUIDStartsAfterItFinished(t *testing.T) {
 		w.Update(Update{Type: Change, Pod: deleted(30, 30, time.Now())})
 		synctest.Wait()
 		w.Update(Update{Type: Create, Pod: pod(30)})
-		if again := w.TakeReturned(desired); len(again) != 0 {
-			t.Errorf("TakeReturned = %v while the old one runs", again)
+		if again := w.TakeRestartable(desired); len(again) != 0 {
+			t.Errorf("TakeRestartable = %v while the old one runs", again)
 		}
 		time.Sleep(6 * time.Second)
 		w.Forget(desired)
-		if again := w.TakeReturned(nil); len(again) != 0 || !w.Known("u1") {
-			t.Errorf("TakeReturned = %v although nobody wants it", again)
+		if again := w.TakeRestartable(nil); len(again) != 0 || !w.Known("u1") {
+			t.Errorf("TakeRestartable = %v although nobody wants it", again)
 		}
-		if again := w.TakeReturned(desired); !slices.Equal(again, []types.UID{"u1"}) || w.Known("u1") {
-			t.Errorf("TakeReturned = %v, want the pod to be created anew", again)
+		if again := w.TakeRestartable(desired); !slices.Equal(again, []types.UID{"u1"}) || w.Known("u1") {
+			t.Errorf("TakeRestartable = %v, want the pod to be created anew", again)
 		}
 	})
 }

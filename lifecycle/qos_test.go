@@ -39,18 +39,18 @@ func TestBurstablePodsWeighWhatTheyRequest(t *testing.T) {
 }
 
 func TestTiersAreToldWhenTheyChangeAndEachMinute(t *testing.T) {
-	var told tiers
+	var qos qosCgroups
 	now := time.Now()
 	step := func(what string, after time.Duration, shares int64, want bool, err error) {
 		t.Helper()
 		now = now.Add(after)
-		if got := told.begin(shares, now); got != want {
+		if got := qos.begin(shares, now); got != want {
 			t.Errorf("%s: %v", what, got)
 		} else if got {
-			if told.begin(shares+1, now) {
+			if qos.begin(shares+1, now) {
 				t.Errorf("%s: a second call at once", what)
 			}
-			told.end(shares, now, err)
+			qos.end(shares, now, err)
 		}
 	}
 	step("the first time", 0, 2, true, nil)

@@ -75,7 +75,7 @@ func TestJudge(t *testing.T) {
 		"nothing measured":             {podWith("1", "1", "1"), &host.PodUsage{}, Verdict{}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, over := judge(tt.pod, tt.usage)
+			got, over := exceededLimit(tt.pod, tt.usage)
 			if got != tt.want || over != (tt.want != Verdict{}) {
 				t.Errorf("got %+v, %v; want %+v", got, over, tt.want)
 			}

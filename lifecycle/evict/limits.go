@@ -14,28 +14,28 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Reason is the kubelet's reason for the status of evicted pods and for the event.
+// Reason is the kubelet's status and event reason for an evicted pod.
 const Reason = "Evicted"
 
-// Signals are what evictions are counted by, in the kubelet's words.
+// The kubelet's values for the eviction_signal metric label.
 const (
 	signalEmptyDir  = "emptydirfs.limit"
 	signalPod       = "ephemeralpodfs.limit"
 	signalContainer = "ephemeralcontainerfs.limit"
 )
 
-// Verdict says why a pod has to go. The message is the kubelet's.
+// Verdict is the cause of an eviction: the eviction signal and the kubelet's message.
 type Verdict struct {
 	Signal, Message string
 }
 
-// Limits says what of a pod is limited, and so has to be measured.
+// Limits describes which storage limits a pod has, and therefore what must be measured.
 type Limits struct {
-	// EmptyDirs says that an emptyDir on disk has a limit, Storage that the pod or a container has one.
+	// EmptyDirs is true if a disk-backed emptyDir has a sizeLimit. Storage is true if a container has an ephemeral-storage limit.
 	EmptyDirs, Storage bool
 }
 
-// limitsOf returns what of a pod is limited. Nothing is of one that is never evicted.
+// limitsOf returns the pod's limits. Critical pods are never evicted, so they have none.
 func limitsOf(pod *v1.Pod) Limits {
 	if cri.Critical(pod) {
 		return Limits{}
@@ -50,13 +50,13 @@ func limitsOf(pod *v1.Pod) Limits {
 	return out
 }
 
-// limited says whether a volume is an emptyDir on disk with a limit. The kernel limits one in memory.
+// limited reports whether a volume is a disk-backed emptyDir with a sizeLimit. The kernel enforces the size of a tmpfs.
 func limited(v *v1.Volume) bool {
 	return v.EmptyDir != nil && v.EmptyDir.Medium == v1.StorageMediumDefault && v.EmptyDir.SizeLimit != nil && v.EmptyDir.SizeLimit.Sign() > 0
 }
 
-// judge returns why a pod that takes so much has to go; ok is false if it may stay.
-func judge(pod *v1.Pod, usage *host.PodUsage) (verdict Verdict, ok bool) {
+// exceededLimit returns the first limit that the pod's usage exceeds. ok is false if the pod is within all limits.
+func exceededLimit(pod *v1.Pod, usage *host.PodUsage) (verdict Verdict, ok bool) {
 	for i := range pod.Spec.Volumes {
 		v := &pod.Spec.Volumes[i]
 		if limited(v) && v.EmptyDir.SizeLimit.CmpInt64(usage.Volumes[v.Name]) < 0 {
@@ -64,7 +64,7 @@ func judge(pod *v1.Pod, usage *host.PodUsage) (verdict Verdict, ok bool) {
 		}
 	}
 	limits := resourcehelper.PodLimits(pod, resourcehelper.PodResourcesOptions{})
-	if limit, found := limits[v1.ResourceEphemeralStorage]; found && limit.CmpInt64(total(usage)) < 0 {
+	if limit, found := limits[v1.ResourceEphemeralStorage]; found && limit.CmpInt64(podUsage(usage)) < 0 {
 		return Verdict{signalPod, fmt.Sprintf("Pod ephemeral local storage usage exceeds the total limit of containers %s. ", limit.String())}, true
 	}
 	for kind, c := range podrules.Containers(pod) {
@@ -72,15 +72,14 @@ func judge(pod *v1.Pod, usage *host.PodUsage) (verdict Verdict, ok bool) {
 		if kind != podrules.RegularContainer && kind != podrules.Sidecar || limit.IsZero() {
 			continue
 		}
-		if limit.CmpInt64(ofContainer(usage.Containers[c.Name])) < 0 {
+		if limit.CmpInt64(containerUsage(usage.Containers[c.Name])) < 0 {
 			return Verdict{signalContainer, fmt.Sprintf("Container %s exceeded its local ephemeral storage limit %q. ", c.Name, limit.String())}, true
 		}
 	}
 	return Verdict{}, false
 }
 
-// total is everything that a pod takes.
-func total(usage *host.PodUsage) int64 {
+func podUsage(usage *host.PodUsage) int64 {
 	sum := usage.Other
 	for _, bytes := range usage.Volumes {
 		sum += bytes
@@ -91,8 +90,8 @@ func total(usage *host.PodUsage) int64 {
 	return sum
 }
 
-// ofContainer is what counts against a container's own limit: a layer on a disk for images does not.
-func ofContainer(c host.ContainerUsage) int64 {
+// containerUsage returns the bytes that count against a container's limit. A writable layer on a separate image filesystem does not.
+func containerUsage(c host.ContainerUsage) int64 {
 	if c.Elsewhere {
 		return c.Logs
 	}

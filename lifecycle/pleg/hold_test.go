@@ -170,7 +170,7 @@ func TestPodThatWasStoppedForGoodIsLookedAtWhenAsked(t *testing.T) {
 		release()
 		time.Sleep(time.Millisecond)
 		w.say <- half // what the host saw before the sandbox was stopped comes late
-		time.Sleep(2 * lateReason)
+		time.Sleep(2 * exitReasonDelay)
 		if n := lists(rt) - before; n != 1 {
 			t.Errorf("%d lists before the removal, want that of whoever stopped it", n)
 		}

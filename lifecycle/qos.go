@@ -16,30 +16,29 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// tiersPeriod is how often the weights of the classes of pods are set although they are the same, as in the kubelet: the
-// machine may have forgotten them.
-const tiersPeriod = time.Minute
+// qosUpdatePeriod is how often unchanged QoS cgroup CPU shares are applied again, as in the kubelet, in case the host lost them.
+const qosUpdatePeriod = time.Minute
 
-// tiers is what the machine was told last of the weights of classes. Its zero value is ready.
-type tiers struct {
+// qosCgroups tracks the CPU shares last applied to the host's Burstable QoS cgroup. The zero value is ready to use.
+type qosCgroups struct {
 	mu     sync.Mutex
 	busy   bool
 	shares int64
-	at     time.Time // of the last success; zero before
+	at     time.Time // last successful update; zero before the first
 }
 
-// begin says whether the shares are to be told, and notes that they are being told.
-func (t *tiers) begin(shares int64, now time.Time) bool {
+// begin reports whether an update is due and, if so, marks it as in flight.
+func (t *qosCgroups) begin(shares int64, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.busy || !t.at.IsZero() && t.shares == shares && now.Sub(t.at) < tiersPeriod {
+	if t.busy || !t.at.IsZero() && t.shares == shares && now.Sub(t.at) < qosUpdatePeriod {
 		return false
 	}
 	t.busy = true
 	return true
 }
 
-func (t *tiers) end(shares int64, now time.Time, err error) {
+func (t *qosCgroups) end(shares int64, now time.Time, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.busy = false
@@ -48,22 +47,22 @@ func (t *tiers) end(shares int64, now time.Time, err error) {
 	}
 }
 
-// setTiers tells the machine what the burstable pods weigh together: what they request.
-func (e *Engine) setTiers(ctx context.Context, wg *sync.WaitGroup, active []*v1.Pod) {
+// updateQOSCgroups sets the CPU shares of the Burstable QoS cgroup from the sum of the active Burstable pods' CPU requests.
+func (e *Engine) updateQOSCgroups(ctx context.Context, wg *sync.WaitGroup, active []*v1.Pod) {
 	if e.opts.NoPodCgroups {
 		return
 	}
 	shares := burstableShares(active)
-	if !e.tiers.begin(shares, e.clock.Now()) {
+	if !e.qosCgroups.begin(shares, e.clock.Now()) {
 		return
 	}
 	wg.Go(func() {
 		timed, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
 		defer cancel()
 		err := e.opts.Host.SetCgroupTiers(timed, shares)
-		e.tiers.end(shares, e.clock.Now(), err)
+		e.qosCgroups.end(shares, e.clock.Now(), err)
 		if err != nil && ctx.Err() == nil && !errdefs.IsNotImplemented(err) && !errdefs.IsUnavailable(err) {
-			e.log.Warn("setting the weights of classes of pods", "error", err)
+			e.log.Warn("Failed to update QoS cgroups", "error", err)
 		}
 	})
 }

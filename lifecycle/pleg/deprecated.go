@@ -1,0 +1,19 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package pleg
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/cri"
+)
+
+// GetExplained returns the pod's status once the exit reasons of killed containers are known.
+//
+// Deprecated: Use GetWithExitReasons.
+func (p *PLEG) GetExplained(ctx context.Context, uid types.UID) (*cri.PodStatus, error) {
+	return p.GetWithExitReasons(ctx, uid)
+}
