@@ -195,7 +195,7 @@ func TestHookAfterExitIsEndedWithTheGracePeriod(t *testing.T) {
 		}
 		want := []string{
 			"Normal PreStopOnExit Running preStop hook of finished container main",
-			"Warning FailedPreStopHook preStop hook of finished container main failed: it was ended when its time was up",
+			"Warning FailedPreStopHook preStop hook of finished container main failed: the hook timed out and was killed",
 		}
 		if diff := cmp.Diff(want, w.told("PreStopOnExit", "FailedPreStopHook", "Killing", "FailedKillPod")); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)
@@ -208,7 +208,7 @@ func TestFailureOfAHookAfterExitIsToldAndChangesNothing(t *testing.T) {
 		spoil func(w *world)
 		want  string
 	}{
-		"exit code": {func(*world) {}, "it ended with exit code 7"},
+		"exit code": {func(*world) {}, "the hook exited with code 7"},
 		"cannot be made": {func(w *world) {
 			w.cri.Inject(fakecri.Fault{Method: "CreateContainer", Skip: 1, Err: errors.New("no room")})
 		}, "no room"},
@@ -241,7 +241,7 @@ func TestHookAfterExitWithoutASandboxIsTold(t *testing.T) {
 		w.cri.KillSandbox(w.cri.Sandboxes("a")[0].ID)
 		w.start()
 		w.eventually("succeeded", 30*time.Second, w.ended(v1.PodSucceeded))
-		want := []string{"Warning FailedPreStopHook preStop hook of finished container main failed: the pod's sandbox is gone, so it cannot run"}
+		want := []string{"Warning FailedPreStopHook preStop hook of finished container main failed: the pod has no ready sandbox to run the hook in"}
 		if diff := cmp.Diff(want, w.told("PreStopOnExit", "FailedPreStopHook")); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)
 		}

@@ -52,7 +52,7 @@ func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Po
 	if podrules.Terminal(st.Phase) {
 		switch {
 		case st.Reason != status.ReasonDeadlineExceeded:
-		case status.EndIsTold(pod):
+		case status.CompletionReported(pod):
 			out.Begun = deadline
 		default:
 			e.opts.Recorder.Event(podref.Pod(pod), v1.EventTypeNormal, status.ReasonDeadlineExceeded, status.MessageDeadlineExceeded)
@@ -60,7 +60,7 @@ func (e *Engine) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.Po
 		out.Terminal = true
 		return out, nil
 	}
-	if podsync.Over(pod, rs) {
+	if podsync.CannotRunAgain(pod, rs) {
 		out.Terminal = true
 		return out, nil
 	}
@@ -182,7 +182,7 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 		view.Status = newest.Status
 		in.Pod = &view
 	}
-	if whole, ok := e.resizes.WholePod(pod); ok {
+	if whole, ok := e.resizes.ActuatedPodResources(pod); ok {
 		in.Whole = &whole
 	}
 	return in
@@ -221,7 +221,7 @@ func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.Po
 	}
 	defer e.pleg.Hold(pod.UID)()
 	req := termination.Request{Pod: pod, Status: rs, Deadline: deadline, Unstarted: e.sync.Unstarted(pod.UID)}
-	if pod.DeletionTimestamp == nil && podsync.Over(pod, rs) {
+	if pod.DeletionTimestamp == nil && podsync.CannotRunAgain(pod, rs) {
 		req.Notice = e.sync.Interrupts(pod)
 	}
 	if err := e.kill(ctx, req); err != nil {

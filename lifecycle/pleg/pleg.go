@@ -324,7 +324,7 @@ func (p *PLEG) dropPod(uid types.UID) {
 // errNeverListed uses the kubelet's wording.
 var errNeverListed = errors.New("pleg has yet to be successful")
 
-// Healthy returns nil while lists succeed or the host's digests match. Otherwise it returns the kubelet's error for the Ready condition.
+// Healthy returns nil while lists succeed or the host's digests match, and otherwise the kubelet's error for the Ready condition.
 func (p *PLEG) Healthy() error {
 	p.mu.Lock()
 	last, never := p.seenAt, p.listedAt.IsZero()
