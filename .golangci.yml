@@ -1,6 +1,9 @@
 # golangci-lint v2. Version: tools/parts/golangci-lint. Run: make lint.
-# A rule is here because it has caught a class of bug or keeps a decision of ARCHITECTURE.md; each exception says why.
+# Each rule has caught a class of bugs or enforces a decision in ARCHITECTURE.md. Each exception states its reason.
 version: "2"
+
+run:
+  build-tags: [compat]
 
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused
@@ -32,7 +35,7 @@ linters:
           list-mode: lax
           deny:
             - pkg: k8s.io/kubernetes
-              desc: it is a test tool built under tools/, never a dependency; its staging modules are meant for others
+              desc: it is a test tool built under tools/, never a dependency; use its staging modules
             - pkg: github.com/pkg/errors
               desc: use fmt.Errorf with %w and the classes of github.com/containerd/errdefs
             - pkg: io/ioutil
@@ -44,7 +47,7 @@ linters:
           files: ["!$test", "!**/test/**"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo/test
-              desc: the product must not need what tests are made of
+              desc: product code must not import test helpers
         lifecycle:
           list-mode: lax
           files: ["**/lifecycle/**"]
@@ -56,7 +59,7 @@ linters:
             - pkg: github.com/tombolo-dev/tombolo/provider
               desc: the provider drives the engine, not the other way round
             - pkg: github.com/tombolo-dev/tombolo/link
-              desc: whether the host is remote is not the engine's business
+              desc: the engine must not depend on whether the host is remote
             - pkg: github.com/tombolo-dev/tombolo/host/local
               desc: only the interfaces of package host; cmd/tombolo chooses the implementation
             - pkg: github.com/tombolo-dev/tombolo/host/remote
@@ -79,23 +82,23 @@ linters:
           files: ["**/host/**", "!**/link/**", "!**/cmd/**", "!**/lifecycle/**", "!**/provider/**", "!**/test/**"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo
-              desc: host knows cri and nothing above it, so that tombolo host stays small
+              desc: host may import only cri and internal, so that tombolo host stays small
           allow:
             - github.com/tombolo-dev/tombolo/cri
             - github.com/tombolo-dev/tombolo/host
             - github.com/tombolo-dev/tombolo/internal
             - github.com/tombolo-dev/tombolo/link/safetext # has no dependency on links
-            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
+            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" denies it elsewhere
         link:
           list-mode: lax
           files: ["**/link/**"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo
-              desc: a link yields connections and does not know what goes over them
+              desc: a link provides connections and must not depend on what they carry
           allow:
             - github.com/tombolo-dev/tombolo/internal
             - github.com/tombolo-dev/tombolo/link
-            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" keeps it from the rest
+            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" denies it elsewhere
         provider:
           list-mode: lax
           files: ["**/provider/**"]
@@ -104,13 +107,13 @@ linters:
               desc: flags become options in cmd and nothing reads them below it
         status-codes:
           list-mode: lax
-          # host/local/probe asks programs for their gRPC health: the status of their answer is what it is after.
+          # host/local/probe runs gRPC health probes, whose result is a status code.
           files: ["!**/cri/**", "!**/host/remote/**", "!**/host/hostpb/**", "!**/host/local/probe/**", "!**/test/**", "!$test"]
           deny:
             - pkg: google.golang.org/grpc/codes
-              desc: errors are classes of github.com/containerd/errdefs; codes appear only where a wire ends
+              desc: errors are classes of github.com/containerd/errdefs; gRPC codes appear only at RPC boundaries
             - pkg: google.golang.org/grpc/status
-              desc: errors are classes of github.com/containerd/errdefs; codes appear only where a wire ends
+              desc: errors are classes of github.com/containerd/errdefs; gRPC codes appear only at RPC boundaries
 
     errcheck:
       check-type-assertions: true
@@ -119,11 +122,11 @@ linters:
       analyze-types: true
       forbid:
         - pattern: ^time\.(Now|Sleep|After|AfterFunc|NewTimer|NewTicker|Tick|Since|Until)$
-          msg: time comes from an injected k8s.io/utils/clock, so that tests own it
+          msg: time comes from an injected k8s.io/utils/clock, so that tests control it
         - pattern: ^(fmt\.Print(|f|ln)|print|println)$
           msg: log through the injected slog.Logger; commands write to the writer they were given
         - pattern: ^synctest\.Test$
-          msg: use Test of test/bubble, or the race detector of Go 1.26 crashes now and then
+          msg: use Test of test/bubble, or the race detector of Go 1.26 crashes intermittently
 
     gocyclo:
       min-complexity: 20
@@ -135,8 +138,8 @@ linters:
 
     gosec:
       excludes:
-        - G104 # unchecked errors: errcheck knows better which ones
-        - G304 # file name from a variable: files named at run time are this program's trade; paths are confined by os.Root
+        - G104 # unchecked errors: errcheck covers them more precisely
+        - G304 # file name from a variable: most file names are only known at run time; paths are confined by os.Root
         - G705 # cross-site scripting: nothing here is shown in a browser
       config:
         # Modes are the kubelet's own (log and volume folders are readable by the pod's users); secrets have their own tests.
@@ -189,12 +192,12 @@ linters:
   exclusions:
     generated: strict
     presets:
-      - std-error-handling # Close, Flush, Print and the like on ways out where nothing can be done about it
+      - std-error-handling # Close, Flush, Print and the like on cleanup paths that cannot handle an error
     rules:
       - path: (^|/)(cmd|test|tools)/|_test\.go$
         linters: [forbidigo]
         text: use of `(time\.|fmt\.|print)
-        # Commands hand out the real clock and print; tests and tools run in real time.
+        # Commands inject the real clock and print; tests and tools run in real time.
       - path: _test\.go$
         linters: [gosec, unparam]
         # A test has no secrets to leak.
@@ -206,7 +209,7 @@ linters:
       - path: (^|/)test/|_test\.go$
         linters: [errcheck]
         text: ^Error return value is not checked$
-        # A type assertion: in a test a panic says as much as an error.
+        # An unchecked type assertion: in a test, a panic is as informative as an error.
 
 formatters:
   enable:

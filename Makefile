@@ -1,6 +1,6 @@
-# Every target works from a clean clone: parts and tools are built into a cache folder outside the repository
-# ($TOMBOLO_CACHE, else ~/.cache/tombolo) the first time they are needed, and system packages are installed by name.
-# The only things expected are Go, a C compiler, git and make; e2e and demo need root on Linux.
+# Every target works from a clean clone with Go, a C compiler, git and make; e2e and demo also need root on Linux.
+# On first use, the pinned components and tools ("parts") are built into $TOMBOLO_CACHE (default ~/.cache/tombolo),
+# and missing system packages are installed.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -10,35 +10,38 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo v0.0
 PARTS := go run -C $(CURDIR)/tools ./cmd/parts
 # Puts the parts on the PATH of one command.
 WITH_PARTS := PATH="$$($(PARTS) bin):$$PATH"
-# Packages and flags for a run on a part of the tree: make unit PKG=./cri/... ARGS='-run Stop'
+# Packages and flags for a partial run: make unit PKG=./cri/... ARGS='-run Stop'
 PKG ?= ./...
 E2E ?= ./test/...
 ARGS ?=
-# What make fuzz runs, and how many times each (or for how long: FUZZTIME=1m). Go may fail a target whose time is up while it is busy.
-# New inputs are hardly made smaller: Go takes a minute for each whose coverage varies, as that of goroutines does.
-# host/local/probe is left out: an answer that never ends takes as long as a probe may.
-FUZZ ?= ./internal/connholder ./host/local ./host/local/fileset ./host/policy ./lifecycle/image/... ./lifecycle/podenv ./cri ./link/sshlink
+# Packages to fuzz, and inputs per target. A duration (FUZZTIME=1m) also works, but Go can fail a target that is busy at the deadline.
+# Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
+# host/local/probe is omitted, because each endless response would take a full probe timeout.
+FUZZ ?= ./internal/connholder ./host/local ./host/local/fileset ./host/local/internal/... ./host/policy ./lifecycle/image/... \
+	./lifecycle/podenv ./cri ./link/sshlink
 FUZZTIME ?= 3000x
+# Number of random histories. Their seeds are fixed.
+HISTORIES ?= 3000
 
-# One thing after the other, also with -j: they would take each other's time and addresses.
+# Targets run serially even with -j, because they compete for CPU and network addresses.
 .NOTPARALLEL:
 
 GOFLAGS := $(shell go env GOFLAGS)
-# Git refuses the repository of another user, as after su or in a container, and Go neither builds nor lists then.
+# Git rejects a repository owned by another user (after su, or in a container), which fails go build and go list.
 ifneq ($(wildcard .git),)
 ifeq ($(shell git rev-parse --git-dir 2>/dev/null),)
 GOFLAGS += -buildvcs=false
 endif
 endif
 
-# Where nothing is cached, most of the time is the compiler's. It makes the same code sooner without data for debuggers, and with a
-# first heap of 512 MiB, if it knows that setting. For a debugger or on a machine with little memory: make TOMBOLO_GCFLAGS=
+# Cold builds are faster without DWARF data and with a 512 MiB initial compiler heap, if the compiler supports that option.
+# For a debugger, or on a machine with little memory: make TOMBOLO_GCFLAGS=
 ifeq ($(origin TOMBOLO_GCFLAGS),undefined)
 export TOMBOLO_GCFLAGS := -dwarf=false $(if $(filter gcstart,$(shell go tool compile -d=help)),-d=gcstart=512)
 endif
-# Lint and tests compile as build does, so that they share what is compiled.
+# Lint, tests and build use the same flags to share the build cache.
 export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
-# A program records its flags, and that of the image is to be the Dockerfile's to the byte.
+# A binary records its build flags, and the image's binary must be identical to the Dockerfile's.
 image image-dockerfile: GOFLAGS := $(GOFLAGS)
 export GOFLAGS += -trimpath '-gcflags=all=$(TOMBOLO_GCFLAGS)'
 
@@ -51,7 +54,7 @@ build: ## Build bin/tombolo
 	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/ ./cmd/tombolo
 
 .PHONY: image
-image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm64, and its bills of materials, without a builder
+image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm64, and its SBOMs, without a container builder
 	go run -C tools ./cmd/image -version $(VERSION) -out $(CURDIR)/bin/tombolo-image.tar
 
 .PHONY: image-dockerfile
@@ -60,7 +63,7 @@ image-dockerfile: ## Build the Dockerfile with buildah, twice, and compare it wi
 	go run -C tools ./cmd/dockerfile -version $(VERSION)
 
 .PHONY: demo
-demo: build ## Show it: a cluster, a remote host, and a pod that kubectl creates, reads, enters and deletes; needs root
+demo: build ## Start a cluster and a remote host, and run a pod through kubectl create, logs, exec and delete; needs root
 	@$(PARTS) build testbed
 	@$(WITH_PARTS) go run ./test/demo up
 
@@ -69,17 +72,30 @@ demo-down: ## Remove the demo
 	@go run ./test/demo down
 
 .PHONY: test
-test: lint unit fuzz e2e conformance-quick ## Lint, unit tests with the race detector, fuzz tests, end-to-end tests, conformance-quick
+test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suite: at most 20 minutes with warm caches; needs root
 
-# Lint vets the code. Tests that do so too would vet everything that is imported, which takes minutes where nothing is cached.
+.PHONY: test-full
+test-full: HISTORIES = 10000
+test-full: verify lint compat unit histories fuzz e2e e2e-vm conformance ## Every test, including the long ones; needs root on Debian, takes hours
+
+.PHONY: compat
+compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
+	@$(PARTS) build compat
+	$(WITH_PARTS) gotestsum --format testname -- -count=1 -vet=off -timeout 30m -tags compat $(ARGS) ./test/compat
+
+# Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 .PHONY: unit
 unit: ## Unit tests with the race detector (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) build unit
 	$(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off $(ARGS) $(PKG)
 	cd tools && $(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off ./...
 
+.PHONY: histories
+histories: ## Scenario tests at full size, without the race detector (HISTORIES=100000)
+	SCENARIO_RUNS=$(HISTORIES) go test -count=1 -vet=off -timeout 0 $(ARGS) ./test/scenario
+
 .PHONY: fuzz
-fuzz: ## Fuzz what reads foreign bytes: paths, references, docker configurations, logs (FUZZTIME=1m FUZZ=./host/...)
+fuzz: ## Fuzz the parsers of untrusted input: paths, image references, Docker configs, logs (FUZZTIME=1m FUZZ=./host/...)
 	@work="$$(mktemp -d)"; trap 'rm -rf "$$work"' EXIT; \
 	dirs="$$(go list -f '{{if .TestGoFiles}}{{.Dir}}{{end}}' $(FUZZ))"; \
 	for dir in $$dirs; do \
@@ -92,23 +108,26 @@ fuzz: ## Fuzz what reads foreign bytes: paths, references, docker configurations
 		done; \
 	done
 
-.PHONY: e2e
-e2e: ## End-to-end tests on real parts; needs root (E2E=./test/e2e ARGS='-run Logs')
+.PHONY: e2e e2e-quick
+e2e-quick: SHORT := -short
+e2e-quick: ## End-to-end tests except the long ones; needs root
+e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
+e2e e2e-quick:
 	@$(PARTS) build unit testbed e2e
-	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format testname -- -count=1 -vet=off -p 1 -timeout 45m $(ARGS) $(E2E)
+	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format testname -- -count=1 -vet=off -p 1 -timeout 45m $(SHORT) $(ARGS) $(E2E)
 
 .PHONY: e2e-vm
-e2e-vm: ## End to end on a virtual machine with systemd, cgroup v2 and a kernel of its own, on Debian as root; 10 minutes, the first time more
+e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 10 minutes or more
 	@$(PARTS) build unit testbed vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 60m $(ARGS) ./test/vm
 
 .PHONY: conformance
-conformance: build ## Compare with the real kubelet by Kubernetes' own suite; needs root, an hour or more (ARGS='-slow')
+conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
 	@$(PARTS) build testbed conformance compare
 	$(WITH_PARTS) go run ./test/conformance $(ARGS)
 
 .PHONY: conformance-quick
-conformance-quick: build ## The tests of that suite in test/conformance/quick.txt, each of which must pass; needs root
+conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
 	@$(PARTS) build testbed conformance
 	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
@@ -118,7 +137,7 @@ bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs ro
 	$(WITH_PARTS) go run ./test/bench $(ARGS)
 
 .PHONY: bench-links
-bench-links: ## Measure calls beside a log and a forwarded port on one link; needs a quiet machine (ARGS='-rate 20 -kinds ssh')
+bench-links: ## Measure RPC latency while logs and a port-forward share the link; needs a quiet machine (ARGS='-rate 20 -kinds ssh')
 	@$(PARTS) system openssh-server util-linux
 	go run ./test/bench/links $(ARGS)
 
@@ -144,6 +163,6 @@ verify: generate ## Fail if generated code or go.mod is stale
 	cd tools && go mod tidy -diff && go vet ./...
 
 .PHONY: clean
-clean: ## Remove bin and what killed testbeds left (the cache stays)
+clean: ## Remove bin and the leftovers of killed testbeds, but not the cache
 	rm -rf bin
 	go run ./test/testbed/cmd/testbed clean

@@ -1,5 +1,5 @@
-# Rules for the protocol between a node and a host. `make generate` writes the Go code beside it; `buf lint` and
-# `buf breaking --against '.git#branch=main'` keep it readable and compatible.
+# Rules for the gRPC protocol between node and host. `make generate` writes the Go code, `make verify` runs `buf lint`, and
+# `make compat` runs `buf breaking` against the last release.
 version: v2
 modules:
   - path: host/hostpb

@@ -18,6 +18,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/tombolo-dev/tombolo/test/prereq"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files, the chart's README and deploy/kubernetes; read the difference before it is committed")
@@ -35,7 +37,7 @@ func release(values string, set ...string) Release {
 func needHelm(t *testing.T) {
 	t.Helper()
 	if _, err := exec.LookPath("helm"); err != nil {
-		t.Skip(ErrNoHelm)
+		prereq.Missing(t, ErrNoHelm)
 	}
 }
 

@@ -5,10 +5,13 @@ package chart
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/prereq"
 )
 
 // customKinds are those that Kubernetes itself does not have.
@@ -19,7 +22,7 @@ func conformer(t *testing.T, version string) *Conformer {
 	t.Helper()
 	c, err := NewConformer(version, t.TempDir())
 	if errors.Is(err, ErrNoKubeconform) {
-		t.Skip(err)
+		prereq.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +83,7 @@ func TestManifestsOfOthersAreFound(t *testing.T) {
 func TestSuites(t *testing.T) {
 	program, err := exec.LookPath("helm-unittest")
 	if err != nil {
-		t.Skip("helm-unittest is not on the PATH: run make unit, or put $(go run -C tools ./cmd/parts bin) on the PATH after: go run -C tools ./cmd/parts build unit")
+		prereq.Missing(t, fmt.Errorf("%w: run make unit", err))
 	}
 	out, err := exec.CommandContext(t.Context(), program, "--strict", "--color=false", folder).CombinedOutput()
 	if err != nil {

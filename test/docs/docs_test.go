@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/prereq"
 )
 
 const repository = "../.."
@@ -112,7 +113,7 @@ func TestCommandsAreOfTheShell(t *testing.T) {
 func TestManifestsAreTaken(t *testing.T) {
 	conformer, err := chart.NewConformer(chart.KubernetesVersions()[0], t.TempDir())
 	if errors.Is(err, chart.ErrNoKubeconform) {
-		t.Skip(err)
+		prereq.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)

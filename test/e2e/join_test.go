@@ -5,6 +5,7 @@ package e2e
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -33,7 +34,7 @@ func (s *site) joinDir() string { return filepath.Join(s.env.cluster.StateDir(),
 
 // token runs tombolo token beside the node, and returns what it printed.
 func (s *site) token(ctx context.Context, args ...string) (string, error) {
-	out, err := s.env.cluster.Command(ctx, s.env.binary, append(append([]string{"token"}, args...), "--join-dir", s.joinDir())...).CombinedOutput()
+	out, err := s.env.cluster.Command(ctx, cmp.Or(s.nodeBinary, s.env.binary), append(append([]string{"token"}, args...), "--join-dir", s.joinDir())...).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("tombolo token %v: %w: %s", args, err, out)
 	}
@@ -57,7 +58,7 @@ func (s *site) invitation(ctx context.Context) (string, error) {
 
 // joinHost runs tombolo host join on the host.
 func (s *site) joinHost(ctx context.Context, invitation string, args ...string) error {
-	cmd := s.host.Command(ctx, s.env.binary, append([]string{"host", "join", "-", "--root", s.rootDir()}, args...)...)
+	cmd := s.host.Command(ctx, cmp.Or(s.hostBinary, s.env.binary), append([]string{"host", "join", "-", "--root", s.rootDir()}, args...)...)
 	cmd.Stdin = strings.NewReader(invitation)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out

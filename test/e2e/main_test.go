@@ -167,7 +167,12 @@ func buildTombolo(ctx context.Context, cluster *testbed.Cluster) (string, error)
 
 // tombolo runs a sub-command that ends by itself.
 func (e *environment) tombolo(ctx context.Context, args ...string) error {
-	if out, err := e.cluster.Command(ctx, e.binary, args...).CombinedOutput(); err != nil {
+	return e.runBinary(ctx, e.binary, args...)
+}
+
+// runBinary is like tombolo, for a binary of another version.
+func (e *environment) runBinary(ctx context.Context, binary string, args ...string) error {
+	if out, err := e.cluster.Command(ctx, binary, args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("tombolo %v: %w\n%s", args, err, out)
 	}
 	return nil

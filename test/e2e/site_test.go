@@ -60,6 +60,8 @@ type site struct {
 	metricsAddress        string
 	// hostBinary and nodeBinary are what runs instead of the binary under test.
 	hostBinary, nodeBinary string
+	// pki is the site's own directory of link certificates. By default the site uses the shared one.
+	pki string
 
 	host               *testbed.Host
 	ssh                *testbed.SSHServer
@@ -172,8 +174,8 @@ func (s *site) prepareNode(ctx context.Context) error {
 		"node", "--name", s.name, "--node-ip", address.String(), "--port", strconv.Itoa(port), "--register-with-taints=", "-v=4",
 	}, identity...)
 	if s.inProcess {
-		s.nodeCommand = append(append(s.nodeCommand, "--host", "unix://"+s.host.ContainerdSocket(),
-			"--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir()), keepImages(s.nodeBinary)...)
+		s.nodeCommand = append(s.nodeCommand, "--host", "unix://"+s.host.ContainerdSocket(),
+			"--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir(), keepImages)
 		return nil
 	}
 	if s.sshUser != "" {
@@ -183,7 +185,7 @@ func (s *site) prepareNode(ctx context.Context) error {
 	if s.joins {
 		return s.prepareJoining()
 	}
-	asHost := []string{"pki", "host", "--dir", s.env.pki, "--name", s.name, "--address", s.host.Address().String()}
+	asHost := []string{"pki", "host", "--dir", s.pkiDir(), "--name", s.name, "--address", s.host.Address().String()}
 	way := []string{"--host", s.target()}
 	if s.reverse {
 		if s.listen, err = c.FreePort(); err != nil {
@@ -192,8 +194,8 @@ func (s *site) prepareNode(ctx context.Context) error {
 		asHost = asHost[:len(asHost)-2]
 		way = []string{"--host", s.target(), "--listen", s.listenAddress()}
 	}
-	for _, args := range [][]string{asHost, {"pki", "node", "--dir", s.env.pki, "--name", s.name}} {
-		if err := s.env.tombolo(ctx, args...); err != nil {
+	for _, args := range [][]string{asHost, {"pki", "node", "--dir", s.pkiDir(), "--name", s.name}} {
+		if err := s.env.runBinary(ctx, cmp.Or(s.nodeBinary, s.env.binary), args...); err != nil {
 			return err
 		}
 	}
@@ -223,17 +225,13 @@ func (s *site) identityFlags(ctx context.Context, address netip.Addr) ([]string,
 	}, nil
 }
 
-// keepImages keeps the images of tests that are to come, however full the machine's disk is. Another binary may not know the flag.
-func keepImages(binary string) []string {
-	if binary != "" {
-		return nil
-	}
-	return []string{"--image-gc-high-threshold=100"}
-}
+// keepImages disables image garbage collection, because later tests need the images even if the disk is nearly full.
+const keepImages = "--image-gc-high-threshold=100"
 
 func (s *site) rootDir() string             { return filepath.Join(s.host.Dir(), "tombolo") }
 func (s *site) logsDir() string             { return filepath.Join(s.host.Dir(), "log", "pods") }
-func (s *site) linkFile(name string) string { return filepath.Join(s.env.pki, name) }
+func (s *site) pkiDir() string              { return cmp.Or(s.pki, s.env.pki) }
+func (s *site) linkFile(name string) string { return filepath.Join(s.pkiDir(), name) }
 func (s *site) linkAddress() string         { return net.JoinHostPort(s.host.Address().String(), linkPort) }
 
 // listenAddress is where the host of a reverse site connects to.
@@ -258,7 +256,7 @@ func (s *site) startHost() (err error) {
 	}
 	s.hostProc, err = s.host.Run("tombolo-host", s.host.Command(context.Background(), command[0], slices.Concat(command[1:], []string{"host",
 		"--containerd", s.host.ContainerdSocket(), "--root", s.rootDir(), "--pod-logs-dir", s.logsDir(),
-		"-v=4"}, known, way, keepImages(s.hostBinary), s.hostArgs)...))
+		"-v=4", keepImages}, known, way, s.hostArgs)...))
 	return err
 }
 

@@ -57,21 +57,13 @@ func TestVersionsThatAreTooFarApartRefuseEachOther(t *testing.T) {
 
 	for _, tc := range []struct {
 		old, remedy string
-		replace     func(binary string)
+		replace     func(t *testing.T, binary string)
 	}{
-		{"host", "replace tombolo host by tombolo " + farVersion, func(binary string) {
-			must(t, s.nodeProc.Stop(t.Context()))
-			s.nodeBinary = binary
-			must(t, s.startNode())
-		}},
-		{"node", "replace the program of the node by tombolo " + farVersion, func(binary string) {
-			must(t, s.hostProc.Stop(t.Context()))
-			s.hostBinary = binary
-			must(t, s.startHost())
-		}},
+		{"host", "replace tombolo host by tombolo " + farVersion, s.switchNode},
+		{"node", "replace the program of the node by tombolo " + farVersion, s.switchHost},
 	} {
 		t.Run("the "+tc.old+" is too old", func(t *testing.T) {
-			tc.replace(far)
+			tc.replace(t, far)
 			why := fmt.Sprintf("they do not understand each other, the %s is too old", tc.old)
 			s.awaitLinkDown(t, "tombolo "+farVersion+" with protocol 1000", why, tc.remedy)
 			awaitLog(t, s.nodeProc, why)
@@ -79,7 +71,7 @@ func TestVersionsThatAreTooFarApartRefuseEachOther(t *testing.T) {
 			awaitLog(t, s.hostProc, why+"; "+tc.remedy)
 			runCheck(t, e.cluster.Command, cmp.Or(s.nodeBinary, e.binary), s.nodeCommand[1:]...).found("link", check.Failed, why, tc.remedy)
 
-			tc.replace(e.binary)
+			tc.replace(t, e.binary)
 			must(t, s.awaitReady(t.Context()))
 			k.part(t).requireUnchanged(held)
 		})

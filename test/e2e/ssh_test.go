@@ -22,12 +22,12 @@ import (
 
 // sshArgs lead tombolo node to the site's host over SSH.
 func (s *site) sshArgs() []string {
-	return append([]string{
+	return []string{
 		"--host", "ssh://" + s.sshUser + "@" + s.host.Address().String(), "--host-ssh-key-file", s.ssh.KeyFile,
 		"--host-ssh-known-hosts", s.ssh.KnownHosts, "--host-ssh-sudo=" + strconv.FormatBool(s.sshUser != "root"),
 		"--host-ssh-cache-dir", s.cacheDir(),
-		"--host-containerd", s.host.ContainerdSocket(), "--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir(),
-	}, keepImages(s.nodeBinary)...)
+		"--host-containerd", s.host.ContainerdSocket(), "--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir(), keepImages,
+	}
 }
 
 // cacheDir is below /var, which each host has for itself, unlike the home of root.

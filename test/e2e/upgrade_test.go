@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,95 +18,176 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/test/previous"
+	"github.com/tombolo-dev/tombolo/test/prereq"
+	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// formerBinary builds the program that users upgrade from, for all tests that want it.
-var formerBinary = sync.OnceValues(func() (string, error) {
+// releasedBinary builds the last release once for all upgrade tests.
+var releasedBinary = sync.OnceValues(func() (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
 	defer cancel()
-	begin := time.Now()
-	commit, err := previous.Commit(ctx, ".")
-	if err != nil {
-		return "", err
-	}
 	cache, err := testbed.CacheDir()
 	if err != nil {
 		return "", err
 	}
-	binary, err := previous.Build(ctx, ".", commit, cache)
-	fmt.Printf("tombolo of commit %.12s is the previous version (%.1f s)\n", commit, time.Since(begin).Seconds())
-	return binary, err
+	return released.Build(ctx, ".", released.Commit, cache)
 })
 
-// requireFormer skips the test if there is no previous version.
-func requireFormer(t *testing.T) string {
+func requireReleased(t *testing.T) string {
 	t.Helper()
-	binary, err := formerBinary()
-	if errors.Is(err, previous.ErrNoHistory) {
-		t.Skip(err)
+	binary, err := releasedBinary()
+	if errors.Is(err, released.ErrNoHistory) {
+		prereq.Missing(t, err)
 	}
 	must(t, err)
 	return binary
 }
 
-// TestUpgradeOfEitherEnd replaces each process by its previous version and back, in either order, so that each version of the node
-// meets each version of the host.
+// switchNode restarts tombolo node from another binary.
+func (s *site) switchNode(t *testing.T, binary string) {
+	t.Helper()
+	must(t, s.nodeProc.Stop(t.Context()))
+	s.nodeBinary = binary
+	must(t, s.startNode())
+}
+
+// switchHost restarts tombolo host from another binary.
+func (s *site) switchHost(t *testing.T, binary string) {
+	t.Helper()
+	must(t, s.hostProc.Stop(t.Context()))
+	s.hostBinary = binary
+	must(t, s.startHost())
+}
+
+// TestUpgradeOfEitherEnd upgrades each process from the release and rolls it back, in both orders, so that each version of the node
+// runs against each version of the host. The release creates the link certificates and the host's root directory.
 func TestUpgradeOfEitherEnd(t *testing.T) {
 	t.Parallel()
 	e := require(t)
-	former := requireFormer(t)
+	old := requireReleased(t)
 	s := e.newSite("slipway")
-	s.hostBinary, s.nodeBinary = former, former
+	s.hostBinary, s.nodeBinary, s.pki = old, old, t.TempDir()
+	must(t, e.runBinary(t.Context(), old, "pki", "init", "--dir", s.pki))
 	s.startFor(t)
 	v := board(t, s)
-	const node, host = true, false
-	for _, next := range []struct {
-		node   bool
-		binary string
+	must(t, e.tombolo(t.Context(), "pki", "node", "--dir", s.pki, "--name", "issued-by-the-old-ca"))
+	for _, step := range []struct {
+		switchTo func(*testing.T, string)
+		binary   string
 	}{
-		{node, e.binary}, {host, e.binary}, {node, former}, {host, former}, // the node first
-		{host, e.binary}, {node, e.binary}, {host, former}, {node, former}, // the host first
+		{s.switchNode, e.binary}, {s.switchHost, e.binary}, {s.switchNode, old}, {s.switchHost, old},
+		{s.switchHost, e.binary}, {s.switchNode, e.binary}, {s.switchHost, old}, {s.switchNode, old},
 	} {
-		v.replace(func() {
-			if next.node {
-				must(t, s.nodeProc.Stop(t.Context()))
-				s.nodeBinary = next.binary
-				must(t, s.startNode())
-				return
-			}
-			must(t, s.hostProc.Stop(t.Context()))
-			s.hostBinary = next.binary
-			must(t, s.startHost())
-		})
+		v.replace(func() { step.switchTo(t, step.binary) })
+		v.requireRoutes()
 	}
 }
 
-// TestUpgradeOverSSH replaces the node, which brings its own program to the host.
+// requireRoutes checks that the node serves every kubelet API route of the release. The release itself has to pass, too, which
+// validates the list.
+func (v *voyage) requireRoutes() {
+	v.Helper()
+	crew, err := v.client().CoreV1().Pods(v.passenger.Namespace).Get(v.Context(), "crew", metav1.GetOptions{})
+	must(v.T, err)
+	pod := "/" + crew.Namespace + "/" + crew.Name
+	check := func(method, path string, want int) {
+		v.Helper()
+		var got int
+		// A single segment keeps a trailing slash.
+		body, err := v.client().CoreV1().RESTClient().Verb(method).AbsPath("/api/v1/nodes/" + v.name + "/proxy" + path).
+			Do(v.Context()).StatusCode(&got).Raw()
+		if got != want {
+			v.Errorf("%s %s on %s returned %d, want %d: %v: %.200s", method, path, v.nodeBinary, got, want, err, body)
+		}
+	}
+	for _, path := range []string{
+		"/healthz", "/healthz/ping", "/healthz/syncloop", "/pods", "/pods/", "/runningpods", "/runningpods/", "/containerLogs" + pod + "/main",
+		"/metrics", "/metrics/cadvisor", "/metrics/probes", "/metrics/resource", "/metrics/slis", "/stats/summary",
+	} {
+		check(http.MethodGet, path, http.StatusOK)
+	}
+	// Without a protocol upgrade, a streaming route returns 400. An unknown route returns 404 or 405.
+	for _, method := range []string{http.MethodGet, http.MethodPost} {
+		for _, pod := range []string{pod, pod + "/" + string(crew.UID)} {
+			for _, path := range []string{"/exec" + pod + "/main", "/attach" + pod + "/main", "/portForward" + pod} {
+				check(method, path, http.StatusBadRequest)
+			}
+		}
+	}
+}
+
+// TestUpgradeOfAJoinedHost upgrades and rolls back both ends of a reverse link. The release creates the join directory, the host's
+// join identity and the node's certificate directory, and no later process may need to bootstrap or join again.
+func TestUpgradeOfAJoinedHost(t *testing.T) {
+	t.Parallel()
+	e := require(t)
+	old := requireReleased(t)
+	s := e.newSite("mooring")
+	s.hostBinary, s.nodeBinary = old, old
+	s.reverse, s.joins, s.bootstrap = true, true, true
+	s.startFor(t)
+	k := on(t, s)
+	held := k.hold(k.create(k.pod("moored", waits, everlasting)))
+	token, err := s.invitation(t.Context())
+	must(t, err)
+	// Without its service account, the node can only use the client certificate in its certificate directory.
+	must(t, k.client().CoreV1().ServiceAccounts(s.account).Delete(t.Context(), s.serviceAccount, metav1.DeleteOptions{}))
+
+	check := func(step string) {
+		t.Helper()
+		// A new pod proves that both processes work, which a Ready condition from before the restart does not.
+		k.awaitPodReady(k.create(k.pod(step, waits)))
+		k.requireUnchanged(held)
+	}
+	s.switchNode(t, e.binary)
+	check("new-node")
+	s.switchHost(t, e.binary)
+	check("new-host")
+	// The current version redeems a token of the release and so rewrites both directories, which the release reads next.
+	must(t, s.joinHost(t.Context(), token))
+	s.switchHost(t, e.binary)
+	check("rejoined")
+	s.switchNode(t, old)
+	check("old-node")
+	s.switchHost(t, old)
+	check("old-host")
+
+	bootstraps := 0
+	for _, csr := range s.requests(t, "client") {
+		if csr.Spec.Username != "system:node:"+s.name {
+			bootstraps++
+		}
+	}
+	if bootstraps != 1 {
+		t.Errorf("the node bootstrapped %d times, want once", bootstraps)
+	}
+}
+
+// TestUpgradeOverSSH replaces the node, which uploads its own binary to the host.
 func TestUpgradeOverSSH(t *testing.T) {
 	t.Parallel()
 	e := require(t)
-	former := requireFormer(t)
+	old := requireReleased(t)
 	s := e.newSite("drydock")
-	s.sshUser, s.nodeBinary = testbed.SSHUser, former
+	s.sshUser, s.nodeBinary = testbed.SSHUser, old
 	s.startFor(t)
 	v := board(t, s)
-	for _, binary := range []string{e.binary, former} {
-		v.replace(func() {
-			must(t, s.nodeProc.Stop(t.Context()))
-			s.nodeBinary = binary
-			must(t, s.startNode())
-		})
+	for _, binary := range []string{e.binary, old} {
+		v.replace(func() { s.switchNode(t, binary) })
 		if pids := s.hostProcesses(t); len(pids) == 0 {
-			t.Error("no process of ours on the host")
+			t.Error("no tombolo process runs on the host")
 		}
 	}
 	log, err := os.ReadFile(s.nodeProc.LogFile())
 	must(t, err)
-	if n := strings.Count(string(log), "the program is put on the host"); n != 2 {
-		t.Errorf("programs were put on the host %d times, want each of the two once", n)
+	// The two versions log the upload with different messages.
+	for _, message := range []string{"the program is put on the host", "Uploading binary to the host"} {
+		if n := strings.Count(string(log), message); n != 1 {
+			t.Errorf("the node logged %q %d times, want one upload of each version", message, n)
+		}
 	}
 }
 

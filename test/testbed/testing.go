@@ -21,6 +21,14 @@ func RequireE2E(t testing.TB) {
 	}
 }
 
+// Long marks an end-to-end test as too slow for make test, which passes -short.
+func Long(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("a long test: run make e2e or make test-full")
+	}
+}
+
 // StartT starts a testbed for a test and stops it when the test ends. If the test failed, its logs are kept and named.
 func StartT(t testing.TB, opts Options) *Cluster {
 	t.Helper()

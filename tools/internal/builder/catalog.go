@@ -107,6 +107,7 @@ func Catalogue() []Part {
 		goPart("protoc-gen-go", "protoc", "google.golang.org/protobuf", "cmd/protoc-gen-go"),
 		goPart("protoc-gen-go-grpc", "protoc", "google.golang.org/grpc/cmd/protoc-gen-go-grpc", ""),
 		goPart("buf", "buf", "github.com/bufbuild/buf", "cmd/buf"),
+		goPart("apidiff", "apidiff", "golang.org/x/exp", "cmd/apidiff"),
 		gotestsum,
 		helm,
 		goPart("helm-unittest", "helm-unittest", "github.com/helm-unittest/helm-unittest", "cmd/helm-unittest"),
@@ -153,6 +154,7 @@ func Catalogue() []Part {
 func Sets() []Set {
 	return []Set{
 		{Name: "generate", Why: "code generation", Parts: []string{"protoc-gen-go", "protoc-gen-go-grpc", "buf"}},
+		{Name: "compat", Why: "make compat", Parts: []string{"apidiff", "buf", "gotestsum", "helm"}},
 		{Name: "lint", Why: "make lint", Parts: []string{"golangci-lint"}},
 		{
 			Name: "unit", Why: "make unit",

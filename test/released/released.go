@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package previous
+package released
 
 import (
 	"bytes"
@@ -16,65 +16,34 @@ import (
 	"time"
 )
 
-// ErrNoHistory is returned when there is no earlier version to be had: no git, a copy without its history, or the first commit.
-var ErrNoHistory = errors.New("no earlier version of tombolo is at hand")
+// Commit is the last release. Update it, and docs/compatibility.md, with each release.
+const Commit = "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"
 
-// unused is how long a binary that nobody asked for stays in the cache.
+// ErrNoHistory is returned when git is missing or the checkout lacks the commit.
+var ErrNoHistory = errors.New("the released commit is not in this checkout; use a full clone, or run git fetch --unshallow")
+
+// unused is how long an unused binary stays in the cache.
 const unused = 7 * 24 * time.Hour
 
-// product are the paths that the program is built from.
-func product() []string {
-	return []string{"--", "*.go", "go.mod", "go.sum", ":(exclude)*_test.go", ":(exclude)test", ":(exclude)tools"}
-}
-
-// Commit is the version before the one in the work tree that dir is in: the last tag of a version before the current commit,
-// else the commit before the newest change of the product, else, if that change is not committed yet, the current commit.
-// The error is ErrNoHistory if there is none.
-func Commit(ctx context.Context, dir string) (string, error) {
-	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
-	if err != nil {
-		return "", errors.Join(ErrNoHistory, err)
-	}
-	if tag, err := git(ctx, top, "describe", "--tags", "--abbrev=0", "--match", "v[0-9]*", "HEAD~"); err == nil {
-		return git(ctx, top, "rev-parse", "--verify", tag+"^{commit}")
-	}
-	changes, err := git(ctx, top, append([]string{"status", "--porcelain"}, product()...)...)
-	if err != nil {
-		return "", errors.Join(ErrNoHistory, err)
-	}
-	if changes != "" {
-		return git(ctx, top, "rev-parse", "--verify", "HEAD")
-	}
-	newest, err := git(ctx, top, append([]string{"log", "-1", "--format=%H"}, product()...)...)
-	if err != nil {
-		return "", errors.Join(ErrNoHistory, err)
-	}
-	before, err := git(ctx, top, "rev-parse", "--verify", "--quiet", newest+"~")
-	if err != nil {
-		return "", fmt.Errorf("%w: the history ends with commit %s; git fetch --unshallow brings the rest, if there is one", ErrNoHistory, newest)
-	}
-	return before, nil
-}
-
-// Build returns the binary of a commit of the repository that dir is in. It is kept in the folder cache.
+// Build returns the path of the binary built from commit of the repository that contains dir. The binary is kept below cache.
 func Build(ctx context.Context, dir, commit, cache string) (string, error) {
-	folder := filepath.Join(cache, "previous", commit+"-"+runtime.Version())
+	folder := filepath.Join(cache, "released", commit+"-"+runtime.Version())
 	binary := filepath.Join(folder, "tombolo")
 	if now := time.Now(); os.Chtimes(folder, now, now) == nil && exists(binary) {
 		return binary, nil
 	}
 	prune(filepath.Dir(folder))
-	sources, err := os.MkdirTemp("", "tombolo-previous-")
+	sources, err := os.MkdirTemp("", "tombolo-released-")
 	if err != nil {
 		return "", fmt.Errorf("building commit %s: %w", commit, err)
 	}
 	defer os.RemoveAll(sources)
-	if err := unpack(ctx, dir, commit, sources); err != nil {
+	if err := Extract(ctx, dir, commit, sources); err != nil {
 		return "", fmt.Errorf("reading commit %s: %w", commit, err)
 	}
 	built := filepath.Join(sources, "bin", "tombolo")
 	// What is the same in both versions comes from the cache of the go command, since -trimpath leaves the folder out of it.
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-X main.version=previous-"+commit, "-o", built, "./cmd/tombolo")
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-X main.version=released-"+commit, "-o", built, "./cmd/tombolo")
 	cmd.Dir = sources
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -86,11 +55,14 @@ func Build(ctx context.Context, dir, commit, cache string) (string, error) {
 	return binary, nil
 }
 
-// unpack writes the files of a commit to a folder.
-func unpack(ctx context.Context, dir, commit, to string) error {
+// Extract writes the files of commit, of the repository that contains dir, to the directory to.
+func Extract(ctx context.Context, dir, commit, to string) error {
 	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
+	if err == nil {
+		_, err = git(ctx, top, "cat-file", "-e", commit+"^{commit}")
+	}
 	if err != nil {
-		return err
+		return errors.Join(ErrNoHistory, err)
 	}
 	archive := filepath.Join(to, "sources.tar")
 	if _, err := git(ctx, top, "archive", "--format=tar", "--output="+archive, commit); err != nil {
