@@ -1,5 +1,5 @@
-# The image of tombolo: one static program, for each architecture, and nothing else, not run as root. `make image` makes the same without a builder, and
-# `make image-dockerfile` compares the two. Public certificate authorities are in the program itself.
+# The Tombolo image: static binaries on scratch, run as a non-root user. The public root CAs are compiled into the binary.
+# `make image` assembles the same image without a container builder, and `make image-dockerfile` compares the two.
 #   docker buildx build --platform linux/amd64,linux/arm64 --build-arg VERSION=$(git describe --tags --always) --build-arg COMMIT=$(git rev-parse HEAD) \
 #     --build-arg DATE=$(TZ=UTC0 git log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd) --build-arg SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) .
 ARG GO=docker.io/library/golang:1.26
@@ -28,7 +28,7 @@ LABEL org.opencontainers.image.title="tombolo" \
       org.opencontainers.image.version="${VERSION}"
 COPY --from=build /out/tombolo /usr/local/bin/tombolo
 # For hosts behind SSH, on which the node puts the program.
-COPY --from=build /out/others/ /usr/local/lib/tombolo/
+# Binaries for the other architectures, which the node uploads to ssh:// hosts.
 ENV PATH=/usr/local/bin
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/tombolo"]

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: tombolo
-description: Ties machines that run nothing but containerd to this cluster, each as a node
+description: Registers machines that run only containerd as Kubernetes nodes
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,51 +1,51 @@
 # Comments that begin with "# --" become the table in README.md (go test ./test/chart -update).
 
-# -- For charts that have this one as a dependency, with the condition `tombolo.enabled`. By itself it changes nothing.
+# -- Condition (`tombolo.enabled`) for parent charts that depend on this one. This chart does not read it.
 enabled: true
 
 global:
-  # -- Registry in place of image.registry, for mirrors.
+  # -- Registry mirror. Overrides `image.registry` and `test.image.registry`.
   imageRegistry: ""
 
 image:
-  # -- Registry of the image of tombolo.
+  # -- Registry of the Tombolo image.
   registry: ghcr.io
-  # -- Its repository.
+  # -- Repository of the Tombolo image.
   repository: tombolo-dev/tombolo
-  # -- Tag; empty is the `appVersion` of the chart. Not used if there is a digest.
+  # -- Image tag. Defaults to the chart's `appVersion`; ignored if `image.digest` is set.
   tag: ""
-  # -- Digest, `sha256:…`, which nobody can move.
+  # -- Image digest (`sha256:…`), to pin the image.
   digest: ""
-  # -- Pull policy.
+  # -- Image pull policy.
   pullPolicy: IfNotPresent
 
-# -- Pull secrets, a list of `{name: …}`.
+# -- Image pull secrets, as a list of `{name: …}`.
 imagePullSecrets: []
 
-# -- In place of the chart's name in the names of objects.
+# -- Replaces the chart name in object names.
 nameOverride: ""
-# -- In place of release and chart in the names of objects.
+# -- Replaces the release and chart names in object names.
 fullnameOverride: ""
-# -- Labels of every object.
+# -- Labels added to every object.
 commonLabels: {}
 
-# -- The machines. Each becomes a node by a Deployment and a ServiceAccount of its own. See [Nodes](#nodes).
+# -- The hosts to register as nodes. See [Nodes](#nodes).
 nodes: []
 
-# What holds for every node that does not say otherwise. See the table of nodes.
+# Defaults for every entry of nodes.
 nodeDefaults:
-  # -- Labels of the nodes, added to those of each entry. `type: virtual-kubelet` is what others look for, too.
+  # -- Node labels, merged with each entry's `labels`. Other tools recognize virtual nodes by `type: virtual-kubelet`.
   labels:
     type: virtual-kubelet
-  # -- Taints that a node gets when it is registered, in the form key=value:effect; `kubectl taint` changes them later. An empty list
-  # lets every pod onto the nodes.
+  # -- Node taints (key=value:effect), applied only at registration; use `kubectl taint` afterwards. With an empty list, any pod can
+  # be scheduled to the nodes.
   taints:
     - virtual-kubelet.io/provider=tombolo:NoSchedule
-  # -- Number of pods a node takes.
+  # -- Maximum number of pods per node.
   maxPods: 110
-  # -- Further arguments of `tombolo node`.
+  # -- Extra arguments of `tombolo node`.
   extraArgs: []
-  # -- Resources of a node's process. It needs about 10 MiB and a little CPU for each 100 pods.
+  # -- Resources of each node pod. Allow about 10 MiB and a little CPU per 100 pods on the host.
   resources:
     requests:
       cpu: 50m
@@ -54,106 +54,106 @@ nodeDefaults:
       memory: 512Mi
 
 cluster:
-  # -- Addresses of the cluster's DNS service for pods with dnsPolicy ClusterFirst, if pods on the hosts reach them.
+  # -- Cluster DNS addresses for pods with `dnsPolicy: ClusterFirst`. Set only if pods on the hosts can reach them.
   dns: []
-  # -- Domain of the cluster's DNS names.
+  # -- Cluster DNS domain.
   domain: cluster.local
-  # -- What tells this cluster's pods from those of others on a host; empty is the UID that the Service default/kubernetes had when the node was first registered.
+  # -- ID that distinguishes this cluster's pods from other clusters' pods on a host. Defaults to the UID that the Service
+  # `default/kubernetes` had when the node first registered.
   id: ""
 
 identity:
-  # -- The service account of each node impersonates that node, and may do nothing else. With false, each node asks the cluster for a client
-  # certificate, which not every managed cluster issues.
+  # -- Let each node's service account impersonate that node. If false, each node requests a client certificate, which some managed
+  # clusters do not issue.
   impersonate: true
-  # -- Without `impersonate`: let kube-controller-manager approve the nodes' client certificates. With false, somebody approves the first one
-  # of each new pod: `kubectl certificate approve NAME`. See docs/identity.md for what the right to be approved is worth.
+  # -- If `impersonate` is false, let kube-controller-manager approve the nodes' client CSRs. The service accounts can then become
+  # any node (docs/identity.md). If false, approve each new node pod's CSR with `kubectl certificate approve NAME`.
   autoApprove: true
-  # -- Ask for serving certificates of the kubelet API, too. Nothing in a cluster approves those by itself.
+  # -- Request kubelet API serving certificates from the cluster. Kubernetes does not approve these CSRs automatically.
   servingCertificate: false
-  # -- Volume for certificates and keys, any volume source; empty is a small one in memory. With one that lasts, a new pod needs
-  # no new certificate. Each node has a directory of its own in it; a claim for several nodes must be ReadWriteMany.
+  # -- Volume source for certificates and keys; defaults to an in-memory emptyDir. With a persistent volume, a new node pod needs no
+  # new CSR. Each node uses its own subdirectory, so a claim for several nodes must be ReadWriteMany.
   volume: {}
 
 kubeletAPI:
   # -- Port on which the API server reaches the node for logs, exec and port-forward.
   port: 10250
-  # -- Accept the client certificates that the API server accepts, by the authorities it publishes. Without it, and without
-  # clientCA, `kubectl logs` and `exec` do not work.
+  # -- Trust the client CAs that the API server publishes. `kubectl logs` and `exec` need either this or `clientCA`.
   clientCAFromCluster: true
-  # -- Authority of the API server's kubelet client certificate in PEM, in place of that.
+  # -- PEM CA of the API server's kubelet client certificate. Requires `clientCAFromCluster: false`.
   clientCA: ""
 
 rbac:
-  # -- Make the roles and bindings that the nodes need.
+  # -- Create the roles and bindings that the nodes need.
   create: true
 
 serviceAccount:
-  # -- Make a service account for each node. With false they must be there, with the names that the Deployments have.
+  # -- Create a ServiceAccount for each node. If false, each Deployment needs an existing ServiceAccount of the same name.
   create: true
-  # -- Annotations of the service accounts.
+  # -- Annotations of the ServiceAccounts.
   annotations: {}
 
 metrics:
-  # -- Port of metrics and probes, in the clear.
+  # -- Plain HTTP port for metrics and probes.
   port: 8472
   service:
-    # -- Make a Service for scraping.
+    # -- Create a headless Service for scraping.
     enabled: false
   serviceMonitor:
-    # -- Make a ServiceMonitor of the Prometheus operator; needs the Service.
+    # -- Create a Prometheus Operator ServiceMonitor. Requires `metrics.service.enabled`.
     enabled: false
-    # -- How often to scrape.
+    # -- Scrape interval.
     interval: 30s
-    # -- Labels by which Prometheus finds it.
+    # -- Labels by which Prometheus selects the ServiceMonitor.
     labels: {}
 
 networkPolicy:
-  # -- Make a NetworkPolicy that lets in nothing but calls of the kubelet API, probes and scrapes.
+  # -- Create NetworkPolicies that limit ingress to the kubelet API, metrics and reverse link ports.
   enabled: true
-  # -- Who may call the kubelet API: CIDRs, such as those of the API servers. Empty is everybody; callers are authenticated.
+  # -- CIDRs that may reach the kubelet API, typically those of the API servers. Empty allows all; clients must still authenticate.
   apiServerCIDRs: []
-  # -- Who may scrape metrics, a list of peers of a NetworkPolicy. Empty is everybody in the cluster.
+  # -- NetworkPolicy peers that may scrape metrics. Empty allows every pod in the cluster.
   metricsFrom: []
-  # -- Rules for connections that nodes make. Empty allows all; else name the API server, DNS and the hosts.
+  # -- Egress rules for the node pods. Empty allows all; otherwise allow the API server, DNS and the hosts.
   egress: []
 
 podDisruptionBudget:
-  # -- Let a drain stop one node process at a time, and none while any host is away: only for hosts that are always there.
+  # -- Let a drain evict one node pod at a time. An offline host blocks these evictions, so enable only if hosts are always online.
   enabled: false
 
-# -- Priority class of the nodes' pods. A cluster that is full should not push them out.
+# -- PriorityClass of the node pods, to protect them from preemption.
 priorityClassName: ""
-# -- Labels that machines for the nodes' pods must have.
+# -- Node selector of the node pods.
 nodeSelector:
   kubernetes.io/os: linux
-# -- Tolerations of the nodes' pods. Unless they name them, the taints of a machine that is lost are tolerated for 30 s.
+# -- Tolerations of the node pods. The not-ready and unreachable taints are tolerated for 30 s unless this list covers them.
 tolerations: []
-# -- Affinity in place of the default, which keeps the nodes' pods off virtual nodes.
+# -- Affinity of the node pods. Replaces the default, which keeps them off virtual nodes.
 affinity: {}
-# -- Annotations of the nodes' pods.
+# -- Annotations of the node pods.
 podAnnotations: {}
 
-# -- Verbosity of logs, 4 and more for every call.
+# -- Log verbosity (`--v`). 4 and above log every call.
 logLevel: 0
-# -- Format of logs, text or json.
+# -- Log format: text or json.
 logFormat: json
 
 test:
   image:
-    # -- Registry of the image of the pods of `helm test`.
+    # -- Registry of the `helm test` image.
     registry: docker.io
-    # -- Its repository. It needs a shell, and the machines pull it.
+    # -- Repository of the `helm test` image. The hosts pull it, and it must contain a shell.
     repository: library/busybox
-    # -- Tag.
+    # -- Tag of the `helm test` image.
     tag: "1.37"
-    # -- Digest, in place of the tag.
+    # -- Digest of the `helm test` image. Overrides the tag.
     digest: ""
 
-# -- Environment variables of the nodes' processes; `TOMBOLO_…` stands in for a flag that the chart does not set.
+# -- Extra environment variables of the node pods. A `TOMBOLO_…` variable sets a flag that the chart does not set.
 extraEnv: []
-# -- Volumes of the nodes' pods.
+# -- Extra volumes of the node pods.
 extraVolumes: []
-# -- Mounts of those volumes.
+# -- Extra volume mounts of the node pods.
 extraVolumeMounts: []
-# -- Further objects; templates work in them.
+# -- Extra manifests, rendered as templates.
 extraObjects: []

@@ -1,13 +1,12 @@
 #cloud-config
-# A machine that becomes a host at its first start: Debian 12 or 13, or Ubuntu 22.04 or later, on amd64.
+# Sets up a Tombolo host on first boot: Debian 12 or 13, or Ubuntu 22.04 or later, on amd64.
 #
-# containerd, runc and the CNI plug-ins are the releases of their projects, since Tombolo wants containerd 2.x and these
-# distributions have 1.6 or 1.7. Replace what is in <angle brackets>: each project publishes the checksum beside the file. For arm64,
-# replace amd64 in the addresses, too.
+# containerd, runc and the CNI plugins come from their upstream releases, because Tombolo needs containerd 2.x and these
+# distributions ship 1.6 or 1.7. Replace the values in <angle brackets>; each project publishes checksums with its release.
+# For arm64, also replace amd64 in the URLs.
 #
-# Who can ask the provider for the user data of the machine can read the key that is in it, pods among them unless the provider's metadata
-# service is closed to them. It is good for being this host and nothing else. A host that joins by a token (docs/link-reverse.md) makes
-# its own key on the machine instead.
+# Anyone who can read the machine's user data can read the host key in it, including pods unless the cloud's metadata service is
+# blocked for them. The key authenticates only this host. To keep keys out of user data, join with a token (docs/link-reverse.md).
 packages: [ca-certificates, curl, iptables]
 write_files:
   - path: /etc/tombolo/ca.crt
@@ -52,7 +51,7 @@ write_files:
     permissions: "0644"
     content: |
       net.ipv4.ip_forward = 1
-      # Each running container takes an inotify instance. A containerd that starts when none is left does not serve CRI. The default is 128.
+      # Each running container uses an inotify instance (default limit: 128). If containerd starts with none left, it does not serve CRI.
       fs.inotify.max_user_instances = 8192
   - path: /etc/systemd/system/containerd.service
     permissions: "0644"
@@ -65,7 +64,7 @@ write_files:
       ExecStartPre=-/sbin/modprobe overlay
       ExecStart=/usr/local/bin/containerd
       Type=notify
-      # Containers are not containerd's own: they go on when it stops.
+      # Containers must keep running when containerd stops.
       Delegate=yes
       KillMode=process
       Restart=always
@@ -85,11 +84,11 @@ write_files:
     permissions: "0755"
     content: |
       #!/bin/sh
-      # Downloads, checks and installs. Nothing is installed of what is not as expected; a second run installs the same again.
+      # Installs nothing unless every download matches its checksum. The script is idempotent.
       set -eu
       work="$(mktemp -d)"
       trap 'rm -rf "$work"' EXIT
-      fetch() { # file, address, checksum
+      fetch() { # file, URL, checksum
         curl -fsSL --retry 5 -o "$work/$1" "$2"
         echo "$3  $work/$1" | sha256sum --check --quiet -
       }

@@ -22,7 +22,7 @@ spec:
   ingress:
     - ports:
         - port: 10250
-    # Probes come from the machine a pod is on, which network policies let in.
+    # Kubelet probes need no rule: NetworkPolicy always allows traffic from the pod's own node.
     - ports:
         - port: 8472
       from:
@@ -46,7 +46,7 @@ automountServiceAccountToken: false
 
 ---
 # Source: tombolo/templates/rbac.yaml
-# The service account of a node acts as that node, and that is all it does. What a node may do is the Node authorizer's to say.
+# The node's service account may only impersonate that node. The Node authorizer grants the node's own permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -92,7 +92,7 @@ subjects:
 
 ---
 # Source: tombolo/templates/rbac.yaml
-# A role that every cluster has: read the ConfigMap with the authorities of client certificates.
+# This built-in Role lets the nodes read the ConfigMap with the API server's client CAs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
@@ -129,7 +129,7 @@ metadata:
     helm.sh/chart: tombolo-0.1.0
     tombolo.dev/node: "edge-1"
 spec:
-  # One process drives one node: the old one ends before the new one begins. Pods on the host run on meanwhile.
+  # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
   replicas: 1
   strategy:
     type: Recreate
@@ -152,7 +152,7 @@ spec:
         kubectl.kubernetes.io/default-container: node
     spec:
       serviceAccountName: tombolo-edge-1
-      automountServiceAccountToken: false # the token is a volume below
+      automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       nodeSelector:
@@ -167,14 +167,14 @@ spec:
           effect: NoExecute
           tolerationSeconds: 30
       affinity:
-        nodeAffinity: # a node must not run on itself, nor on its like
+        nodeAffinity: # keeps this pod off its own node and off other virtual nodes
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
               - matchExpressions:
                   - key: type
                     operator: NotIn
                     values: [virtual-kubelet]
-                  - key: tombolo.dev/virtual-node # values may change the label type
+                  - key: tombolo.dev/virtual-node # always set, whereas values can override the "type" label
                     operator: DoesNotExist
                   - key: kubernetes.io/hostname
                     operator: NotIn
@@ -208,7 +208,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            # In the environment, so that `kubectl exec … -- tombolo check` and `tombolo token create` have it, too.
+            # Set as variables so that `tombolo check` and `tombolo token create` inherit them under kubectl exec.
             - {name: TOMBOLO_NAME, value: "edge-1"}
             - {name: TOMBOLO_IMPERSONATE_NODE, value: "true"}
             - {name: TOMBOLO_CERT_DIR, value: /var/lib/tombolo/certificates}

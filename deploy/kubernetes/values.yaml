@@ -1,4 +1,4 @@
-# What tombolo.yaml beside this file was made from. For other nodes, change it and run:
+# The values from which tombolo.yaml is generated. For your own nodes, edit them and run:
 #   helm template tombolo charts/tombolo --namespace tombolo --values deploy/kubernetes/values.yaml
 nodes:
   - name: edge-1

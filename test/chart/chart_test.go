@@ -172,7 +172,7 @@ func TestWrongValuesAreRefused(t *testing.T) {
 		"DNS name":              {[]string{"cluster.dns={dns.example.com}"}, "/cluster/dns/0"},
 		"authority":             {[]string{"kubeletAPI.clientCA=/etc/ca.crt"}, "/kubeletAPI/clientCA"},
 		"two volumes":           {[]string{"identity.volume.emptyDir.medium=Memory", "identity.volume.hostPath.path=/x"}, "/identity/volume"},
-		"two nodes of a name":   {[]string{"nodes[1].name=edge-1", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s"}, "edge-1\" is there twice"},
+		"two nodes of a name":   {[]string{"nodes[1].name=edge-1", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s"}, "edge-1\" is listed twice"},
 		"monitor alone":         {[]string{"metrics.serviceMonitor.enabled=true"}, "metrics.service.enabled"},
 	} {
 		t.Run(name, func(t *testing.T) {

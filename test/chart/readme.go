@@ -79,7 +79,7 @@ func inline(node *yaml.Node) (string, error) {
 // Table writes the values as a table in Markdown.
 func Table(values []Value) string {
 	var b strings.Builder
-	b.WriteString("| value | default | what it is |\n|---|---|---|\n")
+	b.WriteString("| Value | Default | Description |\n|---|---|---|\n")
 	for _, v := range values {
 		fmt.Fprintf(&b, "| `%s` | `%s` | %s |\n", v.Path, v.Default, strings.ReplaceAll(v.Text, "|", "\\|"))
 	}

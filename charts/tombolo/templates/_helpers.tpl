@@ -1,4 +1,4 @@
-{{/* Name of the release's objects. */}}
+{{/* Name prefix of the release's objects. */}}
 {{- define "tombolo.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}
@@ -10,7 +10,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* What names one node in labels and names of objects: its name, or a piece of it that no other node has. */}}
+{{/* A node's name for use in labels and object names. A long or dotted name is truncated and gets a hash suffix. */}}
 {{- define "tombolo.short" -}}
 {{- if or (contains "." .) (gt (len .) 20) -}}
 {{- printf "%s-%s" (. | replace "." "-" | trunc 11 | trimSuffix "-") (. | sha256sum | trunc 8) -}}
@@ -19,7 +19,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* What a host connects to: a Service, whose name may have 63 characters. */}}
+{{/* Name of the Service that a reverse:// host connects to, within the limit of 63 characters. */}}
 {{- define "tombolo.link" -}}
 {{- $short := include "tombolo.short" .name -}}
 {{- printf "%s-%s-link" (include "tombolo.fullname" .root | trunc (int (sub 57 (len $short))) | trimSuffix "-") $short -}}
@@ -51,45 +51,45 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end -}}
 
-{{/* The registry for mirrors holds this image, too. */}}
+{{/* Image of the helm test pods. global.imageRegistry applies to it too. */}}
 {{- define "tombolo.testImage" -}}
 {{- printf "%s/%s" (default .Values.test.image.registry .Values.global.imageRegistry) .Values.test.image.repository -}}
 {{- if .Values.test.image.digest }}@{{ .Values.test.image.digest }}{{ else }}:{{ .Values.test.image.tag }}{{ end -}}
 {{- end -}}
 
-{{/* Problems that a schema has no words for. */}}
+{{/* Validation that values.schema.json cannot express. */}}
 {{- define "tombolo.check" -}}
 {{- $seen := dict -}}
 {{- range .Values.nodes -}}
 {{- if hasKey $seen .name -}}
-{{- fail (printf "nodes: %q is there twice; every node needs a name of its own" .name) -}}
+{{- fail (printf "nodes: %q is listed twice; node names must be unique" .name) -}}
 {{- end -}}
 {{- $_ := set $seen .name true -}}
 {{- end -}}
 {{- if eq (int .Values.kubeletAPI.port) (int .Values.metrics.port) -}}
-{{- fail (printf "metrics.port: %d is kubeletAPI.port, too; give another one" (int .Values.metrics.port)) -}}
+{{- fail (printf "metrics.port: must differ from kubeletAPI.port (%d)" (int .Values.metrics.port)) -}}
 {{- end -}}
 {{- range .Values.nodes -}}
 {{- if and (hasPrefix "reverse://" .link) (has 8470 (list (int $.Values.kubeletAPI.port) (int $.Values.metrics.port))) -}}
-{{- fail (printf "nodes: at port 8470 the host of %s connects; give kubeletAPI.port and metrics.port other ones" .name) -}}
+{{- fail (printf "nodes: the reverse link of %s uses port 8470; set kubeletAPI.port and metrics.port to other ports" .name) -}}
 {{- end -}}
 {{- $service := dig "service" dict (default dict .reverse) -}}
 {{- if and (eq (default "LoadBalancer" $service.type) "ClusterIP") (or $service.externalTrafficPolicy $service.nodePort) -}}
-{{- fail (printf "nodes: the Service of %s is a ClusterIP, which has no reverse.service.externalTrafficPolicy and no nodePort; leave them out" .name) -}}
+{{- fail (printf "nodes: the Service of %s has type ClusterIP; omit reverse.service.externalTrafficPolicy and reverse.service.nodePort" .name) -}}
 {{- end -}}
 {{- if and (dig "jumps" list (default dict .ssh)) (not (dig "knownHosts" "" (default dict .ssh))) -}}
-{{- fail (printf "nodes: the keys of the jump hosts of %s must be in ssh.knownHosts" .name) -}}
+{{- fail (printf "nodes: %s uses ssh.jumps; add the jump hosts' keys to ssh.knownHosts" .name) -}}
 {{- end -}}
 {{- end -}}
 {{- if and .Values.metrics.serviceMonitor.enabled (not .Values.metrics.service.enabled) -}}
-{{- fail "metrics.serviceMonitor.enabled: it needs metrics.service.enabled as well" -}}
+{{- fail "metrics.serviceMonitor.enabled: requires metrics.service.enabled" -}}
 {{- end -}}
 {{- if and .Values.kubeletAPI.clientCA .Values.kubeletAPI.clientCAFromCluster -}}
-{{- fail "kubeletAPI.clientCA: set kubeletAPI.clientCAFromCluster to false if the authority is given" -}}
+{{- fail "kubeletAPI.clientCA: set kubeletAPI.clientCAFromCluster to false to use this CA" -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Users that the nodes are towards the API. */}}
+{{/* The nodes' users, as RBAC subjects. */}}
 {{- define "tombolo.users" -}}
 {{- range .Values.nodes }}
 - apiGroup: rbac.authorization.k8s.io

@@ -17,7 +17,7 @@ metadata:
     {{- include "tombolo.labels" $root | nindent 4 }}
     tombolo.dev/node: {{ $short | quote }}
 spec:
-  # One process drives one node: the old one ends before the new one begins. Pods on the host run on meanwhile.
+  # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
   replicas: 1
   strategy:
     type: Recreate
@@ -41,7 +41,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "tombolo.fullname" $root }}-{{ $short }}
-      automountServiceAccountToken: false # the token is a volume below
+      automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       {{- with $root.Values.priorityClassName }}
@@ -59,14 +59,14 @@ spec:
         {{- with $root.Values.tolerations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-        {{- /* The lease of a node ends with the machine that its process runs on. The process has to be back before pods on the host, which is well,
-        are deleted for that: after 300 s. */}}
+        {{- /* If this pod's machine is lost, the Tombolo node's Lease expires and its healthy pods are evicted after 300 s.
+        Tolerating the loss for only 30 s gets this pod rescheduled before that. */}}
         {{- range $key := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" }}
-        {{- $told := false }}
+        {{- $tolerated := false }}
         {{- range $root.Values.tolerations }}
-        {{- if and (or (not .key) (eq .key $key)) (or (not .effect) (eq .effect "NoExecute")) }}{{ $told = true }}{{ end }}
+        {{- if and (or (not .key) (eq .key $key)) (or (not .effect) (eq .effect "NoExecute")) }}{{ $tolerated = true }}{{ end }}
         {{- end }}
-        {{- if not $told }}
+        {{- if not $tolerated }}
         - key: {{ $key }}
           operator: Exists
           effect: NoExecute
@@ -77,14 +77,14 @@ spec:
         {{- if $root.Values.affinity }}
         {{- toYaml $root.Values.affinity | nindent 8 }}
         {{- else }}
-        nodeAffinity: # a node must not run on itself, nor on its like
+        nodeAffinity: # keeps this pod off its own node and off other virtual nodes
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
               - matchExpressions:
                   - key: type
                     operator: NotIn
                     values: [virtual-kubelet]
-                  - key: tombolo.dev/virtual-node # values may change the label type
+                  - key: tombolo.dev/virtual-node # always set, whereas values can override the "type" label
                     operator: DoesNotExist
                   - key: kubernetes.io/hostname
                     operator: NotIn
@@ -105,7 +105,7 @@ spec:
           args:
             - node
             {{- with .ssh }}
-            # In the environment, too. A flag takes the place of that, and these are there for extraArgs to add to.
+            # These lists are also in env. A flag overrides its variable, so they are repeated here for extraArgs to append to.
             {{- if .knownHosts }}
             - --host-ssh-known-hosts=/etc/tombolo/known-hosts/known_hosts
             {{- end }}
@@ -149,7 +149,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            # In the environment, so that `kubectl exec … -- tombolo check` and `tombolo token create` have it, too.
+            # Set as variables so that `tombolo check` and `tombolo token create` inherit them under kubectl exec.
             - {name: TOMBOLO_NAME, value: {{ .name | quote }}}
             - {name: TOMBOLO_IMPERSONATE_NODE, value: {{ default false $root.Values.identity.impersonate | quote }}}
             - {name: TOMBOLO_CERT_DIR, value: /var/lib/tombolo/certificates}

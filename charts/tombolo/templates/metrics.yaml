@@ -8,7 +8,7 @@ metadata:
     {{- include "tombolo.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # a node that is not ready has the most to tell
+  publishNotReadyAddresses: true # metrics matter most while a node is NotReady
   selector:
     {{- include "tombolo.selector" . | nindent 4 }}
   ports:

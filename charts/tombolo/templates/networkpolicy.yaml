@@ -25,7 +25,7 @@ spec:
             cidr: {{ . }}
         {{- end }}
       {{- end }}
-    # Probes come from the machine a pod is on, which network policies let in.
+    # Kubelet probes need no rule: NetworkPolicy always allows traffic from the pod's own node.
     - ports:
         - port: {{ .Values.metrics.port }}
       from:

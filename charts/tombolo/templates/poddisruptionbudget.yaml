@@ -7,8 +7,8 @@ metadata:
   labels:
     {{- include "tombolo.labels" . | nindent 4 }}
 spec:
-  # Each node has one process, which a drain must be able to stop: pods on the hosts run on. But one after the other. The process of a node whose
-  # host is away is not ready, and counts as the one.
+  # A drain may evict node pods one at a time; pods on the hosts keep running. A node pod whose host is offline is not
+  # ready, and uses up this budget.
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:

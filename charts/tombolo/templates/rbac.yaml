@@ -4,7 +4,7 @@
 {{- range .Values.nodes }}
 {{- $short := include "tombolo.short" .name }}
 ---
-# The service account of a node acts as that node, and that is all it does. What a node may do is the Node authorizer's to say.
+# The node's service account may only impersonate that node. The Node authorizer grants the node's own permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -39,7 +39,7 @@ subjects:
     namespace: {{ $.Release.Namespace }}
 {{- end }}
 {{- else }}
-# The service accounts ask for the nodes' client certificates, and that is all they do.
+# The service accounts may only request the nodes' client certificates.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -51,7 +51,7 @@ rules:
     resources: [certificatesigningrequests]
     verbs: [create, get, list, watch]
   {{- if .Values.identity.autoApprove }}
-  # kube-controller-manager approves requests for any node's identity of those who may create this.
+  # With this permission, kube-controller-manager approves the requester's CSR for any node name.
   - apiGroups: [certificates.k8s.io]
     resources: [certificatesigningrequests/nodeclient]
     verbs: [create]
@@ -74,7 +74,7 @@ subjects:
     namespace: {{ $.Release.Namespace }}
   {{- end }}
 ---
-# What the nodes themselves may do is the Node authorizer's to say. Only that their own renewals are approved is added.
+# Lets kube-controller-manager approve the nodes' certificate renewals. The Node authorizer grants their other permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -101,7 +101,7 @@ subjects:
 {{- end }}
 {{- if .Values.kubeletAPI.clientCAFromCluster }}
 ---
-# A role that every cluster has: read the ConfigMap with the authorities of client certificates.
+# This built-in Role lets the nodes read the ConfigMap with the API server's client CAs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

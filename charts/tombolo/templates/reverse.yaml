@@ -5,7 +5,7 @@
 {{- $reverse := default dict .reverse }}
 {{- $service := default dict $reverse.service }}
 ---
-# Where the host of this node connects to.
+# The Service that this node's reverse:// host connects to.
 apiVersion: v1
 kind: Service
 metadata:
@@ -30,7 +30,7 @@ spec:
   {{- with $service.externalTrafficPolicy }}
   externalTrafficPolicy: {{ . }}
   {{- end }}
-  # The host may connect before the node is ready: it becomes ready by that.
+  # The node pod becomes ready only after the host connects, so the Service must route to it before then.
   publishNotReadyAddresses: true
   selector:
     {{- include "tombolo.selector" $root | nindent 4 }}

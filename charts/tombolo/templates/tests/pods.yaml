@@ -1,14 +1,14 @@
 {{- range .Values.nodes }}
 {{- $short := include "tombolo.short" .name }}
 ---
-# helm test runs one pod on each node, and shows its log with --logs: both go through the node.
+# helm test runs one pod on each node. With --logs, it also exercises the node's kubelet API.
 apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "tombolo.fullname" $ }}-{{ $short }}-test
   namespace: {{ $.Release.Namespace }}
   labels:
-    # Not those by which the Deployments, the disruption budget and the network policy find theirs.
+    # These labels must not match the selectors of the Deployments, the PodDisruptionBudget or the NetworkPolicy.
     app.kubernetes.io/name: {{ $.Chart.Name }}-test
     app.kubernetes.io/instance: {{ $.Release.Name | quote }}
     {{- with $.Values.commonLabels }}
@@ -23,7 +23,7 @@ spec:
   tolerations:
     - operator: Exists
   restartPolicy: Never
-  activeDeadlineSeconds: 240 # helm waits for 300 s and says less
+  activeDeadlineSeconds: 240 # fails with a reason before Helm's own timeout of 300 s
   terminationGracePeriodSeconds: 1
   automountServiceAccountToken: false
   enableServiceLinks: false
