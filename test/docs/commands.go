@@ -16,6 +16,7 @@ const (
 	cliGuide    = "docs/cli.md"
 	policyGuide = "docs/host-policy.md"
 	helmGuide   = "docs/install-helm.md"
+	manualGuide = "docs/install-manual.md"
 	identity    = "docs/identity.md"
 	reverse     = "docs/link-reverse.md"
 	ssh         = "docs/link-ssh.md"
@@ -28,14 +29,15 @@ const (
 func Run() map[Key]string {
 	return map[Key]string{
 		{readme, "make demo"}: demo,
+		{readme, "ssh-keyscan -t ed25519 192.0.2.10 > known_hosts   # verify this key against the host's console"}: firstHour,
 
-		{readme, "make build"}:       firstHour,
-		{readme, "tombolo pki init"}: firstHour,
-		{readme, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
-		{readme, "umask 077"}: firstHour,
-		{readme, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \`}: firstHour,
-		{readme, "kubectl create -f - <<END"}: firstHour,
-		{readme, "kubectl get pod hello"}:     firstHour,
+		{manualGuide, "make build"}:       firstHour,
+		{manualGuide, "tombolo pki init"}: firstHour,
+		{manualGuide, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
+		{manualGuide, "umask 077"}: firstHour,
+		{manualGuide, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \`}: firstHour,
+		{manualGuide, "kubectl create -f - <<END"}: firstHour,
+		{manualGuide, "kubectl get pod hello"}:     firstHour,
 
 		{policyGuide, `tombolo host --policy /etc/tombolo/policy.yaml \`}:                                                                          firstHour,
 		{checkGuide, "tombolo check unix:///run/containerd/containerd.sock"}:                                                                       firstHour,
@@ -86,6 +88,9 @@ func RunBy(root, test string) (map[Key]Block, error) {
 func NotRun() map[Key]string {
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
+
+		{readme, "make test"}:                makeTargets,
+		{readme, "make image VERSION=0.1.0"}: "it needs skopeo and a registry; TestFirstHour assembles the image with the same tool and imports it",
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it wants systemd: make e2e-vm",
 

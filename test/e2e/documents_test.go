@@ -17,8 +17,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/docs"
 )
 
-// The documents that the first hour leads to.
+// The documents whose blocks TestFirstHour runs.
 const (
+	readme       = "README.md"
+	manualGuide  = "docs/install-manual.md"
 	checkGuide   = "docs/check.md"
 	cliGuide     = "docs/cli.md"
 	chartGuide   = "charts/tombolo/README.md"
@@ -31,13 +33,15 @@ const (
 // fromFirstHour are files that the first hour left where the node runs.
 func (g *guide) fromFirstHour(names ...string) (paths []string) {
 	for _, name := range names {
-		paths = append(paths, filepath.Join(g.desk.workDir(readme), name))
+		paths = append(paths, filepath.Join(g.desk.workDir(manualGuide), name))
 	}
 	return paths
 }
 
-// asker are the files of who asks for the node's identity, "as in the README".
-func (g *guide) asker() []string { return g.fromFirstHour("bootstrap.kubeconfig", "cluster-ca.crt") }
+// bootstrapFiles returns the bootstrap kubeconfig and the cluster CA from the manual installation.
+func (g *guide) bootstrapFiles() []string {
+	return g.fromFirstHour("bootstrap.kubeconfig", "cluster-ca.crt")
+}
 
 // setting returns what a document shows as a file with a text in it.
 func (g *guide) setting(document, text string) string {
@@ -87,7 +91,7 @@ func checkedUnderPolicy(g *guide) {
 	g.carry(g.desk, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/node-edge-1.crt", "tombolo-pki/node-edge-1.key")...)
 	g.install(g.edge, "/etc/tombolo/policy.yaml", g.setting(policyGuide, "kind: HostPolicy"))
 	host := g.start(g.edge, "tombolo-host", g.block(policyGuide, "tombolo host --policy"))
-	awaitLog(g.T, host, "serving")
+	awaitLog(g.T, host, "Serving nodes")
 	for _, out := range []string{
 		g.check(g.edge, g.block(checkGuide, "tombolo check unix://")),
 		g.check(g.desk, g.block(checkGuide, "tombolo check tls://")),
@@ -111,7 +115,7 @@ func behindNAT(g *guide) {
 	keys := g.desk.file("tombolo-pki")
 	g.run(g.desk, g.block(reverseGuide, "tombolo pki init"))
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
-	g.carry(g.desk, append(g.asker(), filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))...)
+	g.carry(g.desk, append(g.bootstrapFiles(), filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))...)
 	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://"))
 	host := g.start(g.edge, "tombolo-host", g.block(reverseGuide, "tombolo host --connect"))
 	must(g.T, g.node.awaitReady(g.Context()))
@@ -119,7 +123,7 @@ func behindNAT(g *guide) {
 	must(g.T, host.Kill())
 
 	g.open(reverseGuide + " by a token")
-	g.carry(g.desk, g.asker()...)
+	g.carry(g.desk, g.bootstrapFiles()...)
 	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir"))
 	printed := g.retried(g.desk, g.block(reverseGuide, "tombolo token create"))
 	join := g.replaced(g.block(reverseGuide, "tombolo host join"), "tombolo host join tombolo1.….….…@"+deskName+":8470", strings.TrimSpace(printed))
@@ -137,12 +141,18 @@ useradd --create-home --home-dir /var/lib/edge --password '*' edge
 echo "127.0.1.1 $(hostname)" >> /etc/hosts
 `
 
+// startSSHD runs an SSH server on the host until the subtest ends.
+func (g *guide) startSSHD() {
+	g.Helper()
+	server := g.start(g.edge, "sshd", "/usr/sbin/sshd -D -e -f /dev/null -o PidFile=none -o UsePAM=no")
+	awaitLog(g.T, server, "Server listening")
+}
+
 // overSSH makes the machine a node by its SSH server, with flags and then with a file of settings.
 func overSSH(g *guide) {
 	_, err := g.edge.host.Exec(g.Context(), "sh", "-c", sshSetup)
 	must(g.T, err)
-	server := g.start(g.edge, "sshd", "/usr/sbin/sshd -D -e -f /dev/null -o PidFile=none -o UsePAM=no")
-	awaitLog(g.T, server, "Server listening")
+	g.startSSHD()
 	learnt := g.run(g.desk, g.block(sshGuide, "ssh-keygen -t ed25519"))
 	shown := g.run(g.edge, g.block(sshGuide, "ssh-keygen -lf /etc/ssh"))
 	if fingerprint := strings.Fields(shown)[1]; !strings.Contains(learnt, " "+fingerprint+" "+edgeAddress) {
@@ -154,7 +164,7 @@ func overSSH(g *guide) {
 	if id := g.run(g.edge, "runuser -u edge -- sudo -n id -un"); id != "root\n" {
 		g.Errorf("edge becomes %q", id)
 	}
-	g.carry(g.desk, g.asker()...)
+	g.carry(g.desk, g.bootstrapFiles()...)
 	g.startNode(g.block(sshGuide, "tombolo node --name edge-1"))
 	must(g.T, g.node.awaitReady(g.Context()))
 	must(g.T, g.node.nodeProc.Kill())
@@ -169,9 +179,9 @@ func withSettings(g *guide) {
 	g.says(g.read(g.desk.file("node.yaml")), "kind: NodeConfig", "clusterDomain")
 	settings := g.setting(cliGuide, "kind: NodeConfig")
 	must(g.T, os.WriteFile(g.desk.file("node.yaml"), []byte(settings), 0o600))
-	asker := g.asker()
+	bootstrap := g.bootstrapFiles()
 	for path, content := range map[string]string{
-		"id_ed25519": key, "known_hosts": known, "bootstrap.kubeconfig": g.read(asker[0]), "cluster-ca.crt": g.read(asker[1]), "node.yaml": settings,
+		"id_ed25519": key, "known_hosts": known, "bootstrap.kubeconfig": g.read(bootstrap[0]), "cluster-ca.crt": g.read(bootstrap[1]), "node.yaml": settings,
 	} {
 		g.install(g.desk, filepath.Join("/etc/tombolo", path), content)
 	}
@@ -191,9 +201,7 @@ func withSettings(g *guide) {
 // withHelm has a pod of the cluster make the machine a node, and then one to which the machine would connect.
 func withHelm(g *guide) {
 	g.startWorker()
-	charts, err := filepath.Abs(filepath.Join(repository, "charts"))
-	must(g.T, err)
-	must(g.T, os.Symlink(charts, g.desk.file("charts")))
+	g.linkCharts()
 
 	g.run(g.desk, g.block(helmGuide, "tombolo pki init"))
 	for name, installed := range map[string]string{"ca.crt": "ca.crt", "host-edge-1.crt": "host.crt", "host-edge-1.key": "host.key"} {
@@ -214,7 +222,28 @@ func withHelm(g *guide) {
 	g.values(g.replaced(g.setting(reverseGuide, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
 	g.says(g.run(g.desk, g.block(chartGuide, "helm install shore")), "STATUS: deployed")
 	g.says(g.retried(g.desk, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+deskName+":8470")
+	g.run(g.desk, "helm uninstall shore --namespace tombolo\nkubectl delete namespace tombolo")
+	withHelmOverSSH(g)
+}
+
+// withHelmOverSSH runs the README's installation. It needs the worker of withHelm and the key that overSSH authorized.
+func withHelmOverSSH(g *guide) {
+	g.open(readme)
+	g.linkCharts()
+	g.startSSHD()
+	g.carry(g.desk, filepath.Join(g.desk.workDir(sshGuide), "tombolo-ssh"))
+	g.values("")
+	install := g.replaced(g.block(readme, "ssh-keyscan"), "--set image.registry=registry.example.com,image.repository=tombolo", "--values nodes.yaml")
+	g.says(g.run(g.desk, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
 	g.run(g.desk, "helm uninstall shore --namespace tombolo")
+}
+
+// linkCharts makes charts/ available in the working directory, as in a checkout.
+func (g *guide) linkCharts() {
+	g.Helper()
+	charts, err := filepath.Abs(filepath.Join(repository, "charts"))
+	must(g.T, err)
+	must(g.T, os.Symlink(charts, g.desk.file("charts")))
 }
 
 // startWorker makes the desk a node of the cluster as well, on which pods have the network of the testbed and the image of the program.

@@ -15,10 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-const readme = "README.md"
-
-// TestFirstHour follows the README's first hour by hand, word by word, on a cluster and a machine that have seen nothing of Tombolo, and
-// tells how long it took.
+// TestFirstHour runs the shell blocks of the installation guides as written, starting with a fresh cluster and host, and logs how
+// long the manual installation took.
 func TestFirstHour(t *testing.T) {
 	t.Parallel()
 	require(t)
@@ -27,7 +25,7 @@ func TestFirstHour(t *testing.T) {
 		name   string
 		follow func(*guide)
 	}{
-		{readme, firstHour},
+		{manualGuide, firstHour},
 		{checkGuide, checkedUnderPolicy},
 		{reverseGuide, behindNAT},
 		{sshGuide, overSSH},
@@ -50,32 +48,32 @@ func TestFirstHour(t *testing.T) {
 	}
 }
 
-// firstHour does the seven steps.
+// firstHour runs the seven steps of the manual installation.
 func firstHour(g *guide) {
 	began := time.Now()
 	g.build()
 	g.Logf("1. Build: %.1f s", time.Since(began).Seconds())
 
-	g.run(g.desk, g.block(readme, "tombolo pki init"))
+	g.run(g.desk, g.block(manualGuide, "tombolo pki init"))
 	keys := g.desk.file("tombolo-pki")
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
-	startHost := g.block(readme, "tombolo host --tls-cert-file")
+	startHost := g.block(manualGuide, "tombolo host --tls-cert-file")
 	host := g.start(g.edge, "tombolo-host", startHost)
-	g.run(g.desk, g.block(readme, "umask 077"))
+	g.run(g.desk, g.block(manualGuide, "umask 077"))
 	g.carry(g.desk, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))
-	startNode := g.block(readme, "tombolo node --name edge-1")
+	startNode := g.block(manualGuide, "tombolo node --name edge-1")
 	g.startNode(startNode)
 	must(g.T, g.node.awaitReady(g.Context()))
 	g.says(g.run(g.desk, "kubectl get nodes -o wide\n"), edgeName, "Ready", deskAddress, "containerd://2.")
 	g.Logf("until the node was Ready: %.1f s", time.Since(began).Seconds())
 
-	g.says(g.typed(g.desk, g.block(readme, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
+	g.says(g.typed(g.desk, g.block(manualGuide, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
 	was := g.hello()
 	g.Logf("until the pod was seen from inside: %.1f s", time.Since(began).Seconds())
 
 	must(g.T, g.node.nodeProc.Kill())
 	g.node.nodeProc = g.start(g.desk, "tombolo-node", startNode)
-	g.node.awaitLog(g.T, "link is up")
+	g.node.awaitLog(g.T, "Link is up")
 	must(g.T, host.Kill())
 	g.node.awaitLinkDown(g.T)
 	g.start(g.edge, "tombolo-host", startHost)
@@ -83,7 +81,7 @@ func firstHour(g *guide) {
 	if now := g.hello(); now != was {
 		g.Errorf("the pod is %+v, was %+v", now, was)
 	}
-	end := g.run(g.desk, g.block(readme, "kubectl get pod hello"))
+	end := g.run(g.desk, g.block(manualGuide, "kubectl get pod hello"))
 	if !regexp.MustCompile(`hello +1/1 +Running +0 `).MatchString(end) {
 		g.Errorf("the pod is not as it was")
 	}
@@ -94,7 +92,7 @@ func firstHour(g *guide) {
 // build makes the program in the repository, and copies it to both places.
 func (g *guide) build() {
 	g.Helper()
-	block := g.block(readme, "make build")
+	block := g.block(manualGuide, "make build")
 	cmd := exec.CommandContext(g.Context(), "bash", "-euc", block)
 	cmd.Dir = repository
 	g.finish(cmd, block)
