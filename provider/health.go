@@ -56,7 +56,7 @@ func (h *Health) setWaiting(missing func() error) {
 
 // assembled switches the liveness and readiness checks to the node's components.
 func (h *Health) assembled(n *assembly) {
-	h.set(n.engine.Turning, func() error { return readyError(n.status.Node()) })
+	h.set(n.engine.LoopHealthy, func() error { return readyError(n.status.Node()) })
 	if h.Assembled != nil {
 		h.Assembled()
 	}

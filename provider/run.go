@@ -138,7 +138,7 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.Labels, Taints: o.Taints, NodeIP: o.address.get, AddressType: o.AddressType, Port: port(listener), MaxPods: o.MaxPods, Capacity: o.Capacity,
 			ClusterDomain: o.ClusterDomain, KubeletVersion: nodestatus.KubeletVersion(o.Version), ClusterID: o.ClusterID,
 		},
-		TellPodRanges: runtime.SetPodRanges,
+		TellPodRanges: runtime.SetPodCIDRs,
 		Machine:       n.monitor, Engine: func() error { return n.engine.Healthy() },
 		Client: clients.heartbeat, Watches: clients.general, Recorder: n.recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})

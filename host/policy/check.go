@@ -54,7 +54,7 @@ func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig,
 	if !p.allow.Privileged {
 		problems = append(problems, privileges(cfg)...)
 		if security != nil {
-			cri.Hide(security)
+			cri.AddDefaultMaskedPaths(security)
 		}
 	}
 	problems = append(problems, containerdLabels(cfg.GetLabels())...)

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// FuzzReadAnswer reads what a runtime may say, or what is left of it once another process has read the beginning.
-func FuzzReadAnswer(f *testing.F) {
+// FuzzReadResponse reads what a runtime may say, or what is left of it once another process has read the beginning.
+func FuzzReadResponse(f *testing.F) {
 	var said bytes.Buffer
 	framer := http2.NewFramer(&said, nil)
 	_ = framer.WritePing(false, [8]byte{1})

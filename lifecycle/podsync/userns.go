@@ -28,7 +28,7 @@ var _ Users = host.UserNamespaces(nil)
 
 // ensureIDs sets the ID mapping of a pod with hostUsers=false. An existing sandbox proves runtime support, so only a new one is checked.
 func (p *pass) ensureIDs(ctx context.Context) error {
-	if !cri.OwnUsers(p.pod) {
+	if !cri.UsesUserNamespace(p.pod) {
 		return nil
 	}
 	if p.actions.CreateSandbox {
@@ -53,7 +53,7 @@ func (p *pass) checkHandler(ctx context.Context) error {
 		return err
 	}
 	if !ptr.Deref(features.UserNamespaces, false) {
-		return cri.UsersUnsupported(handler)
+		return cri.UserNamespaceError(handler)
 	}
 	return nil
 }

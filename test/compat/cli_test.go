@@ -31,6 +31,9 @@ var sampleValues = map[string]string{
 	"": "true", "duration": "1s", "int": "1", "string": "x", "strings": "x,y", "stringToString": "x=y",
 }
 
+// hiddenAliases are the released flag aliases that the help does not list.
+var hiddenAliases = map[string]string{"--log-format": "--logging-format"}
+
 // TestCommandLine runs the current binary with what the released binary documents, so a hidden, deprecated alias passes.
 func TestCommandLine(t *testing.T) {
 	cache, err := testbed.CacheDir()
@@ -70,8 +73,8 @@ func checkCommand(t *testing.T, old, current string, path []string) (flags int) 
 		flags++
 		value := cmp.Or(sampleValues[m[3]], "x")
 		args = append(args, m[2]+"="+value)
-		if m[1] != "" {
-			args = append(args, m[1]+"="+value)
+		if alias := cmp.Or(m[1], hiddenAliases[m[2]]); alias != "" {
+			args = append(args, alias+"="+value)
 		}
 	}
 	currentText, err := help(current, path, args...)

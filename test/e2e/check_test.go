@@ -124,7 +124,7 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 		c.mayAll()
 	})
 	t.Run("an expired certificate", func(t *testing.T) {
-		cert, key := s.linkPair(t, func(a *pki.Authority) (*pki.Pair, error) {
+		cert, key := s.linkPair(t, func(a *pki.CA) (*pki.Pair, error) {
 			return a.IssueNode("pilot", pki.Lifetime{From: time.Now().Add(-48 * time.Hour), Validity: time.Hour})
 		})
 		c := look(t, "--host-cert-file", cert, "--host-key-file", key)
@@ -228,7 +228,7 @@ func TestCheckFindsAClockThatIsWrong(t *testing.T) {
 	t.Parallel()
 	s := require(t).calm
 	s.requireTLS(t)
-	cert, key := s.linkPair(t, func(a *pki.Authority) (*pki.Pair, error) {
+	cert, key := s.linkPair(t, func(a *pki.CA) (*pki.Pair, error) {
 		return a.IssueHost("ahead", []string{"127.0.0.1"}, pki.Lifetime{From: time.Now(), Validity: 24 * time.Hour})
 	})
 	certificates, err := link.LoadCertificates(link.Files{CAFile: s.linkFile("ca.crt"), CertFile: cert, KeyFile: key}, nil)
@@ -254,7 +254,7 @@ func TestCheckFindsAClockThatIsWrong(t *testing.T) {
 }
 
 // linkPair writes a certificate of the link's authority and its key to files.
-func (s *site) linkPair(t *testing.T, issue func(*pki.Authority) (*pki.Pair, error)) (cert, key string) {
+func (s *site) linkPair(t *testing.T, issue func(*pki.CA) (*pki.Pair, error)) (cert, key string) {
 	t.Helper()
 	var pems [2][]byte
 	for i, name := range []string{"ca.crt", "ca.key"} {
@@ -262,7 +262,7 @@ func (s *site) linkPair(t *testing.T, issue func(*pki.Authority) (*pki.Pair, err
 		pems[i], err = os.ReadFile(s.linkFile(name))
 		must(t, err)
 	}
-	authority, err := pki.ParseAuthority(pems[0], pems[1])
+	authority, err := pki.ParseCA(pems[0], pems[1])
 	must(t, err)
 	pair, err := issue(authority)
 	must(t, err)

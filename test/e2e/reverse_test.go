@@ -133,7 +133,7 @@ func (s *site) startImpostor(t *testing.T, process, name string) *testbed.Proces
 		must(t, err)
 		return data
 	}
-	authority, err := pki.ParseAuthority(read("ca.crt"), read("ca.key"))
+	authority, err := pki.ParseCA(read("ca.crt"), read("ca.key"))
 	must(t, err)
 	pair, err := authority.IssueHost(name, nil, pki.Lifetime{From: time.Now(), Validity: time.Hour})
 	must(t, err)

@@ -60,9 +60,9 @@ func (e *environment) makeCertificates(t *testing.T) clientCertificates {
 		must(t, err)
 		return data
 	}
-	authority, err := pki.ParseAuthority(read("ca.crt"), read("ca.key"))
+	authority, err := pki.ParseCA(read("ca.crt"), read("ca.key"))
 	must(t, err)
-	stranger, err := pki.NewAuthority("tombolo", pki.Lifetime{From: time.Now(), Validity: 2 * time.Hour})
+	stranger, err := pki.NewCA("tombolo", pki.Lifetime{From: time.Now(), Validity: 2 * time.Hour})
 	must(t, err)
 	pair := func(p *pki.Pair, err error) tls.Certificate {
 		must(t, err)
@@ -197,7 +197,7 @@ func TestNodeSaysWhyItsHostIsNotReached(t *testing.T) {
 			}
 			files["ca"] = filepath.Join(e.pki, "ca.crt")
 			if tc.stranger {
-				other, err := pki.NewAuthority("tombolo", pki.Lifetime{From: time.Now(), Validity: time.Hour})
+				other, err := pki.NewCA("tombolo", pki.Lifetime{From: time.Now(), Validity: time.Hour})
 				must(t, err)
 				files["ca"] = filepath.Join(dir, "other.crt")
 				must(t, os.WriteFile(files["ca"], other.Pair().CertificatePEM, 0o600))

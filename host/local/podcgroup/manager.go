@@ -52,9 +52,9 @@ func (m *Manager) Ensure(pod host.PodCgroup) (parent string, err error) {
 
 const sharesPerCPU = 1024
 
-// SetQOSShares sets the CPU shares of the QoS cgroups; BestEffort gets the minimum. Their parent cgroups get the shares of all
+// SetTiers sets the CPU shares of the QoS cgroups; BestEffort gets the minimum. Their parent cgroups get the shares of all
 // CPUs, because with the default shares other processes on the host could starve the pods.
-func (m *Manager) SetQOSShares(cpus int, burstableShares int64) error {
+func (m *Manager) SetTiers(cpus int, burstableShares int64) error {
 	all := host.CgroupResources{CPUShares: int64(cpus) * sharesPerCPU}
 	return errors.Join(
 		m.set(group{root}, all, false),

@@ -196,7 +196,7 @@ func TestMachineWithoutAControllerIsNotAskedToLimit(t *testing.T) {
 
 func TestTiers(t *testing.T) {
 	m, f := newFake(t, "cgroupfs")
-	if err := m.SetQOSShares(4, 3000); err != nil {
+	if err := m.SetTiers(4, 3000); err != nil {
 		t.Fatal(err)
 	}
 	burstable, bestEffort := f.set["/tombolo/kubepods/burstable"], f.set["/tombolo/kubepods/besteffort"]
