@@ -110,7 +110,7 @@ func TestParseReportFailsWithTheSuite(t *testing.T) {
 }
 
 func FuzzRefusedFields(f *testing.F) {
-	f.Add("Pod was rejected: this node cannot run the pod as it is written: spec.hostPID (remove it)")
+	f.Add("Pod was rejected: the pod uses fields that this node does not support: spec.hostPID (remove it)")
 	f.Fuzz(func(t *testing.T, message string) {
 		for _, field := range refusedFields(message) {
 			if !strings.HasPrefix(field, "spec.") && !strings.HasPrefix(field, "metadata.") {
@@ -122,7 +122,7 @@ func FuzzRefusedFields(f *testing.F) {
 
 func TestRefusedFields(t *testing.T) {
 	for message, want := range map[string][]string{
-		"Pod was rejected: this node cannot run the pod as it is written: spec.hostPID (the host's processes are not shared; remove it); " +
+		"Pod was rejected: the pod uses fields that this node does not support: spec.hostPID (the host's processes are not shared; remove it); " +
 			"spec.containers[1].livenessProbe (probes are not run (yet)); spec.containers[0].livenessProbe (x); and 3 more fields": {
 			"spec.containers[].livenessProbe", "spec.hostPID",
 		},

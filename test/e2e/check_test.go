@@ -128,16 +128,16 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 			return a.IssueNode("pilot", pki.Lifetime{From: time.Now().Add(-48 * time.Hour), Validity: time.Hour})
 		})
 		c := look(t, "--host-cert-file", cert, "--host-key-file", key)
-		c.found("link", check.Failed, "refused our certificate", "certificate of the node below")
-		c.found("certificates", check.Failed, "--host-cert-file "+cert+" (pilot) has expired on", "tombolo pki node")
-		c.found("runtime", check.Skipped, "the host is not reached", "")
+		c.found("link", check.Failed, "refused our certificate", "see the node certificate below")
+		c.found("certificates", check.Failed, "--host-cert-file "+cert+" (pilot) expired on", "tombolo pki node")
+		c.found("runtime", check.Skipped, "the host is unreachable", "")
 		c.fine("api")
 		c.mayAll()
 	})
 	t.Run("a certificate of another name", func(t *testing.T) {
 		c := look(t, "--host-server-name", "elsewhere.example.com")
-		c.found("link", check.Failed, "elsewhere.example.com", "certificate of the host below")
-		c.found("certificates", check.Failed, "the certificate of the host (pilot) is not for elsewhere.example.com", "tombolo pki host")
+		c.found("link", check.Failed, "elsewhere.example.com", "see the host certificate below")
+		c.found("certificates", check.Failed, "the host certificate (pilot) is not valid for elsewhere.example.com", "tombolo pki host")
 	})
 	t.Run("nobody at that port", func(t *testing.T) {
 		look(t, "--host", "tls://"+net.JoinHostPort(s.host.Address().String(), "8479")).found("link", check.Failed, "connection refused", "start tombolo host")
@@ -146,16 +146,16 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 		nobody, err := s.env.cluster.UserKubeconfig("stranger")
 		must(t, err)
 		c := look(t, "--kubeconfig", nobody)
-		c.found("rights", check.Failed, "stranger may not create nodes", "Node,RBAC")
-		c.found("api", check.Failed, "is stranger, and the node is system:node:pilot", "--bootstrap-kubeconfig")
+		c.found("rights", check.Failed, "stranger cannot create nodes", "Node,RBAC")
+		c.found("api", check.Failed, "authenticates as stranger, but the node must be system:node:pilot", "--bootstrap-kubeconfig")
 		c.fine("link", "runtime")
 	})
 	t.Run("missing rights to ask", func(t *testing.T) {
 		nobody, err := s.env.cluster.UserKubeconfig("asker")
 		must(t, err)
 		c := look(t, "--kubeconfig", "", "--bootstrap-kubeconfig", nobody)
-		c.found("rights", check.Failed, "asker may not create certificatesigningrequests.certificates.k8s.io", "system:node-bootstrapper")
-		c.found("rights", check.Warning, "asker may not create certificatesigningrequests/nodeclient", "rbac.create")
+		c.found("rights", check.Failed, "asker cannot create certificatesigningrequests.certificates.k8s.io", "system:node-bootstrapper")
+		c.found("rights", check.Warning, "asker cannot create certificatesigningrequests/nodeclient", "rbac.create")
 	})
 	t.Run("no pod network", func(t *testing.T) {
 		config := filepath.Join(s.host.Dir(), "cni", "net.d", "10-testbed.conflist")
@@ -163,7 +163,7 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 		must(t, err)
 		must(t, os.Remove(config))
 		eventually(t, usual, "the missing network configuration is found", func() error {
-			if c := look(t); !c.has("network", check.Failed, "pods get no network: ", "/etc/cni/net.d") {
+			if c := look(t); !c.has("network", check.Failed, "the pod network is not ready: ", "/etc/cni/net.d") {
 				return fmt.Errorf("there is %+v", c.report.Findings)
 			}
 			return nil
@@ -179,7 +179,7 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 	t.Run("no containerd", func(t *testing.T) {
 		must(t, s.host.StopContainerd(t.Context()))
 		c := look(t)
-		c.found("runtime", check.Failed, "the container runtime does not answer", "systemctl status containerd")
+		c.found("runtime", check.Failed, "the container runtime is not responding", "systemctl status containerd")
 		c.found("images", check.Skipped, "", "")
 		c.fine("link", "versions", "clock")
 		must(t, s.host.StartContainerd(t.Context()))
@@ -196,7 +196,7 @@ func TestCheckDoesNotDisturbANodeThatHasTheDirectories(t *testing.T) {
 	log := func() int {
 		data, err := os.ReadFile(s.nodeProc.LogFile())
 		must(t, err)
-		return strings.Count(string(data), "link is down") + strings.Count(string(data), "Host does not answer")
+		return strings.Count(string(data), "Link is down") + strings.Count(string(data), "Host is not responding")
 	}
 	before, processes := log(), s.hostProcesses(t)
 	runCheck(t, s.env.cluster.Command, s.env.binary, s.nodeCommand[1:]...).fine(machineChecks...)

@@ -200,7 +200,7 @@ func TestWhatIsWrongWithAClaimIsTold(t *testing.T) {
 	for name, text := range map[string]string{
 		"none":   "failed to process volumes=[data]: error processing PVC " + k.namespace + `/none: failed to fetch PVC from API server: persistentvolumeclaims "none" `,
 		"late":   "error processing PVC " + k.namespace + `/late: failed to fetch PVC from API server: `,
-		"shared": `MountVolume.SetUp failed for volume "` + k.namespace + `-shared" : PersistentVolumes of type nfs are not mounted by this node; use one of type local or hostPath`,
+		"shared": `MountVolume.SetUp failed for volume "` + k.namespace + `-shared" : PersistentVolumes of type nfs are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`,
 		"lost":   `MountVolume.SetUp failed for volume "` + k.namespace + `-lost" : path "` + filepath.Join(k.dir, "missing") + `" does not exist`,
 	} {
 		pod := k.create(k.pod(name, "exec sleep 1d", volumes(map[string]v1.VolumeSource{"data": claim(name, false)}), k.here))

@@ -101,7 +101,7 @@ func TestHostJoinsByAToken(t *testing.T) {
 		const renewals = joinValidity/(20*time.Second) + 2
 		eventually(t, 2*usual, "the host's certificate was renewed again and again", func() error {
 			log, err := os.ReadFile(s.hostProc.LogFile())
-			if n := strings.Count(string(log), "the host's certificate was renewed"); err == nil && n < int(renewals) {
+			if n := strings.Count(string(log), "Renewed the host certificate"); err == nil && n < int(renewals) {
 				err = fmt.Errorf("%d times", n)
 			}
 			return err
@@ -118,7 +118,7 @@ func TestHostJoinsByAToken(t *testing.T) {
 		}
 		log, err := os.ReadFile(s.nodeProc.LogFile())
 		must(t, err)
-		if n := strings.Count(string(log), "the host has connected"); n != 1 {
+		if n := strings.Count(string(log), "Host connected"); n != 1 {
 			t.Errorf("the host connected %d times", n)
 		}
 		k.requireUnchanged(held)
@@ -133,10 +133,10 @@ func TestHostJoinsByAToken(t *testing.T) {
 			}
 			awaitLog(t, s.nodeProc, says)
 		}
-		refused("another's name", invitation, "the host asks for another name", "--name", "mainland")
+		refused("another's name", invitation, "host name mismatch", "--name", "mainland")
 		must(t, s.joinHost(t.Context(), invitation))
 		must(t, s.joinHost(t.Context(), invitation)) // as who did not see the answer
-		refused("a replayed token", invitation, "the token was used already", "--root", s.rootDir()+"-other")
+		refused("a replayed token", invitation, "the token was already used", "--root", s.rootDir()+"-other")
 		brief, err := s.token(t.Context(), "create", "--endpoint", s.listenAddress(), "--validity", "1ns")
 		must(t, err)
 		refused("an expired token", strings.TrimPrefix(brief, "tombolo host join "), "the token has expired")

@@ -28,8 +28,8 @@ func TestHostDoesAsOneNodeSays(t *testing.T) {
 		must(t, second.nodeProc.Kill())
 		_ = e.cluster.Client().CoreV1().Nodes().Delete(context.Background(), second.name, metav1.DeleteOptions{})
 	})
-	awaitLog(t, second.nodeProc, "led by node "+s.name+" of cluster ")
-	const refused = "another node wants to lead this host, and is refused"
+	awaitLog(t, second.nodeProc, "owned by node "+s.name+" of cluster ")
+	const refused = "Rejected a node because another node owns this host"
 	awaitLog(t, s.hostProc, refused)
 	k.requireUnchanged(held)
 

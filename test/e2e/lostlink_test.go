@@ -80,10 +80,10 @@ func lostLink(k *tester) {
 		k.Errorf("the reason is %s", told.Reason)
 	}
 	words := k.requireSince(told.Message, cut)
-	if out, err := command(); err == nil || !strings.Contains(out, "ended before it was known how the command did") {
+	if out, err := command(); err == nil || !strings.Contains(out, "closed before the command's exit status was received") {
 		k.Errorf("a command that ran then: %v, %q", err, out)
 	}
-	if out, _ := log(); !strings.Contains(out, "\nerror: the log was cut off here: ") { // the API server takes the end of an answer for a good one
+	if out, _ := log(); !strings.Contains(out, "\nerror: log stream interrupted: ") { // the API server takes the end of an answer for a good one
 		k.Errorf("a log that was followed then: %q", out)
 	}
 	for _, args := range asked {

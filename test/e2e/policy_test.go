@@ -57,7 +57,7 @@ allow: {hostPaths: [{path: %q}], capabilities: [NET_ADMIN]}
 		}, "FailedMount", "host path"},
 	} {
 		pod := k.create(k.pod(name, `touch /marks/`+name+`; exec sleep 1d`, tt.change))
-		k.awaitEvent(pod, tt.reason, "the policy of the host does not allow "+tt.refuse)
+		k.awaitEvent(pod, tt.reason, "host policy does not allow "+tt.refuse)
 		if p, err := k.get(pod); err != nil || p.Status.Phase != v1.PodPending {
 			t.Errorf("%s: %v, %+v", name, err, p.Status)
 		}
@@ -66,7 +66,7 @@ allow: {hostPaths: [{path: %q}], capabilities: [NET_ADMIN]}
 		}
 	}
 	k.awaitPodReady(allowed)
-	if log, err := os.ReadFile(s.hostProc.LogFile()); err != nil || !strings.Contains(string(log), "refused what a pod asks of this machine") {
+	if log, err := os.ReadFile(s.hostProc.LogFile()); err != nil || !strings.Contains(string(log), "Denied a request that violates the host policy") {
 		t.Errorf("the host does not tell its owner: %v", err)
 	}
 }

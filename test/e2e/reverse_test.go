@@ -51,10 +51,10 @@ func TestHostBehindNAT(t *testing.T) {
 	})
 	t.Run("another host wants the name", func(t *testing.T) {
 		thief := s.startImpostor(t, "thief", s.name)
-		awaitLog(t, thief, "the node refuses this host: another host has this name")
+		awaitLog(t, thief, "the node rejected this host: another host has this name")
 		awaitLog(t, s.nodeProc, "another host has this name")
 		stray := s.startImpostor(t, "stray", "elsewhere")
-		awaitLog(t, stray, "the node is for reverse://"+s.name)
+		awaitLog(t, stray, "the node expects reverse://"+s.name)
 		awaitLog(t, stray, "has the name elsewhere")
 		metrics := k.nodeMetrics()
 		for _, reason := range []string{"taken", "name"} {
@@ -84,7 +84,7 @@ func TestHostBehindNAT(t *testing.T) {
 	t.Run("either end starts anew", func(t *testing.T) {
 		must(t, s.hostProc.Kill())
 		must(t, s.startHost())
-		awaitLog(t, s.hostProc, "link is up")
+		awaitLog(t, s.hostProc, "Link is up")
 		must(t, s.awaitReady(t.Context()))
 		requireUsable()
 		s.killNode(t)
@@ -97,14 +97,14 @@ func TestHostBehindNAT(t *testing.T) {
 		proxy, address, err := s.host.StartProxy(t.Context(), uint16(s.listen))
 		must(t, err)
 		for _, tc := range []struct{ user, says string }{
-			{"", "it wants to know who asks (407)"},
-			{testbed.ProxyUser + ":wrong@", `it does not accept the user \"` + testbed.ProxyUser + `\"`},
-			{testbed.ProxyUser + ":" + testbed.ProxyPassword + "@", "link is up"},
+			{"", "the proxy requires authentication (407)"},
+			{testbed.ProxyUser + ":wrong@", `the proxy rejected the credentials of user \"` + testbed.ProxyUser + `\"`},
+			{testbed.ProxyUser + ":" + testbed.ProxyPassword + "@", "Link is up"},
 		} {
 			s.hostArgs = []string{"--proxy", "http://" + tc.user + address}
 			must(t, s.startHost())
 			awaitLog(t, s.hostProc, tc.says)
-			if tc.says != "link is up" {
+			if tc.says != "Link is up" {
 				must(t, s.hostProc.Kill())
 			}
 		}

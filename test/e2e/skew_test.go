@@ -59,16 +59,22 @@ func TestVersionsThatAreTooFarApartRefuseEachOther(t *testing.T) {
 		old, remedy string
 		replace     func(t *testing.T, binary string)
 	}{
-		{"host", "replace tombolo host by tombolo " + farVersion, s.switchNode},
-		{"node", "replace the program of the node by tombolo " + farVersion, s.switchHost},
+		{"host", "upgrade tombolo host to " + farVersion, s.switchNode},
+		{"node", "upgrade tombolo node to " + farVersion, s.switchHost},
 	} {
 		t.Run("the "+tc.old+" is too old", func(t *testing.T) {
 			tc.replace(t, far)
-			why := fmt.Sprintf("they do not understand each other, the %s is too old", tc.old)
+			why := fmt.Sprintf("unsupported version skew, the %s is too old", tc.old)
 			s.awaitLinkDown(t, "tombolo "+farVersion+" with protocol 1000", why, tc.remedy)
 			awaitLog(t, s.nodeProc, why)
-			awaitLog(t, s.hostProc, "a node is refused")
-			awaitLog(t, s.hostProc, why+"; "+tc.remedy)
+			awaitLog(t, s.hostProc, "Rejected a node with an incompatible version")
+			reason := regexp.MustCompile(regexp.QuoteMeta(why) + ": the node runs .+, the host runs .+; " + regexp.QuoteMeta(tc.remedy))
+			eventually(t, usual, "the reason and the remedy in the host's log", func() error {
+				if !reason.MatchString(s.hostLog(t)) {
+					return fmt.Errorf("no line matches %q", reason)
+				}
+				return nil
+			})
 			runCheck(t, e.cluster.Command, cmp.Or(s.nodeBinary, e.binary), s.nodeCommand[1:]...).found("link", check.Failed, why, tc.remedy)
 
 			tc.replace(t, e.binary)

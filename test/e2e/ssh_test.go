@@ -110,7 +110,7 @@ func (s *site) awaitLinkLog(t *testing.T, says ...string) {
 			return err
 		}
 		for line := range strings.Lines(string(log)) {
-			found := strings.Contains(line, "link cannot be made")
+			found := strings.Contains(line, "Failed to establish link")
 			for _, text := range says {
 				found = found && strings.Contains(line, text)
 			}
@@ -187,10 +187,10 @@ func TestHostWithNothingButSSHAndContainerd(t *testing.T) {
 		requireUsable()
 		log, err := os.ReadFile(s.nodeProc.LogFile())
 		must(t, err)
-		if n := strings.Count(string(log), "the program is put on the host"); n != 1 {
+		if n := strings.Count(string(log), "Uploading binary to the host"); n != 1 {
 			t.Errorf("it was put there %d times", n)
 		}
-		if !strings.Contains(string(log), "serving a node on standard input and output") {
+		if !strings.Contains(string(log), "Serving a node on stdin and stdout") {
 			t.Error("the host's log is not in the node's")
 		}
 	})
@@ -220,7 +220,7 @@ func sshFailures(t *testing.T, s *site) {
 	}{
 		{"hostkey", testbed.SSHUser, &unknown, nil, []string{s.ssh.Fingerprint, "line 1 of " + changed}},
 		{"pinned", testbed.SSHUser, s.ssh, []string{"--host-ssh-host-key=" + strings.TrimSpace(string(public))}, []string{s.ssh.Fingerprint, "not the pinned"}},
-		{"login", testbed.SSHUser, &stranger, nil, []string{testbed.SSHUser + "@" + address, "refused the key", "authorized_keys"}},
+		{"login", testbed.SSHUser, &stranger, nil, []string{testbed.SSHUser + "@" + address, "rejected the key", "authorized_keys"}},
 		{"sudo", testbed.SSHGuest, s.ssh, nil, []string{"sudo", testbed.SSHGuest + " ALL=(root) NOPASSWD: ALL"}},
 		{"root", testbed.SSHGuest, s.ssh, []string{"--host-ssh-sudo=false"}, []string{"--host-ssh-sudo"}},
 		{"second", testbed.SSHUser, s.ssh, nil, []string{"in use by another tombolo process (pid "}},

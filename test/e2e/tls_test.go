@@ -99,7 +99,7 @@ func TestHostAnswersNobodyItDoesNotKnow(t *testing.T) {
 		{"an expired certificate", &tls.Config{Certificates: []tls.Certificate{certs.expired}}, "expired"},
 		{"a certificate of another authority", &tls.Config{Certificates: []tls.Certificate{certs.foreign}}, "unknown authority"},
 		{"a certificate for serving", &tls.Config{Certificates: []tls.Certificate{certs.wrongUsage}}, "usage"},
-		{"a certificate of another node", &tls.Config{Certificates: []tls.Certificate{certs.otherNode}}, "only calm may lead this host"},
+		{"a certificate of another node", &tls.Config{Certificates: []tls.Certificate{certs.otherNode}}, "only calm may control this host"},
 		{"an old version of TLS", &tls.Config{Certificates: []tls.Certificate{certs.right}, MaxVersion: tls.VersionTLS12}, "version"},
 		{"plain HTTP", nil, "plain HTTP"},
 	} {
