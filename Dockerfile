@@ -22,7 +22,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 FROM scratch
 ARG VERSION=v0.0.0
 LABEL org.opencontainers.image.title="tombolo" \
-      org.opencontainers.image.description="Ties a machine that runs nothing but containerd to a Kubernetes cluster" \
+      org.opencontainers.image.description="Registers machines that run only containerd as Kubernetes nodes" \
       org.opencontainers.image.source="https://github.com/tombolo-dev/tombolo" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}"

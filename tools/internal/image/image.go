@@ -39,7 +39,7 @@ const (
 func Labels(version string) map[string]string {
 	return map[string]string{
 		"org.opencontainers.image.title":       "tombolo",
-		"org.opencontainers.image.description": "Ties a machine that runs nothing but containerd to a Kubernetes cluster",
+		"org.opencontainers.image.description": "Registers machines that run only containerd as Kubernetes nodes",
 		"org.opencontainers.image.source":      "https://github.com/tombolo-dev/tombolo",
 		"org.opencontainers.image.licenses":    "Apache-2.0",
 		"org.opencontainers.image.version":     version,
