@@ -10,6 +10,6 @@
 //
 // # Concurrency
 //
-// A Client is safe for concurrent use. The conversion functions are stateless and do not modify their arguments, except that
-// AssemblePodStatus sorts its slices. Messages and slices passed in to become part of a config are not copied.
+// A Client is safe for concurrent use. The conversion functions are stateless, and only AssemblePodStatus and
+// AddDefaultMaskedPaths modify their arguments. Messages and slices passed in to become part of a config are not copied.
 package cri

@@ -11,6 +11,9 @@
 //	status       pod status generation and updates  evict        eviction for exceeded ephemeral storage limits
 //	gc           container and sandbox GC           image, volume, podenv, downward, podref, podrules
 //
+// The desired pods and their admission state are kept in internal/podstore. Runtime pods that should not exist are cleaned up by
+// internal/orphan.
+//
 // The engine reaches the outside through small interfaces: PodSource (desired pods), Runtime (CRI), host.Host (files, hooks and
 // machine info), Machine (node state) and status.Sink (API server). It must not depend on client-go informers, gRPC,
 // virtual-kubelet, or on whether the host is remote.

@@ -16,7 +16,8 @@ import (
 )
 
 // housekeep reconciles the desired pods, the pod workers and the runtime, like the kubelet's HandlePodCleanups. Until the pod source
-// has synced it only starts waiting pods, because a pod that is missing from the desired set may still exist.
+// has synced, a pod that is missing from the desired set may still exist, so housekeep only starts waiting pods and kills the static
+// pods that they replace.
 func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	desired, synced := e.pods.UIDs()
 	for _, uid := range e.workers.TakeRestartable(desired) {

@@ -60,7 +60,7 @@ type Objects interface {
 	volume.Claims
 	volume.TrustBundles
 	volume.PodCertificates
-	// Expect prefetches the objects that a pod's environment variables and images reference, which are read after the image pulls.
+	// Expect starts fetching the objects that a pod needs for its environment variables and image pulls, ahead of their first read.
 	Expect(pod *v1.Pod)
 	// Forget drops the objects cached for a terminated pod.
 	Forget(uid types.UID)

@@ -23,8 +23,8 @@ const (
 	messageInterrupted = "It was stopped before its work was done, and then ended with exit code 0."
 )
 
-// Interrupts returns a Notice that flags containers that are stopped before completion although their pod was not deleted. If
-// the outcome is unknown, a container that may be retried is flagged, and any other is judged by its exit code.
+// Interrupts returns a Notice that flags containers that are stopped before completion although their pod was not deleted. If it
+// is unknown whether the stop interrupted a container, one that may restart is flagged, and any other is judged by its exit code.
 func (s *Syncer) Interrupts(pod *v1.Pod) termination.Notice {
 	return func(ctx context.Context, instance *cri.ContainerStatus) (stopped func(error)) {
 		c, _ := podrules.Find(pod, instance.Name)

@@ -22,7 +22,7 @@ const (
 )
 
 // startLimiter limits how many new pods create a sandbox or start a container concurrently. Pods that already have a sandbox
-// take priority, so the pods of a burst become ready one after another. Each priority class is FIFO.
+// take priority, so the pods of a burst become ready one after another. Both queues are FIFO.
 type startLimiter struct {
 	clock clock.Clock
 	size  int

@@ -17,7 +17,8 @@ import (
 func (p *pass) prepare(ctx context.Context) error {
 	timed, cancel := context.WithTimeout(ctx, volume.Timeout)
 	defer cancel()
-	if !p.actions.CreateSandbox { // also before the first container starts, which may have waited a long time for an image or a Secret
+	// Refresh before the first container starts too: it may have waited a long time for an image or a Secret.
+	if !p.actions.CreateSandbox {
 		p.refresh(timed)
 	}
 	if !p.actions.starts() {

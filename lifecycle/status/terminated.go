@@ -40,8 +40,9 @@ func (g *generator) terminated(r *cri.ContainerStatus, known *v1.ContainerStateT
 }
 
 // lastTermination returns the container's lastState.terminated, from the second newest instance or, if that was removed, from the
-// previous status. While the current instance is unchanged, a superseded exit is not reported again, because its interpretation
-// may have been lost. Exits are ordered by their position in the status, because the host's clock may have been stepped.
+// previous status. While the current instance is unchanged, an exit that a later one replaced in the status is not reported again,
+// because the node may no longer know how it interpreted that exit. Exits are ordered by their position in the status, because the
+// host's clock may have been stepped.
 func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.ContainerStatus) *v1.ContainerStateTerminated {
 	var recorded *v1.ContainerStateTerminated
 	follows := old == nil || old.ContainerID != st.ContainerID

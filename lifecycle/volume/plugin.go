@@ -27,8 +27,8 @@ type Plugin interface {
 	// Supports reports whether the plugin handles pv.
 	Supports(pv *v1.PersistentVolume) bool
 	// SetUp sets up pv as the pod's volume called name and returns its host path. It is retried until it succeeds, and called
-	// again after a node restart or whenever the host may have lost the volume. An error caused by an unreachable host must
-	// keep its errdefs class. The text of any other error is shown to the pod's user.
+	// again after a restart of the node process or whenever the host may have lost the volume. An error caused by an unreachable
+	// host must keep its errdefs class. The text of any other error is shown to the pod's user.
 	SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (path string, err error)
 }
 

@@ -21,7 +21,7 @@ const defaultRegistry = "index.docker.io"
 type Keyring struct {
 	// byRegistry maps host[:port][/path] to credentials, in the order of the secrets. The host may contain wildcards.
 	byRegistry map[string][]Credential
-	// registries holds the keys of byRegistry in reverse order, so that a more specific path precedes its prefix.
+	// registries holds the keys of byRegistry in reverse lexical order, so that a more specific path precedes its prefix.
 	registries []string
 }
 
