@@ -26,7 +26,7 @@ import (
 )
 
 const (
-	testMeminfo = "MemTotal:       24617704 kB\nMemFree:  1 kB\nMemAvailable:   20000000 kB\nSwapTotal: 1024 kB\nHugePages_Total:       0\n"
+	testMeminfo = "MemTotal:       24617704 kB\nMemFree:  1 kB\nMemAvailable:   20000000 kB\nSwapTotal: 1024 kB\nHugePages_Total:       0\n\n"
 	testRoute   = "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n" +
 		"wlan0\t00000000\t0101A8C0\t0003\t0\t0\t600\t00000000\t0\t0\t0\n" +
 		"eth0\t00000000\t0100000A\t0003\t0\t0\t100\t00000000\t0\t0\t0\n" +

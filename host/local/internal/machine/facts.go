@@ -57,7 +57,7 @@ type Reader struct {
 
 // Facts reads the current machine info. A field whose source is unavailable keeps its zero value.
 func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
-	memory := readProc(r, procfs.FS.Meminfo)
+	memory := parseMeminfo(r.ReadFile("proc/meminfo"))
 	images, driver := r.queryRuntime(ctx)
 	stat := readProc(r, procfs.FS.Stat)
 	facts := &host.Facts{
@@ -72,9 +72,9 @@ func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
 		CPUs:            r.CPUs(),
 		CPUIDs:          parseLastCPU(r.ReadFile("sys/devices/system/cpu/possible")) + 1,
 		CPUTime:         cpuTime(stat.CPUTotal),
-		MemoryBytes:     kibToBytes(memory.MemTotal),
-		MemoryAvailable: kibToBytes(memory.MemAvailable),
-		SwapBytes:       kibToBytes(memory.SwapTotal),
+		MemoryBytes:     memory["MemTotal"],
+		MemoryAvailable: memory["MemAvailable"],
+		SwapBytes:       memory["SwapTotal"],
 		PIDMax:          r.pidMax(),
 		PIDsRunning:     parseLoadavg(r.ReadFile("proc/loadavg")),
 		Filesystems:     r.filesystems(ctx, images),

@@ -116,8 +116,9 @@ func TestParsers(t *testing.T) {
 		"route6":                {ipv6Routes.defaultRoute([]byte(testRoute6)), "eth0"},
 		"huge pages":            {parseHugePageSizes([]string{"hugepages-1048576kB", "x", "hugepages-2048kB", "hugepages-kB", "hugepages-0kB", "hugepages-99999999999999kB", "hugepages-4MB"}), []uint64{2 << 20, 1 << 30}},
 		"own cgroup, v1":        {parseProcFile(t, "1/cgroup", "3:cpu:/a\n", ownCgroup), ""},
-		"meminfo, overflow":     {kibToBytes(parseProcFile(t, "meminfo", "MemTotal: 18446744073709551615 kB", procfs.FS.Meminfo).MemTotal), uint64(0)},
-		"meminfo, without unit": {kibToBytes(parseProcFile(t, "meminfo", "HugePages_Total: 5", procfs.FS.Meminfo).MemTotal), uint64(0)},
+		"meminfo, overflow":     {parseMeminfo([]byte("MemTotal: 18446744073709551615 kB"))["MemTotal"], uint64(0)},
+		"meminfo, without unit": {parseMeminfo([]byte("HugePages_Total: 5"))["HugePages_Total"], uint64(0)},
+		"meminfo, odd lines":    {parseMeminfo([]byte("  total: used:\nMem: 4 3 1\n\nMemTotal: 4 kB\n")), map[string]uint64{"MemTotal": 4096}},
 	} {
 		if diff := cmp.Diff(test.want, test.got); diff != "" {
 			t.Errorf("%s: %s", name, diff)
@@ -130,6 +131,7 @@ func FuzzParsers(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
+		parseMeminfo(data)
 		parseLoadavg(data)
 		parseOSRelease(data)
 		parseUint(data)

@@ -25,12 +25,21 @@ const (
 // maxCPUs is the largest CPU count that is accepted in a CPU list.
 const maxCPUs = 1 << 16
 
-// kibToBytes converts a /proc/meminfo value. It returns 0 if the value is missing or overflows.
-func kibToBytes(kib *uint64) uint64 {
-	if kib == nil || *kib > math.MaxUint64/1024 {
-		return 0
+// parseMeminfo returns the sizes in /proc/meminfo in bytes, by name. It skips the blank and multi-column lines of some kernels,
+// on which procfs panics or rejects the whole file, leaving the node without memory capacity.
+func parseMeminfo(data []byte) map[string]uint64 {
+	out := map[string]uint64{}
+	for line := range strings.Lines(string(data)) {
+		name, value, _ := strings.Cut(line, ":")
+		fields := strings.Fields(value)
+		if len(fields) != 2 || fields[1] != "kB" {
+			continue
+		}
+		if n, err := strconv.ParseUint(fields[0], 10, 64); err == nil && n <= math.MaxUint64/1024 {
+			out[name] = n * 1024
+		}
 	}
-	return *kib * 1024
+	return out
 }
 
 // parseLoadavg returns the number of processes and threads in /proc/loadavg, a field that procfs does not expose.
