@@ -167,7 +167,8 @@ type LogReader interface {
 const (
 	HookPreStop   = "preStop"
 	HookPostStart = "postStart"
-	// HookPreStopOnExit is the preStop hook of a container that exited on its own. It cannot be an exec hook.
+	// HookPreStopOnExit is the preStop hook of a container that exited on its own. The host does not check the container's
+	// state for it, and it cannot be an exec hook.
 	HookPreStopOnExit = "preStopOnExit"
 )
 

@@ -26,8 +26,8 @@ type PodDirs interface {
 	// EnsureTerminationLog creates an empty termination message file (0666) and returns its path. Each restartCount has its own file.
 	EnsureTerminationLog(ctx context.Context, uid types.UID, container string, restartCount int32) (path string, err error)
 	// RemovePod removes the pod's cgroup, killing any process left in it, and the pod directory, unmounting everything under it.
-	// A missing pod is not an error; a mount that cannot be unmounted is FailedPrecondition. The pod's log directories are
-	// removed if removeLogs is set or if they are empty.
+	// A missing pod is not an error; a running sandbox, container or hook, or a mount that cannot be unmounted, is
+	// FailedPrecondition. The pod's log directories are removed if removeLogs is set or if they are empty.
 	RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error
 	// ListPods returns the UIDs for which RemovePod has something to remove: a directory, or a cgroup that reappeared.
 	ListPods(ctx context.Context) ([]types.UID, error)

@@ -2,4 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package imagerecords stores the node's image pull records on the host, one JSON file per key.
+//
+// A Store is safe for concurrent use. One mutex serializes all reads and writes.
 package imagerecords

@@ -2,4 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package machine reads machine info from /proc, /sys, /etc and the container runtime.
+//
+// A Reader is safe for concurrent use. A statfs call on a hung filesystem outlives its caller; see package lookup.
 package machine

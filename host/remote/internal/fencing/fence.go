@@ -99,7 +99,7 @@ func New(file string, clk clock.PassiveClock, logger *slog.Logger) *Fence {
 	return f
 }
 
-// save writes four lines: the owner, the time since which a restored owner is awaited, the process IDs, and the active process.
+// save writes four lines: the owner, its lastSeen time if it is restored (else empty), the process IDs, and the active process.
 // It syncs the file while mu blocks all fenced calls, so it must run only when these change, never for each call.
 func (f *Fence) save() {
 	if f.file == "" {
