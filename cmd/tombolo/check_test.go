@@ -37,7 +37,7 @@ func TestCheckTellsWhatItFindsAndByItsExitCode(t *testing.T) {
 	socket := filepath.Join(dir, "c.sock")
 	args := []string{"check", "unix://" + socket, "--root-dir", dir, "--pod-logs-dir", dir}
 	code, out, errs := execute(args...)
-	if code != exitFindings || !strings.Contains(out, "FAILED   link") || !strings.Contains(out, "-> see that containerd is installed") || errs != "" {
+	if code != exitFindings || !strings.Contains(out, "FAILED   link") || !strings.Contains(out, "-> check that containerd is installed") || errs != "" {
 		t.Errorf("exit %d, %s%s", code, out, errs)
 	}
 	listener, err := net.Listen("unix", socket)
@@ -109,7 +109,7 @@ func TestCheckFindsACertificateInPlaceOfItsAuthority(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	m := newMachine(t)
 	code, out, errs := execute("check", "unix://"+m.socket, "--root-dir", m.dir, "--pod-logs-dir", m.dir, "--client-ca-file", filepath.Join(m.pki, "host-edge-1.crt"))
-	if code != exitFindings || !strings.Contains(out, "there is no certificate of an authority in it") || errs != "" {
+	if code != exitFindings || !strings.Contains(out, "the file contains no CA certificate") || errs != "" {
 		t.Errorf("exit %d, %s%s", code, out, errs)
 	}
 }

@@ -18,24 +18,24 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
-// requestTimeout bounds each request to the API.
+// requestTimeout is the timeout of each API server request.
 const requestTimeout = 10 * time.Second
 
-// Source is an identity towards the API.
+// Source is an API credential to check.
 type Source struct {
-	// What says where it comes from, such as the flag and file.
+	// What describes where the credential comes from, such as a flag and file.
 	What   string
 	Config *rest.Config
-	// Err is why there is no Config.
+	// Err is set if Config could not be loaded.
 	Err error
-	// Node says that it is to be the node itself, rather than one that asks for the node's identity.
+	// Node is true for the node's own credential and false for a bootstrap credential.
 	Node bool
-	// Renewed says that the node has a certificate for it, which it renews by itself. Impersonated says that another identity stands in for
-	// the node.
+	// Renewed means that the credential is a client certificate that the node rotates. Impersonated means that the credential
+	// impersonates the node.
 	Renewed, Impersonated bool
 }
 
-// observe asks the API who the source is and what it may do.
+// observe determines the credential's user with a SelfSubjectReview, then reviews each permission that the user needs.
 func (s Source) observe(ctx context.Context, o Options) Identity {
 	id := Identity{Source: s.What, Node: s.Node, Impersonated: s.Impersonated, Err: s.Err}
 	if s.Err != nil {
@@ -58,23 +58,23 @@ func (s Source) observe(ctx context.Context, o Options) Identity {
 	if version, err := client.Discovery().ServerVersion(); err == nil {
 		id.ServerVersion = version.GitVersion
 	}
-	rights := AskerRights()
+	permissions := BootstrapPermissions()
 	if s.Node {
 		node := o.Node
 		if node == "" {
 			node = strings.TrimPrefix(id.User, nodeUser)
 		}
-		rights = NodeRights(node, s.Renewed, o.ClientCAFromCluster)
+		permissions = NodePermissions(node, s.Renewed, o.ClientCAFromCluster)
 	}
-	for _, right := range rights {
-		allowed, err := ask(ctx, client.AuthorizationV1().SelfSubjectAccessReviews(), right, id.User)
-		id.Answers = append(id.Answers, Answer{Right: right, Allowed: allowed, Err: err})
+	for _, permission := range permissions {
+		allowed, err := reviewAccess(ctx, client.AuthorizationV1().SelfSubjectAccessReviews(), permission, id.User)
+		id.Answers = append(id.Answers, Answer{Right: permission, Allowed: allowed, Err: err})
 	}
 	return id
 }
 
-// ask asks the API whether who asks has a right.
-func ask(ctx context.Context, reviews authorizationclient.SelfSubjectAccessReviewInterface, r Right, user string) (bool, error) {
+// reviewAccess reports whether the calling user has permission r, using a SelfSubjectAccessReview.
+func reviewAccess(ctx context.Context, reviews authorizationclient.SelfSubjectAccessReviewInterface, r Permission, user string) (bool, error) {
 	attributes := &authorizationv1.ResourceAttributes{
 		Verb: r.Verb, Group: r.Group, Resource: r.Resource, Subresource: r.Subresource, Namespace: r.Namespace, Name: r.Name,
 	}
@@ -92,18 +92,18 @@ func ask(ctx context.Context, reviews authorizationclient.SelfSubjectAccessRevie
 	return review.Status.Allowed, nil
 }
 
-// certificates are those with which the source shows who it is.
+// certificates returns the credential's client certificate, if it has one.
 func (s Source) certificates() []Certificate {
 	if s.Err != nil {
 		return nil
 	}
 	config := rest.CopyConfig(s.Config)
 	if err := rest.LoadTLSFiles(config); err != nil || len(config.CertData) == 0 {
-		return nil // no certificate, or one whose file is missing, which the API server is not reached with
+		return nil // an unreadable file already fails the api check
 	}
-	remedy := "give a kubeconfig with another one"
+	remedy := "use a kubeconfig with a new certificate"
 	if !s.Node {
-		remedy = "give another bootstrap kubeconfig"
+		remedy = "use a new bootstrap kubeconfig"
 	}
 	return parse("the client certificate of "+s.What, config.CertData, false, remedy)
 }

@@ -21,24 +21,23 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// CertificateFile is a file of certificates in PEM form.
+// CertificateFile is a PEM file of certificates to check.
 type CertificateFile struct {
-	// Flag is what names the file.
+	// Flag is the flag that sets Path.
 	Flag, Path string
-	// All says that every certificate in the file counts, as with authorities, and not only the first.
+	// All marks a CA bundle, in which every certificate is checked. Otherwise only the first one is.
 	All    bool
 	Remedy string
 }
 
 const (
-	authorityRemedy   = "make a new authority (tombolo pki init --force) and new certificates for both ends"
-	nodeRemedy        = "make another one: tombolo pki node --name NAME --force"
-	hostRemedy        = "make another one, with every name and address by which nodes reach the host: tombolo pki host --name NAME --address ADDRESS --force"
-	joinRemedy        = "stop the node, give it an empty directory, and let the host join again (tombolo token create)"
-	certificateRemedy = "replace it; it is read again when the file changes"
+	caRemedy          = "create a new CA (tombolo pki init --force) and reissue the node and host certificates"
+	nodeRemedy        = "reissue it: tombolo pki node --name NAME --force"
+	hostRemedy        = "reissue it with every DNS name and IP address that nodes use to reach the host: tombolo pki host --name NAME --address ADDRESS --force"
+	joinRemedy        = "stop the node, restart it with an empty --join-dir and join the host again (tombolo token create)"
+	certificateRemedy = "replace the file; it is reloaded automatically"
 )
 
-// read reads the certificates of a file.
 func (f CertificateFile) read() []Certificate {
 	what, remedy := f.Flag+" "+f.Path, f.Remedy
 	if remedy == "" {
@@ -46,20 +45,20 @@ func (f CertificateFile) read() []Certificate {
 	}
 	data, err := pki.ReadFile(f.Path)
 	if err != nil {
-		return []Certificate{{What: what, Err: err, Remedy: "give a file that this process can read"}}
+		return []Certificate{{What: what, Err: err, Remedy: "use a file that this process can read"}}
 	}
 	out := parse(what, data, f.All, remedy)
 	if f.All && !slices.ContainsFunc(out, func(c Certificate) bool { return c.Leaf == nil || pki.IsAuthority(c.Leaf) }) {
-		return []Certificate{{What: what, Err: errors.New("there is no certificate of an authority in it"), Remedy: "give the certificate of the authority that made it"}}
+		return []Certificate{{What: what, Err: errors.New("the file contains no CA certificate"), Remedy: "use the certificate of the issuing CA"}}
 	}
 	return out
 }
 
-// parse reads certificates in PEM form.
+// parse parses the PEM certificates in data: all of them, or only the first.
 func parse(what string, data []byte, all bool, remedy string) []Certificate {
 	found, err := certutil.ParseCertsPEM(data)
 	if err != nil {
-		return []Certificate{{What: what, Err: err, Remedy: "give a file with a certificate in PEM form"}}
+		return []Certificate{{What: what, Err: err, Remedy: "use a file with a PEM-encoded certificate"}}
 	}
 	if !all {
 		found = found[:1]
@@ -71,30 +70,30 @@ func parse(what string, data []byte, all bool, remedy string) []Certificate {
 	return out
 }
 
-// linkCertificates are those with which both ends of a link know each other.
+// linkCertificates returns the certificates with which the node and the host authenticate each other.
 func linkCertificates(ctx context.Context, target link.Target, o hostconn.Options) []Certificate {
 	switch target.Scheme {
 	case link.SchemeTLS, link.SchemeReverse:
 		files := o.LinkFiles(target)
-		authority := CertificateFile{Flag: "--host-ca-file", Path: files.CAFile, All: true, Remedy: authorityRemedy}
+		ca := CertificateFile{Flag: "--host-ca-file", Path: files.CAFile, All: true, Remedy: caRemedy}
 		own := CertificateFile{Flag: "--host-cert-file", Path: files.CertFile, Remedy: nodeRemedy}
 		if o.Join.Dir != "" {
-			authority.Flag, authority.Remedy, own.Flag, own.Remedy = "--join-dir", joinRemedy, "--join-dir", joinRemedy
+			ca.Flag, ca.Remedy, own.Flag, own.Remedy = "--join-dir", joinRemedy, "--join-dir", joinRemedy
 		}
-		out := append(authority.read(), own.read()...)
+		out := append(ca.read(), own.read()...)
 		if target.Scheme == link.SchemeReverse {
-			return out // the host comes by itself, or does not
+			return out // the host dials the node, so its certificate cannot be fetched
 		}
-		shown, name, err := link.PeerCertificates(ctx, target, files, o.ServerName)
-		if err != nil || len(shown) == 0 {
-			return out // what is in the way is told of the link
+		presented, name, err := link.PeerCertificates(ctx, target, files, o.ServerName)
+		if err != nil || len(presented) == 0 {
+			return out // the link check reports the connection error
 		}
 		roots, err := certutil.NewPool(files.CAFile)
 		if err != nil {
-			return out // told above
+			return out // already reported for --host-ca-file
 		}
 		return append(out, Certificate{
-			What: "the certificate of the host", Leaf: shown[0], Chain: shown[1:], Name: name, Roots: roots,
+			What: "the host certificate", Leaf: presented[0], Chain: presented[1:], Name: name, Roots: roots,
 			Usage: x509.ExtKeyUsageServerAuth, Remedy: hostRemedy,
 		})
 	case link.SchemeSSH:
@@ -105,9 +104,9 @@ func linkCertificates(ctx context.Context, target link.Target, o hostconn.Option
 	return nil
 }
 
-// sshCertificate reads an OpenSSH certificate.
+// sshCertificate reads an OpenSSH certificate and converts it for the generic certificate check.
 func sshCertificate(path string) Certificate {
-	c := Certificate{What: "--host-ssh-cert-file " + path, Remedy: "have the key signed again (ssh-keygen -s)"}
+	c := Certificate{What: "--host-ssh-cert-file " + path, Remedy: "sign the key again (ssh-keygen -s)"}
 	data, err := pki.ReadFile(path)
 	if err != nil {
 		c.Err = err
@@ -120,10 +119,10 @@ func sshCertificate(path string) Certificate {
 	}
 	signed, ok := key.(*ssh.Certificate)
 	if !ok {
-		c.Err = errors.New("it is a key without a signature")
+		c.Err = errors.New("the file contains a public key, not a certificate")
 		return c
 	}
-	// Only what is said of every certificate is filled in. "For ever" is more than a time can hold.
+	// The check needs only the name and the validity period. OpenSSH's "forever" overflows time.Time, so it is clamped.
 	at := func(seconds uint64) time.Time { return time.Unix(int64(min(seconds, math.MaxInt32*100)), 0) }
 	c.Leaf = &x509.Certificate{Subject: pkix.Name{CommonName: signed.KeyId}, NotBefore: at(signed.ValidAfter), NotAfter: at(signed.ValidBefore)}
 	return c

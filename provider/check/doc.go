@@ -1,14 +1,14 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package check looks at everything that a node needs before it can run pods: the way to its host, the machine there, the
-// certificates, the Kubernetes API and the rights of the node. Observe gathers what there is to know and changes nothing, neither
-// on the host nor in the cluster. Judge turns it into findings, each with what to do about it, and is pure.
+// Package check implements the preflight checks for a node: the link to the host, the host itself, the certificates, API server
+// access and RBAC permissions. Observe collects the data and changes nothing on the host or in the cluster. Evaluate is a pure
+// function that turns the data into findings with remedies.
 //
-// It must not read flags, which it names only in remedies, or know how findings are printed. Hostconn knows how a host is reached; what is
-// known here of each kind of link is which files it needs and what to do when it fails.
+// The package must not read flags, which it names only in remedies, or print findings. Package hostconn connects to the host; for
+// each link type this package knows only the required files and the remedies for failures.
 //
 // # Concurrency
 //
-// Observe asks the host and the API at the same time and has joined both when it returns. Everything else is free of goroutines.
+// Observe queries the host and the API server concurrently and waits for both. Nothing else starts goroutines.
 package check

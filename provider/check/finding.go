@@ -5,19 +5,19 @@ package check
 
 import "time"
 
-// Status is how a check came out.
+// Status is the outcome of a check.
 type Status string
 
-// How a check comes out.
+// Outcomes of a check.
 const (
 	OK      Status = "ok"
 	Warning Status = "warning"
 	Failed  Status = "failed"
-	// Skipped could not be looked at, because of another failure or because nothing was given to look with.
+	// Skipped means that the check did not run, because another check failed or required credentials were not configured.
 	Skipped Status = "skipped"
 )
 
-// The checks.
+// Check IDs. They are part of the stable JSON output.
 const (
 	checkLink         = "link"
 	checkVersions     = "versions"
@@ -32,16 +32,16 @@ const (
 	checkRights       = "rights"
 )
 
-// Finding is what one check found. Its form in JSON is stable: fields and checks are added, never changed.
+// Finding is one result of a check. Its JSON form is stable: fields and checks may be added but never change.
 type Finding struct {
 	Check   string `json:"check"`
 	Status  Status `json:"status"`
 	Message string `json:"message"`
-	// Remedy is what to do, if there is something to do.
+	// Remedy is the suggested fix, if any.
 	Remedy string `json:"remedy,omitempty"`
 }
 
-// Report is all findings. Its form in JSON is stable.
+// Report holds all findings of one run. Its JSON form is stable.
 type Report struct {
 	APIVersion string    `json:"apiVersion"`
 	Kind       string    `json:"kind"`
@@ -52,7 +52,7 @@ type Report struct {
 	Summary    Summary   `json:"summary"`
 }
 
-// Summary counts findings by their status.
+// Summary counts findings by status.
 type Summary struct {
 	OK      int `json:"ok"`
 	Warning int `json:"warning"`
@@ -60,11 +60,11 @@ type Summary struct {
 	Skipped int `json:"skipped"`
 }
 
-// NewReport judges what was observed.
+// NewReport evaluates o and summarizes the findings.
 func NewReport(o *Observed) *Report {
 	r := &Report{
 		APIVersion: "tombolo.dev/v1alpha1", Kind: "CheckReport",
-		Target: o.Target.String(), Node: o.Node, Time: o.Now.UTC(), Findings: Judge(o),
+		Target: o.Target.String(), Node: o.Node, Time: o.Now.UTC(), Findings: Evaluate(o),
 	}
 	for _, f := range r.Findings {
 		switch f.Status {

@@ -22,32 +22,31 @@ import (
 )
 
 const (
-	// retryPause is the pause between attempts to reach the host while it is not known why it is not reached.
-	retryPause = 200 * time.Millisecond
-	// closeTimeout is how long the connection may take to close.
-	closeTimeout = 5 * time.Second
+	// retryInterval is the delay between attempts to reach the host while the link has not reported a definite error.
+	retryInterval = 200 * time.Millisecond
+	closeTimeout  = 5 * time.Second
 )
 
-// Options say what to look at.
+// Options select what Observe checks.
 type Options struct {
-	// Host is how the node reaches its host. Nothing on the host is changed or taken possession of.
+	// Host configures the connection to the host. Observe opens it read-only and does not lock the host's root directory.
 	Host hostconn.Options
-	// Node is the name of the node, "" if it is not known.
+	// Node is the node name, or "" if it is unknown.
 	Node string
-	// Files are certificates in files, besides those of the link.
+	// Files are certificate files to check in addition to the link's.
 	Files []CertificateFile
-	// Keys are files and directories of keys, which are not to be everybody's.
+	// Keys are the private key files and directories that must not be world-accessible.
 	Keys []string
-	// Sources are identities towards the API.
+	// Sources are the API credentials to check.
 	Sources []Source
-	// ClientCAFromCluster says that the node reads the authority of its callers from the cluster.
+	// ClientCAFromCluster means that the node reads the kubelet API's client CA from the cluster, which needs extra permissions.
 	ClientCAFromCluster bool
-	// Patience bounds everything together.
+	// Patience is the timeout for all checks together.
 	Patience time.Duration
 	Clock    clock.Clock
 }
 
-// Observe gathers everything. What goes wrong becomes part of what was observed.
+// Observe collects the data for all checks. Errors are recorded in the result.
 func Observe(ctx context.Context, o Options) *Observed {
 	ctx, cancel := context.WithTimeout(ctx, o.Patience)
 	defer cancel()
@@ -71,7 +70,7 @@ func Observe(ctx context.Context, o Options) *Observed {
 	return out
 }
 
-// observeHost asks the host, and what stands in the way to it.
+// observeHost records the state of the link, its certificates, the host and the container runtime.
 func (o *Options) observeHost(ctx context.Context, out *Observed) {
 	if out.Target, out.LinkErr = link.ParseTarget(o.Host.Target); out.LinkErr != nil {
 		return
@@ -81,15 +80,15 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 	options.Inspect = true
 	conn, err := hostconn.Connect(options)
 	if err != nil {
-		out.LinkErr, out.Untried = err, !errors.Is(err, syscall.EADDRINUSE) // by the node whose place it takes
+		out.LinkErr, out.Untried = err, !errors.Is(err, syscall.EADDRINUSE) // a port in use means that the node is still running
 		return
 	}
 	defer func() {
 		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 		defer cancel()
-		_ = conn.Close(closing) // nothing was begun that could be lost
+		_ = conn.Close(closing) // the connection is read-only, so nothing can be lost
 	}()
-	out.LinkErr = o.askMachine(ctx, conn, out)
+	out.LinkErr = o.fetchFacts(ctx, conn, out)
 	if out.LinkErr != nil || out.Machine == nil {
 		return
 	}
@@ -99,12 +98,13 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 		out.Status, out.StatusErr = runtime.Status(ctx)
 		_, out.ImagesErr = runtime.ListImages(ctx)
 	} else if out.Target.Scheme == link.SchemeUnix {
-		out.LinkErr = conn.Err() // in the same process, the machine answers whether or not the socket does
+		out.LinkErr = conn.Err() // with unix://, facts are read in-process and succeed even if the socket is down
 	}
 }
 
-// askMachine asks for the facts until they are there or it is known why not. The error is that the host is not reached.
-func (o *Options) askMachine(ctx context.Context, conn *hostconn.Connection, out *Observed) error {
+// fetchFacts requests the host's facts until the request succeeds or fails for a definite reason. It returns an error only if the
+// host is unreachable.
+func (o *Options) fetchFacts(ctx context.Context, conn *hostconn.Connection, out *Observed) error {
 	for {
 		out.Machine, out.MachineErr = conn.Facts.Facts(ctx)
 		state := conn.State()
@@ -117,17 +117,17 @@ func (o *Options) askMachine(ctx context.Context, conn *hostconn.Connection, out
 		case state.Err != nil && !state.Waiting:
 			return state.Err
 		}
-		timer := o.Clock.NewTimer(retryPause)
+		timer := o.Clock.NewTimer(retryInterval)
 		select {
 		case <-timer.C():
 		case <-ctx.Done():
 			timer.Stop()
-			return fmt.Errorf("no answer within %s: %w", o.Patience, cmp.Or(state.Err, out.MachineErr))
+			return fmt.Errorf("no response within %s: %w", o.Patience, cmp.Or(state.Err, out.MachineErr))
 		}
 	}
 }
 
-// measure asks once more: the first time, the connection had to be made.
+// measure repeats the request to time the round trip, because the first request included connection setup.
 func (o *Options) measure(ctx context.Context, conn *hostconn.Connection, out *Observed) {
 	sent := o.Clock.Now()
 	facts, err := conn.Facts.Facts(ctx)

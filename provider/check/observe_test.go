@@ -76,7 +76,7 @@ func observe(t *testing.T, o Options) *Observed {
 }
 
 func find(o *Observed, check string) (out []Finding) {
-	for _, f := range Judge(o) {
+	for _, f := range Evaluate(o) {
 		if f.Check == check {
 			out = append(out, f)
 		}
@@ -110,11 +110,11 @@ func TestCertificateOfAnotherNameIsShownAndItsNameToldAsTheReason(t *testing.T) 
 	if got.LinkErr == nil || got.Machine != nil {
 		t.Fatalf("%+v", got)
 	}
-	if f := find(got, checkLink); len(f) != 1 || !strings.Contains(f[0].Remedy, "certificate of the host below") {
+	if f := find(got, checkLink); len(f) != 1 || !strings.Contains(f[0].Remedy, "host certificate below") {
 		t.Errorf("%+v", f)
 	}
 	last := find(got, checkCertificates)
-	if f := last[len(last)-1]; f.Status != Failed || !strings.Contains(f.Message, "is not for 127.0.0.1") {
+	if f := last[len(last)-1]; f.Status != Failed || !strings.Contains(f.Message, "is not valid for 127.0.0.1") {
 		t.Errorf("%+v", f)
 	}
 }
@@ -225,11 +225,11 @@ func TestRightsAreAskedForVerbByVerb(t *testing.T) {
 			failures = append(failures, f.Message)
 		}
 	}
-	if len(rights) != len(NodeRights("edge-1", false, false))+2 || len(failures) != 1 || !strings.Contains(failures[0], "may not create nodes") {
+	if len(rights) != len(NodePermissions("edge-1", false, false))+2 || len(failures) != 1 || !strings.Contains(failures[0], "cannot create nodes") {
 		t.Errorf("%d findings, of them failed %q", len(rights), failures)
 	}
 	apis := find(got, checkAPI)
-	if len(apis) != 3 || apis[0].Status != OK || !strings.Contains(apis[1].Remedy, "does not know this identity") || apis[2].Status != Failed {
+	if len(apis) != 3 || apis[0].Status != OK || !strings.Contains(apis[1].Remedy, "rejected these credentials") || apis[2].Status != Failed {
 		t.Errorf("%+v", apis)
 	}
 }
@@ -241,7 +241,7 @@ func TestOpenSSHCertificateHasAnEnd(t *testing.T) {
 	if c.Err != nil || c.Leaf.Subject.CommonName != "edge" || c.Leaf.NotAfter.Year() != 2020 {
 		t.Fatalf("%+v", c)
 	}
-	if f := judgeCertificate(c, now); f.Status != Failed || !strings.Contains(f.Message, "has expired") {
+	if f := evaluateCertificate(c, now); f.Status != Failed || !strings.Contains(f.Message, "expired on") {
 		t.Errorf("%+v", f)
 	}
 	key := filepath.Join(t.TempDir(), "k.pub")

@@ -14,21 +14,21 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// Observed is everything that the judgement rests on.
+// Observed is the data that Observe collects and Evaluate consumes.
 type Observed struct {
 	Target link.Target
-	// Node is the name of the node, "" if it was not given.
+	// Node is the node name, or "" if none was configured.
 	Node string
-	// Version is that of this program.
+	// Version is the version of this binary.
 	Version string
-	// Now is this machine's clock when everything was gathered.
+	// Now is the local time at which data collection finished.
 	Now time.Time
 
-	// LinkErr is why the host is not reached, nil if it is. Untried says that it was not even called.
+	// LinkErr is set if the host is unreachable. Untried means that setup failed before a connection was attempted.
 	LinkErr error
 	Untried bool
-	// Machine are the facts of the host, nil if there are none. MachineAt is this machine's clock in the middle between question
-	// and answer, RoundTrip the time between them.
+	// Machine holds the host's facts, or nil if they are unavailable. RoundTrip is the duration of the request for them, and
+	// MachineAt is the local time at its midpoint.
 	Machine    *host.Facts
 	MachineErr error
 	MachineAt  time.Time
@@ -41,50 +41,50 @@ type Observed struct {
 	ImagesErr  error
 
 	Certificates []Certificate
-	// Exposed are keys that everybody on this machine may use.
+	// Exposed lists the private keys that all users of this machine can access.
 	Exposed []pki.Exposure
-	// Identities are those towards the API, none if there was nothing to reach it with.
+	// Identities has one entry per API credential. It is empty if none was configured.
 	Identities []Identity
 }
 
-// Certificate is one that the link or the API depends on.
+// Certificate is a certificate that the link or API server access depends on.
 type Certificate struct {
-	// What says which one it is, with the flag and file that it comes from.
+	// What describes the certificate, including the flag and file that it comes from.
 	What string
-	// Leaf is nil if it could not be read, for the reason Err.
+	// Leaf is nil if the certificate could not be read; Err holds the reason.
 	Leaf *x509.Certificate
 	Err  error
-	// Name is what the certificate must be for, "" if that does not matter.
+	// Name is the DNS name or IP address that the certificate must be valid for. "" skips that check.
 	Name string
-	// Roots are what it must come from, with Chain in between; nil if that does not matter.
+	// Roots are the CAs that the certificate must chain to, through the intermediates in Chain. nil skips that check.
 	Roots *x509.CertPool
 	Chain []*x509.Certificate
 	Usage x509.ExtKeyUsage
-	// Remedy is how to make another one.
+	// Remedy explains how to replace the certificate.
 	Remedy string
 }
 
-// Identity is who somebody is towards the API, and what they may do there.
+// Identity is the user that an API credential authenticates as, and that user's permissions.
 type Identity struct {
-	// Source says where it comes from.
+	// Source describes where the credential comes from.
 	Source string
-	// Server is the address of the API server, ServerVersion what it says it is.
+	// Server and ServerVersion are the API server's address and reported version.
 	Server        string
 	ServerVersion string
 	User          string
-	// Err is why the API was not reached with it.
+	// Err is set if the credential could not be loaded or the API server request failed.
 	Err error
-	// Node says that it is to be the node itself, rather than one that asks for the node's identity.
+	// Node is true for the node's own credential and false for a bootstrap credential.
 	Node bool
-	// Impersonated says that another identity stands in for the node.
+	// Impersonated means that the credential impersonates the node.
 	Impersonated bool
 	Answers      []Answer
 }
 
-// Answer is whether somebody has a right.
+// Answer is the result of a SelfSubjectAccessReview for one permission.
 type Answer struct {
-	Right   Right
+	Right   Permission
 	Allowed bool
-	// Err is that the API did not answer.
+	// Err is set if the review request failed.
 	Err error
 }

@@ -1,12 +1,12 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package hostconn connects a node to its host, wherever that is: to a host process over a link, or to the container
-// runtime of the same machine with the host part in this process. What comes out looks the same either way.
+// Package hostconn connects a node to its host: either to a host process over a link, or, with unix://, to a host stack in this
+// process (see internal/hoststack). The resulting Connection has the same interface in both cases.
 //
-// It must not know what the node does with the connection.
+// The package must not depend on how the node uses the connection.
 //
 // # Concurrency
 //
-// A Connection may be used by any number of goroutines until Close.
+// A Connection is safe for concurrent use until Close is called.
 package hostconn

@@ -25,54 +25,54 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 )
 
-// Options say where the host is and how it is reached.
+// Options configure the connection to a host.
 type Options struct {
-	// Target is unix:///path/of/containerd.sock, tls://host:port, ssh://user@host:port or reverse://name.
+	// Target is unix:///path/to/containerd.sock, tls://host:port, ssh://user@host:port or reverse://name.
 	Target string
 
-	// Files are for tls:// and reverse://.
+	// Files are the mTLS certificates for tls:// and reverse://.
 	Files link.Files
-	// ServerName is for tls://: the name in the host's certificate, by default the host part of the target.
+	// ServerName is the name to verify in the host's certificate (tls://). Default: the host part of Target.
 	ServerName string
-	// Listen is for reverse://: the address:port to which the host connects.
+	// Listen is the address:port on which to accept the host's connection (reverse://).
 	Listen string
-	// Join is for reverse://, in place of Files: the node is its own authority, and hosts join by tokens.
+	// Join replaces Files for reverse://: the node runs its own CA, and hosts join with a token.
 	Join Join
 
-	// SSH is for ssh://.
+	// SSH configures an ssh:// link.
 	SSH SSH
 
-	// Inspect makes a connection for looking only: of the Connection, CRI and Facts may be used. It needs no possession of the root
-	// directory, which another process may have.
+	// Inspect opens a read-only connection that provides only CRI and Facts. It does not lock the host's root directory, so it works
+	// next to a running node.
 	Inspect bool
 
-	// RootDir, PodLogsDir and Version are for unix://, where the host part runs in this process, and for ssh://, where it is
-	// started by it.
+	// RootDir, PodLogsDir and Disk configure the host side for unix://, where it runs in this process, and for ssh://, where this
+	// process starts it.
 	RootDir    string
 	PodLogsDir string
-	Version    string
-	// Disk is likewise.
-	Disk local.Disk
-	// Program is for unix://: see connholder.Options.
+	Disk       local.Disk
+	// Version is the version of this binary.
+	Version string
+	// Program is the binary to run as the connection holder (unix://). Without one, in-flight calls are canceled at exit.
 	Program string
 
-	// Clock is the real one by default.
+	// Clock defaults to the real clock.
 	Clock clock.WithTickerAndDelayedExecution
-	// Logger is told when the link comes up and goes down. Default: none.
+	// Logger receives link state changes. Default: discard.
 	Logger *slog.Logger
-	// Registerer gets the metrics of the way to the host. Default: none.
+	// Registerer, if set, receives the link metrics.
 	Registerer prometheus.Registerer
 }
 
-// Connection is a host as a node uses it.
+// Connection is a node's connection to its host.
 type Connection struct {
-	// CRI is the machine's container runtime.
+	// CRI is the connection to the host's container runtime.
 	CRI grpc.ClientConnInterface
-	// Host is everything else on the machine, nil with Options.Inspect.
+	// Host provides the host operations that CRI does not cover. It is nil with Options.Inspect.
 	Host host.Host
-	// Facts are the part of Host that tells of the machine.
+	// Facts reads the host's machine info. It is always set.
 	Facts host.FactsReader
-	// Target is the target in its text form.
+	// Target is the link target in canonical form.
 	Target string
 
 	link  *link.Link
@@ -81,8 +81,8 @@ type Connection struct {
 	close func(context.Context) error
 }
 
-// Connect prepares a connection. It does not wait for the host: calls fail as Unavailable while the host cannot be reached,
-// and work once it can. An error means that the options are wrong or, for unix://, that the root directory is in use.
+// Connect creates a connection without waiting for the host: calls fail with Unavailable while the host is unreachable. An error
+// means that the options are invalid or, for unix://, that another process has locked the root directory.
 func Connect(o Options) (*Connection, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -100,20 +100,20 @@ func Connect(o Options) (*Connection, error) {
 	case link.SchemeSSH:
 		return connectSSH(o, target)
 	default:
-		return connectWithCertificates(o, target)
+		return connectMTLS(o, target)
 	}
 }
 
-// reverseTimeout is how long one wait for the host takes. It could be any time: calls fail at once meanwhile.
+// reverseTimeout limits one wait for a reverse:// host to connect. The value is arbitrary, because calls fail fast meanwhile.
 const reverseTimeout = time.Hour
 
-// tlsTimeout bounds one attempt to connect to a host process: a name server that is silent takes five seconds of it before another one is asked,
-// and a satellite or a full line several for the round trips. That nobody is there shows sooner.
+// tlsTimeout limits one connection attempt to a tls:// host. It allows five seconds for an unresponsive DNS server and several
+// more for round trips over a satellite or congested link. A refused connection fails sooner.
 const tlsTimeout = 20 * time.Second
 
-// connectWithCertificates connects to a host process, or waits for it to connect.
-func connectWithCertificates(o Options, target link.Target) (*Connection, error) {
-	desk, err := o.openDesk(target)
+// connectMTLS dials a tls:// host or listens for a reverse:// host.
+func connectMTLS(o Options, target link.Target) (*Connection, error) {
+	joinServer, err := o.openJoinServer(target)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func connectWithCertificates(o Options, target link.Target) (*Connection, error)
 		return nil, fmt.Errorf("--host-cert-file: %w", err)
 	}
 	to, err := link.New(link.Options{
-		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, Desk: desk,
+		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, Desk: joinServer,
 		Recognize: remote.Recognize, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
 	})
 	if err != nil {
@@ -214,18 +214,18 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 	}, nil
 }
 
-// Introduce tells the host from now on which node it is that calls, in words. A host process does as one node says, and refuses another
-// one as long as that one calls, and a process of the same node that this one has replaced. A host in this process has no other.
+// Introduce sets the description of the node that subsequent calls send to the host. The host uses it for fencing: it rejects
+// other nodes while this one is active, and older processes of the same node. Introduce has no effect with unix://.
 func (c *Connection) Introduce(node string) {
 	if c.node != nil {
 		c.node.Store(&node)
 	}
 }
 
-// Heard returns when the host last said anything, the zero time if it never did.
-func (c *Connection) Heard() time.Time { return c.link.Heard() }
+// LastSeen returns when data was last received from the host, or the zero time if none has been.
+func (c *Connection) LastSeen() time.Time { return c.link.Heard() }
 
-// State returns how the connection is doing. It is down, too, while the other end is of a version that this one does not understand.
+// State returns the state of the connection. The connection also counts as down while the host's version is incompatible.
 func (c *Connection) State() link.State {
 	s := c.link.State()
 	if found := c.skew.Load(); s.Up && found != nil {
@@ -234,7 +234,7 @@ func (c *Connection) State() link.State {
 	return s
 }
 
-// Err returns why the host cannot be reached, with its target and as Unavailable, or nil while it can.
+// Err returns nil while the host is reachable, and otherwise an Unavailable error that names the target and the cause.
 func (c *Connection) Err() error {
 	state := c.State()
 	switch {
@@ -247,7 +247,7 @@ func (c *Connection) Err() error {
 	}
 }
 
-// Close ends the connection. A host part in this process waits for running hooks until ctx ends. Pods are not touched.
+// Close closes the connection; pods keep running. With unix://, it waits for running lifecycle hooks until ctx is done.
 func (c *Connection) Close(ctx context.Context) error {
 	c.link.Close()
 	return c.close(ctx)

@@ -227,7 +227,7 @@ func TestHostThatIsNotUnderstoodIsDownWithTheReasonUntilItIs(t *testing.T) {
 	if state := c.State(); !state.Up || c.Err() != nil {
 		t.Errorf("%+v", state)
 	}
-	if n := strings.Count(log.String(), "The host is not used"); n != 1 || !strings.Contains(log.String(), "host_version=v2 version=v1") {
+	if n := strings.Count(log.String(), "Host version is incompatible"); n != 1 || !strings.Contains(log.String(), "host_version=v2 version=v1") {
 		t.Errorf("log: %s", log)
 	}
 }

@@ -13,15 +13,15 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// Join says how a host gets its certificate from the node.
+// Join configures how a host obtains its certificate from the node with a join token.
 type Join struct {
-	// Dir is the node's directory for it, "" if certificates come from elsewhere.
+	// Dir holds the node's own CA and the token store. If it is empty, joining is disabled.
 	Dir string
-	// Validity is that of the host's certificates.
+	// Validity is the lifetime of the certificates issued to hosts.
 	Validity time.Duration
 }
 
-// LinkFiles are the files of the link, whether or not they were made: those that are given, or else those of the node's own authority.
+// LinkFiles returns the paths of the link's certificates, which may not exist yet: those in Join.Dir if it is set, else Files.
 func (o *Options) LinkFiles(target link.Target) link.Files {
 	if o.Join.Dir == "" {
 		return o.Files
@@ -31,8 +31,8 @@ func (o *Options) LinkFiles(target link.Target) link.Files {
 	return files
 }
 
-// openDesk makes the node's own authority, if that is wanted and it is not only for looking.
-func (o *Options) openDesk(target link.Target) (*join.Desk, error) {
+// openJoinServer returns the join server, or nil if joining is disabled. It creates the node's CA if needed, except with Inspect.
+func (o *Options) openJoinServer(target link.Target) (*join.Desk, error) {
 	if o.Join.Dir == "" {
 		return nil, nil
 	}

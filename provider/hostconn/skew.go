@@ -5,25 +5,26 @@ package hostconn
 
 import "time"
 
-// skew is that the host is there and of no use: its version is too far from ours.
+// skew records that the host is reachable but runs an incompatible version.
 type skew struct {
 	since time.Time
 	err   error
 }
 
-// negotiated returns what is told of the host's version on each connection, one at a time.
+// negotiated returns the callback that records the result of version negotiation. It is called once per connection, never
+// concurrently.
 func (c *Connection) negotiated(o Options) func(host string, err error) {
 	return func(host string, err error) {
-		former := c.skew.Load()
+		previous := c.skew.Load()
 		switch {
 		case err == nil:
 			c.skew.Store(nil)
 			if host != o.Version {
-				o.Logger.Info("The host is of another version, and understood", "target", c.Target, "host_version", host, "version", o.Version)
+				o.Logger.Info("Host runs a different but compatible version", "target", c.Target, "host_version", host, "version", o.Version)
 			}
-		case former == nil || former.err.Error() != err.Error():
+		case previous == nil || previous.err.Error() != err.Error():
 			c.skew.Store(&skew{since: o.Clock.Now(), err: err})
-			o.Logger.Error("The host is not used", "target", c.Target, "error", err)
+			o.Logger.Error("Host version is incompatible", "target", c.Target, "error", err)
 		}
 	}
 }

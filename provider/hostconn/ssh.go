@@ -12,28 +12,30 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// SSH says how to log in to a host and how its host process is run there.
+// SSH configures how to log in to a host and run the host process there.
 type SSH struct {
 	Jumps    []sshlink.Address
 	HostKeys sshlink.HostKeys
 	Identity sshlink.Identity
-	// BinaryDir has programs for other architectures than this one, CacheDir is where they are put on the host.
+	// BinaryDir holds tombolo binaries for other architectures. CacheDir is the directory on the host to which the binary is
+	// uploaded.
 	BinaryDir string
 	CacheDir  string
 	Sudo      bool
-	// Containerd is the path of containerd's socket on the host, Policy of a policy file there, if there is one.
+	// Containerd and Policy are the paths, on the host, of containerd's socket and of an optional HostPolicy file.
 	Containerd string
 	Policy     string
-	// Verbosity is that of the host process's log, which comes back to ours.
+	// Verbosity is the --v of the host process, whose log is forwarded to Options.Logger.
 	Verbosity int
 }
 
-// sshWindow bounds what is on its way from the host. OpenSSH takes megabytes from the host process before it lets it wait, and each answer
-// would come after them. With this, calls beside a log take half as long again as alone on a way of 100 Mbit/s and 20 ms, of which the log
-// has nine tenths. What goes to the host needs no such bound: this end writes it straight to the network.
+// sshWindow limits the data in flight from the host. OpenSSH buffers megabytes from the host process before it applies
+// backpressure, and every response would queue behind them. With this window, on a 100 Mbit/s link with 20 ms latency, a log
+// stream gets 90% of the bandwidth and concurrent calls take 1.5 times as long as on an idle link. The other direction needs no
+// limit, because this end writes directly to the network.
 const sshWindow = 384 << 10
 
-// connectSSH starts a host process on a machine for each connection.
+// connectSSH returns a connection that starts a new host process over SSH each time it connects.
 func connectSSH(o Options, target link.Target) (*Connection, error) {
 	to, err := link.New(link.Options{Target: target, Recognize: remote.Recognize, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer, SSH: &sshlink.Options{
 		Jumps:    o.SSH.Jumps,
@@ -57,7 +59,7 @@ func connectSSH(o Options, target link.Target) (*Connection, error) {
 	})
 }
 
-// hostArgs are the arguments of the host process.
+// hostArgs returns the command-line arguments of the host process.
 func (o Options) hostArgs() []string {
 	args := []string{
 		"host", "--stdio", "--log-format=json", "--v=" + strconv.Itoa(o.SSH.Verbosity), "--containerd=" + o.SSH.Containerd,

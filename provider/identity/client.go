@@ -27,20 +27,20 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// userPrefix begins the user name of every node.
+// userPrefix is the prefix of a node's Kubernetes user name.
 const userPrefix = "system:node:"
 
-// probeTimeout bounds one attempt to find out whether a certificate that was kept is still believed.
+// probeTimeout is the timeout of one request that tests whether the API server accepts a stored certificate.
 const probeTimeout = 10 * time.Second
 
-// Options are what both kinds of certificate need. All fields but Dir, Logger and Registerer are required.
+// Options configure a Client or a Serving. Node and Clock are required.
 type Options struct {
 	// Node is the node's name.
 	Node string
-	// Dir is where certificates and keys are kept over restarts; "" is nowhere.
+	// Dir stores certificates and keys across restarts. If it is empty, they are kept in memory only.
 	Dir   string
 	Clock clock.WithTicker
-	// UserAgent is how requests call themselves.
+	// UserAgent is the User-Agent header of API requests.
 	UserAgent string
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger
@@ -49,7 +49,7 @@ type Options struct {
 
 func (o *Options) complete() error {
 	if o.Node == "" || o.Clock == nil {
-		return errors.New("options of a certificate: Node and Clock are required")
+		return errors.New("certificate options: Node and Clock are required")
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -57,20 +57,20 @@ func (o *Options) complete() error {
 	return nil
 }
 
-// subject is what every certificate of the node is for.
+// subject returns the subject of the node's client and serving certificates.
 func (o *Options) subject() pkix.Name {
 	return pkix.Name{CommonName: userPrefix + o.Node, Organization: []string{user.NodesGroup}}
 }
 
-// Impersonate returns a way to the API server as the node, for an identity that may impersonate the user of that node and the group of all
-// nodes.
+// Impersonate returns a copy of base that impersonates the node. The credentials in base must be allowed to impersonate the
+// node's user and the group system:nodes.
 func Impersonate(base *rest.Config, node string) *rest.Config {
 	config := rest.CopyConfig(base)
 	config.Impersonate = rest.ImpersonationConfig{UserName: userPrefix + node, Groups: []string{user.NodesGroup}}
 	return config
 }
 
-// Client is the identity of a node towards the API.
+// Client obtains and rotates the node's client certificate for the API server.
 type Client struct {
 	o         Options
 	bootstrap *rest.Config
@@ -80,15 +80,15 @@ type Client struct {
 	metrics   *metrics
 
 	once  sync.Once
-	ready chan struct{} // closed when there is a certificate that may be used
+	ready chan struct{} // closed once a usable certificate exists
 
-	// kept is a certificate of an earlier process that the API server has yet to believe. It is Run's.
-	kept *tls.Certificate
-	// refused is one that the API server did not believe when it was last asked.
-	refused atomic.Pointer[tls.Certificate]
+	// unverified is a certificate stored by an earlier process that the API server has not accepted yet. Only Run accesses it.
+	unverified *tls.Certificate
+	// rejected is the stored certificate if the API server rejected it in the latest probe.
+	rejected atomic.Pointer[tls.Certificate]
 }
 
-// NewClient makes the identity of a node that asks for its certificate by bootstrap. It does nothing before Run.
+// NewClient returns a Client that requests its first certificate with the bootstrap credentials. It is idle until Run is called.
 func NewClient(o Options, bootstrap *rest.Config) (*Client, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -98,10 +98,10 @@ func NewClient(o Options, bootstrap *rest.Config) (*Client, error) {
 	c.requests = newRequests("tombolo-"+o.Node+"-client-", "client certificate", o.Clock, o.Logger)
 	c.store = openStore(o.Dir, "client", o.Logger, c.renewed)
 	if pair := c.store.get(); pair != nil && pair.Leaf.Subject.CommonName != userPrefix+o.Node {
-		o.Logger.Info("The client certificate that is kept is not used: it is another node's", "user", pair.Leaf.Subject.CommonName)
+		o.Logger.Info("Ignoring the stored client certificate because it belongs to another node", "user", pair.Leaf.Subject.CommonName)
 		c.store.forget()
 	}
-	c.kept = c.store.get()
+	c.unverified = c.store.get()
 	var err error
 	if c.transport, err = newTransport(bootstrap, c.store.get); err != nil {
 		return nil, err
@@ -110,11 +110,11 @@ func NewClient(o Options, bootstrap *rest.Config) (*Client, error) {
 	return c, nil
 }
 
-// Config returns how the API is reached as the node. Requests fail before Await has returned.
+// Config returns a client configuration that authenticates as the node. Requests fail until Await has returned.
 func (c *Client) Config() (*rest.Config, error) { return c.transport.restConfig() }
 
-// Await waits until there is a certificate. One that was kept is there at once, whether or not the API server can be reached. The error is that
-// ctx ended.
+// Await blocks until a certificate is available, and returns an error only if ctx is canceled first. A stored certificate is
+// available immediately, even if the API server is unreachable.
 func (c *Client) Await(ctx context.Context) error {
 	select {
 	case <-c.ready:
@@ -124,18 +124,18 @@ func (c *Client) Await(ctx context.Context) error {
 	}
 }
 
-// Missing says why there is no certificate that is good for anything and what to do about it, nil if there is one.
+// Missing returns why there is no usable certificate, with a remedy, or nil if there is one.
 func (c *Client) Missing() error {
-	if c.state().standing != lost {
+	if c.state().status != unusable {
 		return nil
 	}
 	return c.requests.why()
 }
 
-// ReportTo makes report hear of renewals that wait or were refused, in the words of an event of the node.
+// ReportTo sets the callback that records node events for pending, denied and failed CSRs.
 func (c *Client) ReportTo(report func(kind, reason, message string)) { c.requests.reportTo(report) }
 
-// Run asks for certificates and renews them until ctx ends. An error says that the options cannot work.
+// Run requests and rotates certificates until ctx is canceled. It returns an error only if the options are invalid.
 func (c *Client) Run(ctx context.Context) error {
 	defer c.transport.close()
 	return c.requests.renew(ctx, certificate.Config{
@@ -147,42 +147,44 @@ func (c *Client) Run(ctx context.Context) error {
 		CertificateStore:        c.store,
 		CertificateRotation:     c.metrics.age,
 		CertificateRenewFailure: c.metrics.failures,
-	}, func() state { return c.judge(ctx) })
+	}, func() state { return c.checkState(ctx) })
 }
 
-// judge says how the certificate is. One that was kept is used before the API server was asked about it.
-func (c *Client) judge(ctx context.Context) state {
-	if c.state().standing != lost {
-		c.begin()
+// checkState probes a stored certificate and returns the current state. It releases Await before the probe, so that startup does
+// not depend on the API server.
+func (c *Client) checkState(ctx context.Context) state {
+	if c.state().status != unusable {
+		c.markReady()
 	}
 	c.probe(ctx)
 	return c.state()
 }
 
-// renewed follows a new certificate.
+// renewed is called after a new certificate has been stored.
 func (c *Client) renewed() {
-	c.requests.answered()
+	c.requests.reset()
 	if err := c.transport.renew(); err != nil {
-		c.o.Logger.Error("The connections to the API server could not be renewed", "error", err)
+		c.o.Logger.Error("Failed to switch API server connections to the new client certificate", "error", err)
 	}
 	pair := c.store.get()
-	c.o.Logger.Info("The node has a new client certificate", "user", pair.Leaf.Subject.CommonName, "valid_until", pair.Leaf.NotAfter)
-	c.begin()
+	c.o.Logger.Info("Obtained a new client certificate", "user", pair.Leaf.Subject.CommonName, "valid_until", pair.Leaf.NotAfter)
+	c.markReady()
 }
 
-// begin lets the node use the certificate.
-func (c *Client) begin() { c.once.Do(func() { close(c.ready) }) }
+// markReady releases Await.
+func (c *Client) markReady() { c.once.Do(func() { close(c.ready) }) }
 
-// state is the certificate and how it is.
+// state returns the current certificate and its status. A certificate that the API server rejected is unusable.
 func (c *Client) state() state {
 	now := c.store.state(c.o.Clock.Now())
-	if now.pair == c.refused.Load() {
-		now.standing = lost
+	if now.pair == c.rejected.Load() {
+		now.status = unusable
 	}
 	return now
 }
 
-// clientset is who asks: the node if it has a certificate that is good for anything, else the bootstrap identity.
+// clientset returns the client that submits CSRs: with the node's certificate if current is set, else with the bootstrap
+// credentials.
 func (c *Client) clientset(current *tls.Certificate) (kubernetes.Interface, error) {
 	config := c.bootstrap
 	if current != nil {
@@ -195,34 +197,34 @@ func (c *Client) clientset(current *tls.Certificate) (kubernetes.Interface, erro
 	}
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("making a client of the Kubernetes API: %w", err)
+		return nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
 	}
-	return c.requests.through(client), nil
+	return c.requests.wrap(client), nil
 }
 
-// probe asks the API server whether it believes a certificate that was kept, until it does. A certificate that is not believed may be from a
-// cluster that is no more. Or the API server's clock is behind, as after a power cut, and the certificate is all that the node has, because
-// the bootstrap token has expired long ago. So it is used until there is another one.
+// probe tests whether the API server accepts the stored certificate, until it has accepted it once. A rejected certificate may
+// belong to a previous cluster. But the API server's clock may also be behind, as after a power failure, and the bootstrap token
+// may have expired long ago, so the node keeps using the certificate until it has a new one.
 func (c *Client) probe(ctx context.Context) {
 	now := c.store.state(c.o.Clock.Now())
-	if now.standing == lost || now.pair != c.kept {
+	if now.status == unusable || now.pair != c.unverified {
 		return
 	}
 	err := c.whoAmI(ctx, now.pair)
 	switch {
 	case apierrors.IsUnauthorized(err):
-		if c.refused.Swap(now.pair) == nil {
-			c.o.Logger.Warn("The API server does not believe the client certificate that is kept: it is tried until there is another one", "error", err)
+		if c.rejected.Swap(now.pair) == nil {
+			c.o.Logger.Warn("API server rejected the stored client certificate; retrying with it until a new one is issued", "error", err)
 		}
 	case err == nil || apierrors.IsForbidden(err):
-		c.kept = nil
-		if c.refused.Swap(nil) != nil {
-			c.o.Logger.Info("The API server believes the client certificate that is kept")
+		c.unverified = nil
+		if c.rejected.Swap(nil) != nil {
+			c.o.Logger.Info("API server accepted the stored client certificate")
 		}
 	}
 }
 
-// whoAmI asks the API server something that everybody may ask it.
+// whoAmI sends a SelfSubjectReview, which any authenticated user may create.
 func (c *Client) whoAmI(ctx context.Context, pair *tls.Certificate) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()

@@ -134,24 +134,24 @@ func TestACertificateThatWasKeptIsUsedIfItIsTheNodesOwn(t *testing.T) {
 		validity time.Duration
 		answer   int
 		used     bool
-		standing standing
+		status   certStatus
 	}{
-		"good":             {"system:node:edge-1", time.Hour, http.StatusCreated, true, good},
-		"of another node":  {"system:node:edge-2", time.Hour, http.StatusCreated, false, lost},
-		"expired":          {"system:node:edge-1", -time.Minute, http.StatusCreated, false, lost},
-		"not believed":     {"system:node:edge-1", time.Hour, http.StatusUnauthorized, true, lost},
-		"asking forbidden": {"system:node:edge-1", time.Hour, http.StatusForbidden, true, good},
-		"no answer":        {"system:node:edge-1", time.Hour, http.StatusBadGateway, true, good},
+		"good":             {"system:node:edge-1", time.Hour, http.StatusCreated, true, valid},
+		"of another node":  {"system:node:edge-2", time.Hour, http.StatusCreated, false, unusable},
+		"expired":          {"system:node:edge-1", -time.Minute, http.StatusCreated, false, unusable},
+		"not believed":     {"system:node:edge-1", time.Hour, http.StatusUnauthorized, true, unusable},
+		"asking forbidden": {"system:node:edge-1", time.Hour, http.StatusForbidden, true, valid},
+		"no answer":        {"system:node:edge-1", time.Hour, http.StatusBadGateway, true, valid},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newAuthority(t)
 			_, config := server(t, a, func(w http.ResponseWriter, _ *http.Request) { whoAreYou(w, tc.answer) })
 			certPEM, keyPEM := a.issue(tc.user, tc.validity)
 			c := keeper(t, config, certPEM, keyPEM)
-			if got := c.judge(t.Context()).standing; got != tc.standing || c.used() != tc.used {
-				t.Errorf("standing %v, used %v, want %v and %v", got, c.used(), tc.standing, tc.used)
+			if got := c.checkState(t.Context()).status; got != tc.status || c.used() != tc.used {
+				t.Errorf("standing %v, used %v, want %v and %v", got, c.used(), tc.status, tc.used)
 			}
-			if missing := c.Missing(); (missing == nil) != (tc.standing == good) {
+			if missing := c.Missing(); (missing == nil) != (tc.status == valid) {
 				t.Errorf("missing: %v", missing)
 			}
 		})
@@ -175,11 +175,11 @@ func TestACertificateThatIsNotBelievedIsTriedAgain(t *testing.T) {
 	})
 	certPEM, keyPEM := a.issue("system:node:edge-1", time.Hour)
 	c := keeper(t, config, certPEM, keyPEM)
-	var standings []standing
+	var standings []certStatus
 	for _, answer = range []int{http.StatusUnauthorized, http.StatusBadGateway, http.StatusCreated, http.StatusUnauthorized} {
-		standings = append(standings, c.judge(t.Context()).standing)
+		standings = append(standings, c.checkState(t.Context()).status)
 	}
-	if want := []standing{lost, lost, good, good}; !slices.Equal(standings, want) {
+	if want := []certStatus{unusable, unusable, valid, valid}; !slices.Equal(standings, want) {
 		t.Errorf("it is %v, want %v", standings, want)
 	}
 	if want := []string{"2 ", "2 ", "2 "}; !slices.Equal(asked, want) {

@@ -1,23 +1,24 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package identity gets a node its certificates from the cluster: the client certificate of system:node:<name>, by which
-// the Node authorizer confines the node to what its own pods refer to, and, if wanted, a serving certificate for the kubelet
-// API. Both are asked for by CertificateSigningRequests and renewed when 70 to 90 percent of their time is over.
+// Package identity obtains a node's certificates from the cluster through CertificateSigningRequests (CSRs) and rotates them after
+// 70 to 90 percent of their lifetime. Client manages the client certificate for system:node:<name>, with which the Node authorizer
+// restricts the node to the objects that its pods reference. Serving manages the optional serving certificate of the kubelet API.
 //
-// A Client begins with somebody else's credentials, such as those of a service account, which need no other right than to
-// make such requests. They are used while there is no valid certificate and for nothing else. A Serving asks as the node.
-// A certificate that was kept is used at once, and until there is another one if the API server does not believe it.
+// Client starts with bootstrap credentials, such as a service account's, which only need permission to submit CSRs and are used
+// only while there is no valid certificate. Serving submits its CSRs as the node. A stored certificate is used immediately and,
+// even if the API server rejects it, until it is replaced.
 //
-// Requests, keys and renewal are client-go's certificate manager. What is added here: a request that waits for somebody is
-// named with the command that approves it, stays the same one until it is answered, however long that takes, and is not
-// repeated every few seconds after it was denied; a certificate that expires while the machine sleeps is replaced when it wakes; and
-// a renewed certificate is used by new connections at once, while those that are open end by themselves.
+// client-go's certificate manager handles CSRs, keys and rotation. This package adds the following:
+//   - A pending CSR is reported with the command that approves it, and is reused until it is approved or denied.
+//   - A denied CSR is retried only after a delay.
+//   - A certificate that expires while the machine is suspended is replaced on resume.
+//   - New connections use a rotated certificate immediately, and open connections are left to finish.
 //
-// It must not know what the node does with the API. Private keys appear in no log, event or metric.
+// The package must not depend on how the node uses the API. Private keys never appear in logs, events or metrics.
 //
 // # Concurrency
 //
-// Run of a Client or a Serving owns its goroutines, except those of client-go's managers, which are told to stop but cannot
-// be joined: one that waits for the time to renew does so to the end. Everything else may be called by any number of goroutines.
+// Client.Run and Serving.Run own their goroutines, except those of client-go's managers, which are stopped but cannot be waited
+// for: one that is waiting for the rotation deadline exits only at that deadline. All other methods are safe for concurrent use.
 package identity

@@ -11,25 +11,25 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// metrics of one kind of certificate. Names are the kubelet's.
+// metrics are the metrics of the client or the serving certificate. They use the kubelet's names where an equivalent exists.
 type metrics struct {
 	ttl      prometheus.GaugeOpts
 	age      prometheus.Histogram
 	failures prometheus.Counter
 }
 
-// ages are the kubelet's buckets, from a minute to four years.
+// ages are the kubelet's histogram buckets, in seconds, from one minute to four years.
 var ages = []float64{60, 3600, 14400, 86400, 604800, 2592000, 7776000, 15552000, 31104000, 124416000}
 
 func newClientMetrics() *metrics {
 	return &metrics{
 		ttl: prometheus.GaugeOpts{
 			Name: "kubelet_certificate_manager_client_ttl_seconds",
-			Help: "Seconds until the node's client certificate expires, negative if it has; +Inf without one.",
+			Help: "Seconds until the node's client certificate expires. Negative if it has expired, +Inf if there is none.",
 		},
 		age: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "tombolo_certificate_manager_client_rotation_seconds",
-			Help: "Age of client certificates in seconds when they were replaced.", Buckets: ages,
+			Help: "Age of a client certificate in seconds when it was rotated.", Buckets: ages,
 		}),
 		failures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_certificate_manager_client_expiration_renew_errors",
@@ -42,11 +42,11 @@ func newServingMetrics() *metrics {
 	return &metrics{
 		ttl: prometheus.GaugeOpts{
 			Name: "kubelet_certificate_manager_server_ttl_seconds",
-			Help: "Seconds until the serving certificate of the kubelet API expires, negative if it has; +Inf without one.",
+			Help: "Seconds until the kubelet API's serving certificate expires. Negative if it has expired, +Inf if there is none.",
 		},
 		age: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_certificate_manager_server_rotation_seconds",
-			Help: "Age of serving certificates in seconds when they were replaced.", Buckets: ages,
+			Help: "Age of a serving certificate in seconds when it was rotated.", Buckets: ages,
 		}),
 		failures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_server_expiration_renew_errors",
@@ -55,7 +55,7 @@ func newServingMetrics() *metrics {
 	}
 }
 
-// register registers the metrics, with the time that is left to the pair. The registerer may be nil.
+// register registers the metrics with r, unless r is nil. The TTL gauge reads the current certificate from pair.
 func (m *metrics) register(r prometheus.Registerer, clk clock.PassiveClock, pair func() *tls.Certificate) {
 	if r == nil {
 		return

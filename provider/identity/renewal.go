@@ -12,65 +12,65 @@ import (
 	"k8s.io/client-go/util/certificate"
 )
 
-// standing is how a certificate is.
-type standing int
+// certStatus classifies a certificate for rotation.
+type certStatus int
 
 const (
-	// lost is said of one that is of no use, and if there is none.
-	lost standing = iota
-	// due is one that should have been renewed by now.
-	due
-	good
+	// unusable means that the certificate is missing, expired or rejected by the API server.
+	unusable certStatus = iota
+	// overdue means that the certificate is still valid but should already have been rotated.
+	overdue
+	valid
 )
 
-// standingOf judges a certificate by the time. Certificate managers renew theirs when 70 to 90 percent of its life are over.
-func standingOf(pair *tls.Certificate, now time.Time) standing {
+// statusAt returns the status of pair at now. Certificate managers rotate after 70 to 90 percent of the lifetime.
+func statusAt(pair *tls.Certificate, now time.Time) certStatus {
 	if pair == nil || !now.Before(pair.Leaf.NotAfter) {
-		return lost
+		return unusable
 	}
 	begin, life := pair.Leaf.NotBefore, pair.Leaf.NotAfter.Sub(pair.Leaf.NotBefore)
 	if now.Before(begin.Add(life / 10 * 9)) {
-		return good
+		return valid
 	}
-	return due
+	return overdue
 }
 
-// state is a certificate, which may be nil, and how it is.
+// state is a certificate, which may be nil, and its status.
 type state struct {
-	pair     *tls.Certificate
-	standing standing
+	pair   *tls.Certificate
+	status certStatus
 }
 
-// renew has a certificate manager ask for certificates until ctx ends. A manager waits for the time to renew by a timer, which stands still
-// while the machine sleeps, and does not look at its certificate before. So another one takes over when judge, which is asked every few
-// seconds, says something else of the certificate that it knows.
-func (r *requests) renew(ctx context.Context, config certificate.Config, judge func() state) error {
-	for now := judge(); ctx.Err() == nil; {
+// renew runs a certificate manager until ctx is canceled. A manager waits for the rotation deadline on a timer, which stops while
+// the machine is suspended, and does not check its certificate in between. renew therefore polls check and replaces the manager
+// whenever the status of the current certificate changes.
+func (r *requests) renew(ctx context.Context, config certificate.Config, check func() state) error {
+	for now := check(); ctx.Err() == nil; {
 		known, config := now, config
-		if known.standing == lost {
-			r.logger.Info("Asking for a certificate", "for", r.what)
+		if known.status == unusable {
+			r.logger.Info("Requesting a certificate", "for", r.what)
 			config.CertificateStore = withoutPair{config.CertificateStore}
 		}
 		manager, err := certificate.NewManager(&config)
 		if err != nil {
-			return fmt.Errorf("preparing to ask for a %s: %w", r.what, err)
+			return fmt.Errorf("creating the certificate manager for the %s: %w", r.what, err)
 		}
 		manager.Start()
-		r.follow(ctx, func() bool {
-			if now = judge(); now.pair != known.pair {
-				known = now // the manager has got it
+		r.monitor(ctx, func() bool {
+			if now = check(); now.pair != known.pair {
+				known = now // the manager rotated the certificate
 			}
 			return now == known
 		})
 		manager.Stop()
-		if known.standing == lost && now.standing != lost {
-			r.answered() // the clock was wrong: nobody needs another certificate any more
+		if known.status == unusable && now.status != unusable {
+			r.reset() // the clock was wrong, so no new certificate is needed
 		}
 	}
 	return nil
 }
 
-// withoutPair is a store that shows no pair, so that a certificate manager asks for one at once.
+// withoutPair is a store that hides its key pair, so that a certificate manager requests a new certificate immediately.
 type withoutPair struct{ certificate.Store }
 
 // Current returns a NoCertKeyError.

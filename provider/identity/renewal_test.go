@@ -33,16 +33,16 @@ func TestHowACertificateIsFollowsFromTheTime(t *testing.T) {
 	for name, tc := range map[string]struct {
 		pair *tls.Certificate
 		age  time.Duration
-		want standing
+		want certStatus
 	}{
-		"none":                       {nil, 0, lost},
-		"from a clock that is ahead": {pair, -time.Hour, good},
-		"new":                        {pair, 0, good},
-		"about to be renewed":        {pair, 89 * time.Hour, good},
-		"not renewed in time":        {pair, 90 * time.Hour, due},
-		"expired":                    {pair, 100 * time.Hour, lost},
+		"none":                       {nil, 0, unusable},
+		"from a clock that is ahead": {pair, -time.Hour, valid},
+		"new":                        {pair, 0, valid},
+		"about to be renewed":        {pair, 89 * time.Hour, valid},
+		"not renewed in time":        {pair, 90 * time.Hour, overdue},
+		"expired":                    {pair, 100 * time.Hour, unusable},
 	} {
-		if got := standingOf(tc.pair, begin.Add(tc.age)); got != tc.want {
+		if got := statusAt(tc.pair, begin.Add(tc.age)); got != tc.want {
 			t.Errorf("%s: %v, want %v", name, got, tc.want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestACertificateThatExpiresWhileTheMachineSleepsIsReplacedWhenItWakes(t *te
 			t.Errorf("asked %d times for another certificate while there is a good one", n)
 		}
 		slept.Store(int64(48 * time.Hour))
-		time.Sleep(2 * followPeriod)
+		time.Sleep(2 * pollPeriod)
 		if n := asked(); n != 1 {
 			t.Errorf("asked %d times for another certificate after the machine slept, want once", n)
 		}

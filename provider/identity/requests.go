@@ -30,56 +30,53 @@ import (
 )
 
 const (
-	// refusedPause is how long nothing is asked after a request was denied or failed. Who denies must be able to look into it,
-	// and who changes their mind should not wait for long.
-	refusedPause = 5 * time.Minute
-	// followPeriod is how often a request that is under way is looked at, to tell of it. Those that somebody's controller
-	// approves are answered before the first look.
-	followPeriod = 5 * time.Second
-	// reminderPeriod is how often a request that waits is told of again.
+	// deniedBackoff is the delay before a new CSR after one was denied or failed. It gives the approver time to investigate
+	// without delaying a later approval for long.
+	deniedBackoff = 5 * time.Minute
+	// pollPeriod is how often a pending CSR is checked and reported. Auto-approved CSRs are issued before the first poll.
+	pollPeriod = 5 * time.Second
+	// reminderPeriod is how often an unchanged pending CSR is reported again.
 	reminderPeriod = 5 * time.Minute
-	// lookTimeout bounds one look.
-	lookTimeout = 10 * time.Second
+	pollTimeout    = 10 * time.Second
 )
 
-// Reasons of events about certificates. The kubelet has none.
+// Reasons of node events about certificates. The kubelet has no equivalent events.
 const (
-	// ReasonWaiting is of a certificate signing request that nobody has approved or signed yet.
+	// ReasonWaiting reports a CSR that has not been approved or signed yet.
 	ReasonWaiting = "CertificateWaiting"
-	// ReasonRefused is of one that was denied or failed.
+	// ReasonRefused reports a CSR that was denied or failed.
 	ReasonRefused = "CertificateRefused"
 )
 
-// requests makes the certificate signing requests of one certificate manager: one at a time, each kept until it is
-// answered.
+// requests submits the CSRs of one certificate manager. It keeps at most one CSR pending and reuses it until it is resolved.
 type requests struct {
-	// prefix begins the requests' names, and what names the certificate in messages.
+	// prefix is the generateName of the CSRs; what describes the certificate in messages.
 	prefix, what string
 	clock        clock.WithTicker
 	logger       *slog.Logger
 
 	mu     sync.Mutex
 	report func(kind, reason, message string)
-	client certificatesclient.CertificateSigningRequestInterface // that asked last, nil before
-	key    crypto.Signer                                         // of the request under way, or of the next one
-	name   string                                                // of the request under way, "" if there is none
+	client certificatesclient.CertificateSigningRequestInterface // used for the latest CSR; nil before the first
+	key    crypto.Signer                                         // for the pending CSR or the next one
+	name   string                                                // of the pending CSR, or ""
 	uid    types.UID
-	// refusedAt is when a denial was seen.
-	refusedAt time.Time
-	// state is what is to be said of the certificate that is not there, told when it was said.
-	state error
-	told  time.Time
+	// deniedAt is when the latest CSR was found to be denied or failed.
+	deniedAt time.Time
+	// state is why there is no certificate yet; reportedAt is when that was last reported.
+	state      error
+	reportedAt time.Time
 }
 
-// errAsking is the state before anything was heard.
-var errAsking = errors.New("no certificate was issued yet")
+// errNotIssued is the state before the first CSR.
+var errNotIssued = errors.New("no certificate has been issued yet")
 
 func newRequests(prefix, what string, clk clock.WithTicker, logger *slog.Logger) *requests {
-	return &requests{prefix: prefix, what: what, clock: clk, logger: logger, state: errAsking}
+	return &requests{prefix: prefix, what: what, clock: clk, logger: logger, state: errNotIssued}
 }
 
-// signer returns the key for the next request: the same one until there is a certificate for it. A certificate manager that
-// has waited for a while makes a new request, and an approval of the old one would be lost.
+// signer returns the private key for the next CSR, and keeps returning it until a certificate is issued. The certificate manager
+// retries after a timeout, and a new key would invalidate an approval of the pending CSR.
 func (r *requests) signer() (crypto.Signer, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,28 +91,28 @@ func (r *requests) signer() (crypto.Signer, error) {
 	return key, nil
 }
 
-// answered forgets the request: its certificate is there.
-func (r *requests) answered() {
+// reset forgets the pending CSR and its key once a usable certificate exists.
+func (r *requests) reset() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.key, r.name, r.refusedAt, r.state, r.told = nil, "", time.Time{}, nil, time.Time{}
+	r.key, r.name, r.deniedAt, r.state, r.reportedAt = nil, "", time.Time{}, nil, time.Time{}
 }
 
-// why says why there is no certificate, nil if one was issued.
+// why returns why there is no certificate, or nil if one has been issued.
 func (r *requests) why() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.state
 }
 
-// reportTo makes report hear of requests that wait or were refused, as an event of the node would.
+// reportTo sets the callback that records node events for pending, denied and failed CSRs.
 func (r *requests) reportTo(report func(kind, reason, message string)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.report = report
 }
 
-// create makes a request, or returns the one under way.
+// create returns the pending CSR if it can still be approved, and otherwise submits a new one.
 func (r *requests) create(ctx context.Context, client certificatesclient.CertificateSigningRequestInterface, request *certificatesv1.CertificateSigningRequest, opts metav1.CreateOptions) (*certificatesv1.CertificateSigningRequest, error) {
 	r.mu.Lock()
 	name, uid := r.name, r.uid
@@ -127,54 +124,54 @@ func (r *requests) create(ctx context.Context, client certificatesclient.Certifi
 		case apierrors.IsNotFound(err):
 			r.drop(name, time.Time{})
 		case err != nil:
-			return nil, r.failed(fmt.Errorf("reading certificate signing request %s: %w", name, err))
+			return nil, r.failed(fmt.Errorf("getting CSR %s: %w", name, err))
 		case current.UID != uid:
 			r.drop(name, time.Time{})
-		case !sameNames(current.Spec.Request, request.Spec.Request): // the node's address is another one now
+		case !sameNames(current.Spec.Request, request.Spec.Request): // the node's IP address has changed
 			r.drop(name, time.Time{})
-		case refusal(current) == nil:
+		case denial(current) == nil:
 			return current, nil
 		default:
-			r.tell(current)
+			r.reportStatus(current)
 			r.drop(name, r.clock.Now())
 		}
 	}
-	if err := r.pause(ctx); err != nil {
+	if err := r.awaitBackoff(ctx); err != nil {
 		return nil, err
 	}
 	request.GenerateName = r.prefix
-	made, err := client.Create(ctx, request, opts)
+	created, err := client.Create(ctx, request, opts)
 	if err != nil {
-		return nil, r.failed(fmt.Errorf("making a certificate signing request: %w", err))
+		return nil, r.failed(fmt.Errorf("creating a CSR: %w", err))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if ctx.Err() != nil {
-		return nil, ctx.Err() // who asked was stopped, and the key may be forgotten already
+		return nil, ctx.Err() // the manager was stopped, and reset may already have dropped the key
 	}
-	r.name, r.uid, r.refusedAt, r.told = made.Name, made.UID, time.Time{}, time.Time{}
-	r.state = fmt.Errorf("certificate signing request %s was made", made.Name)
-	return made, nil
+	r.name, r.uid, r.deniedAt, r.reportedAt = created.Name, created.UID, time.Time{}, time.Time{}
+	r.state = fmt.Errorf("CSR %s was created", created.Name)
+	return created, nil
 }
 
-// drop forgets a request that will not be answered any more. Its key is that of the next one, which is made with it at once.
-func (r *requests) drop(name string, refusedAt time.Time) {
+// drop forgets a CSR that can no longer be issued. It keeps the key, which the next CSR already uses.
+func (r *requests) drop(name string, deniedAt time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.name == name {
-		r.name, r.refusedAt = "", refusedAt
+		r.name, r.deniedAt = "", deniedAt
 	}
 }
 
-// pause waits until a refusal is so long ago that something may be asked again.
-func (r *requests) pause(ctx context.Context) error {
+// awaitBackoff waits until deniedBackoff has passed since the latest denial.
+func (r *requests) awaitBackoff(ctx context.Context) error {
 	r.mu.Lock()
-	refusedAt := r.refusedAt
+	deniedAt := r.deniedAt
 	r.mu.Unlock()
-	if refusedAt.IsZero() {
+	if deniedAt.IsZero() {
 		return nil
 	}
-	timer := r.clock.NewTimer(refusedPause - r.clock.Since(refusedAt))
+	timer := r.clock.NewTimer(deniedBackoff - r.clock.Since(deniedAt))
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
@@ -184,7 +181,7 @@ func (r *requests) pause(ctx context.Context) error {
 	}
 }
 
-// failed remembers an error of the API. The certificate manager logs it.
+// failed records an API error as the state and returns it. The certificate manager logs it.
 func (r *requests) failed(err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -192,42 +189,42 @@ func (r *requests) failed(err error) error {
 	return err
 }
 
-// follow looks at the request under way from time to time and tells of it, until ctx ends or on, which is asked as often, says no.
-func (r *requests) follow(ctx context.Context, on func() bool) {
-	ticker := r.clock.NewTicker(followPeriod)
+// monitor polls and reports the pending CSR every pollPeriod, until ctx is canceled or keepGoing returns false.
+func (r *requests) monitor(ctx context.Context, keepGoing func() bool) {
+	ticker := r.clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
-			r.look(ctx)
-			if !on() {
+			r.poll(ctx)
+			if !keepGoing() {
 				return
 			}
 		}
 	}
 }
 
-func (r *requests) look(ctx context.Context) {
+func (r *requests) poll(ctx context.Context) {
 	r.mu.Lock()
 	client, name, uid := r.client, r.name, r.uid
 	r.mu.Unlock()
 	if name == "" {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	current, err := client.Get(ctx, name, metav1.GetOptions{})
 	if err != nil || current.UID != uid || len(current.Status.Certificate) > 0 {
-		return // the manager finds out by its own watch
+		return // the certificate manager's own watch handles these cases
 	}
-	r.tell(current)
+	r.reportStatus(current)
 }
 
-// tell says what a request waits for, or why it was refused, if that was not said lately.
-func (r *requests) tell(request *certificatesv1.CertificateSigningRequest) {
-	reason, err := ReasonWaiting, refusal(request)
+// reportStatus logs and records an event for a pending, denied or failed CSR, unless the same status was reported recently.
+func (r *requests) reportStatus(request *certificatesv1.CertificateSigningRequest) {
+	reason, err := ReasonWaiting, denial(request)
 	if err != nil {
 		reason = ReasonRefused
 	} else {
@@ -236,94 +233,94 @@ func (r *requests) tell(request *certificatesv1.CertificateSigningRequest) {
 	r.mu.Lock()
 	if r.name != request.Name {
 		r.mu.Unlock()
-		return // it was answered meanwhile
+		return // the CSR was resolved in the meantime
 	}
-	again := r.state == nil || r.state.Error() != err.Error() || r.clock.Since(r.told) >= reminderPeriod
+	again := r.state == nil || r.state.Error() != err.Error() || r.clock.Since(r.reportedAt) >= reminderPeriod
 	r.state = err
 	if again {
-		r.told = r.clock.Now()
+		r.reportedAt = r.clock.Now()
 	}
 	report := r.report
 	r.mu.Unlock()
 	if !again {
 		return
 	}
-	r.logger.Warn("There is no certificate yet", "for", r.what, "reason", reason, "error", err)
+	r.logger.Warn("Certificate has not been issued yet", "for", r.what, "reason", reason, "error", err)
 	if report != nil {
 		report(v1.EventTypeWarning, reason, "No "+r.what+" yet: "+err.Error())
 	}
 }
 
-// refusal is why a request will never be answered with a certificate, nil if it may.
-func refusal(request *certificatesv1.CertificateSigningRequest) error {
+// denial returns an error if the CSR was denied or failed, and nil if it can still be issued.
+func denial(request *certificatesv1.CertificateSigningRequest) error {
 	for _, c := range request.Status.Conditions {
 		switch c.Type {
 		case certificatesv1.CertificateDenied:
-			return fmt.Errorf("certificate signing request %s was denied (%s: %s); another one is made after %v, or when the process is started again",
-				request.Name, c.Reason, c.Message, refusedPause)
+			return fmt.Errorf("CSR %s was denied (%s: %s); a new one is submitted after %v or when the process restarts",
+				request.Name, c.Reason, c.Message, deniedBackoff)
 		case certificatesv1.CertificateFailed:
-			return fmt.Errorf("the signer %s failed to sign certificate signing request %s (%s: %s); another one is made after %v",
-				request.Spec.SignerName, request.Name, c.Reason, c.Message, refusedPause)
+			return fmt.Errorf("signer %s failed to sign CSR %s (%s: %s); a new one is submitted after %v",
+				request.Spec.SignerName, request.Name, c.Reason, c.Message, deniedBackoff)
 		}
 	}
 	return nil
 }
 
-// waiting is what a request waits for, with the remedy.
+// waiting returns what a pending CSR is waiting for, with a remedy.
 func waiting(request *certificatesv1.CertificateSigningRequest) error {
 	for _, c := range request.Status.Conditions {
 		if c.Type == certificatesv1.CertificateApproved {
-			return fmt.Errorf("certificate signing request %s is approved, but nobody has signed it: see whether this cluster has a signer %s (kube-controller-manager is one if it has --cluster-signing-cert-file)",
+			return fmt.Errorf("CSR %s is approved but not signed: check that the cluster runs the signer %s (kube-controller-manager does if --cluster-signing-cert-file is set)",
 				request.Name, request.Spec.SignerName)
 		}
 	}
-	return fmt.Errorf("certificate signing request %s waits for approval: kubectl certificate approve %s", request.Name, request.Name)
+	return fmt.Errorf("CSR %s is pending approval: kubectl certificate approve %s", request.Name, request.Name)
 }
 
-// through returns a client whose certificate signing requests go through r.
-func (r *requests) through(client kubernetes.Interface) kubernetes.Interface {
+// wrap returns a client that creates CSRs through r.
+func (r *requests) wrap(client kubernetes.Interface) kubernetes.Interface {
 	return clientset{Interface: client, requests: r}
 }
 
-// clientset is a client of the API but for making certificate signing requests.
+// clientset is a Kubernetes client that intercepts CSR creation.
 type clientset struct {
 	kubernetes.Interface
 	requests *requests
 }
 
-// CertificatesV1 is the API group of the requests.
+// CertificatesV1 implements kubernetes.Interface.
 func (c clientset) CertificatesV1() certificatesclient.CertificatesV1Interface {
-	return group{CertificatesV1Interface: c.Interface.CertificatesV1(), requests: c.requests}
+	return certificatesGroup{CertificatesV1Interface: c.Interface.CertificatesV1(), requests: c.requests}
 }
 
-type group struct {
+type certificatesGroup struct {
 	certificatesclient.CertificatesV1Interface
 	requests *requests
 }
 
-// CertificateSigningRequests are the requests.
-func (g group) CertificateSigningRequests() certificatesclient.CertificateSigningRequestInterface {
-	return maker{CertificateSigningRequestInterface: g.CertificatesV1Interface.CertificateSigningRequests(), requests: g.requests}
+// CertificateSigningRequests implements CertificatesV1Interface.
+func (g certificatesGroup) CertificateSigningRequests() certificatesclient.CertificateSigningRequestInterface {
+	return csrClient{CertificateSigningRequestInterface: g.CertificatesV1Interface.CertificateSigningRequests(), requests: g.requests}
 }
 
-type maker struct {
+type csrClient struct {
 	certificatesclient.CertificateSigningRequestInterface
 	requests *requests
 }
 
-// Create makes a request, or returns the one under way.
-func (m maker) Create(ctx context.Context, request *certificatesv1.CertificateSigningRequest, opts metav1.CreateOptions) (*certificatesv1.CertificateSigningRequest, error) {
+// Create submits a CSR or returns the pending one.
+func (m csrClient) Create(ctx context.Context, request *certificatesv1.CertificateSigningRequest, opts metav1.CreateOptions) (*certificatesv1.CertificateSigningRequest, error) {
 	return m.requests.create(ctx, m.CertificateSigningRequestInterface, request, opts)
 }
 
-// sameNames says whether two requests are for the same names and addresses, as far as they can be read.
+// sameNames reports whether two PEM-encoded CSRs have the same DNS names and IP addresses. An unparsable CSR counts as a match.
 func sameNames(a, b []byte) bool {
 	one, other := parseRequest(a), parseRequest(b)
 	return one == nil || other == nil ||
 		slices.Equal(one.DNSNames, other.DNSNames) && slices.EqualFunc(one.IPAddresses, other.IPAddresses, net.IP.Equal)
 }
 
-// parseRequest returns nil for what is no request.
+// parseRequest parses a PEM-encoded CSR and returns nil if it is invalid.
 func parseRequest(text []byte) *x509.CertificateRequest {
 	block, _ := pem.Decode(text)
 	if block == nil {

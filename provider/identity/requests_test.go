@@ -53,7 +53,7 @@ func newAsker(t *testing.T) *asker {
 	})
 	a.requests = newRequests("tombolo-edge-1-client-", "client certificate", clock.RealClock{}, slog.New(slog.NewTextHandler(&a.log, nil)))
 	a.requests.reportTo(func(kind, reason, message string) { a.events = append(a.events, kind+" "+reason+" "+message) })
-	a.client = a.requests.through(a.api)
+	a.client = a.requests.wrap(a.api)
 	return a
 }
 
@@ -103,7 +103,7 @@ func TestARequestStaysTheSameUntilItIsAnswered(t *testing.T) {
 	if first != "tombolo-edge-1-client-1" || again != first || sameKey != key {
 		t.Errorf("asked as %q and %q (same key: %v), want the first request again: its approval would be lost", first, again, sameKey == key)
 	}
-	a.requests.answered()
+	a.requests.reset()
 	if a.requests.why() != nil {
 		t.Errorf("after the answer: %v", a.requests.why())
 	}
@@ -158,7 +158,7 @@ func TestARequestThatWaitsIsToldWithItsRemedyFromTimeToTime(t *testing.T) {
 		name, _ := a.mustAsk()
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		go func() { a.requests.follow(ctx, func() bool { return true }); close(done) }()
+		go func() { a.requests.monitor(ctx, func() bool { return true }); close(done) }()
 		time.Sleep(11 * time.Minute)
 		cancel()
 		<-done
@@ -179,8 +179,8 @@ func TestAnApprovedRequestThatNobodySignsIsTold(t *testing.T) {
 	a := newAsker(t)
 	name, _ := a.mustAsk()
 	a.answer(name, certificatesv1.CertificateApproved)
-	a.requests.look(t.Context())
-	if err := a.requests.why(); err == nil || !strings.Contains(err.Error(), "nobody has signed it") {
+	a.requests.poll(t.Context())
+	if err := a.requests.why(); err == nil || !strings.Contains(err.Error(), "is approved but not signed") {
 		t.Errorf("why: %v", err)
 	}
 }
@@ -193,14 +193,14 @@ func TestAfterADenialNothingIsAskedForAWhile(t *testing.T) {
 			a.answer(first, condition)
 			begin := time.Now()
 			next, nextKey := a.mustAsk()
-			if waited := time.Since(begin); waited != refusedPause || next == first {
-				t.Errorf("%s: asked again as %s after %v, want another request after %v", condition, next, waited, refusedPause)
+			if waited := time.Since(begin); waited != deniedBackoff || next == first {
+				t.Errorf("%s: asked again as %s after %v, want another request after %v", condition, next, waited, deniedBackoff)
 			}
 			a.wantKept(next, nextKey)
 			if len(a.events) != 1 || !strings.Contains(a.events[0], "CertificateRefused") || !strings.Contains(a.events[0], "who are you") {
 				t.Errorf("%s: events %q, want one with the reason", condition, a.events)
 			}
-			a.requests.answered()
+			a.requests.reset()
 			if _, renewed := a.mustAsk(); renewed == nextKey {
 				t.Errorf("%s: the key of a refused request lives on", condition)
 			}

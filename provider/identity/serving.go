@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/util/certificate"
 )
 
-// Serving is the certificate of the kubelet API, signed by the cluster after somebody has approved it.
+// Serving obtains and rotates the serving certificate of the kubelet API. The cluster signs it once the CSR has been approved.
 type Serving struct {
 	o        Options
 	client   kubernetes.Interface
@@ -32,8 +32,8 @@ type Serving struct {
 
 var _ dynamiccertificates.CertKeyContentProvider = (*Serving)(nil)
 
-// NewServing makes a serving certificate for the node's name and address, which client asks for. With another address it asks for another
-// certificate. It does nothing before Run.
+// NewServing returns a Serving that uses client to request a certificate for the node's name and address, and a new one whenever
+// the address changes. It is idle until Run is called.
 func NewServing(o Options, client kubernetes.Interface, address func() netip.Addr) (*Serving, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -48,13 +48,13 @@ func NewServing(o Options, client kubernetes.Interface, address func() netip.Add
 	return s, nil
 }
 
-// ReportTo makes report hear of requests that wait or were refused, in the words of an event of the node.
+// ReportTo sets the callback that records node events for pending, denied and failed CSRs.
 func (s *Serving) ReportTo(report func(kind, reason, message string)) { s.requests.reportTo(report) }
 
-// Run asks for certificates and renews them until ctx ends. An error says that the options cannot work.
+// Run requests and rotates certificates until ctx is canceled. It returns an error only if the options are invalid.
 func (s *Serving) Run(ctx context.Context) error {
 	return s.requests.renew(ctx, certificate.Config{
-		ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) { return s.requests.through(s.client), nil },
+		ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) { return s.requests.wrap(s.client), nil },
 		GetTemplate: func() *x509.CertificateRequest {
 			return &x509.CertificateRequest{Subject: s.o.subject(), DNSNames: []string{s.o.Node}, IPAddresses: []net.IP{s.address().AsSlice()}}
 		},
@@ -67,17 +67,17 @@ func (s *Serving) Run(ctx context.Context) error {
 	}, func() state { return s.store.state(s.o.Clock.Now()) })
 }
 
-// Name tells it from other certificates in logs.
+// Name identifies the certificate in logs.
 func (s *Serving) Name() string { return "kubelet-serving" }
 
-// AddListener makes a listener hear of new certificates.
+// AddListener registers a listener that is notified of each new certificate.
 func (s *Serving) AddListener(listener dynamiccertificates.Listener) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.listeners = append(s.listeners, listener)
 }
 
-// CurrentCertKeyContent returns the certificate and its key in PEM, nothing while there is none.
+// CurrentCertKeyContent returns the PEM-encoded certificate and key, or nil until a certificate is available.
 func (s *Serving) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
 	pair := s.store.get()
 	if pair == nil {
@@ -85,16 +85,16 @@ func (s *Serving) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
 	}
 	certPEM, keyPEM, err := encode(pair)
 	if err != nil {
-		s.o.Logger.Error("The serving certificate cannot be used", "error", err)
+		s.o.Logger.Error("Failed to encode the serving certificate", "error", err)
 		return nil, nil
 	}
 	return certPEM, keyPEM
 }
 
-// renewed follows a new certificate.
+// renewed is called after a new certificate has been stored.
 func (s *Serving) renewed() {
-	s.requests.answered()
-	s.o.Logger.Info("The kubelet API has a new serving certificate", "valid_until", s.store.get().Leaf.NotAfter)
+	s.requests.reset()
+	s.o.Logger.Info("Obtained a new serving certificate for the kubelet API", "valid_until", s.store.get().Leaf.NotAfter)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, listener := range s.listeners {

@@ -19,13 +19,13 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// store is a certificate manager's store. It keeps the newest pair in memory, and below a directory if there is one.
+// store implements certificate.Store. It keeps the latest key pair in memory and, if a directory is configured, on disk.
 type store struct {
-	// files is nil when nothing is kept. Those of pairs are in dir, and their names begin with prefix.
+	// files persists key pairs in dir, under names that start with prefix. It is nil if nothing is persisted.
 	files       certificate.Store
 	dir, prefix string
 	logger      *slog.Logger
-	// changed is called after each new pair.
+	// changed is called after each new key pair is stored.
 	changed func()
 
 	mu   sync.Mutex
@@ -34,8 +34,8 @@ type store struct {
 
 var _ certificate.Store = (*store)(nil)
 
-// openStore opens the store of pairs that are called prefix. A directory that cannot be written to is no error: new pairs are
-// kept in memory then. Neither is a pair that cannot be read: a new one is asked for.
+// openStore opens the store for the key pairs named prefix. It never fails: if dir is not writable, new pairs stay in memory, and
+// an unreadable pair is ignored so that a new certificate is requested.
 func openStore(dir, prefix string, logger *slog.Logger, changed func()) *store {
 	s := &store{dir: dir, prefix: prefix, logger: logger, changed: changed}
 	if dir == "" {
@@ -43,7 +43,7 @@ func openStore(dir, prefix string, logger *slog.Logger, changed func()) *store {
 	}
 	files, err := certificate.NewFileStoreWithLogger(klog.Background().V(2), prefix, dir, dir, "", "")
 	if err != nil {
-		logger.Warn("Certificates are kept in memory only, each start asks for new ones", "dir", dir, "error", err)
+		logger.Warn("Failed to open the certificate store; certificates are kept in memory only and requested again at every start", "dir", dir, "error", err)
 		return s
 	}
 	pair, err := files.Current()
@@ -52,17 +52,17 @@ func openStore(dir, prefix string, logger *slog.Logger, changed func()) *store {
 	case err == nil:
 		s.pair = pair
 	case !errors.As(err, &none):
-		logger.Warn("Asking for a new certificate: the one that is kept cannot be read", "dir", dir, "error", err)
+		logger.Warn("Failed to read the stored certificate; requesting a new one", "dir", dir, "error", err)
 	}
 	if err := writable(dir); err != nil {
-		logger.Warn("New certificates are kept in memory only: the directory of --cert-dir cannot be written to", "dir", dir, "error", err)
+		logger.Warn("Failed to write to --cert-dir; new certificates are kept in memory only", "dir", dir, "error", err)
 		return s
 	}
 	s.files = files
 	return s
 }
 
-// writable makes the directory and tries whether files can be made in it.
+// writable creates dir and verifies that files can be created in it.
 func writable(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -74,7 +74,7 @@ func writable(dir string) error {
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// Current returns the pair, or a NoCertKeyError.
+// Current returns the current key pair, or a NoCertKeyError.
 func (s *store) Current() (*tls.Certificate, error) {
 	if pair := s.get(); pair != nil {
 		return pair, nil
@@ -82,23 +82,23 @@ func (s *store) Current() (*tls.Certificate, error) {
 	return nil, errNoPair()
 }
 
-// errNoPair is what certificate managers know as the error of an empty store.
+// errNoPair returns the error by which certificate managers recognize an empty store.
 func errNoPair() error {
-	none := certificate.NoCertKeyError("there is no certificate yet")
+	none := certificate.NoCertKeyError("no certificate has been issued yet")
 	return &none
 }
 
-// Update takes a new pair. One that cannot be written is kept in memory only: the node needs it all the same.
+// Update stores a new key pair. If writing it to disk fails, the pair is still used and kept in memory.
 func (s *store) Update(certPEM, keyPEM []byte) (*tls.Certificate, error) {
 	pair, err := tls.X509KeyPair(certPEM, keyPEM) // fills in Leaf
 	if err != nil {
-		return nil, fmt.Errorf("taking the new certificate: %w", err)
+		return nil, fmt.Errorf("parsing the new certificate: %w", err)
 	}
 	if s.files != nil {
 		if _, err := s.files.Update(certPEM, keyPEM); err != nil {
-			s.logger.Warn("The new certificate is kept in memory only: make room in the directory of --cert-dir, and see that it can be written to", "dir", s.dir, "error", err)
+			s.logger.Warn("Failed to store the new certificate, which is kept in memory only; check that --cert-dir is writable and has free space", "dir", s.dir, "error", err)
 		}
-		s.sweep()
+		s.prune()
 	}
 	s.mu.Lock()
 	s.pair = &pair
@@ -107,12 +107,12 @@ func (s *store) Update(certPEM, keyPEM []byte) (*tls.Certificate, error) {
 	return &pair, nil
 }
 
-// sweep removes the pairs before the current one and what could not be written whole: keys that are of no use, and a cluster
-// may give a new one every few minutes.
-func (s *store) sweep() {
+// prune removes superseded and partially written key pairs. Their keys are no longer needed, and a cluster may issue a new
+// certificate every few minutes.
+func (s *store) prune() {
 	current, err := os.Readlink(filepath.Join(s.dir, s.prefix+"-current.pem"))
 	if err != nil {
-		return // nothing says which is the current one
+		return // without the symlink, the current pair is unknown
 	}
 	entries, err := os.ReadDir(s.dir)
 	for _, entry := range entries {
@@ -122,31 +122,31 @@ func (s *store) sweep() {
 		}
 	}
 	if err != nil {
-		s.logger.Warn("Former certificates and their keys stay in the directory of --cert-dir", "dir", s.dir, "error", err)
+		s.logger.Warn("Failed to remove old certificates and keys from --cert-dir", "dir", s.dir, "error", err)
 	}
 }
 
-// get returns the pair, nil if there is none. It is shared and never changed.
+// get returns the current key pair, or nil. The pair is shared and must not be modified.
 func (s *store) get() *tls.Certificate {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.pair
 }
 
-// state is how the pair is at a time.
+// state returns the current key pair and its status at now.
 func (s *store) state(now time.Time) state {
 	pair := s.get()
-	return state{pair, standingOf(pair, now)}
+	return state{pair, statusAt(pair, now)}
 }
 
-// forget drops the pair, so that a new one is asked for.
+// forget drops the key pair from memory, so that a new certificate is requested.
 func (s *store) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.pair = nil
 }
 
-// encode returns the certificate with its chain, and the key, in PEM.
+// encode returns the PEM-encoded certificate chain and private key.
 func encode(pair *tls.Certificate) (certPEM, keyPEM []byte, err error) {
 	for _, der := range pair.Certificate {
 		certPEM = append(certPEM, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)

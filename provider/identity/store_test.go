@@ -164,7 +164,7 @@ func TestStoreReplacesWhatCannotBeRead(t *testing.T) {
 	if pair, err := s.Current(); err == nil {
 		t.Fatalf("%v was read from rubbish", pair)
 	}
-	if !bytes.Contains(log.Bytes(), []byte("cannot be read")) {
+	if !bytes.Contains(log.Bytes(), []byte("Failed to read the stored certificate")) {
 		t.Errorf("log: %s", log.String())
 	}
 	if _, err := s.Update(cert, key); err != nil {

@@ -16,39 +16,39 @@ import (
 )
 
 const (
-	// dialTimeout, keepAlive, handshakeTimeout and idlePerHost are those of the kubelet's own transport.
+	// dialTimeout, keepAlive, handshakeTimeout and idlePerHost match the kubelet's transport.
 	dialTimeout      = 30 * time.Second
 	keepAlive        = 30 * time.Second
 	handshakeTimeout = 10 * time.Second
 	idlePerHost      = 25
-	// idleTimeout ends connections that were made with a certificate that has been renewed since.
+	// idleTimeout eventually closes connections that were established with a previous certificate.
 	idleTimeout = 90 * time.Second
 )
 
-// transport sends requests with the newest certificate. A connection belongs to the certificate it was made with, so new
-// requests get new connections when there is a new one; watches that are open go on until they end by themselves.
+// transport authenticates requests with the latest client certificate. A TLS connection is bound to the certificate of its
+// handshake, so after a rotation new requests use new connections, while open watches continue on the old ones.
 type transport struct {
 	config  *rest.Config
 	pair    func() *tls.Certificate
 	current atomic.Pointer[http.Transport]
 }
 
-// newTransport reaches the API server of config, but with pair in place of the credentials in there.
+// newTransport returns a transport to the API server in config that authenticates with pair instead of config's credentials.
 func newTransport(config *rest.Config, pair func() *tls.Certificate) (*transport, error) {
 	t := &transport{config: rest.AnonymousClientConfig(config), pair: pair}
 	return t, t.renew()
 }
 
-// RoundTrip sends one request.
+// RoundTrip implements http.RoundTripper.
 func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.current.Load().RoundTrip(r)
 }
 
-// renew makes new requests go over new connections. The API server's authority is read again if it is a file.
+// renew switches new requests to new connections. It also reloads the API server's CA if that comes from a file.
 func (t *transport) renew() error {
 	secure, err := rest.TLSConfigFor(t.config)
 	if err != nil {
-		return fmt.Errorf("reading the authority of the API server: %w", err)
+		return fmt.Errorf("loading the API server's CA: %w", err)
 	}
 	if secure == nil {
 		secure = &tls.Config{MinVersion: tls.VersionTLS12}
@@ -77,14 +77,14 @@ func (t *transport) renew() error {
 	return nil
 }
 
-// close ends connections that nobody uses.
+// close closes idle connections.
 func (t *transport) close() { t.current.Load().CloseIdleConnections() }
 
-// restConfig is for clients that go through the transport.
+// restConfig returns a client configuration that uses the transport.
 func (t *transport) restConfig() (*rest.Config, error) {
 	server, _, err := rest.DefaultServerUrlFor(t.config)
 	if err != nil {
-		return nil, fmt.Errorf("reading the address of the API server: %w", err)
+		return nil, fmt.Errorf("parsing the API server address: %w", err)
 	}
 	return &rest.Config{Host: server.String(), Transport: t}, nil
 }

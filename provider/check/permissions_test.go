@@ -22,14 +22,14 @@ func chartRights(t *testing.T, role string) (rights []string) {
 	}
 	for _, match := range regexp.MustCompile(`ClusterRole \S+-`+role+` may (\S+) (\S+) of \["([^"]*)"\]`).FindAllStringSubmatch(string(data), -1) {
 		resource, subresource, _ := strings.Cut(match[2], "/")
-		rights = append(rights, Right{Verb: match[1], Group: match[3], Resource: resource, Subresource: subresource}.String())
+		rights = append(rights, Permission{Verb: match[1], Group: match[3], Resource: resource, Subresource: subresource}.String())
 	}
 	return rights
 }
 
 // TestEveryVerbOfTheChartIsLookedAt: what the chart grants is what the check asks for.
 func TestEveryVerbOfTheChartIsLookedAt(t *testing.T) {
-	texts := func(rights []Right) (out []string) {
+	texts := func(rights []Permission) (out []string) {
 		for _, r := range rights {
 			out = append(out, r.String())
 		}
@@ -38,10 +38,10 @@ func TestEveryVerbOfTheChartIsLookedAt(t *testing.T) {
 	}
 	want := chartRights(t, "request")
 	slices.Sort(want)
-	if d := cmp.Diff(want, texts(AskerRights())); d != "" {
+	if d := cmp.Diff(want, texts(BootstrapPermissions())); d != "" {
 		t.Errorf("the one who asks for the identity (-chart +check):\n%s", d)
 	}
-	node := texts(NodeRights("edge-1", true, true))
+	node := texts(NodePermissions("edge-1", true, true))
 	renew := chartRights(t, "renew")
 	if len(renew) == 0 {
 		t.Error("the chart's role for renewals is not found")
@@ -51,16 +51,16 @@ func TestEveryVerbOfTheChartIsLookedAt(t *testing.T) {
 			t.Errorf("%s is not looked at", right)
 		}
 	}
-	if slices.ContainsFunc(texts(NodeRights("edge-1", false, false)), func(s string) bool { return strings.Contains(s, "configmaps") }) {
+	if slices.ContainsFunc(texts(NodePermissions("edge-1", false, false)), func(s string) bool { return strings.Contains(s, "configmaps") }) {
 		t.Error("the authority of callers is looked at although it is not read from the cluster")
 	}
 }
 
 func TestEveryRightSaysWhatItIsForAndWhatToDo(t *testing.T) {
 	for _, node := range []bool{true, false} {
-		rights := AskerRights()
+		rights := BootstrapPermissions()
 		if node {
-			rights = NodeRights("edge-1", true, true)
+			rights = NodePermissions("edge-1", true, true)
 		}
 		for _, r := range rights {
 			if r.For == "" || r.remedy(Identity{User: "u", Node: node}) == "" {

@@ -64,13 +64,13 @@ func certificate() Certificate {
 func identity() Identity {
 	return Identity{
 		Source: "--kubeconfig k", Server: "https://192.0.2.1:6443", ServerVersion: "v1.37.0", User: "system:node:edge-1", Node: true,
-		Answers: []Answer{{Right: Right{Verb: "create", Resource: "nodes", For: "to register the node"}, Allowed: true}},
+		Answers: []Answer{{Right: Permission{Verb: "create", Resource: "nodes", For: "to register the node"}, Allowed: true}},
 	}
 }
 
 // problems are the findings that are neither fine nor skipped.
 func problems(o *Observed) (out []Finding) {
-	for _, f := range Judge(o) {
+	for _, f := range Evaluate(o) {
 		if f.Status == Warning || f.Status == Failed {
 			out = append(out, f)
 		}
@@ -80,7 +80,7 @@ func problems(o *Observed) (out []Finding) {
 
 func TestMachineWithoutProblemsHasNone(t *testing.T) {
 	var got []string
-	for _, f := range Judge(fine()) {
+	for _, f := range Evaluate(fine()) {
 		if f.Status != OK || f.Remedy != "" {
 			t.Errorf("%+v", f)
 		}
@@ -101,52 +101,52 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 		says   string // in the message
 		remedy string
 	}{
-		"link untried":    {func(o *Observed) { o.LinkErr, o.Untried = errors.New("no file"), true }, checkLink, Failed, "no file", "mend that first"},
+		"link untried":    {func(o *Observed) { o.LinkErr, o.Untried = errors.New("no file"), true }, checkLink, Failed, "no file", "fix this error first"},
 		"other version":   {func(o *Observed) { o.Machine.Version = "v1.0.0" }, checkVersions, Warning, "v1.2.3 here and v1.0.0 on the host", "the same version"},
 		"clock behind":    {func(o *Observed) { o.Machine.Clock = now.Add(-time.Minute) }, checkClock, Failed, "1m0s behind this machine's", "timedatectl"},
 		"clock ahead":     {func(o *Observed) { o.Machine.Clock = now.Add(3 * time.Second) }, checkClock, Warning, "3s ahead of", "timedatectl"},
-		"runtime silent":  {func(o *Observed) { o.RuntimeErr = errors.New("oops") }, checkRuntime, Failed, "does not answer: oops", "systemctl status containerd"},
-		"CRI turned off":  {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "does not answer", "disabled_plugins"},
-		"CRI not started": {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "does not answer", "fs.inotify.max_user_instances"},
+		"runtime silent":  {func(o *Observed) { o.RuntimeErr = errors.New("oops") }, checkRuntime, Failed, "is not responding: oops", "systemctl status containerd"},
+		"CRI turned off":  {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "is not responding", "disabled_plugins"},
+		"CRI not started": {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "is not responding", "fs.inotify.max_user_instances"},
 		"other runtime":   {func(o *Observed) { o.Runtime.RuntimeName = "cri-o" }, checkRuntime, Warning, "cri-o v2.3.0", "containerd 2.x"},
 		"old runtime":     {func(o *Observed) { o.Runtime.RuntimeVersion = "1.7.2" }, checkRuntime, Warning, "containerd 1.7.2", "containerd 2.x"},
 		"runtime unready": {func(o *Observed) { o.Status.Status.Conditions[0] = unready(runtimeapi.RuntimeReady) }, checkRuntime, Failed, "not ready: Why because", "systemctl status containerd"},
 		"no conditions":   {func(o *Observed) { o.Status.Status.Conditions = o.Status.Status.Conditions[1:] }, checkRuntime, Failed, "does not report RuntimeReady", "systemctl"},
-		"state unknown":   {func(o *Observed) { o.StatusErr = errors.New("oops") }, checkRuntime, Failed, "its state: oops", "systemctl"},
-		"images":          {func(o *Observed) { o.ImagesErr = errors.New("oops") }, checkImages, Failed, "image service does not answer: oops", "systemctl"},
-		"no pod network":  {func(o *Observed) { o.Status.Status.Conditions[1] = unready(runtimeapi.NetworkReady) }, checkNetwork, Failed, "no network: Why because", "/etc/cni/net.d"},
+		"state unknown":   {func(o *Observed) { o.StatusErr = errors.New("oops") }, checkRuntime, Failed, "runtime status: oops", "systemctl"},
+		"images":          {func(o *Observed) { o.ImagesErr = errors.New("oops") }, checkImages, Failed, "image service is not responding: oops", "systemctl"},
+		"no pod network":  {func(o *Observed) { o.Status.Status.Conditions[1] = unready(runtimeapi.NetworkReady) }, checkNetwork, Failed, "pod network is not ready: Why because", "/etc/cni/net.d"},
 		"cgroups v1": {func(o *Observed) {
 			o.Machine.CgroupVersion, o.Machine.Controllers[3] = 1, "blkio"
-		}, checkCgroups, Warning, "version 1", "unified_cgroup_hierarchy"},
+		}, checkCgroups, Warning, "cgroup v1", "unified_cgroup_hierarchy"},
 		"no driver":         {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, Warning, "cgroup driver", "containerd"},
-		"no memory limits":  {func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, Failed, "no cgroup controllers memory", "cgroup_enable=memory"},
-		"no huge pages":     {func(o *Observed) { o.Machine.Controllers[2] = "misc" }, checkCgroups, Warning, "no cgroup controllers hugetlb", "at boot"},
-		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, Warning, "does not tell", "update tombolo"},
-		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, Failed, "/var/lib/tombolo) has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
+		"no memory limits":  {func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, Failed, "missing cgroup controllers memory", "cgroup_enable=memory"},
+		"no huge pages":     {func(o *Observed) { o.Machine.Controllers[2] = "misc" }, checkCgroups, Warning, "missing cgroup controllers hugetlb", "at boot"},
+		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, Warning, "does not report its cgroup controllers", "upgrade tombolo"},
+		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, Failed, "at /var/lib/tombolo has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
 		"disk nearly full":  {func(o *Observed) { o.Machine.Filesystems[1].AvailableBytes = 16 << 30 }, checkDisk, Warning, "(16%)", "less than 15%"},
 		"no inodes":         {func(o *Observed) { o.Machine.Filesystems[0].InodesAvailable = 10 }, checkDisk, Failed, "1% of its inodes", "5% of the inodes"},
-		"disk not measured": {func(o *Observed) { o.Machine.Filesystems = o.Machine.Filesystems[:1] }, checkDisk, Warning, "of images cannot be measured", "log"},
-		"expired":           {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now }, checkCertificates, Failed, "node.crt (edge-1) has expired on 2026-05-01", "make another one"},
+		"disk not measured": {func(o *Observed) { o.Machine.Filesystems = o.Machine.Filesystems[:1] }, checkDisk, Warning, "no filesystem stats for imagefs", "log"},
+		"expired":           {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now }, checkCertificates, Failed, "node.crt (edge-1) expired on 2026-05-01", "make another one"},
 		"expires soon":      {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now.AddDate(0, 0, 20) }, checkCertificates, Warning, "expires on 2026-05-21", "make another one"},
-		"not yet valid":     {func(o *Observed) { o.Certificates[0].Leaf.NotBefore = now.Add(time.Hour) }, checkCertificates, Failed, "from 2026-05-01T13:00:00Z only", "clock"},
-		"other name":        {func(o *Observed) { o.Certificates[0].Name = "192.0.2.7" }, checkCertificates, Failed, "is not for 192.0.2.7", "make another one"},
-		"other authority":   {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, Failed, "is not believed: ", "make another one"},
+		"not yet valid":     {func(o *Observed) { o.Certificates[0].Leaf.NotBefore = now.Add(time.Hour) }, checkCertificates, Failed, "not valid before 2026-05-01T13:00:00Z", "clock"},
+		"other name":        {func(o *Observed) { o.Certificates[0].Name = "192.0.2.7" }, checkCertificates, Failed, "is not valid for 192.0.2.7", "make another one"},
+		"other authority":   {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, Failed, "is not trusted: ", "make another one"},
 		"unreadable":        {func(o *Observed) { o.Certificates[0].Err = fs.ErrNotExist }, checkCertificates, Failed, "does not exist", "make another one"},
 		"key of everybody": {func(o *Observed) {
 			o.Exposed = []pki.Exposure{{What: "everybody may use node.key", Remedy: "chmod o-rwx node.key"}}
 		}, checkCertificates, Warning, "everybody may use node.key", "chmod"},
-		"API away":    {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, Failed, "--kubeconfig k: refused", "address of the server"},
-		"API refuses": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, Failed, "--kubeconfig k: ", "does not know this identity"},
+		"API away":    {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, Failed, "--kubeconfig k: refused", "server address"},
+		"API refuses": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, Failed, "--kubeconfig k: ", "rejected these credentials"},
 		"token expired": {func(o *Observed) {
 			o.Identities[0].Node = true
 			o.Identities = append(o.Identities, Identity{Source: "--bootstrap-kubeconfig b", Err: errdefs.ErrUnauthenticated})
-		}, checkAPI, Warning, "--bootstrap-kubeconfig b: ", "a token that has not expired"},
-		"other node":    {func(o *Observed) { o.Identities[0].User = "admin" }, checkAPI, Failed, "is admin, and the node is system:node:edge-1", "--bootstrap-kubeconfig"},
-		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkRights, Failed, "may not create nodes, which it needs to register the node", "Node,RBAC"},
-		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkRights, Failed, "not known: oops", "again"},
+		}, checkAPI, Warning, "--bootstrap-kubeconfig b: ", "a bootstrap token that has not expired"},
+		"other node":    {func(o *Observed) { o.Identities[0].User = "admin" }, checkAPI, Failed, "authenticates as admin, but the node must be system:node:edge-1", "--bootstrap-kubeconfig"},
+		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkRights, Failed, "cannot create nodes, which is required to register the node", "Node,RBAC"},
+		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkRights, Failed, "can create nodes: oops", "again"},
 		"approval by hand": {func(o *Observed) {
-			o.Identities[0] = Identity{User: "sa", Answers: []Answer{{Right: AskerRights()[4]}}}
-		}, checkRights, Warning, "somebody has to approve each request", "rbac.create"},
+			o.Identities[0] = Identity{User: "sa", Answers: []Answer{{Right: BootstrapPermissions()[4]}}}
+		}, checkRights, Warning, "each CSR of the node needs manual approval", "rbac.create"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := fine()
@@ -198,14 +198,14 @@ func TestUnreachedHostSaysWhatToDo(t *testing.T) {
 		want   string
 	}{
 		"no socket":         {unix, fs.ErrNotExist, "containerd is installed and running"},
-		"not allowed":       {unix, fs.ErrPermission, "as root"},
+		"not allowed":       {unix, fs.ErrPermission, "run as root"},
 		"no containerd":     {unix, syscall.ECONNREFUSED, "systemctl start containerd"},
-		"not containerd":    {unix, link.ErrStranger, "give the socket of containerd"},
+		"not containerd":    {unix, link.ErrStranger, "use containerd's socket"},
 		"no host process":   {atEdge, syscall.ECONNREFUSED, "start tombolo host"},
 		"no answer":         {atEdge, &net.OpError{Op: "dial", Err: timeout{}}, "firewall"},
 		"no route":          {atEdge, syscall.EHOSTUNREACH, "firewall"},
 		"unknown name":      {atEdge, &net.DNSError{Name: "edge"}, "IP address"},
-		"host unbelieved":   {atEdge, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, "certificate of the host below"},
+		"host unbelieved":   {atEdge, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, "host certificate below"},
 		"node unbelieved":   {atEdge, errors.New("tls://x refused our certificate: remote error"), "--client-ca-file"},
 		"too far apart":     {atEdge, &remote.SkewError{Reason: "the host is too old", Remedy: "replace tombolo host"}, "replace tombolo host"},
 		"something else":    {atEdge, errors.New("oops"), "log of tombolo host"},
@@ -221,7 +221,7 @@ func TestUnreachedHostSaysWhatToDo(t *testing.T) {
 				t.Errorf("%+v, want a remedy with %q", got, tc.want)
 			}
 			var skipped []string
-			for _, f := range Judge(o) {
+			for _, f := range Evaluate(o) {
 				if f.Status == Skipped {
 					skipped = append(skipped, f.Check)
 				}
@@ -247,7 +247,7 @@ func TestSocketOfThisMachineIsOneFindingAndTheMachineIsLookedAtAllTheSame(t *tes
 	if len(got) != 1 || got[0].Check != checkLink {
 		t.Errorf("%+v", got)
 	}
-	if !slices.ContainsFunc(Judge(o), func(f Finding) bool { return f.Check == checkDisk && f.Status == OK }) {
+	if !slices.ContainsFunc(Evaluate(o), func(f Finding) bool { return f.Check == checkDisk && f.Status == OK }) {
 		t.Error("the disks were not looked at")
 	}
 }
@@ -256,7 +256,7 @@ func TestWhatIsNoTomboloHostIsSaidToBeNone(t *testing.T) {
 	o := fine()
 	o.Machine, o.MachineErr = nil, errdefs.ErrNotImplemented
 	got := problems(o)
-	if len(got) != 1 || !strings.Contains(got[0].Message, "does not tell about itself") {
+	if len(got) != 1 || !strings.Contains(got[0].Message, "failed to get machine info") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -289,12 +289,12 @@ func TestReportInJSONHasAStableForm(t *testing.T) {
    "check": "link",
    "status": "failed",
    "message": "oops",
-   "remedy": "see the log of tombolo host (journalctl -u tombolo-host)"
+   "remedy": "check the log of tombolo host (journalctl -u tombolo-host)"
   },
   {
    "check": "rights",
    "status": "skipped",
-   "message": "nothing to reach the API server with: give --kubeconfig or --bootstrap-kubeconfig"
+   "message": "no API server credentials: set --kubeconfig or --bootstrap-kubeconfig"
   }
  ],
  "summary": {

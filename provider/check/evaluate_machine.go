@@ -1,0 +1,184 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package check
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/containerd/errdefs"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
+)
+
+const (
+	runtimeRemedy = "check systemctl status containerd and journalctl -u containerd on the host"
+	disabledCRI   = "remove cri from disabled_plugins in /etc/containerd/config.toml on the host, or raise fs.inotify.max_user_instances if containerd logs \"too many open files\"; then restart containerd"
+	networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
+)
+
+// The container runtime and major version that Tombolo is tested with.
+const (
+	testedRuntime = "containerd"
+	testedMajor   = "2."
+)
+
+func evaluateRuntime(o *Observed) []Finding {
+	if o.LinkErr != nil {
+		const why = "the container runtime is unreachable"
+		return []Finding{skipped(checkRuntime, why), skipped(checkImages, why), skipped(checkNetwork, why)}
+	}
+	if o.RuntimeErr != nil {
+		remedy := runtimeRemedy
+		if errdefs.IsNotImplemented(o.RuntimeErr) {
+			remedy = disabledCRI
+		}
+		return []Finding{
+			failed(checkRuntime, fmt.Sprintf("the container runtime is not responding: %v", o.RuntimeErr), remedy),
+			skipped(checkImages, "the container runtime is not responding"), skipped(checkNetwork, "the container runtime is not responding"),
+		}
+	}
+	findings := []Finding{evaluateRuntimeVersion(o.Runtime)}
+	if o.StatusErr != nil {
+		findings = append(findings, failed(checkRuntime, fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), runtimeRemedy))
+	} else if problem := condition(o.Status, runtimeapi.RuntimeReady); problem != "" {
+		findings = append(findings, failed(checkRuntime, "the container runtime is not ready: "+problem, runtimeRemedy))
+	}
+	if o.ImagesErr != nil {
+		findings = append(findings, failed(checkImages, fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy))
+	} else {
+		findings = append(findings, ok(checkImages, "the image service is responding"))
+	}
+	switch problem := condition(o.Status, runtimeapi.NetworkReady); {
+	case o.StatusErr != nil:
+		findings = append(findings, skipped(checkNetwork, "the container runtime status is unavailable"))
+	case problem != "":
+		findings = append(findings, failed(checkNetwork, "the pod network is not ready: "+problem, networkRemedy))
+	default:
+		findings = append(findings, ok(checkNetwork, "the pod network (CNI) is ready"))
+	}
+	if o.Machine != nil && cri.OnlyLoopback(o.Machine.ResolvConf) {
+		findings = append(findings, warning(checkNetwork, "the host's /etc/resolv.conf lists only loopback nameservers, which pods cannot reach",
+			"make the DNS server listen on an address that pods can reach and list that address instead; for pods with dnsPolicy ClusterFirst, setting --cluster-dns is enough"))
+	}
+	return findings
+}
+
+func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) Finding {
+	message := fmt.Sprintf("%s %s, CRI %s", v.GetRuntimeName(), v.GetRuntimeVersion(), v.GetRuntimeApiVersion())
+	if v.GetRuntimeName() != testedRuntime || !strings.HasPrefix(strings.TrimPrefix(v.GetRuntimeVersion(), "v"), testedMajor) {
+		return warning(checkRuntime, message, "use containerd 2.x: other runtimes and versions may work but are untested")
+	}
+	return ok(checkRuntime, message)
+}
+
+// condition returns why the runtime condition of the given type is not true, or "" if it is.
+func condition(status *runtimeapi.StatusResponse, kind string) string {
+	for _, c := range status.GetStatus().GetConditions() {
+		if c.GetType() != kind {
+			continue
+		}
+		if c.GetStatus() {
+			return ""
+		}
+		return strings.TrimSpace(c.GetReason() + " " + c.GetMessage())
+	}
+	return "the runtime does not report " + kind
+}
+
+// The cgroup controllers that enforce pod resource limits, and those that only a few pods need.
+var (
+	neededControllers = []string{"cpu", "memory", "pids"}
+	usefulControllers = []string{"cpuset", "hugetlb", "io"}
+)
+
+func evaluateCgroups(f *host.Facts) []Finding {
+	const boot = "enable them at boot (on a Raspberry Pi: cgroup_enable=memory cgroup_memory=1 in cmdline.txt) and check that systemd delegates them"
+	var findings []Finding
+	if f.CgroupVersion != 2 {
+		findings = append(findings, warning(checkCgroups, fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
+			"boot with systemd.unified_cgroup_hierarchy=1: cgroup v1 lacks memory protection and proper swap limits, and Kubernetes is phasing it out"))
+	}
+	if f.CgroupDriver == "" {
+		findings = append(findings, warning(checkCgroups, "the container runtime does not report its cgroup driver, so pod cgroups are not created",
+			"upgrade containerd on the host to 2.x, or see the runtime check above"))
+	}
+	missing := func(names []string) (out []string) {
+		for _, name := range names {
+			if name == "io" && f.CgroupVersion != 2 {
+				name = "blkio"
+			}
+			if !slices.Contains(f.Controllers, name) {
+				out = append(out, name)
+			}
+		}
+		return out
+	}
+	switch needed, useful := missing(neededControllers), missing(usefulControllers); {
+	case len(f.Controllers) == 0:
+		findings = append(findings, warning(checkCgroups, "the host does not report its cgroup controllers", "upgrade tombolo on the host"))
+	case len(needed) > 0:
+		findings = append(findings, failed(checkCgroups, "missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", boot))
+	case len(useful) > 0:
+		findings = append(findings, warning(checkCgroups, "missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", boot))
+	}
+	if len(findings) == 0 {
+		findings = append(findings, ok(checkCgroups, fmt.Sprintf("cgroup v2, driver %s, controllers %s", f.CgroupDriver, strings.Join(f.Controllers, " "))))
+	}
+	return findings
+}
+
+// filesystems lists the checked filesystems and the fraction of free space below which the kubelet reports DiskPressure.
+var filesystems = []struct {
+	purpose string
+	what    string
+	free    float64
+}{
+	{host.NodeFS, "nodefs (pods and volumes)", host.EvictNodeFS},
+	{host.ImageFS, "imagefs (images)", host.EvictImageFS},
+}
+
+// headroom is the margin above a DiskPressure threshold within which the disk check warns.
+const headroom = 0.05
+
+func evaluateDisk(f *host.Facts) []Finding {
+	var findings []Finding
+	for _, each := range filesystems {
+		fs := f.Filesystem(each.purpose)
+		if fs == nil {
+			findings = append(findings, warning(checkDisk, "no filesystem stats for "+each.what, "see the runtime check above and the log of tombolo host"))
+			continue
+		}
+		findings = append(findings, evaluateFilesystem(fs, each.what, each.free))
+	}
+	return findings
+}
+
+func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding {
+	space, inodes := fraction(fs.AvailableBytes, fs.CapacityBytes), fraction(fs.InodesAvailable, fs.Inodes)
+	message := fmt.Sprintf("%s at %s has %.1f GiB of %.1f GiB free (%.0f%%) and %.0f%% of its inodes free",
+		what, fs.Path, gib(fs.AvailableBytes), gib(fs.CapacityBytes), 100*space, 100*inodes)
+	remedy := fmt.Sprintf("free up space on the host: with less than %.0f%% of the space or %.0f%% of the inodes free, the node reports DiskPressure and accepts no new pods", 100*need, 100*host.EvictInodes)
+	switch {
+	case space < need || inodes < host.EvictInodes:
+		return failed(checkDisk, message, remedy)
+	case space < need+headroom || inodes < host.EvictInodes+headroom:
+		return warning(checkDisk, message, remedy)
+	default:
+		return ok(checkDisk, message)
+	}
+}
+
+// fraction returns part/total. A total of zero means unlimited and yields 1.
+func fraction(part, total uint64) float64 {
+	if total == 0 {
+		return 1
+	}
+	return float64(part) / float64(total)
+}
+
+func gib(bytes uint64) float64 { return float64(bytes) / (1 << 30) }
