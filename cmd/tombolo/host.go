@@ -14,17 +14,14 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/local"
-	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/hoststack"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -33,8 +30,6 @@ const (
 	defaultRootDir          = "/var/lib/tombolo"
 	defaultPodLogsDir       = "/var/log/pods" // same as the kubelet
 	defaultHostListen       = ":8470"
-	// leaderFile, in the root directory, records which node owns the host.
-	leaderFile = "leader"
 )
 
 const (
@@ -168,60 +163,33 @@ With --stdio the host serves the single node that started it over SSH, and exits
 
 // run serves nodes until ctx is canceled.
 func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) error {
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-
+	registry := newRegistry()
+	options := hoststack.Options{
+		Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
+		HolderProgram: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
+		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"),
+	}
+	if o.stdio {
+		// The node reports this process's exit message, so a missing --host-ssh-sudo shows in the Node's status.
+		options.LockTimeout, options.CheckSocketAccess = previousProcessTimeout, true
+	}
 	nodes, err := o.access(p, logger, registry)
-	rules, policyErr := o.loadPolicy(logger)
+	rules, policyErr := o.loadPolicy(&options, logger)
 	if err := errors.Join(err, policyErr); err != nil {
 		return err
 	}
 	logExposed(logger, o.files.KeyFile)
-	runtime, hangUp, err := o.dialRuntime(p, logger)
+	stack, err := hoststack.Open(ctx, options)
 	if err != nil {
 		return err
 	}
-	defer hangUp()
-
-	operations := cri.NewMetrics(registry)
-	next := connholder.New(connholder.Options{Socket: o.containerd, Program: connholder.Self, Observer: operations, Clock: p.clock, Logger: logger})
-	defer next.Close()
-	parts := local.Options{
-		RootDir:    o.rootDir,
-		PodLogsDir: o.podLogsDir,
-		Disk:       o.disk.disk(),
-		Runtime:    cri.NewClient(runtime, cri.ClientOptions{Observer: operations, Clock: p.clock}),
-		Commands:   next,
-		Version:    buildVersion(),
-		Clock:      p.clock,
-		Logger:     logger,
+	if !o.inspect {
+		p.requireGracefulStop()
 	}
-	options := remote.ServerOptions{
-		Runtime:     runtime,
-		Credentials: nodes.credentials,
-		Policy:      rules,
-		Version:     buildVersion(),
-		Clock:       p.clock,
-		Logger:      logger,
-		Registerer:  registry,
-	}
-	if o.inspect {
-		if options.Facts, err = local.NewReader(parts); err != nil {
-			return err
-		}
-		return o.serveStdio(ctx, p, remote.NewServer(options), logger)
-	}
-	machine, err := o.open(ctx, p, parts)
-	if err != nil {
-		return err
-	}
-	p.requireGracefulStop()
-	options.Host, options.Pins, options.Runtime = machine, machine, machine.ObserveStreaming(next.Conn(runtime))
-	if !o.stdio && o.connect.address == "" { // else it is not for nodes to choose whom they lead
-		options.LeaderFile = filepath.Join(o.rootDir, leaderFile)
-	}
-	machine.TendDisk()
-	server := remote.NewServer(options)
+	server := stack.NewServer(hoststack.ServerOptions{
+		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
+		PersistOwner: !o.stdio && o.connect.address == "", // --stdio and --connect have a single connection
+	})
 	if o.stdio {
 		err = o.serveStdio(ctx, p, server, logger)
 	} else {
@@ -230,35 +198,16 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 
 	stopping, cancel := context.WithTimeout(context.Background(), hookStopTimeout)
 	defer cancel()
-	return errors.Join(err, machine.Close(stopping))
-}
-
-// dialRuntime prepares a connection to containerd, which may not be up yet, and what ends it.
-func (o *hostOptions) dialRuntime(p *process, logger *slog.Logger) (runtime *grpc.ClientConn, hangUp func(), err error) {
-	to, err := link.New(link.Options{
-		Target:    link.Target{Scheme: link.SchemeUnix, Address: o.containerd},
-		Recognize: remote.Recognize, Clock: p.clock, Logger: logger.With("link", "containerd"),
-	})
-	if err != nil {
-		return nil, nil, err
-	}
-	runtime, err = remote.NewConn(remote.ConnOptions{Name: "containerd at " + o.containerd, Dial: to.Dial, Down: to.Hopeless, Local: true})
-	if err != nil {
-		return nil, nil, err
-	}
-	return runtime, func() {
-		to.Close()
-		_ = runtime.Close()
-	}, nil
+	return errors.Join(err, stack.Close(stopping))
 }
 
 // loadPolicy loads --policy. It returns nil if the flag is unset.
-func (o *hostOptions) loadPolicy(logger *slog.Logger) (remote.Policy, error) {
+func (o *hostOptions) loadPolicy(stack *hoststack.Options, logger *slog.Logger) (remote.Policy, error) {
 	if o.policy == "" {
 		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
 		return nil, nil
 	}
-	rules, err := policy.Load(o.policy, policy.Dirs{Pods: filepath.Join(o.rootDir, local.PodsDir), Logs: o.podLogsDir})
+	rules, err := stack.LoadPolicy(o.policy)
 	if err != nil {
 		return nil, fmt.Errorf("--policy: %w", err)
 	}

@@ -5,28 +5,19 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os/signal"
 	"syscall"
 	"time"
 
-	"github.com/containerd/errdefs"
-	"golang.org/x/sys/unix"
-
-	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/link/stdio"
 )
 
-const (
-	// predecessorPatience is how long a process waits for the one before it. That one notices within 15 s that its node no
-	// longer answers, and stops within a few seconds.
-	predecessorPatience = 22 * time.Second
-	// predecessorPeriod is how often it looks.
-	predecessorPeriod = 200 * time.Millisecond
-)
+// previousProcessTimeout is how long a --stdio process waits for the previous one to release the root directory. That process
+// detects a lost SSH connection within 15 s and exits a few seconds later.
+const previousProcessTimeout = 22 * time.Second
 
 // checkStdio rejects flags that conflict with --stdio.
 func (o *hostOptions) checkStdio() (problems []error) {
@@ -42,36 +33,6 @@ func (o *hostOptions) checkStdio() (problems []error) {
 		}
 	}
 	return problems
-}
-
-// open takes possession of the root directory. A process that was started by a node waits for its predecessor, whose
-// connection may have been cut without its noticing yet.
-func (o *hostOptions) open(ctx context.Context, p *process, options local.Options) (*local.Host, error) {
-	machine, err := local.New(options)
-	if !o.stdio {
-		return machine, err
-	}
-	begin := p.clock.Now()
-	for logged := false; errdefs.IsFailedPrecondition(err) && p.clock.Since(begin) < predecessorPatience; machine, err = local.New(options) {
-		if !logged {
-			options.Logger.Info("Waiting for the previous host process to exit", "error", err)
-			logged = true
-		}
-		timer := p.clock.NewTimer(predecessorPeriod)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
-			return nil, ctx.Err()
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err := unix.Access(o.containerd, unix.W_OK); errors.Is(err, unix.EACCES) {
-		return nil, errors.Join(fmt.Errorf("--containerd %s: %w", o.containerd, err), machine.Close(ctx))
-	}
-	return machine, nil
 }
 
 // serveStdio serves one node on stdin and stdout until the node disconnects or ctx is canceled.

@@ -8,8 +8,6 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/spf13/cobra"
 
 	"github.com/tombolo-dev/tombolo/internal/connholder"
@@ -75,8 +73,7 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 		return errors.Join(err, o.checkLinkCertificates())
 	}
 	logExposed(logger, o.keys()...)
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	registry := newRegistry()
 	health := &provider.Health{Assembled: p.requireGracefulStop}
 	serving, stop := context.WithCancel(ctx)
 	served, err := o.identity.serveHealth(serving, registry, health, logger)

@@ -25,10 +25,10 @@ func TestStaticPodFlagsAmountToSettings(t *testing.T) {
 
 func TestWrongStaticPodFlagsAreNamedAndNoHeaderValueIsShown(t *testing.T) {
 	for flag, args := range map[string][]string{
-		"--pod-manifest-path":    {"--pod-manifest-path=relative"},
-		"--manifest-url ":        {"--manifest-url=ftp://u:secret@h"},
-		"from 1 to 65535":        {"--manifest-url=https://u:secret@h:99999/p"},
-		"--manifest-url-header":  {"--manifest-url=http://h", "--manifest-url-header=a b: secret"},
+		"--pod-manifest-path":     {"--pod-manifest-path=relative"},
+		"--manifest-url ":         {"--manifest-url=ftp://u:secret@h"},
+		"from 1 to 65535":         {"--manifest-url=https://u:secret@h:99999/p"},
+		"--manifest-url-header":   {"--manifest-url=http://h", "--manifest-url-header=a b: secret"},
 		"requires --manifest-url": {"--manifest-url-header=a:secret"},
 	} {
 		_, problems := parseNode(t, args...).static.validate()

@@ -6,7 +6,6 @@ package hostconn
 import (
 	"context"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -17,11 +16,10 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/hoststack"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -157,7 +155,10 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 		to.Close()
 		return nil, err
 	}
-	c.CRI, c.close = conn, func(context.Context) error { return conn.Close() }
+	c.CRI, c.close = conn, func(context.Context) error {
+		to.Close()
+		return conn.Close()
+	}
 	machine := remote.NewClient(conn, remote.ClientOptions{Clock: o.Clock})
 	if c.Facts = machine; !o.Inspect {
 		c.Host = machine
@@ -165,53 +166,18 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 	return c, nil
 }
 
+// connectLocal runs the host stack in this process. The connection to containerd is the node's link, so it gets the link's log and
+// metrics. There is no CRIObserver, because the node registers the CRI metrics for its own calls.
 func connectLocal(o Options, target link.Target) (*Connection, error) {
-	to, err := link.New(link.Options{Target: target, Recognize: remote.Recognize, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer})
+	stack, err := hoststack.Open(context.Background(), hoststack.Options{
+		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
+		HolderProgram: o.Program, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
+		LinkLogger: o.Logger, LinkRegisterer: o.Registerer,
+	})
 	if err != nil {
 		return nil, err
 	}
-	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + target.Address, Dial: to.Dial, Down: to.Hopeless, Local: true})
-	if err != nil {
-		return nil, err
-	}
-	next := connholder.New(connholder.Options{Socket: target.Address, Program: o.Program, Clock: o.Clock, Logger: o.Logger})
-	options := local.Options{
-		RootDir:    o.RootDir,
-		PodLogsDir: o.PodLogsDir,
-		Disk:       o.Disk,
-		Runtime:    cri.NewClient(conn, cri.ClientOptions{Clock: o.Clock}),
-		Commands:   next,
-		Version:    o.Version,
-		Clock:      o.Clock,
-		Logger:     o.Logger,
-	}
-	if o.Inspect {
-		facts, err := local.NewReader(options)
-		if err != nil {
-			return nil, errors.Join(err, conn.Close())
-		}
-		return &Connection{
-			CRI: conn, Facts: facts, Target: target.String(), link: to,
-			close: func(context.Context) error { return conn.Close() },
-		}, nil
-	}
-	here, err := local.New(options)
-	if err != nil {
-		return nil, errors.Join(err, conn.Close())
-	}
-	here.TendDisk()
-	return &Connection{
-		CRI:    here.ObserveStreaming(next.Conn(conn)),
-		Host:   here,
-		Facts:  here,
-		Target: target.String(),
-		link:   to,
-		close: func(ctx context.Context) error {
-			problem := here.Close(ctx)
-			next.Close()
-			return errors.Join(problem, conn.Close())
-		},
-	}, nil
+	return &Connection{CRI: stack.CRI, Host: stack.Host, Facts: stack.Facts, Target: target.String(), link: stack.Link, close: stack.Close}, nil
 }
 
 // Introduce sets the description of the node that subsequent calls send to the host. The host uses it for fencing: it rejects
@@ -248,7 +214,4 @@ func (c *Connection) Err() error {
 }
 
 // Close closes the connection; pods keep running. With unix://, it waits for running lifecycle hooks until ctx is done.
-func (c *Connection) Close(ctx context.Context) error {
-	c.link.Close()
-	return c.close(ctx)
-}
+func (c *Connection) Close(ctx context.Context) error { return c.close(ctx) }

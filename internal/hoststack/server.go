@@ -1,0 +1,51 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hoststack
+
+import (
+	"path/filepath"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/host/remote"
+)
+
+// ownerFile, in the root directory, records which node owns the host.
+const ownerFile = "leader"
+
+// ServerOptions configure the gRPC server for a node in another process. All fields are optional.
+type ServerOptions struct {
+	Credentials credentials.TransportCredentials
+	Policy      remote.Policy
+	// PersistOwner keeps the fencing state across restarts. Set it if more than one node can connect to the host.
+	PersistOwner bool
+	Registerer   prometheus.Registerer
+}
+
+// LoadPolicy loads a HostPolicy file for a stack with these options.
+func (o *Options) LoadPolicy(file string) (remote.Policy, error) {
+	rules, err := policy.Load(file, policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir})
+	if err != nil {
+		return nil, err
+	}
+	return rules, nil
+}
+
+// NewServer returns a server for the stack. Stop the server before closing the stack.
+func (s *Stack) NewServer(o ServerOptions) *remote.Server {
+	options := remote.ServerOptions{
+		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Credentials: o.Credentials, Policy: o.Policy,
+		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
+	}
+	if s.machine != nil {
+		options.Pins = s.machine
+	}
+	if o.PersistOwner {
+		options.LeaderFile = filepath.Join(s.options.RootDir, ownerFile)
+	}
+	return remote.NewServer(options)
+}
