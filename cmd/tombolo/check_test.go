@@ -93,7 +93,7 @@ func TestCheckLooksAtTheDirectoryForJoiningAndMakesNothingInIt(t *testing.T) {
 		}
 		return out
 	}
-	if out := look(dir); !strings.Contains(out, "no node has used "+dir) {
+	if out := look(dir); !strings.Contains(out, dir+" is not initialized") {
 		t.Error(out)
 	}
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {

@@ -124,11 +124,11 @@ func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MS
 // requestCertificate sends the CSR to the node. It stores the key first, so that an unwritable root directory is detected before
 // the token is consumed.
 func (o *hostJoinOptions) requestCertificate(ctx context.Context, files join.Files, proxy *url.URL, token join.Token) (*join.Identity, error) {
-	key, err := files.WishKey(ctx)
+	key, err := files.RequestKey(ctx)
 	if err != nil {
 		return nil, err
 	}
-	request, currentName := join.Wish{Name: o.name, Key: key}, ""
+	request, currentName := join.Request{Name: o.name, Key: key}, ""
 	if current, err := files.Leaf(); err == nil && o.name == "" {
 		currentName = current.Subject.CommonName
 		request.Name = currentName
@@ -148,8 +148,8 @@ func (o *hostJoinOptions) requestCertificate(ctx context.Context, files join.Fil
 }
 
 // renewer returns the renewer for the certificate of a joined host.
-func (o *connectOptions) renewer(files join.Files, certificates *link.Certificates, proxy *url.URL, logger *slog.Logger) *join.Keeper {
-	return join.NewKeeper(join.KeeperOptions{Files: files, Logger: logger, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
+func (o *connectOptions) renewer(files join.Files, certificates *link.Certificates, proxy *url.URL, logger *slog.Logger) *join.Renewer {
+	return join.NewRenewer(join.RenewerOptions{Files: files, Logger: logger, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
 		return certificates.Renew(ctx, o.address, proxy, name)
 	}})
 }

@@ -182,7 +182,7 @@ func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
 	log, _ := m.start(t)
 	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
 	log.await(t, "link cannot be made")
-	const why = "it does not speak gRPC but says "
+	const why = "not a gRPC server: received "
 	for begin := time.Now(); time.Since(begin) < 3*time.Second; time.Sleep(200 * time.Millisecond) {
 		if _, err := cri.NewClient(c.CRI, cri.ClientOptions{}).Version(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), why) {
 			t.Fatalf("the node is told %v", err)

@@ -19,7 +19,7 @@ func TestNodeNamesAllFilesThatItCannotUseBeforeItBegins(t *testing.T) {
 		t.Errorf("exit %d", code)
 	}
 	for _, want := range []string{
-		"no.kubeconfig", "--client-ca-file " + filepath.Join(m.pki, "host-edge-1.crt") + ": it has the certificate of ", "--seccomp-profile-dir",
+		"no.kubeconfig", "--client-ca-file " + filepath.Join(m.pki, "host-edge-1.crt") + ": the file contains the certificate ", "--seccomp-profile-dir",
 		"--tls-private-key-file " + filepath.Join(m.pki, "node-node-1.key") + ": tls: private key does not match", "reading --host-ca-file: ", "reading --host-key-file: ",
 	} {
 		if !strings.Contains(errs, want) {

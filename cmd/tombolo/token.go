@@ -34,11 +34,11 @@ func (o *tokenOptions) addFlags(fs *pflag.FlagSet) {
 }
 
 // openStore opens the token store in --join-dir.
-func (o *tokenOptions) openStore(p *process) (*join.Ledger, error) {
+func (o *tokenOptions) openStore(p *process) (*join.Store, error) {
 	if o.dir == "" {
 		return nil, usageError{errors.New("--join-dir is required: set the directory that tombolo node uses")}
 	}
-	store, err := join.OpenLedger(o.dir, p.clock)
+	store, err := join.OpenStore(o.dir, p.clock)
 	if err != nil {
 		return nil, fmt.Errorf("--join-dir: %w", err)
 	}

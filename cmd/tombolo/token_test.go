@@ -95,7 +95,7 @@ func joinAgain(t *testing.T, command []string, root string) {
 		t.Errorf("again: exit %d, %q, %s", code, out, errs)
 	}
 	code, _, errs = execute(append(command[1:], "--root", t.TempDir())...)
-	if code != exitFailure || !strings.Contains(errs, "the token was used already") || strings.Contains(errs, command[3]) || strings.Contains(errs, "already joined") {
+	if code != exitFailure || !strings.Contains(errs, "the token was already used") || strings.Contains(errs, command[3]) || strings.Contains(errs, "already joined") {
 		t.Errorf("another host: exit %d, %s", code, errs)
 	}
 	// A host that joined when that was not kept yet.
@@ -213,13 +213,13 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 		{[]string{"token", "create", "--join-dir", dir, "--validity", "1000h"}, exitUsage, "--validity 1000h0m0s"},
 		{[]string{"token", "create", "--join-dir", dir, "--endpoint", "node"}, exitUsage, `--endpoint "node"`},
 		{[]string{"token", "delete", "--join-dir", dir}, exitUsage, "expected one token ID"},
-		{[]string{"token", "delete", "x", "--join-dir", dir}, exitUsage, `there is no token "x"`},
+		{[]string{"token", "delete", "x", "--join-dir", dir}, exitUsage, `invalid token ID "x"`},
 		{[]string{"host", "join"}, exitUsage, "expected one argument: TOKEN@host:port"},
-		{[]string{"host", "join", token}, exitUsage, "give TOKEN@host:port"},
+		{[]string{"host", "join", token}, exitUsage, "must be TOKEN@host:port"},
 		{[]string{"host", "join", token + "@node"}, exitUsage, `"node": give host:port`},
 		{[]string{"host", "join", token[:40] + "@node:1"}, exitUsage, "token"},
 		{[]string{"host", "join", token + "@" + address, "--root", "here"}, exitUsage, `--root "here"`},
-		{[]string{"host", "join", token + "@" + address, "--root", t.TempDir(), "--name", "edge-2"}, exitFailure, `it is for "edge-2", and this node is for "edge-1"`},
+		{[]string{"host", "join", token + "@" + address, "--root", t.TempDir(), "--name", "edge-2"}, exitFailure, `the CSR is for "edge-2", but this node's host is "edge-1"`},
 		{[]string{"host", "--connect", address, "--root", t.TempDir()}, exitUsage, "run tombolo host join first"},
 	} {
 		code, _, errs := execute(tc.args...)
@@ -235,7 +235,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 	if code, out, _ := execute("token", "delete", id, "--join-dir", dir); code != exitSuccess || !strings.Contains(out, id) {
 		t.Errorf("exit %d, %s", code, out)
 	}
-	if code, _, errs := execute("token", "delete", id, "--join-dir", dir); code != exitFailure || !strings.Contains(errs, "there is no token \""+id) {
+	if code, _, errs := execute("token", "delete", id, "--join-dir", dir); code != exitFailure || !strings.Contains(errs, "no token \""+id) {
 		t.Errorf("again: exit %d, %s", code, errs)
 	}
 	// The whole token will do, and is not repeated.

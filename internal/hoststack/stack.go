@@ -72,12 +72,12 @@ type Stack struct {
 func Open(ctx context.Context, o Options) (*Stack, error) {
 	containerd, err := link.New(link.Options{
 		Target:    link.Target{Scheme: link.SchemeUnix, Address: o.Socket},
-		Recognize: remote.Recognize, Clock: o.Clock, Logger: o.LinkLogger, Registerer: o.LinkRegisterer,
+		Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.LinkLogger, Registerer: o.LinkRegisterer,
 	})
 	if err != nil {
 		return nil, err
 	}
-	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + o.Socket, Dial: containerd.Dial, Down: containerd.Hopeless, Local: true})
+	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + o.Socket, Dial: containerd.Dial, Down: containerd.PeerError, Local: true})
 	if err != nil {
 		containerd.Close()
 		return nil, err

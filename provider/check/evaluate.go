@@ -75,7 +75,7 @@ func linkRemedy(target link.Target, err error) string {
 		return "check that containerd is installed and running (systemctl status containerd) and that this is its socket ([grpc] address in its config.toml)"
 	case target.Scheme == link.SchemeUnix && errors.Is(err, fs.ErrPermission):
 		return "run as root, or as a user with access to the socket"
-	case target.Scheme == link.SchemeUnix && errors.Is(err, link.ErrStranger):
+	case target.Scheme == link.SchemeUnix && errors.Is(err, link.ErrUnexpectedPeer):
 		return "use containerd's socket: the [grpc] address in its config.toml"
 	case target.Scheme == link.SchemeUnix:
 		return "start containerd: systemctl start containerd"

@@ -200,7 +200,7 @@ func TestUnreachedHostSaysWhatToDo(t *testing.T) {
 		"no socket":         {unix, fs.ErrNotExist, "containerd is installed and running"},
 		"not allowed":       {unix, fs.ErrPermission, "run as root"},
 		"no containerd":     {unix, syscall.ECONNREFUSED, "systemctl start containerd"},
-		"not containerd":    {unix, link.ErrStranger, "use containerd's socket"},
+		"not containerd":    {unix, link.ErrUnexpectedPeer, "use containerd's socket"},
 		"no host process":   {atEdge, syscall.ECONNREFUSED, "start tombolo host"},
 		"no answer":         {atEdge, &net.OpError{Op: "dial", Err: timeout{}}, "firewall"},
 		"no route":          {atEdge, syscall.EHOSTUNREACH, "firewall"},

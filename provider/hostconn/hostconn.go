@@ -124,7 +124,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 	}
 	to, err := link.New(link.Options{
 		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, Desk: joinServer,
-		Recognize: remote.Recognize, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
+		Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
 	})
 	if err != nil {
 		return nil, err

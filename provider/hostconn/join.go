@@ -32,17 +32,17 @@ func (o *Options) LinkFiles(target link.Target) link.Files {
 }
 
 // openJoinServer returns the join server, or nil if joining is disabled. It creates the node's CA if needed, except with Inspect.
-func (o *Options) openJoinServer(target link.Target) (*join.Desk, error) {
+func (o *Options) openJoinServer(target link.Target) (*join.Server, error) {
 	if o.Join.Dir == "" {
 		return nil, nil
 	}
-	open := join.MakeLedger
+	open := join.EnsureStore
 	if o.Inspect {
-		open = func(dir, _ string, clk clock.Clock) (*join.Ledger, error) { return join.OpenLedger(dir, clk) }
+		open = func(dir, _ string, clk clock.Clock) (*join.Store, error) { return join.OpenStore(dir, clk) }
 	}
 	ledger, err := open(o.Join.Dir, target.Address, o.Clock)
 	if err != nil {
 		return nil, fmt.Errorf("--join-dir: %w", err)
 	}
-	return join.NewDesk(join.DeskOptions{Ledger: ledger, Validity: o.Join.Validity, Logger: o.Logger, Registerer: o.Registerer}), nil
+	return join.NewServer(join.ServerOptions{Ledger: ledger, Validity: o.Join.Validity, Logger: o.Logger, Registerer: o.Registerer}), nil
 }

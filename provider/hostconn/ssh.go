@@ -37,7 +37,7 @@ const sshWindow = 384 << 10
 
 // connectSSH returns a connection that starts a new host process over SSH each time it connects.
 func connectSSH(o Options, target link.Target) (*Connection, error) {
-	to, err := link.New(link.Options{Target: target, Recognize: remote.Recognize, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer, SSH: &sshlink.Options{
+	to, err := link.New(link.Options{Target: target, Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer, SSH: &sshlink.Options{
 		Jumps:    o.SSH.Jumps,
 		HostKeys: o.SSH.HostKeys,
 		Identity: o.SSH.Identity,
