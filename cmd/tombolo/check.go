@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -99,13 +100,9 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 
 // validate reports all invalid flags together.
 func (o *checkOptions) validate() error {
-	_, _, problems := o.node.checkHost()
-	problems = append(problems, o.node.log.check()...)
-	problems = append(problems, o.output.check())
-	if o.timeout <= 0 {
-		problems = append(problems, fmt.Errorf("--timeout %s: must be positive", o.timeout))
-	}
-	return usage(problems)
+	_, _, host := o.node.checkHost()
+	timeout := errorIf(o.timeout <= 0, "--timeout %s: must be positive", o.timeout)
+	return usage(slices.Concat(host, o.node.log.check(), o.output.check(), timeout))
 }
 
 // run runs the checks and prints the report. It returns errFindings if a check failed.

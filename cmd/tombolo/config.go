@@ -38,9 +38,7 @@ func (p *process) addConfigFlag(cmd *cobra.Command, kind string, validate func()
 func (p *process) applySettings(cmd *cobra.Command) error {
 	i := slices.IndexFunc(p.configured, func(c configured) bool { return c.cmd == cmd })
 	if i < 0 {
-		origins, problems := settings.Apply(cmd.Flags(), settings.Sources{LookupEnv: p.lookupEnv})
-		p.origins = origins
-		return usage(problems)
+		return usage(p.apply(cmd, nil))
 	}
 	path, err := cmd.Flags().GetString("config")
 	if name := settings.EnvName("config"); err == nil && !cmd.Flags().Changed("config") {
@@ -62,8 +60,7 @@ func (p *process) applyFile(c configured, file *settings.File) error {
 	if file != nil && file.Kind() != c.kind {
 		return p.withEnvErrors(c, fmt.Errorf("--config: the file has kind %q, but %s requires kind %s", file.Kind(), c.cmd.CommandPath(), c.kind))
 	}
-	origins, problems := settings.Apply(c.cmd.Flags(), settings.Sources{File: file, LookupEnv: p.lookupEnv})
-	p.origins = origins
+	problems := p.apply(c.cmd, file)
 	if len(problems) == 0 {
 		return nil
 	}
@@ -73,17 +70,13 @@ func (p *process) applyFile(c configured, file *settings.File) error {
 // withEnvErrors combines err, an unusable config file, with any errors in the environment. It does not validate the flags,
 // because the missing values may be in the file.
 func (p *process) withEnvErrors(c configured, err error) error {
-	origins, problems := settings.Apply(c.cmd.Flags(), settings.Sources{LookupEnv: p.lookupEnv})
-	p.origins = origins
-	return usage(append([]error{err}, problems...))
+	return usage(append([]error{err}, p.apply(c.cmd, nil)...))
 }
 
-// usage joins problems into a usageError, or returns nil if there are none.
-func usage(problems []error) error {
-	if err := errors.Join(problems...); err != nil {
-		return usageError{err}
-	}
-	return nil
+// apply sets the flags of cmd from the environment and file, which may be nil, and records their origins.
+func (p *process) apply(cmd *cobra.Command, file *settings.File) (problems []error) {
+	p.origins, problems = settings.Apply(cmd.Flags(), settings.Sources{File: file, LookupEnv: p.lookupEnv})
+	return problems
 }
 
 // prefixLines prepends prefix to each line of err's message.

@@ -114,12 +114,12 @@ func (p *process) checkEmptySecurityFlags(cmd *cobra.Command) error {
 		if f == nil {
 			continue
 		}
-		from, value, given := "--"+name, f.Value.String(), f.Changed
-		if !given {
+		from, value, set := "--"+name, f.Value.String(), f.Changed
+		if !set {
 			from = settings.EnvName(name)
-			value, given = p.lookupEnv(from)
+			value, set = p.lookupEnv(from)
 		}
-		if given && (value == "" || value == "[]") {
+		if set && (value == "" || value == "[]") {
 			problems = append(problems, fmt.Errorf("%s is empty: set a value, or omit it", from))
 		}
 	}

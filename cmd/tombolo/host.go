@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -78,48 +77,31 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 // validate reports all invalid flags together. It looks for the certificate of a joined host only if onHost is set, because
 // "tombolo config check" may run on another machine.
 func (o *hostOptions) validate(onHost bool) error {
-	var problems []error
 	o.containerd = strings.TrimPrefix(o.containerd, link.SchemeUnix+"://")
-	for _, path := range []struct{ flag, value string }{
-		{"containerd", o.containerd}, {"root", o.rootDir}, {"pod-logs-dir", o.podLogsDir},
-	} {
-		if !filepath.IsAbs(path.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: must be an absolute path", path.flag, path.value))
-		}
-	}
-	problems = append(append(problems, o.log.check()...), o.disk.check()...)
+	problems := slices.Concat(
+		checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
+		o.log.check(), o.disk.check(),
+	)
 	if o.stdio {
-		problems = append(problems, o.checkStdio()...)
-	} else {
-		problems = append(append(problems, o.connect.check(o, onHost)...), o.checkServing()...)
+		return usage(append(problems, o.checkStdio()...))
 	}
-	return usage(problems)
+	return usage(slices.Concat(problems, o.connect.check(o, onHost), o.checkServing()))
 }
 
 // checkServing validates the flags of a host that is reached over the network.
-func (o *hostOptions) checkServing() (problems []error) {
-	if o.inspect {
-		problems = append(problems, errors.New("--inspect requires --stdio: set both or neither"))
-	}
-	for _, file := range []struct{ flag, value, remedy string }{
-		{"tls-cert-file", o.files.CertFile, "create a certificate with tombolo pki host"},
-		{"tls-private-key-file", o.files.KeyFile, "use the key that was created with the certificate"},
-		{"client-ca-file", o.files.CAFile, "use the ca.crt created by tombolo pki init"},
-	} {
-		if file.value == "" && !o.joins() {
-			problems = append(problems, fmt.Errorf("--%s is required: %s", file.flag, file.remedy))
-		}
-	}
-	if slices.ContainsFunc(o.nodes, func(name string) bool { return name == "" || name != strings.TrimSpace(name) }) {
-		problems = append(problems, fmt.Errorf("--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.nodes, ",")))
-	}
-	for _, address := range []struct{ flag, value string }{{"listen", o.listen}, {"metrics-address", o.metricsAddress}} {
-		if address.flag == "metrics-address" && address.value == "" {
-			continue
-		}
-		if !isListenAddress(address.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: must be address:port or :port, with a port up to 65535", address.flag, address.value))
-		}
+func (o *hostOptions) checkServing() []error {
+	malformed := func(name string) bool { return name == "" || name != strings.TrimSpace(name) }
+	problems := slices.Concat(
+		errorIf(o.inspect, "--inspect requires --stdio: set both or neither"),
+		errorIf(o.files.CertFile == "" && !o.joins(), "--tls-cert-file is required: create a certificate with tombolo pki host"),
+		errorIf(o.files.KeyFile == "" && !o.joins(), "--tls-private-key-file is required: use the key that was created with the certificate"),
+		errorIf(o.files.CAFile == "" && !o.joins(), "--client-ca-file is required: use the ca.crt created by tombolo pki init"),
+		errorIf(slices.ContainsFunc(o.nodes, malformed),
+			"--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.nodes, ",")),
+		checkListenAddress("listen", o.listen),
+	)
+	if o.metricsAddress != "" {
+		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
 	}
 	return problems
 }

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -97,10 +98,7 @@ func (o *hostOptions) joins() bool {
 // check validates the flags. If onHost is set and no certificate flags are, it also selects the files from "tombolo host join".
 func (o *connectOptions) check(host *hostOptions, onHost bool) (problems []error) {
 	if o.address == "" {
-		if o.proxy != "" {
-			problems = append(problems, errors.New("--proxy requires --connect: omit it, or set --connect"))
-		}
-		return problems
+		return errorIf(o.proxy != "", "--proxy requires --connect: omit it, or set --connect")
 	}
 	if err := link.CheckConnect(o.address); err != nil {
 		problems = append(problems, fmt.Errorf("--connect %w", err))
@@ -159,21 +157,17 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 	if o.proxy != "" {
 		return reverse.ParseProxy(o.proxy)
 	}
-	either := func(names ...string) string {
-		for _, name := range names {
-			if value, ok := lookupEnv(name); ok && value != "" {
-				return value
-			}
-		}
-		return ""
+	env := func(name string) string {
+		value, _ := lookupEnv(name)
+		return value
 	}
-	environment := &httpproxy.Config{HTTPSProxy: either("HTTPS_PROXY", "https_proxy"), NoProxy: either("NO_PROXY", "no_proxy")}
+	environment := &httpproxy.Config{HTTPSProxy: cmp.Or(env("HTTPS_PROXY"), env("https_proxy")), NoProxy: cmp.Or(env("NO_PROXY"), env("no_proxy"))}
 	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: o.address})
-	if err != nil || found == nil {
-		if err != nil {
-			err = errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")
-		}
-		return nil, err
+	if err != nil {
+		return nil, errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")
+	}
+	if found == nil {
+		return nil, nil
 	}
 	proxy, err := reverse.ParseProxy(found.String())
 	if err != nil {

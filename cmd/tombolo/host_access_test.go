@@ -105,7 +105,7 @@ func TestHostConnectsThroughTheProxyOfTheEnvironment(t *testing.T) {
 	if got := <-asked; got != "CONNECT 192.0.2.1:8470" {
 		t.Errorf("the proxy was asked %q", got)
 	}
-	log.await(t, `does it allow CONNECT to that port`)
+	log.await(t, `check that it allows CONNECT to that port`)
 	cancel()
 	if got := <-code; got != exitSuccess {
 		t.Errorf("exit %d:\n%s", got, log)
@@ -124,7 +124,7 @@ func TestProxyOnTheWayToTheNode(t *testing.T) {
 		"not for the node":   {"", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": ".example.com"}, ""},
 		"for plain HTTP":     {"", map[string]string{"HTTP_PROXY": "http://proxy:3128"}, ""},
 		"of the flag":        {"http://other:1", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": "*"}, "other:1"},
-		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks5://u:secret@proxy"}, "HTTPS_PROXY: proxy: scheme"},
+		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks5://u:secret@proxy"}, "HTTPS_PROXY: proxy: unsupported scheme"},
 		"at no port":         {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:99999"}, "HTTPS_PROXY: proxy: the port"},
 		"that is no URL":     {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:x"}, "HTTPS_PROXY: "},
 	} {
@@ -149,10 +149,10 @@ func TestFlagsOfAHostThatConnectsAreChecked(t *testing.T) {
 		args []string
 		want string
 	}{
-		{m.connectArgs("node"), `--connect "node": give host:port`},
-		{m.connectArgs("https://node:1"), `--connect "https://node:1": give host:port`},
+		{m.connectArgs("node"), `--connect "node": must be the node's host:port`},
+		{m.connectArgs("https://node:1"), `--connect "https://node:1": must be the node's host:port`},
 		{m.connectArgs("node:1", "--listen", ":9"), "--listen and --connect are mutually exclusive"},
-		{m.connectArgs("node:1", "--proxy", "https://u:secret@proxy"), "--proxy: proxy: scheme \"https\""},
+		{m.connectArgs("node:1", "--proxy", "https://u:secret@proxy"), "--proxy: proxy: unsupported scheme \"https\""},
 		{m.connectArgs("node:1", "--proxy", "http://u:secret@proxy:99999"), "--proxy: proxy: the port is not from 1 to 65535"},
 		{m.args("--node-name", "edge-1,"), `"edge-1,": must be comma-separated node names, none of them empty`},
 		{m.args("--node-name", "edge-1, edge-2"), `"edge-1, edge-2": must be comma-separated node names, none of them empty or surrounded by spaces`},
@@ -184,7 +184,7 @@ func TestHostIsForNodesOfItsNames(t *testing.T) {
 	if _, err := m.connect(t, address).Host.Facts(t.Context()); err == nil {
 		t.Error("another node was answered")
 	}
-	log.await(t, `msg="connection refused".*only node-2, node-3 may lead this host`)
+	log.await(t, `msg="Rejected connection".*only node-2, node-3 may control this host`)
 	stop()
 	if strings.Contains(log.String(), anybody) {
 		t.Errorf("it says that any node may lead:\n%s", log)

@@ -6,6 +6,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -54,12 +55,10 @@ func parseSize(text string) (resource.Quantity, error) {
 }
 
 func (o *diskOptions) check() (problems []error) {
-	if o.logSize() <= 0 {
-		problems = append(problems, fmt.Errorf("--container-log-max-size %q: must be a positive size, e.g. 10Mi (the suffix m means milli)", o.logMaxSize))
-	}
-	if o.logMaxFiles < 2 {
-		problems = append(problems, fmt.Errorf("--container-log-max-files %d: must be at least 2", o.logMaxFiles))
-	}
+	problems = slices.Concat(
+		errorIf(o.logSize() <= 0, "--container-log-max-size %q: must be a positive size, e.g. 10Mi (the suffix m means milli)", o.logMaxSize),
+		checkAtLeast("container-log-max-files", o.logMaxFiles, 2),
+	)
 	switch {
 	case o.imageHigh < 1 || o.imageHigh > 100:
 		problems = append(problems, fmt.Errorf("--image-gc-high-threshold %d: must be a percentage from 1 to 100; 100 keeps all images", o.imageHigh))

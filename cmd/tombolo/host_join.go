@@ -73,10 +73,7 @@ func (o *hostJoinOptions) run(ctx context.Context, p *process, invitation string
 		}
 		invitation = string(text)
 	}
-	var problems []error
-	if !filepath.IsAbs(o.rootDir) {
-		problems = append(problems, fmt.Errorf("--root %q: must be an absolute path", o.rootDir))
-	}
+	problems := checkAbsolute("root", o.rootDir)
 	token, endpoint, err := join.ParseInvitation(strings.TrimSpace(invitation))
 	if err != nil {
 		problems = append(problems, err)
@@ -85,9 +82,8 @@ func (o *hostJoinOptions) run(ctx context.Context, p *process, invitation string
 	}
 	o.address = endpoint
 	proxy, err := o.proxyURL(p.lookupEnv)
-	problems = append(problems, err)
-	if err := errors.Join(problems...); err != nil {
-		return usageError{err}
+	if err := usage(append(problems, err)); err != nil {
+		return err
 	}
 	files := joinedFiles(o.rootDir, p.clock)
 	if cert, byToken := files.Joined(token); byToken && (o.name == "" || o.name == cert.Subject.CommonName) {

@@ -5,9 +5,9 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -20,19 +20,18 @@ import (
 const previousProcessTimeout = 22 * time.Second
 
 // checkStdio rejects flags that conflict with --stdio.
-func (o *hostOptions) checkStdio() (problems []error) {
-	for _, flag := range []struct {
-		name  string
-		given bool
-	}{
-		{"listen", o.listen != defaultHostListen}, {"connect", o.connect.address != ""}, {"proxy", o.connect.proxy != ""}, {"metrics-address", o.metricsAddress != ""}, {"tls-cert-file", o.files.CertFile != ""},
-		{"tls-private-key-file", o.files.KeyFile != ""}, {"client-ca-file", o.files.CAFile != ""}, {"node-name", len(o.nodes) > 0},
-	} {
-		if flag.given {
-			problems = append(problems, fmt.Errorf("--%s applies only to a host that is reached over the network and conflicts with --stdio: omit one of them", flag.name))
-		}
-	}
-	return problems
+func (o *hostOptions) checkStdio() []error {
+	const conflict = "--%s applies only to a host that is reached over the network and conflicts with --stdio: omit one of them"
+	return slices.Concat(
+		errorIf(o.listen != defaultHostListen, conflict, "listen"),
+		errorIf(o.connect.address != "", conflict, "connect"),
+		errorIf(o.connect.proxy != "", conflict, "proxy"),
+		errorIf(o.metricsAddress != "", conflict, "metrics-address"),
+		errorIf(o.files.CertFile != "", conflict, "tls-cert-file"),
+		errorIf(o.files.KeyFile != "", conflict, "tls-private-key-file"),
+		errorIf(o.files.CAFile != "", conflict, "client-ca-file"),
+		errorIf(len(o.nodes) > 0, conflict, "node-name"),
+	)
 }
 
 // serveStdio serves one node on stdin and stdout until the node disconnects or ctx is canceled.

@@ -181,14 +181,14 @@ func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
 	})
 	log, _ := m.start(t)
 	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
-	log.await(t, "link cannot be made")
+	log.await(t, "Failed to establish link")
 	const why = "not a gRPC server: received "
 	for begin := time.Now(); time.Since(begin) < 3*time.Second; time.Sleep(200 * time.Millisecond) {
 		if _, err := cri.NewClient(c.CRI, cri.ClientOptions{}).Version(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), why) {
 			t.Fatalf("the node is told %v", err)
 		}
 	}
-	if got := log.String(); strings.Count(got, "link=containerd") != 1 || !strings.Contains(got, "give the socket of containerd, such as /run/containerd/containerd.sock") {
+	if got := log.String(); strings.Count(got, "link=containerd") != 1 || !strings.Contains(got, "use the containerd socket, such as /run/containerd/containerd.sock") {
 		t.Errorf("log:\n%s", got)
 	}
 }
@@ -206,7 +206,7 @@ func TestStrangersAreRefusedWithOneLineEach(t *testing.T) {
 		_ = response.Body.Close()
 		t.Errorf("plain HTTP was answered with %s", response.Status)
 	}
-	log.await(t, `level=WARN msg="connection refused" peer=127\.0\.0\.1:\d+ reason="the peer speaks plain HTTP`)
+	log.await(t, `level=WARN msg="Rejected connection" peer=127\.0\.0\.1:\d+ reason="the peer sent plain HTTP`)
 }
 
 func TestSecondHostOnOneRootDirectoryFails(t *testing.T) {
@@ -275,7 +275,7 @@ func TestHostFailsOnFilesAndAddressesItCannotUse(t *testing.T) {
 		t.Errorf("a node's certificate: exit %d, %s", code, errs)
 	}
 	code, _, errs = execute(m.args("--client-ca-file", filepath.Join(m.pki, "host-edge-1.crt"), "--policy", filepath.Join(m.dir, "missing.yaml"))...)
-	if code != exitFailure || !strings.Contains(errs, "none of an authority: give the file of the authority, which is ca.crt") || !strings.Contains(errs, "missing.yaml") {
+	if code != exitFailure || !strings.Contains(errs, "but no CA certificate: use the CA certificate, such as ca.crt") || !strings.Contains(errs, "missing.yaml") {
 		t.Errorf("a host's certificate as its own authority, and no policy: exit %d, %s", code, errs)
 	}
 	code, _, errs = execute(m.args("--listen", "127.0.0.1:65536")...)

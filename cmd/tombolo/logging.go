@@ -46,17 +46,12 @@ func (o *logOptions) addFlags(fs *pflag.FlagSet) {
 	})
 }
 
-func (o *logOptions) check() (problems []error) {
-	if !slices.Contains(logFormats, o.format) {
-		problems = append(problems, fmt.Errorf("--log-format %q: must be text or json", o.format))
-	}
-	if !slices.Contains(logLevels, o.level) {
-		problems = append(problems, fmt.Errorf("--log-level %q: must be debug, info, warn or error", o.level))
-	}
-	if o.verbosity < 0 {
-		problems = append(problems, fmt.Errorf("--v %d: must be at least 0", o.verbosity))
-	}
-	return problems
+func (o *logOptions) check() []error {
+	return slices.Concat(
+		errorIf(!slices.Contains(logFormats, o.format), "--log-format %q: must be text or json", o.format),
+		errorIf(!slices.Contains(logLevels, o.level), "--log-level %q: must be debug, info, warn or error", o.level),
+		checkAtLeast("v", o.verbosity, 0),
+	)
 }
 
 // logger creates the process's logger from validated flags and redirects klog to it.

@@ -10,12 +10,15 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/identity"
@@ -43,24 +46,17 @@ func (o *identityOptions) addFlags(fs *pflag.FlagSet) {
 
 // check rejects invalid and conflicting flags.
 func (o *identityOptions) check(n *nodeOptions) []error {
-	var problems []error
-	if o.bootstrapKubeconfig != "" && n.kubeconfig != "" {
-		problems = append(problems, errors.New("--bootstrap-kubeconfig and --kubeconfig are mutually exclusive: set only one of them"))
-	}
-	if o.bootstrapKubeconfig != "" && o.impersonate {
-		problems = append(problems, errors.New("--bootstrap-kubeconfig and --impersonate-node are mutually exclusive: set only one of them, or pass the file as --kubeconfig"))
-	}
-	if o.certDir != "" && !filepath.IsAbs(o.certDir) {
-		problems = append(problems, fmt.Errorf("--cert-dir %q: must be an absolute path", o.certDir))
-	}
-	if o.rotateServing && n.certFile != "" {
-		problems = append(problems, errors.New("--rotate-server-certificates and --tls-cert-file are mutually exclusive: set only one of them"))
-	}
-	if o.clientCAFromCluster && n.clientCAFile != "" {
-		problems = append(problems, errors.New("--client-ca-from-cluster and --client-ca-file are mutually exclusive: set only one of them"))
-	}
-	if o.metricsAddress != "" && !isListenAddress(o.metricsAddress) {
-		problems = append(problems, fmt.Errorf("--metrics-address %q: must be address:port or :port, with a port up to 65535", o.metricsAddress))
+	const exclusive = "%s and %s are mutually exclusive: set only one of them"
+	bootstrap := o.bootstrapKubeconfig != ""
+	problems := slices.Concat(
+		errorIf(bootstrap && n.kubeconfig != "", exclusive, "--bootstrap-kubeconfig", "--kubeconfig"),
+		errorIf(bootstrap && o.impersonate, exclusive+", or pass the file as --kubeconfig", "--bootstrap-kubeconfig", "--impersonate-node"),
+		errorIf(o.certDir != "" && !filepath.IsAbs(o.certDir), "--cert-dir %q: must be an absolute path", o.certDir),
+		errorIf(o.rotateServing && n.certFile != "", exclusive, "--rotate-server-certificates", "--tls-cert-file"),
+		errorIf(o.clientCAFromCluster && n.clientCAFile != "", exclusive, "--client-ca-from-cluster", "--client-ca-file"),
+	)
+	if o.metricsAddress != "" {
+		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
 	}
 	return problems
 }
@@ -116,4 +112,33 @@ func (o *identityOptions) serveHealth(ctx context.Context, registry *prometheus.
 	served := make(chan error, 1)
 	go func() { served <- server.serve(ctx) }()
 	return func() error { return <-served }, nil
+}
+
+const (
+	defaultJoinValidity = 30 * 24 * time.Hour
+	// minJoinValidity leaves the host enough time to renew its certificate.
+	minJoinValidity = 3 * time.Minute
+	maxJoinValidity = 365 * 24 * time.Hour
+)
+
+// joinOptions are the flags for hosts that get their certificate from the node with a join token.
+type joinOptions struct {
+	dir      string
+	validity time.Duration
+}
+
+func (o *joinOptions) addFlags(fs *pflag.FlagSet) {
+	fs.StringVar(&o.dir, "join-dir", "", "directory for the node's own CA, join tokens and records of issued certificates. Lets hosts join with a token (tombolo token create) and replaces --host-ca-file, --host-cert-file and --host-key-file. Must be persistent and private (reverse://)")
+	fs.DurationVar(&o.validity, "join-validity", defaultJoinValidity, "validity of the certificates issued to joined hosts; a host renews its certificate when a third of this is left (reverse://)")
+}
+
+// check rejects invalid and conflicting flags.
+func (o *joinOptions) check(files link.Files) []error {
+	return slices.Concat(
+		checkAbsolute("join-dir", o.dir),
+		errorIf(o.validity < minJoinValidity || o.validity > maxJoinValidity,
+			"--join-validity %s: must be at least %s and at most %s", o.validity, minJoinValidity, maxJoinValidity),
+		errorIf(files.CAFile != "" || files.CertFile != "" || files.KeyFile != "",
+			"--join-dir provides the link's certificates: omit --host-ca-file, --host-cert-file and --host-key-file"),
+	)
 }

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -158,36 +157,23 @@ type nodeSettings struct {
 // validate parses the flags and reports all invalid ones together, each with its name and a remedy.
 func (o *nodeOptions) validate() (*nodeSettings, error) {
 	var s nodeSettings
-	var problems []error
-	add := func(found ...error) { problems = append(problems, found...) }
-
-	add(o.checkName()...)
-	var found []error
-	s.target, s.ssh, found = o.checkHost()
-	add(found...)
-	s.hostIPs, found = o.checkHostIPs()
-	add(found...)
-	s.addressType, found = o.checkAddressType()
-	add(found...)
-	s.nodeIP, found = o.checkServing()
-	add(found...)
-	add(checkLabels(o.labels)...)
-	s.taints, found = parseTaints(strings.Join(o.taints, ","))
-	add(found...)
-	s.capacity, found = parseCapacity(o.capacity)
-	add(found...)
-	s.static, found = o.static.validate()
-	add(found...)
-	add(o.identity.check(o)...)
-	add(o.checkCluster()...)
-	add(o.checkPods()...)
-	add(o.log.check()...)
+	var host, hostIPs, addressType, serving, taints, capacity, static, sysctls []error
+	s.target, s.ssh, host = o.checkHost()
+	s.hostIPs, hostIPs = o.checkHostIPs()
+	s.addressType, addressType = o.checkAddressType()
+	s.nodeIP, serving = o.checkServing()
+	s.taints, taints = parseTaints(strings.Join(o.taints, ","))
+	s.capacity, capacity = parseCapacity(o.capacity)
+	s.static, static = o.static.validate()
 	for _, pattern := range o.unsafeSysctls {
 		if err := admission.ValidateSysctlPattern(pattern); err != nil {
-			add(fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
+			sysctls = append(sysctls, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
 	}
-	if err := usage(problems); err != nil {
+	if err := usage(slices.Concat(
+		o.checkName(), host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static,
+		o.identity.check(o), o.checkCluster(), o.checkPods(), o.log.check(), sysctls,
+	)); err != nil {
 		return nil, err
 	}
 	return &s, nil
@@ -197,13 +183,11 @@ func (o *nodeOptions) checkName() []error {
 	if o.name == "" {
 		return []error{errors.New("--name is required: set the name of the Node")}
 	}
-	if why := validation.IsDNS1123Subdomain(o.name); len(why) > 0 {
-		return []error{fmt.Errorf("--name %q: %s", o.name, strings.Join(why, "; "))}
+	if problems := checkFormat("name", o.name, validation.IsDNS1123Subdomain(o.name)); problems != nil {
+		return problems
 	}
-	if len(o.name) > validation.LabelValueMaxLength && o.labels[v1.LabelHostname] == "" {
-		return []error{fmt.Errorf("--name %q: the %s label is limited to %d characters: use a shorter name", o.name, v1.LabelHostname, validation.LabelValueMaxLength)}
-	}
-	return nil
+	return errorIf(len(o.name) > validation.LabelValueMaxLength && o.labels[v1.LabelHostname] == "",
+		"--name %q: the %s label is limited to %d characters: use a shorter name", o.name, v1.LabelHostname, validation.LabelValueMaxLength)
 }
 
 func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problems []error) {
@@ -215,18 +199,10 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 		return target, ssh, []error{fmt.Errorf("--host: %w", err)}
 	}
 	problems = o.unusedHostFlags(target.Scheme)
-	if target.Scheme != link.SchemeSSH {
-		problems = append(problems, o.ssh.unused(o.host)...)
-	}
 	if target.Scheme == link.SchemeTLS || target.Scheme == link.SchemeReverse {
 		return target, ssh, append(problems, o.checkLinkFiles()...)
 	}
-	for _, path := range []struct{ flag, value string }{{"root-dir", o.rootDir}, {"pod-logs-dir", o.podLogsDir}} {
-		if !filepath.IsAbs(path.value) {
-			problems = append(problems, fmt.Errorf("--%s %q: must be an absolute path", path.flag, path.value))
-		}
-	}
-	problems = append(problems, o.disk.check()...)
+	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir), o.disk.check())
 	if target.Scheme == link.SchemeSSH {
 		var found []error
 		ssh, found = o.ssh.validate(o.log.verbosity)
@@ -237,10 +213,10 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 
 // unusedHostFlags rejects flags that are set but apply only to other link types.
 func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
-	const withCertificates, withoutProcess = "tls:// or reverse://", "unix:// or ssh://"
+	const withCertificates, withoutProcess, ssh = "tls:// or reverse://", "unix:// or ssh://", "ssh://"
 	for _, flag := range []struct {
 		name, links string
-		given       bool
+		set         bool
 	}{
 		{"host-ca-file", withCertificates, o.hostFiles.CAFile != ""}, {"host-cert-file", withCertificates, o.hostFiles.CertFile != ""},
 		{"host-key-file", withCertificates, o.hostFiles.KeyFile != ""}, {"host-server-name", "tls://", o.serverName != ""},
@@ -252,8 +228,14 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 		{"container-log-max-files", withoutProcess, o.disk.logMaxFiles != podlogs.DefaultMaxFiles},
 		{"image-gc-high-threshold", withoutProcess, o.disk.imageHigh != imagegc.DefaultHigh},
 		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
+		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
+		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
+		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},
+		{"host-ssh-binary-dir", ssh, o.ssh.binaryDir != ""}, {"host-ssh-cache-dir", ssh, o.ssh.cacheDir != sshlink.DefaultCacheDir},
+		{"host-ssh-sudo", ssh, o.ssh.sudo}, {"host-containerd", ssh, o.ssh.containerd != defaultContainerdSocket},
+		{"host-policy", ssh, o.ssh.policy != ""},
 	} {
-		if flag.given && !strings.Contains(flag.links, scheme+"://") {
+		if flag.set && !strings.Contains(flag.links, scheme+"://") {
 			problems = append(problems, fmt.Errorf("--%s applies only to %s, but --host is %s: omit it", flag.name, flag.links, o.host))
 		}
 	}
@@ -261,26 +243,22 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 }
 
 // checkLinkFiles validates the flags of the mTLS links, tls:// and reverse://.
-func (o *nodeOptions) checkLinkFiles() (problems []error) {
-	if !isListenAddress(o.hostListen) {
-		problems = append(problems, fmt.Errorf("--listen %q: must be address:port or :port, with a port up to 65535", o.hostListen))
-	}
-	if _, err := netip.ParseAddr(o.serverName); err != nil && strings.ContainsAny(o.serverName, ":/@ ") {
-		problems = append(problems, fmt.Errorf("--host-server-name %q: must be a DNS name or an IP address, without a port", o.serverName))
-	}
+func (o *nodeOptions) checkLinkFiles() []error {
+	_, notIP := netip.ParseAddr(o.serverName)
+	problems := slices.Concat(
+		checkListenAddress("listen", o.hostListen),
+		errorIf(notIP != nil && strings.ContainsAny(o.serverName, ":/@ "),
+			"--host-server-name %q: must be a DNS name or an IP address, without a port", o.serverName),
+	)
 	if o.join.dir != "" {
 		return append(problems, o.join.check(o.hostFiles)...)
 	}
-	for _, file := range []struct{ flag, value, remedy string }{
-		{"host-ca-file", o.hostFiles.CAFile, "use the ca.crt created by tombolo pki init"},
-		{"host-cert-file", o.hostFiles.CertFile, "create a certificate with tombolo pki node"},
-		{"host-key-file", o.hostFiles.KeyFile, "use the key that was created with the certificate"},
-	} {
-		if file.value == "" {
-			problems = append(problems, fmt.Errorf("--%s is required for tls:// and reverse://: %s", file.flag, file.remedy))
-		}
-	}
-	return problems
+	const required = "%s is required for tls:// and reverse://: %s"
+	return slices.Concat(problems,
+		errorIf(o.hostFiles.CAFile == "", required, "--host-ca-file", "use the ca.crt created by tombolo pki init"),
+		errorIf(o.hostFiles.CertFile == "", required, "--host-cert-file", "create a certificate with tombolo pki node"),
+		errorIf(o.hostFiles.KeyFile == "", required, "--host-key-file", "use the key that was created with the certificate"),
+	)
 }
 
 func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
@@ -323,39 +301,24 @@ func (o *nodeOptions) checkServing() (netip.Addr, []error) {
 			nodeIP = addr.Unmap()
 		}
 	}
-	if _, err := netip.ParseAddr(o.address); err != nil || !sshlink.IsHost(o.address) {
-		problems = append(problems, fmt.Errorf("--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address))
-	}
-	if o.port < 1 || o.port > 65535 {
-		problems = append(problems, fmt.Errorf("--port %d: must be a port from 1 to 65535", o.port))
-	}
-	if (o.certFile == "") != (o.keyFile == "") {
-		problems = append(problems, errors.New("--tls-cert-file and --tls-private-key-file must be used together: set both or neither"))
-	}
-	return nodeIP, problems
+	_, err := netip.ParseAddr(o.address)
+	return nodeIP, slices.Concat(problems,
+		errorIf(err != nil || !sshlink.IsHost(o.address), "--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address),
+		errorIf(o.port < 1 || o.port > 65535, "--port %d: must be a port from 1 to 65535", o.port),
+		errorIf((o.certFile == "") != (o.keyFile == ""), "--tls-cert-file and --tls-private-key-file must be used together: set both or neither"),
+	)
 }
 
 func (o *nodeOptions) checkPods() []error {
-	var problems []error
-	if o.maxPods < 1 {
-		problems = append(problems, fmt.Errorf("--max-pods %d: must be at least 1", o.maxPods))
-	}
-	if o.maxParallelStarts < 1 {
-		problems = append(problems, fmt.Errorf("--max-parallel-starts %d: must be at least 1", o.maxParallelStarts))
-	}
-	if o.maxParallelPulls < 1 {
-		problems = append(problems, fmt.Errorf("--max-parallel-pulls %d: must be at least 1", o.maxParallelPulls))
-	}
-	if o.maxPIDs < -1 || o.maxPIDs == 0 {
-		problems = append(problems, fmt.Errorf("--pod-max-pids %d: must be at least 1, or -1 for no limit", o.maxPIDs))
-	}
-	if o.maxPIDs > 0 && !o.cgroupsPerQOS {
-		problems = append(problems, errors.New("--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"))
-	}
-	if o.swapBehavior != noSwap && o.swapBehavior != limitedSwap {
-		problems = append(problems, fmt.Errorf("--memory-swap-behavior %q: must be %s or %s", o.swapBehavior, noSwap, limitedSwap))
-	}
-	return problems
+	return slices.Concat(
+		checkAtLeast("max-pods", o.maxPods, 1),
+		checkAtLeast("max-parallel-starts", o.maxParallelStarts, 1),
+		checkAtLeast("max-parallel-pulls", o.maxParallelPulls, 1),
+		errorIf(o.maxPIDs < -1 || o.maxPIDs == 0, "--pod-max-pids %d: must be at least 1, or -1 for no limit", o.maxPIDs),
+		errorIf(o.maxPIDs > 0 && !o.cgroupsPerQOS, "--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"),
+		errorIf(o.swapBehavior != noSwap && o.swapBehavior != limitedSwap,
+			"--memory-swap-behavior %q: must be %s or %s", o.swapBehavior, noSwap, limitedSwap),
+	)
 }
 
 func (o *nodeOptions) checkCluster() []error {
@@ -366,14 +329,10 @@ func (o *nodeOptions) checkCluster() []error {
 		}
 	}
 	if o.clusterDomain != "" {
-		if why := validation.IsDNS1123Subdomain(strings.TrimSuffix(o.clusterDomain, ".")); len(why) > 0 {
-			problems = append(problems, fmt.Errorf("--cluster-domain %q: %s", o.clusterDomain, strings.Join(why, "; ")))
-		}
+		domain := strings.TrimSuffix(o.clusterDomain, ".")
+		problems = append(problems, checkFormat("cluster-domain", o.clusterDomain, validation.IsDNS1123Subdomain(domain))...)
 	}
-	if why := validation.IsValidLabelValue(o.clusterID); len(why) > 0 {
-		problems = append(problems, fmt.Errorf("--cluster-id %q: %s", o.clusterID, strings.Join(why, "; ")))
-	}
-	return problems
+	return append(problems, checkFormat("cluster-id", o.clusterID, validation.IsValidLabelValue(o.clusterID))...)
 }
 
 // listen returns the address:port of the kubelet API.
@@ -383,9 +342,7 @@ func (o *nodeOptions) listen() string { return net.JoinHostPort(o.address, strco
 func checkLabels(labels map[string]string) []error {
 	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		if why := validation.IsQualifiedName(key); len(why) > 0 {
-			problems = append(problems, fmt.Errorf("--node-labels %q: %s", key, strings.Join(why, "; ")))
-		}
+		problems = append(problems, checkFormat("node-labels", key, validation.IsQualifiedName(key))...)
 		if why := validation.IsValidLabelValue(labels[key]); len(why) > 0 {
 			problems = append(problems, fmt.Errorf("--node-labels %s=%q: %s", key, labels[key], strings.Join(why, "; ")))
 		}
@@ -400,34 +357,26 @@ func checkLabels(labels map[string]string) []error {
 // reservedLabel reports whether key is in the kubernetes.io or k8s.io label namespace.
 func reservedLabel(key string) bool {
 	prefix, _, ok := strings.Cut(key, "/")
-	if !ok {
-		return false
-	}
-	for _, reserved := range []string{"kubernetes.io", "k8s.io"} {
-		if prefix == reserved || strings.HasSuffix(prefix, "."+reserved) {
-			return true
-		}
-	}
-	return false
+	return ok && (strings.HasSuffix("."+prefix, ".kubernetes.io") || strings.HasSuffix("."+prefix, ".k8s.io"))
 }
 
 // parseCapacity parses --capacity.
-func parseCapacity(given map[string]string) (capacity v1.ResourceList, problems []error) {
+func parseCapacity(values map[string]string) (capacity v1.ResourceList, problems []error) {
 	known := []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage}
-	for _, key := range slices.Sorted(maps.Keys(given)) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
 		name := v1.ResourceName(key)
 		parse, example := parseSize, "4Gi (the suffix m means milli)"
 		if name == v1.ResourceCPU {
 			parse, example = resource.ParseQuantity, "2 or 500m"
 		}
-		quantity, err := parse(given[key])
+		quantity, err := parse(values[key])
 		switch {
 		case name == v1.ResourcePods:
 			problems = append(problems, errors.New("--capacity pods: use --max-pods instead"))
 		case !slices.Contains(known, name):
 			problems = append(problems, fmt.Errorf("--capacity %q: must be cpu, memory or ephemeral-storage", key))
 		case err != nil || quantity.Sign() <= 0:
-			problems = append(problems, fmt.Errorf("--capacity %s=%q: must be a positive quantity, e.g. %s", key, given[key], example))
+			problems = append(problems, fmt.Errorf("--capacity %s=%q: must be a positive quantity, e.g. %s", key, values[key], example))
 		default:
 			if capacity == nil {
 				capacity = v1.ResourceList{}
@@ -440,48 +389,37 @@ func parseCapacity(given map[string]string) (capacity v1.ResourceList, problems 
 
 // parseTaints parses taints in the kubelet's format: comma-separated key=value:effect or key:effect.
 func parseTaints(text string) (taints []v1.Taint, problems []error) {
-	type identity struct {
-		key    string
-		effect v1.TaintEffect
-	}
-	seen := map[identity]bool{}
 	for part := range strings.SplitSeq(text, ",") {
 		if part = strings.TrimSpace(part); part == "" {
 			continue
 		}
 		taint, err := parseTaint(part)
-		id := identity{taint.Key, taint.Effect}
-		if err == nil && seen[id] {
-			err = fmt.Errorf("--register-with-taints %q: duplicate key and effect", part)
+		if err == nil && slices.ContainsFunc(taints, func(other v1.Taint) bool { return other.MatchTaint(&taint) }) {
+			err = errors.New("duplicate key and effect")
 		}
 		if err != nil {
-			problems = append(problems, err)
+			problems = append(problems, fmt.Errorf("--register-with-taints %q: %w", part, err))
 			continue
 		}
-		seen[id] = true
 		taints = append(taints, taint)
 	}
 	return taints, problems
 }
 
 func parseTaint(text string) (v1.Taint, error) {
-	wrong := func(why string) (v1.Taint, error) {
-		return v1.Taint{}, fmt.Errorf("--register-with-taints %q: %s", text, why)
-	}
 	left, effect, ok := strings.Cut(text, ":")
 	if !ok {
-		return wrong("must be key=value:effect or key:effect")
+		return v1.Taint{}, errors.New("must be key=value:effect or key:effect")
 	}
 	key, value, _ := strings.Cut(left, "=")
 	taint := v1.Taint{Key: key, Value: value, Effect: v1.TaintEffect(effect)}
 	if !slices.Contains([]v1.TaintEffect{v1.TaintEffectNoSchedule, v1.TaintEffectPreferNoSchedule, v1.TaintEffectNoExecute}, taint.Effect) {
-		return wrong("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
+		return v1.Taint{}, errors.New("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
 	}
-	if why := validation.IsQualifiedName(key); len(why) > 0 {
-		return wrong(strings.Join(why, "; "))
-	}
-	if why := validation.IsValidLabelValue(value); len(why) > 0 {
-		return wrong(strings.Join(why, "; "))
+	for _, why := range [][]string{validation.IsQualifiedName(key), validation.IsValidLabelValue(value)} {
+		if len(why) > 0 {
+			return v1.Taint{}, errors.New(strings.Join(why, "; "))
+		}
 	}
 	return taint, nil
 }

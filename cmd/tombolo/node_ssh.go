@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -81,29 +82,6 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 	if err := sshlink.CheckCacheDir(o.cacheDir); err != nil {
 		add(fmt.Errorf("--host-ssh-cache-dir: %w", err))
 	}
-	if !filepath.IsAbs(o.containerd) {
-		add(fmt.Errorf("--host-containerd %q: must be an absolute path", o.containerd))
-	}
-	if o.policy != "" && !filepath.IsAbs(o.policy) {
-		add(fmt.Errorf("--host-policy %q: must be an absolute path on the host", o.policy))
-	}
-	return s, problems
-}
-
-// unused rejects SSH flags that are set although the link is not ssh://.
-func (o *sshOptions) unused(host string) (problems []error) {
-	for _, flag := range []struct {
-		name  string
-		given bool
-	}{
-		{"ssh-known-hosts", len(o.knownHosts) > 0}, {"ssh-host-key", len(o.hostKeys) > 0}, {"ssh-key-file", o.keyFile != ""},
-		{"ssh-cert-file", o.certFile != ""}, {"ssh-agent", o.agent != ""}, {"ssh-jump", len(o.jumps) > 0},
-		{"ssh-binary-dir", o.binaryDir != ""}, {"ssh-cache-dir", o.cacheDir != sshlink.DefaultCacheDir}, {"ssh-sudo", o.sudo},
-		{"containerd", o.containerd != defaultContainerdSocket}, {"policy", o.policy != ""},
-	} {
-		if flag.given {
-			problems = append(problems, fmt.Errorf("--host-%s applies only to ssh://, but --host is %s: omit it", flag.name, host))
-		}
-	}
-	return problems
+	return s, slices.Concat(problems, checkAbsolute("host-containerd", o.containerd),
+		errorIf(o.policy != "" && !filepath.IsAbs(o.policy), "--host-policy %q: must be an absolute path on the host", o.policy))
 }

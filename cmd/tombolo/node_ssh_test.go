@@ -47,7 +47,7 @@ func TestWrongSSHFlagsAreNamed(t *testing.T) {
 		want string
 	}{
 		"no user":               {[]string{"--host=ssh://edge"}, "use user@host"},
-		"a password":            {[]string{"--host=ssh://me:secret@edge"}, "there is a password"},
+		"a password":            {[]string{"--host=ssh://me:secret@edge"}, "passwords are not supported"},
 		"a broken fingerprint":  {[]string{"--host-ssh-host-key=SHA256:x"}, "--host-ssh-host-key: "},
 		"no key":                {[]string{"--host-ssh-agent="}, "--host-ssh-key-file or --host-ssh-agent is required"},
 		"key and agent":         {[]string{"--host-ssh-key-file=k"}, "--host-ssh-key-file and --host-ssh-agent"},

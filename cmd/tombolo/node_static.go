@@ -4,10 +4,10 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -31,17 +31,12 @@ func (o *staticOptions) addFlags(fs *pflag.FlagSet) {
 // validate parses the flags and returns all errors.
 func (o *staticOptions) validate() (provider.StaticPods, []error) {
 	out := provider.StaticPods{Dir: o.dir, URL: o.url}
-	var problems []error
-	if o.dir != "" && !filepath.IsAbs(o.dir) {
-		problems = append(problems, fmt.Errorf("--pod-manifest-path %q: must be an absolute path", o.dir))
-	}
-	if o.url != "" {
-		if !isWebAddress(o.url) {
-			problems = append(problems, errors.New("--manifest-url is invalid: must be http://host/path or https://host/path, with an optional port from 1 to 65535")) // the URL may hold a secret
-		}
-	} else if len(o.header) > 0 {
-		problems = append(problems, errors.New("--manifest-url-header requires --manifest-url"))
-	}
+	problems := slices.Concat(
+		errorIf(o.dir != "" && !filepath.IsAbs(o.dir), "--pod-manifest-path %q: must be an absolute path", o.dir),
+		errorIf(o.url != "" && !isWebAddress(o.url), // not echoed: the URL may hold a secret
+			"--manifest-url is invalid: must be http://host/path or https://host/path, with an optional port from 1 to 65535"),
+		errorIf(o.url == "" && len(o.header) > 0, "--manifest-url-header requires --manifest-url"),
+	)
 	for _, text := range o.header {
 		name, value, ok := strings.Cut(text, ":")
 		name, value = strings.TrimSpace(name), strings.TrimSpace(value)

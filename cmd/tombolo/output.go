@@ -5,11 +5,15 @@ package main
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"os"
+	"regexp"
+	"strings"
 
+	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // Values of --output.
@@ -25,11 +29,8 @@ func (o *outputFormat) addFlag(fs *pflag.FlagSet) {
 	fs.StringVarP(&o.name, "output", "o", outputText, "output format: text or json")
 }
 
-func (o *outputFormat) check() error {
-	if o.name != outputText && o.name != outputJSON {
-		return fmt.Errorf("--output %q: must be %s or %s", o.name, outputText, outputJSON)
-	}
-	return nil
+func (o *outputFormat) check() []error {
+	return errorIf(o.name != outputText && o.name != outputJSON, "--output %q: must be %s or %s", o.name, outputText, outputJSON)
 }
 
 func (o *outputFormat) json() bool { return o.name == outputJSON }
@@ -45,4 +46,21 @@ func printJSON(w io.Writer, value any) error {
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()
+}
+
+// passwords matches the password in a URL. It accepts any non-space character, because the URL may be malformed.
+var passwords = regexp.MustCompile(`(://[^\s:/@]*):\S*@`)
+
+// sanitize prepares one line of an error for display. It strips the errdefs class suffix and redacts passwords and join tokens,
+// which errors about the command line may echo.
+func sanitize(line string) string {
+	for _, class := range []error{errdefs.ErrInvalidArgument, errdefs.ErrFailedPrecondition} {
+		line = strings.TrimSuffix(line, ": "+class.Error())
+	}
+	return join.Redact(passwords.ReplaceAllStringFunc(line, func(found string) string {
+		if strings.HasSuffix(found, ":password@") {
+			return found // a placeholder in a usage hint
+		}
+		return passwords.ReplaceAllString(found, "$1:…@")
+	}))
 }

@@ -6,6 +6,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -132,22 +133,14 @@ func (o *pkiOptions) lifetime(p *process) pki.Lifetime {
 
 // check reports all invalid flags together. remedy is the hint for a missing --name.
 func (o *pkiOptions) check(remedy string) error {
-	var problems []error
-	if o.name == "" {
-		problems = append(problems, fmt.Errorf("--name is required: %s", remedy))
-	}
-	if o.dir == "" {
-		problems = append(problems, fmt.Errorf("--dir is empty: set a directory, or omit the flag to use %s", defaultPKIDir))
-	}
+	problems := slices.Concat(
+		errorIf(o.name == "", "--name is required: %s", remedy),
+		errorIf(o.dir == "", "--dir is empty: set a directory, or omit the flag to use %s", defaultPKIDir),
+	)
 	for _, address := range o.addresses {
-		if !sshlink.IsHost(address) {
-			problems = append(problems, fmt.Errorf("--address %q: must be an IP address or a DNS name, without a port", address))
-		}
+		problems = append(problems, errorIf(!sshlink.IsHost(address), "--address %q: must be an IP address or a DNS name, without a port", address)...)
 	}
-	if o.validity <= 0 {
-		problems = append(problems, fmt.Errorf("--validity %s: must be positive", o.validity))
-	}
-	return usage(problems)
+	return usage(append(problems, errorIf(o.validity <= 0, "--validity %s: must be positive", o.validity)...))
 }
 
 // report prints the paths of the new files or, if err is set, returns err with a remedy.

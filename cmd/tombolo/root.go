@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/utils/clock"
@@ -170,3 +171,37 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	}
 	return usageError{errors.New(problem)}
 }
+
+// abandonTimeout is how long a command that needs no graceful shutdown gets to return after a signal.
+const abandonTimeout = time.Second
+
+// execute runs the command line. After a signal, it waits for a command that has called requireGracefulStop. Any other command is
+// abandoned after abandonTimeout, because it may be blocked on a terminal, a pipe or a dead network filesystem, none of which a
+// context can interrupt.
+func (p *process) execute(ctx context.Context, root *cobra.Command) (*cobra.Command, error) {
+	var cmd *cobra.Command
+	var err error
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		cmd, err = root.ExecuteContextC(ctx)
+	}()
+	select {
+	case <-done:
+		return cmd, err
+	case <-ctx.Done():
+	}
+	timer := p.clock.NewTimer(abandonTimeout)
+	defer timer.Stop()
+	select {
+	case <-done:
+	case <-p.graceful:
+		<-done
+	case <-timer.C():
+		return root, ctx.Err()
+	}
+	return cmd, err
+}
+
+// requireGracefulStop makes execute wait for the command to return after a signal. It must be called at most once.
+func (p *process) requireGracefulStop() { close(p.graceful) }

@@ -99,10 +99,7 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 
 // checkCreate reports all invalid flags of "tombolo token create" together.
 func (o *tokenOptions) checkCreate() error {
-	var problems []error
-	if o.validity <= 0 || o.validity > maxTokenValidity {
-		problems = append(problems, fmt.Errorf("--validity %s: must be positive and at most %s", o.validity, maxTokenValidity))
-	}
+	problems := errorIf(o.validity <= 0 || o.validity > maxTokenValidity, "--validity %s: must be positive and at most %s", o.validity, maxTokenValidity)
 	if o.endpoint != "" {
 		if err := link.CheckConnect(o.endpoint); err != nil {
 			problems = append(problems, fmt.Errorf("--endpoint %w", err))

@@ -77,7 +77,7 @@ func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
 	if code, out, errs := execute("token", "revoke", "--join-dir", dir); code != exitSuccess || out != "1 certificates and 0 tokens revoked\n" {
 		t.Errorf("exit %d, %q, %s", code, out, errs)
 	}
-	log.await(t, `the node refuses this host: (certificate) `)
+	log.await(t, `the node rejected this host: (certificate) `)
 	if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) {
 		t.Errorf("facts after the revocation: %v", err)
 	}
@@ -123,7 +123,7 @@ func TestHostThatJoinedItsNodeIsForNoOther(t *testing.T) {
 	log := &output{}
 	ended := make(chan int, 1)
 	go func() { ended <- run(ctx, args, func(string) (string, bool) { return "", false }, nil, nil, log) }()
-	log.await(t, "link is up")
+	log.await(t, "Link is up")
 	cancel()
 	if got := <-ended; got != exitSuccess || strings.Contains(log.String(), "Any node with a certificate from this CA") {
 		t.Errorf("exit %d:\n%s", got, log)
@@ -216,7 +216,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 		{[]string{"token", "delete", "x", "--join-dir", dir}, exitUsage, `invalid token ID "x"`},
 		{[]string{"host", "join"}, exitUsage, "expected one argument: TOKEN@host:port"},
 		{[]string{"host", "join", token}, exitUsage, "must be TOKEN@host:port"},
-		{[]string{"host", "join", token + "@node"}, exitUsage, `"node": give host:port`},
+		{[]string{"host", "join", token + "@node"}, exitUsage, `"node": must be the node's host:port`},
 		{[]string{"host", "join", token[:40] + "@node:1"}, exitUsage, "token"},
 		{[]string{"host", "join", token + "@" + address, "--root", "here"}, exitUsage, `--root "here"`},
 		{[]string{"host", "join", token + "@" + address, "--root", t.TempDir(), "--name", "edge-2"}, exitFailure, `the CSR is for "edge-2", but this node's host is "edge-1"`},

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"runtime/debug"
@@ -44,20 +45,18 @@ func describeBuild(b build, info *debug.BuildInfo) build {
 	b.Protocol = strings.TrimSuffix(hostpb.HostService_ServiceDesc.ServiceName, ".HostService")
 	if info != nil {
 		for _, setting := range info.Settings {
-			switch {
-			case setting.Key == "vcs.revision" && b.Commit == "":
-				b.Commit = setting.Value
-			case setting.Key == "vcs.time" && b.Date == "":
-				b.Date = setting.Value
+			switch setting.Key {
+			case "vcs.revision":
+				b.Commit = cmp.Or(b.Commit, setting.Value)
+			case "vcs.time":
+				b.Date = cmp.Or(b.Date, setting.Value)
 			}
 		}
 		if b.Version == "" && info.Main.Version != "(devel)" {
 			b.Version = info.Main.Version
 		}
 	}
-	if b.Version == "" {
-		b.Version = "v0.0.0"
-	}
+	b.Version = cmp.Or(b.Version, "v0.0.0")
 	return b
 }
 
@@ -83,8 +82,8 @@ func newVersionCommand(p *process) *cobra.Command {
   tombolo version -o json`,
 		Args: noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if err := output.check(); err != nil {
-				return usageError{err}
+			if err := usage(output.check()); err != nil {
+				return err
 			}
 			if output.json() {
 				return printJSON(p.stdout, newBuild())

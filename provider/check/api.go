@@ -4,6 +4,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -60,10 +61,7 @@ func (s Source) observe(ctx context.Context, o Options) Identity {
 	}
 	permissions := BootstrapPermissions()
 	if s.Node {
-		node := o.Node
-		if node == "" {
-			node = strings.TrimPrefix(id.User, nodeUser)
-		}
+		node := cmp.Or(o.Node, strings.TrimPrefix(id.User, nodeUser))
 		permissions = NodePermissions(node, s.Renewed, o.ClientCAFromCluster)
 	}
 	for _, permission := range permissions {

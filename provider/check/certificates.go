@@ -4,6 +4,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -39,10 +40,7 @@ const (
 )
 
 func (f CertificateFile) read() []Certificate {
-	what, remedy := f.Flag+" "+f.Path, f.Remedy
-	if remedy == "" {
-		remedy = certificateRemedy
-	}
+	what, remedy := f.Flag+" "+f.Path, cmp.Or(f.Remedy, certificateRemedy)
 	data, err := pki.ReadFile(f.Path)
 	if err != nil {
 		return []Certificate{{What: what, Err: err, Remedy: "use a file that this process can read"}}

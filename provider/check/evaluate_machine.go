@@ -37,10 +37,8 @@ func evaluateRuntime(o *Observed) []Finding {
 		if errdefs.IsNotImplemented(o.RuntimeErr) {
 			remedy = disabledCRI
 		}
-		return []Finding{
-			failed(checkRuntime, fmt.Sprintf("the container runtime is not responding: %v", o.RuntimeErr), remedy),
-			skipped(checkImages, "the container runtime is not responding"), skipped(checkNetwork, "the container runtime is not responding"),
-		}
+		const why = "the container runtime is not responding"
+		return []Finding{failed(checkRuntime, why+": "+o.RuntimeErr.Error(), remedy), skipped(checkImages, why), skipped(checkNetwork, why)}
 	}
 	findings := []Finding{evaluateRuntimeVersion(o.Runtime)}
 	if o.StatusErr != nil {
@@ -148,17 +146,15 @@ const headroom = 0.05
 func evaluateDisk(f *host.Facts) []Finding {
 	var findings []Finding
 	for _, each := range filesystems {
-		fs := f.Filesystem(each.purpose)
-		if fs == nil {
-			findings = append(findings, warning(checkDisk, "no filesystem stats for "+each.what, "see the runtime check above and the log of tombolo host"))
-			continue
-		}
-		findings = append(findings, evaluateFilesystem(fs, each.what, each.free))
+		findings = append(findings, evaluateFilesystem(f.Filesystem(each.purpose), each.what, each.free))
 	}
 	return findings
 }
 
 func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding {
+	if fs == nil {
+		return warning(checkDisk, "no filesystem stats for "+what, "see the runtime check above and the log of tombolo host")
+	}
 	space, inodes := fraction(fs.AvailableBytes, fs.CapacityBytes), fraction(fs.InodesAvailable, fs.Inodes)
 	message := fmt.Sprintf("%s at %s has %.1f GiB of %.1f GiB free (%.0f%%) and %.0f%% of its inodes free",
 		what, fs.Path, gib(fs.AvailableBytes), gib(fs.CapacityBytes), 100*space, 100*inodes)

@@ -74,7 +74,7 @@ type Connection struct {
 	Target string
 
 	link  *link.Link
-	node  *atomic.Pointer[string]
+	node  atomic.Pointer[string]
 	skew  atomic.Pointer[skew]
 	close func(context.Context) error
 }
@@ -141,14 +141,9 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Connection, error) {
 	target := to.Target().String()
 	options.Name, options.Dial = "host "+target, to.Dial
-	var node atomic.Pointer[string]
-	options.Node = func() string {
-		if name := node.Load(); name != nil {
-			return *name
-		}
-		return ""
-	}
-	c := &Connection{Target: target, link: to, node: &node}
+	c := &Connection{Target: target, link: to}
+	c.Introduce("")
+	options.Node = func() string { return *c.node.Load() }
 	options.Version, options.Negotiated = o.Version, c.negotiated(o)
 	conn, err := remote.NewConn(options)
 	if err != nil {
@@ -182,11 +177,7 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 
 // Introduce sets the description of the node that subsequent calls send to the host. The host uses it for fencing: it rejects
 // other nodes while this one is active, and older processes of the same node. Introduce has no effect with unix://.
-func (c *Connection) Introduce(node string) {
-	if c.node != nil {
-		c.node.Store(&node)
-	}
-}
+func (c *Connection) Introduce(node string) { c.node.Store(&node) }
 
 // LastSeen returns when data was last received from the host, or the zero time if none has been.
 func (c *Connection) LastSeen() time.Time { return c.link.Heard() }
@@ -215,3 +206,27 @@ func (c *Connection) Err() error {
 
 // Close closes the connection; pods keep running. With unix://, it waits for running lifecycle hooks until ctx is done.
 func (c *Connection) Close(ctx context.Context) error { return c.close(ctx) }
+
+// skew records that the host is reachable but runs an incompatible version.
+type skew struct {
+	since time.Time
+	err   error
+}
+
+// negotiated returns the callback that records the result of version negotiation. It is called once per connection, never
+// concurrently.
+func (c *Connection) negotiated(o Options) func(host string, err error) {
+	return func(host string, err error) {
+		previous := c.skew.Load()
+		switch {
+		case err == nil:
+			c.skew.Store(nil)
+			if host != o.Version {
+				o.Logger.Info("Host runs a different but compatible version", "target", c.Target, "host_version", host, "version", o.Version)
+			}
+		case previous == nil || previous.err.Error() != err.Error():
+			c.skew.Store(&skew{since: o.Clock.Now(), err: err})
+			o.Logger.Error("Host version is incompatible", "target", c.Target, "error", err)
+		}
+	}
+}

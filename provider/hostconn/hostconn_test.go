@@ -318,7 +318,7 @@ func TestBadOptionsAreNamed(t *testing.T) {
 		"scheme":          {func(o *Options) { o.Target = "http://x" }, `"http"`},
 		"no target":       {func(o *Options) { o.Target = "" }, "target"},
 		"missing key":     {func(o *Options) { o.Target, o.Files = "tls://192.0.2.1:1", missing }, missing.KeyFile},
-		"no certificates": {func(o *Options) { o.Target = "tls://192.0.2.1:1" }, "certificate authority"},
+		"no certificates": {func(o *Options) { o.Target = "tls://192.0.2.1:1" }, "reading the CA bundle"},
 		"relative root":   {func(o *Options) { o.RootDir = "root" }, `"root"`},
 		"root is a file": {func(o *Options) {
 			o.RootDir = filepath.Join(t.TempDir(), "file")
@@ -346,6 +346,7 @@ func TestRuntimeIsFoundWhereSomethingElseAnsweredBefore(t *testing.T) {
 	}
 	var wg sync.WaitGroup
 	defer wg.Wait()
+	defer listener.Close() // otherwise a failure would block in Wait
 	wg.Go(func() {
 		for {
 			conn, err := listener.Accept()
@@ -359,7 +360,7 @@ func TestRuntimeIsFoundWhereSomethingElseAnsweredBefore(t *testing.T) {
 	c := open(t, o)
 	eventually(t, "it is said what answers", func() bool {
 		err := second(runtimeOf(c).Version(t.Context()))
-		return errdefs.IsUnavailable(err) && strings.Contains(err.Error(), "something else is there than was expected: ") && strings.Contains(err.Error(), "SSH-2.0")
+		return errdefs.IsUnavailable(err) && strings.Contains(err.Error(), "unexpected peer: ") && strings.Contains(err.Error(), "SSH-2.0")
 	})
 	if err := listener.Close(); err != nil {
 		t.Fatal(err)

@@ -40,9 +40,9 @@ func (o *Options) openJoinServer(target link.Target) (*join.Server, error) {
 	if o.Inspect {
 		open = func(dir, _ string, clk clock.Clock) (*join.Store, error) { return join.OpenStore(dir, clk) }
 	}
-	ledger, err := open(o.Join.Dir, target.Address, o.Clock)
+	store, err := open(o.Join.Dir, target.Address, o.Clock)
 	if err != nil {
 		return nil, fmt.Errorf("--join-dir: %w", err)
 	}
-	return join.NewServer(join.ServerOptions{Ledger: ledger, Validity: o.Join.Validity, Logger: o.Logger, Registerer: o.Registerer}), nil
+	return join.NewServer(join.ServerOptions{Ledger: store, Validity: o.Join.Validity, Logger: o.Logger, Registerer: o.Registerer}), nil
 }

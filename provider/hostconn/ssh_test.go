@@ -95,7 +95,7 @@ func TestWhatIsNoSSHServerIsToldAsALinkThatIsDown(t *testing.T) {
 	c := open(t, o)
 	eventually(t, "the reason is known", func() bool {
 		return strings.Contains(c.Err().Error(), "dialing "+o.Target+": logging in as edge@"+listener.Addr().String()) &&
-			strings.Contains(c.Err().Error(), "closed the connection during the login")
+			strings.Contains(c.Err().Error(), "closed the connection during login")
 	})
 	if err := second(c.Host.ListPods(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), o.Target) {
 		t.Errorf("a call: %v", err)
@@ -125,10 +125,10 @@ func TestCallsDoNotWaitForALoginThatHangs(t *testing.T) {
 	defer listener.Close()
 	c := open(t, sshOptions(t, listener.Addr().String()))
 	eventually(t, "the login has begun", func() bool { return strings.Contains(c.Err().Error(), "logging in as") })
-	if err := second(c.Host.ListPods(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "which is not done yet") {
+	if err := second(c.Host.ListPods(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "(in progress)") {
 		t.Errorf("a call: %v", err)
 	}
-	if err := second(runtimeOf(c).Version(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "which is not done yet") {
+	if err := second(runtimeOf(c).Version(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "(in progress)") {
 		t.Errorf("a call of the runtime: %v", err)
 	}
 }

@@ -31,9 +31,9 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 		if f.Name == "help" || f.Name == "version" {
 			return
 		}
-		given := f.Changed
-		if value, ok := s.LookupEnv(EnvName(f.Name)); ok && !given {
-			given = true
+		set := f.Changed
+		if value, ok := s.LookupEnv(EnvName(f.Name)); ok && !set {
+			set = true
 			if err := flags.Set(f.Name, value); err != nil {
 				problems = append(problems, fmt.Errorf("environment variable %s (--%s): %s", EnvName(f.Name), f.Name, Remedy(f, value)))
 			} else {
@@ -45,7 +45,7 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 			return
 		}
 		value, err := text(f.Value.Type(), entry.value)
-		if err == nil && !given && (value != "" || f.Value.Type() != formMap) { // pflag rejects an empty map, which equals the default
+		if err == nil && !set && (value != "" || f.Value.Type() != formMap) { // pflag rejects an empty map, which equals the default
 			if flags.Set(f.Name, value) != nil {
 				err = errors.New(Remedy(f, value))
 			}

@@ -42,10 +42,8 @@ func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 
 // Default returns the default value of an unset flag, typed as in a config file.
 func Default(f *pflag.Flag) (any, error) {
-	switch v := f.Value.(type) {
-	case pflag.SliceValue:
-		return append([]string{}, v.GetSlice()...), nil
-	default:
+	if list, ok := f.Value.(pflag.SliceValue); ok {
+		return append([]string{}, list.GetSlice()...), nil
 	}
 	switch f.Value.Type() {
 	case formMap:
