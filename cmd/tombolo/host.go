@@ -170,7 +170,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	}
 	server := stack.NewServer(hoststack.ServerOptions{
 		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
-		PersistOwner: !o.stdio && o.connect.address == "", // --stdio and --connect have a single connection
+		PersistOwner: !o.stdio && o.connect.address == "", // only a listening host can be reached by competing nodes
 	})
 	if o.stdio {
 		err = o.serveStdio(ctx, p, server, logger)

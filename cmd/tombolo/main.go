@@ -9,7 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	// The image has no file of certificate authorities, nor have some hosts. Where the machine has any, those count.
+	// Fallback root CAs for the container image and for hosts without a CA bundle. System roots take precedence.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/tombolo-dev/tombolo/internal/connholder"

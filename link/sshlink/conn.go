@@ -94,7 +94,7 @@ func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.
 		c.exitErr = session.Wait()
 		close(c.done)
 	})
-	// The remote process is serving, so a lack of data from here on means that something is swallowing its output.
+	// The remote process is serving, so a lack of data from here on means that its output does not reach the node.
 	c.arm(&c.read, a.d.o.Clock.Now().Add(a.d.timeouts.step))
 	return c, "", nil
 }

@@ -56,7 +56,7 @@ func verify(c Certificate, now time.Time) error {
 func evaluateAPI(o *Observed) []Finding {
 	if len(o.Identities) == 0 {
 		const why = "no API server credentials: set --kubeconfig or --bootstrap-kubeconfig"
-		return []Finding{skipped(checkAPI, why), skipped(checkRights, why)}
+		return []Finding{skipped(checkAPI, why), skipped(checkPermissions, why)}
 	}
 	var findings []Finding
 	haveNodeCredential := slices.ContainsFunc(o.Identities, func(id Identity) bool { return id.Node && id.Err == nil })
@@ -82,7 +82,7 @@ func evaluateIdentity(node string, id Identity) []Finding {
 		}
 		return []Finding{
 			failed(checkAPI, fmt.Sprintf("%s: %v", id.Source, id.Err), remedy),
-			skipped(checkRights, fmt.Sprintf("%s: no access to the API server", id.Source)),
+			skipped(checkPermissions, fmt.Sprintf("%s: no access to the API server", id.Source)),
 		}
 	}
 	findings := []Finding{ok(checkAPI, fmt.Sprintf("%s authenticates as %s at %s (%s)", id.Source, id.User, id.Server, id.ServerVersion))}
@@ -99,12 +99,12 @@ func evaluateIdentity(node string, id Identity) []Finding {
 func evaluatePermission(id Identity, a Answer) Finding {
 	switch {
 	case a.Err != nil:
-		return failed(checkRights, fmt.Sprintf("failed to check whether %s can %s: %v", id.User, a.Right, a.Err), "try again")
+		return failed(checkPermissions, fmt.Sprintf("failed to check whether %s can %s: %v", id.User, a.Right, a.Err), "try again")
 	case a.Allowed:
-		return ok(checkRights, fmt.Sprintf("%s can %s", id.User, a.Right))
+		return ok(checkPermissions, fmt.Sprintf("%s can %s", id.User, a.Right))
 	case a.Right.Without != "":
-		return warning(checkRights, fmt.Sprintf("%s cannot %s: %s", id.User, a.Right, a.Right.Without), a.Right.remedy(id))
+		return warning(checkPermissions, fmt.Sprintf("%s cannot %s: %s", id.User, a.Right, a.Right.Without), a.Right.remedy(id))
 	default:
-		return failed(checkRights, fmt.Sprintf("%s cannot %s, which is required %s", id.User, a.Right, a.Right.For), a.Right.remedy(id))
+		return failed(checkPermissions, fmt.Sprintf("%s cannot %s, which is required %s", id.User, a.Right, a.Right.For), a.Right.remedy(id))
 	}
 }

@@ -142,11 +142,11 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 			o.Identities = append(o.Identities, Identity{Source: "--bootstrap-kubeconfig b", Err: errdefs.ErrUnauthenticated})
 		}, checkAPI, Warning, "--bootstrap-kubeconfig b: ", "a bootstrap token that has not expired"},
 		"other node":    {func(o *Observed) { o.Identities[0].User = "admin" }, checkAPI, Failed, "authenticates as admin, but the node must be system:node:edge-1", "--bootstrap-kubeconfig"},
-		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkRights, Failed, "cannot create nodes, which is required to register the node", "Node,RBAC"},
-		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkRights, Failed, "can create nodes: oops", "again"},
+		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkPermissions, Failed, "cannot create nodes, which is required to register the node", "Node,RBAC"},
+		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkPermissions, Failed, "can create nodes: oops", "again"},
 		"approval by hand": {func(o *Observed) {
 			o.Identities[0] = Identity{User: "sa", Answers: []Answer{{Right: BootstrapPermissions()[4]}}}
-		}, checkRights, Warning, "each CSR of the node needs manual approval", "rbac.create"},
+		}, checkPermissions, Warning, "each CSR of the node needs manual approval", "rbac.create"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := fine()
@@ -273,7 +273,7 @@ func TestReportInJSONHasAStableForm(t *testing.T) {
 	o := fine()
 	o.LinkErr, o.Machine, o.Certificates, o.Identities = errors.New("oops"), nil, nil, nil
 	r := NewReport(o)
-	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check != checkLink && f.Check != checkRights })
+	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check != checkLink && f.Check != checkPermissions })
 	got, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ const (
 	checkDisk         = "disk"
 	checkCertificates = "certificates"
 	checkAPI          = "api"
-	checkRights       = "rights"
+	checkPermissions  = "rights"
 )
 
 // Finding is one result of a check. Its JSON form is stable: fields and checks may be added but never change.

@@ -218,7 +218,7 @@ func TestRightsAreAskedForVerbByVerb(t *testing.T) {
 	if id := got.Identities[0]; id.Err != nil || id.User != "system:node:edge-1" || id.ServerVersion != "v1.37.2" {
 		t.Errorf("%+v", id)
 	}
-	rights := find(got, checkRights)
+	rights := find(got, checkPermissions)
 	var failures []string
 	for _, f := range rights {
 		if f.Status == Failed {

@@ -197,7 +197,7 @@ func (t *tokens) request(caller context.Context, k *token) error {
 	if granted := got.Spec.ExpirationSeconds; granted != nil && *granted > 0 {
 		seconds = *granted
 	}
-	life, age := lifeOf(seconds)
+	life, age := tokenLifetime(seconds)
 	age -= t.jitter(age / tokenJitterDivisor)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -206,8 +206,8 @@ func (t *tokens) request(caller context.Context, k *token) error {
 	return nil
 }
 
-// lifeOf returns a token's lifetime and the age by which it must be renewed: 80% of the lifetime, at most maxTokenAge.
-func lifeOf(seconds int64) (life, age time.Duration) {
+// tokenLifetime returns a token's lifetime and the age by which it must be renewed: 80% of the lifetime, at most maxTokenAge.
+func tokenLifetime(seconds int64) (life, age time.Duration) {
 	life = time.Duration(min(seconds, maxTokenSeconds)) * time.Second
 	return life, min(life/10*8, maxTokenAge)
 }

@@ -114,7 +114,7 @@ func TestTokenOfAnyLifeIsRenewedNoSoonerThanNeeded(t *testing.T) {
 		{1 << 32, 1 << 32 * time.Second, 24 * time.Hour}, // the most that a pod may ask for
 		{math.MaxInt64, 1 << 32 * time.Second, 24 * time.Hour},
 	} {
-		if life, age := lifeOf(tc.seconds); life != tc.life || age != tc.age {
+		if life, age := tokenLifetime(tc.seconds); life != tc.life || age != tc.age {
 			t.Errorf("%d seconds: good for %v and renewed after %v, want %v and %v", tc.seconds, life, age, tc.life, tc.age)
 		}
 	}
