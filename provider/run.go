@@ -129,7 +129,7 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 	runtime := cri.NewClient(conn.CRI, cri.ClientOptions{Identity: identity, Observer: cri.NewMetrics(o.Registry), Clock: o.Clock})
 	n.monitor = machine.New(machine.Options{
 		Target: conn.Target, Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err },
-		Heard: conn.Heard, HostIPs: o.HostIPs,
+		Heard: conn.LastSeen, HostIPs: o.HostIPs,
 		Facts: conn.Host, Runtime: runtime, Clock: o.Clock, Logger: o.Logger.With("part", "machine"), Registerer: o.Registry,
 	})
 	n.recorder = events.Start(ctx, clients.events.CoreV1(), o.Name, o.Logger.With("part", "events"))
@@ -155,7 +155,7 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 	}
 	var err error
 	n.engine, err = lifecycle.New(lifecycle.Options{
-		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, Heard: conn.Heard, Objects: n.objects,
+		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, Heard: conn.LastSeen, Objects: n.objects,
 		Sink:     &staticpods.Sink{Base: statussink.New(clients.general, o.Name), Mux: sources},
 		Recorder: n.recorder, Identity: identity, ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, MaxPods: o.MaxPods,
 		MaxParallelStarts: o.MaxParallelStarts, MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls), Profiles: profiles, NoPodCgroups: o.NoPodCgroups, UnsafeSysctls: o.UnsafeSysctls,
