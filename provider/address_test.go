@@ -33,7 +33,7 @@ func TestRouteToIsTheLocalAddressOfTheWayToTheAPIServer(t *testing.T) {
 			}
 		})
 	}
-	if _, err := routeTo(t.Context(), &rest.Config{Host: "https://host.invalid"}); err == nil || !strings.Contains(err.Error(), "host.invalid") {
+	if _, err := routeTo(t.Context(), &rest.Config{Host: "https://host..invalid"}); err == nil || !strings.Contains(err.Error(), "host..invalid") {
 		t.Errorf("an error for a name that does not exist must name it: %v", err)
 	}
 }

@@ -249,9 +249,15 @@ func TestNodeSaysThatItsCertificateWasRefused(t *testing.T) {
 
 func TestConnectionThatWasNotTriedYetIsNotUp(t *testing.T) {
 	_, nodeFiles := certificates(t, 9*time.Hour)
-	// Nothing answers at an address for documentation.
-	c := open(t, Options{Target: "tls://192.0.2.1:1", Files: nodeFiles})
-	if err := c.Err(); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "tls://192.0.2.1:1") {
+	// The listener never accepts, so the first handshake does not complete.
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	target := "tls://" + listener.Addr().String()
+	c := open(t, Options{Target: target, Files: nodeFiles})
+	if err := c.Err(); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), target) {
 		t.Errorf("got %v", err)
 	}
 }
