@@ -87,7 +87,7 @@ func (h *haven) asked(t *testing.T, result string) float64 {
 func joinAt(t *testing.T, address string, token join.Token) (Files, join.Files) {
 	t.Helper()
 	kept := join.Files{Dir: t.TempDir(), Clock: clock.RealClock{}}
-	key, err := kept.WishKey(t.Context())
+	key, err := kept.RequestKey(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -268,7 +268,7 @@ func TestSecondHostOfOneNameIsRefusedAndBothEndsSayWhy(t *testing.T) {
 		t.Errorf("counted %v", s.refusals(t))
 	}
 	carries(t, node, host)
-	if testutil.ToFloat64(thief.Connector.attempts.WithLabelValues(attemptFailed)) < 1 {
+	if testutil.ToFloat64(thief.attempts.WithLabelValues(attemptFailed)) < 1 {
 		t.Error("the attempt was not counted")
 	}
 }

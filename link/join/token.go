@@ -20,8 +20,8 @@ const (
 	tokenPrefix = "tombolo1"
 	idBytes     = 6
 	secretBytes = 24
-	// tokenFormat describes a token in error messages.
-	tokenFormat = "tombolo1.ID.SECRET.HASH, as tombolo token create prints it"
+	// expectedSyntax describes a token in error messages.
+	expectedSyntax = "tombolo1.ID.SECRET.HASH, as tombolo token create prints it"
 )
 
 var encoding = base64.RawURLEncoding
@@ -65,15 +65,15 @@ func ParseToken(text string) (Token, error) {
 	var t Token
 	parts := strings.Split(text, ".")
 	if len(parts) != 4 || parts[0] != tokenPrefix {
-		return t, fmt.Errorf("not a join token: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
+		return t, fmt.Errorf("not a join token: must be %s: %w", expectedSyntax, errdefs.ErrInvalidArgument)
 	}
 	if !isID(parts[1]) {
-		return t, fmt.Errorf("the token is truncated or malformed: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
+		return t, fmt.Errorf("the token is truncated or malformed: must be %s: %w", expectedSyntax, errdefs.ErrInvalidArgument)
 	}
 	for i, into := range [][]byte{t.secret[:], t.caHash[:]} {
 		data, err := encoding.Strict().DecodeString(parts[i+2])
 		if err != nil || len(data) != len(into) {
-			return Token{}, fmt.Errorf("the token is truncated or malformed: must be %s: %w", tokenFormat, errdefs.ErrInvalidArgument)
+			return Token{}, fmt.Errorf("the token is truncated or malformed: must be %s: %w", expectedSyntax, errdefs.ErrInvalidArgument)
 		}
 		copy(into, data)
 	}

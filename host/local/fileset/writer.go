@@ -35,7 +35,7 @@ const (
 	groupRead = 0o440
 )
 
-// Keep, as a UID or GID, leaves ownership with the writing process.
+// Keep is the UID or GID that leaves ownership with the writing process.
 const Keep = -1
 
 // File is one file to write.

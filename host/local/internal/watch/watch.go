@@ -25,8 +25,9 @@ import (
 )
 
 const (
-	// RelistPeriod is the delay between relists, as in the kubelet. EventedRelistPeriod replaces it while CRI events arrive.
-	RelistPeriod        = time.Second
+	// RelistPeriod is the delay between relists, as in the kubelet.
+	RelistPeriod = time.Second
+	// EventedRelistPeriod replaces RelistPeriod while the runtime sends CRI events.
 	EventedRelistPeriod = 5 * time.Second
 	// MinRelistGap is the minimum delay between relists, however many events arrive. The delay is also at least relistFactor
 	// times the duration of the last relist, up to maxRelistGap, so a busy runtime spends at most a fifth of its time listing.
