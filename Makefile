@@ -74,9 +74,9 @@ demo-down: ## Remove the demo
 .PHONY: test
 test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suite: at most 20 minutes with warm caches; needs root
 
+# e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
-test-full: HISTORIES = 10000
-test-full: verify lint compat unit histories fuzz e2e e2e-vm conformance ## Every test, including the long ones; needs root on Debian, takes hours
+test-full: verify lint compat unit fuzz e2e e2e-vm conformance ## Every test, including the long ones; needs root on Debian, takes hours
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics

@@ -58,6 +58,7 @@ type release struct {
 // TestHelmRelease follows releases from their installation to their end, as docs/install-helm.md tells it: with the image that
 // make image makes, in a namespace that takes restricted pods only.
 func TestHelmRelease(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
 	quay := e.ownSite(t, "quay")

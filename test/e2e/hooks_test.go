@@ -10,6 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // postStart gives the pod's main container a hook.
@@ -162,6 +164,7 @@ func TestContainerThatEndsDuringItsPreStopHookIsNotWaitedFor(t *testing.T) {
 
 // TestPodThatRanTooLongFailsWhenItsContainersAreGone: one that ignores its stop signal.
 func TestPodThatRanTooLongFailsWhenItsContainersAreGone(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const deadline = time.Minute // counts from before the sandbox is made

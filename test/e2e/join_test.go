@@ -81,6 +81,7 @@ func (s *site) join(ctx context.Context) error {
 // TestHostJoinsByAToken: the host makes its key, gets a certificate for its own name, renews it while streams go on, and is
 // locked out when it is revoked.
 func TestHostJoinsByAToken(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("atoll")
 	s.reverse, s.joins = true, true

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // httpPort is where web servers of pods listen.
@@ -188,6 +189,7 @@ func TestContainerThatDoesNotStartInTimeIsRestarted(t *testing.T) {
 // TestHangingExecProbesDelayNobodyAndLeaveFewProcesses: one is a program that ignores its time, one leaves a child that holds its output
 // open.
 func TestHangingExecProbesDelayNobodyAndLeaveFewProcesses(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const never = 1000

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/provider/check"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // farVersion is that of a program that is too far from the one under test.
@@ -48,6 +49,7 @@ func (e *environment) farBinary(t *testing.T) string {
 // TestVersionsThatAreTooFarApartRefuseEachOther: either end may be the one that is too old. Both name it, and what to replace it by, and go
 // on once that is done; pods run on meanwhile.
 func TestVersionsThatAreTooFarApartRefuseEachOther(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
 	far := e.farBinary(t)

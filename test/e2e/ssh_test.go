@@ -125,6 +125,7 @@ func (s *site) awaitLinkLog(t *testing.T, says ...string) {
 // TestHostWithNothingButSSHAndContainerd becomes a node, stays one when its connection breaks, and has nothing of ours running
 // on it afterwards.
 func TestHostWithNothingButSSHAndContainerd(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("ferry")
 	s.sshUser = testbed.SSHUser

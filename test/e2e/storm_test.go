@@ -13,6 +13,8 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // disturbance is a test that kills, cuts and restarts, and so needs a node of its own.
@@ -36,6 +38,7 @@ func runAlone(t *testing.T, s *site, tests []disturbance) {
 }
 
 func TestProcessesAndLinkComeAndGo(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	runAlone(t, require(t).storm, []disturbance{
 		{"a killed node process leaves containers alone and catches up", killedNodeCatchesUp},
@@ -55,6 +58,7 @@ func TestProcessesAndLinkComeAndGo(t *testing.T) {
 
 // TestManyPodsOutliveWhatBreaks is not run beside others: the pods that it starts at once take all of the processor for minutes.
 func TestManyPodsOutliveWhatBreaks(t *testing.T) {
+	testbed.Long(t)
 	runAlone(t, require(t).squall, []disturbance{
 		{"a container whose start outlives the node process and its pod is stopped in order", deletedDuringStartOfKilledNode},
 		{"a link that is cut while pods start, run hooks, are probed and end changes nothing", linkCutInTheMiddle},

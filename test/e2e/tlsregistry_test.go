@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // tlsRegistry is a registry with TLS and basic authentication beside the control plane, as hosts reach it over the network.
@@ -191,6 +192,7 @@ func (k *tester) awaitWaiting(pod *v1.Pod, reason, text string) {
 // TestRegistryWithTLSAndLogins: what a pod sees of a registry that wants TLS and a login, that changes its mind, and that goes
 // away. It has a host of its own, whose records of pulls no other test sees.
 func TestRegistryWithTLSAndLogins(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).ownSite(t, "registry"))
 	r := k.tlsRegistry()

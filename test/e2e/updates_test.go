@@ -13,6 +13,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
@@ -38,6 +40,7 @@ func generation(n int) map[string]string {
 // TestLargeConfigMapIsNeverTornUnderItsReader updates a ConfigMap of a mebibyte over and over under a pod that reads its files all the
 // time, and kills the node and the host half way, in the middle of updates.
 func TestLargeConfigMapIsNeverTornUnderItsReader(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	updates := updatesByDefault
 	if text := os.Getenv(updatesVariable); text != "" {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/prereq"
@@ -95,10 +96,16 @@ func (v *voyage) requireRoutes() {
 	pod := "/" + crew.Namespace + "/" + crew.Name
 	check := func(method, path string, want int) {
 		v.Helper()
-		var got int
-		// A single segment keeps a trailing slash.
-		body, err := v.client().CoreV1().RESTClient().Verb(method).AbsPath("/api/v1/nodes/" + v.name + "/proxy" + path).
-			Do(v.Context()).StatusCode(&got).Raw()
+		// AbsPath keeps a trailing slash only if it gets the path as one argument.
+		body, err := v.client().CoreV1().RESTClient().Verb(method).AbsPath("/api/v1/nodes/" + v.name + "/proxy" + path).DoRaw(v.Context())
+		got := http.StatusOK
+		if err != nil {
+			var status *apierrors.StatusError
+			if !errors.As(err, &status) {
+				v.Fatal(err)
+			}
+			got = int(status.Status().Code)
+		}
 		if got != want {
 			v.Errorf("%s %s on %s returned %d, want %d: %v: %.200s", method, path, v.nodeBinary, got, want, err, body)
 		}
