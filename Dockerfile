@@ -27,8 +27,8 @@ LABEL org.opencontainers.image.title="tombolo" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}"
 COPY --from=build /out/tombolo /usr/local/bin/tombolo
-# For hosts behind SSH, on which the node puts the program.
 # Binaries for the other architectures, which the node uploads to ssh:// hosts.
+COPY --from=build /out/others/ /usr/local/lib/tombolo/
 ENV PATH=/usr/local/bin
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/tombolo"]
