@@ -76,7 +76,8 @@ test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suit
 
 # e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
-test-full: verify lint compat unit fuzz e2e e2e-vm conformance ## Every test, including the long ones; needs root on Debian, takes hours
+test-full: SELECTION := -group all -slow
+test-full: verify lint compat unit fuzz e2e e2e-vm image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
@@ -124,7 +125,7 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
 	@$(PARTS) build testbed conformance compare
-	$(WITH_PARTS) go run ./test/conformance $(ARGS)
+	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
