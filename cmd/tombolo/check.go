@@ -51,8 +51,8 @@ warning and failure comes with a suggested fix.
 The checks change nothing on the host or in the cluster and are safe to run next to a live node. The exception is reverse://:
 stop the node first, because the check has to listen on the node's address.
 
-The command accepts the same flags, environment variables and config file as 'tombolo node', so it checks the configuration that
-the node would use. LINK is shorthand for --host.`,
+The command accepts the same flags, environment variables and config file as 'tombolo node', and uses their link and credential
+settings. To validate the other settings, run 'tombolo config check'. LINK is shorthand for --host.`,
 		Example: `  # this machine, as root
   tombolo check unix:///run/containerd/containerd.sock
 

@@ -83,7 +83,7 @@ func (s *Store) Revoke(ctx context.Context) (certificates, tokens int, err error
 type grant struct {
 	token  *TokenRecord
 	serial string // of the presented certificate
-	// lineage is the lineage of the new certificate.
+	// lineage is the ID of the token that the host joined with. Renewed certificates inherit it.
 	lineage string
 }
 

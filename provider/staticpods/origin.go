@@ -120,7 +120,7 @@ func (d *directory) watch(ctx context.Context, changed func()) error {
 			return ctx.Err()
 		case event, ok := <-watcher.Events:
 			if !ok || event.Name == d.path && event.Has(fsnotify.Remove|fsnotify.Rename) {
-				return errors.New("directory was removed")
+				return errors.New("the static pod manifest directory was removed")
 			}
 			changed()
 		case err := <-watcher.Errors:

@@ -38,7 +38,7 @@ func run(ctx context.Context, args []string) error {
 	case "down":
 		return down(ctx, *state)
 	default:
-		return fmt.Errorf("say up or down, not %q", flags.Arg(0))
+		return fmt.Errorf("the argument must be up or down, not %q", flags.Arg(0))
 	}
 }
 
@@ -51,7 +51,7 @@ func down(ctx context.Context, state string) error {
 	if err := os.RemoveAll(state); err != nil {
 		return err
 	}
-	say(begin, "nothing of the demo is left")
+	say(begin, "removed the demo")
 	return nil
 }
 

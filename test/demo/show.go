@@ -147,17 +147,17 @@ func (d *demo) deletePod(ctx context.Context) error {
 	return nil
 }
 
-// handOver says how to go on by hand.
+// handOver prints how to use the running cluster.
 func (d *demo) handOver() {
 	fmt.Printf(`
-The cluster stays up. Go on by hand:
+The cluster is still running. To use it:
 
   export KUBECONFIG=%s PATH=%s:$PATH
   kubectl get nodes -o wide
   kubectl create -f test/demo/pod.yaml
   kubectl exec -it demo -c worker -- sh
 
-Logs of every part: %s
+Component logs: %s
 A shell on the remote host: %s bash
 Remove everything: make demo-down
 `, d.cluster.Kubeconfig(), d.cluster.Bin(), d.cluster.LogDir(), filepath.Join(d.host.Dir(), "enter"))

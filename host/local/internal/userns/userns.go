@@ -121,7 +121,7 @@ func parseIDRange(content []byte) (host.IDRange, error) {
 		return host.IDRange{}, err
 	}
 	if len(mappings.UIDs) != 1 || len(mappings.GIDs) != 1 || mappings.UIDs[0] != mappings.GIDs[0] || mappings.UIDs[0].ContainerID != 0 {
-		return host.IDRange{}, errors.New("expected one mapping, identical for UIDs and GIDs, that starts at container ID 0")
+		return host.IDRange{}, errors.New("a user namespace record must have one ID mapping, identical for UIDs and GIDs, that starts at container ID 0")
 	}
 	ids := host.IDRange{First: mappings.UIDs[0].HostID, Length: mappings.UIDs[0].Length}
 	return ids, checkIDs(ids)
