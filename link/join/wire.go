@@ -46,7 +46,7 @@ func receive(r io.Reader, into any) error {
 	limited := &io.LimitedReader{R: r, N: maxMessage}
 	if err := json.NewDecoder(limited).Decode(into); err != nil {
 		if limited.N == 0 {
-			return fmt.Errorf("the join message is larger than %d bytes: %w", maxMessage, errdefs.ErrInvalidArgument)
+			return fmt.Errorf("the join message has more than %d bytes: %w", maxMessage, errdefs.ErrInvalidArgument)
 		}
 		return fmt.Errorf("reading a message: %w: %w", err, errdefs.ErrInvalidArgument)
 	}
