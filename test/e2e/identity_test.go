@@ -234,8 +234,12 @@ func (s *site) approveServing(t *testing.T) {
 // clientSerial is the serial number of the client certificate that the node keeps.
 func (s *site) clientSerial(t *testing.T) string {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(s.certDir(), "client-current.pem"))
-	must(t, err)
+	// During a rotation, client-go removes the symlink before it renames the new one into place.
+	var data []byte
+	eventually(t, usual, "the stored client certificate", func() (err error) {
+		data, err = os.ReadFile(filepath.Join(s.certDir(), "client-current.pem"))
+		return err
+	})
 	block, _ := pem.Decode(data)
 	cert, err := x509.ParseCertificate(block.Bytes)
 	must(t, err)
