@@ -45,7 +45,8 @@ nodeDefaults:
   maxPods: 110
   # -- Extra arguments of `tombolo node`.
   extraArgs: []
-  # -- Resources of each node pod. Allow about 10 MiB and a little CPU per 100 pods on the host.
+  # -- Resources of each node pod. Allow about 10 MiB and a little CPU per 100 pods on the host. The node pod also relays the
+  # pods' cluster traffic, so its CPU use grows with throughput, and its memory with open connections and the cluster's EndpointSlices.
   resources:
     requests:
       cpu: 50m
@@ -54,7 +55,15 @@ nodeDefaults:
       memory: 512Mi
 
 cluster:
-  # -- Cluster DNS addresses for pods with `dnsPolicy: ClusterFirst`. Set only if pods on the hosts can reach them.
+  # -- Whether pods on the hosts reach Services, cluster DNS and the API server through the node pod: `auto`, `on` or `off`. `auto` is
+  # on with the built-in pod network, and off on a host that has its own CNI configuration.
+  network: auto
+  # -- CIDRs of the built-in pod network, at most one per IP family. Each node claims a /24 or /64 from them. They must not overlap the
+  # cluster's or the hosts' networks. An empty list disables the built-in pod network, so each host needs its own CNI configuration.
+  podPool:
+    - 10.251.0.0/16
+  # -- Cluster DNS addresses for pods with `dnsPolicy: ClusterFirst`. While the cluster network is on, they default to those of the
+  # cluster's DNS Service. While it is off, set them only if pods on the hosts can reach them by another route.
   dns: []
   # -- Cluster DNS domain.
   domain: cluster.local
@@ -114,7 +123,8 @@ networkPolicy:
   apiServerCIDRs: []
   # -- NetworkPolicy peers that may scrape metrics. Empty allows every pod in the cluster.
   metricsFrom: []
-  # -- Egress rules for the node pods. Empty allows all; otherwise allow the API server, DNS and the hosts.
+  # -- Egress rules for the node pods. Empty allows all; otherwise allow the API server, DNS, the hosts, and the endpoints of every
+  # Service that pods on the hosts use, because the node pod dials these endpoints for them.
   egress: []
 
 podDisruptionBudget:

@@ -45,8 +45,29 @@ metadata:
 automountServiceAccountToken: false
 
 ---
+# Source: tombolo/templates/rbac-network.yaml
+# Lets the nodes find the Service endpoints that they dial for their pods. The Node authorizer does not grant this.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: tombolo-tombolo:cluster-network
+  labels:
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/instance: "tombolo"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: tombolo-0.1.0
+rules:
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [servicecidrs]
+    verbs: [list, watch]
+
+---
 # Source: tombolo/templates/rbac.yaml
-# The node's service account may only impersonate that node. The Node authorizer grants the node's own permissions.
+# The node's service account may impersonate only that node. The Node authorizer grants the node's own permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -69,6 +90,27 @@ rules:
     verbs: [impersonate]
 
 ---
+# Source: tombolo/templates/rbac-network.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: tombolo-tombolo:cluster-network
+  labels:
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/instance: "tombolo"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: tombolo-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: tombolo-tombolo:cluster-network
+subjects:
+  - kind: ServiceAccount
+    name: tombolo-edge-1
+    namespace: tombolo
+
+---
 # Source: tombolo/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -85,6 +127,47 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: tombolo-tombolo-edge-1
+subjects:
+  - kind: ServiceAccount
+    name: tombolo-edge-1
+    namespace: tombolo
+
+---
+# Source: tombolo/templates/rbac-network.yaml
+# Lets each node claim a block of the pod pool with a Lease. This role cannot change or delete an existing Lease.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: tombolo-tombolo:pod-cidrs
+  namespace: kube-node-lease
+  labels:
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/instance: "tombolo"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: tombolo-0.1.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [create, list]
+
+---
+# Source: tombolo/templates/rbac-network.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: tombolo-tombolo:pod-cidrs
+  namespace: kube-node-lease
+  labels:
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/instance: "tombolo"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: tombolo-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: tombolo-tombolo:pod-cidrs
 subjects:
   - kind: ServiceAccount
     name: tombolo-edge-1

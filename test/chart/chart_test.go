@@ -170,6 +170,10 @@ func TestWrongValuesAreRefused(t *testing.T) {
 		"capacity":              {[]string{"nodes[0].capacity.memory=lots"}, "/nodes/0/capacity/memory"},
 		"capacity of devices":   {[]string{"nodes[0].capacity.gpu=1"}, "/nodes/0/capacity"},
 		"DNS name":              {[]string{"cluster.dns={dns.example.com}"}, "/cluster/dns/0"},
+		"network mode":          {[]string{"cluster.network=maybe"}, "/cluster/network"},
+		"node's network mode":   {[]string{"nodes[0].clusterNetwork=maybe"}, "/nodes/0/clusterNetwork"},
+		"pool without a prefix": {[]string{"cluster.podPool={10.200.0.0}"}, "/cluster/podPool/0"},
+		"two IPv4 pools":        {[]string{"cluster.podPool={10.200.0.0/16,10.201.0.0/16}"}, "cluster.podPool"},
 		"authority":             {[]string{"kubeletAPI.clientCA=/etc/ca.crt"}, "/kubeletAPI/clientCA"},
 		"two volumes":           {[]string{"identity.volume.emptyDir.medium=Memory", "identity.volume.hostPath.path=/x"}, "/identity/volume"},
 		"two nodes of a name":   {[]string{"nodes[1].name=edge-1", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s"}, "edge-1\" is listed twice"},
@@ -192,7 +196,12 @@ func TestRights(t *testing.T) {
 	for _, tc := range []struct {
 		name, values string
 		set          []string
-	}{{"rights", "one", nil}, {"rights-certificates", "one", []string{"identity.impersonate=false"}}, {"rights-unapproved", "full", nil}} {
+	}{
+		{"rights", "one", nil},
+		{"rights-certificates", "one", []string{"identity.impersonate=false"}},
+		{"rights-network-off", "one", []string{"cluster.network=off"}},
+		{"rights-unapproved", "full", nil},
+	} {
 		var lines []string
 		for _, o := range objects(t, release(tc.values, tc.set...)) {
 			lines = append(lines, rights(t, o)...)
@@ -231,6 +240,7 @@ func TestNoNodeMayActAsAnother(t *testing.T) {
 			t.Errorf("%s: may be %s, and is for %s", role, users[role], accounts[role])
 		}
 	}
+	delete(accounts, "shore-tombolo-tombolo:cluster-network") // shared by the nodes; TestRights lists its verbs
 	if len(users) != 2 || len(accounts) != 2 {
 		t.Errorf("there are %d roles and %d with accounts", len(users), len(accounts))
 	}

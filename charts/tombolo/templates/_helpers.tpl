@@ -57,6 +57,22 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- if .Values.test.image.digest }}@{{ .Values.test.image.digest }}{{ else }}:{{ .Values.test.image.tag }}{{ end -}}
 {{- end -}}
 
+{{/* A node's cluster network mode: auto, on or off. YAML parses an unquoted on or off as a boolean. */}}
+{{- define "tombolo.clusterNetwork" -}}
+{{- $mode := dig "clusterNetwork" (dig "network" "auto" .root.Values.cluster) .node | toString -}}
+{{- get (dict "true" "on" "false" "off") $mode | default $mode -}}
+{{- end -}}
+
+{{/* The default of --pod-network-pool. */}}
+{{- define "tombolo.defaultPodPool" -}}
+10.251.0.0/16
+{{- end -}}
+
+{{/* The pod pool as comma-separated CIDRs, or nothing if it is disabled. Values reused from an older chart lack the key. */}}
+{{- define "tombolo.podPool" -}}
+{{- dig "podPool" (list (include "tombolo.defaultPodPool" .)) .Values.cluster | compact | join "," -}}
+{{- end -}}
+
 {{/* Validation that values.schema.json cannot express. */}}
 {{- define "tombolo.check" -}}
 {{- $seen := dict -}}
@@ -65,6 +81,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- fail (printf "nodes: %q is listed twice; node names must be unique" .name) -}}
 {{- end -}}
 {{- $_ := set $seen .name true -}}
+{{- end -}}
+{{- $pool := splitList "," (include "tombolo.podPool" .) -}}
+{{- if and (eq (len $pool) 2) (eq (contains ":" (first $pool)) (contains ":" (last $pool))) -}}
+{{- fail "cluster.podPool: both CIDRs are of the same IP family; set at most one IPv4 and one IPv6 CIDR" -}}
 {{- end -}}
 {{- if eq (int .Values.kubeletAPI.port) (int .Values.metrics.port) -}}
 {{- fail (printf "metrics.port: must differ from kubeletAPI.port (%d)" (int .Values.metrics.port)) -}}

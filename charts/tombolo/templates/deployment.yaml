@@ -158,6 +158,13 @@ spec:
             {{- else if $root.Values.kubeletAPI.clientCA }}
             - {name: TOMBOLO_CLIENT_CA_FILE, value: /etc/tombolo/client-ca/ca.crt}
             {{- end }}
+            {{- $network := include "tombolo.clusterNetwork" (dict "root" $root "node" .) }}
+            {{- if ne $network "auto" }}
+            - {name: TOMBOLO_CLUSTER_NETWORK, value: {{ quote $network }}}
+            {{- end }}
+            {{- if ne (include "tombolo.podPool" $root) (include "tombolo.defaultPodPool" $root) }}
+            - {name: TOMBOLO_POD_NETWORK_POOL, value: {{ include "tombolo.podPool" $root | quote }}}
+            {{- end }}
             - {name: TOMBOLO_HOST, value: {{ .link | quote }}}
             {{- if hasPrefix "reverse://" .link }}
             - {name: TOMBOLO_LISTEN, value: ":8470"}

@@ -4,7 +4,7 @@
 {{- range .Values.nodes }}
 {{- $short := include "tombolo.short" .name }}
 ---
-# The node's service account may only impersonate that node. The Node authorizer grants the node's own permissions.
+# The node's service account may impersonate only that node. The Node authorizer grants the node's own permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -39,7 +39,7 @@ subjects:
     namespace: {{ $.Release.Namespace }}
 {{- end }}
 {{- else }}
-# The service accounts may only request the nodes' client certificates.
+# Lets the service accounts request the nodes' client certificates.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

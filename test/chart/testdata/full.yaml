@@ -17,6 +17,7 @@ nodes:
       topology.kubernetes.io/zone: shore
     taints: []
     maxPods: 20
+    clusterNetwork: off
     capacity:
       cpu: 2
       memory: 4Gi
@@ -65,6 +66,8 @@ nodes:
         type: NodePort
         nodePort: 30470
 cluster:
+  network: on
+  podPool: [10.200.0.0/16, "fd00:1::/48"]
   dns: [10.96.0.10]
   id: west
 identity:

@@ -27,7 +27,7 @@ spec:
   terminationGracePeriodSeconds: 1
   automountServiceAccountToken: false
   enableServiceLinks: false
-  dnsPolicy: Default
+  dnsPolicy: Default # ClusterFirst causes a MissingClusterDNS warning on a node whose cluster network is off
   {{- with $.Values.imagePullSecrets }}
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}

@@ -1,0 +1,102 @@
+{{- if .Values.rbac.create }}
+{{- /* The colon keeps these names distinct from those of the per-node roles. */}}
+{{- $prefix := printf "%s-%s:" (include "tombolo.fullname" .) .Release.Namespace }}
+{{- $pool := include "tombolo.podPool" . }}
+{{- $relaying := list }}
+{{- $isolated := list }}
+{{- range .Values.nodes }}
+{{- $mode := include "tombolo.clusterNetwork" (dict "root" $ "node" .) }}
+{{- $account := dict "kind" "ServiceAccount" "name" (printf "%s-%s" (include "tombolo.fullname" $) (include "tombolo.short" .name)) "namespace" $.Release.Namespace }}
+{{- if or (eq $mode "on") (and $pool (eq $mode "auto")) }}
+{{- $relaying = append $relaying $account }}
+{{- else if $pool }}
+{{- $isolated = append $isolated $account }}
+{{- end }}
+{{- end }}
+{{- if $relaying }}
+---
+# Lets the nodes find the Service endpoints that they dial for their pods. The Node authorizer does not grant this.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $prefix }}cluster-network
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [servicecidrs]
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $prefix }}cluster-network
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $prefix }}cluster-network
+subjects:
+  {{- toYaml $relaying | nindent 2 }}
+{{- end }}
+{{- if $isolated }}
+---
+# Lets the nodes whose cluster network is off find the cluster's IP families for the built-in pod network.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $prefix }}service-cidrs
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [networking.k8s.io]
+    resources: [servicecidrs]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $prefix }}service-cidrs
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $prefix }}service-cidrs
+subjects:
+  {{- toYaml $isolated | nindent 2 }}
+{{- end }}
+{{- if and $pool .Values.nodes }}
+---
+# Lets each node claim a block of the pod pool with a Lease. This role cannot change or delete an existing Lease.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $prefix }}pod-cidrs
+  namespace: kube-node-lease
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [create, list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $prefix }}pod-cidrs
+  namespace: kube-node-lease
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $prefix }}pod-cidrs
+subjects:
+  {{- toYaml (concat $relaying $isolated) | nindent 2 }}
+{{- end }}
+{{- end }}
