@@ -1,13 +1,13 @@
 #cloud-config
 # Sets up a Tombolo host on first boot: Debian 12 or 13, or Ubuntu 22.04 or later, on amd64.
 #
-# containerd, runc and the CNI plugins come from their upstream releases, because Tombolo needs containerd 2.x and these
-# distributions ship 1.6 or 1.7. Replace the values in <angle brackets>; each project publishes checksums with its release.
-# For arm64, also replace amd64 in the URLs.
+# containerd and runc come from their upstream releases, because Tombolo needs containerd 2.x and these distributions ship 1.6 or
+# 1.7. Tombolo installs its own pod network, so the host needs no CNI plugins. Replace the values in <angle brackets>; each project
+# publishes checksums with its release. For arm64, also replace amd64 in the URLs.
 #
 # Anyone who can read the machine's user data can read the host key in it, including pods unless the cloud's metadata service is
 # blocked for them. The key authenticates only this host. To keep keys out of user data, join with a token (docs/link-reverse.md).
-packages: [ca-certificates, curl, iptables]
+packages: [ca-certificates, curl]
 write_files:
   - path: /etc/tombolo/ca.crt
     permissions: "0644"
@@ -33,24 +33,9 @@ write_files:
         runtime_type = "io.containerd.runc.v2"
         [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
           SystemdCgroup = true
-  - path: /etc/cni/net.d/10-tombolo.conflist
-    permissions: "0644"
-    content: |
-      {
-        "cniVersion": "1.0.0",
-        "name": "tombolo",
-        "plugins": [
-          {
-            "type": "bridge", "bridge": "cni0", "isGateway": true, "ipMasq": true, "hairpinMode": true,
-            "ipam": {"type": "host-local", "ranges": [[{"subnet": "10.88.0.0/16"}]], "routes": [{"dst": "0.0.0.0/0"}]}
-          },
-          {"type": "portmap", "capabilities": {"portMappings": true}}
-        ]
-      }
   - path: /etc/sysctl.d/90-tombolo.conf
     permissions: "0644"
     content: |
-      net.ipv4.ip_forward = 1
       # Each running container uses an inotify instance (default limit: 128). If containerd starts with none left, it does not serve CRI.
       fs.inotify.max_user_instances = 8192
   - path: /etc/systemd/system/containerd.service
@@ -94,11 +79,9 @@ write_files:
       }
       fetch containerd.tar.gz "https://github.com/containerd/containerd/releases/download/v2.4.2/containerd-2.4.2-linux-amd64.tar.gz" "<sha256>"
       fetch runc "https://github.com/opencontainers/runc/releases/download/v1.5.3/runc.amd64" "<sha256>"
-      fetch cni.tgz "https://github.com/containernetworking/plugins/releases/download/v1.10.0/cni-plugins-linux-amd64-v1.10.0.tgz" "<sha256>"
       fetch tombolo "<https://example.com/tombolo-linux-amd64>" "<sha256>"
-      mkdir -p /usr/local/bin /usr/local/sbin /opt/cni/bin
+      mkdir -p /usr/local/bin /usr/local/sbin
       tar -xzf "$work/containerd.tar.gz" --no-same-owner -C /usr/local
-      tar -xzf "$work/cni.tgz" --no-same-owner -C /opt/cni/bin
       install -m 0755 "$work/runc" /usr/local/sbin/runc
       install -m 0755 "$work/tombolo" /usr/local/bin/tombolo
 runcmd:

@@ -86,7 +86,7 @@ func TestCloudInitExample(t *testing.T) {
 		{[]string{"/usr/local/bin/containerd", "--config", "/etc/containerd/config.toml", "config", "dump"}, "SystemdCgroup = true"},
 		{[]string{"/usr/local/sbin/runc", "--version"}, "runc version"},
 		{[]string{"/usr/local/bin/tombolo", "version"}, "tombolo"},
-		{[]string{"ls", "/opt/cni/bin"}, "bridge\nhost-local\nloopback\nportmap\n"},
+		{[]string{"test", "!", "-e", "/etc/cni"}, ""}, // a CNI configuration would disable the built-in pod network
 		{[]string{"stat", "-c", "%a", "/etc/tombolo/host.key"}, "600\n"},
 		{[]string{"sh", "-n", "/usr/local/sbin/install-tombolo-host"}, ""},
 	} {
@@ -161,8 +161,7 @@ func (m *cloudMachine) fill(text string) string {
 	unit, err := os.ReadFile(unitFile)
 	must(m.T, err)
 	contents := map[string][]byte{
-		"containerd.tar.gz": m.archive("bin/", bin, "containerd", "containerd-shim-runc-v2", "ctr"),
-		"cni.tgz":           m.archive("./", bin, "bridge", "host-local", "loopback", "portmap"),
+		"containerd.tar.gz": m.archive(bin, "containerd", "containerd-shim-runc-v2", "ctr"),
 	}
 	for name, path := range map[string]string{"runc": filepath.Join(bin, "runc"), "tombolo": m.env.binary} {
 		contents[name], err = os.ReadFile(path)
@@ -202,7 +201,7 @@ func (m *cloudMachine) fill(text string) string {
 }
 
 // archive packs programs as a release does.
-func (m *cloudMachine) archive(prefix, dir string, names ...string) []byte {
+func (m *cloudMachine) archive(dir string, names ...string) []byte {
 	m.Helper()
 	var b bytes.Buffer
 	zipped, err := gzip.NewWriterLevel(&b, gzip.BestSpeed)
@@ -211,7 +210,7 @@ func (m *cloudMachine) archive(prefix, dir string, names ...string) []byte {
 	for _, name := range names {
 		data, err := os.ReadFile(filepath.Join(dir, name))
 		must(m.T, err)
-		must(m.T, w.WriteHeader(&tar.Header{Name: prefix + name, Typeflag: tar.TypeReg, Mode: 0o755, Size: int64(len(data)), Uid: 1000, Gid: 1000}))
+		must(m.T, w.WriteHeader(&tar.Header{Name: "bin/" + name, Typeflag: tar.TypeReg, Mode: 0o755, Size: int64(len(data)), Uid: 1000, Gid: 1000}))
 		_, err = w.Write(data)
 		must(m.T, err)
 	}
