@@ -18,6 +18,7 @@ type Part struct {
 	// Module is the module path whose version is the part's version.
 	Module string
 	// Package is the main package, or the tested one if Test is set, or "" for a part made from C sources, or for a File.
+	// "." is the main.go in Folder.
 	Package string
 	// Test makes the part the test binary of Package.
 	Test bool
@@ -145,6 +146,8 @@ func Catalogue() []Part {
 		kubernetesPart("kubectl", "cmd/kubectl"),
 		kubernetesPart("agnhost", "test/images/agnhost"),
 		kubernetesPart("kubelet", "cmd/kubelet"),
+		kubernetesPart("kube-proxy", "cmd/kube-proxy"),
+		{Name: "coredns", Folder: "coredns", Module: "github.com/coredns/coredns", Package: "."},
 		kubernetesTest("e2e.test", "test/e2e"),
 		goPart("ginkgo", "kubernetes", "github.com/onsi/ginkgo/v2", "ginkgo"),
 	}
@@ -169,13 +172,14 @@ func Sets() []Set {
 			},
 			Needs: []string{"busybox-static", "iproute2", "iptables", "mount", "util-linux"},
 		},
-		{Name: "e2e", Why: "make e2e: hosts with SSH and a proxy, after testbed", Needs: []string{"openssh-server", "sudo", "tinyproxy-bin"}},
+		{Name: "e2e", Why: "make e2e: hosts with SSH and a proxy, after testbed", Needs: []string{"nftables", "openssh-server", "sudo", "tinyproxy-bin"}},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
 			Parts: []string{"e2e.test", "ginkgo"}, Needs: []string{"bash-static"},
 		},
 		{Name: "vm", Why: "make e2e-vm: a virtual machine, after testbed", Needs: []string{"e2fsprogs", "mmdebstrap", "qemu-system-x86"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
+		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},
 	}
 }

@@ -6,7 +6,9 @@ package builder
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,6 +19,7 @@ type pin struct {
 	version string // with its leading v
 	goMod   []byte
 	goSum   []byte
+	main    []byte // main.go, if the folder has its own main package
 }
 
 func readPin(folder, module string) (pin, error) {
@@ -32,7 +35,11 @@ func readPin(folder, module string) (pin, error) {
 	if err != nil {
 		return pin{}, fmt.Errorf("%s: %w", filepath.Join(folder, "go.mod"), err)
 	}
-	return pin{version: version, goMod: goMod, goSum: goSum}, nil
+	main, err := os.ReadFile(filepath.Join(folder, "main.go"))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return pin{}, fmt.Errorf("reading the main package for module %s: %w", module, err)
+	}
+	return pin{version: version, goMod: goMod, goSum: goSum, main: main}, nil
 }
 
 // requiredVersion finds the version a go.mod file requires of a module. The go command wrote the file, so each requirement
@@ -71,6 +78,9 @@ func key(p Part, pinned pin, toolchain string) string {
 	}
 	if p.File != "" {
 		fields = append(fields, p.File)
+	}
+	if pinned.main != nil {
+		fields = append(fields, string(pinned.main))
 	}
 	for _, field := range fields {
 		// The length keeps two lists of fields apart that would read the same when joined.

@@ -26,6 +26,7 @@ func TestKeyChangesWithEverythingThatGoesIntoTheBinary(t *testing.T) {
 		"version":   func(_ *Part, n *pin, _ *string) { n.version = "v1.2.4" },
 		"go.mod":    func(_ *Part, n *pin, _ *string) { n.goMod = []byte("module m2") },
 		"go.sum":    func(_ *Part, n *pin, _ *string) { n.goSum = []byte("sum2") },
+		"main.go":   func(_ *Part, n *pin, _ *string) { n.main = []byte("package main") },
 		"boundary":  func(_ *Part, n *pin, _ *string) { n.goMod, n.goSum = []byte("module ms"), []byte("um") },
 		"toolchain": func(_ *Part, _ *pin, tc *string) { *tc = "go1.27.0 linux/amd64" },
 		"file":      func(p *Part, _ *pin, _ *string) { p.File = "x.json" },

@@ -41,6 +41,7 @@ func known() map[string]probe {
 		"make":            {command: "make"},
 		"mmdebstrap":      {command: "mmdebstrap"},
 		"mount":           {command: "umount"},
+		"nftables":        {command: "nft"},
 		"openssh-server":  {command: "sshd"},
 		"pkg-config":      {command: "pkg-config"},
 		"qemu-system-x86": {command: "qemu-system-x86_64"},
