@@ -64,7 +64,7 @@ image-dockerfile: ## Build the Dockerfile with buildah, twice, and compare it wi
 
 .PHONY: demo
 demo: build ## Start a cluster and a remote host, and run a pod through kubectl create, logs, exec and delete; needs root
-	@$(PARTS) build testbed
+	@$(PARTS) build testbed network
 	@$(WITH_PARTS) go run ./test/demo up
 
 .PHONY: demo-down
@@ -114,7 +114,7 @@ e2e-quick: SHORT := -short
 e2e-quick: ## End-to-end tests except the long ones; needs root
 e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
 e2e e2e-quick:
-	@$(PARTS) build unit testbed e2e
+	@$(PARTS) build unit testbed network e2e
 	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format testname -- -count=1 -vet=off -p 1 -timeout 45m $(SHORT) $(ARGS) $(E2E)
 
 .PHONY: e2e-vm

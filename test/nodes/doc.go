@@ -4,6 +4,8 @@
 // Package nodes makes a node of a testbed host: with the real kubelet on it, or with Tombolo over one of its links. The two
 // get equal hosts and equal settings, so that what they do may be compared.
 //
+// [StartClusterNetwork] adds what an ordinary cluster has besides its control plane: a kubelet node with kube-proxy, and CoreDNS.
+//
 // It must not know what is done with the nodes. A host is for one node: the kubelet kills every sandbox it does not know.
 //
 // # Concurrency

@@ -67,7 +67,7 @@ func (n *Node) startKubelet(ctx context.Context) error {
 	flags := append(c.FeatureGateFlags(),
 		"--config="+file, "--kubeconfig="+kubeconfig, "--root-dir="+filepath.Join(dir, "root"), "--cert-dir="+filepath.Join(dir, "pki"),
 		"--hostname-override="+h.Name(), "--node-ip="+h.Address().String(), "--v=2")
-	p, err := h.Run("kubelet", h.Command(context.WithoutCancel(ctx), program, flags...))
+	p, err := h.Run("kubelet", h.Command(context.WithoutCancel(ctx), program, append(flags, n.args...)...))
 	if err != nil {
 		return err
 	}

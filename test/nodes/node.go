@@ -42,12 +42,13 @@ type Node struct {
 	Processes []*testbed.Process
 
 	cluster *testbed.Cluster
+	args    []string
 }
 
 // Start makes a node of a host and returns when it is Ready. It has no taint. binary is tombolo; the kubelet is taken from
-// the parts.
-func Start(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, kind Kind, binary string) (*Node, error) {
-	n := &Node{Kind: kind, Host: host, cluster: cluster}
+// the parts. args are additional flags of the kubelet or of tombolo node.
+func Start(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, kind Kind, binary string, args ...string) (*Node, error) {
+	n := &Node{Kind: kind, Host: host, cluster: cluster, args: args}
 	var err error
 	switch kind {
 	case Kubelet:

@@ -19,6 +19,7 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 	if err != nil {
 		return err
 	}
+	args = append(args, n.args...)
 	h, lasting := n.Host, context.WithoutCancel(ctx)
 	if n.Kind == TomboloUnix {
 		args = append(args, "--host", "unix://"+h.ContainerdSocket(), "--root-dir", n.rootDir(), "--pod-logs-dir", n.logsDir(), keepImages)

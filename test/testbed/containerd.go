@@ -44,8 +44,8 @@ imports = []
   stats_collect_period = "1m"
 
   [plugins.'io.containerd.cri.v1.runtime'.cni]
-    bin_dirs = ["{{.Bin}}"]
-    conf_dir = "{{.Dir}}/cni/net.d"
+    bin_dirs = ["{{.CNIBinDir}}"]
+    conf_dir = "{{.CNIConfDir}}"
 
   [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
     runtime_type = "io.containerd.runc.v2"
@@ -79,16 +79,13 @@ func (h *Host) writeRegistryConfig(url string) error {
 	return nil
 }
 
-// pods6 is the second network of pods on a host with DualStack. Nobody else sees it, so every such host has the same.
-const pods6 = "fd00::/64"
-
 // cniNetwork is the network of a host's pods: a bridge behind the host's address, as most single hosts have it.
 func (h *Host) cniNetwork() ([]byte, error) {
 	type object = map[string]any
 	ranges, routes := [][]object{{{"subnet": h.PodCIDR().String()}}}, []object{{"dst": "0.0.0.0/0"}}
 	further := []object{{"type": "portmap", "capabilities": object{"portMappings": true}}}
-	if h.dualStack {
-		ranges, routes = append(ranges, []object{{"subnet": pods6}}), append(routes, object{"dst": "::/0"})
+	if h.opts.DualStack {
+		ranges, routes = append(ranges, []object{{"subnet": h.podCIDR6().String()}}), append(routes, object{"dst": "::/0"})
 		further = append(further, object{"type": "bandwidth", "capabilities": object{"bandwidth": true}})
 	}
 	return json.MarshalIndent(object{
@@ -103,24 +100,32 @@ func (h *Host) cniNetwork() ([]byte, error) {
 	}, "", "  ")
 }
 
+// writeCNIConfig creates containerd's CNI directories, which stay empty on a bare host.
+func (h *Host) writeCNIConfig() error {
+	if err := os.MkdirAll(h.CNIConfDir(), 0o755); err != nil {
+		return err
+	}
+	if h.opts.Bare {
+		return os.MkdirAll(h.CNIBinDir(), 0o755)
+	}
+	network, err := h.cniNetwork()
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(h.CNIConfDir(), "10-testbed.conflist"), network, 0o644)
+}
+
 func (h *Host) writeContainerdConfig() (string, error) {
 	// Root of a pod's own user namespace, who is somebody else here, gets to its files this way; containerd would close it.
 	if err := os.MkdirAll(filepath.Join(h.Dir(), "containerd"), 0o711); err != nil {
 		return "", fmt.Errorf("configuring containerd: %w", err)
 	}
-	network, err := h.cniNetwork()
-	if err != nil {
+	if err := h.writeCNIConfig(); err != nil {
 		return "", fmt.Errorf("configuring the pod network: %w", err)
 	}
-	file := filepath.Join(h.Dir(), "cni", "net.d", "10-testbed.conflist")
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return "", fmt.Errorf("configuring the pod network: %w", err)
-	}
-	if err := os.WriteFile(file, network, 0o644); err != nil {
-		return "", fmt.Errorf("configuring the pod network: %w", err)
-	}
-	config := strings.NewReplacer("{{.Dir}}", h.Dir(), "{{.Bin}}", h.cluster.Bin(), "{{.Pause}}", images.Pause).Replace(containerdConfig)
-	file = filepath.Join(h.Dir(), "containerd.toml")
+	config := strings.NewReplacer("{{.Dir}}", h.Dir(), "{{.Bin}}", h.cluster.Bin(), "{{.Pause}}", images.Pause,
+		"{{.CNIBinDir}}", h.CNIBinDir(), "{{.CNIConfDir}}", h.CNIConfDir()).Replace(containerdConfig)
+	file := filepath.Join(h.Dir(), "containerd.toml")
 	if err := os.WriteFile(file, []byte(config), 0o644); err != nil {
 		return "", fmt.Errorf("configuring containerd: %w", err)
 	}

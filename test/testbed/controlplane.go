@@ -95,7 +95,7 @@ func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
 		"--client-ca-file=" + c.CAFile(),
 		"--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction",
 		"--enable-bootstrap-token-auth", "--allow-privileged=true",
-		"--service-cluster-ip-range=" + c.ServiceCIDR().String(),
+		"--service-cluster-ip-range=" + c.serviceCIDRs(),
 		"--service-account-issuer=https://kubernetes.default.svc.cluster.local",
 		"--service-account-key-file=" + account.cert, "--service-account-signing-key-file=" + account.key,
 		"--kubelet-client-certificate=" + kubeletClient.cert, "--kubelet-client-key=" + kubeletClient.key,

@@ -19,6 +19,10 @@
 // same paths, and what a program does to its host can be seen in one place. A [Port] is a place beside them for a machine of
 // another kind.
 //
+// For tests of the pod network, a host can be bare (no CNI) and isolated (no route to or from the cluster's pods and Services); see
+// [HostOptions]. The default gateway and resolver of such a host are the testbed's own internet, so none of its traffic leaves this
+// machine. Package nodes adds kube-proxy and CoreDNS.
+//
 // # Leaving nothing behind
 //
 // What a host makes (mounts, CNI bridge, iptables rules, pod network namespaces, containers) lives in its namespaces and

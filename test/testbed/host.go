@@ -20,10 +20,11 @@ import (
 
 // A Host stands for a remote machine that runs containerd and nothing else.
 type Host struct {
-	cluster   *Cluster
-	name      string
-	index     uint32
-	dualStack bool // as in its options
+	cluster *Cluster
+	name    string
+	index   uint32
+	opts    HostOptions
+	gateway *Host // the internet, or nil if the default route leads to this side
 }
 
 // HostOptions say how a host differs from others.
@@ -38,7 +39,16 @@ type HostOptions struct {
 	BehindNAT bool
 	// DualStack gives pods an address of IPv6 as well, to which only the host has a route, and a network that is as slow as their
 	// annotations ask for. The kernel needs IPv6, ifb and tbf.
+	// In a cluster with Options.DualStack, this side has a route to these addresses too.
 	DualStack bool
+	// Internet makes the testbed's internet the host's default gateway and resolver, in place of this machine's. Bare and
+	// Isolated imply it.
+	Internet bool
+	// Bare leaves out everything that a pod network needs: containerd's conf_dir and bin_dirs are empty, IP forwarding is off,
+	// and iptables and nft cannot be run on the host.
+	Bare bool
+	// Isolated leaves out all routes between the host's pods and the cluster's pod and Service CIDRs, in both directions.
+	Isolated bool
 }
 
 // hostName is what a host may be called: a label, since it is a host name, the name of a cgroup and usually of a node.
@@ -50,12 +60,19 @@ func (c *Cluster) AddHost(ctx context.Context, name string, opts HostOptions) (*
 	if err := requireRoom(c.StateDir()); err != nil {
 		return nil, err
 	}
+	var gateway *Host
+	if opts.Internet || opts.Bare || opts.Isolated {
+		var err error
+		if gateway, err = c.internet(ctx); err != nil {
+			return nil, err
+		}
+	}
 	h, err := c.reserveHost(name)
 	if err != nil {
 		return nil, err
 	}
-	h.dualStack = opts.DualStack
-	err = h.create(ctx, opts.BehindNAT)
+	h.opts, h.gateway = opts, gateway
+	err = h.create(ctx)
 	if err == nil && opts.Registry != "" {
 		err = h.writeRegistryConfig(opts.Registry)
 	}
@@ -125,8 +142,19 @@ func (h *Host) Name() string { return h.name }
 // Address is the host's address. This side and the other hosts reach it.
 func (h *Host) Address() netip.Addr { return h.cluster.addresses().host(h.index) }
 
-// PodCIDR is the network of the host's pods. This side has a route to it.
+// PodCIDR is the network of the host's pods. This side has a route to it unless the host is isolated.
 func (h *Host) PodCIDR() netip.Prefix { return h.cluster.addresses().pods(h.index) }
+
+// CNIConfDir is containerd's conf_dir.
+func (h *Host) CNIConfDir() string { return filepath.Join(h.Dir(), "cni", "net.d") }
+
+// CNIBinDir is the only entry of containerd's bin_dirs.
+func (h *Host) CNIBinDir() string {
+	if h.opts.Bare {
+		return filepath.Join(h.Dir(), "cni", "bin")
+	}
+	return h.cluster.Bin()
+}
 
 // Dir is a folder for whatever belongs to the host; it has the same path on the host and here. Mounts made there on the host
 // are not seen here.
@@ -158,6 +186,15 @@ func (h *Host) Exec(ctx context.Context, name string, args ...string) (string, e
 	return output(h.Command(ctx, name, args...))
 }
 
+// ExecInNetwork is like Exec, but enters only the host's network namespace. It can therefore run iptables and nft for a bare host.
+func (h *Host) ExecInNetwork(ctx context.Context, name string, args ...string) (string, error) {
+	pid, err := os.ReadFile(filepath.Join(h.Dir(), "pid"))
+	if err != nil {
+		return "", fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
+	}
+	return output(h.cluster.Command(ctx, "nsenter", append([]string{"--target", strings.TrimSpace(string(pid)), "--net", "--", name}, args...)...))
+}
+
 // Disconnect pulls the host's network cable. Connections are not reset: nothing answers any more.
 func (h *Host) Disconnect(ctx context.Context) error {
 	return ip(ctx, "link set "+vethName(h.cluster.id, h.index)+" down")
@@ -181,6 +218,11 @@ func (h *Host) Remove(ctx context.Context) error {
 	if err := ip(ctx, "route flush exact "+h.PodCIDR().String()); err != nil {
 		return fmt.Errorf("removing host %s: %w", h.name, err)
 	}
+	if c.opts.DualStack {
+		if err := ip(ctx, "-6 route flush exact "+h.podCIDR6().String()); err != nil {
+			return fmt.Errorf("removing host %s: %w", h.name, err)
+		}
+	}
 	if err := os.RemoveAll(h.Dir()); err != nil {
 		return fmt.Errorf("removing host %s: %w", h.name, err)
 	}
@@ -194,7 +236,7 @@ func (h *Host) Remove(ctx context.Context) error {
 }
 
 // create makes the host's cgroup, namespaces and network.
-func (h *Host) create(ctx context.Context, behindNAT bool) error {
+func (h *Host) create(ctx context.Context) error {
 	if err := os.MkdirAll(h.Dir(), 0o755); err != nil {
 		return fmt.Errorf("making the host's folder: %w", err)
 	}
@@ -205,10 +247,37 @@ func (h *Host) create(ctx context.Context, behindNAT bool) error {
 	if err != nil {
 		return err
 	}
-	if behindNAT {
-		return h.connectBehindNAT(ctx, pid)
+	connect := h.connect
+	if h.opts.BehindNAT {
+		connect = h.connectBehindNAT
 	}
-	return h.connect(ctx, pid)
+	if err := connect(ctx, pid); err != nil {
+		return err
+	}
+	script := "echo 1 >/proc/sys/net/ipv4/ip_forward\n"
+	if h.opts.Bare {
+		script = bareSetup
+	}
+	if h.gateway != nil {
+		script += "echo nameserver " + InternetResolver + " >/etc/resolv.conf\n"
+	}
+	_, err = h.Exec(ctx, "sh", "-ec", script)
+	return err
+}
+
+// bareSetup turns off IP forwarding, which a network namespace inherits from the machine, and hides the firewall tools.
+const bareSetup = `echo 0 >/proc/sys/net/ipv4/ip_forward
+for tool in iptables-legacy iptables-nft iptables ip6tables nft conntrack; do
+	if path=$(command -v $tool); then mount --bind /dev/null "$(readlink -f "$path")"; fi
+done
+`
+
+// defaultGateway is the next hop for addresses outside the machines' network.
+func (h *Host) defaultGateway() netip.Addr {
+	if h.gateway != nil {
+		return h.gateway.Address()
+	}
+	return h.cluster.Address()
 }
 
 // connect joins the host to the bridge and gives it addresses and routes.
@@ -223,10 +292,18 @@ func (h *Host) connect(ctx context.Context, pid int) error {
 	if err != nil {
 		return err
 	}
-	script := fmt.Sprintf("ip link set lo up && ip address add %s/%d dev eth0 && ip link set eth0 up && ip route add default via %s"+
-		" && echo 1 >/proc/sys/net/ipv4/ip_forward", h.Address(), networkBits, h.cluster.Address())
-	if _, err := h.Exec(ctx, "sh", "-c", script); err != nil {
+	script := fmt.Sprintf("ip link set lo up && ip address add %s/%d dev eth0 && ip link set eth0 up && ip route add default via %s",
+		h.Address(), networkBits, h.defaultGateway())
+	routes := []string{fmt.Sprintf("route add %s via %s dev %s", h.PodCIDR(), h.Address(), bridgeName(id))}
+	if h.cluster.opts.DualStack {
+		script += fmt.Sprintf(" && ip address add %s/64 dev eth0 nodad", h.address6())
+		if h.gateway != nil {
+			script += fmt.Sprintf(" && ip -6 route add default via %s", h.gateway.address6())
+		}
+		routes = append(routes, fmt.Sprintf("route add %s via %s dev %s", h.podCIDR6(), h.address6(), bridgeName(id)))
+	}
+	if _, err := h.Exec(ctx, "sh", "-c", script); err != nil || h.opts.Isolated {
 		return err
 	}
-	return ip(ctx, fmt.Sprintf("route add %s via %s dev %s", h.PodCIDR(), h.Address(), bridgeName(id)))
+	return ip(ctx, routes...)
 }

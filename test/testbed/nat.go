@@ -67,11 +67,11 @@ func (h *Host) connectBehindNAT(ctx context.Context, pid int) error {
 		return err
 	}
 	outside := fmt.Sprintf("%s/%d", h.Address(), networkBits)
-	if err := h.inRouter(ctx, "sh", "-c", routerSetup, "router", outside, h.cluster.Address().String()); err != nil {
+	if err := h.inRouter(ctx, "sh", "-c", routerSetup, "router", outside, h.defaultGateway().String()); err != nil {
 		return err
 	}
-	_, err = h.Exec(ctx, "sh", "-c", fmt.Sprintf("ip link set lo up && ip address add %s/%d dev eth0 && ip link set eth0 up && ip route add default via %s"+
-		" && echo 1 >/proc/sys/net/ipv4/ip_forward", InsideAddress, insideBits, routerInside))
+	_, err = h.Exec(ctx, "sh", "-c", fmt.Sprintf("ip link set lo up && ip address add %s/%d dev eth0 && ip link set eth0 up && ip route add default via %s",
+		InsideAddress, insideBits, routerInside))
 	return err
 }
 

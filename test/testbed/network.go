@@ -36,6 +36,9 @@ func pools() []netip.Prefix {
 	}
 }
 
+// TomboloPool is the default of tombolo node --pod-network-pool. No testbed's block overlaps it.
+func TomboloPool() netip.Prefix { return netip.MustParsePrefix("10.251.0.0/16") }
+
 // bypassProxy has this process, and those that it starts, reach testbeds without the proxy of this machine. Call it before the first request: its
 // answer to which proxies there are is kept.
 func bypassProxy() error {
@@ -108,7 +111,7 @@ func makeBridge(ctx context.Context, st *store) error {
 		return err
 	}
 	id := st.get().ID
-	block, err := chooseBlock(id, used)
+	block, err := chooseBlock(id, append(used, TomboloPool()))
 	if err != nil {
 		return err
 	}
@@ -121,6 +124,8 @@ func makeBridge(ctx context.Context, st *store) error {
 		"link add "+name+" type bridge",
 		fmt.Sprintf("address add %s/%d dev %s", a.bridge(), networkBits, name),
 		"link set "+name+" up",
+		// Packets for Services and for the pods of isolated hosts must not leave the machine by its default route.
+		fmt.Sprintf("route add %s dev %s", block, name),
 	)
 }
 

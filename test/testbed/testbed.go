@@ -42,6 +42,8 @@ type Options struct {
 	ControllerManagerFlags []string
 	// FeatureGates are names of feature gates to open in the control plane.
 	FeatureGates []string
+	// DualStack adds an IPv6 Service CIDR, and IPv6 addresses for this side and for hosts that are not behind NAT.
+	DualStack bool
 }
 
 // A Cluster is a running control plane and its hosts.
@@ -55,6 +57,8 @@ type Cluster struct {
 
 	hostsMu sync.Mutex
 	hosts   map[string]*Host
+
+	internetMu sync.Mutex // held while the internet starts
 
 	archiveMu sync.Mutex
 	archive   string // of the images, once it was assembled
@@ -147,6 +151,11 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := makeBridge(ctx, c.store); err != nil {
 		return err
 	}
+	if c.opts.DualStack {
+		if err := c.addBridgeIPv6(ctx); err != nil {
+			return err
+		}
+	}
 	port, err := freePort()
 	if err != nil {
 		return err
@@ -189,7 +198,7 @@ func (c *Cluster) Server() string { return c.store.get().Server }
 // Address is this side's address on the network of the hosts. A node process uses it as its node address, and hosts dial it.
 func (c *Cluster) Address() netip.Addr { return c.addresses().bridge() }
 
-// ServiceCIDR is the range of the cluster addresses of Services. Nothing routes it.
+// ServiceCIDR is the range of the cluster addresses of Services. Only a host that runs kube-proxy translates these addresses.
 func (c *Cluster) ServiceCIDR() netip.Prefix { return c.addresses().services() }
 
 // CAFile is the authority that signs the API server's certificate, all clients' and, with ServingCert, the kubelets'.

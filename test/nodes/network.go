@@ -1,0 +1,155 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// Worker is the name of the kubelet node of the cluster network.
+const Worker = "worker"
+
+const (
+	dnsService = "kube-dns"
+	dnsUser    = "coredns"
+)
+
+// corefile is formatted with the listen address and the path of a kubeconfig.
+const corefile = `. {
+	bind %s
+	errors
+	log
+	kubernetes cluster.local in-addr.arpa ip6.arpa {
+		kubeconfig %s
+		pods insecure
+	}
+	forward . ` + testbed.InternetResolver + `
+}
+`
+
+// ClusterDNS is the ClusterIP of the Service kube-dns. As with kubeadm, it is the tenth address of the Service CIDR.
+func ClusterDNS(cluster *testbed.Cluster) netip.Addr {
+	address := cluster.ServiceCIDR().Addr().As4()
+	address[3] += 10
+	return netip.AddrFrom4(address)
+}
+
+// StartClusterNetwork adds the host [Worker] with a kubelet, kube-proxy, and CoreDNS behind the kube-system Service kube-dns. It
+// returns when the node is Ready and the Service resolves names on that host. In a dual-stack cluster, the node's pods are dual stack.
+func StartClusterNetwork(ctx context.Context, cluster *testbed.Cluster) (*Node, error) {
+	host, err := cluster.AddHost(ctx, Worker, testbed.HostOptions{Internet: true, DualStack: cluster.DualStack()})
+	if err != nil {
+		return nil, err
+	}
+	dns, err := startCoreDNS(ctx, cluster, host)
+	if err != nil {
+		return nil, fmt.Errorf("starting CoreDNS: %w", err)
+	}
+	n, err := Start(ctx, cluster, host, Kubelet, "", "--cluster-dns="+ClusterDNS(cluster).String())
+	if err != nil {
+		return nil, err
+	}
+	// kube-proxy starts last, because it backs off while its Node does not exist.
+	proxy, err := startKubeProxy(ctx, cluster, host)
+	if err != nil {
+		return nil, fmt.Errorf("starting kube-proxy: %w", err)
+	}
+	n.Processes = append(n.Processes, dns, proxy)
+	var last error
+	if wait.PollUntilContextTimeout(ctx, pollInterval, readyTimeout, true, func(ctx context.Context) (bool, error) {
+		// A query that is sent before kube-proxy has programmed its rules is never answered.
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		_, last = host.Exec(ctx, "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local", ClusterDNS(cluster).String())
+		return last == nil, nil
+	}) != nil {
+		return nil, fmt.Errorf("waiting for cluster DNS: %w; log %s:\n%s\nlog %s:\n%s",
+			last, proxy.LogFile(), proxy.LogTail(10), dns.LogFile(), dns.LogTail(10))
+	}
+	return n, nil
+}
+
+func startKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
+	kubeconfig, err := cluster.UserKubeconfig("system:kube-proxy")
+	if err != nil {
+		return nil, err
+	}
+	return host.Run("kube-proxy", host.Command(context.WithoutCancel(ctx), "kube-proxy",
+		"--kubeconfig="+kubeconfig, "--hostname-override="+host.Name(), "--proxy-mode=iptables",
+		// The size of the conntrack table is a setting of the whole machine.
+		"--conntrack-max-per-core=0", "--oom-score-adj=0", "--v=2"))
+}
+
+// startCoreDNS runs CoreDNS as a process on the host, which saves an image and a pod start.
+func startCoreDNS(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
+	if err := errors.Join(authorizeCoreDNS(ctx, cluster), createDNSService(ctx, cluster, host.Address())); err != nil {
+		return nil, err
+	}
+	kubeconfig, err := cluster.UserKubeconfig(dnsUser)
+	if err != nil {
+		return nil, err
+	}
+	file := filepath.Join(host.Dir(), "Corefile")
+	if err := os.WriteFile(file, fmt.Appendf(nil, corefile, host.Address(), kubeconfig), 0o644); err != nil {
+		return nil, err
+	}
+	return host.Run("coredns", host.Command(context.WithoutCancel(ctx), "coredns", "-conf", file))
+}
+
+func authorizeCoreDNS(ctx context.Context, cluster *testbed.Cluster) error {
+	rbac, meta, verbs := cluster.Client().RbacV1(), metav1.ObjectMeta{Name: "system:coredns"}, []string{"list", "watch"}
+	_, err := rbac.ClusterRoles().Create(ctx, &rbacv1.ClusterRole{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{
+		{APIGroups: []string{v1.GroupName}, Resources: []string{"services", "namespaces", "pods"}, Verbs: verbs},
+		{APIGroups: []string{discoveryv1.GroupName}, Resources: []string{"endpointslices"}, Verbs: verbs},
+	}}, metav1.CreateOptions{})
+	if err != nil {
+		return err
+	}
+	_, err = rbac.ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
+		ObjectMeta: meta,
+		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: meta.Name},
+		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: dnsUser}},
+	}, metav1.CreateOptions{})
+	return err
+}
+
+// createDNSService creates the Service kube-dns with a single endpoint.
+func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint netip.Addr) error {
+	service := &v1.Service{
+		ObjectMeta: metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{"k8s-app": dnsService}},
+		Spec: v1.ServiceSpec{ClusterIP: ClusterDNS(cluster).String(), Ports: []v1.ServicePort{
+			{Name: "dns", Port: 53, Protocol: v1.ProtocolUDP}, {Name: "dns-tcp", Port: 53, Protocol: v1.ProtocolTCP},
+		}},
+	}
+	slice := &discoveryv1.EndpointSlice{
+		ObjectMeta:  metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{discoveryv1.LabelServiceName: dnsService}},
+		AddressType: discoveryv1.AddressTypeIPv4,
+		Endpoints: []discoveryv1.Endpoint{{
+			Addresses: []string{endpoint.String()}, NodeName: ptr.To(Worker), Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
+		}},
+	}
+	for _, p := range service.Spec.Ports {
+		slice.Ports = append(slice.Ports, discoveryv1.EndpointPort{Name: &p.Name, Port: &p.Port, Protocol: &p.Protocol})
+	}
+	if _, err := cluster.Client().CoreV1().Services(metav1.NamespaceSystem).Create(ctx, service, metav1.CreateOptions{}); err != nil {
+		return err
+	}
+	_, err := cluster.Client().DiscoveryV1().EndpointSlices(metav1.NamespaceSystem).Create(ctx, slice, metav1.CreateOptions{})
+	return err
+}
