@@ -139,7 +139,7 @@ With --stdio the host serves the single node that started it over SSH, and exits
 	}
 	o.addFlags(cmd.Flags())
 	p.addConfigFlag(cmd, kindHost, func() error { return o.validate(false) })
-	cmd.AddCommand(newHostJoinCommand(p))
+	cmd.AddCommand(newHostJoinCommand(p), newHostResetCommand(p))
 	return cmd
 }
 

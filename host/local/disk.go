@@ -28,13 +28,10 @@ type Disk struct {
 // TendDisk starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
 // "pods", it also maintains the symlinks for log collectors: /var/log/containers for /var/log/pods. Call it at most once.
 func (h *Host) TendDisk() {
-	o, links := h.opts, ""
-	if filepath.Base(o.PodLogsDir) == "pods" {
-		links = filepath.Join(filepath.Dir(o.PodLogsDir), "containers")
-	}
+	o := h.opts
 	owned := func(uid types.UID) bool { return validate.UID(uid) == nil && h.dirs.Exists(uid) }
 	logs := podlogs.New(podlogs.Options{
-		Runtime: o.Runtime, Ours: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: links,
+		Runtime: o.Runtime, Ours: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: h.linksDir(),
 		MaxSize: cmp.Or(o.Disk.LogMaxSize, podlogs.DefaultMaxSize), MaxFiles: cmp.Or(o.Disk.LogMaxFiles, podlogs.DefaultMaxFiles),
 		Clock: o.Clock, Logger: o.Logger,
 	})
@@ -49,6 +46,19 @@ func (h *Host) TendDisk() {
 	if o.Disk.ImageHigh < 100 {
 		h.maintenance.Go(func() { images.Run(ctx) })
 	}
+}
+
+// linksDir returns the directory of the symlinks for log collectors, or "" if there is none.
+func (h *Host) linksDir() string {
+	if filepath.Base(h.opts.PodLogsDir) != "pods" {
+		return ""
+	}
+	return filepath.Join(filepath.Dir(h.opts.PodLogsDir), "containers")
+}
+
+// RemoveLogLinks removes the symlinks to the logs of removed pods. It is for a Host that does not run TendDisk, which does this itself.
+func (h *Host) RemoveLogLinks() error {
+	return podlogs.New(podlogs.Options{Dir: h.opts.PodLogsDir, LinksDir: h.linksDir()}).RemoveDangling()
 }
 
 // stopDiskMaintenance stops the goroutines of TendDisk. It waits only until ctx is done, so a hung disk cannot block shutdown.

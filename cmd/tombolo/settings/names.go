@@ -12,7 +12,7 @@ import (
 const envPrefix = "TOMBOLO_"
 
 // reserved lists the flags that have no config key. All except help and version have an environment variable.
-var reserved = []string{"config", "help", "output", "timeout", "version"}
+var reserved = []string{"config", "force", "help", "output", "timeout", "version"}
 
 // acronyms are the words in flag names that are capitalized in config keys, as in Kubernetes configuration files.
 var acronyms = map[string]string{

@@ -41,6 +41,15 @@ func New(driver string) *Manager {
 	return &Manager{driver: driver, open: opener(driver), kill: func(pid int) error { return syscall.Kill(pid, syscall.SIGKILL) }}
 }
 
+// Existing returns a Manager for the cgroup driver that created Tombolo's cgroups on this machine, for callers that cannot rely on
+// the runtime to report it.
+func Existing() *Manager {
+	if m := New(DriverSystemd); m.exists(group{root}) {
+		return m
+	}
+	return New("cgroupfs")
+}
+
 // Ensure creates the pod's cgroup, applies its resources, and returns the cgroup parent for the pod's sandbox.
 func (m *Manager) Ensure(pod host.PodCgroup) (parent string, err error) {
 	g := podGroup(pod.Class, pod.UID)
@@ -138,11 +147,36 @@ func orUnlimited(limit int64) int64 {
 
 // Exists reports whether the pod has a cgroup, even a partly removed one, in any QoS class.
 func (m *Manager) Exists(uid types.UID) bool {
-	return slices.ContainsFunc(classes, func(class v1.PodQOSClass) bool {
-		g := podGroup(class, uid)
-		cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
-		return err == nil && anyExists(cg.GetPaths())
-	})
+	return slices.ContainsFunc(classes, func(class v1.PodQOSClass) bool { return m.exists(podGroup(class, uid)) })
+}
+
+func (m *Manager) exists(g group) bool {
+	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
+	return err == nil && anyExists(cg.GetPaths())
+}
+
+// RemoveParents removes Tombolo's top-level cgroup with everything below it, and reports whether it did. It kills nothing: cgroups
+// that contain a process are in use by another node on this machine, and stay.
+func (m *Manager) RemoveParents() (bool, error) {
+	g := group{root}
+	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
+	if err != nil {
+		return false, fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
+	}
+	if !anyExists(cg.GetPaths()) {
+		return false, nil
+	}
+	pids, err := cg.GetAllPids()
+	if len(pids) > 0 {
+		return false, nil
+	}
+	if err == nil || errors.Is(err, os.ErrNotExist) { // on cgroup v1, the cgroup may exist in only some hierarchies
+		err = cg.Destroy()
+	}
+	if err != nil {
+		return false, fmt.Errorf("removing cgroup %s: %w", g.name(m.driver), err)
+	}
+	return true, nil
 }
 
 // Remove kills the processes left in the pod's cgroup, in any QoS class, and removes it. A missing cgroup is not an error.

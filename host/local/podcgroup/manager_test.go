@@ -247,3 +247,20 @@ func TestRemovalOfAGroupThatStaysBusyFails(t *testing.T) {
 		t.Error("no error")
 	}
 }
+
+func TestRemoveParentsSparesCgroupsWithProcesses(t *testing.T) {
+	m, f := newFake(t, "cgroupfs")
+	if err := m.SetTiers(2, 2); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		name string
+		pids []int
+		want bool
+	}{{"in use", []int{42}, false}, {"empty", nil, true}, {"already removed", nil, false}} {
+		f.pids["/tombolo"] = step.pids
+		if removed, err := m.RemoveParents(); removed != step.want || err != nil || len(f.killed) > 0 {
+			t.Errorf("%s: removed = %t, %v, killed %v; want %t and no kills", step.name, removed, err, f.killed, step.want)
+		}
+	}
+}

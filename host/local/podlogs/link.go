@@ -91,18 +91,20 @@ func (r *Rotator) link(l *links) error {
 	return errors.Join(append(errs, r.unlink(dir, hasContainer))...)
 }
 
-// removeDangling removes dangling symlinks at shutdown, without calling the runtime. It keeps a symlink that may belong to another
-// process while the log's directory exists, because that process may be rotating the log.
-func (r *Rotator) removeDangling() {
+// RemoveDangling removes dangling symlinks without calling the runtime, and uses only the options Dir and LinksDir. It keeps a symlink
+// that may belong to another process while the log's directory exists, because that process may be rotating the log. It must not be
+// called during Run.
+func (r *Rotator) RemoveDangling() error {
 	dir, err := os.OpenRoot(r.o.LinksDir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
 	if err != nil {
-		return // no symlink directory
+		return err
 	}
 	defer dir.Close()
 	mayComeBack := func(name, log string) bool { return r.linked[name] != log && !isGone(filepath.Dir(log)) }
-	if err := r.unlink(dir, mayComeBack); err != nil {
-		r.o.Logger.Warn("Failed to remove dangling container log symlinks", "error", err)
-	}
+	return r.unlink(dir, mayComeBack)
 }
 
 // isGone reports whether path definitely does not exist.

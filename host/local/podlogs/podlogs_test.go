@@ -332,7 +332,9 @@ func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.pass()
-	m.rotator.removeDangling()
+	if err := m.rotator.RemoveDangling(); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := os.Lstat(link); err != nil {
 		t.Error(err)
 	}
@@ -371,7 +373,9 @@ func TestNoLinkOfARemovedPodIsLeftAtTheEnd(t *testing.T) {
 			if err := os.RemoveAll(filepath.Join(m.dir, "shop_web_uid")); err != nil {
 				t.Fatal(err)
 			}
-			m.rotator.removeDangling()
+			if err := m.rotator.RemoveDangling(); err != nil {
+				t.Fatal(err)
+			}
 			if entries, err := os.ReadDir(m.rotator.o.LinksDir); len(entries) > 0 || err != nil {
 				t.Errorf("left %v, %v", entries, err)
 			}

@@ -68,7 +68,11 @@ func New(o Options) *Rotator {
 
 // Run checks the logs every Period until ctx is done. It then removes dangling symlinks, because no process may run after it.
 func (r *Rotator) Run(ctx context.Context) {
-	defer r.removeDangling()
+	defer func() {
+		if err := r.RemoveDangling(); err != nil {
+			r.o.Logger.Warn("Failed to remove dangling container log symlinks", "error", err)
+		}
+	}()
 	ticker := r.o.Clock.NewTicker(Period)
 	defer ticker.Stop()
 	for {

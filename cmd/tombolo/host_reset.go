@@ -1,0 +1,152 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
+	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/hostreset"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/sshlink"
+)
+
+// hostResetOptions are the flags of "tombolo host reset".
+type hostResetOptions struct {
+	containerd string
+	rootDir    string
+	podLogsDir string
+	config     string
+	force      bool
+}
+
+func newHostResetCommand(p *process) *cobra.Command {
+	o := &hostResetOptions{}
+	cmd := &cobra.Command{
+		Use:   "reset",
+		Short: "Remove Tombolo's pods, state and pod network from this machine",
+		Long: `Removes what Tombolo put on this machine: its pods with their volumes, logs and cgroups, the root directory with the certificate
+from 'tombolo host join', the pod network, and the binaries that ssh:// cached for the current user or the user who ran sudo.
+
+It keeps images, the data of hostPath and local volumes, other containers, the pods of other root directories, and the files that
+you installed, such as /etc/tombolo, the systemd unit and this binary. IP forwarding stays enabled.
+
+Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead. The command can be repeated safely.`,
+		Example: `  tombolo host reset
+
+  # also kill the pods that a drain leaves, on a host with a config file
+  tombolo host reset --force --config /etc/tombolo/host.yaml`,
+		Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.complete(cmd.Flags()); err != nil {
+				return err
+			}
+			return o.run(cmd.Context(), p)
+		},
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&o.containerd, "containerd", defaultContainerdSocket, "containerd socket, as a path or unix:///path")
+	fs.StringVar(&o.rootDir, "root", defaultRootDir, "root directory to remove; must match --root of tombolo host, or --root-dir of the node with ssh://")
+	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs; only the logs of Tombolo's pods are removed")
+	fs.StringVar(&o.config, "config", "", "config file of tombolo host (kind "+kindHost+"), from which the socket and the directories are read")
+	fs.BoolVar(&o.force, "force", false, "kill running pods without a grace period, and continue if containerd is unreachable")
+	return cmd
+}
+
+// complete fills the unset flags from --config and validates them.
+func (o *hostResetOptions) complete(flags *pflag.FlagSet) error {
+	if o.config != "" {
+		if err := applyHostConfig(o.config, flags); err != nil {
+			return usageError{errors.New(prefixLines("--config: ", err))}
+		}
+	}
+	o.containerd = strings.TrimPrefix(o.containerd, link.SchemeUnix+"://")
+	return usage(slices.Concat(checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir)))
+}
+
+// applyHostConfig applies a HostConfig to flags, and ignores the keys for flags that only "tombolo host" has.
+func applyHostConfig(path string, flags *pflag.FlagSet) error {
+	file, err := settings.Read(path)
+	if err != nil {
+		return err
+	}
+	if file.Kind() != kindHost {
+		return fmt.Errorf("the file has kind %q, but tombolo host reset requires kind %s", file.Kind(), kindHost)
+	}
+	hostFlags, merged := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
+	new(hostOptions).addFlags(hostFlags)
+	hostFlags.VisitAll(func(f *pflag.Flag) {
+		if own := flags.Lookup(f.Name); own != nil {
+			f = own
+		}
+		merged.AddFlag(f)
+	})
+	_, problems := settings.Apply(merged, settings.Sources{File: file, LookupEnv: func(string) (string, bool) { return "", false }})
+	return errors.Join(problems...)
+}
+
+func (o *hostResetOptions) run(ctx context.Context, p *process) error {
+	conn, err := remote.NewConn(remote.ConnOptions{
+		Name: "containerd at " + o.containerd, Local: true,
+		Dial: func(ctx context.Context) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", o.containerd)
+		},
+	})
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	client := cri.NewClient(conn, cri.ClientOptions{Clock: p.clock})
+	p.requireGracefulStop()
+	report, err := hostreset.Run(ctx, hostreset.Options{
+		RootDir: filepath.Clean(o.rootDir), PodLogsDir: filepath.Clean(o.podLogsDir), CacheDirs: sshCacheDirs(p), Force: o.force,
+		Runtime: client, Cgroups: podcgroup.Existing(),
+	})
+	if err == nil {
+		report.Left = append(report.Left, "images, the data of hostPath and local volumes, the files that you installed, and the IP forwarding setting")
+	} else if ctx.Err() != nil { // a canceled context would otherwise count as a graceful shutdown
+		err = errors.New("interrupted: run the command again to finish the reset")
+	}
+	for _, text := range report.Removed {
+		fmt.Fprintf(p.stdout, "Removed %s.\n", text)
+	}
+	for _, text := range report.Left {
+		fmt.Fprintf(p.stdout, "Left %s.\n", text)
+	}
+	return err
+}
+
+// sshCacheDirs returns the default ssh:// caches of the current user and the user who ran sudo, and the cache that this binary is in.
+func sshCacheDirs(p *process) (dirs []string) {
+	home, _ := p.lookupEnv("HOME")
+	homes := []string{home}
+	if name, ok := p.lookupEnv("SUDO_USER"); ok {
+		if account, err := user.Lookup(name); err == nil {
+			homes = append(homes, account.HomeDir)
+		}
+	}
+	for _, home := range homes {
+		if filepath.IsAbs(home) {
+			dirs = append(dirs, filepath.Join(home, strings.TrimPrefix(sshlink.DefaultCacheDir, "~/")))
+		}
+	}
+	if self, err := os.Executable(); err == nil && hostreset.CacheDirOf(self) != "" {
+		dirs = append(dirs, hostreset.CacheDirOf(self))
+	}
+	return dirs
+}

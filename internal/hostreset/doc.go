@@ -1,0 +1,8 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package hostreset removes everything that Tombolo put on a host. It implements "tombolo host reset".
+//
+// Only host/local deletes recursively, because it unmounts a pod's volumes first. Every other file is removed by name, so a wrong
+// directory or an unexpected mount cannot cost the owner's data.
+package hostreset
