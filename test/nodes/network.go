@@ -14,6 +14,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -85,6 +86,17 @@ func StartClusterNetwork(ctx context.Context, cluster *testbed.Cluster) (*Node, 
 	return n, nil
 }
 
+// AuthorizeClusterNetwork lets a node's own identity read what Tombolo's cluster network needs. That identity cannot claim a pod CIDR,
+// so the node also needs --pod-cidr.
+func AuthorizeClusterNetwork(ctx context.Context, cluster *testbed.Cluster, node string) error {
+	return authorize(ctx, cluster, "system:node:"+node,
+		readRule(discoveryv1.GroupName, "endpointslices"), readRule(networkingv1.GroupName, "servicecidrs"))
+}
+
+func readRule(group string, resources ...string) rbacv1.PolicyRule {
+	return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"list", "watch"}}
+}
+
 func startKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
 	kubeconfig, err := cluster.UserKubeconfig("system:kube-proxy")
 	if err != nil {
@@ -98,7 +110,10 @@ func startKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed
 
 // startCoreDNS runs CoreDNS as a process on the host, which saves an image and a pod start.
 func startCoreDNS(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
-	if err := errors.Join(authorizeCoreDNS(ctx, cluster), createDNSService(ctx, cluster, host.Address())); err != nil {
+	if err := errors.Join(
+		authorize(ctx, cluster, dnsUser, readRule(v1.GroupName, "services", "namespaces", "pods"), readRule(discoveryv1.GroupName, "endpointslices")),
+		createDNSService(ctx, cluster, host.Address()),
+	); err != nil {
 		return nil, err
 	}
 	kubeconfig, err := cluster.UserKubeconfig(dnsUser)
@@ -112,19 +127,17 @@ func startCoreDNS(ctx context.Context, cluster *testbed.Cluster, host *testbed.H
 	return host.Run("coredns", host.Command(context.WithoutCancel(ctx), "coredns", "-conf", file))
 }
 
-func authorizeCoreDNS(ctx context.Context, cluster *testbed.Cluster) error {
-	rbac, meta, verbs := cluster.Client().RbacV1(), metav1.ObjectMeta{Name: "system:coredns"}, []string{"list", "watch"}
-	_, err := rbac.ClusterRoles().Create(ctx, &rbacv1.ClusterRole{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{
-		{APIGroups: []string{v1.GroupName}, Resources: []string{"services", "namespaces", "pods"}, Verbs: verbs},
-		{APIGroups: []string{discoveryv1.GroupName}, Resources: []string{"endpointslices"}, Verbs: verbs},
-	}}, metav1.CreateOptions{})
+// authorize grants permissions to a user in all namespaces.
+func authorize(ctx context.Context, cluster *testbed.Cluster, user string, rules ...rbacv1.PolicyRule) error {
+	rbac, meta := cluster.Client().RbacV1(), metav1.ObjectMeta{Name: "tombolo-testbed:" + user}
+	_, err := rbac.ClusterRoles().Create(ctx, &rbacv1.ClusterRole{ObjectMeta: meta, Rules: rules}, metav1.CreateOptions{})
 	if err != nil {
 		return err
 	}
 	_, err = rbac.ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
 		ObjectMeta: meta,
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: meta.Name},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: dnsUser}},
+		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}, metav1.CreateOptions{})
 	return err
 }
