@@ -8,7 +8,8 @@
 // One cluster serves all tests. Tests that only use a node share the node "calm" and run in parallel; tests that kill,
 // cut and restart have the nodes "storm" and "squall" to themselves, one after the other on each; "shore" runs its host part
 // in-process (--host unix://). TOMBOLO_E2E_LINK chooses the kind of link of the first three, tls unless it is set. TestFirstHour, which
-// follows the documents word by word, has a cluster as they presume it.
+// follows the documents word by word, has a cluster as they presume it. The tests of the pod network have their own clusters too,
+// with a kubelet node, kube-proxy and CoreDNS.
 //
 // The tests must not know anything of the inside of the product: they look at the API, at kubectl's output, at CRI on the
 // host, at files that pods write into hostPath volumes, at /metrics and at log lines made for people.

@@ -46,6 +46,8 @@ type site struct {
 	listen  int
 	// dualStack sites have pods with addresses of both families and a limit on their traffic.
 	dualStack bool
+	// bare and isolated are the options of testbed.HostOptions.
+	bare, isolated bool
 	// joins lets the host of such a site get its certificate by a token.
 	joins bool
 	// hostArgs and nodeArgs are further arguments of tombolo host and tombolo node.
@@ -128,17 +130,13 @@ func (s *site) start(ctx context.Context) error {
 // startMachine brings up the host with what runs on it.
 func (s *site) startMachine(ctx context.Context) error {
 	var err error
-	if s.host, err = s.env.cluster.AddHost(ctx, s.name, testbed.HostOptions{BehindNAT: s.reverse, DualStack: s.dualStack}); err != nil {
+	options := testbed.HostOptions{BehindNAT: s.reverse, DualStack: s.dualStack, Bare: s.bare, Isolated: s.isolated}
+	if s.host, err = s.env.cluster.AddHost(ctx, s.name, options); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(s.marks(), 0o755); err != nil {
+	if err := s.attach(); err != nil {
 		return err
 	}
-	s.connection, err = grpc.NewClient("unix://"+s.host.ContainerdSocket(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		return err
-	}
-	s.runtime = runtimeapi.NewRuntimeServiceClient(s.connection)
 	if s.sshUser != "" {
 		if s.ssh, err = s.host.StartSSH(ctx); err != nil {
 			return err
@@ -150,6 +148,19 @@ func (s *site) startMachine(ctx context.Context) error {
 	if !s.inProcess && s.sshUser == "" {
 		return s.startHost()
 	}
+	return nil
+}
+
+// attach prepares the test's access to the host: the directory for marks and a CRI client.
+func (s *site) attach() (err error) {
+	if err := os.MkdirAll(s.marks(), 0o755); err != nil {
+		return err
+	}
+	s.connection, err = grpc.NewClient("unix://"+s.host.ContainerdSocket(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		return err
+	}
+	s.runtime = runtimeapi.NewRuntimeServiceClient(s.connection)
 	return nil
 }
 

@@ -1,0 +1,17 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Command netprobe is the server and the client that the network tests run in pods. A client command prints its result, or
+// prints an error and exits with status 1. ADDRESS is host:port, and is resolved as in any other application.
+//
+//	serve                             serve TCP on ports 8080 and 8081, and UDP on port 8080
+//	name tcp|udp ADDRESS N            open N flows, and print the distinct names of the servers
+//	connect ADDRESS                   open a TCP connection and send nothing
+//	lookup tcp|udp NAME               resolve NAME over that transport, and print its addresses
+//	upload|download ADDRESS N         transfer N bytes and compare checksums; the sender half-closes the connection
+//	reset ADDRESS                     check that a reset arrives as a reset, in both directions
+//	pods NAMESPACE                    list pods with client-go and the pod's service account token
+//	load ADDRESS BULK STALLED IDLE    hold that many connections until SIGTERM, and then check each of them
+//
+// It must not depend on Tombolo.
+package main

@@ -1,0 +1,144 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"math/rand/v2"
+	"net"
+	"os"
+	"syscall"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// A request is the first message of a TCP connection.
+type request struct {
+	Operation operation
+	Size      int64
+}
+
+type operation uint8
+
+const (
+	opName     operation = iota // respond with the host name
+	opChecksum                  // read until EOF, then respond with the checksum
+	opSend                      // send Size bytes of the payload
+	opEcho                      // echo until the connection ends
+	opReset                     // read one byte, then reset the connection
+	opAwaitEnd                  // send one byte, wait for the connection to end, and record whether it was reset
+	opWasReset                  // respond with the record of opAwaitEnd
+	opStall                     // never read again
+)
+
+// sendBuffer limits the kernel memory of a stalled sender, which would otherwise grow to several MiB.
+const sendBuffer = 128 << 10
+
+// payload is the same endless stream in each process.
+func payload() io.Reader { return rand.NewChaCha8([32]byte{}) }
+
+func checksum(r io.Reader) (string, error) {
+	h := sha256.New()
+	n, err := io.Copy(h, r)
+	return fmt.Sprintf("%d bytes, SHA-256 %x", n, h.Sum(nil)), err
+}
+
+type server struct {
+	name     string
+	wasReset chan bool
+}
+
+func serve() error {
+	name, err := os.Hostname()
+	if err != nil {
+		return err
+	}
+	s := &server{name: name, wasReset: make(chan bool, 1)}
+	datagrams, err := net.ListenPacket("udp", ":8080") //nolint:gosec // a pod serves on all of its addresses
+	if err != nil {
+		return err
+	}
+	var group errgroup.Group
+	group.Go(func() error { return s.serveUDP(datagrams) })
+	for _, address := range []string{":8081", ":8080"} {
+		listener, err := net.Listen("tcp", address)
+		if err != nil {
+			return err
+		}
+		group.Go(func() error { return s.serveTCP(listener) })
+	}
+	return group.Wait()
+}
+
+func (s *server) serveUDP(conn net.PacketConn) error {
+	for {
+		_, from, err := conn.ReadFrom(make([]byte, 1))
+		if err != nil {
+			return err
+		}
+		if _, err := conn.WriteTo([]byte(s.name), from); err != nil {
+			log.Print(err)
+		}
+	}
+}
+
+func (s *server) serveTCP(listener net.Listener) error {
+	for {
+		conn, err := listener.Accept()
+		if err != nil {
+			return err
+		}
+		go func() {
+			defer conn.Close()
+			if err := s.handle(conn.(*net.TCPConn)); err != nil && !errors.Is(err, io.EOF) {
+				log.Print(err)
+			}
+		}()
+	}
+}
+
+func (s *server) handle(conn *net.TCPConn) error {
+	var r request
+	err := binary.Read(conn, binary.BigEndian, &r)
+	if err != nil {
+		return err
+	}
+	switch r.Operation {
+	case opName:
+		_, err = io.WriteString(conn, s.name)
+	case opChecksum:
+		var sum string
+		if sum, err = checksum(conn); err == nil {
+			_, err = io.WriteString(conn, sum)
+		}
+	case opSend:
+		if err = conn.SetWriteBuffer(sendBuffer); err == nil {
+			_, err = io.CopyN(conn, payload(), r.Size)
+		}
+	case opEcho:
+		// The wrappers prevent splice, which needs a pipe for each connection.
+		_, err = io.CopyBuffer(struct{ io.Writer }{conn}, struct{ io.Reader }{conn}, make([]byte, r.Size))
+	case opReset:
+		if _, err = conn.Read(make([]byte, 1)); err == nil {
+			err = conn.SetLinger(0)
+		}
+	case opAwaitEnd:
+		if _, err = conn.Write([]byte{0}); err == nil {
+			_, ended := conn.Read(make([]byte, 1))
+			s.wasReset <- errors.Is(ended, syscall.ECONNRESET)
+		}
+	case opWasReset:
+		_, err = fmt.Fprint(conn, <-s.wasReset)
+	case opStall:
+		select {}
+	default:
+		err = fmt.Errorf("unknown operation %d", r.Operation)
+	}
+	return err
+}

@@ -1,0 +1,418 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	// spreadFlows is enough flows to reach both of two backends, except with a probability of 2^-19.
+	spreadFlows = " 20"
+	// refused is the error of a dial that fails at connect. A flow that is accepted and then reset fails in a read instead.
+	refused = "connect: connection refused"
+)
+
+// TestPodNetwork tests hosts that share no route with the cluster's pods and Services, against a kubelet node, kube-proxy and CoreDNS.
+func TestPodNetwork(t *testing.T) {
+	t.Parallel()
+	require(t)
+	if out, err := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", networkProbe).CombinedOutput(); err != nil {
+		t.Skipf("the kernel lacks IPv6, ifb or tbf: %v: %s", err, out)
+	}
+	k := startNetwork(t, testbed.Options{DualStack: true})
+	for name, test := range map[string]func(*testing.T, *tester){
+		"bare host": testBareHost, "owner's CNI": testOwnersCNI, "host policy": testNetworkHostPolicy,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, k)
+		})
+	}
+}
+
+// testBareHost follows a host with only sshd, containerd and runc from its first pod to tombolo host reset.
+func testBareHost(t *testing.T, cluster *tester) {
+	k := cluster.isolatedSite(t, "bare", func(s *site) { s.bare, s.sshUser = true, testbed.SSHUser })
+	k.inNetwork("iptables -P FORWARD DROP; ip6tables -P FORWARD DROP") // as Docker does
+	pristine := k.networkState()
+	k.runNode()
+	must(t, k.awaitReady(t.Context()))
+	pods := []*v1.Pod{
+		k.create(k.backend("bare-client", behind("bare-self"))),
+		k.create(k.backend("bare-local", behind("bare-local", "mixed"), func(p *v1.Pod) {
+			p.Annotations = map[string]string{"kubernetes.io/ingress-bandwidth": "8M", "kubernetes.io/egress-bandwidth": "4M"}
+			p.Spec.Containers[0].Ports = []v1.ContainerPort{{ContainerPort: backendPort, HostPort: hostPort}}
+		})),
+	}
+	k.service("mixed", "mixed")
+	client, local := k.hold(pods[0]), k.hold(pods[1])
+	for _, step := range []struct {
+		name string
+		test func(k *tester, client, local *v1.Pod)
+	}{
+		{"pod addresses", (*tester).testPodAddresses},
+		{"egress", (*tester).testEgress},
+		{"hostPort", (*tester).testHostPort},
+		{"bandwidth", (*tester).testBandwidth},
+		{"ClusterIP", (*tester).testClusterIP},
+		{"headless Service", (*tester).testHeadless},
+		{"DNS and API server", (*tester).testDNSAndAPIServer},
+		{"connection semantics", (*tester).testConnectionSemantics},
+		{"local backends", (*tester).testLocalBackends},
+		{"metrics", func(k *tester, _, _ *v1.Pod) { k.awaitMetrics(k.scrapeNode, networkSeries()...) }},
+		{"outages", (*tester).testOutages},
+	} {
+		t.Run(step.name, func(t *testing.T) { step.test(k.part(t), client.pod, local.pod) })
+	}
+	k.requireUnchanged(client)
+	k.requireUnchanged(local)
+	t.Run("reset", func(t *testing.T) { k.part(t).testHostReset(client.pod, pristine) })
+}
+
+func networkSeries() []string {
+	return []string{
+		`tombolo_network_flows{protocol="udp"}`, `tombolo_network_flows_total{protocol="tcp"}`, `tombolo_network_flows_total{protocol="udp"}`,
+		`tombolo_network_bytes_total{direction="sent"}`, `tombolo_network_bytes_total{direction="received"}`,
+		`tombolo_network_flow_resets_total{reason="reset"}`, `tombolo_network_dial_errors_total{reason="refused"}`,
+		`tombolo_network_dns_queries_total{result="forwarded"}`,
+	}
+}
+
+// testPodAddresses checks that pods get one address per family, from the block that the node's Lease claims.
+func (k *tester) testPodAddresses(client, local *v1.Pod) {
+	if len(local.Status.PodIPs) != 2 {
+		k.Fatalf("the pod has the addresses %v, want one per family", local.Status.PodIPs)
+	}
+	block := netip.PrefixFrom(netip.MustParseAddr(local.Status.PodIP), 24).Masked()
+	if !testbed.TomboloPool().Contains(block.Addr()) || !block.Contains(netip.MustParseAddr(client.Status.PodIP)) {
+		k.Errorf("the pods have the addresses %s and %s, want one /24 of %s", client.Status.PodIP, local.Status.PodIP, testbed.TomboloPool())
+	}
+	name := "tombolo-pod-cidr-" + strings.ReplaceAll(block.Addr().String(), ".", "-")
+	lease, err := k.client().CoordinationV1().Leases(v1.NamespaceNodeLease).Get(k.Context(), name, metav1.GetOptions{})
+	must(k.T, err)
+	if owners := lease.OwnerReferences; len(owners) != 1 || owners[0].Kind != "Node" || owners[0].Name != k.name {
+		k.Errorf("Lease %s has the owners %+v, want Node %s", name, owners, k.name)
+	}
+	for _, ip := range local.Status.PodIPs {
+		k.awaitProbe(client, "name tcp "+endpoint(ip.IP, backendPort)+" 1", local.Name)
+	}
+}
+
+func endpoint(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
+
+func (k *tester) testEgress(client, _ *v1.Pod) {
+	k.awaitInternet(client, "www")
+	k.awaitPage(client, "["+testbed.InternetServer6+"]")
+}
+
+const hostPort = 18080
+
+// testHostPort connects from another machine, from the host itself, and from both pods.
+func (k *tester) testHostPort(client, local *v1.Pod) {
+	address := endpoint(k.host.Address().String(), hostPort)
+	for _, from := range []*testbed.Host{k.env.cluster.Host(nodes.Worker), k.host} {
+		eventually(k.T, usual, "the hostPort from host "+from.Name(), func() error {
+			got, err := from.Exec(k.Context(), k.mark("netprobe"), "name", "tcp", address, "1")
+			if err == nil && got != local.Name+"\n" {
+				err = fmt.Errorf("got %q, want %s", got, local.Name)
+			}
+			return err
+		})
+	}
+	k.awaitProbe(client, "name tcp "+address+" 1", local.Name)
+	k.awaitProbe(local, "name tcp "+address+" 1", local.Name)
+}
+
+// testBandwidth looks for the annotated rates in the router namespace, and sends data through them.
+func (k *tester) testBandwidth(client, local *v1.Pod) {
+	for _, direction := range []string{"upload", "download"} {
+		k.requireProbe(client, direction+" "+endpoint(local.Status.PodIP, backendPort)+" 200000")
+	}
+	limits, err := k.host.Exec(k.Context(), "nsenter", "--net=/run/tombolo/router", "tc", "qdisc", "show")
+	must(k.T, err)
+	for _, rate := range []string{"rate 8Mbit", "rate 4Mbit"} {
+		if !strings.Contains(limits, rate) {
+			k.Errorf("no qdisc has %s:\n%s", rate, limits)
+		}
+	}
+}
+
+func (k *tester) testClusterIP(client, _ *v1.Pod) {
+	k.service("sticky", "pair", func(s *v1.ServiceSpec) { s.SessionAffinity = v1.ServiceAffinityClientIP })
+	k.service("ipv6", "single", func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
+	for _, protocol := range []string{"tcp", "udp"} {
+		k.awaitProbe(client, "name "+protocol+" pair:80"+spreadFlows, "remote-0 remote-1")
+		k.awaitProbe(client, "name "+protocol+" ipv6:80 1", "remote-0")
+	}
+	// A Service with one endpoint would pass without affinity.
+	k.kubectl("wait", "endpointslices", "-l", "kubernetes.io/service-name=sticky", "--for=jsonpath={.endpoints[1].conditions.ready}=true")
+	k.awaitProbe(client, "connect sticky:80", "")
+	if names := k.requireProbe(client, "name tcp sticky:80"+spreadFlows); len(strings.Fields(names)) != 1 {
+		k.Errorf("with session affinity, one pod reached %s", names)
+	}
+}
+
+func (k *tester) testHeadless(client, _ *v1.Pod) {
+	remote, err := k.client().CoreV1().Pods(k.namespace).Get(k.Context(), "remote-1", metav1.GetOptions{})
+	must(k.T, err)
+	k.service("headless", "pair", func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
+	eventually(k.T, usual, "the addresses of the headless Service", func() error {
+		got, err := k.runProbe(client, "lookup udp headless")
+		if addresses := strings.Fields(got); err == nil && (len(addresses) != 2 || !slices.Contains(addresses, remote.Status.PodIP)) {
+			err = fmt.Errorf("got %s, want two addresses that include %s", got, remote.Status.PodIP)
+		}
+		return err
+	})
+	for _, protocol := range []string{"tcp", "udp"} {
+		k.awaitProbe(client, "name "+protocol+" "+endpoint(remote.Status.PodIP, backendPort)+" 1", remote.Name)
+	}
+	unlisted := endpoint(remote.Status.PodIP, unlistedPort)
+	_, err = k.env.cluster.Host(nodes.Worker).Exec(k.Context(), k.mark("netprobe"), "connect", unlisted)
+	must(k.T, err)
+	k.requireProbeFails(client, "connect "+unlisted, refused)
+}
+
+func (k *tester) testDNSAndAPIServer(client, _ *v1.Pod) {
+	resolvConf, err := k.execIn(client, "cat", "/etc/resolv.conf")
+	must(k.T, err)
+	if want := "nameserver " + nodes.ClusterDNS(k.env.cluster).String(); !strings.Contains(resolvConf, want) {
+		k.Errorf("resolv.conf lacks %q:\n%s", want, resolvConf)
+	}
+	// No earlier query has cached this name.
+	k.awaitProbe(client, "lookup tcp over-tcp", k.service("over-tcp", "single"))
+	k.requireProbeFails(client, "lookup udp absent", "no such host")
+	k.requireAPIAccess(client)
+}
+
+func (k *tester) testConnectionSemantics(client, _ *v1.Pod) {
+	k.awaitProbe(client, "name tcp single:80 1", "remote-0")
+	for _, args := range []string{"upload single:80 3000000", "download single:80 3000000", "reset single:80"} {
+		k.requireProbe(client, args)
+	}
+	// The API server allocates the lowest addresses of the Service CIDR only on request.
+	noService := k.env.cluster.ServiceCIDR().Addr().Next().Next().String()
+	for _, address := range []string{endpoint("single", closedPort), endpoint("single", unlistedPort), endpoint(noService, servicePort)} {
+		k.requireProbeFails(client, "connect "+address, refused)
+	}
+}
+
+func (k *tester) testLocalBackends(client, local *v1.Pod) {
+	k.service("bare-local", "bare-local")
+	k.service("bare-self", "bare-self")
+	k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
+	k.awaitProbe(client, "name tcp bare-self:80 1", client.Name)
+	k.requireLocal(client, "bare-local", local.Name)
+}
+
+// requireLocal fails the test unless a Service reaches a backend on the host without opening a TCP flow on the link.
+func (k *tester) requireLocal(client *v1.Pod, service, backend string) {
+	k.Helper()
+	for _, protocol := range []string{"tcp", "udp"} {
+		k.awaitProbe(client, "name "+protocol+" "+service+":80 1", backend)
+	}
+	const flows = `tombolo_network_flows_total{protocol="tcp"}`
+	before := metricSum(k.T, k.scrapeNode(), flows)
+	k.requireProbe(client, "name tcp "+service+":80"+spreadFlows)
+	if after := metricSum(k.T, k.scrapeNode(), flows); after != before {
+		k.Errorf("connections to a local backend raised %s from %v to %v", flows, before, after)
+	}
+}
+
+// testOutages checks what works during each kind of outage, and that remote backends work after it.
+func (k *tester) testOutages(client, local *v1.Pod) {
+	// Only the link is cut. The host keeps its access to the internet.
+	firewall := func(verb string) func(*tester) {
+		return func(k *tester) {
+			k.inNetwork(fmt.Sprintf("iptables %[1]s INPUT -s %[2]s -j DROP; iptables %[1]s OUTPUT -d %[2]s -j DROP", verb, k.env.cluster.Address()))
+		}
+	}
+	remote := "name tcp " + endpoint(k.clusterIP("single"), servicePort) + " 1"
+	for _, outage := range []struct {
+		name       string
+		begin, end func(*tester)
+	}{
+		{"node-killed", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }},
+		{"host-killed", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(k.Context())) }},
+		{"link-cut", firewall("-I"), firewall("-D")},
+	} {
+		k.Run(outage.name, func(t *testing.T) {
+			k := k.part(t)
+			// The pod uses the Service's name for the first time during the outage, so the answer cannot come from a cache.
+			k.awaitProbe(client, "name tcp "+endpoint(k.service(outage.name, "bare-local"), servicePort)+" 1", local.Name)
+			func() {
+				begin := time.Now()
+				outage.begin(k)
+				defer outage.end(k)
+				k.awaitProbe(client, "name tcp "+outage.name+":80 1", local.Name)
+				k.awaitProbe(client, "name udp "+outage.name+":80 1", local.Name)
+				k.awaitInternet(client, outage.name)
+				t.Logf("local and internet names worked %.1f s into the outage", time.Since(begin).Seconds())
+				k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name)
+				t.Logf("a Service with remote backends used only its local backend %.1f s into the outage", time.Since(begin).Seconds())
+				k.requireProbeFails(client, remote, "dial tcp")
+			}()
+			ended := time.Now()
+			k.awaitProbe(client, remote, "remote-0")
+			t.Logf("new flows worked %.1f s after the outage", time.Since(ended).Seconds())
+			k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
+		})
+	}
+}
+
+// testHostReset checks that the command refuses while pods run, and that --force restores the host's pristine network state.
+func (k *tester) testHostReset(client *v1.Pod, pristine string) {
+	must(k.T, k.nodeProc.Stop(k.Context()))
+	k.awaitNoHostProcess(k.T, usual)
+	reset := func(flags ...string) (string, error) {
+		// The command removes the ssh:// cache below $HOME, and hosts share /root with this machine.
+		return k.host.Exec(k.Context(), "env", append([]string{
+			"-u", "SUDO_USER", "HOME=" + k.TempDir(), k.env.binary, "host", "reset",
+			"--containerd", k.host.ContainerdSocket(), "--root", k.rootDir(), "--pod-logs-dir", k.logsDir(),
+		}, flags...)...)
+	}
+	if out, err := reset(); err == nil || !strings.Contains(err.Error(), "--force") {
+		k.Errorf("reset with running pods: %q, %v; want an error that names --force", out, err)
+	}
+	k.awaitInternet(client, "after-refusal")
+
+	for range 2 { // the command is idempotent
+		_, err := reset("--force")
+		must(k.T, err)
+	}
+	if pods, err := k.host.Crictl(k.Context(), "pods", "-q"); err != nil || pods != "" {
+		k.Errorf("sandboxes after the reset: %q, %v", pods, err)
+	}
+	if _, err := os.Stat(k.rootDir()); !os.IsNotExist(err) {
+		k.Errorf("the root directory after the reset: %v", err)
+	}
+	if left := k.tomboloProcesses(); len(left) > 0 {
+		k.Errorf("processes after the reset: %q", left)
+	}
+	if diff := cmp.Diff(pristine, k.networkState()); diff != "" {
+		k.Errorf("the host's network (-pristine +after the reset):\n%s", diff)
+	}
+}
+
+// testOwnersCNI upgrades a host that has the bridge plugin from the last release, and then turns the cluster network on.
+func testOwnersCNI(t *testing.T, cluster *tester) {
+	old := requireReleased(t)
+	k := cluster.isolatedSite(t, "bridge", func(s *site) { s.hostBinary = old })
+	conflist := func() string {
+		out, err := k.host.Exec(t.Context(), "grep", "-r", "", k.host.CNIConfDir())
+		must(t, err)
+		return out
+	}
+	original, remote := conflist(), "connect "+endpoint(k.clusterIP("single"), servicePort)
+
+	k.runNode("--cluster-network=on")
+	k.awaitOffReason(1, "upgrade")
+	must(t, k.awaitReady(t.Context()))
+	local := k.hold(k.create(k.backend("bridge-local", behind("bridge-local"))))
+	k.awaitInternet(local.pod, "www")
+	before := k.networkState()
+
+	must(t, k.nodeProc.Stop(t.Context()))
+	k.switchHost(t, k.env.binary)
+	k.runNode("--cluster-network=auto")
+	k.awaitOffReason(2, "CNI")
+	k.requireProbeFails(local.pod, remote, "timeout")
+	if diff := cmp.Diff(before, k.networkState()); diff != "" {
+		t.Errorf("with auto, the host's network changed (-before +after):\n%s", diff)
+	}
+
+	k.runNode("--cluster-network=on")
+	awaitLog(t, k.nodeProc, "Cluster network is on")
+	k.awaitProbe(local.pod, remote, "")
+	k.service("bridge-local", "bridge-local")
+	client := k.awaitPodReady(k.create(k.backend("bridge-client")))
+	if !k.host.PodCIDR().Contains(netip.MustParseAddr(client.Status.PodIP)) {
+		t.Errorf("the pod has the address %s, want one of the owner's %s", client.Status.PodIP, k.host.PodCIDR())
+	}
+	k.awaitProbe(client, "name udp pair:80"+spreadFlows, "remote-0 remote-1")
+	k.testConnectionSemantics(client, local.pod)
+	k.requireAPIAccess(client)
+	k.requireLocal(client, "bridge-local", local.pod.Name)
+	k.awaitProbe(local.pod, "name tcp "+endpoint(k.clusterIP("bridge-local"), servicePort)+" 1", local.pod.Name)
+	k.awaitInternet(client, "www")
+	k.awaitMetrics(k.hostMetrics, networkSeries()...)
+	k.requireUnchanged(local)
+	if diff := cmp.Diff(original, conflist()); diff != "" {
+		t.Errorf("the owner's CNI configuration changed (-before +after):\n%s", diff)
+	}
+}
+
+// awaitOffReason waits for the nth log line that reports that the cluster network is off, and checks its reason.
+func (k *tester) awaitOffReason(n int, text string) {
+	k.Helper()
+	const message = "Cluster network is off"
+	awaitLogTimes(k.T, k.nodeProc, message, n)
+	log, err := os.ReadFile(k.nodeProc.LogFile())
+	must(k.T, err)
+	line, _, _ := strings.Cut(strings.Split(string(log), message)[n], "\n")
+	if !strings.Contains(line, "reason=") || !strings.Contains(line, text) {
+		k.Errorf("the node logged %q, want a reason with %q", message+line, text)
+	}
+}
+
+// testNetworkHostPolicy widens the policy of a bare host step by step. The host process has only the capabilities of its systemd unit.
+func testNetworkHostPolicy(t *testing.T, cluster *tester) {
+	file := filepath.Join(t.TempDir(), "policy.yaml")
+	allow := func(network string) {
+		must(t, os.WriteFile(file, fmt.Appendf(nil,
+			"apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\nallow: {hostPaths: [{path: %q}], network: {%s}}\n", cluster.dir, network), 0o600))
+	}
+	allow("")
+	k := cluster.isolatedSite(t, "policed", func(s *site) { s.bare, s.hostArgs, s.hostRights = true, []string{"--policy", file}, unitRights(t) })
+	k.inNetwork("iptables-legacy -P FORWARD DROP")
+	pristine := k.networkState()
+	k.runNode()
+	k.awaitWarning("PodNetworkFailed", "installCNI")
+	if diff := cmp.Diff(pristine, k.networkState()); diff != "" {
+		t.Errorf("the policy allows nothing, but the host's network changed (-before +after):\n%s", diff)
+	}
+
+	allow("installCNI: true, capturedCIDRs: [192.168.0.0/24]")
+	k.switchHost(t, k.env.binary)
+	must(t, k.awaitReady(t.Context()))
+	client := k.awaitPodReady(k.create(k.backend("policed-client")))
+	k.awaitInternet(client, "www")
+	remote := "name tcp " + endpoint(k.clusterIP("single"), servicePort) + " 1"
+	k.requireProbeFails(client, remote, "timeout")
+
+	allow(fmt.Sprintf("installCNI: true, capturedCIDRs: [%s]", k.env.cluster.ServiceCIDR()))
+	k.switchHost(t, k.env.binary)
+	k.awaitProbe(client, remote, "remote-0")
+}
+
+// awaitWarning waits for a Warning event of the node whose message contains text.
+func (k *tester) awaitWarning(reason, text string) {
+	k.Helper()
+	eventually(k.T, usual, fmt.Sprintf("event %s %q of the node", reason, text), func() error {
+		list, err := k.client().CoreV1().Events(metav1.NamespaceAll).List(k.Context(), metav1.ListOptions{
+			FieldSelector: "type=Warning,involvedObject.kind=Node,involvedObject.name=" + k.name + ",reason=" + reason,
+		})
+		if err == nil && !slices.ContainsFunc(list.Items, func(e v1.Event) bool { return strings.Contains(e.Message, text) }) {
+			err = fmt.Errorf("the events are %+v", list.Items)
+		}
+		return err
+	})
+}
