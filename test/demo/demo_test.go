@@ -36,7 +36,7 @@ func TestDemo(t *testing.T) {
 	})
 	for _, b := range blocks {
 		out := makes(t.Context(), t, dir, b.Text)
-		for _, command := range []string{"kubectl get node", "kubectl create", "kubectl logs", "kubectl exec", "kubectl delete", "make demo-down"} {
+		for _, command := range []string{"kubectl get node", "kubectl create", "kubectl logs", "kubectl exec", "hello from node worker", "kubectl delete", "make demo-down"} {
 			if !strings.Contains(out, command) {
 				t.Errorf("it does not show %q", command)
 			}

@@ -21,6 +21,9 @@ import (
 //go:embed pod.yaml
 var podManifest []byte
 
+//go:embed service.yaml
+var serviceManifest []byte
+
 func main() {
 	command.Run("demo", func(ctx context.Context, args []string, _ io.Writer) error { return run(ctx, args) })
 }

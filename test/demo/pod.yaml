@@ -4,6 +4,8 @@ kind: Pod
 metadata:
   name: demo
 spec:
+  nodeSelector:
+    kubernetes.io/hostname: edge
   terminationGracePeriodSeconds: 20
   initContainers:
     - name: prepare

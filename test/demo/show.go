@@ -21,7 +21,7 @@ import (
 // show runs the pod and everything one does with it.
 func (d *demo) show(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		d.createPod, d.read, d.portForward, d.deletePod,
+		d.createService, d.createPod, d.read, d.callService, d.portForward, d.deletePod,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -30,18 +30,37 @@ func (d *demo) show(ctx context.Context) error {
 	return nil
 }
 
+func (d *demo) createService(ctx context.Context) error {
+	return d.create(ctx, "service.yaml", serviceManifest, "greeter")
+}
+
 func (d *demo) createPod(ctx context.Context) error {
+	return d.create(ctx, "pod.yaml", podManifest, "demo")
+}
+
+// create creates the objects of a manifest and waits until its pod is Ready.
+func (d *demo) create(ctx context.Context, file string, manifest []byte, pod string) error {
 	begin := time.Now()
-	fmt.Printf("\n$ kubectl create -f test/demo/pod.yaml\n")
+	fmt.Printf("\n$ kubectl create -f test/demo/%s\n", file)
 	cmd := d.kubectl(ctx, "create", "-f", "-")
-	cmd.Stdin = bytes.NewReader(podManifest)
+	cmd.Stdin = bytes.NewReader(manifest)
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("creating the pod: %w", err)
+		return fmt.Errorf("creating the objects of %s: %w", file, err)
 	}
-	if err := d.run(ctx, "wait", "--for=condition=Ready", "pod/demo", "--timeout=60s"); err != nil {
+	if err := d.run(ctx, "wait", "--for=condition=Ready", "pod/"+pod, "--timeout=60s"); err != nil {
 		return err
 	}
-	say(begin, "the pod is Ready")
+	say(begin, "pod %s is Ready", pod)
+	return nil
+}
+
+// callService has the pod on the Tombolo host call the Service by its name.
+func (d *demo) callService(ctx context.Context) error {
+	begin := time.Now()
+	if err := d.run(ctx, "exec", "demo", "-c", "worker", "--", "wget", "-qO-", "http://greeter"); err != nil {
+		return err
+	}
+	say(begin, "the pod called a Service by name, from a host without a CNI installation or a route to the cluster's pods")
 	return nil
 }
 

@@ -13,12 +13,14 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
 	nodeName = "edge"
 	linkPort = "7443"
+	podCIDR  = "10.251.0.0/24"
 )
 
 // demo is what was started.
@@ -29,13 +31,18 @@ type demo struct {
 	pki     string
 }
 
-// start brings up the control plane, the host and both ends of Tombolo.
+// start brings up the control plane, an ordinary node, the host and both ends of Tombolo.
 func start(ctx context.Context, state, binary string) (*demo, error) {
 	cluster, err := testbed.Start(ctx, testbed.Options{StateDir: state, Log: os.Stdout, Detach: true})
 	if err != nil {
 		return nil, err
 	}
-	host, err := cluster.AddHost(ctx, nodeName, testbed.HostOptions{})
+	begin := time.Now()
+	if _, err := nodes.StartClusterNetwork(ctx, cluster); err != nil {
+		return nil, err
+	}
+	say(begin, "node %s runs a kubelet, kube-proxy and CoreDNS", nodes.Worker)
+	host, err := cluster.AddHost(ctx, nodeName, testbed.HostOptions{Bare: true, Isolated: true})
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +101,9 @@ func (d *demo) startNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := nodes.AuthorizeClusterNetwork(ctx, d.cluster, nodeName); err != nil {
+		return err
+	}
 	address := d.cluster.Address()
 	cert, key, err := d.cluster.ServingCert(nodeName, []netip.Addr{address}...)
 	if err != nil {
@@ -111,7 +121,7 @@ func (d *demo) startNode(ctx context.Context) error {
 		"--host-key-file", d.link("node-"+nodeName+".key"),
 		"--node-ip", address.String(), "--port", strconv.Itoa(port),
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", d.cluster.CAFile(),
-		"--register-with-taints=")
+		"--pod-cidr", podCIDR, "--register-with-taints=")
 	p, err := d.cluster.Run("tombolo-node", cmd)
 	if err != nil {
 		return err
