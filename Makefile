@@ -124,12 +124,12 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
-	@$(PARTS) build testbed conformance compare
+	@$(PARTS) build testbed network conformance compare
 	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
-	@$(PARTS) build testbed conformance
+	@$(PARTS) build testbed coredns conformance
 	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
 .PHONY: bench

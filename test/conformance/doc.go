@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command conformance runs Kubernetes' own end-to-end suite against Tombolo and against the real kubelet, each on a control
-// plane and a host of its own with equal settings, and prints in what they differ.
+// plane and a host of its own with equal settings, and prints in what they differ. The exception is the pod network: the kubelet
+// uses the bridge CNI plugin, and Tombolo installs its built-in pod network on a bare host.
 //
 // A test that passes with the kubelet and fails with Tombolo counts against Tombolo, unless a pod of the test was refused for
 // a field that Tombolo does not support yet; the field is then named. The results of the kubelet are kept in the cache of the

@@ -28,6 +28,7 @@ type runner struct {
 	processes int
 	runs      int
 	refresh   bool
+	bridge    bool
 	gates     []string // feature gates that are open in the cluster
 }
 
@@ -43,6 +44,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	gates := flags.String("gates", "", "names of feature gates, with commas: open them and run the tests of their features in place of conformance tests")
 	link := flags.String("link", "tls", "how tombolo node reaches the host: tls or unix")
 	flags.BoolVar(&r.refresh, "refresh", false, "run with the kubelet even if there are results of it in the cache")
+	flags.BoolVar(&r.bridge, "bridge", false, "run Tombolo with the bridge CNI plugin, like the kubelet, instead of its built-in pod network")
 	flags.IntVar(&r.processes, "procs", 6, "number of tests that run at once")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")

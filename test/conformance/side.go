@@ -42,11 +42,7 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, registry.close()) }()
-	host, err := cluster.AddHost(ctx, hostName, testbed.HostOptions{Registry: registry.url})
-	if err != nil {
-		return nil, err
-	}
-	if _, err := nodes.Start(ctx, cluster, host, kind, r.tombolo); err != nil {
+	if err := r.startNode(ctx, cluster, kind, registry.url); err != nil {
 		return nil, err
 	}
 	fmt.Fprintf(r.out, "node %s is Ready after %s; the suite runs with %d processes, output in %s\n", kind, seconds(time.Since(begin)), r.processes, dir)
@@ -57,6 +53,25 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	}
 	fmt.Fprintf(r.out, "%s: %s, in %s\n", kind, results.summary(), time.Since(begin).Round(time.Second))
 	return results, nil
+}
+
+// startNode adds the host and makes it a node. Tombolo gets a bare host and installs its built-in pod network, unless -bridge is set.
+// That network uses the CIDR that the testbed routes to the host, because some tests connect to pod IPs from the API server.
+func (r *runner) startNode(ctx context.Context, cluster *testbed.Cluster, kind nodes.Kind, registry string) error {
+	builtIn := kind != nodes.Kubelet && !r.bridge
+	host, err := cluster.AddHost(ctx, hostName, testbed.HostOptions{Registry: registry, Internet: true, Bare: builtIn})
+	if err != nil {
+		return err
+	}
+	var args []string
+	if builtIn {
+		args = []string{"--pod-cidr=" + host.PodCIDR().String()}
+		if err := nodes.AuthorizeClusterNetwork(ctx, cluster, hostName); err != nil {
+			return err
+		}
+	}
+	_, err = nodes.Start(ctx, cluster, host, kind, r.tombolo, args...)
+	return err
 }
 
 // keepLogs moves the logs of a testbed in the place of those of an earlier run.
