@@ -223,14 +223,14 @@ func (k *tester) inNetwork(script string) string {
 	return out
 }
 
-// networkState describes everything on the host that a pod network can change, except for IP forwarding. It omits link-local routes,
-// which the kernel adds some time after an interface.
+// networkState describes everything on the host that a pod network can change, except for IP forwarding and the anycast routes
+// that come with it. It omits link-local routes, which the kernel adds some time after an interface.
 func (k *tester) networkState() string {
 	k.Helper()
 	files, err := k.host.Exec(context.WithoutCancel(k.Context()), "sh", "-c",
 		`find "$1" -type f -exec cksum {} +; ls -A "$2"; find /run -path '/run/tombolo*'`, "sh", k.host.CNIConfDir(), k.host.CNIBinDir())
 	must(k.T, err)
-	return files + k.inNetwork(`ip -brief link; ip rule; ip -6 rule; ip route show table all | grep -v -e fe80:: -e ff00::
+	return files + k.inNetwork(`ip -brief link; ip rule; ip -6 rule; ip route show table all | grep -v -e fe80:: -e ff00:: -e ^anycast
 		nft --stateless list ruleset; iptables-legacy-save | grep -e ^- || true`)
 }
 

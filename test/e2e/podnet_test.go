@@ -53,6 +53,8 @@ func TestPodNetwork(t *testing.T) {
 func testBareHost(t *testing.T, cluster *tester) {
 	k := cluster.isolatedSite(t, "bare", func(s *site) { s.bare, s.sshUser = true, testbed.SSHUser })
 	k.inNetwork("iptables -P FORWARD DROP; ip6tables -P FORWARD DROP") // as Docker does
+	k.setLinkCut("-I")                                                 // creates the chains that the outages use
+	k.setLinkCut("-D")
 	pristine := k.networkState()
 	k.runNode()
 	must(t, k.awaitReady(t.Context()))
@@ -237,14 +239,14 @@ func (k *tester) requireLocal(client *v1.Pod, service, backend string) {
 	}
 }
 
+// setLinkCut inserts (-I) or deletes (-D) rules that drop the link's packets. The host keeps its access to the internet.
+func (k *tester) setLinkCut(verb string) {
+	k.Helper()
+	k.inNetwork(fmt.Sprintf("iptables %[1]s INPUT -s %[2]s -j DROP; iptables %[1]s OUTPUT -d %[2]s -j DROP", verb, k.env.cluster.Address()))
+}
+
 // testOutages checks what works during each kind of outage, and that remote backends work after it.
 func (k *tester) testOutages(client, local *v1.Pod) {
-	// Only the link is cut. The host keeps its access to the internet.
-	firewall := func(verb string) func(*tester) {
-		return func(k *tester) {
-			k.inNetwork(fmt.Sprintf("iptables %[1]s INPUT -s %[2]s -j DROP; iptables %[1]s OUTPUT -d %[2]s -j DROP", verb, k.env.cluster.Address()))
-		}
-	}
 	remote := "name tcp " + endpoint(k.clusterIP("single"), servicePort) + " 1"
 	for _, outage := range []struct {
 		name       string
@@ -252,7 +254,7 @@ func (k *tester) testOutages(client, local *v1.Pod) {
 	}{
 		{"node-killed", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }},
 		{"host-killed", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(k.Context())) }},
-		{"link-cut", firewall("-I"), firewall("-D")},
+		{"link-cut", func(k *tester) { k.setLinkCut("-I") }, func(k *tester) { k.setLinkCut("-D") }},
 	} {
 		k.Run(outage.name, func(t *testing.T) {
 			k := k.part(t)
@@ -382,7 +384,9 @@ func testNetworkHostPolicy(t *testing.T, cluster *tester) {
 	}
 	allow("")
 	k := cluster.isolatedSite(t, "policed", func(s *site) { s.bare, s.hostArgs, s.hostRights = true, []string{"--policy", file}, unitRights(t) })
-	k.inNetwork("iptables-legacy -P FORWARD DROP")
+	// A host that has legacy iptables rules also has the binary that created them, which the testbed hides on a bare host.
+	_, err := k.host.Exec(t.Context(), "sh", "-ec", `umount "$(readlink -f /usr/sbin/iptables-legacy)"; iptables-legacy -P FORWARD DROP`)
+	must(t, err)
 	pristine := k.networkState()
 	k.runNode()
 	k.awaitWarning("PodNetworkFailed", "installCNI")
