@@ -91,7 +91,7 @@ func (k *tester) testLoad(worker *tester, releaseNamespace string, client *v1.Po
 	k.service(name, name)
 	k.awaitProbe(client, "connect "+name+":80", "")
 	begin := time.Now()
-	load := k.create(k.pod(name, fmt.Sprintf("exec %[1]s load %[2]s:80 %[3]d %[4]d %[5]d >/marks/%[2]s 2>&1", netprobe, name, bulkFlows, stalledFlows, idleFlows),
+	load := k.create(k.pod(name+"-client", fmt.Sprintf("exec %[1]s load %[2]s:80 %[3]d %[4]d %[5]d >/marks/%[2]s 2>&1", netprobe, name, bulkFlows, stalledFlows, idleFlows),
 		everywhere, restart(v1.RestartPolicyNever)))
 	k.awaitLines(name, 1)
 	k.Logf("the flows were open and busy after %.1f s", time.Since(begin).Seconds())
