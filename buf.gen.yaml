@@ -1,8 +1,8 @@
 version: v2
 plugins:
   - local: protoc-gen-go
-    out: host/hostpb
-    opt: paths=source_relative
+    out: .
+    opt: module=github.com/tombolo-dev/tombolo
   - local: protoc-gen-go-grpc
-    out: host/hostpb
-    opt: paths=source_relative
+    out: .
+    opt: module=github.com/tombolo-dev/tombolo

@@ -3,12 +3,17 @@
 version: v2
 modules:
   - path: host/hostpb
+  - path: internal/network/netpb
 lint:
   use:
     - STANDARD
     - COMMENTS
   except:
     - PACKAGE_DIRECTORY_MATCH # the folder is named after the Go package, not after tombolo/host/v1
+  ignore_only: # both directions of a tunnel carry the same message type
+    RPC_REQUEST_RESPONSE_UNIQUE: [internal/network/netpb/network.proto]
+    RPC_REQUEST_STANDARD_NAME: [internal/network/netpb/network.proto]
+    RPC_RESPONSE_STANDARD_NAME: [internal/network/netpb/network.proto]
   disallow_comment_ignores: true
 breaking:
   use:

@@ -63,5 +63,12 @@ func typeAliases(t *testing.T) map[string]string {
 }
 
 func TestProtocol(t *testing.T) {
-	mustRun(t, currentTree, "buf", "breaking", "--against", releasedTree(t))
+	// buf compares module by module, and the release may have fewer modules than the current tree.
+	modules := mustRun(t, releasedTree(t), "buf", "config", "ls-modules")
+	if len(strings.Fields(modules)) == 0 {
+		t.Fatal("the release has no buf module")
+	}
+	for dir := range strings.FieldsSeq(modules) {
+		mustRun(t, currentTree, "buf", "breaking", dir, "--against", filepath.Join(releasedTree(t), dir))
+	}
 }

@@ -1,0 +1,17 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package tunnel multiplexes TCP and UDP flows over one gRPC stream.
+//
+// Each TCP flow has its own credit, so a stalled reader blocks no other flow. A window starts small and grows out of a budget
+// that all flows share, and an idle sender returns its credit. This bounds memory at thousands of flows; yamux needs 256 KiB per
+// flow, and smux has neither a reset nor a bound that isolates stalled flows. The writer serves pods in turn, and sends control
+// frames and small writes first.
+//
+// The package must not know about Services or the kernel's packet path.
+//
+// # Concurrency
+//
+// A Session is safe for concurrent use. A Flow supports one sender and one receiver at a time, and Close from any goroutine.
+// One mutex per Session guards all of its flows.
+package tunnel

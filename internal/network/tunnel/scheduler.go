@@ -1,0 +1,103 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import "github.com/tombolo-dev/tombolo/internal/network/netpb"
+
+const (
+	// batchBytes is the amount of bulk data per message, and thus what an urgent frame waits for.
+	batchBytes = 32 << 10
+	// smallFrame is the largest payload that overtakes bulk data, if its flow has nothing else queued.
+	smallFrame = 2 << 10
+	// frameOverhead is charged per frame, so that empty and tiny frames also count against the limits.
+	frameOverhead = 64
+	// maxUrgent bounds the replies to a peer that sends without reading.
+	maxUrgent = 1 << 17
+)
+
+// scheduler orders the outgoing frames: urgent ones first, then one frame per pod in turn, and within a pod one per flow.
+type scheduler struct {
+	urgent []queuedFrame
+	pods   []*pod // those with ready flows
+	wake   chan struct{}
+}
+
+type queuedFrame struct {
+	frame *netpb.Frame
+	flow  *Flow // nil for a control frame
+}
+
+func cost(data []byte) int { return len(data) + frameOverhead }
+
+// control queues a frame that may overtake the data of its flow.
+func (s *scheduler) control(frame *netpb.Frame) {
+	s.urgent = append(s.urgent, queuedFrame{frame: frame})
+	s.signal()
+}
+
+// enqueue queues a frame behind the earlier frames of its flow.
+func (s *scheduler) enqueue(f *Flow, frame *netpb.Frame) {
+	if f.queued == 0 && len(frame.GetData()) <= smallFrame {
+		s.urgent = append(s.urgent, queuedFrame{frame, f})
+	} else if f.outbox = append(f.outbox, frame); len(f.outbox) == 1 {
+		if f.pod.ready = append(f.pod.ready, f); len(f.pod.ready) == 1 {
+			s.pods = append(s.pods, f.pod)
+		}
+	}
+	f.queued += cost(frame.GetData())
+	s.signal()
+}
+
+func (s *scheduler) signal() {
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+// next removes and returns the frames of one batch. Urgent frames get at most half of it, so they cannot starve bulk data.
+func (s *scheduler) next() (frames []*netpb.Frame) {
+	size := 0
+	take := func(q queuedFrame) {
+		frames = append(frames, q.frame)
+		size += cost(q.frame.GetData())
+		if q.flow != nil {
+			q.flow.queued -= cost(q.frame.GetData())
+			q.flow.changed.Broadcast()
+		}
+	}
+	for len(s.urgent) > 0 && size < batchBytes/2 {
+		take(shift(&s.urgent))
+	}
+	for turns := 0; len(s.pods) > 0 && size < batchBytes && turns < batchBytes/smallFrame; turns++ {
+		p := shift(&s.pods)
+		f := shift(&p.ready)
+		// A flow's bulk frames must not overtake its frame in the urgent queue.
+		if len(s.urgent) == 0 || f.queued == f.outboxCost() {
+			take(queuedFrame{shift(&f.outbox), f})
+		}
+		if len(f.outbox) > 0 {
+			p.ready = append(p.ready, f)
+		}
+		if len(p.ready) > 0 {
+			s.pods = append(s.pods, p)
+		}
+	}
+	return frames
+}
+
+func (f *Flow) outboxCost() (total int) {
+	for _, frame := range f.outbox {
+		total += cost(frame.GetData())
+	}
+	return total
+}
+
+// shift removes the first element, and clears its slot so that the backing array does not retain it.
+func shift[T any](queue *[]T) T {
+	first := (*queue)[0]
+	clear((*queue)[:1])
+	*queue = (*queue)[1:]
+	return first
+}

@@ -1,0 +1,285 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+)
+
+// Limits bound the resources of one Session.
+type Limits struct {
+	// Flows and PodFlows limit the open flows in total and per source address.
+	Flows, PodFlows int
+	// Stalled limits the flows that hold data without making progress. Each pins socket buffers.
+	Stalled int
+	// Budget limits, in bytes, the windows beyond their initial size plus the received datagrams.
+	Budget int
+}
+
+// The limits of the two tunnels. docs/network.md states them.
+var (
+	StreamLimits   = Limits{Flows: 8192, PodFlows: 7000, Stalled: 1500, Budget: 32 << 20}
+	DatagramLimits = Limits{Flows: 2048, PodFlows: 1536, Stalled: 256, Budget: 4 << 20}
+)
+
+const (
+	// pingAfter is how long the peer must be silent before Responsive sends a ping.
+	pingAfter = 250 * time.Millisecond
+	// minPongTimeout is the shortest wait for a pong. It covers one TCP retransmission and scheduling delays.
+	minPongTimeout = 2 * time.Second
+)
+
+// Stream is either end of a tunnel RPC.
+type Stream interface {
+	Send(*netpb.Batch) error
+	Recv() (*netpb.Batch, error)
+}
+
+// Options configure a Session. Only Accept is optional.
+type Options struct {
+	Limits Limits
+	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
+	Accept  func(*Flow)
+	Metrics *Metrics
+	Clock   clock.WithTickerAndDelayedExecution
+}
+
+// Session is one end of a tunnel.
+type Session struct {
+	stream  Stream
+	opts    Options
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	closed bool
+	nextID uint64
+	flows  map[uint64]*Flow
+	pods   map[netip.Addr]*pod
+	used   int // of Limits.Budget
+	out    scheduler
+
+	lastSeen, pingSent time.Time
+	awaitingPong       bool
+	roundTrip          time.Duration
+}
+
+// pod accounts for the flows of one source address.
+type pod struct {
+	flows int
+	used  int     // of Limits.Budget
+	ready []*Flow // the flows with frames in their outbox
+}
+
+// NewSession returns a Session on stream. Flows make progress only while Run runs.
+func NewSession(stream Stream, o Options) *Session {
+	return &Session{
+		stream: stream, opts: o, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
+		out: scheduler{wake: make(chan struct{}, 1)},
+	}
+}
+
+// Run serves the tunnel until ctx is canceled or the stream fails, then aborts all flows. The caller must end the RPC and call Wait.
+func (s *Session) Run(ctx context.Context) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	s.Responsive() // measures the round trip
+	s.running.Go(func() { stop(s.read()) })
+	s.running.Go(func() { stop(s.write(ctx)) })
+	ticker := s.opts.Clock.NewTicker(sweepPeriod)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C():
+			s.sweep()
+		case <-ctx.Done():
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.closed = true
+			for _, f := range s.flows {
+				f.fail(netpb.Reason_REASON_LINK_DOWN)
+			}
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// Wait waits for the Session's goroutines, including the calls of Options.Accept.
+func (s *Session) Wait() { s.running.Wait() }
+
+// Open starts a flow without waiting for the peer. The caller must close the flow. The error is an AbortError.
+func (s *Session) Open(t Target) (*Flow, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return nil, AbortError(netpb.Reason_REASON_LINK_DOWN)
+	}
+	f := s.add(s.nextID, t)
+	if f == nil {
+		s.opts.Metrics.reportOverLimit()
+		return nil, AbortError(netpb.Reason_REASON_FLOW_LIMIT)
+	}
+	s.nextID += 2
+	open := &netpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()}
+	s.out.control(&netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Open{Open: open}})
+	f.resize(openingWindow)
+	return f, nil
+}
+
+// Flows returns the open flows.
+func (s *Session) Flows() []*Flow {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	flows := make([]*Flow, 0, len(s.flows))
+	for _, f := range s.flows {
+		flows = append(flows, f)
+	}
+	return flows
+}
+
+// Responsive reports whether the peer answers. It pings a silent peer and returns false once the pong is overdue, which detects
+// a cut link many seconds before the link's keepalive does.
+func (s *Session) Responsive() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.opts.Clock.Now()
+	switch {
+	case s.closed:
+		return false
+	case s.awaitingPong:
+		return min(now.Sub(s.pingSent), now.Sub(s.lastSeen)) < max(minPongTimeout, 4*s.roundTrip)
+	case now.Sub(s.lastSeen) > pingAfter:
+		s.awaitingPong, s.pingSent = true, now
+		s.out.control(&netpb.Frame{Kind: &netpb.Frame_Ping{Ping: true}})
+	}
+	return true
+}
+
+// add registers a flow. It returns nil if the flow would exceed a limit.
+func (s *Session) add(id uint64, t Target) *Flow {
+	p := s.pods[t.Source.Addr()]
+	if p == nil {
+		p = &pod{}
+	}
+	if len(s.flows) >= s.opts.Limits.Flows || p.flows >= s.opts.Limits.PodFlows {
+		s.opts.Metrics.aborted(netpb.Reason_REASON_FLOW_LIMIT, true)
+		return nil
+	}
+	f := &Flow{Target: t, session: s, pod: p, id: id, credit: initialWindow, window: initialWindow}
+	f.changed.L = &s.mu
+	f.ctx, f.cancel = context.WithCancel(context.Background())
+	p.flows++
+	s.flows[id], s.pods[t.Source.Addr()] = f, p
+	s.opts.Metrics.opened(t.Protocol)
+	return f
+}
+
+// remove unregisters a flow and returns its share of the budget.
+func (s *Session) remove(f *Flow) {
+	f.charge(-f.charged)
+	delete(s.flows, f.id)
+	if f.pod.flows--; f.pod.flows == 0 {
+		delete(s.pods, f.Source.Addr())
+	}
+	s.opts.Metrics.closed(f.Protocol)
+}
+
+// read dispatches frames until the stream fails. It never waits for a flow's owner.
+func (s *Session) read() error {
+	for {
+		batch, err := s.stream.Recv()
+		if err != nil {
+			return err
+		}
+		if err := s.dispatch(batch); err != nil {
+			return fmt.Errorf("the peer violated the tunnel protocol: %w: %w", err, errdefs.ErrInvalidArgument)
+		}
+	}
+}
+
+func (s *Session) dispatch(batch *netpb.Batch) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return nil
+	}
+	s.lastSeen = s.opts.Clock.Now()
+	for _, frame := range batch.GetFrames() {
+		if len(s.out.urgent) > maxUrgent {
+			return errors.New("replies are not being read")
+		}
+		var err error
+		switch kind := frame.GetKind().(type) {
+		case *netpb.Frame_Ping:
+			s.out.control(&netpb.Frame{Kind: &netpb.Frame_Pong{Pong: true}})
+		case *netpb.Frame_Pong:
+			s.awaitingPong, s.roundTrip = false, s.lastSeen.Sub(s.pingSent)
+		case *netpb.Frame_Report:
+			s.opts.Metrics.addReport(kind.Report)
+		case *netpb.Frame_Open:
+			err = s.accept(frame.GetFlow(), kind.Open)
+		default:
+			if f := s.flows[frame.GetFlow()]; f != nil && f.err == nil {
+				err = f.handle(frame)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// accept starts the handler of a flow that the peer opened, or rejects the flow.
+func (s *Session) accept(id uint64, open *netpb.Open) error {
+	source, sourceErr := netip.ParseAddrPort(open.GetSource())
+	destination, destinationErr := netip.ParseAddrPort(open.GetDestination())
+	if sourceErr != nil || destinationErr != nil || s.flows[id] != nil {
+		return fmt.Errorf("flow %d has an invalid address or is already open", id)
+	}
+	if _, known := protocolLabels[open.GetProtocol()]; !known || s.opts.Accept == nil {
+		s.out.control(abortFrame(id, netpb.Reason_REASON_UNKNOWN_DESTINATION))
+		return nil
+	}
+	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination})
+	if f == nil {
+		s.out.control(abortFrame(id, netpb.Reason_REASON_FLOW_LIMIT))
+		return nil
+	}
+	s.running.Go(func() {
+		defer f.Close()
+		s.opts.Accept(f)
+	})
+	return nil
+}
+
+// write sends batches until ctx is canceled or the stream fails.
+func (s *Session) write(ctx context.Context) error {
+	for {
+		s.mu.Lock()
+		frames := s.out.next()
+		s.mu.Unlock()
+		if len(frames) > 0 {
+			if s.stream.Send(&netpb.Batch{Frames: frames}) != nil {
+				<-ctx.Done() // Recv fails too, and returns the RPC's status
+				return nil
+			}
+			continue
+		}
+		select {
+		case <-s.out.wake:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
