@@ -1,0 +1,149 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"golang.org/x/sys/unix"
+)
+
+// RemoteTimeout is how long after SetRemote(true) the kernel falls back to local backends by itself.
+const RemoteTimeout = 5 * time.Second
+
+// Service is a port of a ClusterIP with backends on this host.
+type Service struct {
+	Protocol uint8
+	Frontend netip.AddrPort
+	Backends []netip.AddrPort
+	// Remote is the number of backends on other nodes.
+	Remote uint32
+	// Affinity is the timeout of ClientIP session affinity, or zero.
+	Affinity time.Duration
+}
+
+// remoteSet holds the protocols for which remote backends are usable. Its elements expire unless the host process renews them.
+func remoteSet() *nftables.Set {
+	return &nftables.Set{Table: inetTable(captureTable), Name: "remote", KeyType: nftables.TypeInetProto, HasTimeout: true, Timeout: RemoteTimeout}
+}
+
+// SetRemote enables remote backends for RemoteTimeout, or disables them. It needs the rules of SetCaptureRules.
+func (r *Router) SetRemote(enabled bool) error {
+	return r.Do(func() error {
+		return applyRules(func(conn *nftables.Conn) {
+			conn.FlushSet(remoteSet())
+			if enabled {
+				_ = conn.SetAddElements(remoteSet(), []nftables.SetElement{{Key: []byte{TCP}}, {Key: []byte{UDP}}}) // Flush reports errors
+			}
+		})
+	})
+}
+
+// backend is a local backend, or all remote ones together.
+type backend struct {
+	usable, action term
+	weight         uint32
+	key            string
+}
+
+// addServices adds the rules that select a backend for the first packet of a flow. A flow for a remote backend is left
+// untranslated, and the proxy gets it.
+func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, services []Service, existing []*nftables.Set) {
+	selection := addChain(conn, table, "services", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT)
+	hairpin := addChain(conn, table, "hairpin", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT)
+	remote := remoteSet()
+	_ = conn.AddSet(remote, nil) // Flush reports errors
+	sets, addresses := map[string]bool{remote.Name: true}, map[netip.Addr]bool{}
+	for _, s := range services {
+		var backends []backend
+		if s.Remote > 0 {
+			usable := term{meta(expr.MetaKeyL4PROTO), &expr.Lookup{SourceRegister: 1, SetName: remote.Name, SetID: remote.ID}}
+			backends = append(backends, backend{usable: usable, action: verdict(expr.VerdictAccept), weight: s.Remote, key: "remote"})
+		}
+		for _, address := range s.Backends {
+			backends = append(backends, backend{action: dnat(address), weight: 1, key: address.String()})
+			addresses[address.Addr()] = true
+		}
+		for _, name := range addService(selection, s, backends) {
+			sets[name] = true
+		}
+	}
+	for _, set := range existing {
+		if set.Table = table; !sets[set.Name] {
+			conn.DelSet(set)
+		}
+	}
+	// A reply must return through the router to be translated back. It would not between two ports of a bridge, or within a pod.
+	if r.config.Bridge != "" {
+		hairpin.add(isDNAT(), masquerade())
+		return
+	}
+	for addr := range addresses {
+		hairpin.add(sourceIn(Single(addr)), destinationIn(Single(addr)), masquerade())
+	}
+}
+
+// addService adds the rules of one Service port, and returns the names of its affinity sets.
+func addService(c chain, s Service, backends []backend) (sets []string) {
+	f := familyOf(s.Frontend.Addr())
+	match := append(destinationIn(Single(s.Frontend.Addr())), portIs(s.Protocol, s.Frontend.Port())...)
+	remember := make([]term, len(backends))
+	for i, b := range backends {
+		if s.Affinity == 0 {
+			break
+		}
+		// The name is stable, so the set survives rule updates.
+		set := &nftables.Set{
+			Table: c.chain.Table, Name: fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, b.key, s.Affinity))),
+			KeyType: nftables.TypeIPAddr, Dynamic: true, HasTimeout: true, Timeout: s.Affinity,
+		}
+		if f == ipv6 {
+			set.KeyType = nftables.TypeIP6Addr
+		}
+		_ = c.conn.AddSet(set, nil) // Flush reports errors
+		sets = append(sets, set.Name)
+		remember[i] = append(f.loadSource(), &expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: unix.NFT_DYNSET_OP_UPDATE})
+		known := append(f.loadSource(), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
+		c.add(match, b.usable, known, remember[i], b.action)
+	}
+	left := s.Remote + uint32(len(s.Backends)) //nolint:gosec // bounded by the message size
+	for i, b := range backends {
+		c.add(match, b.usable, chance(b.weight, left), remember[i], b.action)
+		left -= b.weight
+	}
+	return sets
+}
+
+// DropStaleUDP deletes the conntrack entries of UDP flows whose backend is gone. previous are the Services before the last change.
+func (r *Router) DropStaleUDP(previous, current []Service, remoteUsable bool) error {
+	frontends := map[netip.AddrPort]Service{}
+	for _, s := range previous {
+		if s.Protocol == UDP {
+			frontends[s.Frontend] = Service{}
+		}
+	}
+	for _, s := range current {
+		if s.Protocol == UDP {
+			frontends[s.Frontend] = s
+		}
+	}
+	if len(frontends) == 0 {
+		return nil
+	}
+	return r.Do(func() error {
+		return deleteUDPConntrack(func(destination, backend netip.AddrPort) bool {
+			s, known := frontends[destination]
+			if backend == destination { // not translated, so the proxy has it
+				return len(s.Backends) > 0 && (s.Remote == 0 || !remoteUsable)
+			}
+			return known && !slices.Contains(s.Backends, backend)
+		})
+	})
+}
