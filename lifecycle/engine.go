@@ -63,6 +63,8 @@ type Options struct {
 	// ClusterDNS and ClusterDomain are the kubelet settings of the same names.
 	ClusterDNS    []string
 	ClusterDomain string
+	// DiscoverDNS is podsync.Options.DiscoverDNS. It may be nil.
+	DiscoverDNS func(ctx context.Context) (servers []string, domain string, err error)
 	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count.
 	MaxPods int
 	// MaxParallelStarts limits how many new pods start concurrently. Zero means podsync.DefaultParallelStarts.
@@ -123,6 +125,7 @@ type Engine struct {
 	gc         *gc.Collector
 	messages   *messages
 	published  published
+	podIPs     podIPs
 	refresh    *refreshes
 	qosCgroups qosCgroups
 	metrics    *metrics
@@ -152,6 +155,7 @@ func New(o Options) (*Engine, error) {
 		opts: o, log: o.Logger, clock: o.Clock, pods: podstore.New(), admitHandlers: admission.DefaultHandlers(),
 		messages: newMessages(o.Host), refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
 		published: published{last: map[types.UID]*cri.PodStatus{}, newSandbox: map[types.UID]bool{}},
+		podIPs:    podIPs{byPod: map[types.UID]observedIPs{}},
 		evicted:   evictions{pods: map[types.UID]*status.Failure{}},
 	}
 	e.assemble()
@@ -196,7 +200,7 @@ func (e *Engine) assemble() {
 		Probes: e.probes, Status: e.status.Get, Cgroups: cgroups, Resizer: e.resizes, SandboxReady: e.sandboxReady, Identity: o.Identity, Facts: o.Machine.Facts,
 		Objects: o.Objects, HostIPs: o.Machine.HostIPs, Node: o.Node, RuntimeClasses: o.RuntimeClasses,
 		ClockOffset: o.Machine.ClockOffset, MaxParallelStarts: o.MaxParallelStarts,
-		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, Clock: o.Clock, Recorder: o.Recorder,
+		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, DiscoverDNS: o.DiscoverDNS, SandboxIPs: e.recordPodIPs, Clock: o.Clock, Recorder: o.Recorder,
 		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap,
 		Logger: part(o.Logger, "podsync"), Registerer: o.Registerer,
 	})
@@ -214,6 +218,7 @@ func (e *Engine) assemble() {
 	})
 	e.podCleanups = []func(types.UID){
 		e.messages.forget, e.sync.Forget, e.term.Forget, e.exits.Forget, e.probes.Remove, e.published.forget, e.evicted.forget, o.Objects.Forget,
+		e.podIPs.forget,
 	}
 }
 

@@ -36,6 +36,8 @@ type clients struct {
 	// heartbeat updates the Node and its Lease. It has a request timeout and no rate limit.
 	heartbeat kubernetes.Interface
 	events    kubernetes.Interface
+	// account has the credentials from before TLS bootstrapping or impersonation. It is nil if those are the node's own.
+	account kubernetes.Interface
 }
 
 func newClients(base *rest.Config, version string) (*clients, error) {
@@ -51,18 +53,26 @@ func newClients(base *rest.Config, version string) (*clients, error) {
 		{"heartbeat", &c.heartbeat, func(config *rest.Config) { config.QPS, config.Timeout = -1, heartbeatTimeout }},
 		{"events", &c.events, func(config *rest.Config) { config.QPS, config.Burst = eventQPS, eventBurst }},
 	} {
-		config := rest.CopyConfig(base)
-		config.UserAgent = userAgent(version, part.name)
-		config.ContentType = runtime.ContentTypeProtobuf
-		config.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
-		part.set(config)
-		client, err := kubernetes.NewForConfig(config)
+		client, err := newClient(base, version, part.name, part.set)
 		if err != nil {
-			return nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
+			return nil, err
 		}
 		*part.client = client
 	}
 	return &c, nil
+}
+
+func newClient(base *rest.Config, version, part string, set func(*rest.Config)) (kubernetes.Interface, error) {
+	config := rest.CopyConfig(base)
+	config.UserAgent = userAgent(version, part)
+	config.ContentType = runtime.ContentTypeProtobuf
+	config.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
+	set(config)
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
+	}
+	return client, nil
 }
 
 // AuthenticationV1 returns the client for the kubelet API's TokenReviews.

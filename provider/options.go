@@ -76,6 +76,8 @@ type Options struct {
 	ClusterDNS    []string
 	ClusterDomain string
 
+	// Network configures the built-in pod network and the cluster network.
+	Network Network
 	// MaxPIDs limits the processes and threads of each pod. Zero means no limit.
 	MaxPIDs int64
 	// LimitedSwap gives containers of Burstable pods a share of the host's swap. Otherwise no container may swap.

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/provider/events"
@@ -55,6 +56,10 @@ func Run(ctx context.Context, o Options) (err error) {
 		defer cancel()
 		err = errors.Join(err, conn.Close(closing))
 	}()
+	account, err := o.accountClient()
+	if err != nil {
+		return err
+	}
 	certificates, err := o.obtainIdentity(ctx)
 	if err != nil {
 		return ignoreCanceled(ctx, err)
@@ -64,6 +69,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
+	clients.account = account
 	if err := o.discover(ctx, clients); err != nil {
 		return ignoreCanceled(ctx, err)
 	}
@@ -116,6 +122,7 @@ type assembly struct {
 	status   *nodestatus.Controller
 	api      *kubeletapi.Server
 	recorder *events.Recorder
+	network  *nodenet.Controller // nil if Options.Network is unset
 
 	certificates *certificates
 	address      func(context.Context) // keeps the node IP up to date
@@ -154,12 +161,19 @@ func (o *Options) assemble(ctx context.Context, clients *clients, conn *hostconn
 		profiles = profileDir(o.SeccompProfileDir)
 	}
 	var err error
+	var discoverDNS func(context.Context) ([]string, string, error)
+	if n.network, err = o.networkController(n, clients, conn); err != nil {
+		n.recorder.Stop()
+		return nil, err
+	} else if n.network != nil {
+		discoverDNS = n.network.ClusterDNS
+	}
 	n.engine, err = lifecycle.New(lifecycle.Options{
 		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, Heard: conn.LastSeen, Objects: n.objects,
 		Sink:     &staticpods.Sink{Base: statussink.New(clients.general, o.Name), Mux: sources},
 		Recorder: n.recorder, Identity: identity, ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, MaxPods: o.MaxPods,
 		MaxParallelStarts: o.MaxParallelStarts, MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls), Profiles: profiles, NoPodCgroups: o.NoPodCgroups, UnsafeSysctls: o.UnsafeSysctls,
-		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap,
+		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, DiscoverDNS: discoverDNS,
 		RuntimeClasses: newRuntimeClasses(clients.general.NodeV1()), Node: n.status.Node, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registry,
 	})
 	if err != nil {
@@ -220,6 +234,9 @@ func (n *assembly) run(ctx context.Context) error {
 	group.Go(func() error { return n.engine.Run(ctx) })
 	group.Go(func() error { return n.api.Run(ctx) })
 	group.Go(func() error { return n.certificates.run(ctx) })
+	if n.network != nil {
+		group.Go(func() error { n.network.Run(ctx); return nil })
+	}
 	return group.Wait()
 }
 

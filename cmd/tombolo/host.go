@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/connholder"
 	"github.com/tombolo-dev/tombolo/internal/hoststack"
@@ -148,8 +149,8 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	registry := newRegistry()
 	options := hoststack.Options{
 		Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
-		HolderProgram: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
-		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"),
+		Program: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
+		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"), NetworkRegisterer: registry,
 	}
 	if o.stdio {
 		// The node reports this process's exit message, so a missing --host-ssh-sudo shows in the Node's status.
@@ -184,7 +185,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 }
 
 // loadPolicy loads --policy. It returns nil if the flag is unset.
-func (o *hostOptions) loadPolicy(stack *hoststack.Options, logger *slog.Logger) (remote.Policy, error) {
+func (o *hostOptions) loadPolicy(stack *hoststack.Options, logger *slog.Logger) (*policy.Policy, error) {
 	if o.policy == "" {
 		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
 		return nil, nil

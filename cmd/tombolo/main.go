@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
@@ -13,11 +14,20 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/network/cni"
+	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
 )
 
 func main() {
-	if os.Args[0] == connholder.Name {
+	switch {
+	case os.Args[0] == connholder.Name:
 		connholder.Main()
+		return
+	case os.Args[0] == dnsproxy.StandbyName:
+		fmt.Fprintln(os.Stderr, dnsproxy.RunStandby())
+		os.Exit(1)
+	case cni.Invoked():
+		cni.Main()
 		return
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)

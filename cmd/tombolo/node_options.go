@@ -86,6 +86,7 @@ type nodeOptions struct {
 	clusterDNS    []string
 	clusterDomain string
 	clusterID     string
+	network       networkOptions
 
 	unsafeSysctls []string
 
@@ -133,8 +134,9 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
 
 	o.static.addFlags(fs)
-	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service")
-	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster, e.g. cluster.local")
+	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service; discovered if the cluster network is on")
+	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster, e.g. cluster.local, which is the default if the cluster network is on")
+	o.network.addFlags(fs)
 	fs.StringVar(&o.clusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same host; defaults to the UID that the default/kubernetes Service had when the node first registered")
 	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil, "comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
 	o.log.addFlags(fs)
@@ -152,12 +154,13 @@ type nodeSettings struct {
 	// capacity is nil unless --capacity overrides a resource.
 	capacity v1.ResourceList
 	static   provider.StaticPods
+	network  provider.Network
 }
 
 // validate parses the flags and reports all invalid ones together, each with its name and a remedy.
 func (o *nodeOptions) validate() (*nodeSettings, error) {
 	var s nodeSettings
-	var host, hostIPs, addressType, serving, taints, capacity, static, sysctls []error
+	var host, hostIPs, addressType, serving, taints, capacity, static, network, sysctls []error
 	s.target, s.ssh, host = o.checkHost()
 	s.hostIPs, hostIPs = o.checkHostIPs()
 	s.addressType, addressType = o.checkAddressType()
@@ -165,13 +168,14 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 	s.taints, taints = parseTaints(strings.Join(o.taints, ","))
 	s.capacity, capacity = parseCapacity(o.capacity)
 	s.static, static = o.static.validate()
+	s.network, network = o.network.validate()
 	for _, pattern := range o.unsafeSysctls {
 		if err := admission.ValidateSysctlPattern(pattern); err != nil {
 			sysctls = append(sysctls, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
 	}
 	if err := usage(slices.Concat(
-		o.checkName(), host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static,
+		o.checkName(), host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static, network,
 		o.identity.check(o), o.checkCluster(), o.checkPods(), o.log.check(), sysctls,
 	)); err != nil {
 		return nil, err

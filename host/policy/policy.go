@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -52,6 +53,15 @@ type allow struct {
 	Capabilities []string `json:"capabilities"`
 	// Devices are the device files, or directories of device files, that containers may use.
 	Devices []string `json:"devices"`
+	// Network lists the changes that the node may make to the host's network.
+	Network network `json:"network"`
+}
+
+type network struct {
+	// InstallCNI allows installing the built-in pod network on a host without a CNI configuration.
+	InstallCNI bool `json:"installCNI"`
+	// CapturedCIDRs are the destinations whose pod traffic may be sent to the cluster.
+	CapturedCIDRs []string `json:"capturedCIDRs"`
 }
 
 type hostPath struct {
@@ -140,7 +150,27 @@ func (f *file) problems() []error {
 			problems = append(problems, fmt.Errorf("allow.capabilities[%d] %q: must be a name such as NET_ADMIN, or %q for all", i, name, Any))
 		}
 	}
+	return append(problems, f.Allow.Network.problems()...)
+}
+
+func (n *network) problems() (problems []error) {
+	for i, text := range n.CapturedCIDRs {
+		if cidr, err := netip.ParsePrefix(text); err != nil || cidr != cidr.Masked() {
+			problems = append(problems, fmt.Errorf("allow.network.capturedCIDRs[%d] %q: must be a CIDR without host bits, such as 10.96.0.0/12", i, text))
+		}
+	}
 	return problems
+}
+
+// AllowsCNIInstall reports whether the node may install the built-in pod network.
+func (p *Policy) AllowsCNIInstall() bool { return p.allow.Network.InstallCNI }
+
+// CapturedCIDRs returns the destinations whose pod traffic may be sent to the cluster.
+func (p *Policy) CapturedCIDRs() (cidrs []netip.Prefix) {
+	for _, text := range p.allow.Network.CapturedCIDRs {
+		cidrs = append(cidrs, netip.MustParsePrefix(text)) // Parse validated it
+	}
+	return cidrs
 }
 
 func cleanAbsolute(path string) bool { return filepath.IsAbs(path) && filepath.Clean(path) == path }

@@ -59,6 +59,8 @@ type ServerOptions struct {
 	Facts host.FactsReader
 	// Runtime is the connection to the host's container runtime.
 	Runtime grpc.ClientConnInterface
+	// Extensions, if set, registers further gRPC services. They share the version gate, fencing and metrics.
+	Extensions func(grpc.ServiceRegistrar)
 	// Credentials secure the connections. The default, plaintext, is meant for the stdio link and for tests.
 	Credentials credentials.TransportCredentials
 	// Policy is the host policy. If nil, all requests are allowed.
@@ -123,6 +125,9 @@ func NewServer(o ServerOptions) *Server {
 			grpc.ChainUnaryInterceptor(common.unary, guard.Intercept),
 			grpc.StreamInterceptor(common.stream),
 		),
+	}
+	if o.Extensions != nil {
+		o.Extensions(s.grpc)
 	}
 	facts := factsService{facts: o.Facts, own: o.protocols, clock: o.Clock}
 	if o.Host == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 )
 
 // Timeouts of HostService calls, applied by both client and server.
@@ -58,13 +59,15 @@ func unaryDeadline(method string, req any) time.Duration {
 	return cri.DefaultTimeout
 }
 
-// streamDeadline returns the server's timeout for a streaming call. Streamed lists have one; watches, logs and Dial do not.
+// streamDeadline returns the server's timeout for a streaming call. Streamed lists have one; watches, logs, Dial and tunnels do not.
 func streamDeadline(method string) time.Duration {
 	switch method {
 	case runtimeapi.RuntimeService_GetContainerEvents_FullMethodName,
 		hostpb.HostService_ReadLog_FullMethodName,
 		hostpb.HostService_WatchPods_FullMethodName,
-		hostpb.HostService_Dial_FullMethodName:
+		hostpb.HostService_Dial_FullMethodName,
+		netpb.NetworkService_StreamTunnel_FullMethodName,
+		netpb.NetworkService_DatagramTunnel_FullMethodName:
 		return noDeadline
 	default:
 		return cri.DefaultTimeout

@@ -7,11 +7,13 @@ import (
 	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
 )
 
 // ownerFile, in the root directory, records which node owns the host.
@@ -20,27 +22,28 @@ const ownerFile = "leader"
 // ServerOptions configure the gRPC server for a node in another process. All fields are optional.
 type ServerOptions struct {
 	Credentials credentials.TransportCredentials
-	Policy      remote.Policy
+	Policy      *policy.Policy
 	// PersistOwner keeps the fencing state across restarts. Set it if more than one node can connect to the host.
 	PersistOwner bool
 	Registerer   prometheus.Registerer
 }
 
 // LoadPolicy loads a HostPolicy file for a stack with these options.
-func (o *Options) LoadPolicy(file string) (remote.Policy, error) {
-	rules, err := policy.Load(file, policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir})
-	if err != nil {
-		return nil, err
-	}
-	return rules, nil
+func (o *Options) LoadPolicy(file string) (*policy.Policy, error) {
+	return policy.Load(file, policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir})
 }
 
 // NewServer returns a server for the stack. Stop the server before closing the stack.
 func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 	options := remote.ServerOptions{
-		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Credentials: o.Credentials, Policy: o.Policy,
+		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Credentials: o.Credentials,
 		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
 	}
+	network := hostnet.Unrestricted
+	if o.Policy != nil {
+		options.Policy, network = o.Policy, hostnet.Policy{InstallCNI: o.Policy.AllowsCNIInstall(), CapturedCIDRs: o.Policy.CapturedCIDRs()}
+	}
+	options.Extensions = func(server grpc.ServiceRegistrar) { s.network.Register(server, network) }
 	if s.machine != nil {
 		options.Pins = s.machine
 	}

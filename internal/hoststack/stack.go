@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -21,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -33,8 +35,9 @@ type Options struct {
 	PodLogsDir string
 	Disk       local.Disk
 	Version    string
-	// HolderProgram is the binary to run as the connection holder. Without one, in-flight calls are canceled at exit.
-	HolderProgram string
+	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS standby. Without it, in-flight
+	// calls are canceled at exit, and the host's network is left alone.
+	Program string
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.
 	Inspect bool
 	// LockTimeout is how long to wait for another process to release RootDir. Zero fails immediately.
@@ -49,6 +52,8 @@ type Options struct {
 	// LinkLogger and the optional LinkRegisterer receive the state changes and metrics of the connection to containerd.
 	LinkLogger     *slog.Logger
 	LinkRegisterer prometheus.Registerer
+	// NetworkRegisterer, if set, receives the metrics of the host's end of the cluster network.
+	NetworkRegisterer prometheus.Registerer
 }
 
 // Stack is the assembled host side.
@@ -65,6 +70,9 @@ type Stack struct {
 	conn    *grpc.ClientConn
 	holder  *connholder.Holder
 	machine *local.Host
+	network *hostnet.Agent
+	// closeExtensions is set by Extensions.
+	closeExtensions func()
 }
 
 // Open assembles a Stack without waiting for containerd. It returns FailedPrecondition if another process holds the root
@@ -82,7 +90,7 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 		containerd.Close()
 		return nil, err
 	}
-	holder := connholder.New(connholder.Options{Socket: o.Socket, Program: o.HolderProgram, Observer: o.CRIObserver, Clock: o.Clock, Logger: o.Logger})
+	holder := connholder.New(connholder.Options{Socket: o.Socket, Program: o.Program, Observer: o.CRIObserver, Clock: o.Clock, Logger: o.Logger})
 	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder}
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
@@ -93,10 +101,14 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 // start creates the components that use the connection to containerd.
 func (s *Stack) start(ctx context.Context) (err error) {
 	o := s.options
+	runtime := cri.NewClient(s.conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
+	s.network = hostnet.New(hostnet.Options{
+		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: runtime,
+		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer,
+	})
 	options := local.Options{
 		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
-		Runtime:  cri.NewClient(s.conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock}),
-		Commands: s.holder,
+		Runtime: runtime, Commands: s.holder,
 	}
 	if o.Inspect {
 		s.Facts, err = local.NewReader(options)
@@ -139,6 +151,10 @@ func openHost(ctx context.Context, o local.Options, timeout time.Duration) (*loc
 // Close shuts the stack down; pods keep running. Lifecycle hooks get until ctx is done to finish. They need the connection holder
 // and containerd, so those are closed last. The holder takes over the calls that are still in flight.
 func (s *Stack) Close(ctx context.Context) (err error) {
+	if s.closeExtensions != nil {
+		s.closeExtensions()
+	}
+	s.network.Close() // before the root directory is unlocked, so that the next process finds the router's sockets free
 	if s.machine != nil {
 		err = s.machine.Close(ctx)
 	}

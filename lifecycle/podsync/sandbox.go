@@ -4,6 +4,7 @@
 package podsync
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -48,9 +49,11 @@ func (p *pass) sandboxConfig(ctx context.Context) (*runtimeapi.PodSandboxConfig,
 	if err != nil {
 		return nil, err
 	}
-	dns, problems := cri.DNSConfig(cri.DNSInput{
-		Pod: p.pod, ClusterDNS: p.opts.ClusterDNS, ClusterDomain: p.opts.ClusterDomain, ResolvConf: p.facts.ResolvConf,
-	})
+	in, err := p.dnsInput(ctx)
+	if err != nil {
+		return nil, err
+	}
+	dns, problems := cri.DNSConfig(in)
 	if p.actions.CreateSandbox {
 		for _, problem := range problems {
 			p.event(v1.EventTypeWarning, problem.Reason, problem.Message)
@@ -64,6 +67,20 @@ func (p *pass) sandboxConfig(ctx context.Context) (*runtimeapi.PodSandboxConfig,
 		Pod: p.pod, Attempt: p.actions.Attempt, Identity: p.opts.Identity, PodLogsDir: p.facts.PodLogsDir,
 		DNS: dns, Hostname: hostname, CgroupParent: p.cgroupParent, IDs: p.ids,
 	})
+}
+
+// dnsInput adds the discovered cluster DNS only for a new sandbox, because the runtime writes resolv.conf once.
+func (p *pass) dnsInput(ctx context.Context) (cri.DNSInput, error) {
+	in := cri.DNSInput{Pod: p.pod, ClusterDNS: p.opts.ClusterDNS, ClusterDomain: p.opts.ClusterDomain, ResolvConf: p.facts.ResolvConf}
+	spec := &p.pod.Spec
+	if p.opts.DiscoverDNS == nil || !p.actions.CreateSandbox || spec.HostNetwork || spec.DNSPolicy == v1.DNSDefault || spec.DNSPolicy == v1.DNSNone {
+		return in, nil
+	}
+	servers, domain, err := p.opts.DiscoverDNS(ctx)
+	if in.ClusterDomain = cmp.Or(in.ClusterDomain, domain); len(in.ClusterDNS) == 0 {
+		in.ClusterDNS = servers
+	}
+	return in, err
 }
 
 // createSandbox creates a sandbox and verifies that it is ready.
@@ -103,6 +120,9 @@ func (p *pass) createSandbox(ctx context.Context) error {
 		return fmt.Errorf("inspecting the new sandbox: %w", err)
 	}
 	p.ips = cri.SandboxFacts(status).IPs
+	if p.opts.SandboxIPs != nil {
+		p.opts.SandboxIPs(p.pod, p.ips)
+	}
 	if p.opts.SandboxReady != nil {
 		p.opts.SandboxReady(p.pod)
 	}

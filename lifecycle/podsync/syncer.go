@@ -132,7 +132,7 @@ var (
 )
 
 // Options configure New. All fields are required except Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
-// SandboxReady, ClockOffset, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, Logger and Registerer.
+// SandboxReady, SandboxIPs, ClockOffset, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, DiscoverDNS, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
 	Images  Images
@@ -162,6 +162,8 @@ type Options struct {
 	Status func(types.UID) (v1.PodStatus, bool)
 	// SandboxReady is called when a new sandbox of the pod is ready, before any image is pulled. It must not block.
 	SandboxReady func(pod *v1.Pod)
+	// SandboxIPs is called with the IPs of a new sandbox, before its first container starts. It must not block.
+	SandboxIPs func(pod *v1.Pod, ips []string)
 	// ClockOffset returns the last measured offset of the host's clock (positive if it is ahead). If nil, the offset is zero.
 	ClockOffset func() time.Duration
 	// MaxParallelStarts limits how many new pods start concurrently. Zero means DefaultParallelStarts.
@@ -177,10 +179,13 @@ type Options struct {
 	// ClusterDNS and ClusterDomain correspond to the kubelet settings of the same names.
 	ClusterDNS    []string
 	ClusterDomain string
-	Clock         clock.Clock
-	Recorder      record.EventRecorder
-	Logger        *slog.Logger
-	Registerer    prometheus.Registerer
+	// DiscoverDNS returns the defaults for ClusterDNS and ClusterDomain that apply to pods outside the host network. It is called
+	// before a sandbox is created, and may block until the cluster network is set up.
+	DiscoverDNS func(ctx context.Context) (servers []string, domain string, err error)
+	Clock       clock.Clock
+	Recorder    record.EventRecorder
+	Logger      *slog.Logger
+	Registerer  prometheus.Registerer
 }
 
 // Syncer syncs pods.

@@ -6,6 +6,7 @@ package hostconn
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -51,7 +52,8 @@ type Options struct {
 	Disk       local.Disk
 	// Version is the version of this binary.
 	Version string
-	// Program is the binary to run as the connection holder (unix://). Without one, in-flight calls are canceled at exit.
+	// Program is the tombolo binary, which serves as the connection holder and the CNI plugin (unix://). Without it, in-flight calls
+	// are canceled at exit, and the host's network is left alone.
 	Program string
 
 	// Clock defaults to the real clock.
@@ -70,6 +72,8 @@ type Connection struct {
 	Host host.Host
 	// Facts reads the host's machine info. It is always set.
 	Facts host.FactsReader
+	// Extensions is the connection to the host's optional gRPC services, which an older host may lack.
+	Extensions grpc.ClientConnInterface
 	// Target is the link target in canonical form.
 	Target string
 
@@ -150,7 +154,7 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 		to.Close()
 		return nil, err
 	}
-	c.CRI, c.close = conn, func(context.Context) error {
+	c.CRI, c.Extensions, c.close = conn, conn, func(context.Context) error {
 		to.Close()
 		return conn.Close()
 	}
@@ -166,13 +170,19 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 func connectLocal(o Options, target link.Target) (*Connection, error) {
 	stack, err := hoststack.Open(context.Background(), hoststack.Options{
 		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
-		HolderProgram: o.Program, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
+		Program: o.Program, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
 		LinkLogger: o.Logger, LinkRegisterer: o.Registerer,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &Connection{CRI: stack.CRI, Host: stack.Host, Facts: stack.Facts, Target: target.String(), link: stack.Link, close: stack.Close}, nil
+	extensions, err := stack.Extensions()
+	if err != nil {
+		return nil, errors.Join(err, stack.Close(context.Background()))
+	}
+	return &Connection{
+		CRI: stack.CRI, Host: stack.Host, Facts: stack.Facts, Extensions: extensions, Target: target.String(), link: stack.Link, close: stack.Close,
+	}, nil
 }
 
 // Introduce sets the description of the node that subsequent calls send to the host. The host uses it for fencing: it rejects

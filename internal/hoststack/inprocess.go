@@ -1,0 +1,40 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hoststack
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
+)
+
+const inProcessBuffer = 64 << 10
+
+// Extensions serves the optional gRPC services in memory, for a node in this process. Call it at most once. Close closes the
+// connection.
+func (s *Stack) Extensions() (grpc.ClientConnInterface, error) {
+	listener := bufconn.Listen(inProcessBuffer)
+	conn, err := grpc.NewClient("passthrough:///in-process", grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))
+	if err != nil {
+		return nil, fmt.Errorf("creating an in-process connection: %w", err)
+	}
+	server := grpc.NewServer(grpc.MaxRecvMsgSize(cri.MaxMessageBytes), grpc.WaitForHandlers(true))
+	s.network.Register(server, hostnet.Unrestricted)
+	served := make(chan error)
+	go func() { served <- server.Serve(listener) }()
+	s.closeExtensions = func() {
+		conn.Close()
+		server.Stop()
+		<-served
+	}
+	return conn, nil
+}

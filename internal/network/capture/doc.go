@@ -1,0 +1,12 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package capture turns the connections and datagrams that the router diverts into tunnel flows.
+//
+// The kernel holds each SYN in NFQUEUE while the node dials. The pod's connect therefore succeeds or is refused as the backend's
+// does, after one link round trip. TPROXY then delivers the connection with its original destination.
+//
+// # Concurrency
+//
+// A Proxy owns its goroutines, and Close waits for them.
+package capture

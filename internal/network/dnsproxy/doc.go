@@ -1,0 +1,15 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package dnsproxy answers the pods' queries to the cluster DNS address.
+//
+// While the link is up, it forwards queries to the cluster's DNS service and caches the answers. Without the link, it answers from
+// the records of local Services, from expired cache entries, and through the host's resolver.
+//
+// The host process binds the cluster DNS addresses. A detached standby process binds the wildcard address, so the kernel passes
+// queries to it whenever the host process is not running. With ssh://, that is the case during every link outage.
+//
+// # Concurrency
+//
+// A Resolver is safe for concurrent use. StartStandby and StopStandby must not run concurrently.
+package dnsproxy

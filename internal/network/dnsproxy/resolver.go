@@ -1,0 +1,177 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package dnsproxy
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/miekg/dns"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+const (
+	// offlineTTL is the TTL, in seconds, of answers that the cluster DNS did not confirm.
+	offlineTTL = 5
+	// udpSize is the EDNS buffer size that avoids fragmentation.
+	udpSize = 1232
+	// maxQueries bounds the queries that wait for an upstream.
+	maxQueries  = 1024
+	hostTimeout = 2 * time.Second
+)
+
+// Zone holds the cluster names that the host can resolve by itself.
+type Zone struct {
+	// Domain is the cluster domain. Like the names, it is in lower case and ends with a dot.
+	Domain string                  `json:"domain"`
+	Names  map[string][]netip.Addr `json:"names"`
+}
+
+// Options configure a Resolver. All fields are required.
+type Options struct {
+	// Session returns the current datagram tunnel, or nil.
+	Session func() *tunnel.Session
+	Zone    func() *Zone
+	// HostServers returns the host's nameservers as address:port.
+	HostServers func() []string
+	Count       func(tunnel.DNSResult)
+	Clock       clock.WithTicker
+}
+
+// Resolver is the dns.Handler for the cluster DNS addresses.
+type Resolver struct {
+	opts    Options
+	cache   *cache
+	waiting chan struct{} // semaphore
+}
+
+// NewResolver returns a Resolver with an empty cache.
+func NewResolver(o Options) *Resolver {
+	return &Resolver{opts: o, cache: newCache(), waiting: make(chan struct{}, maxQueries)}
+}
+
+// ServeDNS answers one query. The server has already checked that it has exactly one question.
+func (r *Resolver) ServeDNS(w dns.ResponseWriter, query *dns.Msg) {
+	source, _ := netip.ParseAddrPort(w.RemoteAddr().String())
+	server, _ := netip.ParseAddrPort(w.LocalAddr().String())
+	answer, result := r.resolve(query, tunnel.Target{Source: source, Destination: server})
+	r.opts.Count(result)
+	answer.Id, answer.Question, answer.Response, answer.RecursionDesired = query.Id, query.Question, true, query.RecursionDesired
+	size := dns.MinMsgSize
+	if edns := query.IsEdns0(); edns != nil {
+		answer.SetEdns0(udpSize, edns.Do())
+		size = int(edns.UDPSize())
+	}
+	if w.LocalAddr().Network() == "tcp" {
+		size = dns.MaxMsgSize
+	}
+	answer.Truncate(size)
+	_ = w.WriteMsg(answer) // the pod retries
+}
+
+// resolve returns an answer without an OPT record, which the caller may modify.
+func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunnel.DNSResult) {
+	if len(query.Question) != 1 || query.Opcode != dns.OpcodeQuery || query.Question[0].Qtype == dns.TypeAXFR || query.Question[0].Qtype == dns.TypeIXFR {
+		return withCode(dns.RcodeNotImplemented), tunnel.DNSFailed
+	}
+	key := keyOf(query)
+	cached, fresh := r.cache.get(key, r.opts.Clock.Now())
+	if fresh {
+		return cached, tunnel.DNSCached
+	}
+	select {
+	case r.waiting <- struct{}{}:
+		defer func() { <-r.waiting }()
+	default:
+		return withCode(dns.RcodeServerFailure), tunnel.DNSFailed
+	}
+	answer, err := r.askCluster(key.query(), target)
+	if err == nil && isFinal(answer) {
+		r.cache.put(key, answer, r.opts.Clock.Now())
+		return answer, tunnel.DNSForwarded
+	}
+	zone := r.opts.Zone()
+	if addresses, known := zone.Names[key.name]; known {
+		if answer := localAnswer(query.Question[0], addresses); answer != nil {
+			return answer, tunnel.DNSLocal
+		}
+	}
+	inCluster := dns.IsSubDomain(zone.Domain, key.name)
+	if !inCluster {
+		if answer := r.askHost(key.query()); answer != nil {
+			return answer, tunnel.DNSHostResolver
+		}
+	}
+	switch {
+	case cached != nil:
+		return cached, tunnel.DNSStale
+	case inCluster && errors.Is(err, errLinkDown):
+		// A pod tries the cluster's search domains before an internet name, and musl ends the search at SERVFAIL.
+		return withCode(dns.RcodeNameError), tunnel.DNSLocal
+	}
+	return withCode(dns.RcodeServerFailure), tunnel.DNSFailed
+}
+
+func withCode(code int) *dns.Msg {
+	return &dns.Msg{MsgHdr: dns.MsgHdr{Rcode: code, RecursionAvailable: true}}
+}
+
+func isFinal(answer *dns.Msg) bool {
+	return answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError
+}
+
+// localAnswer returns the A or AAAA records of a local name, or nil for any other type.
+func localAnswer(q dns.Question, addresses []netip.Addr) *dns.Msg {
+	if q.Qtype != dns.TypeA && q.Qtype != dns.TypeAAAA {
+		return nil
+	}
+	answer, header := withCode(dns.RcodeSuccess), dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: dns.ClassINET, Ttl: offlineTTL}
+	for _, addr := range addresses {
+		switch {
+		case q.Qtype == dns.TypeA && addr.Is4():
+			answer.Answer = append(answer.Answer, &dns.A{Hdr: header, A: addr.AsSlice()})
+		case q.Qtype == dns.TypeAAAA && addr.Is6():
+			answer.Answer = append(answer.Answer, &dns.AAAA{Hdr: header, AAAA: addr.AsSlice()})
+		}
+	}
+	return answer
+}
+
+// askHost returns the first final answer of the host's nameservers, or nil.
+func (r *Resolver) askHost(query *dns.Msg) *dns.Msg {
+	for _, server := range r.opts.HostServers() {
+		ctx, cancel := context.WithTimeout(context.Background(), hostTimeout)
+		answer, _, err := (&dns.Client{}).ExchangeContext(ctx, query, server)
+		if err == nil && answer.Truncated {
+			answer, _, err = (&dns.Client{Net: "tcp"}).ExchangeContext(ctx, query, server)
+		}
+		cancel()
+		if err == nil && isFinal(answer) {
+			return withoutOPT(answer)
+		}
+	}
+	return nil
+}
+
+// HostServers returns the nameservers in the host's resolv.conf. Loopback addresses work, because the host sends the queries.
+func HostServers() []string {
+	config, err := dns.ClientConfigFromFile("/etc/resolv.conf")
+	if err != nil {
+		return nil
+	}
+	servers := make([]string, len(config.Servers))
+	for i, server := range config.Servers {
+		servers[i] = net.JoinHostPort(server, config.Port)
+	}
+	return servers
+}
+
+// Canonical returns a name in the form that Zone uses.
+func Canonical(name string) string { return strings.ToLower(dns.Fqdn(name)) }

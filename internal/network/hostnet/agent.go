@@ -1,0 +1,146 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostnet
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/router"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/ratelog"
+)
+
+// Runtime is the part of the CRI client that the agent needs.
+type Runtime interface {
+	CNIConfig(ctx context.Context) (cri.CNIConfig, error)
+	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
+}
+
+// Policy is what the host's owner allows.
+type Policy struct {
+	InstallCNI    bool
+	CapturedCIDRs []netip.Prefix
+}
+
+// Unrestricted is the policy of a host without a policy file.
+var Unrestricted = Policy{InstallCNI: true, CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")}}
+
+// Options configure an Agent. Only Program and Registerer are optional.
+type Options struct {
+	RootDir string
+	// Program is the tombolo binary, which becomes the CNI plugin and the DNS standby. Without it, the agent changes nothing.
+	Program string
+	// ReadOnly limits the agent to Inspect and SelfTest.
+	ReadOnly   bool
+	Runtime    Runtime
+	Clock      clock.WithTickerAndDelayedExecution
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Agent manages the host's network on behalf of the node.
+type Agent struct {
+	opts    Options
+	log     *ratelog.Logger
+	metrics *tunnel.Metrics
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	streams, datagrams atomic.Pointer[lane]
+
+	mu              sync.Mutex
+	config          router.Config
+	router          *router.Router // nil until Configure needs one
+	plane           *dataPlane     // nil while the cluster network is off
+	pluginInstalled bool
+	maintaining     bool
+}
+
+// New returns an Agent, which is idle until the node configures it.
+func New(o Options) *Agent {
+	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer)}
+	a.ctx, a.cancel = context.WithCancel(context.Background())
+	return a
+}
+
+// Register serves NetworkService with the host's policy.
+func (a *Agent) Register(server grpc.ServiceRegistrar, policy Policy) {
+	netpb.RegisterNetworkServiceServer(server, &service{agent: a, policy: policy})
+}
+
+// Close resets the flows across the link and leaves the rest of the network running. Stop the gRPC server first.
+func (a *Agent) Close() {
+	a.cancel()
+	a.mu.Lock()
+	if a.plane != nil {
+		a.logFailure(a.plane.setRemote(false))
+	}
+	a.release()
+	a.mu.Unlock()
+	a.running.Wait()
+}
+
+// release stops using the router.
+func (a *Agent) release() {
+	a.stopPlane()
+	if a.router != nil {
+		a.router.Close()
+		a.router = nil
+	}
+}
+
+func (a *Agent) stopPlane() {
+	if a.plane != nil {
+		a.plane.close()
+		a.plane = nil
+	}
+}
+
+func (a *Agent) logFailure(err error) {
+	if err != nil {
+		a.log.Warn("Failed to maintain the pod network", "error", err)
+	}
+}
+
+// service converts between gRPC and the agent.
+type service struct {
+	netpb.UnimplementedNetworkServiceServer
+	agent  *Agent
+	policy Policy
+}
+
+func (s *service) Inspect(ctx context.Context, _ *netpb.InspectRequest) (*netpb.InspectResponse, error) {
+	resp, err := s.agent.inspect(ctx, s.policy)
+	return resp, errgrpc.ToGRPC(err)
+}
+
+func (s *service) Configure(ctx context.Context, req *netpb.ConfigureRequest) (*netpb.ConfigureResponse, error) {
+	resp, err := s.agent.configure(ctx, req, s.policy)
+	return resp, errgrpc.ToGRPC(explainPermission(err))
+}
+
+func (s *service) StreamTunnel(stream netpb.NetworkService_StreamTunnelServer) error {
+	return errgrpc.ToGRPC(s.agent.serveTunnel(stream, &s.agent.streams, tunnel.StreamLimits))
+}
+
+func (s *service) DatagramTunnel(stream netpb.NetworkService_DatagramTunnelServer) error {
+	return errgrpc.ToGRPC(s.agent.serveTunnel(stream, &s.agent.datagrams, tunnel.DatagramLimits))
+}
+
+func (s *service) SelfTest(stream netpb.NetworkService_SelfTestServer) error {
+	return errgrpc.ToGRPC(explainPermission(s.agent.selfTest(stream)))
+}

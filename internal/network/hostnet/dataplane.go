@@ -1,0 +1,146 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostnet
+
+import (
+	"reflect"
+	"slices"
+	"sync/atomic"
+
+	"github.com/tombolo-dev/tombolo/internal/network/capture"
+	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/router"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+// dataPlane is the running cluster network: the proxy, the DNS server and the capture state of the router.
+type dataPlane struct {
+	router   *router.Router
+	proxy    *capture.Proxy
+	resolver *dnsproxy.Resolver
+	dns      *dnsproxy.Server
+	zone     atomic.Pointer[dnsproxy.Zone]
+	// applied is nil before the first update and after a failed one.
+	applied      *router.Capture
+	remoteUsable bool
+}
+
+func (a *Agent) applyCluster(cluster *netpb.Cluster, policy Policy) (*netpb.ConfigureResponse, error) {
+	subnets, err := router.HostSubnets()
+	if err != nil {
+		return nil, err
+	}
+	p, err := makePlan(cluster, surroundings{podCIDRs: a.config.PodCIDRs, subnets: subnets, allowed: policy.CapturedCIDRs, routes: a.router.Routes})
+	if err != nil {
+		return nil, err
+	}
+	starting := a.plane == nil
+	if starting {
+		if a.plane, err = a.startPlane(); err != nil {
+			return nil, err
+		}
+	}
+	if err := a.plane.update(p); err != nil {
+		return nil, err
+	}
+	if starting {
+		// The standby may run an older binary. This process already answers the queries.
+		if err := dnsproxy.RestartStandby(a.opts.Program); err != nil {
+			return nil, err
+		}
+	}
+	if a.plane.hasRemoteBackends() {
+		a.logFailure(a.plane.setRemote(a.linkResponds()))
+	}
+	return &netpb.ConfigureResponse{DnsServers: netpb.Strings(p.capture.DNSServers), Warnings: p.warnings}, nil
+}
+
+func (a *Agent) startPlane() (*dataPlane, error) {
+	proxy, err := capture.Start(capture.Options{Namespace: a.router.Namespace, Open: a.openFlow, Clock: a.opts.Clock, Logger: a.opts.Logger})
+	if err != nil {
+		return nil, err
+	}
+	d := &dataPlane{router: a.router, proxy: proxy}
+	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
+		Session: func() *tunnel.Session { return a.datagrams.Load().current() },
+		Zone:    d.zone.Load, HostServers: dnsproxy.HostServers, Count: a.metrics.DNSQuery, Clock: a.opts.Clock,
+	})
+	return d, nil
+}
+
+// update applies the parts of a plan that changed. The rules precede the routes, so that newly captured traffic finds them.
+func (d *dataPlane) update(p *plan) (err error) {
+	if previous := d.zone.Load(); !reflect.DeepEqual(previous, &p.zone) {
+		if err := dnsproxy.SaveZone(&p.zone); err != nil {
+			return err
+		}
+		d.zone.Store(&p.zone)
+	}
+	old, next := d.applied, &p.capture
+	all := old == nil
+	if d.applied = nil; all {
+		old = &router.Capture{}
+	}
+	serversChanged := all || !slices.Equal(old.DNSServers, next.DNSServers)
+	if serversChanged {
+		d.closeDNS()
+		if d.dns, err = dnsproxy.Listen(d.router.Namespace, next.DNSServers, d.resolver); err != nil {
+			return err
+		}
+	}
+	if serversChanged || !reflect.DeepEqual(old.Services, next.Services) {
+		if err := d.router.SetCaptureRules(*next); err != nil {
+			return err
+		}
+		if err := d.router.DropStaleUDP(old.Services, next.Services, true); err != nil {
+			return err
+		}
+	}
+	if all || !slices.Equal(old.Prefixes, next.Prefixes) {
+		if err := d.router.SetCaptureRoutes(next.Prefixes); err != nil {
+			return err
+		}
+	}
+	d.applied = next
+	return nil
+}
+
+// repair restores the routes, which a network manager may delete on the host.
+func (d *dataPlane) repair() error {
+	if d.applied == nil {
+		return nil
+	}
+	return d.router.SetCaptureRoutes(d.applied.Prefixes)
+}
+
+func (d *dataPlane) hasRemoteBackends() bool {
+	return d.applied != nil && slices.ContainsFunc(d.applied.Services, func(s router.Service) bool { return s.Remote > 0 })
+}
+
+// setRemote renews the remote backends of Services that also have local ones, or moves their traffic to the local ones.
+func (d *dataPlane) setRemote(usable bool) error {
+	if d.applied == nil || !usable && !d.remoteUsable {
+		return nil
+	}
+	if err := d.router.SetRemote(usable); err != nil {
+		return err
+	}
+	if d.remoteUsable = usable; usable {
+		return nil
+	}
+	return d.router.DropStaleUDP(nil, d.applied.Services, false)
+}
+
+func (d *dataPlane) close() {
+	d.proxy.Close()
+	d.closeDNS()
+}
+
+func (d *dataPlane) closeDNS() {
+	if d.dns != nil {
+		d.dns.Close()
+		d.dns = nil
+	}
+}

@@ -1,0 +1,119 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/network/cni"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/router"
+)
+
+// kubeletSocket is the one socket of a kubelet whose path does not depend on its flags.
+const kubeletSocket = "/var/lib/kubelet/device-plugins/kubelet.sock"
+
+// setup is the host's CNI setup and what the agent may do with it.
+type setup struct {
+	runtime cri.CNIConfig
+	network cni.Network
+	kind    netpb.PodNetwork
+	// installProblem and captureProblem are as in InspectResponse.
+	installProblem, captureProblem string
+}
+
+func (a *Agent) readSetup(ctx context.Context, policy Policy) (*setup, error) {
+	runtime, err := a.opts.Runtime.CNIConfig(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("reading containerd's CNI settings: %w", err)
+	}
+	s := &setup{runtime: runtime}
+	if s.network, err = cni.Inspect(runtime); err != nil {
+		return nil, err
+	}
+	s.classify(a.opts.RootDir, a.opts.Program != "", policy)
+	if s.kind == netpb.PodNetwork_POD_NETWORK_UNSPECIFIED && s.installProblem == "" {
+		sandboxes, err := a.opts.Runtime.SelectSandboxes(ctx, nil)
+		if err != nil {
+			return nil, fmt.Errorf("looking for a kubelet's pods: %w", err)
+		}
+		sockets, _ := os.ReadFile("/proc/net/unix")
+		if slices.ContainsFunc(sandboxes, isKubelets) || strings.Contains(string(sockets), " "+kubeletSocket+"\n") {
+			s.installProblem = "a kubelet runs on the host, and its network is not Tombolo's to set: install a CNI configuration"
+		}
+	}
+	return s, nil
+}
+
+// classify decides from the configuration alone what provides the pod network and what the agent may do.
+func (s *setup) classify(rootDir string, hasProgram bool, policy Policy) {
+	switch {
+	case s.network.RootDir == rootDir:
+		s.kind = netpb.PodNetwork_POD_NETWORK_BUILT_IN
+	case s.network.File != "" || s.runtime.ConfTemplate != "" || s.runtime.Ready:
+		s.kind = netpb.PodNetwork_POD_NETWORK_EXTERNAL
+	case s.runtime.ConfDir == "" || len(s.runtime.BinDirs) == 0:
+		s.installProblem = "the container runtime does not report its CNI directories: install a CNI configuration"
+	case !hasProgram:
+		s.installProblem = "the process on the host is not the tombolo binary: install a CNI configuration"
+	case !policy.InstallCNI:
+		s.installProblem = "the host policy forbids it: set allow.network.installCNI, or install a CNI configuration"
+	}
+	switch {
+	case !hasProgram:
+		s.captureProblem = "the process on the host is not the tombolo binary"
+	case len(policy.CapturedCIDRs) == 0:
+		s.captureProblem = "the host policy forbids it: list the cluster's CIDRs in allow.network.capturedCIDRs"
+	case s.kind == netpb.PodNetwork_POD_NETWORK_EXTERNAL && s.network.Bridge == "":
+		s.captureProblem = "the host's CNI configuration does not use the bridge plugin with isGateway: change it, or remove it to get the built-in pod network"
+	}
+}
+
+func isKubelets(sandbox *runtimeapi.PodSandbox) bool {
+	return sandbox.GetState() == runtimeapi.PodSandboxState_SANDBOX_READY &&
+		sandbox.GetLabels()[cri.LabelPodUID] != "" && sandbox.GetLabels()[cri.LabelNode] == ""
+}
+
+func (a *Agent) inspect(ctx context.Context, policy Policy) (*netpb.InspectResponse, error) {
+	s, err := a.readSetup(ctx, policy)
+	if err != nil {
+		return nil, err
+	}
+	subnets, err := router.HostSubnets()
+	if err != nil {
+		return nil, err
+	}
+	resp := &netpb.InspectResponse{
+		PodNetwork: s.kind, InstallProblem: s.installProblem, CaptureProblem: s.captureProblem, Subnets: netpb.Strings(subnets),
+		Ipv6: router.SupportsIPv6(), MissingPlugins: s.network.Missing, BinDirs: s.runtime.BinDirs,
+	}
+	if s.kind == netpb.PodNetwork_POD_NETWORK_BUILT_IN {
+		resp.PodCidrs = netpb.Strings(s.network.PodCIDRs)
+	}
+	// Listing the firewall is costly on a busy host, and fails without CAP_NET_ADMIN, which the owner's CNI does not need.
+	if a.opts.ReadOnly || s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
+		chains, _ := router.DroppingChains()
+		for _, chain := range chains {
+			resp.DroppingChains = append(resp.DroppingChains, &netpb.ForwardChain{Name: chain.Name, Managed: chain.Managed})
+		}
+	}
+	return resp, nil
+}
+
+// explainPermission adds the remedy to the error of a process that lacks privileges.
+func explainPermission(err error) error {
+	if errors.Is(err, syscall.EPERM) {
+		return fmt.Errorf("%w; tombolo host needs root with CAP_NET_ADMIN, CAP_SYS_ADMIN and network namespaces: use the current systemd unit, or --host-ssh-sudo", err)
+	}
+	return err
+}

@@ -1,0 +1,143 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostnet
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/router"
+)
+
+// plan is the cluster state as it applies to this host.
+type plan struct {
+	capture  router.Capture
+	zone     dnsproxy.Zone
+	warnings []*netpb.Warning
+}
+
+// surroundings are the host's constraints on a plan.
+type surroundings struct {
+	podCIDRs, subnets, allowed []netip.Prefix
+	// routes reports whether the router has the IP family of an address.
+	routes func(netip.Addr) bool
+}
+
+// makePlan validates the node's cluster state, and limits it to what the host's policy and networks allow.
+func makePlan(cluster *netpb.Cluster, host surroundings) (*plan, error) {
+	cidrs, cidrErr := netpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
+	endpoints, endpointErr := netpb.Parse(cluster.GetEndpointAddresses(), netip.ParseAddr)
+	servers, serverErr := netpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
+	if err := errors.Join(cidrErr, endpointErr, serverErr); err != nil {
+		return nil, err
+	}
+	p := &plan{zone: dnsproxy.Zone{Domain: dnsproxy.Canonical(cluster.GetDomain()), Names: map[string][]netip.Addr{}}}
+	for _, cidr := range cidrs {
+		if host.routes(cidr.Addr()) {
+			p.addServiceCIDR(cidr.Masked(), host)
+		}
+	}
+	services := slices.Clone(p.capture.Prefixes)
+	p.addEndpoints(endpoints, host)
+	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
+	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
+	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !contains(services, addr) })
+	for _, local := range cluster.GetLocalServices() {
+		service, err := parseService(local)
+		if err != nil {
+			return nil, err
+		}
+		if contains(services, service.Frontend.Addr()) {
+			p.capture.Services = append(p.capture.Services, service)
+		}
+	}
+	for _, name := range cluster.GetNames() {
+		addresses, err := netpb.Parse(name.GetAddresses(), netip.ParseAddr)
+		if err != nil {
+			return nil, err
+		}
+		p.zone.Names[name.GetName()] = addresses
+	}
+	return p, nil
+}
+
+func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {
+	if slices.ContainsFunc(host.podCIDRs, cidr.Overlaps) {
+		p.warn(netpb.ReasonOverlap, "Service CIDR %s overlaps the host's pod CIDRs %v, so pods cannot reach its Services: set another --pod-cidr or --pod-network-pool", cidr, host.podCIDRs)
+		return
+	}
+	whole := false
+	for _, allowed := range host.allowed {
+		if !allowed.Overlaps(cidr) {
+			continue
+		}
+		if allowed.Bits() <= cidr.Bits() {
+			allowed, whole = cidr, true
+		}
+		p.capture.Prefixes = append(p.capture.Prefixes, allowed)
+	}
+	if !whole {
+		p.warn(netpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing all of Service CIDR %s: add it to allow.network.capturedCIDRs", cidr)
+	}
+	if index := slices.IndexFunc(host.subnets, cidr.Overlaps); index >= 0 && whole {
+		p.warn(netpb.ReasonOverlap, "Service CIDR %s overlaps the host's subnet %s: at these addresses, pods reach Services instead of the host's network", cidr, host.subnets[index])
+	}
+}
+
+func (p *plan) addEndpoints(endpoints []netip.Addr, host surroundings) {
+	shadowing, denied := map[netip.Prefix]bool{}, false
+	for _, addr := range endpoints {
+		switch index := slices.IndexFunc(host.subnets, func(subnet netip.Prefix) bool { return subnet.Contains(addr) }); {
+		case !addr.IsGlobalUnicast() || !host.routes(addr) || contains(host.podCIDRs, addr):
+		case index >= 0:
+			shadowing[host.subnets[index]] = true
+		case !contains(host.allowed, addr):
+			denied = true
+		default:
+			p.capture.Prefixes = append(p.capture.Prefixes, router.Single(addr))
+		}
+	}
+	for _, subnet := range slices.SortedFunc(maps.Keys(shadowing), netip.Prefix.Compare) {
+		p.warn(netpb.ReasonOverlap, "Endpoints of headless Services lie in the host's subnet %s: at these addresses, pods reach the host's network instead of the cluster", subnet)
+	}
+	if denied {
+		p.warn(netpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing some endpoints of headless Services: add the cluster's pod CIDRs to allow.network.capturedCIDRs")
+	}
+}
+
+func (p *plan) warn(reason, format string, args ...any) {
+	p.warnings = append(p.warnings, &netpb.Warning{Reason: reason, Message: fmt.Sprintf(format, args...)})
+}
+
+func parseService(local *netpb.LocalService) (router.Service, error) {
+	addresses, err := netpb.Parse(append([]string{local.GetFrontend()}, local.GetBackends()...), netip.ParseAddrPort)
+	if err != nil {
+		return router.Service{}, err
+	}
+	s := router.Service{
+		Protocol: router.TCP, Frontend: addresses[0], Backends: addresses[1:], Remote: local.GetRemoteBackends(),
+		Affinity: time.Duration(local.GetAffinitySeconds()) * time.Second,
+	}
+	if local.GetProtocol() == netpb.Protocol_PROTOCOL_UDP {
+		s.Protocol = router.UDP
+	}
+	if len(s.Backends) == 0 || slices.ContainsFunc(s.Backends, func(b netip.AddrPort) bool {
+		return b.Addr().Is4() != s.Frontend.Addr().Is4() || !b.Addr().IsGlobalUnicast()
+	}) {
+		return s, fmt.Errorf("the backends of %s must be unicast addresses of its IP family: %w", s.Frontend, errdefs.ErrInvalidArgument)
+	}
+	return s, nil
+}
+
+func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
+	return slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(addr) })
+}

@@ -1,0 +1,63 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostnet
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+// lane is the current call of one of the two tunnel RPCs.
+type lane struct {
+	session *tunnel.Session
+	cancel  context.CancelFunc
+}
+
+// current returns the lane's session, or nil for a nil lane.
+func (l *lane) current() *tunnel.Session {
+	if l == nil {
+		return nil
+	}
+	return l.session
+}
+
+// serveTunnel makes stream the tunnel in slot until it ends or a newer call replaces it.
+func (a *Agent) serveTunnel(stream tunnel.Stream, slot *atomic.Pointer[lane], limits tunnel.Limits) error {
+	if a.opts.ReadOnly {
+		return fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
+	}
+	ctx, cancel := context.WithCancel(a.ctx)
+	defer cancel()
+	own := &lane{tunnel.NewSession(stream, tunnel.Options{Limits: limits, Metrics: a.metrics, Clock: a.opts.Clock}), cancel}
+	if previous := slot.Swap(own); previous != nil {
+		previous.cancel()
+	}
+	// The session's goroutines exit when this handler returns and thereby ends the stream, so it cannot wait for them.
+	err := own.session.Run(ctx)
+	slot.CompareAndSwap(own, nil)
+	a.renewRemote()
+	return fmt.Errorf("the tunnel closed: %v: %w", err, errdefs.ErrUnavailable) //nolint:errorlint // any cause means that the node reconnects
+}
+
+func (a *Agent) openFlow(target tunnel.Target) (*tunnel.Flow, error) {
+	slot := &a.streams
+	if target.Protocol == netpb.Protocol_PROTOCOL_UDP {
+		slot = &a.datagrams
+	}
+	if session := slot.Load().current(); session != nil {
+		return session.Open(target)
+	}
+	return nil, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)
+}
+
+func (a *Agent) linkResponds() bool {
+	session := a.datagrams.Load().current()
+	return session != nil && session.Responsive()
+}

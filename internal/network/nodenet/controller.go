@@ -1,0 +1,198 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodenet
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"github.com/prometheus/client_golang/prometheus"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+const (
+	// pollPeriod is how often the controller checks its local state for a reason to reconcile, and prunes flows.
+	pollPeriod = 500 * time.Millisecond
+	// A reconciliation is repeated after resyncPeriod, or after retryPeriod if it failed or the host has no pod network.
+	resyncPeriod = time.Minute
+	retryPeriod  = 10 * time.Second
+	// minUpdateInterval batches the changes of a rollout.
+	minUpdateInterval = 100 * time.Millisecond
+	// dnsTimeout bounds a pod's wait for the first reconciliation.
+	dnsTimeout    = 30 * time.Second
+	defaultDomain = "cluster.local"
+)
+
+// Options configure a Controller. Only Account, ClusterDNS, ClusterDomain and Registerer are optional.
+type Options struct {
+	Settings
+	NodeName string
+	// Node returns the Node object, or nil before it is registered.
+	Node   func() *v1.Node
+	NodeIP func() netip.Addr
+	// PodIPs returns the IPs of the node's running pods.
+	PodIPs func() []netip.Addr
+	Host   netpb.NetworkServiceClient
+	// HostState returns when the link last went up or down, and whether the runtime reports NetworkReady.
+	HostState func() (linkChanged time.Time, networkReady bool)
+	// Client has the node's identity. Account has the process's own credentials, and is preferred for the requests that the Node
+	// authorizer does not allow.
+	Client, Account kubernetes.Interface
+	// ClusterDNS and ClusterDomain override the discovered address and the default domain.
+	ClusterDNS    []string
+	ClusterDomain string
+	Event         func(kind, reason, message string)
+	Clock         clock.WithTickerAndDelayedExecution
+	Logger        *slog.Logger
+	Registerer    prometheus.Registerer
+}
+
+// Controller keeps the host's network configured, and serves the pods' flows.
+type Controller struct {
+	opts    Options
+	dialer  *Dialer
+	metrics *tunnel.Metrics
+	changed chan struct{} // signals a change of the watched objects
+	running sync.WaitGroup
+
+	// decided is closed once a pod can get its final DNS settings.
+	decided     chan struct{}
+	markDecided func()
+	dnsServers  atomic.Pointer[[]string]
+
+	// The remaining fields belong to Run.
+	claim     *claim
+	claimedAt time.Time
+	watcher   *watcher
+	tunnels   *Tunnels
+	sent      *netpb.ConfigureRequest
+	offReason *string // as last logged
+	// problems and hostWarnings hold the warnings that have been reported and still apply.
+	problems, hostWarnings warnings
+}
+
+// New returns a Controller, which is idle until Run is called.
+func New(o Options) *Controller {
+	c := &Controller{
+		opts: o, dialer: NewDialer(o.PodIPs, o.Clock), metrics: tunnel.NewMetrics(o.Registerer),
+		changed: make(chan struct{}, 1), decided: make(chan struct{}),
+	}
+	c.markDecided = sync.OnceFunc(func() { close(c.decided) })
+	c.dnsServers.Store(new([]string))
+	return c
+}
+
+// ClusterDNS returns the cluster DNS addresses that pods reach through the cluster network, and the cluster domain. Both are empty
+// if that network is off. A sandbox keeps its resolv.conf, so the call waits for the first reconciliation.
+func (c *Controller) ClusterDNS(ctx context.Context) (servers []string, domain string, err error) {
+	timer := c.opts.Clock.NewTimer(dnsTimeout)
+	defer timer.Stop()
+	select {
+	case <-c.decided:
+	case <-timer.C():
+		return nil, "", fmt.Errorf("the cluster network is not set up yet: %w", errdefs.ErrUnavailable)
+	case <-ctx.Done():
+		return nil, "", ctx.Err()
+	}
+	if servers = *c.dnsServers.Load(); len(servers) == 0 {
+		return nil, "", nil
+	}
+	return servers, c.domain(), nil
+}
+
+// Run reconciles until ctx is canceled. The host keeps its state afterwards.
+func (c *Controller) Run(ctx context.Context) {
+	defer c.running.Wait()
+	defer c.closeTunnels()
+	ticker := c.opts.Clock.NewTicker(pollPeriod)
+	defer ticker.Stop()
+	var reconciledAt, reconciledLink time.Time
+	var err error
+	for {
+		link, networkReady := c.opts.HostState()
+		period := resyncPeriod
+		switch {
+		case isTransient(err) || err == nil && c.tunnels != nil && c.tunnels.Err() != nil:
+			period = pollPeriod / 2
+		case err != nil || !networkReady:
+			period = retryPeriod
+		}
+		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= period {
+			err = c.reconcile(ctx)
+			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C():
+			c.dialer.Prune()
+		case <-c.changed:
+			if c.tunnels == nil {
+				break
+			}
+			if failed := c.update(ctx); failed != nil && err == nil {
+				reconciledAt = time.Time{} // the reconciliation reports the error if it persists
+			}
+			c.opts.Clock.Sleep(minUpdateInterval)
+		}
+	}
+}
+
+// isTransient reports whether the host, the runtime or the API server was unreachable. Other components report that.
+func isTransient(err error) bool {
+	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || errdefs.IsCanceled(err)
+}
+
+func (c *Controller) notify() {
+	select {
+	case c.changed <- struct{}{}:
+	default:
+	}
+}
+
+func (c *Controller) closeTunnels() {
+	if c.tunnels != nil {
+		c.tunnels.Close()
+		c.tunnels = nil
+	}
+}
+
+// warnings is a set of Node events.
+type warnings map[warning]bool
+
+type warning struct{ reason, message string }
+
+// report logs and records the warnings that are not in previous, and returns current.
+func (c *Controller) report(previous, current warnings) warnings {
+	for w := range current {
+		if !previous[w] {
+			c.opts.Logger.Warn("Found a problem with the pod network", "reason", w.reason, "message", w.message)
+			c.opts.Event(v1.EventTypeWarning, w.reason, w.message)
+		}
+	}
+	return current
+}
+
+// logState logs whether the cluster network is on, if that changed.
+func (c *Controller) logState(offReason string) {
+	switch {
+	case c.offReason != nil && *c.offReason == offReason:
+	case offReason == "":
+		c.opts.Logger.Info("Cluster network is on", "cluster_dns", *c.dnsServers.Load())
+	default:
+		c.opts.Logger.Info("Cluster network is off", "reason", offReason)
+	}
+	c.offReason = &offReason
+}

@@ -1,0 +1,181 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodenet
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"math/rand/v2"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/services"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+const (
+	dialTimeout = 10 * time.Second
+	// sourceMaxAge is how long the list of pod IPs is trusted.
+	sourceMaxAge = time.Second
+	// A node that has just started may not have observed a pod yet, so an unknown source is looked up again for a while.
+	sourceRetries     = 30
+	sourceRetryPeriod = 100 * time.Millisecond
+)
+
+// Dialer authorizes the flows of a tunnel and connects them to endpoints.
+type Dialer struct {
+	podIPs func() []netip.Addr
+	clock  clock.Clock
+	table  atomic.Pointer[services.Table]
+
+	mu        sync.Mutex
+	sources   []netip.Addr
+	sourcesAt time.Time
+	sticky    map[client]stickiness
+	endpoints map[*tunnel.Flow]netip.AddrPort // of the open flows
+}
+
+// client is a pod as the client of one Service port.
+type client struct {
+	source      netip.Addr
+	destination services.Destination
+}
+
+type stickiness struct {
+	endpoint netip.AddrPort
+	expires  time.Time
+}
+
+// NewDialer returns a Dialer that rejects every flow until it has a table. podIPs returns the IPs of the node's running pods.
+func NewDialer(podIPs func() []netip.Addr, clk clock.Clock) *Dialer {
+	d := &Dialer{podIPs: podIPs, clock: clk, sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}}
+	d.table.Store(&services.Table{})
+	return d
+}
+
+// SetTable sets the destinations of new flows.
+func (d *Dialer) SetTable(table *services.Table) { d.table.Store(table) }
+
+func destinationOf(flow *tunnel.Flow) services.Destination {
+	return services.Destination{Protocol: flow.Protocol, Address: flow.Destination}
+}
+
+// Serve handles one flow until it ends.
+func (d *Dialer) Serve(flow *tunnel.Flow) {
+	if !d.awaitSource(flow.Context(), flow.Source.Addr()) {
+		flow.Abort(netpb.Reason_REASON_UNKNOWN_SOURCE)
+		return
+	}
+	backends, known := d.table.Load().Lookup(destinationOf(flow))
+	if !known {
+		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
+		return
+	}
+	if len(backends.Addresses) == 0 {
+		flow.Abort(netpb.Reason_REASON_NO_ENDPOINTS)
+		return
+	}
+	endpoint := d.pick(flow, backends)
+	defer d.forget(flow)
+	dialer := net.Dialer{Timeout: dialTimeout, KeepAlive: time.Minute}
+	if flow.Protocol == netpb.Protocol_PROTOCOL_TCP {
+		conn, err := dialer.DialTCP(flow.Context(), "tcp", netip.AddrPort{}, endpoint)
+		if confirm(flow, err) {
+			flow.RelayTCP(conn)
+		}
+	} else if conn, err := dialer.DialUDP(flow.Context(), "udp", netip.AddrPort{}, endpoint); confirm(flow, err) {
+		flow.RelayUDP(conn)
+	}
+}
+
+// confirm reports the result of a dial to the host, and whether it succeeded.
+func confirm(flow *tunnel.Flow, err error) bool {
+	var timeout net.Error
+	switch {
+	case err == nil:
+		flow.Confirm()
+	case errors.Is(err, syscall.ECONNREFUSED):
+		flow.Abort(netpb.Reason_REASON_REFUSED)
+	case errors.As(err, &timeout) && timeout.Timeout():
+		flow.Abort(netpb.Reason_REASON_TIMEOUT)
+	default:
+		flow.Abort(netpb.Reason_REASON_UNREACHABLE)
+	}
+	return err == nil
+}
+
+func (d *Dialer) awaitSource(ctx context.Context, source netip.Addr) bool {
+	for attempt := 0; !d.isPod(source); attempt++ {
+		if attempt == sourceRetries || ctx.Err() != nil {
+			return false
+		}
+		d.clock.Sleep(sourceRetryPeriod)
+	}
+	return true
+}
+
+func (d *Dialer) isPod(source netip.Addr) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	// A miss refreshes the list sooner, because a new pod's first flow must not wait.
+	if age := d.clock.Since(d.sourcesAt); age > sourceMaxAge || age > time.Millisecond && !slices.Contains(d.sources, source) {
+		d.sources, d.sourcesAt = d.podIPs(), d.clock.Now()
+	}
+	return slices.Contains(d.sources, source)
+}
+
+// pick chooses an endpoint at random, or the pod's previous one if the Service has session affinity.
+func (d *Dialer) pick(flow *tunnel.Flow, backends services.Backends) netip.AddrPort {
+	endpoint := backends.Addresses[rand.N(len(backends.Addresses))] //nolint:gosec // load balancing
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if backends.Affinity > 0 {
+		key, now := client{flow.Source.Addr(), destinationOf(flow)}, d.clock.Now()
+		if previous := d.sticky[key]; now.Before(previous.expires) && slices.Contains(backends.Addresses, previous.endpoint) {
+			endpoint = previous.endpoint
+		}
+		d.sticky[key] = stickiness{endpoint, now.Add(backends.Affinity)}
+	}
+	d.endpoints[flow] = endpoint
+	return endpoint
+}
+
+func (d *Dialer) forget(flow *tunnel.Flow) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	delete(d.endpoints, flow)
+}
+
+// Prune ends the flows of pods that are gone, and the UDP flows whose endpoint is gone so that the next datagram gets another.
+// TCP connections outlive their endpoint's removal, as they do with kube-proxy.
+func (d *Dialer) Prune() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.endpoints) == 0 && len(d.sticky) == 0 {
+		return
+	}
+	now, table, running := d.clock.Now(), d.table.Load(), map[netip.Addr]bool{}
+	for _, ip := range d.podIPs() {
+		running[ip] = true
+	}
+	maps.DeleteFunc(d.sticky, func(c client, s stickiness) bool { return !running[c.source] || now.After(s.expires) })
+	for flow, endpoint := range d.endpoints {
+		if !running[flow.Source.Addr()] {
+			flow.AbortIfIdle(netpb.Reason_REASON_UNKNOWN_SOURCE)
+		} else if flow.Protocol == netpb.Protocol_PROTOCOL_UDP {
+			if backends, _ := table.Lookup(destinationOf(flow)); !slices.Contains(backends.Addresses, endpoint) {
+				flow.Abort(netpb.Reason_REASON_UNSPECIFIED)
+			}
+		}
+	}
+}

@@ -1,0 +1,87 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodenet
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"google.golang.org/grpc"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+)
+
+// Tunnels are a node's two tunnels to its host. They end together.
+type Tunnels struct {
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	running sync.WaitGroup
+}
+
+// OpenTunnels starts both tunnels without waiting for the host. o.Limits is ignored.
+func OpenTunnels(ctx context.Context, host netpb.NetworkServiceClient, o tunnel.Options) *Tunnels {
+	t := &Tunnels{}
+	t.ctx, t.cancel = context.WithCancelCause(ctx)
+	t.start(host.StreamTunnel, tunnel.StreamLimits, o)
+	t.start(host.DatagramTunnel, tunnel.DatagramLimits, o)
+	return t
+}
+
+func (t *Tunnels) start(
+	open func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[netpb.Batch, netpb.Batch], error), limits tunnel.Limits, o tunnel.Options,
+) {
+	stream, err := open(t.ctx)
+	if err != nil {
+		t.cancel(errgrpc.ToNative(err))
+		return
+	}
+	o.Limits = limits
+	session := tunnel.NewSession(stream, o)
+	t.running.Go(func() {
+		t.cancel(errgrpc.ToNative(session.Run(t.ctx)))
+		session.Wait()
+	})
+}
+
+// Err returns why the tunnels ended, or nil while they run.
+func (t *Tunnels) Err() error { return context.Cause(t.ctx) }
+
+// Close resets all flows and waits for their handlers.
+func (t *Tunnels) Close() {
+	t.cancel(nil)
+	t.running.Wait()
+}
+
+// SelfTest tests the data path from a temporary pod on the host to this process. It dials nothing in the cluster.
+func SelfTest(ctx context.Context, host netpb.NetworkServiceClient, clk clock.WithTickerAndDelayedExecution) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := host.SelfTest(ctx)
+	if err != nil {
+		return errgrpc.ToNative(err)
+	}
+	session := tunnel.NewSession(stream, tunnel.Options{Limits: tunnel.DatagramLimits, Accept: echo, Metrics: tunnel.NewMetrics(nil), Clock: clk})
+	err = session.Run(ctx)
+	cancel()
+	session.Wait()
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return errgrpc.ToNative(err)
+}
+
+func echo(flow *tunnel.Flow) {
+	flow.Confirm()
+	for {
+		data, err := flow.Receive()
+		if err != nil || flow.Send(data) != nil {
+			return
+		}
+	}
+}

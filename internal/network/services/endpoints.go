@@ -1,0 +1,94 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"net/netip"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+)
+
+// endpoint is one backend of a Service port.
+type endpoint struct {
+	address netip.AddrPort
+	// draining is true for a terminating endpoint that still serves.
+	local, ready, draining bool
+	hints                  discoveryv1.EndpointHints
+}
+
+// locate returns an endpoint's address and whether it is on this node's host. usable is false if neither end may connect to it.
+func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr netip.Addr, local, usable bool) {
+	if len(e.Addresses) == 0 {
+		return addr, false, false
+	}
+	addr, err := netip.ParseAddr(e.Addresses[0])
+	if addr = addr.Unmap(); err != nil || !addr.IsGlobalUnicast() || addr.Zone() != "" { // excludes loopback and link-local
+		return addr, false, false
+	}
+	if ptr.Deref(e.NodeName, "") == b.Node {
+		return addr, true, true
+	}
+	// A node process on a control plane machine shares its address with the API server.
+	isAPIServer := service.Namespace == metav1.NamespaceDefault && service.Name == "kubernetes"
+	return addr, false, !contains(b.Pool, addr) && (isAPIServer || !slices.Contains(b.Own, addr))
+}
+
+// endpoints returns the usable endpoints of a Service port in one IP family, sorted by address.
+func (b *builder) endpoints(service *v1.Service, own []*discoveryv1.EndpointSlice, port v1.ServicePort, ipv4 bool) []endpoint {
+	var all []endpoint
+	for _, slice := range own {
+		index := slices.IndexFunc(slice.Ports, func(p discoveryv1.EndpointPort) bool {
+			return ptr.Deref(p.Name, "") == port.Name && p.Port != nil && protocols[ptr.Deref(p.Protocol, "")] == protocols[port.Protocol]
+		})
+		if index < 0 {
+			continue
+		}
+		for _, e := range slice.Endpoints {
+			if addr, local, usable := b.locate(service, &e); usable && addr.Is4() == ipv4 {
+				all = append(all, endpoint{
+					address: addrPort(addr, *slice.Ports[index].Port), local: local, ready: ptr.Deref(e.Conditions.Ready, true),
+					draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
+					hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}),
+				})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b endpoint) int { return a.address.Compare(b.address) })
+	return all
+}
+
+// selectEndpoints applies internalTrafficPolicy, readiness and the hints of trafficDistribution.
+func (b *builder) selectEndpoints(service *v1.Service, all []endpoint) []endpoint {
+	if ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal {
+		all = filter(all, func(e endpoint) bool { return e.local })
+	}
+	ready := filter(all, func(e endpoint) bool { return e.ready })
+	if len(ready) == 0 {
+		return filter(all, func(e endpoint) bool { return e.draining })
+	}
+	// Hints of a kind apply only if every endpoint has them and some name this node or zone.
+	forNode := filter(ready, func(e endpoint) bool { return slices.Contains(e.hints.ForNodes, discoveryv1.ForNode{Name: b.Node}) })
+	if len(forNode) > 0 && !slices.ContainsFunc(ready, func(e endpoint) bool { return len(e.hints.ForNodes) == 0 }) {
+		return forNode
+	}
+	forZone := filter(ready, func(e endpoint) bool { return slices.Contains(e.hints.ForZones, discoveryv1.ForZone{Name: b.Zone}) })
+	if len(forZone) > 0 && !slices.ContainsFunc(ready, func(e endpoint) bool { return len(e.hints.ForZones) == 0 }) {
+		return forZone
+	}
+	return ready
+}
+
+// filter also drops duplicates, which occur while an endpoint moves between slices.
+func filter(all []endpoint, keep func(endpoint) bool) (kept []endpoint) {
+	for _, e := range all {
+		if keep(e) && (len(kept) == 0 || kept[len(kept)-1].address != e.address) {
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}

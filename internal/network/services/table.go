@@ -1,0 +1,236 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+)
+
+// Input is the cluster state and the node's place in it.
+type Input struct {
+	Services     []*v1.Service
+	Slices       []*discoveryv1.EndpointSlice
+	ServiceCIDRs []netip.Prefix
+	// Node and Zone are the node's name and topology zone.
+	Node, Zone string
+	// Own are the addresses of the node process. Dialing them would bypass the NetworkPolicy that protects it.
+	Own []netip.Addr
+	// Pool holds the pod addresses of all Tombolo hosts, which the node has no route to.
+	Pool []netip.Prefix
+	// ClusterDNS overrides the discovery of the DNS Service.
+	ClusterDNS []string
+	Domain     string
+}
+
+// Destination is an address and port as a pod dials it.
+type Destination struct {
+	Protocol netpb.Protocol
+	Address  netip.AddrPort
+}
+
+// Backends are the endpoints that the node may dial for a destination.
+type Backends struct {
+	Addresses []netip.AddrPort
+	// Affinity is the timeout of ClientIP session affinity, or zero.
+	Affinity time.Duration
+}
+
+// Table is the result of Build.
+type Table struct {
+	// Cluster is the state for the host. Equal inputs give equal messages.
+	Cluster *netpb.Cluster
+
+	backends map[Destination]Backends
+	// anyPort holds the pods of headless Services that list no ports.
+	anyPort map[netip.Addr]bool
+}
+
+// Lookup returns the endpoints for a destination. It returns false if the node must not dial it.
+func (t *Table) Lookup(d Destination) (Backends, bool) {
+	if backends, ok := t.backends[d]; ok {
+		return backends, true
+	}
+	if t.anyPort[d.Address.Addr()] {
+		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
+	}
+	return Backends{}, false
+}
+
+var protocols = map[v1.Protocol]netpb.Protocol{
+	"": netpb.Protocol_PROTOCOL_TCP, v1.ProtocolTCP: netpb.Protocol_PROTOCOL_TCP, v1.ProtocolUDP: netpb.Protocol_PROTOCOL_UDP,
+}
+
+type builder struct {
+	Input
+	table    *Table
+	captured map[netip.Addr]bool
+	names    map[string][]string
+}
+
+// Build computes the table.
+func Build(in Input) *Table {
+	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, table: &Table{
+		backends: map[Destination]Backends{}, anyPort: map[netip.Addr]bool{},
+		Cluster: &netpb.Cluster{ServiceCidrs: netpb.Strings(in.ServiceCIDRs), Domain: in.Domain, DnsServers: in.ClusterDNS},
+	}}
+	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
+	for _, slice := range in.Slices {
+		name := types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
+		byService[name] = append(byService[name], slice)
+	}
+	for _, service := range in.Services {
+		own := byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
+		if service.Spec.ClusterIP == v1.ClusterIPNone {
+			b.addHeadless(service, own)
+		}
+		for _, ip := range clusterIPs(service) {
+			b.addClusterIP(service, ip, own)
+		}
+	}
+	cluster := b.table.Cluster
+	if len(cluster.DnsServers) == 0 {
+		cluster.DnsServers = discoverDNS(in.Services)
+	}
+	cluster.EndpointAddresses = netpb.Strings(slices.SortedFunc(maps.Keys(b.captured), netip.Addr.Compare))
+	slices.Sort(cluster.ServiceCidrs)
+	slices.SortFunc(cluster.LocalServices, func(a, b *netpb.LocalService) int {
+		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
+	})
+	for _, name := range slices.Sorted(maps.Keys(b.names)) {
+		cluster.Names = append(cluster.Names, &netpb.Name{Name: name, Addresses: slices.Compact(slices.Sorted(slices.Values(b.names[name])))})
+	}
+	return b.table
+}
+
+func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discoveryv1.EndpointSlice) {
+	cluster := b.table.Cluster
+	if !contains(b.ServiceCIDRs, ip) { // the ServiceCIDR API is absent or not readable
+		cluster.ServiceCidrs = append(cluster.ServiceCidrs, netip.PrefixFrom(ip, ip.BitLen()).String())
+	}
+	affinity := affinityOf(service)
+	for _, port := range service.Spec.Ports {
+		protocol, supported := protocols[port.Protocol]
+		if !supported {
+			continue
+		}
+		var local, remote []netip.AddrPort
+		for _, e := range b.selectEndpoints(service, b.endpoints(service, own, port, ip.Is4())) {
+			if e.local {
+				local = append(local, e.address)
+			} else {
+				remote = append(remote, e.address)
+			}
+		}
+		frontend := addrPort(ip, port.Port)
+		b.table.backends[Destination{protocol, frontend}] = Backends{Addresses: remote, Affinity: affinity}
+		if len(local) > 0 {
+			cluster.LocalServices = append(cluster.LocalServices, &netpb.LocalService{
+				Protocol: protocol, Frontend: frontend.String(), Backends: netpb.Strings(local),
+				RemoteBackends: uint32(len(remote)), AffinitySeconds: uint32(affinity.Seconds()), //nolint:gosec // a slice length
+			})
+			b.addName(service, "", netpb.Strings(clusterIPs(service))...)
+		}
+	}
+}
+
+// addHeadless allows each endpoint whatever its conditions, as a pod network does: peers of a StatefulSet connect before they are ready.
+func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSlice) {
+	for _, slice := range own {
+		for _, e := range slice.Endpoints {
+			addr, local, usable := b.locate(service, &e)
+			switch {
+			case !usable:
+			case !local:
+				b.addHeadlessEndpoint(addr, slice.Ports, e.TargetRef != nil && e.TargetRef.Kind == "Pod")
+			case ptr.Deref(e.Conditions.Ready, true):
+				b.addName(service, "", addr.String())
+				if hostname := ptr.Deref(e.Hostname, ""); hostname != "" {
+					b.addName(service, hostname+".", addr.String())
+				}
+			}
+		}
+	}
+}
+
+func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.EndpointPort, isPod bool) {
+	if contains(b.ServiceCIDRs, addr) { // must not take over another Service's ClusterIP
+		return
+	}
+	if len(ports) == 0 && isPod {
+		b.captured[addr], b.table.anyPort[addr] = true, true
+	}
+	for _, port := range ports {
+		if protocol, supported := protocols[ptr.Deref(port.Protocol, "")]; supported && port.Port != nil {
+			address := addrPort(addr, *port.Port)
+			b.captured[addr], b.table.backends[Destination{protocol, address}] = true, Backends{Addresses: []netip.AddrPort{address}}
+		}
+	}
+}
+
+func (b *builder) addName(service *v1.Service, prefix string, addresses ...string) {
+	name := strings.ToLower(prefix + service.Name + "." + service.Namespace + ".svc." + strings.TrimSuffix(b.Domain, ".") + ".")
+	b.names[name] = append(b.names[name], addresses...)
+}
+
+// discoverDNS returns the ClusterIPs of the DNS Service. Distributions differ in its name, but nearly all keep the label.
+func discoverDNS(services []*v1.Service) []string {
+	var best *v1.Service
+	rank := func(s *v1.Service) int {
+		return slices.Index([]bool{s.Name == "kube-dns", s.Labels["k8s-app"] == "kube-dns", s.Name == "coredns"}, true)
+	}
+	for _, s := range services {
+		servesDNS := slices.ContainsFunc(s.Spec.Ports, func(p v1.ServicePort) bool { return p.Port == 53 && p.Protocol == v1.ProtocolUDP })
+		if s.Namespace != metav1.NamespaceSystem || rank(s) < 0 || !servesDNS || len(clusterIPs(s)) == 0 {
+			continue
+		}
+		if best == nil || cmp.Or(cmp.Compare(rank(s), rank(best)), cmp.Compare(s.Name, best.Name)) < 0 {
+			best = s
+		}
+	}
+	if best == nil {
+		return nil
+	}
+	return netpb.Strings(clusterIPs(best))
+}
+
+func clusterIPs(service *v1.Service) (ips []netip.Addr) {
+	for _, text := range service.Spec.ClusterIPs {
+		if ip, err := netip.ParseAddr(text); err == nil {
+			ips = append(ips, ip)
+		}
+	}
+	return ips
+}
+
+func affinityOf(service *v1.Service) time.Duration {
+	if service.Spec.SessionAffinity != v1.ServiceAffinityClientIP {
+		return 0
+	}
+	seconds := v1.DefaultClientIPServiceAffinitySeconds
+	if config := service.Spec.SessionAffinityConfig; config != nil && config.ClientIP != nil {
+		seconds = ptr.Deref(config.ClientIP.TimeoutSeconds, seconds)
+	}
+	return time.Duration(seconds) * time.Second
+}
+
+func addrPort(addr netip.Addr, port int32) netip.AddrPort {
+	return netip.AddrPortFrom(addr, uint16(port)) //nolint:gosec // the API server validates ports
+}
+
+func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
+	return slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(addr) })
+}

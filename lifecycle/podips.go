@@ -1,0 +1,80 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/cri"
+)
+
+// podIPs holds the last known IPs of each ready sandbox. It learns them before the sandbox's first container starts, which the
+// PLEG cache does not, and keeps them while the runtime is unreachable.
+type podIPs struct {
+	mu    sync.Mutex
+	byPod map[types.UID]observedIPs
+}
+
+type observedIPs struct {
+	ips []string
+	at  time.Time
+}
+
+func (p *podIPs) forget(uid types.UID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.byPod, uid)
+}
+
+func (e *Engine) recordPodIPs(pod *v1.Pod, ips []string) {
+	if pod.Spec.HostNetwork {
+		return
+	}
+	e.podIPs.mu.Lock()
+	defer e.podIPs.mu.Unlock()
+	e.podIPs.byPod[pod.UID] = observedIPs{ips, e.clock.Now()}
+}
+
+// PodIPs returns the IPs of this node's ready sandboxes, except those on the host network.
+func (e *Engine) PodIPs() []netip.Addr {
+	observed := e.Observed()
+	e.podIPs.mu.Lock()
+	defer e.podIPs.mu.Unlock()
+	for _, uid := range observed {
+		if _, known := e.podIPs.byPod[uid]; !known {
+			e.podIPs.byPod[uid] = observedIPs{}
+		}
+	}
+	var all []netip.Addr
+	for uid, known := range e.podIPs.byPod {
+		rs, err := e.pleg.Get(uid)
+		// The cache has no sandbox for a new pod while its worker is still starting it.
+		uninspected := len(rs.Sandboxes) == 0 && (slices.Contains(observed, uid) || e.clock.Since(known.at) < time.Minute)
+		if err == nil && !uninspected && rs.ObservedAt.After(known.at) {
+			known = observedIPs{readySandboxIPs(rs), rs.ObservedAt}
+		}
+		if e.podIPs.byPod[uid] = known; len(known.ips) == 0 {
+			delete(e.podIPs.byPod, uid)
+		}
+		for _, text := range known.ips {
+			if ip, err := netip.ParseAddr(text); err == nil {
+				all = append(all, ip)
+			}
+		}
+	}
+	return all
+}
+
+func readySandboxIPs(rs *cri.PodStatus) []string {
+	if len(rs.Sandboxes) == 0 || !rs.Sandboxes[0].Ready || rs.Sandboxes[0].HostNetwork {
+		return nil
+	}
+	return rs.Sandboxes[0].IPs
+}
