@@ -91,6 +91,8 @@ func (r *Router) setUpHost() error {
 		own, route := cidr.Addr().Next(), via(cidr, familyOf(cidr.Addr()).router)
 		route.Src = own.AsSlice()
 		hostAddresses, hostRoutes = append(hostAddresses, Single(own)), append(hostRoutes, route)
+		// A packet for an unassigned pod address would otherwise loop between the host and the router.
+		routerRoutes = append(routerRoutes, via(Single(own), familyOf(own).host), netlink.Route{Dst: IPNet(cidr), Type: unix.RTN_UNREACHABLE})
 		if err := enableForwarding(familyOf(own)); err != nil {
 			return err
 		}

@@ -89,7 +89,9 @@ func configureLink(name string, addresses []netip.Prefix, routes []netlink.Route
 		}
 	}
 	for _, route := range routes {
-		route.LinkIndex = link.Attrs().Index
+		if route.Type != unix.RTN_UNREACHABLE {
+			route.LinkIndex = link.Attrs().Index
+		}
 		if err := netlink.RouteReplace(&route); err != nil {
 			return fmt.Errorf("adding a route to %s through %s: %w", route.Dst, name, err)
 		}

@@ -153,10 +153,6 @@ func newRouterNamespace() (*Namespace, error) {
 			table := conn.AddTable(inetTable("router"))
 			validate := addChain(conn, table, "validate", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw)
 			validate.add(noRouteToSource(), verdict(expr.VerdictDrop))
-			// A packet for an unassigned pod address would otherwise loop between the host and the router.
-			forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
-			forward.add(isDNAT(), verdict(expr.VerdictAccept))
-			forward.add(inputIs(routerUplink), outputIs(routerUplink), reject(unix.NFT_REJECT_ICMPX_HOST_UNREACH))
 		})
 	})
 	if err != nil {
