@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostreset"
+	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
@@ -116,6 +117,10 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 	report, err := hostreset.Run(ctx, hostreset.Options{
 		RootDir: filepath.Clean(o.rootDir), PodLogsDir: filepath.Clean(o.podLogsDir), CacheDirs: sshCacheDirs(p), Force: o.force,
 		Runtime: client, Cgroups: podcgroup.Existing(),
+		RemoveNetwork: func(ctx context.Context) error {
+			cni, _ := client.CNIConfig(ctx) // without containerd, the usual directories apply
+			return hostnet.Remove(ctx, hostnet.RemoveOptions{RootDir: filepath.Clean(o.rootDir), CNI: cni})
+		},
 	})
 	if err == nil {
 		report.Left = append(report.Left, "images, the data of hostPath and local volumes, the files that you installed, and the IP forwarding setting")

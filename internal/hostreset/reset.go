@@ -80,12 +80,10 @@ func (r *reset) run(ctx context.Context) (err error) {
 	if err := r.removePods(ctx, machine, pods); err != nil {
 		return err
 	}
-	if r.RemoveNetwork != nil {
-		if err := r.RemoveNetwork(ctx); err != nil {
-			return fmt.Errorf("removing the pod network: %w", err)
-		}
-		r.removed("the pod network of %s, if it had one", r.RootDir)
+	if err := r.RemoveNetwork(ctx); err != nil {
+		return fmt.Errorf("removing the pod network: %w", err)
 	}
+	r.removed("the pod network of %s, if it had one", r.RootDir)
 	if hasRoot {
 		if err := r.removeRoot(); err != nil {
 			return fmt.Errorf("removing %s: %w", r.RootDir, err)
