@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -29,12 +30,12 @@ func (s *Stack) Extensions() (grpc.ClientConnInterface, error) {
 	}
 	server := grpc.NewServer(grpc.MaxRecvMsgSize(cri.MaxMessageBytes), grpc.WaitForHandlers(true))
 	s.network.Register(server, hostnet.Unrestricted)
-	served := make(chan error)
-	go func() { served <- server.Serve(listener) }()
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = server.Serve(listener) }) // an in-memory listener fails only when it is closed
 	s.closeExtensions = func() {
 		conn.Close()
 		server.Stop()
-		<-served
+		serving.Wait()
 	}
 	return conn, nil
 }

@@ -83,7 +83,7 @@ func (c *cache) get(k key, now time.Time) (answer *dns.Msg, fresh bool) {
 	}
 	// Clients of a headless Service use the first address, so the order varies as it does in CoreDNS. A CNAME chain keeps its order.
 	if records := answer.Answer; !slices.ContainsFunc(records, func(r dns.RR) bool { return r.Header().Rrtype != k.qtype }) {
-		rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
+		rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] }) //nolint:gosec // load balancing
 	}
 	return answer, fresh
 }

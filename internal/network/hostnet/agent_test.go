@@ -350,15 +350,17 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	m.stop()
 	must(t, hostnet.Remove(t.Context(), hostnet.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
 	m.requireUntouched()
-	m.eventually(func() error {
-		names, _ := filepath.Glob("/proc/[0-9]*/cmdline")
-		for _, name := range names {
-			if data, _ := os.ReadFile(name); bytes.HasPrefix(data, []byte("tombolo-dns")) {
-				return errors.New("the DNS standby still runs")
-			}
+	m.eventually(noStandby)
+}
+
+func noStandby() error {
+	names, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, name := range names {
+		if data, _ := os.ReadFile(name); bytes.HasPrefix(data, []byte("tombolo-dns")) {
+			return errors.New("the DNS standby still runs")
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 func TestBridgeOfTheOwner(t *testing.T) {

@@ -217,7 +217,9 @@ func (m *machine) addAddress(text string) netip.Addr {
 	lo, err := netlink.LinkByName("lo")
 	must(m.T, err)
 	addr := netip.MustParseAddr(text)
-	must(m.T, netlink.AddrAdd(lo, &netlink.Addr{IPNet: router.IPNet(router.Single(addr))}))
+	must(m.T, netlink.AddrAdd(lo, &netlink.Addr{IPNet: router.IPNet(router.Single(addr)), Flags: unix.IFA_F_NODAD}))
+	// The kernel adds the local route of an IPv6 address asynchronously.
+	m.eventually(func() error { _, err := netlink.RouteGet(addr.AsSlice()); return err })
 	return addr
 }
 

@@ -68,7 +68,7 @@ func candidates(pool netip.Prefix, node string, current, avoid []netip.Prefix) f
 		for i := range count {
 			bytes := pool.Addr().AsSlice()
 			offset := big.NewInt((int64(hash.Sum32()) + i) % count)
-			offset.Lsh(offset, uint(pool.Addr().BitLen()-length)) //nolint:gosec // 8 or 64
+			offset.Lsh(offset, uint(pool.Addr().BitLen()-length))
 			addr, _ := netip.AddrFromSlice(offset.Add(offset, new(big.Int).SetBytes(bytes)).FillBytes(bytes))
 			if block := netip.PrefixFrom(addr, length); !slices.ContainsFunc(avoid, block.Overlaps) && !yield(block) {
 				return

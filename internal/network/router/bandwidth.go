@@ -50,7 +50,7 @@ func limitBandwidth(veth netlink.Link, ifbName string, ingress, egress uint64) e
 func tokenBucket(link netlink.Link, bitsPerSecond uint64) *netlink.Tbf {
 	const minBurst = 16 << 10
 	rate := max(bitsPerSecond/8, 1)
-	burst := uint32(min(max(rate/20, minBurst), math.MaxUint32/4)) //nolint:gosec // clamped
+	burst := uint32(min(max(rate/20, minBurst), math.MaxUint32/4))
 	return &netlink.Tbf{
 		QdiscAttrs: netlink.QdiscAttrs{LinkIndex: link.Attrs().Index, Handle: netlink.MakeHandle(1, 0), Parent: netlink.HANDLE_ROOT},
 		Rate:       rate, Buffer: netlink.Xmittime(rate, burst), Limit: max(2*burst, 128<<10),

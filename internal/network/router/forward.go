@@ -133,7 +133,7 @@ func nftablesChain(conn *nftables.Conn, c *nftables.Chain) forwardChain {
 		allow: func() error {
 			return applyRules(func(conn *nftables.Conn) {
 				// iptables must be able to parse these rules, or it rejects the whole table.
-				for _, match := range []term{inputIs(hostUplink), outputIs(hostUplink)} {
+				for _, match := range []term{inputIs(hostUplink), toRouter()} {
 					conn.AddRule(&nftables.Rule{
 						Table: c.Table, Chain: c, Exprs: slices.Concat(match, term{&expr.Counter{}}, verdict(expr.VerdictAccept)),
 						UserData: userdata.AppendString(nil, userdata.TypeComment, ruleComment),

@@ -43,20 +43,20 @@ func writeHostTable(c Config) error {
 			forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
 			forward.add(isEstablished(), verdict(expr.VerdictAccept))
 			forward.add(isDNAT(), verdict(expr.VerdictAccept))
-			forward.add(outputIs(hostUplink), not(inputIs(c.Bridge)), verdict(expr.VerdictDrop))
+			forward.add(toRouter(), not(inputIs(c.Bridge)), verdict(expr.VerdictDrop))
 		}
 		snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-1)
 		if c.Bridge != "" {
 			// The first NAT rule that matches wins. Translating the source to itself keeps the owner's CNI from masquerading it.
 			for _, f := range supportedFamilies() {
-				snat.add(outputIs(hostUplink), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
+				snat.add(toRouter(), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
 			}
 			return
 		}
-		snat.add(outputIs(hostUplink), sourceIn(localhost), masquerade())
+		snat.add(toRouter(), sourceIn(localhost), masquerade())
 		for _, cidr := range c.PodCIDRs {
-			snat.add(outputIs(hostUplink), sourceIn(cidr), isDNAT(), masquerade()) // from a pod to a hostPort
-			snat.add(not(outputIs(hostUplink)), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
+			snat.add(toRouter(), sourceIn(cidr), isDNAT(), masquerade()) // from a pod to a hostPort
+			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
 		addHostPorts(addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT), pods)
 		addHostPorts(addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT), pods)

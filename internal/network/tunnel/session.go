@@ -95,7 +95,7 @@ func (s *Session) Run(ctx context.Context) error {
 	defer stop(nil)
 	s.Responsive() // measures the round trip
 	s.running.Go(func() { stop(s.read()) })
-	s.running.Go(func() { stop(s.write(ctx)) })
+	s.running.Go(func() { s.write(ctx) })
 	ticker := s.opts.Clock.NewTicker(sweepPeriod)
 	defer ticker.Stop()
 	for {
@@ -264,22 +264,21 @@ func (s *Session) accept(id uint64, open *netpb.Open) error {
 }
 
 // write sends batches until ctx is canceled or the stream fails.
-func (s *Session) write(ctx context.Context) error {
+func (s *Session) write(ctx context.Context) {
 	for {
 		s.mu.Lock()
 		frames := s.out.next()
 		s.mu.Unlock()
 		if len(frames) > 0 {
 			if s.stream.Send(&netpb.Batch{Frames: frames}) != nil {
-				<-ctx.Done() // Recv fails too, and returns the RPC's status
-				return nil
+				return // Recv fails too, and returns the RPC's status
 			}
 			continue
 		}
 		select {
 		case <-s.out.wake:
 		case <-ctx.Done():
-			return nil
+			return
 		}
 	}
 }

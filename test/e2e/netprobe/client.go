@@ -30,7 +30,7 @@ const (
 
 // open connects to a server and sends a request.
 func open(address string, timeout time.Duration, r request) (*net.TCPConn, error) {
-	conn, err := net.DialTimeout("tcp", address, timeout)
+	conn, err := net.DialTimeout("tcp", address, timeout) //nolint:gosec // the test chooses the address
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func call(address string, timeout time.Duration, op operation) (string, error) {
 }
 
 func nameOverUDP(address string) (string, error) {
-	conn, err := net.DialTimeout("udp", address, probeTimeout)
+	conn, err := net.DialTimeout("udp", address, probeTimeout) //nolint:gosec // the test chooses the address
 	if err != nil {
 		return "", err
 	}
@@ -91,7 +91,7 @@ func printNames(protocol, address string, flows int) error {
 }
 
 func connect(address string) error {
-	conn, err := net.DialTimeout("tcp", address, probeTimeout)
+	conn, err := net.DialTimeout("tcp", address, probeTimeout) //nolint:gosec // the test chooses the address
 	if err != nil {
 		return err
 	}

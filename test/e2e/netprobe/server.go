@@ -60,7 +60,7 @@ func serve() error {
 		return err
 	}
 	s := &server{name: name, wasReset: make(chan bool, 1)}
-	datagrams, err := net.ListenPacket("udp", ":8080") //nolint:gosec // a pod serves on all of its addresses
+	datagrams, err := net.ListenPacket("udp", ":8080")
 	if err != nil {
 		return err
 	}
