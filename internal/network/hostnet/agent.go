@@ -27,6 +27,7 @@ import (
 type Runtime interface {
 	CNIConfig(ctx context.Context) (cri.CNIConfig, error)
 	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
+	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
 }
 
 // Policy is what the host's owner allows.

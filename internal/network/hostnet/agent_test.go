@@ -421,10 +421,11 @@ func TestInstallationIsRefused(t *testing.T) {
 	}
 	kubeletPod := &runtimeapi.PodSandbox{Labels: map[string]string{cri.LabelPodUID: "1"}}
 	for want, prepare := range map[string]func(*machine){
-		"allow.network.installCNI":   func(m *machine) { m.policy = hostnet.Policy{} },
-		"a kubelet runs on the host": func(m *machine) { m.sandboxes = append(m.sandboxes, kubeletPod) },
-		"does not report its CNI":    func(m *machine) { m.cni.ConfDir = "" },
-		"overlaps the host's subnet": func(m *machine) { m.addAddress("10.251.7.9") },
+		"allow.network.installCNI":     func(m *machine) { m.policy = hostnet.Policy{} },
+		"a kubelet runs on the host":   func(m *machine) { m.sandboxes = append(m.sandboxes, kubeletPod) },
+		"an earlier CNI configuration": func(m *machine) { m.sandboxes = append(m.sandboxes, &runtimeapi.PodSandbox{}) },
+		"does not report its CNI":      func(m *machine) { m.cni.ConfDir = "" },
+		"overlaps the host's subnet":   func(m *machine) { m.addAddress("10.251.7.9") },
 	} {
 		m := newMachine(t)
 		prepare(m)

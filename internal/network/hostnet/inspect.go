@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/containerd/errdefs"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
@@ -43,16 +44,35 @@ func (a *Agent) readSetup(ctx context.Context, policy Policy) (*setup, error) {
 	}
 	s.classify(a.opts.RootDir, a.opts.Program != "", policy)
 	if s.kind == netpb.PodNetwork_POD_NETWORK_UNSPECIFIED && s.installProblem == "" {
-		sandboxes, err := a.opts.Runtime.SelectSandboxes(ctx, nil)
-		if err != nil {
-			return nil, fmt.Errorf("looking for a kubelet's pods: %w", err)
+		s.installProblem, err = a.findOtherNetwork(ctx)
+	}
+	return s, err
+}
+
+// findOtherNetwork returns an install problem if the CNI configuration is only missing for now, as while a CNI agent restarts. The
+// built-in configuration would take precedence over it from then on.
+func (a *Agent) findOtherNetwork(ctx context.Context) (problem string, err error) {
+	sandboxes, err := a.opts.Runtime.SelectSandboxes(ctx, nil)
+	if err != nil {
+		return "", fmt.Errorf("listing the host's sandboxes: %w", err)
+	}
+	sockets, _ := os.ReadFile("/proc/net/unix")
+	if slices.ContainsFunc(sandboxes, isKubelets) || strings.Contains(string(sockets), " "+kubeletSocket+"\n") {
+		return "a kubelet runs on the host and owns its pod network: install a CNI configuration", nil
+	}
+	if current, _ := router.Current(); current.RootDir == a.opts.RootDir && len(current.PodCIDRs) > 0 {
+		return "", nil // the sandboxes are on the built-in network
+	}
+	for _, sandbox := range sandboxes {
+		status, err := a.opts.Runtime.SandboxStatus(ctx, sandbox.GetId())
+		if err != nil && !errdefs.IsNotFound(err) {
+			return "", fmt.Errorf("inspecting sandbox %s: %w", sandbox.GetId(), err)
 		}
-		sockets, _ := os.ReadFile("/proc/net/unix")
-		if slices.ContainsFunc(sandboxes, isKubelets) || strings.Contains(string(sockets), " "+kubeletSocket+"\n") {
-			s.installProblem = "a kubelet runs on the host, and its network is not Tombolo's to set: install a CNI configuration"
+		if err == nil && status.GetLinux().GetNamespaces().GetOptions().GetNetwork() != runtimeapi.NamespaceMode_NODE {
+			return "the host has pods from an earlier CNI configuration: restore that configuration, or delete those pods", nil
 		}
 	}
-	return s, nil
+	return "", nil
 }
 
 // classify decides from the configuration alone what provides the pod network and what the agent may do.

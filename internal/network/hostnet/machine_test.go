@@ -86,6 +86,11 @@ func (m *machine) SelectSandboxes(context.Context, map[string]string) ([]*runtim
 	return m.sandboxes, nil
 }
 
+// SandboxStatus reports a sandbox outside the host network.
+func (m *machine) SandboxStatus(context.Context, string) (*runtimeapi.PodSandboxStatus, error) {
+	return &runtimeapi.PodSandboxStatus{}, nil
+}
+
 // start starts the host process.
 func (m *machine) start() {
 	agent := hostnet.New(hostnet.Options{
