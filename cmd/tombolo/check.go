@@ -28,8 +28,8 @@ const defaultCheckTimeout = time.Minute
 // checkFlags are the name prefixes of the "tombolo node" flags that affect a check. The other node flags are accepted but hidden,
 // so that a check can reuse the node's configuration.
 var checkFlags = []string{
-	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "config", "help", "host", "impersonate-node", "join-dir", "kubeconfig", "listen", "log-", "name", "output", "pod-logs-dir", "root-dir", "timeout",
-	"tls-cert-file", "v",
+	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "cluster-network", "config", "help", "host", "impersonate-node", "join-dir", "kubeconfig", "listen", "log-", "name", "output",
+	"pod-cidr", "pod-logs-dir", "pod-network-pool", "root-dir", "timeout", "tls-cert-file", "v",
 }
 
 // checkOptions are the flags of "tombolo check", which include those of "tombolo node".
@@ -48,11 +48,15 @@ func newCheckCommand(p *process) *cobra.Command {
 With a kubeconfig, or when run in a pod, it also checks API server access and each RBAC permission that the node needs. Every
 warning and failure comes with a suggested fix.
 
+The network checks name missing CNI plugins. If the node would use the built-in pod network or the cluster network, they also
+name overlapping CIDRs and firewall chains that drop forwarded packets. If the cluster network would be on, they test the data
+path from temporary network namespaces on the host.
+
 The checks change nothing on the host or in the cluster and are safe to run next to a live node. The exception is reverse://:
 stop the node first, because the check has to listen on the node's address.
 
-The command accepts the same flags, environment variables and config file as 'tombolo node', and uses their link and credential
-settings. To validate the other settings, run 'tombolo config check'. LINK is shorthand for --host.`,
+The command accepts the same flags, environment variables and config file as 'tombolo node', and uses their link, credential
+and network settings. To validate the other settings, run 'tombolo config check'. LINK is shorthand for --host.`,
 		Example: `  # this machine, as root
   tombolo check unix:///run/containerd/containerd.sock
 
@@ -101,8 +105,9 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 // validate reports all invalid flags together.
 func (o *checkOptions) validate() error {
 	_, _, host := o.node.checkHost()
+	_, network := o.node.network.validate()
 	timeout := errorIf(o.timeout <= 0, "--timeout %s: must be positive", o.timeout)
-	return usage(slices.Concat(host, o.node.log.check(), o.output.check(), timeout))
+	return usage(slices.Concat(host, network, o.node.log.check(), o.output.check(), timeout))
 }
 
 // run runs the checks and prints the report. It returns errFindings if a check failed.
@@ -112,6 +117,7 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 		return err
 	}
 	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
+	network, _ := o.node.network.validate()
 	observed := check.Observe(ctx, check.Options{
 		Host:                o.node.hostOptions(p, ssh, logger),
 		Node:                o.node.name,
@@ -119,6 +125,7 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 		Keys:                o.node.keys(),
 		Sources:             o.sources(),
 		ClientCAFromCluster: o.node.identity.clientCAFromCluster,
+		Network:             check.Network(network),
 		Patience:            o.timeout,
 		Clock:               p.clock,
 	})

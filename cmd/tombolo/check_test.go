@@ -63,11 +63,11 @@ func TestCheckTellsWhatItFindsAndByItsExitCode(t *testing.T) {
 
 func TestCheckTakesTheSettingsOfTheNode(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: tls://192.0.2.7:8470\nmaxPods: 5\nhostCAFile: ca\n")
-	code, _, errs := execute("check", "--config", path, "--output=xml", "--timeout=0s")
+	code, _, errs := execute("check", "--config", path, "--output=xml", "--timeout=0s", "--cluster-network=maybe", "--pod-cidr=x")
 	if code != exitUsage {
 		t.Errorf("exit %d", code)
 	}
-	for _, want := range []string{"--host-cert-file is required", "--host-key-file is required", `--output "xml"`, "--timeout 0s"} {
+	for _, want := range []string{"--host-cert-file is required", "--host-key-file is required", `--output "xml"`, "--timeout 0s", `--cluster-network "maybe"`, "--pod-cidr: "} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("%q is not in:\n%s", want, errs)
 		}

@@ -51,13 +51,10 @@ func evaluateRuntime(o *Observed) []Finding {
 	} else {
 		findings = append(findings, ok(checkImages, "the image service is responding"))
 	}
-	switch problem := condition(o.Status, runtimeapi.NetworkReady); {
-	case o.StatusErr != nil:
+	if o.StatusErr != nil {
 		findings = append(findings, skipped(checkNetwork, "the container runtime status is unavailable"))
-	case problem != "":
-		findings = append(findings, failed(checkNetwork, "the pod network is not ready: "+problem, networkRemedy))
-	default:
-		findings = append(findings, ok(checkNetwork, "the pod network (CNI) is ready"))
+	} else {
+		findings = append(findings, o.network.evaluate(condition(o.Status, runtimeapi.NetworkReady))...)
 	}
 	if o.Machine != nil && cri.OnlyLoopback(o.Machine.ResolvConf) {
 		findings = append(findings, warning(checkNetwork, "the host's /etc/resolv.conf lists only loopback nameservers, which pods cannot reach",

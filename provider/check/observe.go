@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -44,6 +45,8 @@ type Options struct {
 	Sources []Source
 	// ClientCAFromCluster means that the node reads the kubelet API's client CA from the cluster, which needs extra permissions.
 	ClientCAFromCluster bool
+	// Network holds the node's network settings.
+	Network Network
 	// Patience is the timeout for all checks together.
 	Patience time.Duration
 	Clock    clock.Clock
@@ -100,6 +103,7 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 	if out.RuntimeErr == nil {
 		out.Status, out.StatusErr = runtime.Status(ctx)
 		_, out.ImagesErr = runtime.ListImages(ctx)
+		out.network = o.observeNetwork(ctx, netpb.NewNetworkServiceClient(conn.Extensions))
 	} else if out.Target.Scheme == link.SchemeUnix {
 		out.LinkErr = conn.Err() // with unix://, facts are read in-process and succeed even if the socket is down
 	}
@@ -165,6 +169,7 @@ type Observed struct {
 	Status     *runtimeapi.StatusResponse
 	StatusErr  error
 	ImagesErr  error
+	network    observedNetwork
 
 	Certificates []Certificate
 	// Exposed lists the private keys that all users of this machine can access.

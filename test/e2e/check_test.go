@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -113,7 +114,13 @@ func (c *checked) mayAll() {
 // TestCheckFindsWhatIsBrokenAndSaysWhatToDo: over TLS, beside a node that runs.
 func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 	t.Parallel()
-	s := require(t).ownSite(t, "pilot")
+	s := require(t).newSite("pilot")
+	s.closeAfter(t)
+	must(t, s.startMachine(t.Context()))
+	// With a pool, the node would replace the CNI configuration that a subtest removes.
+	s.nodeCommand = append(s.nodeCommand, "--pod-network-pool=")
+	must(t, s.startNode())
+	must(t, s.awaitReady(t.Context()))
 	look := func(t *testing.T, more ...string) *checked {
 		t.Helper()
 		return runCheck(t, s.env.cluster.Command, s.env.binary, append(s.nodeCommand[1:len(s.nodeCommand):len(s.nodeCommand)], more...)...)
@@ -163,7 +170,7 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 		must(t, err)
 		must(t, os.Remove(config))
 		eventually(t, usual, "the missing network configuration is found", func() error {
-			if c := look(t); !c.has("network", check.Failed, "the pod network is not ready: ", "/etc/cni/net.d") {
+			if c := look(t); !c.has("network", check.Failed, "cannot be installed: --pod-network-pool is empty", "/etc/cni/net.d") {
 				return fmt.Errorf("there is %+v", c.report.Findings)
 			}
 			return nil
@@ -215,6 +222,48 @@ func TestCheckDoesNotDisturbANodeThatHasTheDirectories(t *testing.T) {
 	stranger := slices.Clone(s.nodeCommand[1:])
 	stranger[slices.Index(stranger, "--host-ssh-known-hosts")+1] = os.DevNull
 	runCheck(t, s.env.cluster.Command, s.env.binary, stranger...).found("link", check.Failed, "", "ssh -v")
+}
+
+// TestCheckNetwork checks a host without a CNI configuration before its node has ever run.
+func TestCheckNetwork(t *testing.T) {
+	t.Parallel()
+	s := require(t).newSite("sandbar")
+	s.bare = true
+	s.closeAfter(t)
+	must(t, s.startMachine(t.Context()))
+	s.requireTLS(t)
+	look := func(more ...string) *checked {
+		t.Helper()
+		return runCheck(t, s.env.cluster.Command, s.env.binary, slices.Concat(s.nodeCommand[1:], more)...)
+	}
+	local := runCheck(t, s.host.Command, s.env.binary, "unix://"+s.host.ContainerdSocket(), "--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir())
+	for _, c := range []*checked{look(), local} {
+		c.found("network", check.OK, "the node will install the built-in pod network", "")
+		c.found("network", check.OK, "the data path works", "")
+	}
+	if files, _ := os.ReadDir(s.host.CNIConfDir()); len(files) > 0 {
+		t.Errorf("the check installed %v", files)
+	}
+
+	admin, err := s.env.cluster.UserKubeconfig("surveyor", "system:masters")
+	must(t, err)
+	c := look("--kubeconfig", admin, "--pod-cidr", netip.PrefixFrom(s.host.Address(), 24).Masked().String())
+	c.found("network", check.Failed, "overlaps the host's subnet", "--pod-cidr")
+	if c.has("network", check.Skipped, "Service CIDRs", "") {
+		t.Error("the Service CIDRs were not listed")
+	}
+
+	_, err = s.host.ExecInNetwork(t.Context(), "iptables", "-P", "FORWARD", "DROP")
+	must(t, err)
+	_, err = s.host.ExecInNetwork(t.Context(), "nft", "add table inet own; add chain inet own forward { type filter hook forward priority 0; policy drop; }")
+	must(t, err)
+	c = look()
+	c.found("network", check.OK, "Tombolo adds accept rules", "")
+	c.found("network", check.Failed, "inet own forward", `iifname "tombolo0" accept`)
+
+	config := `{"cniVersion": "1.0.0", "name": "own", "plugins": [{"type": "bridge"}]}`
+	must(t, os.WriteFile(filepath.Join(s.host.CNIConfDir(), "10-own.conflist"), []byte(config), 0o644))
+	look().found("network", check.Failed, "missing from "+s.host.CNIBinDir()+": bridge", "install the plugins")
 }
 
 // ahead is a clock that goes an hour ahead.

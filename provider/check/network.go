@@ -1,0 +1,232 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package check
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/containerd/errdefs"
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+const podCIDRRemedy = "set another --pod-cidr or --pod-network-pool"
+
+// Network holds the node's network settings, as in provider.Network. With the zero value, only the runtime's status is checked.
+type Network struct {
+	// Mode is "auto", "on" or "off", as in --cluster-network.
+	Mode string
+	// Pool holds the CIDRs from which the node claims its pod CIDRs. PodCIDRs, if set, are used instead.
+	Pool, PodCIDRs []netip.Prefix
+}
+
+// observedNetwork is the state of the host's network. host is nil if the host was not asked, is too old, or failed with err.
+type observedNetwork struct {
+	settings     nodenet.Settings
+	host         *netpb.InspectResponse
+	err          error
+	selfTestErr  error
+	serviceCIDRs []netip.Prefix
+}
+
+func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceClient) (n observedNetwork) {
+	if o.Network.Mode == "" {
+		return n
+	}
+	mode, err := nodenet.ParseMode(o.Network.Mode)
+	if err != nil {
+		return observedNetwork{err: fmt.Errorf("check options: Network.Mode %q: %w", o.Network.Mode, err)}
+	}
+	n.settings = nodenet.Settings{Mode: mode, Pool: o.Network.Pool, PodCIDRs: o.Network.PodCIDRs}
+	if n.host, err = host.Inspect(ctx, &netpb.InspectRequest{}); err != nil {
+		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {
+			err = nil
+		}
+		return observedNetwork{err: err}
+	}
+	decision := n.settings.Decide(n.host)
+	if decision.NoClusterNetwork == "" {
+		n.selfTestErr = nodenet.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
+	}
+	if decision.BuiltIn || decision.NoClusterNetwork == "" {
+		n.serviceCIDRs = o.serviceCIDRs(ctx)
+	}
+	return n
+}
+
+// serviceCIDRs returns the Service CIDRs from the first credential that can list them. Like the node, it tries each credential
+// without impersonation first. It drops errors, because the api check reports a broken credential.
+func (o *Options) serviceCIDRs(ctx context.Context) []netip.Prefix {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	var configs []*rest.Config
+	for _, s := range o.Sources {
+		if s.Err != nil {
+			continue
+		}
+		if s.Impersonated {
+			own := rest.CopyConfig(s.Config)
+			own.Impersonate = rest.ImpersonationConfig{}
+			configs = append(configs, own)
+		}
+		configs = append(configs, s.Config)
+	}
+	for _, config := range configs {
+		client, err := kubernetes.NewForConfig(config)
+		if err != nil {
+			continue
+		}
+		if cidrs, _ := nodenet.ListServiceCIDRs(ctx, client); len(cidrs) > 0 {
+			return cidrs
+		}
+	}
+	return nil
+}
+
+// evaluate returns the network findings. notReady is why the runtime's NetworkReady condition is not true, or "".
+func (n *observedNetwork) evaluate(notReady string) []Finding {
+	var findings []Finding
+	if n.host == nil {
+		findings = append(findings, evaluateNetworkReady(notReady))
+	} else {
+		d := n.settings.Decide(n.host)
+		findings = slices.Concat([]Finding{n.evaluatePodNetwork(d, notReady)}, n.evaluateDataPath(d))
+		if d.BuiltIn || d.NoClusterNetwork == "" {
+			findings = slices.Concat(findings, n.evaluateOverlaps(d), n.evaluateForwarding())
+		}
+	}
+	if n.err != nil {
+		findings = append(findings, warning(checkNetwork, "failed to inspect the host's network: "+n.err.Error(),
+			"check the host's CNI configuration and the log of tombolo host"))
+	}
+	for i, f := range findings { // parts of both texts come from the host
+		findings[i].Message, findings[i].Remedy = safetext.Excerpt(f.Message), safetext.Excerpt(f.Remedy)
+	}
+	return findings
+}
+
+func evaluateNetworkReady(notReady string) Finding {
+	if notReady != "" {
+		return failed(checkNetwork, "the pod network is not ready: "+notReady, networkRemedy)
+	}
+	return ok(checkNetwork, "the pod network (CNI) is ready")
+}
+
+func (n *observedNetwork) evaluatePodNetwork(d nodenet.Decision, notReady string) Finding {
+	installed := n.host.GetPodNetwork() == netpb.PodNetwork_POD_NETWORK_BUILT_IN
+	switch missing := n.host.GetMissingPlugins(); {
+	case len(missing) > 0:
+		// containerd reports NetworkReady as soon as it can parse a configuration.
+		remedy := "install the plugins there (https://github.com/containernetworking/plugins), or correct bin_dirs in containerd's config.toml"
+		if installed {
+			remedy = "restart tombolo host (with ssh:// or unix://, the node), which installs the plugins again"
+		}
+		return failed(checkNetwork, fmt.Sprintf("the CNI configuration needs plugins that are missing from %s: %s",
+			strings.Join(n.host.GetBinDirs(), ", "), strings.Join(missing, ", ")), remedy)
+	case d.NoPodNetwork != "":
+		return failed(checkNetwork, "the host has no CNI configuration, and the built-in pod network cannot be installed: "+d.NoPodNetwork, networkRemedy)
+	case d.BuiltIn && !installed:
+		return ok(checkNetwork, "the host has no CNI configuration, so the node will install the built-in pod network")
+	case installed && notReady == "":
+		return ok(checkNetwork, "the built-in pod network is ready, with pod CIDRs "+strings.Join(n.host.GetPodCidrs(), ", "))
+	default:
+		return evaluateNetworkReady(notReady)
+	}
+}
+
+func (n *observedNetwork) evaluateDataPath(d nodenet.Decision) []Finding {
+	switch {
+	case d.Unexpected:
+		report := warning
+		if n.settings.Mode == nodenet.On {
+			report = failed
+		}
+		return []Finding{report(checkNetwork, "pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")}
+	case d.NoClusterNetwork != "":
+		return nil
+	case n.selfTestErr != nil:
+		return []Finding{failed(checkNetwork, "the data path test failed: "+n.selfTestErr.Error(),
+			"run tombolo on the host as root, on Linux 5.4 or later with veth, nftables and nft_tproxy, or set --cluster-network=off")}
+	default:
+		return []Finding{ok(checkNetwork, "the data path works: a test pod on the host exchanged TCP and UDP data with this process")}
+	}
+}
+
+func (n *observedNetwork) evaluateOverlaps(d nodenet.Decision) (findings []Finding) {
+	subnets, subnetsErr := netpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
+	podCIDRs, podErr := netpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
+	if err := cmp.Or(subnetsErr, podErr); err != nil {
+		return []Finding{warning(checkNetwork, "the host reported an invalid CIDR: "+err.Error(), "install the same version on both ends")}
+	}
+	if d.BuiltIn {
+		pool := n.settings.Pool
+		if len(n.settings.PodCIDRs) > 0 {
+			pool, podCIDRs = nil, n.settings.PodCIDRs
+		}
+		findings = slices.Concat(podOverlaps(podCIDRs, pool, "the host's subnet", subnets), podOverlaps(podCIDRs, pool, "Service CIDR", n.serviceCIDRs))
+	}
+	if d.NoClusterNetwork == "" {
+		for cidr, subnet := range overlaps(n.serviceCIDRs, subnets) {
+			findings = append(findings, warning(checkNetwork,
+				fmt.Sprintf("Service CIDR %s overlaps the host's subnet %s: at these addresses, pods reach Services instead of the host's network", cidr, subnet),
+				"if pods need that subnet, renumber it or set --cluster-network=off"))
+		}
+	}
+	if len(n.serviceCIDRs) == 0 {
+		findings = append(findings, skipped(checkNetwork, "the Service CIDRs were not checked for overlaps: that needs API credentials that can list servicecidrs"))
+	}
+	return findings
+}
+
+// podOverlaps compares the pod CIDRs and the pool with others, which what describes.
+func podOverlaps(podCIDRs, pool []netip.Prefix, what string, others []netip.Prefix) (findings []Finding) {
+	for cidr, other := range overlaps(podCIDRs, others) {
+		findings = append(findings, failed(checkNetwork, fmt.Sprintf("pod CIDR %s overlaps %s %s", cidr, what, other), podCIDRRemedy))
+	}
+	for cidr, other := range overlaps(pool, others) {
+		message := fmt.Sprintf("--pod-network-pool %s overlaps %s %s", cidr, what, other)
+		if other.Bits() <= cidr.Bits() {
+			findings = append(findings, failed(checkNetwork, message+", which leaves no block to claim", podCIDRRemedy))
+		} else {
+			findings = append(findings, warning(checkNetwork, message+", so the node skips those blocks", podCIDRRemedy))
+		}
+	}
+	return findings
+}
+
+// overlaps yields each overlapping pair of a prefix in left and a prefix in right.
+func overlaps(left, right []netip.Prefix) iter.Seq2[netip.Prefix, netip.Prefix] {
+	return func(yield func(netip.Prefix, netip.Prefix) bool) {
+		for _, l := range left {
+			for _, r := range right {
+				if l.Overlaps(r) && !yield(l, r) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (n *observedNetwork) evaluateForwarding() (findings []Finding) {
+	for _, chain := range n.host.GetDroppingChains() {
+		if chain.GetManaged() {
+			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
+		} else {
+			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), nodenet.ForwardingRemedy(chain.GetName())))
+		}
+	}
+	return findings
+}
