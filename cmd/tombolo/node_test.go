@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/spf13/pflag"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -98,7 +99,8 @@ func TestNodeFlagsAmountToSettings(t *testing.T) {
 				t.Fatal(err)
 			}
 			tc.want.addressType = v1.NodeInternalIP
-			if d := cmp.Diff(&tc.want, got, cmp.AllowUnexported(nodeSettings{}), cmp.Comparer(func(a, b netip.Addr) bool { return a == b })); d != "" {
+			tc.want.network.Mode, tc.want.network.Pool = "auto", []netip.Prefix{netip.MustParsePrefix("10.251.0.0/16")}
+			if d := cmp.Diff(&tc.want, got, cmp.AllowUnexported(nodeSettings{}), cmpopts.EquateComparable(netip.Addr{}, netip.Prefix{})); d != "" {
 				t.Errorf("settings (-want +got):\n%s", d)
 			}
 		})
