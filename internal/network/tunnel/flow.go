@@ -57,6 +57,7 @@ type Flow struct {
 	credit int
 	outbox []*netpb.Frame
 	queued int  // cost of the frames in the scheduler
+	urgent int  // number of frames in the urgent queue that the outbox must not overtake
 	sent   bool // since the last sweep
 
 	// Receiving. The window is the sum of the peer's credit, the data in flight, buffered and unreturned.
@@ -77,7 +78,7 @@ func (f *Flow) Confirm() {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
 	if f.opened = true; f.err == nil {
-		f.session.out.control(&netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Opened{Opened: true}})
+		f.session.out.announce(f, &netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Opened{Opened: true}})
 		f.resize(openingWindow)
 	}
 }
@@ -233,7 +234,7 @@ func (f *Flow) handle(frame *netpb.Frame) error {
 		f.credit += int(kind.Credit)
 	case *netpb.Frame_Release:
 		n := int(kind.Release)
-		if n > f.window-initialWindow {
+		if n > f.window-max(initialWindow, f.buffered+f.unreturned) {
 			return fmt.Errorf("flow %d released credit that it does not hold", f.id)
 		}
 		f.window -= n

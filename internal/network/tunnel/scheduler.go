@@ -26,6 +26,7 @@ type scheduler struct {
 type queuedFrame struct {
 	frame *netpb.Frame
 	flow  *Flow // nil for a control frame
+	cost  int   // charged to flow.queued
 }
 
 func cost(data []byte) int { return len(data) + frameOverhead }
@@ -36,10 +37,18 @@ func (s *scheduler) control(frame *netpb.Frame) {
 	s.signal()
 }
 
+// announce queues a control frame that the later frames of its flow must not overtake.
+func (s *scheduler) announce(f *Flow, frame *netpb.Frame) {
+	f.urgent++
+	s.urgent = append(s.urgent, queuedFrame{frame: frame, flow: f})
+	s.signal()
+}
+
 // enqueue queues a frame behind the earlier frames of its flow.
 func (s *scheduler) enqueue(f *Flow, frame *netpb.Frame) {
 	if f.queued == 0 && len(frame.GetData()) <= smallFrame {
-		s.urgent = append(s.urgent, queuedFrame{frame, f})
+		f.urgent++
+		s.urgent = append(s.urgent, queuedFrame{frame, f, cost(frame.GetData())})
 	} else if f.outbox = append(f.outbox, frame); len(f.outbox) == 1 {
 		if f.pod.ready = append(f.pod.ready, f); len(f.pod.ready) == 1 {
 			s.pods = append(s.pods, f.pod)
@@ -63,19 +72,22 @@ func (s *scheduler) next() (frames []*netpb.Frame) {
 		frames = append(frames, q.frame)
 		size += cost(q.frame.GetData())
 		if q.flow != nil {
-			q.flow.queued -= cost(q.frame.GetData())
+			q.flow.queued -= q.cost
 			q.flow.changed.Broadcast()
 		}
 	}
 	for len(s.urgent) > 0 && size < batchBytes/2 {
-		take(shift(&s.urgent))
+		q := shift(&s.urgent)
+		if take(q); q.flow != nil {
+			q.flow.urgent--
+		}
 	}
 	for turns := 0; len(s.pods) > 0 && size < batchBytes && turns < batchBytes/smallFrame; turns++ {
 		p := shift(&s.pods)
 		f := shift(&p.ready)
-		// A flow's bulk frames must not overtake its frame in the urgent queue.
-		if len(s.urgent) == 0 || f.queued == f.outboxCost() {
-			take(queuedFrame{shift(&f.outbox), f})
+		if f.urgent == 0 {
+			frame := shift(&f.outbox)
+			take(queuedFrame{frame, f, cost(frame.GetData())})
 		}
 		if len(f.outbox) > 0 {
 			p.ready = append(p.ready, f)
@@ -85,13 +97,6 @@ func (s *scheduler) next() (frames []*netpb.Frame) {
 		}
 	}
 	return frames
-}
-
-func (f *Flow) outboxCost() (total int) {
-	for _, frame := range f.outbox {
-		total += cost(frame.GetData())
-	}
-	return total
 }
 
 // shift removes the first element, and clears its slot so that the backing array does not retain it.

@@ -131,7 +131,7 @@ func (s *Session) Open(t Target) (*Flow, error) {
 	}
 	s.nextID += 2
 	open := &netpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()}
-	s.out.control(&netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Open{Open: open}})
+	s.out.announce(f, &netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Open{Open: open}})
 	f.resize(openingWindow)
 	return f, nil
 }
