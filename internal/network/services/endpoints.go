@@ -35,7 +35,7 @@ func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr net
 	}
 	// A node process on a control plane machine shares its address with the API server.
 	isAPIServer := service.Namespace == metav1.NamespaceDefault && service.Name == "kubernetes"
-	return addr, false, !contains(b.Pool, addr) && (isAPIServer || !slices.Contains(b.Own, addr))
+	return addr, false, !b.virtual[addr] && !contains(b.Pool, addr) && (isAPIServer || !slices.Contains(b.Own, addr))
 }
 
 // endpoints returns the usable endpoints of a Service port in one IP family, sorted by address.

@@ -79,11 +79,13 @@ type builder struct {
 	table    *Table
 	captured map[netip.Addr]bool
 	names    map[string][]string
+	// virtual holds the ClusterIPs, because ServiceCIDRs may be unknown.
+	virtual map[netip.Addr]bool
 }
 
 // Build computes the table.
 func Build(in Input) *Table {
-	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, table: &Table{
+	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, virtual: map[netip.Addr]bool{}, table: &Table{
 		backends: map[Destination]Backends{}, anyPort: map[netip.Addr]bool{},
 		Cluster: &netpb.Cluster{ServiceCidrs: netpb.Strings(in.ServiceCIDRs), Domain: in.Domain, DnsServers: in.ClusterDNS},
 	}}
@@ -91,6 +93,11 @@ func Build(in Input) *Table {
 	for _, slice := range in.Slices {
 		name := types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
 		byService[name] = append(byService[name], slice)
+	}
+	for _, service := range in.Services {
+		for _, ip := range clusterIPs(service) {
+			b.virtual[ip] = true
+		}
 	}
 	for _, service := range in.Services {
 		own := byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
@@ -155,7 +162,8 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 			switch {
 			case !usable:
 			case !local:
-				b.addHeadlessEndpoint(addr, slice.Ports, e.TargetRef != nil && e.TargetRef.Kind == "Pod")
+				// A slice also lacks ports if its pods lack the Service's named target ports.
+				b.addHeadlessEndpoint(addr, slice.Ports, len(service.Spec.Ports) == 0 && e.TargetRef != nil && e.TargetRef.Kind == "Pod")
 			case ptr.Deref(e.Conditions.Ready, true):
 				b.addName(service, "", addr.String())
 				if hostname := ptr.Deref(e.Hostname, ""); hostname != "" {
@@ -166,11 +174,11 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 	}
 }
 
-func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.EndpointPort, isPod bool) {
+func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.EndpointPort, anyPort bool) {
 	if contains(b.ServiceCIDRs, addr) { // must not take over another Service's ClusterIP
 		return
 	}
-	if len(ports) == 0 && isPod {
+	if len(ports) == 0 && anyPort {
 		b.captured[addr], b.table.anyPort[addr] = true, true
 	}
 	for _, port := range ports {
