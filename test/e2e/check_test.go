@@ -263,7 +263,7 @@ func TestCheckNetwork(t *testing.T) {
 
 	config := `{"cniVersion": "1.0.0", "name": "own", "plugins": [{"type": "bridge"}]}`
 	must(t, os.WriteFile(filepath.Join(s.host.CNIConfDir(), "10-own.conflist"), []byte(config), 0o644))
-	look().found("network", check.Failed, "missing from "+s.host.CNIBinDir()+": bridge", "install the plugins")
+	look().found("network", check.Failed, "missing from "+s.host.CNIBinDir()+": loopback, bridge", "install the plugins")
 }
 
 // ahead is a clock that goes an hour ahead.
