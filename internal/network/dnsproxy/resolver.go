@@ -86,25 +86,27 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 	if fresh {
 		return cached, tunnel.DNSCached
 	}
+	var mayWait, linkDown bool
 	select {
 	case r.waiting <- struct{}{}:
 		defer func() { <-r.waiting }()
-	default:
-		return withCode(dns.RcodeServerFailure), tunnel.DNSFailed
-	}
-	answer, err := r.askCluster(key.query(), target)
-	if err == nil && isFinal(answer) {
-		r.cache.put(key, answer, r.opts.Clock.Now())
-		return answer, tunnel.DNSForwarded
+		answer, err := r.askCluster(key.query(), target)
+		if err == nil && isFinal(answer) {
+			r.cache.put(key, answer, r.opts.Clock.Now())
+			return answer, tunnel.DNSForwarded
+		}
+		mayWait, linkDown = true, errors.Is(err, errLinkDown)
+	default: // local and stale answers need no upstream
 	}
 	zone := r.opts.Zone()
-	if addresses, known := zone.Names[key.name]; known {
+	addresses, known := zone.Names[key.name]
+	if known {
 		if answer := localAnswer(query.Question[0], addresses); answer != nil {
 			return answer, tunnel.DNSLocal
 		}
 	}
 	inCluster := dns.IsSubDomain(zone.Domain, key.name)
-	if !inCluster {
+	if !inCluster && mayWait {
 		if answer := r.askHost(key.query()); answer != nil {
 			return answer, tunnel.DNSHostResolver
 		}
@@ -112,7 +114,9 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 	switch {
 	case cached != nil:
 		return cached, tunnel.DNSStale
-	case inCluster && errors.Is(err, errLinkDown):
+	case known && linkDown:
+		return withCode(dns.RcodeSuccess), tunnel.DNSLocal // NXDOMAIN would also deny the name's addresses
+	case inCluster && linkDown:
 		// A pod tries the cluster's search domains before an internet name, and musl ends the search at SERVFAIL.
 		return withCode(dns.RcodeNameError), tunnel.DNSLocal
 	}
