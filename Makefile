@@ -133,12 +133,12 @@ conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conforma
 	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
 .PHONY: bench
-bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs root and a quiet machine (ARGS='-rounds 1')
+bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs root and a quiet machine (ARGS='-rounds 1', ARGS='-sandboxes 30')
 	@$(PARTS) build testbed compare
 	$(WITH_PARTS) go run ./test/bench $(ARGS)
 
 .PHONY: bench-links
-bench-links: ## Measure RPC latency while logs and a port-forward share the link; needs a quiet machine (ARGS='-rate 20 -kinds ssh')
+bench-links: ## Measure RPC latency while logs and a port-forward share the link; needs a quiet machine (ARGS='-rate 20 -kinds ssh', ARGS=-pod-network)
 	@$(PARTS) system openssh-server util-linux
 	go run ./test/bench/links $(ARGS)
 

@@ -5,6 +5,8 @@
 // bare CRI, the real kubelet, Tombolo over a unix socket and Tombolo over TLS in turn, round by round, on equal hosts of one
 // control plane, and prints each figure with its ratio to bare CRI, since figures of different machines and hours say little.
 //
+// With -sandboxes, it compares the start of a pod sandbox with the built-in CNI plugin and with the bridge plugin instead.
+//
 // It never judges: there is no time at which it fails. It must not know anything of how a node works but its processes.
 //
 // # Concurrency

@@ -31,6 +31,8 @@ type options struct {
 	targets []string
 	tombolo string
 	output  string
+
+	sandboxes int
 }
 
 func main() { command.Run("bench", run) }
@@ -44,6 +46,7 @@ func parseFlags(args []string) (*options, error) {
 	bursts := flags.String("bursts", "30,100", "numbers of pods started at once, at most 110")
 	all := strings.Join([]string{targetCRI, string(nodes.Kubelet), string(nodes.TomboloUnix), string(nodes.TomboloTLS)}, ",")
 	targets := flags.String("targets", all, "what to measure; figures are compared with the first")
+	flags.IntVar(&o.sandboxes, "sandboxes", 0, "instead of the rounds, start this many sandboxes with the bridge CNI plugin and with the built-in one")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	flags.StringVar(&o.output, "output", filepath.Join(os.TempDir(), "tombolo-bench.json"), "file for all samples")
 	if err := flags.Parse(args); err != nil {
@@ -102,6 +105,9 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 		}
 		err = errors.Join(stopped, os.RemoveAll(cluster.StateDir()))
 	}()
+	if o.sandboxes > 0 {
+		return o.compareSandboxes(ctx, cluster, out)
+	}
 	targets, err := o.start(ctx, cluster, audit)
 	if err != nil {
 		return err

@@ -8,7 +8,10 @@
 // Both ends are the product's, and what they serve is made up. They are in one process, but for ssh://: there the node starts this program
 // anew by way of OpenSSH's server, whose buffers are what matters. It never judges: there is no ratio at which it fails.
 //
+// With -pod-network, the load is a pod's traffic to a Service, through the real CNI plugin, network agent, tunnels and dialer. Each link
+// then runs in new network, mount and PID namespaces.
+//
 // # Concurrency
 //
-// One call is under way at a time, beside at most one stream. A relay has two goroutines per connection, which end with it.
+// One call is under way at a time, beside at most one stream or one set of flows. A relay has two goroutines per connection, which end with it.
 package main

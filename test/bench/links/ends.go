@@ -7,13 +7,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"sync"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -87,10 +91,12 @@ func ends(ctx context.Context, group *sync.WaitGroup, kind string, s shape, dir 
 	return conn, nil
 }
 
-// newServer returns a host.
+// newServer returns a host. Its network agent changes nothing unless -pod-network configures it.
 func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *remote.Server {
+	agent := hostnet.New(hostnet.Options{RootDir: rootDir, Program: self, Runtime: emptyRuntime{}, Clock: clock.RealClock{}, Logger: slog.Default()})
 	return remote.NewServer(remote.ServerOptions{
 		Host: endless{group: group}, Runtime: fakecri.New(fakecri.Options{}).Conn(), Credentials: secure, Version: version,
+		Extensions: func(server grpc.ServiceRegistrar) { agent.Register(server, hostnet.Unrestricted) },
 	})
 }
 

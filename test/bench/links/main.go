@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/network/cni"
+	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/test/command"
 )
@@ -28,9 +30,21 @@ type options struct {
 	pause  time.Duration
 	limit  int64
 	settle time.Duration
+
+	podNetwork bool
 }
 
-func main() { command.Run("links", run) }
+// main also stands in for the tombolo binary, which the network agent installs as the CNI plugin and the DNS standby.
+func main() {
+	switch {
+	case os.Args[0] == dnsproxy.StandbyName:
+		fmt.Fprintln(os.Stderr, dnsproxy.RunStandby())
+	case cni.Invoked():
+		cni.Main()
+	default:
+		command.Run("links", run)
+	}
+}
 
 func parseFlags(args []string) (*options, error) {
 	o := &options{}
@@ -42,9 +56,13 @@ func parseFlags(args []string) (*options, error) {
 	flags.IntVar(&o.calls, "calls", 300, "number of calls of each sort under each load")
 	flags.DurationVar(&o.pause, "pause", 10*time.Millisecond, "pause between calls")
 	flags.DurationVar(&o.settle, "settle", 3*time.Second, "how long a load runs before calls are measured")
+	flags.BoolVar(&o.podNetwork, "pod-network", false, "measure a pod's traffic to a Service instead; needs root and ignores -calls, -settle and -gigabytes")
 	gigabytes := flags.Float64("gigabytes", 10, "most that a load moves, if the calls do not end before")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
+	}
+	if flags.NArg() > 0 {
+		return nil, fmt.Errorf("unexpected argument %q: give only flags", flags.Arg(0))
 	}
 	o.kinds = strings.Split(*kinds, ",")
 	o.shape.rate, o.limit = *megabits*1e6/8, int64(*gigabytes*1e9)
@@ -58,9 +76,27 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) > 0 && args[0] == hostCommand {
 		return serveStdio(ctx)
 	}
+	if len(args) > 0 && args[0] == isolatedCommand {
+		o, err := parseFlags(args[1:])
+		if err == nil {
+			err = prepareNamespaces()
+		}
+		if err != nil {
+			return err
+		}
+		return o.measureKind(ctx, o.kinds[0], out)
+	}
 	o, err := parseFlags(args)
 	if err != nil {
 		return err
+	}
+	if o.podNetwork {
+		for _, kind := range o.kinds {
+			if err := runIsolated(ctx, append(slices.Clone(args), "-kinds", kind), out); err != nil {
+				return fmt.Errorf("%s: %w", kind, err)
+			}
+		}
+		return nil
 	}
 	fmt.Fprintf(out, "%-8s %-28s %8s   %-32s %s\n", "link", "beside it", "Mbit/s", "Version (CRI), p50 and p99 in ms", "ListPods (host)")
 	for _, kind := range o.kinds {
@@ -87,6 +123,9 @@ func (o *options) measureKind(ctx context.Context, kind string, out io.Writer) (
 		return err
 	}
 	defer func() { err = errors.Join(err, conn.Close(context.WithoutCancel(ctx))) }()
+	if o.podNetwork {
+		return o.measurePodNetwork(ctx, &group, kind, conn, out)
+	}
 	var base [2]float64
 	for i, l := range loads {
 		took, rate, err := o.measure(ctx, conn, l)

@@ -26,13 +26,18 @@ type shape struct {
 	buffer time.Duration // of the router, as time at the rate
 }
 
+// buffer returns a Control function that fixes the size of a socket's send or receive buffer.
+func buffer(option, size int) func(network, address string, raw syscall.RawConn) error {
+	return func(_, _ string, raw syscall.RawConn) error {
+		var err error
+		controlErr := raw.Control(func(fd uintptr) { err = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, option, size) })
+		return errors.Join(controlErr, err)
+	}
+}
+
 // relay forwards connections to an address over a link of a shape, until ctx ends. It returns its own address.
 func (s shape) relay(ctx context.Context, group *sync.WaitGroup, to string) (string, error) {
-	small := func(_, _ string, raw syscall.RawConn) (err error) {
-		return raw.Control(func(fd uintptr) {
-			err = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, socketBuffer)
-		})
-	}
+	small := buffer(syscall.SO_RCVBUF, socketBuffer)
 	listener, err := (&net.ListenConfig{Control: small}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err

@@ -86,7 +86,7 @@ func startSSH(ctx context.Context, group *sync.WaitGroup, address, dir string) (
 	}
 	const program = "/usr/sbin/sshd" // it must be called by its whole path
 	server := exec.CommandContext(ctx, program, args...)
-	if os.Geteuid() == 0 {
+	if os.Geteuid() == 0 && !isolated() {
 		// For root it wants a directory that only its service makes.
 		own := []string{"--mount", "sh", "-c", `mount -t tmpfs tmpfs /run && mkdir /run/sshd && exec "$0" "$@"`, program}
 		server = exec.CommandContext(ctx, "unshare", append(own, args...)...)
