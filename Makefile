@@ -133,7 +133,7 @@ conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conforma
 	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
 .PHONY: bench
-bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs root and a quiet machine (ARGS='-rounds 1', ARGS='-sandboxes 30')
+bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs root and a quiet machine (ARGS='-rounds 1', ARGS='-sandboxes 20')
 	@$(PARTS) build testbed compare
 	$(WITH_PARTS) go run ./test/bench $(ARGS)
 
