@@ -18,6 +18,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/containerd/errdefs"
 	current "github.com/containernetworking/cni/pkg/types/100"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -54,7 +55,8 @@ func runIsolated(ctx context.Context, args []string, out io.Writer) error {
 
 // prepareNamespaces sets up the namespaces of runIsolated.
 func prepareNamespaces() error {
-	if links, err := net.Interfaces(); err != nil || !isolated() || slices.ContainsFunc(links, func(l net.Interface) bool { return l.Flags&net.FlagUp != 0 }) {
+	links, err := net.Interfaces()
+	if err != nil || !isolated() || slices.ContainsFunc(links, func(l net.Interface) bool { return l.Flags&net.FlagUp != 0 }) {
 		return errors.Join(err, fmt.Errorf("%q needs new namespaces: use -pod-network", isolatedCommand))
 	}
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
@@ -82,6 +84,11 @@ func (emptyRuntime) CNIConfig(context.Context) (cri.CNIConfig, error) {
 // SelectSandboxes returns no sandboxes.
 func (emptyRuntime) SelectSandboxes(context.Context, map[string]string) ([]*runtimeapi.PodSandbox, error) {
 	return nil, nil
+}
+
+// SandboxStatus finds no sandbox.
+func (emptyRuntime) SandboxStatus(context.Context, string) (*runtimeapi.PodSandboxStatus, error) {
+	return nil, errdefs.ErrNotFound
 }
 
 // addPod creates a network namespace and runs the installed plugin on it, as containerd does.
