@@ -121,7 +121,7 @@ func (a *Agent) inspect(ctx context.Context, policy Policy) (*netpb.InspectRespo
 		resp.PodCidrs = netpb.Strings(s.network.PodCIDRs)
 	}
 	// Listing the firewall is costly on a busy host, and fails without CAP_NET_ADMIN, which the owner's CNI does not need.
-	if a.opts.ReadOnly || s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
+	if _, noRouter := router.Current(); noRouter == nil || a.opts.ReadOnly || s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
 		chains, _ := router.DroppingChains()
 		for _, chain := range chains {
 			resp.DroppingChains = append(resp.DroppingChains, &netpb.ForwardChain{Name: chain.Name, Managed: chain.Managed})

@@ -13,6 +13,9 @@ import (
 	"k8s.io/utils/ptr"
 )
 
+// metadataServers are the cloud metadata addresses that are not link-local: those of AWS and Google over IPv6, and of Alibaba.
+var metadataServers = []netip.Addr{netip.MustParseAddr("fd00:ec2::254"), netip.MustParseAddr("fd20:ce::254"), netip.MustParseAddr("100.100.100.200")}
+
 // endpoint is one backend of a Service port.
 type endpoint struct {
 	address netip.AddrPort
@@ -27,7 +30,7 @@ func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr net
 		return addr, false, false
 	}
 	addr, err := netip.ParseAddr(e.Addresses[0])
-	if addr = addr.Unmap(); err != nil || !addr.IsGlobalUnicast() || addr.Zone() != "" { // excludes loopback and link-local
+	if addr = addr.Unmap(); err != nil || !addr.IsGlobalUnicast() || addr.Zone() != "" || slices.Contains(metadataServers, addr) { // excludes loopback and link-local
 		return addr, false, false
 	}
 	if ptr.Deref(e.NodeName, "") == b.Node {

@@ -81,7 +81,7 @@ func wantLookup(t *testing.T, table *Table, address, want string) {
 
 func TestForbiddenEndpoints(t *testing.T) {
 	for _, address := range []string{
-		"127.0.0.1", "::1", "::ffff:127.0.0.1", "0.0.0.0", "::", "169.254.1.1", "fe80::1", "fd00::1%eth0", "224.0.0.1", "255.255.255.255",
+		"127.0.0.1", "::1", "::ffff:127.0.0.1", "0.0.0.0", "::", "169.254.1.1", "fe80::1", "fd00:ec2::254", "fd00::1%eth0", "224.0.0.1", "255.255.255.255",
 		ownIP, "::ffff:" + ownIP, "10.251.7.2", "10.96.0.6",
 	} {
 		t.Run(address, func(t *testing.T) {

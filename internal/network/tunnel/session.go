@@ -38,6 +38,8 @@ const (
 	pingAfter = 250 * time.Millisecond
 	// minPongTimeout is the shortest wait for a pong. It covers one TCP retransmission and scheduling delays.
 	minPongTimeout = 2 * time.Second
+	// maxPongTimeout keeps a pong that an outage delayed from inflating the next wait.
+	maxPongTimeout = 10 * time.Second
 )
 
 // Stream is either end of a tunnel RPC.
@@ -157,7 +159,7 @@ func (s *Session) Responsive() bool {
 	case s.closed:
 		return false
 	case s.awaitingPong:
-		return min(now.Sub(s.pingSent), now.Sub(s.lastSeen)) < max(minPongTimeout, 4*s.roundTrip)
+		return min(now.Sub(s.pingSent), now.Sub(s.lastSeen)) < min(max(minPongTimeout, 4*s.roundTrip), maxPongTimeout)
 	case now.Sub(s.lastSeen) > pingAfter:
 		s.awaitingPong, s.pingSent = true, now
 		s.out.control(&netpb.Frame{Kind: &netpb.Frame_Ping{Ping: true}})
