@@ -120,8 +120,8 @@ func TestSelect(t *testing.T) {
 		}
 	})
 	t.Run("unknown", func(t *testing.T) {
-		_, _, err := Select([]string{"kube-proxy"})
-		if err == nil || !strings.Contains(err.Error(), "kube-proxy") || !strings.Contains(err.Error(), "testbed") {
+		_, _, err := Select([]string{"no-such-part"})
+		if err == nil || !strings.Contains(err.Error(), "no-such-part") || !strings.Contains(err.Error(), "testbed") {
 			t.Errorf("error %v, want one that names the unknown and the known names", err)
 		}
 	})
