@@ -415,6 +415,26 @@ func TestBridgeOfTheOwner(t *testing.T) {
 	m.requireUntouched()
 }
 
+func TestPodCIDRMustNotShadowARouteOrServices(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	vpn := netip.MustParsePrefix("10.77.0.0/24")
+	must(t, netlink.RouteAdd(&netlink.Route{Dst: router.IPNet(vpn), LinkIndex: 1}))
+	m.start()
+	if got := m.inspect().Routes; !slices.Equal(got, []string{vpn.String()}) {
+		t.Errorf("Inspect reports the routes %v", got)
+	}
+	for cidr, want := range map[string]string{vpn.String(): "the host's route to 10.77.0.0/24", "10.96.4.0/24": "the Service CIDR 10.96.0.0/16"} {
+		req := &netpb.ConfigureRequest{PodCidrs: []string{cidr}, Cluster: &netpb.Cluster{ServiceCidrs: []string{"10.96.0.0/16"}}}
+		if _, err := m.client.Configure(t.Context(), req); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+	m.requireUntouched()
+}
+
 func TestInstallationIsRefused(t *testing.T) {
 	if !isolate(t) {
 		return

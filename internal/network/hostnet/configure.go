@@ -32,8 +32,9 @@ func (a *Agent) configure(ctx context.Context, req *netpb.ConfigureRequest, poli
 	if a.opts.ReadOnly {
 		return nil, fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
 	}
-	podCIDRs, err := netpb.Parse(req.GetPodCidrs(), netip.ParsePrefix)
-	if err != nil {
+	podCIDRs, podErr := netpb.Parse(req.GetPodCidrs(), netip.ParsePrefix)
+	serviceCIDRs, serviceErr := netpb.Parse(req.GetCluster().GetServiceCidrs(), netip.ParsePrefix)
+	if err := errors.Join(podErr, serviceErr); err != nil {
 		return nil, err
 	}
 	a.mu.Lock()
@@ -49,7 +50,7 @@ func (a *Agent) configure(ctx context.Context, req *netpb.ConfigureRequest, poli
 	case req.GetCluster() != nil && s.captureProblem != "":
 		err = fmt.Errorf("%s: %w", s.captureProblem, errdefs.ErrFailedPrecondition)
 	case s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL:
-		err = a.setUpBuiltIn(s, podCIDRs, policy)
+		err = a.setUpBuiltIn(s, podCIDRs, serviceCIDRs, policy)
 	case req.GetCluster() != nil:
 		err = a.useRouter(router.Config{RootDir: a.opts.RootDir, Bridge: s.network.Bridge})
 	default:
@@ -66,7 +67,7 @@ func (a *Agent) configure(ctx context.Context, req *netpb.ConfigureRequest, poli
 }
 
 // setUpBuiltIn installs or updates the built-in pod network. Without podCIDRs, it keeps the installed ones.
-func (a *Agent) setUpBuiltIn(s *setup, podCIDRs []netip.Prefix, policy Policy) error {
+func (a *Agent) setUpBuiltIn(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy) error {
 	if len(podCIDRs) == 0 {
 		podCIDRs = s.network.PodCIDRs
 	}
@@ -76,7 +77,7 @@ func (a *Agent) setUpBuiltIn(s *setup, podCIDRs []netip.Prefix, policy Policy) e
 	}
 	changed := !slices.Equal(podCIDRs, s.network.PodCIDRs)
 	if changed {
-		if err := checkInstall(s, podCIDRs, policy); err != nil {
+		if err := checkInstall(s, podCIDRs, serviceCIDRs, policy); err != nil {
 			return err
 		}
 	}
@@ -97,7 +98,7 @@ func (a *Agent) setUpBuiltIn(s *setup, podCIDRs []netip.Prefix, policy Policy) e
 	return cni.InstallConfig(s.runtime, a.opts.RootDir, podCIDRs)
 }
 
-func checkInstall(s *setup, podCIDRs []netip.Prefix, policy Policy) error {
+func checkInstall(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy) error {
 	switch {
 	case s.installProblem != "":
 		return fmt.Errorf("%s: %w", s.installProblem, errdefs.ErrFailedPrecondition)
@@ -107,14 +108,20 @@ func checkInstall(s *setup, podCIDRs []netip.Prefix, policy Policy) error {
 	if err := cni.ValidatePodCIDRs(podCIDRs); err != nil {
 		return fmt.Errorf("%w: %w", err, errdefs.ErrInvalidArgument)
 	}
-	subnets, err := router.HostSubnets()
-	for _, cidr := range podCIDRs {
-		if index := slices.IndexFunc(subnets, cidr.Overlaps); index >= 0 && !slices.Contains(s.network.PodCIDRs, cidr) {
-			return fmt.Errorf("pod CIDR %s overlaps the host's subnet %s: set another --pod-cidr or --pod-network-pool: %w",
-				cidr, subnets[index], errdefs.ErrFailedPrecondition)
+	subnets, subnetErr := router.HostSubnets()
+	routes, routeErr := router.HostRoutes()
+	for _, used := range []struct {
+		what     string
+		prefixes []netip.Prefix
+	}{{"the host's subnet", subnets}, {"the host's route to", routes}, {"the Service CIDR", serviceCIDRs}} {
+		for _, cidr := range podCIDRs {
+			if index := slices.IndexFunc(used.prefixes, cidr.Overlaps); index >= 0 && !slices.Contains(s.network.PodCIDRs, cidr) {
+				return fmt.Errorf("pod CIDR %s overlaps %s %s: set another --pod-cidr or --pod-network-pool: %w",
+					cidr, used.what, used.prefixes[index], errdefs.ErrFailedPrecondition)
+			}
 		}
 	}
-	return err
+	return errors.Join(subnetErr, routeErr)
 }
 
 // useRouter makes config the router's, and starts the periodic maintenance.

@@ -120,6 +120,13 @@ func (a *Agent) inspect(ctx context.Context, policy Policy) (*netpb.InspectRespo
 	if s.kind == netpb.PodNetwork_POD_NETWORK_BUILT_IN {
 		resp.PodCidrs = netpb.Strings(s.network.PodCIDRs)
 	}
+	if s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
+		routes, err := router.HostRoutes()
+		if err != nil {
+			return nil, err
+		}
+		resp.Routes = netpb.Strings(routes)
+	}
 	// Listing the firewall is costly on a busy host, and fails without CAP_NET_ADMIN, which the owner's CNI does not need.
 	if _, noRouter := router.Current(); noRouter == nil || a.opts.ReadOnly || s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
 		chains, _ := router.DroppingChains()

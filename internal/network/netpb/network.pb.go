@@ -273,8 +273,10 @@ type InspectResponse struct {
 	BinDirs []string `protobuf:"bytes,8,rep,name=bin_dirs,json=binDirs,proto3" json:"bin_dirs,omitempty"`
 	// The firewall chains that drop forwarded packets by default.
 	DroppingChains []*ForwardChain `protobuf:"bytes,9,rep,name=dropping_chains,json=droppingChains,proto3" json:"dropping_chains,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The networks that the host has specific routes to, such as those of a VPN. A new pod CIDR must not overlap them.
+	Routes        []string `protobuf:"bytes,10,rep,name=routes,proto3" json:"routes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InspectResponse) Reset() {
@@ -366,6 +368,13 @@ func (x *InspectResponse) GetBinDirs() []string {
 func (x *InspectResponse) GetDroppingChains() []*ForwardChain {
 	if x != nil {
 		return x.DroppingChains
+	}
+	return nil
+}
+
+func (x *InspectResponse) GetRoutes() []string {
+	if x != nil {
+		return x.Routes
 	}
 	return nil
 }
@@ -1220,7 +1229,7 @@ var File_network_proto protoreflect.FileDescriptor
 const file_network_proto_rawDesc = "" +
 	"\n" +
 	"\rnetwork.proto\x12\x12tombolo.network.v1\"\x10\n" +
-	"\x0eInspectRequest\"\xfe\x02\n" +
+	"\x0eInspectRequest\"\x96\x03\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -1231,7 +1240,9 @@ const file_network_proto_rawDesc = "" +
 	"\x04ipv6\x18\x06 \x01(\bR\x04ipv6\x12'\n" +
 	"\x0fmissing_plugins\x18\a \x03(\tR\x0emissingPlugins\x12\x19\n" +
 	"\bbin_dirs\x18\b \x03(\tR\abinDirs\x12I\n" +
-	"\x0fdropping_chains\x18\t \x03(\v2 .tombolo.network.v1.ForwardChainR\x0edroppingChains\"<\n" +
+	"\x0fdropping_chains\x18\t \x03(\v2 .tombolo.network.v1.ForwardChainR\x0edroppingChains\x12\x16\n" +
+	"\x06routes\x18\n" +
+	" \x03(\tR\x06routes\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\amanaged\x18\x02 \x01(\bR\amanaged\"f\n" +

@@ -43,10 +43,10 @@ type claim struct {
 }
 
 // claimBlocks returns one block per IP family that is unique in the cluster and overlaps neither the Service CIDRs nor the host's
-// subnets. It prefers the blocks that the host already uses.
+// subnets and routes. It prefers the blocks that the host already uses.
 func claimBlocks(ctx context.Context, client kubernetes.Interface, node *v1.Node, pool []netip.Prefix, host *netpb.InspectResponse) (*claim, error) {
 	current, _ := netpb.Parse(host.GetPodCidrs(), netip.ParsePrefix)
-	subnets, _ := netpb.Parse(host.GetSubnets(), netip.ParsePrefix)
+	subnets, _ := netpb.Parse(slices.Concat(host.GetSubnets(), host.GetRoutes()), netip.ParsePrefix)
 	serviceCIDRs, err := ListServiceCIDRs(ctx, client)
 	if err != nil {
 		return nil, err

@@ -181,16 +181,40 @@ func hostMTU() int {
 	return max(mtu, minimumMTU)
 }
 
+// HostRoutes returns the destinations of the host's routes, except Tombolo's own. It omits routes that are broader than a /16 or
+// a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
+func HostRoutes() ([]netip.Prefix, error) {
+	routes, err := dump(func() ([]netlink.Route, error) { return netlink.RouteList(nil, netlink.FAMILY_ALL) })
+	if err != nil {
+		return nil, fmt.Errorf("listing the host's routes: %w", err)
+	}
+	own := uplinkIndex()
+	var destinations []netip.Prefix
+	for _, route := range routes {
+		to := prefixOf(route.Dst)
+		specific := to.Bits() >= 48 || to.Addr().Is4() && to.Bits() >= 16
+		if route.Type == unix.RTN_UNICAST && route.LinkIndex != own && to.Addr().IsGlobalUnicast() && specific {
+			destinations = append(destinations, to)
+		}
+	}
+	return destinations, nil
+}
+
+// uplinkIndex returns the interface index of the host's end of the uplink, or -1.
+func uplinkIndex() int {
+	if link, err := netlink.LinkByName(hostUplink); err == nil {
+		return link.Attrs().Index
+	}
+	return -1
+}
+
 // HostSubnets returns the subnets that the host is directly attached to, except Tombolo's own.
 func HostSubnets() ([]netip.Prefix, error) {
 	addresses, err := dump(func() ([]netlink.Addr, error) { return netlink.AddrList(nil, netlink.FAMILY_ALL) })
 	if err != nil {
 		return nil, fmt.Errorf("listing the host's addresses: %w", err)
 	}
-	own := 0
-	if link, err := netlink.LinkByName(hostUplink); err == nil {
-		own = link.Attrs().Index
-	}
+	own := uplinkIndex()
 	var subnets []netip.Prefix
 	for _, address := range addresses {
 		subnet := prefixOf(address.IPNet)
