@@ -51,6 +51,11 @@ type Pins interface {
 	PinPath(ctx context.Context, uid types.UID, path host.PinnedPath) (string, error)
 }
 
+// Extensions registers further gRPC services, which share the Server's version gate, fencing and metrics.
+type Extensions interface {
+	Register(grpc.ServiceRegistrar)
+}
+
 // ServerOptions configures a Server.
 type ServerOptions struct {
 	// Host implements HostService.
@@ -59,8 +64,8 @@ type ServerOptions struct {
 	Facts host.FactsReader
 	// Runtime is the connection to the host's container runtime.
 	Runtime grpc.ClientConnInterface
-	// Extensions, if set, registers further gRPC services. They share the version gate, fencing and metrics.
-	Extensions func(grpc.ServiceRegistrar)
+	// Extensions is optional.
+	Extensions Extensions
 	// Credentials secure the connections. The default, plaintext, is meant for the stdio link and for tests.
 	Credentials credentials.TransportCredentials
 	// Policy is the host policy. If nil, all requests are allowed.
@@ -127,7 +132,7 @@ func NewServer(o ServerOptions) *Server {
 		),
 	}
 	if o.Extensions != nil {
-		o.Extensions(s.grpc)
+		o.Extensions.Register(s.grpc)
 	}
 	facts := factsService{facts: o.Facts, own: o.protocols, clock: o.Clock}
 	if o.Host == nil {

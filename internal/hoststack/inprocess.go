@@ -29,7 +29,7 @@ func (s *Stack) Extensions() (grpc.ClientConnInterface, error) {
 		return nil, fmt.Errorf("creating an in-process connection: %w", err)
 	}
 	server := grpc.NewServer(grpc.MaxRecvMsgSize(cri.MaxMessageBytes), grpc.WaitForHandlers(true))
-	s.network.Register(server, hostnet.Unrestricted)
+	s.network.Service(hostnet.Unrestricted).Register(server)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) }) // an in-memory listener fails only when it is closed
 	s.closeExtensions = func() {

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/tombolo-dev/tombolo/host/local"
@@ -43,7 +42,7 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 	if o.Policy != nil {
 		options.Policy, network = o.Policy, hostnet.Policy{InstallCNI: o.Policy.AllowsCNIInstall(), CapturedCIDRs: o.Policy.CapturedCIDRs()}
 	}
-	options.Extensions = func(server grpc.ServiceRegistrar) { s.network.Register(server, network) }
+	options.Extensions = s.network.Service(network)
 	if s.machine != nil {
 		options.Pins = s.machine
 	}

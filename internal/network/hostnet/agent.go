@@ -78,9 +78,15 @@ func New(o Options) *Agent {
 	return a
 }
 
-// Register serves NetworkService with the host's policy.
-func (a *Agent) Register(server grpc.ServiceRegistrar, policy Policy) {
-	netpb.RegisterNetworkServiceServer(server, &service{agent: a, policy: policy})
+// Service returns the agent's NetworkService under the host's policy.
+func (a *Agent) Service(policy Policy) *Service { return &Service{&service{agent: a, policy: policy}} }
+
+// Service is a NetworkService that is ready to be registered.
+type Service struct{ server *service }
+
+// Register adds the service to a gRPC server.
+func (s *Service) Register(server grpc.ServiceRegistrar) {
+	netpb.RegisterNetworkServiceServer(server, s.server)
 }
 
 // Close resets the flows across the link and leaves the rest of the network running. Stop the gRPC server first.

@@ -97,7 +97,7 @@ func (m *machine) start() {
 		RootDir: rootDir, Program: "/proc/self/exe", Runtime: m, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(m.Output(), nil)),
 	})
 	server, listener := grpc.NewServer(grpc.WaitForHandlers(true)), bufconn.Listen(1<<20)
-	agent.Register(server, m.policy)
+	agent.Service(m.policy).Register(server)
 	go server.Serve(listener) //nolint:errcheck // ends with Stop
 	conn, err := grpc.NewClient("passthrough:///host", grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))

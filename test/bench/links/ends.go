@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"k8s.io/utils/clock"
 
@@ -96,7 +95,7 @@ func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *
 	agent := hostnet.New(hostnet.Options{RootDir: rootDir, Program: self, Runtime: emptyRuntime{}, Clock: clock.RealClock{}, Logger: slog.Default()})
 	return remote.NewServer(remote.ServerOptions{
 		Host: endless{group: group}, Runtime: fakecri.New(fakecri.Options{}).Conn(), Credentials: secure, Version: version,
-		Extensions: func(server grpc.ServiceRegistrar) { agent.Register(server, hostnet.Unrestricted) },
+		Extensions: agent.Service(hostnet.Unrestricted),
 	})
 }
 
