@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"os/exec"
@@ -48,9 +49,6 @@ func (s Set) images(p Programs) ([]Image, error) {
 // there. parts is the folder with pause and agnhost; busybox must be on the PATH, statically linked, and for the conformance
 // images bash-static too.
 func Archive(ctx context.Context, set Set, parts, cache string) (string, error) {
-	if err := os.MkdirAll(filepath.Join(cache, "images"), 0o755); err != nil {
-		return "", fmt.Errorf("assembling images: %w", err)
-	}
 	programs, done, err := findPrograms(ctx, set, parts, cache)
 	if err != nil {
 		return "", err
@@ -60,11 +58,16 @@ func Archive(ctx context.Context, set Set, parts, cache string) (string, error) 
 	if err != nil {
 		return "", err
 	}
+	return assemble(cache, key, func() ([]Image, error) { return set.images(programs) })
+}
+
+// assemble returns the path of the archive with this key, and writes it unless it exists.
+func assemble(cache, key string, images func() ([]Image, error)) (string, error) {
 	archive := filepath.Join(cache, "images", key+".tar")
 	if _, err := os.Stat(archive); err == nil {
 		return archive, nil
 	}
-	all, err := set.images(programs)
+	all, err := images()
 	if err != nil {
 		return "", err
 	}
@@ -93,6 +96,9 @@ func Archive(ctx context.Context, set Set, parts, cache string) (string, error) 
 
 // findPrograms finds or makes the programs of a set. done removes those that were made.
 func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs, done func(), err error) {
+	if err := os.MkdirAll(filepath.Join(cache, "images"), 0o755); err != nil {
+		return p, nil, fmt.Errorf("assembling images: %w", err)
+	}
 	busybox, err := exec.LookPath("busybox")
 	if err != nil {
 		return p, nil, fmt.Errorf("finding busybox for the images: %w; install the package busybox-static", err)
@@ -139,6 +145,11 @@ func (p Programs) key() (string, error) {
 	for _, tool := range p.Tools {
 		names = append(names, tool.Source)
 	}
+	return contentKey(h, names)
+}
+
+// contentKey adds the content of the files to h, and returns the shortened sum.
+func contentKey(h hash.Hash, names []string) (string, error) {
 	for _, name := range names {
 		if name == "" {
 			continue

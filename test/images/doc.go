@@ -11,6 +11,7 @@
 //   - agnhost: Kubernetes' test server on a busybox userland.
 //
 // For Kubernetes' own suite there is a larger set, and a [Registry] that serves an archive to those tests that pull.
+// [PluginArchive] has the images of device plugins, CSI drivers and CSI sidecars, some of which are stand-ins.
 //
 // The same input gives the same bytes: files are in order, times are fixed, nothing of the machine goes in but the programs.
 //

@@ -271,11 +271,31 @@ func (h *Host) importImages(ctx context.Context) error {
 	if err := h.ImportImages(ctx, archive); err != nil {
 		return err
 	}
+	return h.awaitImages(ctx, images.Pause, images.Busybox, images.Agnhost)
+}
+
+// ImportPluginImages gives the host images of [images.PluginArchive], and returns when CRI knows them.
+func (h *Host) ImportPluginImages(ctx context.Context, names ...string) error {
+	cache, err := CacheDir()
+	if err != nil {
+		return err
+	}
+	archive, err := images.PluginArchive(ctx, h.cluster.Bin(), cache, names...)
+	if err != nil {
+		return err
+	}
+	if err := h.ImportImages(ctx, archive); err != nil {
+		return err
+	}
+	return h.awaitImages(ctx, names...)
+}
+
+func (h *Host) awaitImages(ctx context.Context, names ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	return h.withCRI(func(conn grpc.ClientConnInterface) error {
 		client := runtimeapi.NewImageServiceClient(conn)
-		for _, name := range []string{images.Pause, images.Busybox, images.Agnhost} {
+		for _, name := range names {
 			err := poll(ctx, func() bool {
 				status, err := client.ImageStatus(ctx, &runtimeapi.ImageStatusRequest{Image: &runtimeapi.ImageSpec{Image: name}})
 				return err == nil && status.GetImage() != nil

@@ -95,6 +95,13 @@ func goPart(name, folder, module, dir string) Part {
 	return Part{Name: name, Folder: folder, Module: module, Package: strings.TrimSuffix(module+"/"+dir, "/")}
 }
 
+// pluginPart is a CSI sidecar or a device plugin. It has the product's build tag, so that both share their compiled packages.
+func pluginPart(name, module, dir string) Part {
+	p := goPart(name, "plugins", module, dir)
+	p.Tags = []string{"grpcnotrace"}
+	return p
+}
+
 // Catalogue returns every part, in the order in which "all" builds them: small ones that unblock others come first.
 func Catalogue() []Part {
 	crictl := goPart("crictl", "crictl", "sigs.k8s.io/cri-tools", "cmd/crictl")
@@ -151,6 +158,11 @@ func Catalogue() []Part {
 		goPart("sample-apiserver", "sample-apiserver", "k8s.io/sample-apiserver", ""),
 		kubernetesTest("e2e.test", "test/e2e"),
 		goPart("ginkgo", "kubernetes", "github.com/onsi/ginkgo/v2", "ginkgo"),
+		pluginPart("generic-device-plugin", "github.com/squat/generic-device-plugin", ""),
+		pluginPart("csi-node-driver-registrar", "github.com/kubernetes-csi/node-driver-registrar", "cmd/csi-node-driver-registrar"),
+		pluginPart("livenessprobe", "github.com/kubernetes-csi/livenessprobe", "cmd/livenessprobe"),
+		pluginPart("csi-resizer", "github.com/kubernetes-csi/external-resizer/v2", "cmd/csi-resizer"),
+		kubernetesPart("sample-device-plugin", "test/images/sample-device-plugin"),
 	}
 }
 
@@ -178,6 +190,11 @@ func Sets() []Set {
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
 			Parts: []string{"e2e.test", "ginkgo", "sample-apiserver"},
 			Needs: []string{"bash-static", "bind9-dnsutils", "curl", "netcat-openbsd"},
+		},
+		{Name: "plugins", Why: "the plugins that make test runs, after testbed", Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"}},
+		{
+			Name: "plugins-extra", Why: "make conformance: the other plugins of the DRA and CSI groups, after plugins",
+			Parts: []string{"csi-resizer", "livenessprobe", "sample-device-plugin"},
 		},
 		{Name: "vm", Why: "make e2e-vm: a virtual machine, after testbed", Needs: []string{"e2fsprogs", "mmdebstrap", "qemu-system-x86"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
