@@ -80,6 +80,8 @@ test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suit
 test-full: SELECTION := -group all -slow
 test-full: verify lint compat unit fuzz e2e e2e-vm image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
+	$(WITH_PARTS) go run ./test/conformance -group dra
+	$(WITH_PARTS) go run ./test/conformance -group csi
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
@@ -128,12 +130,12 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
-	@$(PARTS) build testbed network conformance compare
+	@$(PARTS) build testbed network conformance compare plugins plugins-extra
 	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
-	@$(PARTS) build testbed network conformance
+	@$(PARTS) build testbed network conformance plugins
 	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
 .PHONY: bench

@@ -11,6 +11,8 @@
 //
 // The network group runs on the three nodes of nodes.StartPair: first with Tombolo, and then its failures with kubelets.
 //
+// The dra and csi groups deploy plugins. Their tests are selected by name after a dry run, and the kubelet's results are cached per test.
+//
 // With -quick only the tests listed in quick.txt run, with Tombolo alone, and each has to pass. If one of them is a network test,
 // they all share the network group's cluster.
 //

@@ -31,6 +31,7 @@ type runner struct {
 	processes int
 	runs      int
 	refresh   bool
+	baseline  bool
 	bridge    bool
 	gates     []string // feature gates that are open in the cluster
 }
@@ -41,16 +42,17 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	r := &runner{out: out}
 	flags := flag.NewFlagSet("conformance", flag.ContinueOnError)
 	quick := flags.Bool("quick", false, "run the tests of quick.txt with Tombolo only, and fail if one of them does not pass")
-	group := flags.String("group", "node", "which of Kubernetes' groups of tests: node, storage, all (both of them) or network")
+	group := flags.String("group", "node", "which of Kubernetes' groups of tests: node, storage, all (both of them), network, dra or csi")
 	slow := flags.Bool("slow", false, "run the tests marked Slow, too")
 	focus := flags.String("focus", "", "a regular expression: run only tests whose full name it matches")
-	skip := flags.String("skip", "", "with -quick, a regular expression: omit tests whose full name it matches")
+	skip := flags.String("skip", "", "with -quick and the groups dra and csi, a regular expression: omit tests whose full name it matches")
 	gates := flags.String("gates", "", "names of feature gates, with commas: open them and run the tests of their features in place of conformance tests")
 	link := flags.String("link", "tls", "how tombolo node reaches the host: tls or unix")
 	components := flags.String("components", "", "a directory with binaries, such as kube-apiserver or containerd, that replace the pinned ones")
 	flags.BoolVar(&r.refresh, "refresh", false, "run with the kubelet even if there are results of it in the cache")
+	flags.BoolVar(&r.baseline, "baseline", false, "with the groups dra and csi, run only the kubelet, and cache its results")
 	flags.BoolVar(&r.bridge, "bridge", false, "run Tombolo with the bridge CNI plugin, like the kubelet, instead of its built-in pod network")
-	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick, whose tests mostly wait")
+	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups dra and csi, whose tests mostly wait")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	flags.StringVar(&r.output, "output", filepath.Join(os.TempDir(), "tombolo-conformance"), "folder for reports and logs")
@@ -61,12 +63,8 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	if !ok {
 		return fmt.Errorf("-link %q: say tls or unix", *link)
 	}
-	network := *group == "network"
-	if groups[*group] == "" && !network {
-		return fmt.Errorf("-group %q: must be node, storage, all or network", *group)
-	}
-	if network && (!r.supportsPair(kind) || *gates != "") {
-		return errors.New("-group network cannot be combined with -link unix, -bridge or -gates")
+	if err := r.checkGroup(*group, kind, *gates); err != nil {
+		return err
 	}
 	if r.runs < 1 {
 		return fmt.Errorf("-runs %d: say at least 1", r.runs)
@@ -86,11 +84,29 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		r.processes = cmp.Or(r.processes, 10)
 		return r.runQuick(ctx, kind, *focus, *skip)
 	}
+	if plugins, ok := pluginGroups[*group]; ok {
+		r.processes = cmp.Or(r.processes, 10)
+		return r.runPlugins(ctx, kind, plugins, *focus, *skip)
+	}
 	r.processes = cmp.Or(r.processes, 6)
-	if network {
+	if *group == "network" {
 		return r.runNetwork(ctx, networkSelection(*focus))
 	}
 	return r.runBoth(ctx, kind, nodeSelection(*group, r.gates, *slow, *focus))
+}
+
+// checkGroup rejects an unknown group, and flags that the group does not support.
+func (r *runner) checkGroup(group string, kind nodes.Kind, gates string) error {
+	_, plugins := pluginGroups[group]
+	switch network := group == "network"; {
+	case groups[group] == "" && !network && !plugins:
+		return fmt.Errorf("-group %q: must be node, storage, all, network, dra or csi", group)
+	case network && (!r.supportsPair(kind) || gates != ""):
+		return errors.New("-group network cannot be combined with -link unix, -bridge or -gates")
+	case plugins && gates != "":
+		return fmt.Errorf("-group %s cannot be combined with -gates", group)
+	}
+	return nil
 }
 
 // supportsPair reports whether the flags allow the cluster of the network tests.
@@ -156,6 +172,11 @@ func (r *runner) runBoth(ctx context.Context, kind nodes.Kind, s selection) erro
 	if err != nil {
 		return err
 	}
+	return r.compareWith(ctx, kubelet, kind, s)
+}
+
+// compareWith runs the selection with Tombolo and prints how the results differ from the kubelet's.
+func (r *runner) compareWith(ctx context.Context, kubelet Results, kind nodes.Kind, s selection) error {
 	tombolo, err := r.repeat(ctx, kind, s)
 	if err != nil {
 		return err

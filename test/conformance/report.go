@@ -18,6 +18,8 @@ type Outcome string
 const (
 	Passed Outcome = "passed"
 	Failed Outcome = "failed"
+	// Skipped appears only in the cache of a plugin group, so that the test is not tried again.
+	Skipped Outcome = "skipped"
 )
 
 // A Result is what became of one test.

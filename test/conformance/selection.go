@@ -27,6 +27,10 @@ type selection struct {
 	pair bool
 	// must are the full names of tests that have to pass; nil if there is no such list.
 	must []string
+	// plugins are the plugin images that the tests deploy. Their pods also need the kubernetes Service.
+	plugins []string
+	// dra adds what the DRA group needs: the beta versions of its API, and a second node.
+	dra bool
 }
 
 // groups are the tests of Kubernetes' groups whose matter a node agent is, by what -group calls them.
@@ -61,6 +65,9 @@ func quickSelection(list string) selection {
 		}
 		s.must = append(s.must, line)
 		s.pair = s.pair || !strings.HasPrefix(line, nodeTestPrefix)
+		if strings.HasPrefix(line, draTestPrefix) || strings.HasPrefix(line, csiTestPrefix) {
+			s.plugins = quickPlugins
+		}
 		s.focus = append(s.focus, regexp.QuoteMeta(line)+"$")
 	}
 	return s
@@ -98,4 +105,12 @@ func (s selection) arguments() []string {
 		args = append(args, "--focus="+f)
 	}
 	return args
+}
+
+// processes returns how many of at most limit processes the selection can keep busy.
+func (s selection) processes(limit int) int {
+	if s.must == nil {
+		return limit
+	}
+	return min(limit, len(s.must))
 }

@@ -18,21 +18,25 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// hostName is the name of the host and of the node, the same on both sides.
-const hostName = "node-1"
+// The names of the hosts and of their nodes, the same on both sides.
+const (
+	hostName       = "node-1"
+	secondHostName = "node-2"
+)
 
 // run runs a selection on a node of a kind, on a control plane and a host that are made for it.
 func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results Results, err error) {
 	begin := time.Now()
 	dir := filepath.Join(r.output, string(kind))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, err
-	}
 	set := images.ConformanceSet
 	if s.pair {
 		set = images.NetworkSet
 	}
-	cluster, err := testbed.Start(ctx, testbed.Options{Log: r.out, Bin: r.bin, Images: set, FeatureGates: r.gates})
+	options := testbed.Options{Log: r.out, Bin: r.bin, Images: set, FeatureGates: r.gates}
+	if s.dra {
+		options.APIServerFlags = []string{draBetaAPIs}
+	}
+	cluster, err := testbed.Start(ctx, options)
 	if err != nil {
 		return nil, err
 	}
@@ -46,17 +50,22 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, registry.close()) }()
+	var node *nodes.Node
 	if s.pair {
-		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url})
+		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins})
 	} else {
-		err = r.startNode(ctx, cluster, kind, registry.url)
+		node, err = r.startNode(ctx, cluster, hostName, kind, registry.url, s.plugins)
 	}
 	if err != nil {
 		return nil, err
 	}
 	fmt.Fprintf(r.out, "%s is Ready after %s; the suite runs with %d processes, output in %s\n", kind, seconds(time.Since(begin)), r.processes, dir)
 	begin = time.Now()
-	results, err = runSuite(ctx, cluster, s, r.processes, dir, r.out)
+	if s.dra {
+		results, err = r.runDRA(ctx, cluster, node, registry.url, s, dir)
+	} else {
+		results, err = runSuite(ctx, cluster, s, r.processes, dir, r.out)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -66,21 +75,28 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 
 // startNode adds the host and makes it a node. Tombolo gets a bare host and installs its built-in pod network, unless -bridge is set.
 // That network uses the CIDR that the testbed routes to the host, because some tests connect to pod IPs from the API server.
-func (r *runner) startNode(ctx context.Context, cluster *testbed.Cluster, kind nodes.Kind, registry string) error {
+// With plugins, a host that has the bridge plugin also runs kube-proxy.
+func (r *runner) startNode(ctx context.Context, cluster *testbed.Cluster, name string, kind nodes.Kind, registry string, plugins []string) (*nodes.Node, error) {
 	builtIn := kind != nodes.Kubelet && !r.bridge
-	host, err := cluster.AddHost(ctx, hostName, testbed.HostOptions{Registry: registry, Internet: true, Bare: builtIn})
+	host, err := cluster.AddHost(ctx, name, testbed.HostOptions{Registry: registry, Internet: true, Bare: builtIn})
 	if err != nil {
-		return err
+		return nil, err
+	}
+	if err := host.ImportPluginImages(ctx, plugins...); err != nil {
+		return nil, err
 	}
 	var args []string
 	if builtIn {
 		args = []string{"--pod-cidr=" + host.PodCIDR().String()}
-		if err := nodes.AuthorizeClusterNetwork(ctx, cluster, hostName); err != nil {
-			return err
+		if err := nodes.AuthorizeClusterNetwork(ctx, cluster, name); err != nil {
+			return nil, err
 		}
 	}
-	_, err = nodes.Start(ctx, cluster, host, kind, r.tombolo, args...)
-	return err
+	node, err := nodes.Start(ctx, cluster, host, kind, r.tombolo, args...)
+	if err == nil && !builtIn && len(plugins) > 0 {
+		_, err = nodes.StartKubeProxy(ctx, cluster, host)
+	}
+	return node, err
 }
 
 // keepLogs moves the logs of a testbed in the place of those of an earlier run.

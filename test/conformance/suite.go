@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -27,7 +28,11 @@ const (
 )
 
 // runSuite runs the selection on a cluster and returns the results. The output of the suite and its reports go to dir.
-func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, processes int, dir string, out io.Writer) (Results, error) {
+// flags are additional flags of the suite.
+func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, processes int, dir string, out io.Writer, flags ...string) (Results, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
 	watching, stop := context.WithCancel(ctx)
 	seen, wait, err := watchRefusals(watching, cluster.Client())
 	if err != nil {
@@ -44,11 +49,11 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 	defer log.Close()
 	const reportName = "report.json"
 	args := append([]string{
-		"--procs=" + strconv.Itoa(processes), "--timeout=" + suiteTimeout.String(), "--no-color", "--silence-skips",
+		"--procs=" + strconv.Itoa(s.processes(processes)), "--timeout=" + suiteTimeout.String(), "--no-color", "--silence-skips",
 		"--output-dir=" + dir, "--json-report=" + reportName, "--junit-report=report.xml",
 	}, s.arguments()...)
 	args = append(args, filepath.Join(cluster.Bin(), "e2e.test"), "--")
-	args = append(args, flagsFor(cluster)...)
+	args = slices.Concat(args, flagsFor(cluster), flags)
 	cmd := cluster.Command(ctx, "ginkgo", args...)
 	// An interrupt has ginkgo clean up and write its report.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }

@@ -37,6 +37,16 @@ imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 `
 
+// kubeletRoot is the kubelet's default root directory, which the manifests of plugins name.
+const kubeletRoot = "/var/lib/kubelet"
+
+// mountRoot mounts the directory $1 at $2, with a peer group of its own. On the host, this hides what this machine has at $2.
+const mountRoot = `mountpoint -q "$2" && exit
+mkdir -p "$1" "$2"
+mount --bind "$1" "$2"
+mount --make-private "$2"
+mount --make-shared "$2"`
+
 // startKubelet starts the real kubelet on the host.
 func (n *Node) startKubelet(ctx context.Context) error {
 	c, h := n.cluster, n.Host
@@ -56,6 +66,9 @@ func (n *Node) startKubelet(ctx context.Context) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+	if _, err := h.Exec(ctx, "sh", "-ec", mountRoot, "sh", filepath.Join(dir, "root"), kubeletRoot); err != nil {
+		return err
+	}
 	config := strings.NewReplacer(
 		"{{.Address}}", h.Address().String(), "{{.CAFile}}", c.CAFile(), "{{.CertFile}}", cert, "{{.KeyFile}}", key,
 		"{{.Socket}}", h.ContainerdSocket(), "{{.Dir}}", h.Dir(), "{{.MaxPods}}", maxPods,
@@ -65,7 +78,7 @@ func (n *Node) startKubelet(ctx context.Context) error {
 		return err
 	}
 	flags := append(c.FeatureGateFlags(),
-		"--config="+file, "--kubeconfig="+kubeconfig, "--root-dir="+filepath.Join(dir, "root"), "--cert-dir="+filepath.Join(dir, "pki"),
+		"--config="+file, "--kubeconfig="+kubeconfig, "--root-dir="+kubeletRoot, "--cert-dir="+filepath.Join(dir, "pki"),
 		"--hostname-override="+h.Name(), "--node-ip="+h.Address().String(), "--v=2")
 	p, err := h.Run("kubelet", h.Command(context.WithoutCancel(ctx), program, append(flags, n.args...)...))
 	if err != nil {

@@ -71,7 +71,7 @@ func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.Hos
 		return nil, err
 	}
 	// kube-proxy starts last, because it backs off while its Node does not exist.
-	proxy, err := startKubeProxy(ctx, cluster, host)
+	proxy, err := StartKubeProxy(ctx, cluster, host)
 	if err != nil {
 		return nil, fmt.Errorf("starting kube-proxy: %w", err)
 	}
@@ -101,7 +101,8 @@ func readRule(group string, resources ...string) rbacv1.PolicyRule {
 	return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"list", "watch"}}
 }
 
-func startKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
+// StartKubeProxy lets the pods of a host with the bridge plugin reach Services. The host's Node must exist.
+func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
 	kubeconfig, err := cluster.UserKubeconfig("system:kube-proxy")
 	if err != nil {
 		return nil, err

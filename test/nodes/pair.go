@@ -37,6 +37,8 @@ type PairOptions struct {
 	Binary string
 	// Registry is as in [testbed.HostOptions].
 	Registry string
+	// Plugins are the plugin images that both hosts get.
+	Plugins []string
 }
 
 // StartPair starts the cluster network and the nodes node-1 and node-2, whose pods can reach every pod and Service. It cordons
@@ -58,7 +60,10 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 			remote := o.Kind != Kubelet
 			hosts[i], err = cluster.AddHost(ctx, fmt.Sprintf("node-%d", i+1),
 				testbed.HostOptions{Registry: o.Registry, Internet: true, Bare: remote, Isolated: remote})
-			return err
+			if err != nil {
+				return err
+			}
+			return hosts[i].ImportPluginImages(ctx, o.Plugins...)
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -105,7 +110,7 @@ func startKubelets(ctx context.Context, cluster *testbed.Cluster, worker *testbe
 		if _, err := Start(ctx, cluster, host, Kubelet, "", "--cluster-dns="+ClusterDNS(cluster).String()); err != nil {
 			return err
 		}
-		if _, err := startKubeProxy(ctx, cluster, host); err != nil {
+		if _, err := StartKubeProxy(ctx, cluster, host); err != nil {
 			return err
 		}
 	}

@@ -22,7 +22,7 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 	args = append(args, n.args...)
 	h, lasting := n.Host, context.WithoutCancel(ctx)
 	if n.Kind == TomboloUnix {
-		args = append(args, "--host", "unix://"+h.ContainerdSocket(), "--root-dir", n.rootDir(), "--pod-logs-dir", n.logsDir(), keepImages)
+		args = append(args, "--host", "unix://"+h.ContainerdSocket(), "--root-dir", n.RootDir(), "--pod-logs-dir", n.logsDir(), keepImages)
 		p, err := h.Run("tombolo-node", h.Command(lasting, binary, args...))
 		if err != nil {
 			return err
@@ -37,7 +37,7 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 	}
 	address := net.JoinHostPort(h.Address().String(), linkPort)
 	host, err := h.Run("tombolo-host", h.Command(lasting, binary, "host", "--containerd", h.ContainerdSocket(),
-		"--root", n.rootDir(), "--pod-logs-dir", n.logsDir(), keepImages, "--listen", address,
+		"--root", n.RootDir(), "--pod-logs-dir", n.logsDir(), keepImages, "--listen", address,
 		"--tls-cert-file", link("host-"+n.Name()+".crt"), "--tls-private-key-file", link("host-"+n.Name()+".key"),
 		"--client-ca-file", link("ca.crt")))
 	if err != nil {
@@ -67,7 +67,14 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 // keepImages keeps the images of tests that are to come, however full the machine's disk is.
 const keepImages = "--image-gc-high-threshold=100"
 
-func (n *Node) rootDir() string { return filepath.Join(n.Host.Dir(), "tombolo") }
+// RootDir is the root directory of the kubelet or of Tombolo, as the host sees it.
+func (n *Node) RootDir() string {
+	if n.Kind == Kubelet {
+		return kubeletRoot
+	}
+	return filepath.Join(n.Host.Dir(), "tombolo")
+}
+
 func (n *Node) logsDir() string { return filepath.Join(n.Host.Dir(), "log", "pods") }
 
 // tomboloArguments are the flags of tombolo node that do not depend on the link.

@@ -276,6 +276,9 @@ func (h *Host) importImages(ctx context.Context) error {
 
 // ImportPluginImages gives the host images of [images.PluginArchive], and returns when CRI knows them.
 func (h *Host) ImportPluginImages(ctx context.Context, names ...string) error {
+	if len(names) == 0 {
+		return nil
+	}
 	cache, err := CacheDir()
 	if err != nil {
 		return err
