@@ -107,8 +107,8 @@ linters:
               desc: flags become options in cmd and nothing reads them below it
         status-codes:
           list-mode: lax
-          # host/local/probe runs gRPC health probes, whose result is a status code.
-          files: ["!**/cri/**", "!**/host/remote/**", "!**/internal/grpcutil/**", "!**/host/hostpb/**", "!**/host/local/probe/**", "!**/test/**", "!$test"]
+          # host/local/probe runs gRPC health probes, whose result is a status code. In internal/plugins, a plugin's status code is data.
+          files: ["!**/cri/**", "!**/host/remote/**", "!**/internal/grpcutil/**", "!**/host/hostpb/**", "!**/host/local/probe/**", "!**/internal/plugins/**", "!**/test/**", "!$test"]
           deny:
             - pkg: google.golang.org/grpc/codes
               desc: errors are classes of github.com/containerd/errdefs; gRPC codes appear only at RPC boundaries

@@ -8,6 +8,7 @@ modules:
   - path: internal/imagereclaim
   - path: internal/network/netpb
   - path: internal/offline/offlinepb
+  - path: internal/plugins/pluginpb
   - path: internal/shutdown/shutdownpb
   - path: internal/resolvconf/resolvconfpb
   - path: internal/nodelogs/logspb

@@ -1,0 +1,43 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostplugins
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+)
+
+// handler performs a call and returns the serialized response. Its error is reported as the plugin's status.
+type handler func(h *Host, ctx context.Context, c *call) ([]byte, error)
+
+// method is a gRPC method of a plugin type.
+type method struct{ pluginType, name string }
+
+// methods are the calls that a node may make.
+var methods = map[method]handler{
+	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodePrepareResources"}:        (*Host).relay,
+	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodeUnprepareResources"}:      (*Host).relay,
+	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodePrepareResources"}:   (*Host).relay,
+	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodeUnprepareResources"}: (*Host).relay,
+
+	{plugins.TypeDevice, "/v1beta1.DevicePlugin/GetPreferredAllocation"}: (*Host).relay,
+	{plugins.TypeDevice, "/v1beta1.DevicePlugin/Allocate"}:               (*Host).relay,
+	{plugins.TypeDevice, "/v1beta1.DevicePlugin/PreStartContainer"}:      (*Host).relay,
+}
+
+// relay passes the request and the response on unchanged, as the unknown fields of an empty message.
+func (*Host) relay(ctx context.Context, c *call) ([]byte, error) {
+	var request, response emptypb.Empty
+	if err := proto.Unmarshal(c.request.GetRequest(), &request); err != nil {
+		return nil, err
+	}
+	if err := c.conn.Invoke(ctx, c.request.GetMethod(), &request, &response); err != nil {
+		return nil, err
+	}
+	return proto.Marshal(&response)
+}

@@ -1,0 +1,169 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostplugins
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
+)
+
+const (
+	// registrationTimeout bounds each call to a registration socket. It includes the wait for a new socket to accept connections.
+	registrationTimeout = 10 * time.Second
+	// The kubelet's backoff for failed registrations.
+	firstRetry = 500 * time.Millisecond
+	lastRetry  = 2 * time.Minute
+)
+
+// registration is one attempt to register the plugin behind a socket in the registry.
+type registration struct {
+	*Host
+	client  registerapi.RegistrationClient
+	created time.Time
+	info    *pluginpb.Plugin
+	// endpointPath is the plugin's endpoint as a path on the host.
+	endpointPath string
+}
+
+// keepRegistered registers the plugin behind a socket, with backoff after failures, and deregisters it when ctx is done.
+func (h *Host) keepRegistered(ctx context.Context, socket socketFile) {
+	retry := backoff.Exponential(firstRetry, lastRetry)
+	for {
+		err := h.register(ctx, socket)
+		if ctx.Err() != nil {
+			return
+		}
+		h.opts.Logger.Warn("Failed to register plugin, will retry", "socket", socket.path, "error", err)
+		if !backoff.Sleep(ctx, h.opts.Clock, retry.Step()) {
+			return
+		}
+	}
+}
+
+// register returns when the registration has failed or ctx is done.
+func (h *Host) register(ctx context.Context, socket socketFile) error {
+	conn, err := h.connect(socket.path)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	r := &registration{Host: h, client: registerapi.NewRegistrationClient(conn), created: time.Unix(0, socket.created)}
+	if err := r.getInfo(ctx, socket.path); err != nil {
+		return err
+	}
+	switch err := r.check(); {
+	case errdefs.IsPermissionDenied(err):
+		return r.deny(ctx, err)
+	case err != nil:
+		return errors.Join(err, r.notifyPlugin(ctx, err.Error()))
+	}
+	return r.registerDriver(ctx)
+}
+
+func (r *registration) getInfo(ctx context.Context, socket string) error {
+	ctx, cancel := context.WithTimeout(ctx, registrationTimeout)
+	defer cancel()
+	info, err := r.client.GetInfo(ctx, &registerapi.InfoRequest{}, grpc.WaitForReady(true))
+	if err != nil {
+		return fmt.Errorf("calling GetInfo: %w", err)
+	}
+	rel, _ := plugins.Within(r.opts.RootDir, socket)
+	endpoint := cmp.Or(info.GetEndpoint(), filepath.Join(plugins.KubeletDir, rel))
+	r.info = &pluginpb.Plugin{Type: info.GetType(), Name: info.GetName(), Endpoint: endpoint, Versions: info.GetSupportedVersions()}
+	if r.endpointPath = r.root.Map(endpoint); info.GetEndpoint() == "" {
+		r.endpointPath = socket
+	}
+	return nil
+}
+
+// check applies the rules that do not need the node.
+func (r *registration) check() error {
+	switch pluginType := r.info.GetType(); {
+	case pluginType != plugins.TypeCSI && pluginType != plugins.TypeDRA && pluginType != plugins.TypeDevice:
+		return fmt.Errorf("unknown plugin type %q; must be %s, %s or %s", pluginType, plugins.TypeCSI, plugins.TypeDRA, plugins.TypeDevice)
+	case r.info.GetName() == "":
+		return errors.New("the plugin's name is empty")
+	case !filepath.IsAbs(r.endpointPath):
+		return fmt.Errorf("the endpoint %q must be the absolute path of a socket, such as %s/%s/NAME/plugin.sock",
+			r.endpointPath, plugins.KubeletDir, plugins.PluginsDir)
+	}
+	if err := r.allow(r.info.GetType(), r.info.GetName()); err != nil {
+		return err
+	}
+	socket, err := r.openSocket(r.endpointPath)
+	if errdefs.IsPermissionDenied(err) {
+		return err
+	}
+	if err == nil { // a socket that does not exist yet is checked when it is dialed
+		socket.Close()
+	}
+	return nil
+}
+
+// deny rejects the plugin, and reports the denial to the node until ctx is done. The policy does not change, so there is no retry.
+func (r *registration) deny(ctx context.Context, denial error) error {
+	r.opts.Logger.Warn("Denied a plugin that violates the host policy", "type", r.info.GetType(), "name", r.info.GetName(), "error", denial)
+	r.info.State, r.info.Denial = pluginpb.RegistrationState_REGISTRATION_STATE_DENIED, denial.Error()
+	defer r.remove(r.add(r.info, nil, r.created))
+	_ = r.notifyPlugin(ctx, denial.Error()) // many plugins exit instead of responding
+	<-ctx.Done()
+	return denial
+}
+
+// registerDriver publishes a CSI or DRA driver, passes the node's verdict on to it, and keeps it published until ctx is done.
+func (r *registration) registerDriver(ctx context.Context) error {
+	conn, err := r.connect(r.endpointPath)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	r.info.State = pluginpb.RegistrationState_REGISTRATION_STATE_PENDING
+	in := r.add(r.info, conn, r.created)
+	defer r.remove(in)
+	defer r.spawn(ctx, func(ctx context.Context) { r.trackConnection(ctx, in) })()
+	var rejection string
+	select {
+	case rejection = <-in.verdict:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if err = r.notifyPlugin(ctx, rejection); rejection != "" {
+		return fmt.Errorf("the node rejected the plugin: %s", rejection)
+	} else if err != nil {
+		return err
+	}
+	r.update(in, func(p *pluginpb.Plugin) { p.State = pluginpb.RegistrationState_REGISTRATION_STATE_REGISTERED })
+	log := r.opts.Logger.With("type", r.info.GetType(), "name", r.info.GetName(), "endpoint", r.info.GetEndpoint())
+	log.Info("Registered plugin")
+	if r.info.GetType() == plugins.TypeDRA {
+		r.watchHealth(ctx, in, r.info.GetVersions())
+	}
+	if <-ctx.Done(); r.ctx.Err() == nil {
+		log.Info("Deregistered plugin")
+	}
+	return ctx.Err()
+}
+
+// notifyPlugin reports the result of the registration to the plugin. An empty rejection means success.
+func (r *registration) notifyPlugin(ctx context.Context, rejection string) error {
+	ctx, cancel := context.WithTimeout(ctx, registrationTimeout)
+	defer cancel()
+	_, err := r.client.NotifyRegistrationStatus(ctx, &registerapi.RegistrationStatus{PluginRegistered: rejection == "", Error: rejection})
+	if err != nil {
+		return fmt.Errorf("calling NotifyRegistrationStatus: %w", err)
+	}
+	return nil
+}
