@@ -94,6 +94,8 @@ type Options struct {
 	UnsafeSysctls []string
 	// NodePressure, if set, enables node-pressure eviction.
 	NodePressure *NodePressure
+	// Plugins provides devices and volumes from plugins. With the zero value, pods that need plugins are rejected.
+	Plugins Plugins
 	// RuntimeClasses looks up the cluster's RuntimeClasses. If it is nil, no RuntimeClass exists.
 	RuntimeClasses podsync.RuntimeClasses
 	// Node, if set, returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
@@ -224,7 +226,7 @@ func (e *Engine) assemble() {
 		Objects: o.Objects, HostIPs: o.Machine.HostIPs, Node: o.Node, RuntimeClasses: o.RuntimeClasses,
 		ClockOffset: o.Machine.ClockOffset, MaxParallelStarts: o.MaxParallelStarts,
 		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, DiscoverDNS: o.DiscoverDNS, SandboxIPs: e.recordPodIPs, Clock: o.Clock, Recorder: o.Recorder,
-		DiscoverHostDNS: o.DiscoverHostDNS, AwaitNetwork: o.AwaitNetwork,
+		DiscoverHostDNS: o.DiscoverHostDNS, AwaitNetwork: o.AwaitNetwork, Devices: o.Plugins.Devices,
 		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, ResolvConf: o.ResolvConf, ReuseImages: o.ReuseImages,
 		Logger: part(o.Logger, "podsync"), Registerer: o.Registerer,
 	})
@@ -233,7 +235,7 @@ func (e *Engine) assemble() {
 		ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
 	})
 	e.gc = gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: o.Host, Spent: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
+		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{e}, Spent: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
 		Pods: func(uid types.UID) (removable, known bool) { return e.orphans.Removable(uid) },
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
 	})

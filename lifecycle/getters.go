@@ -72,7 +72,7 @@ func (e *Engine) couldHaveRunningContainers(uid types.UID) bool {
 func (e *Engine) admissionFacts() admission.Facts {
 	return admission.Facts{
 		MaxPods: e.opts.MaxPods, Host: e.opts.Machine.Facts(), UnsafeSysctls: e.opts.UnsafeSysctls,
-		Node: e.node(), ActivePods: e.activePods(), Pressure: e.Pressure(),
+		Node: e.node(), ActivePods: e.activePods(), Pressure: e.Pressure(), Plugins: e.opts.Plugins.supported(),
 	}
 }
 

@@ -110,6 +110,9 @@ func (e *Engine) syncActive(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus)
 	if result.Err == nil {
 		return out, nil
 	}
+	if e.failOnPluginError(pod, result.Err) {
+		return out, nil
+	}
 	// Publish the waiting reason of a container that failed to start, without waiting for the next sync.
 	e.republish(pod, e.status.Set)
 	if !result.BackoffUntil.IsZero() {
@@ -174,6 +177,7 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 		TerminationMessage: func(cs *cri.ContainerStatus) string { return e.messages.get(pod.UID, cs.ID).text },
 		Resize:             e.resizes.Conditions(pod.UID),
 		Failure:            e.evicted.failure(pod.UID),
+		DeviceHealth:       func(c *v1.Container) ([]v1.ResourceStatus, bool) { return e.opts.Plugins.deviceHealth(pod, c) },
 		Completed:          e.exits.Completed(pod, rs),
 		Actuated: func(cs *cri.ContainerStatus) (v1.ResourceRequirements, bool) {
 			return e.resizes.Actuated(pod, cs.ID)
@@ -239,8 +243,11 @@ func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.Po
 		}
 	}
 	e.probes.Remove(pod.UID)
-	_, err = e.publishBy(ctx, e.status.SetSoon, pod, after, true) // SyncTerminatedPod follows with the same status and the terminal phase
-	return err
+	// SyncTerminatedPod follows with the same status and the terminal phase.
+	if _, err = e.publishBy(ctx, e.status.SetSoon, pod, after, true); err != nil {
+		return err
+	}
+	return e.releaseBeforeTerminal(ctx, pod)
 }
 
 // SyncTerminatingRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.

@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/imagereclaim"
 	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
 	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
+	"github.com/tombolo-dev/tombolo/internal/plugins/pluginset"
 	"github.com/tombolo-dev/tombolo/internal/resolvconf"
 	"github.com/tombolo-dev/tombolo/internal/shutdown/nodeshutdown"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -144,6 +145,7 @@ type assembly struct {
 	recorder *events.Recorder
 	network  *nodenet.Controller // nil if Options.Network is unset
 
+	plugins      *pluginset.Set
 	certificates *certificates
 	address      func(context.Context) // keeps the node IP up to date
 	shutdown     *nodeshutdown.Manager // nil if graceful shutdown is off
@@ -195,6 +197,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	} else if n.network != nil {
 		discoverDNS, discoverHostDNS, awaitNetwork = n.network.ClusterDNS, n.network.HostDNS, n.network.AwaitPolicies
 	}
+	n.plugins = o.pluginSet(n, clients, conn)
 	engine := lifecycle.Options{
 		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, Heard: conn.LastSeen, Objects: n.objects,
 		Sink:     &staticpods.Sink{Base: o.frontend.statusSink(o, clients), Mux: sources},
@@ -202,7 +205,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 		MaxParallelStarts: o.MaxParallelStarts, MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls), Profiles: profiles, NoPodCgroups: o.NoPodCgroups, UnsafeSysctls: o.UnsafeSysctls,
 		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, DiscoverDNS: discoverDNS, CredentialProviders: imagecreds.NewClient(conn.Extensions),
 		ResolvConf:      podsync.ResolvConf{Read: resolv.Reader(), None: resolv.Path == ""},
-		DiscoverHostDNS: discoverHostDNS, AwaitNetwork: awaitNetwork,
+		DiscoverHostDNS: discoverHostDNS, AwaitNetwork: awaitNetwork, Plugins: n.plugins.ForEngine(),
 		NodePressure: &lifecycle.NodePressure{
 			Policy: o.Eviction, Stats: runtime, ReclaimImages: func(ctx context.Context) error { return imagereclaim.Request(ctx, conn.Extensions) },
 			Warn: func(reason, message string) { n.status.Event(v1.EventTypeWarning, reason, message) },
@@ -271,6 +274,7 @@ func (n *assembly) run(ctx context.Context) error {
 	group.Go(func() error { n.address(ctx); return nil })
 	group.Go(func() error { n.status.Run(ctx); return nil })
 	group.Go(func() error { n.objects.Run(ctx); return nil })
+	group.Go(func() error { n.plugins.Run(ctx); return nil })
 	group.Go(func() error { return n.engine.Run(ctx) })
 	group.Go(func() error { return n.api.Run(ctx) })
 	group.Go(func() error { return n.frontend.run(ctx, n) })

@@ -48,6 +48,7 @@ type hostOptions struct {
 	podLogsDir     string
 	disk           diskOptions
 	credentials    credentialOptions
+	plugins        pluginOptions
 	listen         string
 	connect        connectOptions
 	stdio          bool
@@ -66,6 +67,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
 	o.disk.addFlags(fs, "")
 	o.credentials.addFlags(fs, "")
+	o.plugins.addFlags(fs, "")
 	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; if unset, every request from the node is allowed")
 	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept mTLS connections from nodes")
 	o.connect.addFlags(fs)
@@ -159,7 +161,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	registry := newRegistry()
 	options := hoststack.Options{
 		Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
-		Program: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
+		Program: connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
 		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"), NetworkRegisterer: registry,
 	}
 	if o.stdio {

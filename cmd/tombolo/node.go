@@ -123,7 +123,7 @@ func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Log
 		Target: o.host, Files: o.hostFiles, ServerName: o.serverName, Listen: o.hostListen,
 		Join: hostconn.Join{Dir: o.join.dir, Validity: o.join.validity}, RootDir: o.rootDir, PodLogsDir: o.podLogsDir,
 		Disk:                          o.disk.disk(),
-		ImageCredentialProviderConfig: o.credentials.config, ImageCredentialProviderBinDir: o.credentials.binDir,
+		ImageCredentialProviderConfig: o.credentials.config, ImageCredentialProviderBinDir: o.credentials.binDir, NoPlugins: !o.plugins.enabled,
 		Program: connholder.Self, SSH: ssh, Version: buildVersion(), Clock: p.clock, Logger: logger,
 	}
 }

@@ -66,6 +66,7 @@ type nodeOptions struct {
 	disk       diskOptions
 
 	credentials credentialOptions
+	plugins     pluginOptions
 
 	nodeIP       string
 	nodeIPType   string
@@ -124,6 +125,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs on the host (unix://, ssh://)")
 	o.disk.addFlags(fs, " (unix://, ssh://)")
 	o.credentials.addFlags(fs, " (unix://, ssh://)")
+	o.plugins.addFlags(fs, " (unix://, ssh://)")
 	o.ssh.addFlags(fs)
 
 	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of this process at which the API server reaches the kubelet API, or a comma-separated dual-stack pair; defaults to the source address used to reach the API server. 0.0.0.0 or :: prefers a detected address of that family")
@@ -270,6 +272,7 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
 		{"image-credential-provider-config", withoutProcess, o.credentials.config != ""},
 		{"image-credential-provider-bin-dir", withoutProcess, o.credentials.binDir != ""},
+		{"plugins", withoutProcess, !o.plugins.enabled},
 		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
 		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
 		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/local/probe"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // Facts implements host.FactsReader.
@@ -52,6 +53,9 @@ func (h *Host) EnsureIDRange(_ context.Context, uid types.UID) (host.IDRange, er
 
 // EnsureVolume sets up a volume and returns its path.
 func (h *Host) EnsureVolume(ctx context.Context, uid types.UID, volume host.Volume) (host.ReadyVolume, error) {
+	if h.opts.MapKubeletDir {
+		volume = plugins.Root(h.opts.RootDir).MapVolume(volume)
+	}
 	return h.volumes.EnsureVolume(ctx, uid, volume)
 }
 

@@ -6,6 +6,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -35,6 +36,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/volumes"
 	"github.com/tombolo-dev/tombolo/host/local/internal/watch"
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // PodsDir is the directory that holds the pod directories, relative to the root directory.
@@ -78,6 +80,10 @@ type Options struct {
 	RootDir string
 	// PodLogsDir holds the pod log directories. New creates it if necessary.
 	PodLogsDir string
+	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need.
+	SharedRoot *rootmount.Mount
+	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
+	MapKubeletDir bool
 	// Disk configures TendDisk.
 	Disk    Disk
 	Runtime Runtime
@@ -139,6 +145,11 @@ func New(o Options) (*Host, error) {
 	dirs, err := poddir.Open(o.RootDir, o.PodLogsDir, o.SystemRoot)
 	if err != nil {
 		return nil, err
+	}
+	if o.SharedRoot != nil {
+		if err := dirs.Share(o.SharedRoot); err != nil {
+			return nil, errors.Join(err, dirs.Close())
+		}
 	}
 	info, cgroups := newMachine(o)
 	return &Host{

@@ -4,6 +4,7 @@
 package policy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,10 +22,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/lookup"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
-
-// cdiAnnotationPrefix marks annotations that make the runtime inject CDI devices into a container.
-const cdiAnnotationPrefix = "cdi.k8s.io/"
 
 // containerdLabelPrefix marks labels that control containerd. With the log URI label, containerd's restart monitor runs an
 // arbitrary host binary as root (CVE-2026-53488).
@@ -77,8 +76,9 @@ func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig,
 	return cfg, denial(ctx, problems)
 }
 
-// Volume checks a volume and returns it with symlinks resolved in its host path.
+// Volume checks a volume and returns it with /var/lib/kubelet mapped and symlinks resolved in its host path.
 func (p *Policy) Volume(ctx context.Context, v host.Volume) (host.Volume, error) {
+	v = plugins.Root(p.dirs.Kubelet).MapVolume(v)
 	path := v.HostPath
 	if v.Local != nil {
 		path = v.Local.Path
@@ -171,14 +171,7 @@ func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig) [
 		problems = append(problems, p.device(ctx, d.GetHostPath(), target)...)
 		d.HostPath = target
 	}
-	for _, d := range cfg.GetCDIDevices() {
-		problems = append(problems, "device "+d.GetName()+never)
-	}
-	for key := range cfg.GetAnnotations() {
-		if strings.HasPrefix(key, cdiAnnotationPrefix) {
-			problems = append(problems, "devices by annotation "+key+never)
-		}
-	}
+	problems = append(problems, p.cdiDevices(cfg)...)
 	slices.Sort(problems)
 	return problems
 }
@@ -224,17 +217,21 @@ func podDirMount(m *runtimeapi.Mount, target string) []string {
 	return []string{"the subPath at " + m.GetContainerPath() + " for writing (allow.hostPaths)"}
 }
 
-// path checks a host path against allow.hostPaths. target is path with symlinks resolved.
+// path checks a host path against allow.plugins and allow.hostPaths. target is path with symlinks resolved.
 func (p *Policy) path(ctx context.Context, path, target string, readOnly bool) []string {
+	keys, allowed := p.pluginPath(ctx, target)
+	if allowed {
+		return nil
+	}
 	for _, dir := range p.allow.HostPaths {
 		if within(resolved(ctx, dir.Path), target) && (readOnly || !dir.ReadOnly) {
 			return nil
 		}
 	}
 	if readOnly {
-		return []string{"host path " + path + " (allow.hostPaths)"}
+		return []string{"host path " + path + " (" + cmp.Or(keys, "allow.hostPaths") + ")"}
 	}
-	return []string{"host path " + path + " for writing (allow.hostPaths)"}
+	return []string{"host path " + path + " for writing (" + cmp.Or(keys, "allow.hostPaths") + ")"}
 }
 
 // within reports whether path is dir or is under it.

@@ -52,6 +52,10 @@ type allow struct {
 	Capabilities []string `json:"capabilities"`
 	// Devices are the device files, or directories of device files, that containers may use.
 	Devices []string `json:"devices"`
+	// CDIDevices are the kinds of CDI devices, such as nvidia.com/gpu, that containers may use.
+	CDIDevices []string `json:"cdiDevices"`
+	// Plugins are the plugins that may register.
+	Plugins allowedPlugins `json:"plugins"`
 	// UnconfinedAppArmor allows containers without an AppArmor profile.
 	UnconfinedAppArmor bool `json:"unconfinedAppArmor"`
 	// SELinuxTypes are the SELinux types that pods may use in addition to the container types.
@@ -87,6 +91,8 @@ type Dirs struct {
 	Pods string
 	// Logs holds the pod log directories.
 	Logs string
+	// Kubelet is the directory to which /var/lib/kubelet is mapped, or "" if the host runs no plugins. Pods need allow.plugins for it.
+	Kubelet string
 }
 
 // Policy checks requests against an allowlist. The zero value has no allow rules.

@@ -24,6 +24,9 @@ var knownCapabilities = []string{
 var (
 	// sysctlPattern matches a sysctl name, or a prefix followed by "*".
 	sysctlPattern = regexp.MustCompile(`^([a-z0-9][-_a-z0-9]*[./])*([a-z0-9][-_a-z0-9]*\*?|\*)$`)
+	// driverName matches the name of a CSI or DRA driver, and qualifiedName an extended resource or a CDI kind.
+	driverName    = regexp.MustCompile(`^[A-Za-z0-9][-_.A-Za-z0-9]*$`)
+	qualifiedName = regexp.MustCompile(`^[A-Za-z0-9][-_.A-Za-z0-9]*/[A-Za-z0-9][-_.A-Za-z0-9]*$`)
 	// seLinuxType matches an SELinux identifier.
 	seLinuxType = regexp.MustCompile(`^[A-Za-z][-_.A-Za-z0-9]*$`)
 )
@@ -55,6 +58,10 @@ func (r *report) validate(f *file) {
 		}
 	}
 	r.each("devices", a.Devices, "a clean absolute path", cleanAbsolute)
+	r.each("cdiDevices", a.CDIDevices, "a CDI kind without a device name, such as nvidia.com/gpu", qualifiedName.MatchString)
+	r.each("plugins.csi", a.Plugins.CSI, "a driver name such as nfs.csi.k8s.io", driverName.MatchString)
+	r.each("plugins.devicePlugins", a.Plugins.DevicePlugins, "a resource name such as nvidia.com/gpu", qualifiedName.MatchString)
+	r.each("plugins.dra", a.Plugins.DRA, "a driver name such as gpu.nvidia.com", driverName.MatchString)
 	r.each("seLinuxTypes", a.SELinuxTypes, "an SELinux type such as spc_t", seLinuxType.MatchString)
 	r.each("unsafeSysctls", a.UnsafeSysctls, "a sysctl such as net.core.somaxconn, or a prefix followed by *", sysctlPattern.MatchString)
 	r.each("network.capturedCIDRs", a.Network.CapturedCIDRs, "a CIDR without host bits, such as 10.96.0.0/12", func(text string) bool {

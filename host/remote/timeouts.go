@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 	"github.com/tombolo-dev/tombolo/internal/nodelogs/logspb"
+	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
 	"github.com/tombolo-dev/tombolo/internal/shutdown/shutdownpb"
 )
 
@@ -43,6 +44,8 @@ func unaryDeadline(method string, req any) time.Duration {
 		return noDeadline // the duration depends on the amount of data
 	case *batchpb.CallAndInspectRequest:
 		return noDeadline // each call of the batch has its own
+	case *pluginpb.CallPluginRequest:
+		return noDeadline // the call may wait for another one, and each has its own
 	case *hostpb.RunHookRequest:
 		return hookDeadline(r.GetTimeout().AsDuration())
 	case *hostpb.ProbeRequest:
@@ -72,6 +75,7 @@ func streamDeadline(method string) time.Duration {
 		logspb.NodeLogsService_Read_FullMethodName,
 		hostpb.HostService_WatchPods_FullMethodName,
 		hostpb.HostService_Dial_FullMethodName,
+		pluginpb.PluginService_WatchPlugins_FullMethodName,
 		shutdownpb.ShutdownService_Inhibit_FullMethodName,
 		netpb.NetworkService_StreamTunnel_FullMethodName,
 		netpb.NetworkService_DatagramTunnel_FullMethodName:

@@ -36,7 +36,11 @@ type Standby interface {
 
 // LoadPolicy loads a HostPolicy file for a stack with these options.
 func (o *Options) LoadPolicy(file string) (*policy.Policy, error) {
-	return policy.Load(file, policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir})
+	dirs := policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir}
+	if !o.NoPlugins {
+		dirs.Kubelet = filepath.Clean(o.RootDir)
+	}
+	return policy.Load(file, dirs)
 }
 
 // NewServer returns a server for the stack. Stop the server before closing the stack.

@@ -41,6 +41,7 @@ func (s *Stack) services(hostPolicy *policy.Policy) services {
 		list = append(list, &imagereclaim.Service{Reclaim: reclaim})
 	}
 	list = append(list, s.kubeletAPIServices(hostPolicy)...)
+	list = append(list, s.pluginServices(hostPolicy)...)
 	if s.inhibitor != nil {
 		list = append(list, s.inhibitor)
 	}

@@ -24,6 +24,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/connholder"
 	"github.com/tombolo-dev/tombolo/internal/imagecreds"
 	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
+	"github.com/tombolo-dev/tombolo/internal/plugins/hostplugins"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/shutdown/hostshutdown"
 	"github.com/tombolo-dev/tombolo/link"
 )
@@ -42,6 +44,8 @@ type Options struct {
 	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS standby. Without it, in-flight
 	// calls are canceled at exit, and the host's network is left alone.
 	Program string
+	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet.
+	NoPlugins bool
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.
 	Inspect bool
 	// LockTimeout is how long to wait for another process to release RootDir. Zero fails immediately.
@@ -79,6 +83,8 @@ type Stack struct {
 	credentials *imagecreds.Providers
 	// inhibitor is nil with Options.Inspect.
 	inhibitor *hostshutdown.Inhibitor
+	// plugins has no Mount with Options.NoPlugins, and no Host with that or Options.Inspect.
+	plugins hostplugins.Service
 	// closeExtensions is set by Extensions.
 	closeExtensions func()
 }
@@ -121,6 +127,10 @@ func (s *Stack) start(ctx context.Context) (err error) {
 		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
 		Runtime: runtime, Commands: s.holder,
 	}
+	if !o.NoPlugins {
+		s.plugins.Mount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}
+		options.SharedRoot, options.MapKubeletDir = s.plugins.Mount, true
+	}
 	if o.Inspect {
 		s.Facts, err = local.NewReader(options)
 		return err
@@ -132,6 +142,9 @@ func (s *Stack) start(ctx context.Context) (err error) {
 		if err := unix.Access(o.Socket, unix.W_OK); errors.Is(err, unix.EACCES) {
 			return fmt.Errorf("--containerd %s: %w", o.Socket, err)
 		}
+	}
+	if err := s.openPlugins(); err != nil {
+		return err
 	}
 	s.Host, s.Facts, s.CRI = s.machine, s.machine, s.machine.ObserveStreaming(s.machine.LinkLogs(s.credentials.Conn(s.holder.Conn(s.conn))))
 	s.inhibitor = hostshutdown.New(hostshutdown.Options{Connect: hostshutdown.ConnectSystemBus, Clock: o.Clock, Logger: o.Logger})
@@ -169,9 +182,12 @@ func (s *Stack) Close(ctx context.Context) (err error) {
 	if s.credentials != nil {
 		s.credentials.Close()
 	}
+	if s.plugins.Host != nil {
+		err = s.plugins.Host.Close()
+	}
 	s.network.Close() // before the root directory is unlocked, so that the next process finds the router's sockets free
 	if s.machine != nil {
-		err = s.machine.Close(ctx)
+		err = errors.Join(err, s.machine.Close(ctx))
 	}
 	if s.inhibitor != nil {
 		s.inhibitor.Close()

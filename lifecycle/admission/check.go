@@ -43,6 +43,8 @@ type Facts struct {
 	Host *host.Facts
 	// UnsafeSysctls lists the sysctls allowed in addition to the safe ones. See ValidateSysctlPattern.
 	UnsafeSysctls []string
+	// Plugins is set if the host runs CSI drivers, device plugins and DRA drivers.
+	Plugins bool
 }
 
 // Handler is one admission check, like the kubelet's PodAdmitHandler. It returns nil to admit the pod, and must not block.
@@ -70,8 +72,8 @@ func (h Handlers) Admit(pod *v1.Pod, facts Facts) *Rejection {
 func Check(pod *v1.Pod, facts Facts) *Rejection { return DefaultHandlers().Admit(pod, facts) }
 
 // checkFields rejects a pod that sets unsupported fields, and lists as many of them as fit in maxMessage.
-func checkFields(pod *v1.Pod, _ Facts) *Rejection {
-	found := violations(pod)
+func checkFields(pod *v1.Pod, facts Facts) *Rejection {
+	found := violations(pod, facts.Plugins)
 	if len(found) == 0 {
 		return nil
 	}

@@ -92,15 +92,15 @@ func TestCheckAcceptsWhatIsSupportedAsTheAPIServerStoresIt(t *testing.T) {
 
 func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 	for _, tc := range []struct{ spec, field, remedy string }{
-		{`{containers: [{name: a}, {name: b, resources: {claims: [{name: d}]}}]}`, "spec.containers[1].resources.claims", "remove the claims"},
+		{`{containers: [{name: a}, {name: b, resources: {claims: [{name: d}]}}]}`, "spec.containers[1].resources.claims", "upgrade the host"},
 		{`{initContainers: [{name: side, restartPolicy: Always, lifecycle: {postStart: {tcpSocket: {port: 1}}}}], containers: [{name: a}]}`,
 			"spec.initContainers[0].lifecycle.postStart.tcpSocket", "use exec or httpGet"},
 		{`{ephemeralContainers: [{name: d, targetContainerName: a, resources: {claims: [{name: b}]}}], containers: [{name: a}]}`,
-			"spec.ephemeralContainers[0].resources.claims", "remove the claims"},
+			"spec.ephemeralContainers[0].resources.claims", "upgrade the host"},
 		{`{resources: {limits: {nvidia.com/gpu: 1}}, containers: [{name: a}]}`, "spec.resources.limits[nvidia.com/gpu]", "no such resource"},
 		{`{containers: [{name: a, lifecycle: {preStop: {tcpSocket: {port: 3}}}}]}`,
 			"spec.containers[0].lifecycle.preStop.tcpSocket", "use exec or httpGet"},
-		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "remove the claims"},
+		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "upgrade the host"},
 	} {
 		pod := parse(t, "spec: "+tc.spec)
 		r := Check(pod, Facts{})
@@ -125,8 +125,8 @@ spec:
 	const want = "the pod uses fields that this node does not support: " +
 		"metadata.annotations[tombolo.dev/prestop-on-exit] (must be true or false; if true, preStop also runs after a container exits on its own); " +
 		"spec.volumes[0].nfs (mount it on the host and use a hostPath); " +
-		"spec.containers[0].resources.claims (DRA is not supported; remove the claims); " +
-		"spec.resourceClaims (DRA is not supported; remove the claims)"
+		"spec.containers[0].resources.claims (needs plugins: upgrade the host or set --plugins); " +
+		"spec.resourceClaims (needs plugins: upgrade the host or set --plugins)"
 	r := Check(pod, Facts{})
 	if r == nil {
 		t.Fatal("accepted")

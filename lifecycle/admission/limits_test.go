@@ -72,7 +72,7 @@ func limitsTables() string {
 
 func what(r rule) string {
 	switch r.verdict {
-	case supported:
+	case supported, needsPlugins:
 		return "supported"
 	case controlPlane:
 		return "handled by the control plane"

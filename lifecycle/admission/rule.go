@@ -17,6 +17,8 @@ const (
 	controlPlane
 	// limited fields are rejected unless they have one of the rule's values.
 	limited
+	// needsPlugins fields are supported if the host runs plugins.
+	needsPlugins
 	// nested fields have separate rules for their subfields.
 	nested
 )

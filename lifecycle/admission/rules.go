@@ -44,7 +44,7 @@ var podRules = []rule{
 	{path: "spec.os", verdict: supported, note: "`linux` only"},
 	{path: "spec.hostUsers", verdict: supported, note: "requires a runtime and volume filesystems that support ID mapping"},
 	{path: "spec.schedulingGates", verdict: controlPlane},
-	{path: "spec.resourceClaims", note: noDevices},
+	{path: "spec.resourceClaims", verdict: needsPlugins, note: withDRA},
 	{path: "spec.resources", verdict: nested},
 	{path: "spec.resources.limits", verdict: nested},
 	{path: "spec.resources.limits[cpu]", verdict: supported},
@@ -56,7 +56,7 @@ var podRules = []rule{
 	{path: "spec.resources.requests[memory]", verdict: supported},
 	{path: "spec.resources.requests[hugepages-*]", verdict: supported, note: hugePages},
 	{path: "spec.resources.requests[*]", note: "the node has no such resource; remove it"},
-	{path: "spec.resources.claims", note: noDevices},
+	{path: "spec.resources.claims", note: "Kubernetes does not support pod-level claims; list them in a container's resources"},
 	{path: "spec.hostnameOverride", verdict: supported},
 	{path: "spec.schedulingGroup", verdict: controlPlane},
 	{path: "spec.evictionResponders", verdict: controlPlane},
@@ -162,7 +162,7 @@ var containerRules = []rule{
 	{path: "resources.requests[ephemeral-storage]", verdict: supported},
 	{path: "resources.requests[hugepages-*]", verdict: supported, note: hugePages},
 	{path: "resources.requests[*]", verdict: supported, note: extended},
-	{path: "resources.claims", note: noDevices},
+	{path: "resources.claims", verdict: needsPlugins, note: withDRA},
 	{path: "resizePolicy", verdict: supported},
 	{path: "restartPolicy", verdict: supported, note: "`Always` makes an init container a sidecar"},
 	{path: "restartPolicyRules", verdict: supported},
@@ -229,5 +229,5 @@ const (
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"
 	noStorage      = "volume type not supported; use a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
 	claimsNote     = "must be bound to a `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"
-	noDevices      = "DRA is not supported; remove the claims"
+	withDRA        = "requires a [DRA driver](gpus.md) on the node"
 )

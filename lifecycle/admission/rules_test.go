@@ -12,6 +12,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // TestEveryFieldOfAPodHasARule walks the types of the Kubernetes API. It fails when an upgrade of k8s.io/api brings a
@@ -91,8 +93,11 @@ func TestEveryRuleIsCarriedOut(t *testing.T) {
 		pod := &v1.Pod{}
 		path := strings.NewReplacer("[]", "[0]", "[*]", "[example.com/thing]", "[hugepages-*]", "[hugepages-2Mi]").Replace(r.path)
 		setField(reflect.ValueOf(&pod.Spec).Elem(), strings.Split(strings.ReplaceAll(strings.TrimPrefix(path, "spec."), "example.com", "example@com"), "."), !slices.Contains(r.values, "true"))
-		found := violations(pod)
-		if r.verdict == supported || r.verdict == controlPlane {
+		if found := violations(pod, false); r.verdict == needsPlugins && (len(found) != 1 || found[0].note != plugins.Unsupported) {
+			t.Errorf("%s: found %v without plugins, want one violation that names them", path, found)
+		}
+		found := violations(pod, true)
+		if r.verdict == supported || r.verdict == controlPlane || r.verdict == needsPlugins {
 			if len(found) > 0 {
 				t.Errorf("%s is refused: %v", path, found)
 			}

@@ -22,13 +22,13 @@ type Problem struct {
 
 // CheckUpdate returns the unsupported changes between two versions of a pod. Unsupported fields that did not change are omitted.
 func CheckUpdate(old, updated *v1.Pod) []Problem {
-	after := violations(updated)
+	after := violations(updated, false)
 	if len(after) == 0 {
 		return nil
 	}
 	var out []Problem
 	before := map[string]any{}
-	for _, v := range violations(old) {
+	for _, v := range violations(old, false) {
 		before[v.path] = v.value
 	}
 	for _, v := range after {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // unknownNote is the rejection note for a field that has no rule.
@@ -27,8 +28,8 @@ type violation struct {
 }
 
 // violations returns the unsupported fields that a pod sets, in the order of the API types.
-func violations(pod *v1.Pod) []violation {
-	w := walker{rules: ruleIndex}
+func violations(pod *v1.Pod, withPlugins bool) []violation {
+	w := walker{rules: ruleIndex, withPlugins: withPlugins}
 	w.annotations(pod.Annotations)
 	w.fields(reflect.ValueOf(pod.Spec), "spec", "spec")
 	return w.found
@@ -36,8 +37,9 @@ func violations(pod *v1.Pod) []violation {
 
 // walker collects violations. In its methods, path is the concrete field path and pattern is the same path in rule notation.
 type walker struct {
-	rules map[string]rule
-	found []violation
+	rules       map[string]rule
+	withPlugins bool
+	found       []violation
 }
 
 func (w *walker) report(path, note string, v reflect.Value) {
@@ -55,6 +57,9 @@ func (w *walker) field(v reflect.Value, path, pattern string) {
 		w.report(path, unknownNote, v)
 	case r.verdict == supported || r.verdict == controlPlane:
 	case r.verdict == limited && slices.Contains(r.values, fmt.Sprint(reflect.Indirect(v))):
+	case r.verdict == needsPlugins && w.withPlugins:
+	case r.verdict == needsPlugins:
+		w.report(path, plugins.Unsupported, v)
 	case r.verdict == nested:
 		w.descend(v, path, pattern)
 	default:

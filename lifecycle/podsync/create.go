@@ -74,7 +74,11 @@ func (p *pass) containerConfig(
 	if err != nil {
 		return nil, err
 	}
-	return cri.ContainerConfig(in)
+	config, err := cri.ContainerConfig(in)
+	if err != nil {
+		return nil, err
+	}
+	return config, p.addDevices(timed, c, config)
 }
 
 func (p *pass) containerInput(ctx context.Context, c *v1.Container, number int32, imageRef string) (cri.ContainerInput, error) {

@@ -75,7 +75,7 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 		defer p.ticket.release()
 	}
 	for _, step := range []func(context.Context) error{
-		p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize, p.awaitHooks, p.startEphemeral, p.startInit, p.startRegular,
+		p.prepareDevices, p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize, p.awaitHooks, p.startEphemeral, p.startInit, p.startRegular,
 	} {
 		if err := ctx.Err(); err != nil {
 			p.result.add(err)

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/batch"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
@@ -142,7 +143,7 @@ var (
 
 // Options configure New. All fields are required except Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
 // SandboxReady, SandboxIPs, ClockOffset, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, DiscoverDNS, ResolvConf,
-// DiscoverHostDNS, AwaitNetwork, Logger and Registerer.
+// DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
 	Images  Images
@@ -199,6 +200,8 @@ type Options struct {
 	DiscoverHostDNS func(ctx context.Context) (servers []string, domain string, err error)
 	// AwaitNetwork is called before a container outside the host network is created, and returns when its pod's IPs may be used.
 	AwaitNetwork func(ctx context.Context, uid types.UID, ips []string) error
+	// Devices give containers the devices of plugins.
+	Devices []plugins.DeviceManager
 	// ResolvConf replaces the host's default resolver configuration.
 	ResolvConf ResolvConf
 	Clock      clock.Clock

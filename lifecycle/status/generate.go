@@ -39,6 +39,8 @@ type Input struct {
 	Resize []v1.PodCondition
 	// Actuated returns the resources last sent to the runtime for a running container; ok is false if they are unknown. Optional.
 	Actuated func(*cri.ContainerStatus) (r v1.ResourceRequirements, ok bool)
+	// DeviceHealth returns a container's allocatedResourcesStatus. If ok is false, the previous one is kept. Optional.
+	DeviceHealth func(*v1.Container) (statuses []v1.ResourceStatus, ok bool)
 	// Completed is set if the pod is known to have completed on its own, so that activeDeadlineSeconds no longer applies.
 	Completed bool
 	// Failure, if set, is why the node is failing the pod.
@@ -76,6 +78,7 @@ func Generate(in Input) v1.PodStatus {
 		EphemeralContainerStatuses: g.ephemeralContainers(),
 	}
 	g.setPodResources(&status)
+	g.setDeviceHealth(&status)
 	g.setPhase(&status)
 	g.setAddresses(&status)
 	status.Conditions = g.conditions(&status)

@@ -61,6 +61,8 @@ type Options struct {
 	// host (unix://, ssh://).
 	ImageCredentialProviderConfig string
 	ImageCredentialProviderBinDir string
+	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet on the host (unix://, ssh://).
+	NoPlugins bool
 	// Version is the version of this binary.
 	Version string
 	// Program is the tombolo binary, which serves as the connection holder and the CNI plugin (unix://). Without it, in-flight calls
@@ -184,7 +186,7 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 func connectLocal(o Options, target link.Target) (*Connection, error) {
 	stack, err := hoststack.Open(context.Background(), hoststack.Options{
 		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
-		Program: o.Program, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
+		Program: o.Program, NoPlugins: o.NoPlugins, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
 		ImageCredentials: imagecreds.Options{Config: o.ImageCredentialProviderConfig, BinDir: o.ImageCredentialProviderBinDir, Registerer: o.Registerer},
 		LinkLogger:       o.Logger, LinkRegisterer: o.Registerer,
 	})

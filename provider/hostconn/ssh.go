@@ -82,6 +82,9 @@ func (o Options) hostArgs() []string {
 	if o.ImageCredentialProviderConfig != "" || o.ImageCredentialProviderBinDir != "" {
 		args = append(args, "--image-credential-provider-config="+o.ImageCredentialProviderConfig, "--image-credential-provider-bin-dir="+o.ImageCredentialProviderBinDir)
 	}
+	if o.NoPlugins {
+		args = append(args, "--plugins=false")
+	}
 	if o.SSH.Policy != "" {
 		args = append(args, "--policy="+o.SSH.Policy)
 	}

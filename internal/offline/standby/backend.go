@@ -9,12 +9,14 @@ import (
 
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/imagecreds"
 	"github.com/tombolo-dev/tombolo/internal/imagereclaim"
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/plugins/pluginset"
 	"github.com/tombolo-dev/tombolo/internal/resolvconf"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
@@ -44,11 +46,18 @@ func ServerBackend(connect func() (conn *grpc.ClientConn, closeConn func(), err 
 			}
 		}
 		podNetwork := newNetwork(s, o, netpb.NewNetworkServiceClient(conn), runtime)
+		pluginSet := pluginset.New(pluginset.Options{
+			Conn: conn, NodeName: s.Node.Name, Node: o.Node, Recorder: o.Recorder, Clock: s.Clock, Logger: s.Logger.With("part", "plugins"),
+			Refresh: func(pods []types.UID) { s.Engine.Refresh(pods) },
+			Warn:    func(reason, message string) { o.Recorder.Event(o.Node(), v1.EventTypeWarning, reason, message) },
+		})
+		o.Plugins = pluginSet.ForEngine()
 		return func(ctx context.Context) {
 			defer closeConn()
 			var running sync.WaitGroup
 			defer running.Wait()
 			running.Go(func() { podNetwork.run(ctx) })
+			running.Go(func() { pluginSet.Run(ctx) })
 			monitor.Run(ctx)
 		}, nil
 	}

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // kubeletFile exists in the root directory of every kubelet, regardless of its configuration.
@@ -31,6 +32,7 @@ type Manager struct {
 	Root *os.Root
 
 	systemRoot string
+	mount      *rootmount.Mount // set by Share
 	lockFile   *os.File
 	locks      podLocks
 
@@ -66,11 +68,8 @@ func (m *Manager) open() (err error) {
 		return fmt.Errorf("pod logs directory %s is among the pod directories and would be removed with them: set --pod-logs-dir to another path, such as %s: %w",
 			m.LogsDir, filepath.Join(m.RootDir, "logs", "pods"), errdefs.ErrInvalidArgument)
 	}
-	if m.Root, err = os.OpenRoot(m.RealRoot); err != nil {
-		return fmt.Errorf("opening the root directory: %w", err)
-	}
-	if m.logs, err = os.OpenRoot(m.realLogs); err != nil {
-		return fmt.Errorf("opening the pod logs directory: %w", err)
+	if err := m.openDirs(); err != nil {
+		return err
 	}
 	if _, err := m.Root.Lstat(kubeletFile); err == nil {
 		return fmt.Errorf("%s is the root directory of a kubelet, whose pods would be removed: choose another (--root-dir on the node, --root on the host), or delete %s in it if the kubelet is no longer used: %w",
@@ -82,12 +81,30 @@ func (m *Manager) open() (err error) {
 	return fsutil.EnsureDir(m.Root, PodsDir, fsutil.PrivateDirMode)
 }
 
-// Close unlocks and closes the directories.
+func (m *Manager) openDirs() (err error) {
+	if m.Root, err = os.OpenRoot(m.RealRoot); err != nil {
+		return fmt.Errorf("opening the root directory: %w", err)
+	}
+	if m.logs, err = os.OpenRoot(m.realLogs); err != nil {
+		return fmt.Errorf("opening the pod logs directory: %w", err)
+	}
+	return nil
+}
+
+// Share puts the root directory on a shared mount, and opens the directories again there. Call it before any other method. A mount that
+// cannot be shared affects only plugins, so that failure is left for mount.Shared to report.
+func (m *Manager) Share(mount *rootmount.Mount) (err error) {
+	m.mount = mount
+	_ = mount.Share()
+	if err := errors.Join(m.Root.Close(), m.logs.Close()); err != nil {
+		return err
+	}
+	return m.openDirs()
+}
+
+// Close closes and unlocks the directories, and undoes Share unless the mount is in use.
 func (m *Manager) Close() error {
 	var errs []error
-	if m.lockFile != nil {
-		errs = append(errs, m.lockFile.Close())
-	}
 	if m.Root != nil {
 		errs = append(errs, m.Root.Close())
 	}
@@ -95,6 +112,12 @@ func (m *Manager) Close() error {
 	defer m.logsMu.Unlock()
 	if m.logs != nil {
 		errs = append(errs, m.logs.Close())
+	}
+	if m.mount != nil {
+		m.mount.Undo()
+	}
+	if m.lockFile != nil {
+		errs = append(errs, m.lockFile.Close())
 	}
 	return errors.Join(errs...)
 }

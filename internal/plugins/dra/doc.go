@@ -1,0 +1,13 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package dra is the node's end of Dynamic Resource Allocation. It has DRA drivers prepare and unprepare the ResourceClaims of pods,
+// passes the resulting CDI devices to containers, reports their health, and deletes the ResourceSlices of drivers that are gone.
+//
+// The host's records are the only state. A claim is recorded before it is prepared, and its record is removed after it was
+// unprepared, so an interrupted call is always repeated or undone.
+//
+// # Concurrency
+//
+// Each claim has a lock, which is held during the calls to its drivers. Pods that share no claim never wait for each other.
+package dra

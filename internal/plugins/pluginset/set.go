@@ -1,0 +1,73 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package pluginset
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/record"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/dra"
+	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+)
+
+// Options configure a Set. All fields except API and Registerer are required.
+type Options struct {
+	// Conn is the connection to the host's optional services.
+	Conn grpc.ClientConnInterface
+	// API is nil in the offline standby, which has only the host's records.
+	API      kubernetes.Interface
+	NodeName string
+	// Node returns the cached Node, or nil if there is none.
+	Node func() *v1.Node
+	// Refresh wakes the workers of pods. It must not block.
+	Refresh func(pods []types.UID)
+	// Warn records a warning event of the Node.
+	Warn       func(reason, message string)
+	Recorder   record.EventRecorder
+	Clock      clock.Clock
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Set is the managers of all plugin types, and the client that they share.
+type Set struct {
+	client *nodeplugins.Client
+	dra    *dra.Manager
+}
+
+// New returns a Set, which is idle until Run is called.
+func New(o Options) *Set {
+	s := &Set{client: nodeplugins.New(nodeplugins.Options{Conn: o.Conn, Warn: o.Warn, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer})}
+	s.dra = dra.New(dra.Options{Client: s.client, API: o.API, NodeName: o.NodeName, Refresh: o.Refresh, Clock: o.Clock, Logger: o.Logger})
+	return s
+}
+
+// ForEngine returns what the engine needs.
+func (s *Set) ForEngine() lifecycle.Plugins {
+	return lifecycle.Plugins{
+		Supported: s.client.Supported,
+		Devices:   []plugins.DeviceManager{s.dra},
+	}
+}
+
+// Run runs the client and the managers until ctx is canceled, and waits for them.
+func (s *Set) Run(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { s.dra.Run(ctx) })
+	s.client.Run(ctx, map[string]nodeplugins.Registrar{
+		plugins.TypeDRA: dra.Register,
+	})
+}

@@ -1,0 +1,44 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package podsync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	v1 "k8s.io/api/core/v1"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+)
+
+// prepareDevices allocates and prepares the pod's devices before anything starts. It runs for restarts too, because a reboot of the
+// host undoes the preparation.
+func (p *pass) prepareDevices(ctx context.Context) error {
+	if !p.actions.starts() {
+		return nil
+	}
+	for _, devices := range p.opts.Devices {
+		err := devices.Prepare(ctx, p.pod)
+		if err == nil {
+			continue
+		}
+		var failure *plugins.PodError
+		if errors.As(err, &failure) && ctx.Err() == nil {
+			p.event(v1.EventTypeWarning, failure.Reason, failure.Message)
+		}
+		return fmt.Errorf("preparing devices: %w", err)
+	}
+	return nil
+}
+
+func (p *pass) addDevices(ctx context.Context, c *v1.Container, config *runtimeapi.ContainerConfig) error {
+	for _, devices := range p.opts.Devices {
+		if err := devices.Configure(ctx, p.pod, c, config); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,33 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package status
+
+import (
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+)
+
+// setDeviceHealth sets the allocatedResourcesStatus of init and regular containers.
+func (g *generator) setDeviceHealth(status *v1.PodStatus) {
+	if g.in.DeviceHealth == nil {
+		return
+	}
+	set := func(containers []v1.Container, statuses, old []v1.ContainerStatus) {
+		for i := range statuses {
+			name := statuses[i].Name
+			c := slices.IndexFunc(containers, func(c v1.Container) bool { return c.Name == name })
+			if c < 0 {
+				continue
+			}
+			health, known := g.in.DeviceHealth(&containers[c])
+			if before := slices.IndexFunc(old, func(s v1.ContainerStatus) bool { return s.Name == name }); !known && before >= 0 {
+				health = old[before].AllocatedResourcesStatus
+			}
+			statuses[i].AllocatedResourcesStatus = health
+		}
+	}
+	set(g.in.Pod.Spec.InitContainers, status.InitContainerStatuses, g.old.InitContainerStatuses)
+	set(g.in.Pod.Spec.Containers, status.ContainerStatuses, g.old.ContainerStatuses)
+}
