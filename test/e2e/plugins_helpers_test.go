@@ -1,0 +1,218 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"google.golang.org/grpc"
+	v1 "k8s.io/api/core/v1"
+	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// servePlugin serves gRPC from the test process on a socket in the host's root directory, until stop is called or the test ends.
+func (k *tester) servePlugin(socket string, gate *callGate, register func(*grpc.Server)) (stop func()) {
+	k.Helper()
+	socket = filepath.Join(k.rootDir(), socket)
+	must(k.T, os.MkdirAll(filepath.Dir(socket), 0o750))
+	dir, err := os.Open(filepath.Dir(socket))
+	must(k.T, err)
+	_ = os.Remove(socket)
+	// The full path is too long for a socket address. The listener removes the socket through dir, so dir stays open.
+	listener, err := net.Listen("unix", fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(socket)))
+	must(k.T, err)
+	server := grpc.NewServer(grpc.UnaryInterceptor(gate.intercept))
+	register(server)
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = server.Serve(listener) })
+	stop = sync.OnceFunc(func() {
+		server.Stop()
+		serving.Wait()
+		dir.Close()
+	})
+	k.Cleanup(stop)
+	return stop
+}
+
+// registrar is a plugin's registration socket.
+type registrar struct {
+	registerapi.UnimplementedRegistrationServer
+	info *registerapi.PluginInfo
+	stop func()
+
+	mu     sync.Mutex
+	status *registerapi.RegistrationStatus
+}
+
+func (r *registrar) GetInfo(context.Context, *registerapi.InfoRequest) (*registerapi.PluginInfo, error) {
+	return r.info, nil
+}
+
+func (r *registrar) NotifyRegistrationStatus(_ context.Context, status *registerapi.RegistrationStatus) (*registerapi.RegistrationStatusResponse, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.status = status
+	return &registerapi.RegistrationStatusResponse{}, nil
+}
+
+// registerPlugin creates a registration socket, and returns the first registration status that arrives there.
+func (k *tester) registerPlugin(gate *callGate, info *registerapi.PluginInfo) (*registrar, *registerapi.RegistrationStatus) {
+	k.Helper()
+	r := k.offerPlugin(gate, info)
+	return r, k.awaitRegistration(r)
+}
+
+// offerPlugin creates a registration socket.
+func (k *tester) offerPlugin(gate *callGate, info *registerapi.PluginInfo) *registrar {
+	k.Helper()
+	r := &registrar{info: info}
+	r.stop = k.servePlugin("plugins_registry/"+strings.ReplaceAll(info.GetName(), "/", "-")+"-reg.sock", gate, func(server *grpc.Server) {
+		registerapi.RegisterRegistrationServer(server, r)
+	})
+	return r
+}
+
+func (k *tester) awaitRegistration(r *registrar) (status *registerapi.RegistrationStatus) {
+	k.Helper()
+	eventually(k.T, usual, "the registration status of "+r.info.GetName(), func() error {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if status = r.status; status == nil {
+			return errNotYet
+		}
+		return nil
+	})
+	return status
+}
+
+// callGate holds calls to a plugin. The zero value holds none.
+type callGate struct {
+	mu   sync.Mutex
+	next map[string]*heldCall // by method name, without the service
+}
+
+type heldCall struct {
+	arrived, released, finished chan struct{}
+}
+
+// holdNext holds the next call of a method.
+func (g *callGate) holdNext(method string) *heldCall {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	held := &heldCall{make(chan struct{}), make(chan struct{}), make(chan struct{})}
+	g.next = map[string]*heldCall{method: held}
+	return held
+}
+
+// intercept lets a held call take effect even if its caller is gone, as it would in a real plugin.
+func (g *callGate) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	g.mu.Lock()
+	held := g.next[path.Base(info.FullMethod)]
+	delete(g.next, path.Base(info.FullMethod))
+	g.mu.Unlock()
+	if held != nil {
+		defer close(held.finished)
+		close(held.arrived)
+		<-held.released
+		ctx = context.WithoutCancel(ctx)
+	}
+	return handle(ctx, request)
+}
+
+// pluginFault is an outage between the node and a plugin.
+type pluginFault struct {
+	name       string
+	begin, end func(*tester)
+}
+
+var pluginFaults = []pluginFault{
+	{"cut-link", func(k *tester) {
+		must(k.T, k.host.Disconnect(k.Context()))
+		k.awaitNotReady()
+	}, func(k *tester) { must(k.T, k.host.Reconnect(k.Context())) }},
+	{"kill-node", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }},
+	{"kill-host", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(context.WithoutCancel(k.Context()))) }},
+}
+
+func (k *tester) awaitNotReady() {
+	k.Helper()
+	eventually(k.T, usual, "the node is NotReady", func() error {
+		condition, err := k.readyCondition(k.Context())
+		if err == nil && condition.Status == v1.ConditionTrue {
+			return errNotYet
+		}
+		return err
+	})
+}
+
+// onEachLink runs a long test in parallel on a site of its own for each of tls://, ssh:// and reverse://.
+func onEachLink(t *testing.T, sitePrefix string, test func(*tester)) {
+	t.Helper()
+	testbed.Long(t)
+	t.Parallel()
+	e := require(t)
+	for _, kind := range []string{"tls", "ssh", "reverse"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			s := e.newSite(sitePrefix + "-" + kind)
+			must(t, s.reachBy(kind))
+			s.startFor(t)
+			test(on(t, s))
+		})
+	}
+}
+
+// interrupt runs trigger, which must cause a call of the method, and begins the fault during that call. The plugin then completes the
+// call, whose response is lost. meanwhile, if not nil, runs before the fault ends.
+func (k *tester) interrupt(fault pluginFault, gate *callGate, method string, trigger, meanwhile func()) {
+	k.Helper()
+	k.Logf("%s during %s", fault.name, method)
+	held := gate.holdNext(method)
+	release := sync.OnceFunc(func() { close(held.released) })
+	defer release()
+	trigger()
+	k.awaitClosed(held.arrived, "a call of "+method)
+	fault.begin(k)
+	release()
+	k.awaitClosed(held.finished, "the end of "+method)
+	if meanwhile != nil {
+		meanwhile()
+	}
+	fault.end(k)
+	must(k.T, k.awaitReady(k.Context()))
+}
+
+func (k *tester) awaitClosed(channel <-chan struct{}, what string) {
+	k.Helper()
+	eventually(k.T, usual, what, func() error {
+		select {
+		case <-channel:
+			return nil
+		default:
+			return errNotYet
+		}
+	})
+}
+
+// awaitRecords waits until the host has this many plugin records of a kind.
+func (k *tester) awaitRecords(kind string, count int) {
+	k.Helper()
+	eventually(k.T, usual, fmt.Sprintf("%d records of %s", count, kind), func() error {
+		files, err := filepath.Glob(filepath.Join(k.rootDir(), "plugin-records", kind, "*.json"))
+		if err == nil && len(files) != count {
+			err = fmt.Errorf("there are %q", files)
+		}
+		return err
+	})
+}
