@@ -42,6 +42,7 @@ func Evaluate(o *Observed) []Finding {
 		findings = append(findings, evaluateRuntime(o)...)
 		findings = append(findings, evaluateCgroups(o.Machine)...)
 		findings = append(findings, evaluateDisk(o.Machine)...)
+		findings = append(findings, evaluatePlugins(o.plugins)...)
 		findings = append(findings, o.offline.evaluate()...)
 	}
 	for _, c := range o.Certificates {

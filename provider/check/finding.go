@@ -27,6 +27,7 @@ const (
 	checkNetwork      = "network"
 	checkCgroups      = "cgroups"
 	checkDisk         = "disk"
+	checkPlugins      = "plugins"
 	checkOffline      = "offline"
 	checkCertificates = "certificates"
 	checkAPI          = "api"

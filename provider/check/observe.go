@@ -106,6 +106,7 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 		return
 	}
 	out.resolvConf = observeResolvConf(ctx, conn, o.ResolvConf)
+	out.plugins = observePlugins(ctx, conn)
 	out.offline = o.observeOffline(ctx, out.Target, conn)
 	runtime := cri.NewClient(conn.CRI, cri.ClientOptions{Clock: o.Clock})
 	out.Runtime, out.RuntimeErr = runtime.Version(ctx)
@@ -180,6 +181,7 @@ type Observed struct {
 	ImagesErr  error
 	network    observedNetwork
 	resolvConf *resolvConf
+	plugins    *pluginSupport
 	offline    observedOffline
 
 	Certificates []Certificate
