@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/hoststatus"
 	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
@@ -48,7 +49,10 @@ func (m *machine) storeCheckpoint(t *testing.T) {
 		t.Skip(err)
 	}
 	noError(t, err)
-	t.Cleanup(func() { noError(t, checkpoint.Destroy(m.root())) })
+	t.Cleanup(func() {
+		noError(t, checkpoint.Destroy(m.root()))
+		noError(t, rootmount.Unbind(m.root())) // the checkpoint's mount kept the host from removing its own
+	})
 	store, err := checkpoint.Open(m.root(), nil)
 	noError(t, err)
 	defer store.Close()

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/hoststatus"
 	"github.com/tombolo-dev/tombolo/internal/network/router"
 	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // lockFile and local.PodsDir exist in every root directory that a host process has used.
@@ -61,6 +62,9 @@ func (r *reset) removeRoot() error {
 	if _, err := removeMatches(r.RootDir, stateFiles...); err != nil {
 		return err
 	}
+	if err := removePluginFiles(r.RootDir); err != nil {
+		return err
+	}
 	if logs, err := filepath.Rel(r.RootDir, r.PodLogsDir); err == nil && filepath.IsLocal(logs) {
 		removeEmptyDir(filepath.Join(r.RootDir, filepath.Dir(logs), "containers"))
 		for ; logs != "."; logs = filepath.Dir(logs) {
@@ -74,6 +78,9 @@ func (r *reset) removeRoot() error {
 	names = slices.DeleteFunc(names, func(name string) bool {
 		return name == lockFile || name == local.PodsDir && isEmpty(filepath.Join(r.RootDir, name))
 	})
+	if err := rootmount.Unbind(r.RootDir); err != nil {
+		return err
+	}
 	if len(names) > 0 {
 		r.removed("Tombolo's state in %s", r.RootDir)
 		r.left("%s, because it has files that Tombolo did not create: %s", r.RootDir, strings.Join(names, ", "))
