@@ -42,6 +42,7 @@ type world struct {
 	metrics *prometheus.Registry
 	engine  *Engine
 	machine fakeMachine // of engines started from now on
+	plugins Plugins     // of engines started from now on
 }
 
 // inWorld runs body with an engine running, in a bubble with a fake clock.
@@ -61,8 +62,8 @@ func (w *world) start() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.metrics = prometheus.NewRegistry()
 	e, err := New(Options{
-		Registerer: w.metrics,
-		Source:     w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
+		Registerer: w.metrics, Plugins: w.plugins,
+		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity, ClusterDomain: "cluster.local", MaxPods: w.maxPods,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/dynamic-resource-allocation/resourceclaim"
 	drav1 "k8s.io/kubelet/pkg/apis/dra/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
@@ -93,8 +95,11 @@ func (m *Manager) reserve(ctx context.Context, state *nodeplugins.State, pod *v1
 			claim = current
 		case claim.UID != current.UID:
 			return nil, fmt.Errorf("old ResourceClaim with same name %s and different UID %s still exists; its pod must terminate first", claim.Name, claim.UID)
-		case claim.PreparedIn != state.BootID && !slices.Equal(claim.Drivers, current.Drivers):
-			return nil, fmt.Errorf("ResourceClaim %s is being unprepared", claim.Name)
+		case !slices.Equal(claim.Drivers, current.Drivers) || !slices.Equal(claim.Exclusive, current.Exclusive):
+			return nil, fmt.Errorf("ResourceClaim %s was allocated again while a pod still uses its previous devices", claim.Name)
+		}
+		if err := claim.checkExclusive(stored); err != nil {
+			return nil, err
 		}
 		for _, driver := range claim.Drivers {
 			if _, err := endpointOf(state, driver); err != nil {
@@ -140,6 +145,9 @@ func newRecord(pod *v1.Pod, ref claimRef, claim *resourcev1.ResourceClaim) (Clai
 	record := Claim{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID}
 	for _, result := range claim.Status.Allocation.Devices.Results {
 		record.Drivers = append(record.Drivers, result.Driver)
+		if result.ShareID == nil && !ptr.Deref(result.AdminAccess, false) {
+			record.Exclusive = append(record.Exclusive, path.Join(result.Driver, result.Pool, result.Device))
+		}
 	}
 	slices.Sort(record.Drivers)
 	record.Drivers = slices.Compact(record.Drivers)

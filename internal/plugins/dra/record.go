@@ -4,6 +4,7 @@
 package dra
 
 import (
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -19,6 +20,8 @@ type Claim struct {
 	UID       types.UID `json:"uid"`
 	// Drivers are the drivers of the allocated devices, sorted.
 	Drivers []string `json:"drivers"`
+	// Exclusive are the allocated devices that no other claim may have, as DRIVER/POOL/DEVICE.
+	Exclusive []string `json:"exclusive,omitempty"`
 	// Pods are the pods that use the claim. The last one stays until the claim is unprepared.
 	Pods []types.UID `json:"pods"`
 	// PreparedIn is the boot ID at which all drivers had prepared the claim. It is empty before that, and once unpreparing has begun.
@@ -43,3 +46,16 @@ func recordName(namespace, name string) string { return namespace + "/" + name }
 func (c *Claim) recordName() string { return recordName(c.Namespace, c.Name) }
 
 func (c *Claim) usedBy(pod types.UID) bool { return slices.Contains(c.Pods, pod) }
+
+// checkExclusive fails if another record has one of the claim's devices. The control plane reallocates the devices of a force-deleted
+// pod at once, although its containers may still run.
+func (c *Claim) checkExclusive(records map[string]Claim) error {
+	for name, other := range records {
+		for _, device := range c.Exclusive {
+			if name != c.recordName() && slices.Contains(other.Exclusive, device) {
+				return fmt.Errorf("device %s is still in use for ResourceClaim %s, whose pod must terminate first", device, name)
+			}
+		}
+	}
+	return nil
+}

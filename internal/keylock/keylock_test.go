@@ -1,0 +1,35 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package keylock
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+func TestLockWaitsOnlyForSharedKeys(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var locks Locks[string]
+		lock := func(keys ...string) (func(), error) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			return locks.Lock(ctx, keys...)
+		}
+		unlock, _ := lock("a", "b", "a")
+		if _, err := lock("c", "b"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("locking a held key: %v", err)
+		}
+		if _, err := lock("c"); err != nil {
+			t.Fatalf("a failed Lock kept a key: %v", err)
+		}
+		time.AfterFunc(time.Second, unlock)
+		if _, err := lock("b", "a"); err != nil {
+			t.Fatalf("locking released keys: %v", err)
+		}
+	})
+}
