@@ -175,6 +175,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 		TellPodRanges: runtime.SetPodCIDRs, External: o.frontend.nodeController(),
 		Machine: n.monitor, Engine: n.engineReady,
 		Pressure: func() []v1.NodeConditionType { return n.engine.Pressure() },
+		Devices:  func() (capacity, allocatable v1.ResourceList, known bool) { return n.plugins.DeviceResources() },
 		Client:   clients.heartbeat, Watches: clients.general, Recorder: n.recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})
 	n.objects = objects.New(objects.Options{

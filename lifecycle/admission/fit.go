@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+	apiresource "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/component-helpers/resource"
 
 	"github.com/tombolo-dev/tombolo/cri"
@@ -40,7 +41,8 @@ func shortages(pod *v1.Pod, others []*v1.Pod, facts Facts) (out []shortage) {
 	if facts.Node == nil {
 		return out
 	}
-	// The node copies an extended resource from capacity to allocatable, and a pod can arrive before that write.
+	// Extended resources count against the capacity. A pod can arrive before the node has copied an administrator's resource to
+	// allocatable, and a device plugin's allocatable is zero while it registers again. Allocation checks the devices' health.
 	allocatable := podrules.ExtendedResources(facts.Node.Status.Capacity)
 	for name, quantity := range facts.Node.Status.Allocatable {
 		if _, copied := allocatable[name]; !copied {
@@ -53,10 +55,10 @@ func shortages(pod *v1.Pod, others []*v1.Pod, facts Facts) (out []shortage) {
 // resourceShortages compares the sum of all requests with allocatable. It skips resources that the Node does not report, except
 // huge pages: the host's capacity may not be known yet, and an undeclared extended resource is managed outside the node.
 func resourceShortages(pod *v1.Pod, others []*v1.Pod, allocatable v1.ResourceList) (out []shortage) {
-	wanted := resource.PodRequests(pod, resource.PodResourcesOptions{})
+	wanted := nodeRequests(pod)
 	used := v1.ResourceList{}
 	for _, other := range others {
-		for name, q := range resource.PodRequests(other, resource.PodResourcesOptions{}) {
+		for name, q := range nodeRequests(other) {
 			sum := used[name]
 			sum.Add(q)
 			used[name] = sum
@@ -76,6 +78,19 @@ func resourceShortages(pod *v1.Pod, others []*v1.Pod, allocatable v1.ResourceLis
 		}
 	}
 	return out
+}
+
+// nodeRequests returns what a pod needs from the Node's resources, which excludes the extended resources that DRA serves.
+func nodeRequests(pod *v1.Pod) v1.ResourceList {
+	if pod.Status.ExtendedResourceClaimStatus != nil {
+		pod = pod.DeepCopy()
+		for _, c := range podrules.Containers(pod) {
+			maps.DeleteFunc(c.Resources.Requests, func(name v1.ResourceName, _ apiresource.Quantity) bool {
+				return podrules.ServedByDRA(pod, c.Name, name)
+			})
+		}
+	}
+	return resource.PodRequests(pod, resource.PodResourcesOptions{})
 }
 
 // amount returns a quantity in the kubelet's unit: millicores for CPU, whole units otherwise.

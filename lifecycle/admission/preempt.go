@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/component-helpers/resource"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -94,7 +93,7 @@ func requested(pod *v1.Pod, name v1.ResourceName) int64 {
 	if name == v1.ResourcePods {
 		return 1
 	}
-	return amount(name, resource.PodRequests(pod, resource.PodResourcesOptions{}))
+	return amount(name, nodeRequests(pod))
 }
 
 // selectVictims takes from each QoS class, best first, only what the worse classes cannot provide. Within a class it repeatedly takes

@@ -223,7 +223,7 @@ var annotationRules = []rule{
 
 const (
 	hugePages      = "uses the host's huge pages; limits are enforced if the host has the hugetlb cgroup controller"
-	extended       = "an extended resource is counted if the Node declares it, and ignored otherwise; no device is attached"
+	extended       = "an extended resource gets its devices from a [device plugin or DRA driver](gpus.md); without either, it is counted if the Node declares it, and ignored otherwise"
 	probedByHost   = "runs from the host; a link outage does not count as a failure"
 	seccompOnHost  = "`Localhost` profiles are copied to the host from the node's `--seccomp-profile-dir`, or read from `seccomp` in the host's root directory"
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"

@@ -4,6 +4,7 @@
 package podrules
 
 import (
+	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -18,4 +19,12 @@ func ExtendedResources(list v1.ResourceList) v1.ResourceList {
 		}
 	}
 	return out
+}
+
+// ServedByDRA reports whether the scheduler has allocated a ResourceClaim for a container's request of an extended resource.
+func ServedByDRA(pod *v1.Pod, container string, name v1.ResourceName) bool {
+	claim := pod.Status.ExtendedResourceClaimStatus
+	return claim != nil && slices.ContainsFunc(claim.RequestMappings, func(m v1.ContainerExtendedResourceRequest) bool {
+		return m.ContainerName == container && m.ResourceName == string(name)
+	})
 }

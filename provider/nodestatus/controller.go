@@ -16,7 +16,6 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
@@ -29,7 +28,7 @@ const (
 	// While registration is blocked, a new reason is logged after waitingLogPeriod and the same one after waitingRepeatPeriod.
 	waitingLogPeriod    = 5 * time.Second
 	waitingRepeatPeriod = time.Minute
-	// writeTimeout bounds one update of status.images or of the runtime's pod CIDRs.
+	// writeTimeout bounds one update of status.images, of the device capacity or of the runtime's pod CIDRs.
 	writeTimeout = 10 * time.Second
 )
 
@@ -41,7 +40,7 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except TellPodRanges, External and Logger are required.
+// Options configure a Controller. All fields except TellPodRanges, Devices, External and Logger are required.
 type Options struct {
 	Config  Config
 	Machine Machine
@@ -57,6 +56,8 @@ type Options struct {
 	Watches kubernetes.Interface
 	// Pressure returns the pressure conditions that are true. If it is nil, the kubelet's default thresholds apply.
 	Pressure func() []v1.NodeConditionType
+	// Devices, if set, returns the extended resources of device plugins, and whether the host has reported them. It must not block.
+	Devices func() (capacity, allocatable v1.ResourceList, known bool)
 	// Recorder records Node events.
 	Recorder record.EventRecorder
 	Clock    clock.Clock
@@ -88,6 +89,8 @@ type Controller struct {
 	server       serverVersion
 	// resolvConf is the content of the host's resolv.conf when it was last checked, or nil.
 	resolvConf *string
+	// devicesFailedAt is when publishDevices last failed.
+	devicesFailedAt time.Time
 
 	mu sync.Mutex
 	// newest is the most recently computed Node.
@@ -157,6 +160,7 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 		wg.Go(func() { c.registerWith(ctx, c.opts.External) })
 	}
 	c.publish(ctx, node)
+	c.publishDevices(ctx)
 	c.publishImages(ctx, &state)
 	c.reportOutages(&state)
 	c.reportSchedulable()
@@ -196,7 +200,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	var prior []v1.NodeCondition
 	if api != nil {
 		prior = api.Status.Conditions
-		maps.Copy(node.Status.Allocatable, podrules.ExtendedResources(api.Status.Capacity))
+		maps.Copy(node.Status.Allocatable, c.devices().extendedAllocatable(api))
 	} else if c.sent != nil {
 		prior = c.sent.Status.Conditions
 	}

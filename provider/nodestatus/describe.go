@@ -69,7 +69,7 @@ var declaredFeatures = []string{
 }
 
 // resources lists the capacity and allocatable entries that this package owns besides huge pages. Of an extended resource, it
-// owns only the allocatable entry.
+// owns only the allocatable entry; see publishDevices for the capacity of device plugins.
 var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage, v1.ResourcePods}
 
 // describe builds the Node, without conditions, from the host's facts. Fields that the runtime has not reported yet are omitted.

@@ -49,7 +49,8 @@ func ServerBackend(connect func() (conn *grpc.ClientConn, closeConn func(), err 
 		pluginSet := pluginset.New(pluginset.Options{
 			Conn: conn, NodeName: s.Node.Name, Node: o.Node, Recorder: o.Recorder, Clock: s.Clock, Logger: s.Logger.With("part", "plugins"),
 			Refresh: func(pods []types.UID) { s.Engine.Refresh(pods) },
-			Warn:    func(reason, message string) { o.Recorder.Event(o.Node(), v1.EventTypeWarning, reason, message) },
+			Pods:    func() ([]*v1.Pod, bool) { return s.Engine.UnfinishedPods() }, ResourcesChanged: func() {},
+			Warn: func(reason, message string) { o.Recorder.Event(o.Node(), v1.EventTypeWarning, reason, message) },
 		})
 		o.Plugins = pluginSet.ForEngine()
 		return func(ctx context.Context) {

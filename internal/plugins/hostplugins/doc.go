@@ -6,6 +6,6 @@
 //
 // # Concurrency
 //
-// Host.Close cancels and waits for all goroutines: the registry watcher, one for each socket, and one for each call with keys.
+// Host.Close cancels and waits for all goroutines: the registry watcher, the servers, one for each plugin, and one for each call with keys.
 // Host.mu guards the plugins and the in-flight calls, and is never held during I/O.
 package hostplugins

@@ -130,6 +130,7 @@ func (h *Host) Start(policy Policy) {
 	h.start.Do(func() {
 		h.policy = policy
 		h.running.Go(func() { h.watchRegistry(h.ctx) })
+		h.running.Go(func() { h.serveDevicePlugins(h.ctx) })
 	})
 }
 

@@ -69,6 +69,8 @@ func (h *Host) register(ctx context.Context, socket socketFile) error {
 		return r.deny(ctx, err)
 	case err != nil:
 		return errors.Join(err, r.notifyPlugin(ctx, err.Error()))
+	case r.info.GetType() == plugins.TypeDevice:
+		return r.registerDevicePlugin(ctx)
 	}
 	return r.registerDriver(ctx)
 }
@@ -100,10 +102,15 @@ func (r *registration) check() error {
 		return fmt.Errorf("the endpoint %q must be the absolute path of a socket, such as %s/%s/NAME/plugin.sock",
 			r.endpointPath, plugins.KubeletDir, plugins.PluginsDir)
 	}
-	if err := r.allow(r.info.GetType(), r.info.GetName()); err != nil {
+	return r.allowEndpoint(r.info, r.endpointPath)
+}
+
+// allowEndpoint checks a plugin's name and the path of its endpoint against the host policy.
+func (h *Host) allowEndpoint(info *pluginpb.Plugin, path string) error {
+	if err := h.allow(info.GetType(), info.GetName()); err != nil {
 		return err
 	}
-	socket, err := r.openSocket(r.endpointPath)
+	socket, err := h.openSocket(path)
 	if errdefs.IsPermissionDenied(err) {
 		return err
 	}

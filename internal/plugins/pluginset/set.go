@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/plugins/dra"
 	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -33,6 +34,10 @@ type Options struct {
 	Node func() *v1.Node
 	// Refresh wakes the workers of pods. It must not block.
 	Refresh func(pods []types.UID)
+	// Pods returns the pods that may still run, and whether that list is complete. It must not block.
+	Pods func() (pods []*v1.Pod, synced bool)
+	// ResourcesChanged reports that the result of DeviceResources has changed. It must not block.
+	ResourcesChanged func()
 	// Warn records a warning event of the Node.
 	Warn       func(reason, message string)
 	Recorder   record.EventRecorder
@@ -43,14 +48,19 @@ type Options struct {
 
 // Set is the managers of all plugin types, and the client that they share.
 type Set struct {
-	client *nodeplugins.Client
-	dra    *dra.Manager
+	client  *nodeplugins.Client
+	dra     *dra.Manager
+	devices *deviceplugin.Manager
 }
 
 // New returns a Set, which is idle until Run is called.
 func New(o Options) *Set {
 	s := &Set{client: nodeplugins.New(nodeplugins.Options{Conn: o.Conn, Warn: o.Warn, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer})}
 	s.dra = dra.New(dra.Options{Client: s.client, API: o.API, NodeName: o.NodeName, Refresh: o.Refresh, Clock: o.Clock, Logger: o.Logger})
+	s.devices = deviceplugin.New(deviceplugin.Options{
+		Client: s.client, Offline: o.API == nil, Node: o.Node, Pods: o.Pods, Refresh: o.Refresh, ResourcesChanged: o.ResourcesChanged,
+		Clock: o.Clock, Logger: o.Logger,
+	})
 	return s
 }
 
@@ -58,14 +68,20 @@ func New(o Options) *Set {
 func (s *Set) ForEngine() lifecycle.Plugins {
 	return lifecycle.Plugins{
 		Supported: s.client.Supported,
-		Devices:   []plugins.DeviceManager{s.dra},
+		Devices:   []plugins.DeviceManager{s.devices, s.dra},
 	}
+}
+
+// DeviceResources returns the extended resources of device plugins. known is false until the host has responded.
+func (s *Set) DeviceResources() (capacity, allocatable v1.ResourceList, known bool) {
+	return s.devices.Resources()
 }
 
 // Run runs the client and the managers until ctx is canceled, and waits for them.
 func (s *Set) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
+	wg.Go(func() { s.devices.Run(ctx) })
 	wg.Go(func() { s.dra.Run(ctx) })
 	s.client.Run(ctx, map[string]nodeplugins.Registrar{
 		plugins.TypeDRA: dra.Register,
