@@ -159,20 +159,11 @@ func (m *Member) tlsConfig() (*tls.Config, error) {
 
 // retry calls do until it succeeds. It returns false if ctx is canceled first.
 func (m *Member) retry(ctx context.Context, action string, do func(context.Context) error) bool {
-	for delay := backoff.Exponential(time.Second, claimedPeriod); ; m.sleep(ctx, delay.Step()) {
+	for delay := backoff.Exponential(time.Second, claimedPeriod); ; backoff.Sleep(ctx, m.o.Clock, delay.Step()) {
 		err := do(ctx)
 		if err == nil || ctx.Err() != nil {
 			return err == nil
 		}
 		m.o.Logger.Warn("Pool operation failed; retrying", "action", action, "error", err)
-	}
-}
-
-func (m *Member) sleep(ctx context.Context, duration time.Duration) {
-	timer := m.o.Clock.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-	case <-ctx.Done():
 	}
 }

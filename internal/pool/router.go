@@ -17,6 +17,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/internal/connlimit"
 )
 
@@ -92,7 +93,7 @@ func (r *router) listen(ctx context.Context, listener net.Listener, decide route
 		}
 		if err != nil {
 			r.rejectLog.Warn("Failed to accept connection", "address", listener.Addr().String(), "error", err)
-			r.sleep(ctx, time.Second)
+			backoff.Sleep(ctx, r.o.Clock, time.Second)
 			continue
 		}
 		routing, cancel := context.WithTimeout(ctx, routeTimeout)

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -68,7 +69,7 @@ func (d Drain) Run(ctx context.Context) error {
 			lastLine = line
 			fmt.Fprintln(d.Progress, line)
 		}
-		if !sleep(ctx, d.Clock, pollPeriod) {
+		if !backoff.Sleep(ctx, d.Clock, pollPeriod) {
 			return ctx.Err()
 		}
 	}

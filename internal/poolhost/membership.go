@@ -13,8 +13,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"k8s.io/utils/clock"
-
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
@@ -103,7 +102,7 @@ func (m Membership) Forget(ctx context.Context) error {
 		if err == nil {
 			break
 		}
-		if m.Files.Clock.Since(start) >= forgetTimeout || !sleep(ctx, m.Files.Clock, pollPeriod) {
+		if m.Files.Clock.Since(start) >= forgetTimeout || !backoff.Sleep(ctx, m.Files.Clock, pollPeriod) {
 			return fmt.Errorf("removing the pods of the former node: %w", err)
 		}
 	}
@@ -111,16 +110,4 @@ func (m Membership) Forget(ctx context.Context) error {
 		return err
 	}
 	return nil
-}
-
-// sleep returns false if ctx is canceled before the duration elapses.
-func sleep(ctx context.Context, clk clock.Clock, duration time.Duration) bool {
-	timer := clk.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

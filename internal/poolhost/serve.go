@@ -11,6 +11,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
@@ -45,7 +46,7 @@ func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFun
 	defer watch.Wait()
 	defer stop(nil)
 	watch.Go(func() {
-		for sleep(serving, m.Files.Clock, pollPeriod) {
+		for backoff.Sleep(serving, m.Files.Clock, pollPeriod) {
 			// Any other read error, such as EMFILE, must not cost the pods.
 			if _, err := m.Files.Leaf(); errdefs.IsNotFound(err) || m.joinedAgain(claim) {
 				stop(errSlotGone)
@@ -84,7 +85,7 @@ func (m Membership) awaitJoin(ctx context.Context, claim string, logger *slog.Lo
 				logger.Warn("Failed to remove the pods of the former node; retrying", "error", err)
 			}
 		}
-		if !sleep(ctx, m.Files.Clock, pollPeriod) {
+		if !backoff.Sleep(ctx, m.Files.Clock, pollPeriod) {
 			return false
 		}
 	}

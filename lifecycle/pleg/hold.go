@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 // holdFor limits how long Hold defers an inspection, so that a long sync does not hide container changes from other readers.
@@ -101,7 +102,7 @@ func (l *loop) inspectAllDue(ctx context.Context) {
 
 func (l *loop) inspectAfterHold(ctx context.Context, uid types.UID) {
 	l.tasks.Go(func() {
-		if l.p.sleep(ctx, holdFor) {
+		if backoff.Sleep(ctx, l.p.o.Clock, holdFor) {
 			l.post(ctx, func(ctx context.Context) { l.inspectIfDue(ctx, uid) })
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 // exitReasonDelay is the delay before a killed container is inspected again. The runtime may only learn of an OOM kill after the
@@ -45,7 +46,7 @@ func (l *loop) inspectLater(ctx context.Context, uid types.UID) {
 	l.p.mu.Unlock()
 	l.tasks.Go(func() {
 		defer close(e.requested)
-		if l.p.sleep(ctx, exitReasonDelay) {
+		if backoff.Sleep(ctx, l.p.o.Clock, exitReasonDelay) {
 			l.p.RequestInspection(uid)
 			e.at = l.p.o.Clock.Now().Add(-1) // the inspection may start at the same clock reading
 		}

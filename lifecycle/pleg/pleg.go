@@ -340,18 +340,6 @@ func (p *PLEG) Healthy() error {
 	return nil
 }
 
-// sleep waits for d and reports whether it elapsed before ctx was canceled.
-func (p *PLEG) sleep(ctx context.Context, d time.Duration) bool {
-	timer := p.o.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C():
-		return true
-	}
-}
-
 func (p *PLEG) send(e Event) {
 	select {
 	case p.events <- e:

@@ -65,7 +65,7 @@ func (l *loop) keepWatching(ctx context.Context) {
 		if errdefs.IsNotImplemented(err) {
 			delay = l.p.o.SafetyPeriod
 		}
-		if !l.p.sleep(ctx, delay) {
+		if !backoff.Sleep(ctx, l.p.o.Clock, delay) {
 			return
 		}
 	}

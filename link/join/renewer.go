@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 )
 
 const (
@@ -56,7 +58,7 @@ func (r *Renewer) Run(ctx context.Context) {
 			left = max(delay, r.untilRenewal(cert))
 		}
 		step := min(left, maxSleep)
-		if !r.sleep(ctx, wait.Jitter(step, renewJitter)) {
+		if !backoff.Sleep(ctx, r.o.Files.Clock, wait.Jitter(step, renewJitter)) {
 			return
 		}
 		delay = max(0, delay-step)
@@ -67,18 +69,6 @@ func (r *Renewer) Run(ctx context.Context) {
 		default:
 			delay = retryInterval
 		}
-	}
-}
-
-// sleep returns false if ctx is canceled before the duration elapses.
-func (r *Renewer) sleep(ctx context.Context, duration time.Duration) bool {
-	timer := r.o.Files.Clock.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

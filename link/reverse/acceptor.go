@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/internal/connlimit"
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
@@ -174,7 +175,7 @@ func (a *Acceptor) accept(ctx context.Context) {
 		}
 		if err != nil {
 			a.o.Logger.Warn("Failed to accept host connection", "address", a.Addr().String(), "error", err)
-			if !a.sleep(ctx, acceptRetryDelay) {
+			if !backoff.Sleep(ctx, a.o.Clock, acceptRetryDelay) {
 				return
 			}
 			continue
@@ -195,18 +196,6 @@ func (a *Acceptor) startHandshake(ctx context.Context, raw net.Conn) {
 		defer release()
 		a.handshake(ctx, raw, release)
 	})
-}
-
-// sleep returns false if ctx is canceled before the duration elapses.
-func (a *Acceptor) sleep(ctx context.Context, duration time.Duration) bool {
-	timer := a.o.Clock.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // handshake authenticates a connection and dispatches it by ALPN protocol. The connection is closed when ctx is done.
@@ -296,7 +285,7 @@ func (a *Acceptor) authorize(cert *x509.Certificate) (hostID, reason string, err
 // revalidate closes the host's connection once its certificate is revoked or has expired. If Until fails for another reason, the
 // last known expiry applies.
 func (a *Acceptor) revalidate(ctx context.Context) {
-	for a.sleep(ctx, revalidatePeriod) {
+	for backoff.Sleep(ctx, a.o.Clock, revalidatePeriod) {
 		c := a.newest()
 		if c == nil {
 			continue
