@@ -197,7 +197,7 @@ func TestDRACallsSurviveOutages(t *testing.T) {
 
 		// Only the record knows of a claim whose pod was force-deleted before the node learned that the claim was prepared.
 		var pod *v1.Pod
-		k.interrupt(pluginFaults[1], &d.gate, "NodePrepareResources", func() { pod = d.createPod("forced") }, func() { k.forceRemove(pod) })
+		k.interrupt(killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("forced") }, func() { k.forceRemove(pod) })
 		d.awaitPrepared("bystander")
 
 		d.awaitDevice(bystander, 1)

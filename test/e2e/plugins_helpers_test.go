@@ -136,12 +136,14 @@ type pluginFault struct {
 	begin, end func(*tester)
 }
 
+var killNodeFault = pluginFault{"kill-node", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }}
+
 var pluginFaults = []pluginFault{
 	{"cut-link", func(k *tester) {
 		must(k.T, k.host.Disconnect(k.Context()))
 		k.awaitNotReady()
 	}, func(k *tester) { must(k.T, k.host.Reconnect(k.Context())) }},
-	{"kill-node", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }},
+	killNodeFault,
 	{"kill-host", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(context.WithoutCancel(k.Context()))) }},
 }
 
