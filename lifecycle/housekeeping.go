@@ -61,6 +61,7 @@ func (e *Engine) startMissingWorkers(desired map[types.UID]struct{}) {
 		pod, ok := e.pods.Get(uid)
 		if ok && !e.workers.Known(uid) && !e.pods.Rejected(uid) && !e.waitsToStart(pod) && e.admitDeferred(pod) {
 			e.workers.Update(podworker.Update{Type: podworker.Create, Pod: e.resizes.Add(pod)})
+			e.opts.Plugins.podsChanged()
 		}
 	}
 }

@@ -29,6 +29,7 @@ const (
 // syncLoop is the engine's main loop. It never blocks on a pod, the runtime or the API server; blocking work is started in wg.
 func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 	e.awaitFirstRelist(ctx)
+	e.opts.Plugins.podsChanged()
 	tick := e.clock.NewTicker(housekeepingPeriod)
 	defer tick.Stop()
 	retry := e.clock.NewTimer(resizeFirstRetry)
@@ -40,6 +41,7 @@ func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 			return
 		case ev := <-e.opts.Source.Events():
 			e.handlePod(ev)
+			e.opts.Plugins.podsChanged()
 		case ev := <-e.pleg.Events():
 			e.handleRuntime(ev)
 		case u := <-e.probes.Updates():

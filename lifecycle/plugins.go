@@ -20,11 +20,19 @@ import (
 type Plugins struct {
 	// Supported reports whether the host runs plugins. It must not block.
 	Supported func() bool
+	// PodsChanged, if set, reports that the result of UnfinishedPods may have changed. It must not block.
+	PodsChanged func()
 	// Devices are called in order.
 	Devices []plugins.DeviceManager
 }
 
 func (p *Plugins) supported() bool { return p.Supported != nil && p.Supported() }
+
+func (p *Plugins) podsChanged() {
+	if p.PodsChanged != nil {
+		p.PodsChanged()
+	}
+}
 
 func (p *Plugins) deviceHealth(pod *v1.Pod, c *v1.Container) (all []v1.ResourceStatus, ok bool) {
 	for _, devices := range p.Devices {

@@ -323,6 +323,7 @@ func (e *Engine) SyncTerminatedPod(ctx context.Context, pod *v1.Pod, rs *cri.Pod
 			return err
 		}
 	}
+	e.opts.Plugins.podsChanged()
 	if err := e.cleanUp(ctx, pod); err != nil {
 		if ctx.Err() == nil && !cri.OutcomeUnknown(err) {
 			e.warn(pod, volume.ReasonUnmount, "Pod termination is blocked until its volumes can be removed from the host: "+err.Error())

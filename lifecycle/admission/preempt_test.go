@@ -33,6 +33,13 @@ func TestAdmitOrPreempt(t *testing.T) {
 	}
 	elsewhere := cpu("new", critical, "6")
 	elsewhere.Spec.NodeSelector = map[string]string{"zone": "other"}
+	byDRA := func(name string) *v1.Pod {
+		pod := requesting(name, 0, seats, "9")
+		pod.Status.ExtendedResourceClaimStatus = &v1.PodExtendedResourceClaimStatus{
+			RequestMappings: []v1.ContainerExtendedResourceRequest{{ContainerName: "main", ResourceName: seats}},
+		}
+		return pod
+	}
 	for name, tc := range map[string]struct {
 		pod     *v1.Pod
 		active  []*v1.Pod
@@ -51,12 +58,14 @@ func TestAdmitOrPreempt(t *testing.T) {
 		"extended resource fits":       {pod: requesting("new", 0, seats, "1"), active: []*v1.Pod{requesting("a", 0, seats, "1")}},
 		"extended resource is taken":   {pod: requesting("new", 0, seats, "2"), active: []*v1.Pod{requesting("a", 0, seats, "1")}, reason: "OutOf" + seats},
 		"extended resource undeclared": {pod: requesting("new", 0, "example.com/other", "9")},
+		"extended resource from DRA":   {pod: byDRA("new"), active: []*v1.Pod{requesting("a", 0, seats, "2")}},
+		"extended resource beside DRA": {pod: requesting("new", 0, seats, "2"), active: []*v1.Pod{byDRA("a")}},
 		"extended resource preempts":   {pod: requesting("new", critical, seats, "2"), active: []*v1.Pod{cpu("a", 0, "1"), requesting("b", 0, seats, "1")}, victims: []string{"b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := &v1.Node{Status: v1.NodeStatus{
 				Capacity:    v1.ResourceList{seats: resource.MustParse("2")},
-				Allocatable: v1.ResourceList{v1.ResourceCPU: resource.MustParse("10")},
+				Allocatable: v1.ResourceList{v1.ResourceCPU: resource.MustParse("10"), seats: {}}, // as while a device plugin registers again
 			}}
 			preemption, rejection := DefaultHandlers().AdmitOrPreempt(tc.pod, Facts{Node: node, ActivePods: tc.active, MaxPods: 4})
 			var victims []string

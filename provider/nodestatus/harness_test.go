@@ -70,15 +70,16 @@ func (s *scripted) set(state machine.State) {
 
 // cluster is a fake API with a controller on it.
 type cluster struct {
-	t       *testing.T
-	client  *fake.Clientset
-	machine *scripted
-	events  *record.FakeRecorder
-	log     *bytes.Buffer // to be read after synctest.Wait
-	ranges  []string      // that the runtime was told; the same
-	config  *Config       // may be changed before start
-	start   func()
-	stop    func()
+	t          *testing.T
+	client     *fake.Clientset
+	machine    *scripted
+	events     *record.FakeRecorder
+	log        *bytes.Buffer // to be read after synctest.Wait
+	ranges     []string      // that the runtime was told; the same
+	config     *Config       // may be changed before start
+	controller *Controller
+	start      func()
+	stop       func()
 }
 
 // newCluster makes an API with the objects and a controller that is not running yet.
@@ -106,7 +107,7 @@ func newCluster(t *testing.T, state machine.State, objects ...runtime.Object) *c
 		},
 		Recorder: c.events, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(c.log, nil)),
 	})
-	c.config = &controller.opts.Config
+	c.controller, c.config = controller, &controller.opts.Config
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	c.start = func() { go func() { defer close(done); controller.Run(ctx) }(); synctest.Wait() }

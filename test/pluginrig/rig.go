@@ -57,7 +57,7 @@ func New(t *testing.T) *Rig {
 	r := &Rig{t: t, RootDir: t.TempDir(), BootID: "boot-1", Clock: clock.RealClock{}, cut: func() {}}
 	var err error
 	r.Conn, err = grpc.NewClient("passthrough:///host", grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: pollPeriod, MaxDelay: pollPeriod}, MinConnectTimeout: timeout}),
+		grpc.WithConnectParams(fastReconnect),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
 			if listener := r.listener.Load(); listener != nil {
 				return listener.DialContext(ctx)
@@ -214,6 +214,8 @@ const (
 	pollPeriod = 2 * time.Millisecond
 	timeout    = time.Minute
 )
+
+var fastReconnect = grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: pollPeriod, MaxDelay: pollPeriod}, MinConnectTimeout: timeout}
 
 // Eventually waits for a condition.
 func (r *Rig) Eventually(what string, met func() bool) {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
@@ -55,6 +56,8 @@ type Host struct {
 	// policy is nil if the host has none. Start sets it.
 	policy Policy
 	start  sync.Once
+	// podResourcesRequested is WatchPluginsResponse.pod_resources_requested.
+	podResourcesRequested atomic.Bool
 
 	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
@@ -131,6 +134,7 @@ func (h *Host) Start(policy Policy) {
 		h.policy = policy
 		h.running.Go(func() { h.watchRegistry(h.ctx) })
 		h.running.Go(func() { h.serveDevicePlugins(h.ctx) })
+		h.running.Go(func() { h.servePodResources(h.ctx) })
 	})
 }
 

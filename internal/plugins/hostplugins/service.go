@@ -69,7 +69,7 @@ func (s service) WatchPlugins(_ *pluginpb.WatchPluginsRequest, stream grpc.Serve
 		if current != session.GetId() {
 			return grpcutil.ToStatus(errSessionEnded)
 		}
-		if err := stream.Send(&pluginpb.WatchPluginsResponse{Session: first, Plugins: all}); err != nil {
+		if err := stream.Send(&pluginpb.WatchPluginsResponse{Session: first, Plugins: all, PodResourcesRequested: s.podResourcesRequested.Load()}); err != nil {
 			return err
 		}
 		select {

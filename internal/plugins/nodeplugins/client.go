@@ -130,6 +130,7 @@ func (c *Client) apply(response *pluginpb.WatchPluginsResponse, end context.Canc
 	defer c.mu.Unlock()
 	session := response.GetSession()
 	c.change(func(s *State) {
+		s.PodResourcesRequested = response.GetPodResourcesRequested()
 		if s.Plugins = response.GetPlugins(); session != nil {
 			s.Known, s.Unsupported, s.Connected, s.BootID, s.Root = true, false, true, session.GetBootId(), plugins.Root(session.GetRootDir())
 		}

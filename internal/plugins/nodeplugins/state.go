@@ -33,6 +33,8 @@ type State struct {
 	Root      plugins.Root
 	// Plugins are all plugins that the host reports, in any state, oldest first.
 	Plugins []*pluginpb.Plugin
+	// PodResourcesRequested is set if the host needs a first table for the pod-resources API.
+	PodResourcesRequested bool
 	// Changed is closed when a newer State exists or a record has changed.
 	Changed <-chan struct{}
 

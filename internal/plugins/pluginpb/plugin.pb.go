@@ -125,9 +125,11 @@ type WatchPluginsResponse struct {
 	// Set only in the first response.
 	Session *Session `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
 	// All plugins, oldest first.
-	Plugins       []*Plugin `protobuf:"bytes,2,rep,name=plugins,proto3" json:"plugins,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Plugins []*Plugin `protobuf:"bytes,2,rep,name=plugins,proto3" json:"plugins,omitempty"`
+	// Set once a call to the pod-resources API has found no table. The node then stores one, and keeps it up to date from then on.
+	PodResourcesRequested bool `protobuf:"varint,3,opt,name=pod_resources_requested,json=podResourcesRequested,proto3" json:"pod_resources_requested,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *WatchPluginsResponse) Reset() {
@@ -172,6 +174,13 @@ func (x *WatchPluginsResponse) GetPlugins() []*Plugin {
 		return x.Plugins
 	}
 	return nil
+}
+
+func (x *WatchPluginsResponse) GetPodResourcesRequested() bool {
+	if x != nil {
+		return x.PodResourcesRequested
+	}
+	return false
 }
 
 // Session is what the host knew when a WatchPlugins call started.
@@ -1094,10 +1103,11 @@ var File_plugin_proto protoreflect.FileDescriptor
 const file_plugin_proto_rawDesc = "" +
 	"\n" +
 	"\fplugin.proto\x12\x11tombolo.plugin.v1\x1a\x1egoogle/protobuf/duration.proto\"\x15\n" +
-	"\x13WatchPluginsRequest\"\x81\x01\n" +
+	"\x13WatchPluginsRequest\"\xb9\x01\n" +
 	"\x14WatchPluginsResponse\x124\n" +
 	"\asession\x18\x01 \x01(\v2\x1a.tombolo.plugin.v1.SessionR\asession\x123\n" +
-	"\aplugins\x18\x02 \x03(\v2\x19.tombolo.plugin.v1.PluginR\aplugins\"\xcd\x01\n" +
+	"\aplugins\x18\x02 \x03(\v2\x19.tombolo.plugin.v1.PluginR\aplugins\x126\n" +
+	"\x17pod_resources_requested\x18\x03 \x01(\bR\x15podResourcesRequested\"\xcd\x01\n" +
 	"\aSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\aboot_id\x18\x02 \x01(\tR\x06bootId\x12\x19\n" +

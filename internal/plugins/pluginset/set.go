@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/plugins/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/plugins/dra"
 	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/podresources"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -51,6 +52,9 @@ type Set struct {
 	client  *nodeplugins.Client
 	dra     *dra.Manager
 	devices *deviceplugin.Manager
+	// podResources does not run in the offline standby, which may know only some of the pods.
+	podResources *podresources.Publisher
+	offline      bool
 }
 
 // New returns a Set, which is idle until Run is called.
@@ -61,14 +65,16 @@ func New(o Options) *Set {
 		Client: s.client, Offline: o.API == nil, Node: o.Node, Pods: o.Pods, Refresh: o.Refresh, ResourcesChanged: o.ResourcesChanged,
 		Clock: o.Clock, Logger: o.Logger,
 	})
+	s.podResources, s.offline = podresources.New(podresources.Options{Client: s.client, Pods: o.Pods, Clock: o.Clock, Logger: o.Logger}), o.API == nil
 	return s
 }
 
 // ForEngine returns what the engine needs.
 func (s *Set) ForEngine() lifecycle.Plugins {
 	return lifecycle.Plugins{
-		Supported: s.client.Supported,
-		Devices:   []plugins.DeviceManager{s.devices, s.dra},
+		PodsChanged: s.podResources.PodsChanged,
+		Supported:   s.client.Supported,
+		Devices:     []plugins.DeviceManager{s.devices, s.dra},
 	}
 }
 
@@ -81,6 +87,9 @@ func (s *Set) DeviceResources() (capacity, allocatable v1.ResourceList, known bo
 func (s *Set) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
+	if !s.offline {
+		wg.Go(func() { s.podResources.Run(ctx) })
+	}
 	wg.Go(func() { s.devices.Run(ctx) })
 	wg.Go(func() { s.dra.Run(ctx) })
 	s.client.Run(ctx, map[string]nodeplugins.Registrar{

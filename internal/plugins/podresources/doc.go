@@ -1,0 +1,8 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package podresources is the node's end of the kubelet's pod-resources API. It computes which devices and claims the active pods have,
+// and keeps that table in a record on the host, which answers the API's calls from it.
+//
+// Nothing is computed or written until the API is first called on that host. No pod waits for the table.
+package podresources
