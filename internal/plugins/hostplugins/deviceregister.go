@@ -6,6 +6,7 @@ package hostplugins
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"sync"
 	"time"
@@ -80,6 +81,10 @@ func (r *deviceRegistrar) check(info *pluginpb.Plugin, path string) error {
 
 // follow starts the stream of an endpoint, and ends its previous one.
 func (r *deviceRegistrar) follow(endpoint deviceEndpoint, info *pluginpb.Plugin, conn *grpc.ClientConn) {
+	created := r.host.opts.Clock.Now()
+	if socket, err := os.Stat(endpoint.path); err == nil {
+		created = socket.ModTime() // as for the sockets in the registry, whose times are coarser than the clock
+	}
 	ctx, cancel := context.WithCancel(r.host.ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -87,7 +92,6 @@ func (r *deviceRegistrar) follow(endpoint deviceEndpoint, info *pluginpb.Plugin,
 		previous()
 	}
 	r.streams[endpoint] = cancel
-	created := r.host.opts.Clock.Now()
 	r.host.running.Go(func() {
 		defer cancel()
 		r.host.followDevices(ctx, info, conn, created)
