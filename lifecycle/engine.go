@@ -204,7 +204,7 @@ func (e *Engine) assemble() {
 	})
 	e.volumes = volume.New(volume.Options{
 		Dirs: o.Host, Files: o.Host, Objects: o.Objects, Claims: o.Objects, Bundles: o.Objects, Keys: o.Objects, NodeLabels: e.nodeLabels,
-		Parallel: parallelVolumes, Allocatable: e.allocatable, Recorder: o.Recorder, Clock: o.Clock,
+		CSI: o.Plugins.Volumes, Parallel: parallelVolumes, Allocatable: e.allocatable, Recorder: o.Recorder, Clock: o.Clock,
 	})
 	e.images = image.New(image.Options{
 		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,

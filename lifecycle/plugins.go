@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -24,6 +25,8 @@ type Plugins struct {
 	PodsChanged func()
 	// Devices are called in order.
 	Devices []plugins.DeviceManager
+	// Volumes provides CSI volumes. It may be nil.
+	Volumes plugins.VolumeManager
 }
 
 func (p *Plugins) supported() bool { return p.Supported != nil && p.Supported() }
@@ -73,6 +76,9 @@ func (e *Engine) releaseBeforeTerminal(ctx context.Context, pod *v1.Pod) error {
 	return err
 }
 
+// collectVolumesTimeout keeps a hanging CSI driver from stalling garbage collection. The call continues on the host.
+const collectVolumesTimeout = 15 * time.Second
+
 // collectedDirs extends the garbage collection of pod directories to what plugins hold for pods that no longer exist.
 type collectedDirs struct{ *Engine }
 
@@ -82,6 +88,9 @@ func (d collectedDirs) ListPods(ctx context.Context) ([]types.UID, error) {
 	for _, devices := range d.opts.Plugins.Devices {
 		uids = slices.Concat(uids, devices.Pods())
 	}
+	if volumes := d.opts.Plugins.Volumes; volumes != nil {
+		uids = slices.Concat(uids, volumes.Pods())
+	}
 	return uids, err
 }
 
@@ -89,6 +98,13 @@ func (d collectedDirs) ListPods(ctx context.Context) ([]types.UID, error) {
 func (d collectedDirs) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
 	if err := d.opts.Plugins.releaseDevices(ctx, uid); err != nil {
 		return err
+	}
+	if volumes := d.opts.Plugins.Volumes; volumes != nil {
+		timed, cancel := context.WithTimeout(ctx, collectVolumesTimeout)
+		defer cancel()
+		if err := volumes.Release(timed, uid); err != nil {
+			return err
+		}
 	}
 	return d.opts.Host.RemovePod(ctx, uid, removeLogs)
 }

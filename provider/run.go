@@ -255,7 +255,7 @@ func (o *Options) kubeletAPI(n *assembly, clients *clients, conn *hostconn.Conne
 		PodLogsDir: n.podLogsDir, HostTime: n.monitor.HostTime, LinkDown: n.monitor.LinkDown,
 		SyncLoop: func(*http.Request) error { return n.engine.Healthy() },
 		Stats:    runtime.ListStats, SandboxStats: runtime.ListSandboxStats, Facts: n.monitor.Facts,
-		HostServices: conn.Extensions, Config: o.configz(n, listener), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
+		VolumeStats: n.plugins.VolumeStats, HostServices: conn.Extensions, Config: o.configz(n, listener), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
 		Gatherer: o.Registry, Clock: o.Clock, Logger: o.Logger.With("part", "kubelet-api"), Registerer: n.metrics,
 	})
 }

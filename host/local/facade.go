@@ -151,7 +151,8 @@ func (h *Host) ListPods(context.Context) ([]types.UID, error) {
 // RemovePod removes the pod's cgroup and directory and, with removeLogs, its log directories. Without removeLogs it removes only
 // empty log directories, and while logs remain it keeps the pod directory with the termination messages and hook records: the
 // API server may not have the final status yet, and garbage collection finds the logs through that directory once the containers
-// are gone. A running pod is never removed (FailedPrecondition), because it belongs to another node.
+// are gone. A running pod is never removed (FailedPrecondition), because it belongs to another node. Neither is a pod
+// to which a CSI volume may be published.
 func (h *Host) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
 	if err := validate.UID(uid); err != nil {
 		return err
@@ -167,6 +168,9 @@ func (h *Host) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) er
 	}
 	if h.hooks.Running(uid) {
 		return fmt.Errorf("a hook of pod %s is running: %w", uid, errdefs.ErrFailedPrecondition)
+	}
+	if err := h.dirs.RequireUnpublished(uid); err != nil {
+		return err
 	}
 	if err := h.dirs.UnmountPod(uid); err != nil {
 		return err

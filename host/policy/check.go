@@ -66,7 +66,7 @@ func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig,
 	}
 	problems = append(problems, containerdLabels(cfg.GetLabels())...)
 	problems = append(problems, p.capabilities(security.GetCapabilities())...)
-	problems = append(problems, p.devices(ctx, cfg)...)
+	problems = append(problems, p.devices(ctx, cfg, sandbox.GetMetadata().GetUid())...)
 	for _, mount := range cfg.GetMounts() {
 		problems = append(problems, p.mount(ctx, mount)...)
 	}
@@ -164,11 +164,13 @@ func (p *Policy) capabilities(c *runtimeapi.Capability) []string {
 }
 
 // devices checks a container's devices and resolves the symlinks in their host paths in place.
-func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig) []string {
+func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig, uid string) []string {
 	var problems []string
 	for _, d := range cfg.GetDevices() {
 		target := resolved(ctx, d.GetHostPath())
-		problems = append(problems, p.device(ctx, d.GetHostPath(), target)...)
+		if target == "" || !p.publishedDevice(uid, d.GetHostPath()) {
+			problems = append(problems, p.device(ctx, d.GetHostPath(), target)...)
+		}
 		d.HostPath = target
 	}
 	problems = append(problems, p.cdiDevices(cfg)...)
@@ -195,7 +197,7 @@ func (p *Policy) mount(ctx context.Context, m *runtimeapi.Mount) []string {
 		return nil
 	}
 	target := resolved(ctx, path)
-	if within(p.dirs.Pods, path) && within(resolved(ctx, p.dirs.Pods), target) {
+	if pods := resolved(ctx, p.dirs.Pods); within(p.dirs.Pods, path) && within(pods, target) && target != pods {
 		return podDirMount(m, target)
 	}
 	m.HostPath = target

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
@@ -64,6 +65,12 @@ func (p *Policy) pluginPath(ctx context.Context, target string) (keys string, al
 	default:
 		return "", false
 	}
+}
+
+// publishedDevice reports whether path is the symlink that the host created for a CSI block volume of the pod.
+func (p *Policy) publishedDevice(uid, path string) bool {
+	name, ok := plugins.PublishedName(types.UID(uid), path, true)
+	return ok && len(p.allow.Plugins.CSI) > 0 && path == filepath.Join(p.dirs.Kubelet, plugins.PublishedPath(types.UID(uid), name, true)) && exists(path)
 }
 
 // cdiDevices checks the CDI devices that a container requests by field or by annotation. Their names have the form KIND=DEVICE.

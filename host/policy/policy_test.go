@@ -202,7 +202,7 @@ func TestContainersThatAreRefused(t *testing.T) {
 		"procMount":    {func(c *runtimeapi.ContainerConfig) { c.Linux.SecurityContext.MaskedPaths = nil }, "allow: {privileged: true}"},
 		"all of /proc": {func(c *runtimeapi.ContainerConfig) { c.Linux = nil }, ""},
 		"Bidirectional mount propagation": {func(c *runtimeapi.ContainerConfig) {
-			c.Mounts = []*runtimeapi.Mount{{ContainerPath: "/d", HostPath: m.pods, Propagation: runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL}}
+			c.Mounts = []*runtimeapi.Mount{{ContainerPath: "/d", HostPath: m.pods + "/u/volumes/k/v", Propagation: runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL}}
 		}, "allow: {privileged: true}"},
 		"pid namespace": {func(c *runtimeapi.ContainerConfig) {
 			c.Linux.SecurityContext.NamespaceOptions = &runtimeapi.NamespaceOption{Pid: runtimeapi.NamespaceMode_NODE}

@@ -18,7 +18,9 @@ func (s *Stack) openPlugins() (err error) {
 		o.Logger.Warn("The root directory is not on a shared mount, so pods with Bidirectional mount propagation, such as CSI drivers, cannot start",
 			"root", o.RootDir, "error", err)
 	}
-	s.plugins.Host, err = hostplugins.Open(hostplugins.Options{RootDir: o.RootDir, Clock: o.Clock, Logger: o.Logger.With("part", "plugins")})
+	s.plugins.Host, err = hostplugins.Open(hostplugins.Options{
+		RootDir: o.RootDir, Volumes: s.machine.PodVolumes(), Clock: o.Clock, Logger: o.Logger.With("part", "plugins"),
+	})
 	return err
 }
 

@@ -76,7 +76,7 @@ var podSecurityRules = []rule{
 	{path: "fsGroupChangePolicy", verdict: supported},
 	{path: "seccompProfile", verdict: supported, note: seccompOnHost},
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
-	{path: "seLinuxChangePolicy", verdict: supported, note: "the runtime relabels volumes recursively; no supported volume type has an SELinux mount option"},
+	{path: "seLinuxChangePolicy", verdict: supported, note: "`MountOption` applies to CSI drivers with `seLinuxMount`; the runtime relabels other volumes recursively"},
 }
 
 // volumeRules cover the fields of a volume.
@@ -102,7 +102,7 @@ var volumeRules = []rule{
 	{path: "projected.defaultUser", verdict: supported},
 	{path: "persistentVolumeClaim", verdict: supported, note: claimsNote},
 	{path: "ephemeral", verdict: supported, note: claimsNote},
-	{path: "csi", note: noStorage},
+	{path: "csi", verdict: needsPlugins, note: "requires a [CSI driver](storage.md) on the node"},
 	{path: "image", verdict: supported, note: "requires containerd 2.1 or later, and 2.2 or later for `subPath`"},
 	{path: "nfs", note: "mount it on the host and use a hostPath"},
 	{path: "iscsi", note: "mount it on the host and use a hostPath"},
@@ -175,7 +175,7 @@ var containerRules = []rule{
 	{path: "volumeMounts[].subPath", verdict: supported},
 	{path: "volumeMounts[].subPathExpr", verdict: supported},
 	{path: "volumeMounts[].bindMountOptions", note: "bind mount options are not supported; remove them"},
-	{path: "volumeDevices", verdict: supported, note: "`local` PersistentVolumes only"},
+	{path: "volumeDevices", verdict: supported, note: "`csi` and `local` PersistentVolumes"},
 	{path: "livenessProbe", verdict: supported, note: probedByHost},
 	{path: "readinessProbe", verdict: supported, note: probedByHost},
 	{path: "startupProbe", verdict: supported, note: probedByHost},
@@ -227,7 +227,7 @@ const (
 	probedByHost   = "runs from the host; a link outage does not count as a failure"
 	seccompOnHost  = "`Localhost` profiles are copied to the host from the node's `--seccomp-profile-dir`, or read from `seccomp` in the host's root directory"
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"
-	noStorage      = "volume type not supported; use a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
-	claimsNote     = "must be bound to a `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"
+	noStorage      = "volume type not supported; use a CSI driver, a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
+	claimsNote     = "must be bound to a [`csi`](storage.md), `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"
 	withDRA        = "requires a [DRA driver](gpus.md) on the node"
 )

@@ -74,6 +74,10 @@ func (s *setUp) setUpClaim(ctx context.Context, v *v1.Volume) (location, error) 
 		label := pv.Spec.Local != nil && !readOnly && !block
 		return location{path: path, readOnly: readOnly, block: block, label: label, bound: pv}, nil
 	}
+	if pv.Spec.CSI != nil && s.opts.CSI != nil {
+		published, err := s.publish(ctx, v, pv)
+		return location{path: published.Path, readOnly: readOnly, block: block, label: published.Relabel, bound: pv}, err
+	}
 	return location{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: fmt.Errorf(
 		"PersistentVolumes of type %s are not supported by this node; mount the filesystem on the host and use a local or hostPath volume",
 		sourceName(pv))}

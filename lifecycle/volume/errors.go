@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // Reasons of volume events. ReasonMount and ReasonMap are the kubelet's.
@@ -30,11 +32,12 @@ type SetUpError struct {
 func (e *SetUpError) Error() string {
 	var operation *operationError
 	var unprocessed *unprocessedError
+	var csi *plugins.VolumeError
 	switch {
 	case errors.As(e.Err, &unprocessed):
 		return fmt.Sprintf("Unable to attach or mount volumes: unmounted volumes=[%s], unattached volumes=[], failed to process volumes=[%s]: %v",
 			e.Volume, e.Volume, e.Err)
-	case errors.As(e.Err, &operation):
+	case errors.As(e.Err, &operation), errors.As(e.Err, &csi):
 		return e.Err.Error()
 	default:
 		return fmt.Sprintf("MountVolume.SetUp failed for volume %q : %s", e.Volume, textOf(e.Err))
@@ -43,6 +46,9 @@ func (e *SetUpError) Error() string {
 
 // Reason returns the kubelet's reason for the event.
 func (e *SetUpError) Reason() string {
+	if csi, ok := errors.AsType[*plugins.VolumeError](e.Err); ok {
+		return csi.Reason()
+	}
 	var operation *operationError
 	if errors.As(e.Err, &operation) && operation.block {
 		return ReasonMap

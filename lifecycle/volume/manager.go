@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -38,7 +39,7 @@ type Objects interface {
 	Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error)
 }
 
-// Options configures a Manager. All fields except Plugins and Parallel are required.
+// Options configures a Manager. All fields except Plugins, CSI and Parallel are required.
 type Options struct {
 	Dirs    Dirs
 	Files   host.Volumes
@@ -48,6 +49,8 @@ type Options struct {
 	Keys    PodCertificates
 	// Plugins add PersistentVolume types beyond the built-in hostPath and local.
 	Plugins []Plugin
+	// CSI sets up inline CSI volumes, and the CSI PersistentVolumes that no Plugin supports.
+	CSI plugins.VolumeManager
 	// Parallel limits the concurrent host calls of one Prepare. Zero means one.
 	Parallel int
 	// NodeLabels returns the Node's labels, or nil until they are known.
@@ -136,6 +139,9 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod, recreate bool) error
 // Refresh updates the contents of volumes that this or an earlier process set up. It is cheap if nothing changed. An
 // *UnmountedError lists the volumes that could not be updated; they keep their current contents.
 func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
+	if m.opts.CSI != nil {
+		m.opts.CSI.Refresh(pod)
+	}
 	before := m.state(pod.UID)
 	s := m.newSetUp(pod, before)
 	err := s.refresh(ctx)
@@ -153,6 +159,11 @@ func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
 	m.mu.Lock()
 	delete(m.pods, uid)
 	m.mu.Unlock()
+	if m.opts.CSI != nil {
+		if err := m.opts.CSI.Release(ctx, uid); err != nil {
+			return err
+		}
+	}
 	if err := m.opts.Dirs.RemovePod(ctx, uid, false); err != nil {
 		return fmt.Errorf("removing the directory of pod %s: %w", uid, err)
 	}

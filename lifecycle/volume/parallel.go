@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -22,17 +23,18 @@ func (s *setUp) runAll(ctx context.Context, ensurePod func() error) error {
 		failed atomic.Bool
 	)
 	calls.SetLimit(max(s.opts.Parallel, 1))
-	begin := func(after <-chan struct{}, call func() error) <-chan struct{} {
+	begin := func(after <-chan struct{}, call func(yield func()) error) <-chan struct{} {
 		done := make(chan struct{})
+		yield := sync.OnceFunc(func() { close(done) })
 		calls.Go(func() error {
-			defer close(done)
+			defer yield()
 			if after != nil {
 				<-after
 			}
 			if failed.Load() {
 				return nil
 			}
-			err := call()
+			err := call(yield)
 			if err != nil {
 				failed.Store(true)
 			}
@@ -41,13 +43,16 @@ func (s *setUp) runAll(ctx context.Context, ensurePod func() error) error {
 		return done
 	}
 	var podErr error
-	previous := begin(nil, func() error { podErr = ensurePod(); return podErr })
+	previous := begin(nil, func(func()) error { podErr = ensurePod(); return podErr })
 	parts := map[string]*setUp{}
 	volumes := s.usedVolumes()
 	for _, v := range volumes {
 		part := s.only(v)
 		parts[v.Name] = part
-		call := func() error { return part.runOne(ctx, v) }
+		call := func(yield func()) error {
+			part.yield = yield
+			return part.runOne(ctx, v)
+		}
 		if isFileSet(v) || v.EmptyDir != nil {
 			begin(nil, call)
 		} else {

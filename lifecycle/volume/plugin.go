@@ -21,8 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// Plugin sets up PersistentVolumes of certain types on the host. The built-in plugin handles hostPath and local volumes; CSI
-// support would be another plugin.
+// Plugin sets up PersistentVolumes of certain types on the host. The built-in plugin handles hostPath and local volumes. CSI
+// volumes also need a teardown, and go through Options.CSI.
 type Plugin interface {
 	// Supports reports whether the plugin handles pv.
 	Supports(pv *v1.PersistentVolume) bool

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // setUp is one pass over a pod's volumes. A failed volume does not block the others.
@@ -28,6 +29,8 @@ type setUp struct {
 	causes   []*SetUpError
 	// missing is true if a volume failed and has no earlier version to fall back on.
 	missing bool
+	// yield, if set, lets the next volume begin before this one is set up.
+	yield func()
 }
 
 func (m *Manager) newSetUp(pod *v1.Pod, before state) *setUp {
@@ -110,9 +113,14 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 	if _, known := s.locations[v.Name]; known && !s.recreate && claimOf(s.pod, v) != "" {
 		return nil // later changes to the PVC do not affect a pod that already has the volume
 	}
-	if claimOf(s.pod, v) != "" {
+	switch {
+	case claimOf(s.pod, v) != "":
 		at, err = s.setUpClaim(ctx, v)
-	} else {
+	case v.CSI != nil && s.opts.CSI != nil:
+		var published plugins.PublishedVolume
+		published, err = s.publish(ctx, v, nil)
+		at = location{path: published.Path, readOnly: ptr.Deref(v.CSI.ReadOnly, false), label: published.Relabel}
+	default:
 		var want host.Volume
 		if want, err = s.directory(v); err == nil {
 			var result host.ReadyVolume
@@ -125,6 +133,14 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 	}
 	s.locations[v.Name] = at
 	return nil
+}
+
+// publish sets up a CSI volume. No other volume lies inside it, so none waits for its driver.
+func (s *setUp) publish(ctx context.Context, v *v1.Volume, pv *v1.PersistentVolume) (plugins.PublishedVolume, error) {
+	if s.yield != nil {
+		s.yield()
+	}
+	return s.opts.CSI.Publish(ctx, s.pod, v, pv)
 }
 
 // directory builds the host request for an emptyDir or hostPath volume.

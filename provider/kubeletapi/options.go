@@ -27,6 +27,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
 )
 
 const (
@@ -140,6 +141,8 @@ type Options struct {
 	Facts        func() *host.Facts
 	// HostServices, if set, reaches the host's optional gRPC services, which provide /logs/ and the stats that CRI lacks.
 	HostServices grpc.ClientConnInterface
+	// VolumeStats, if set, returns the usage of a pod's CSI volumes by name, which is nil where the driver reports none.
+	VolumeStats func(context.Context, *v1.Pod) map[string]*statspb.Usage
 
 	// Config, if set, returns a new object with the node's settings for /configz. The server adds its own settings.
 	Config func(context.Context) *kubeletconfig.KubeletConfiguration

@@ -5,6 +5,7 @@ package kubeletapi
 
 import (
 	"context"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -144,8 +145,16 @@ func (s *Server) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry *stora
 	c := s.storageCache
 	ctx, cancel := context.WithTimeout(c.ctx, storageTimeout)
 	defer cancel()
+	claims := claimMounts(pod, status)
+	var fromDrivers map[string]*statspb.Usage
+	if s.o.VolumeStats != nil {
+		fromDrivers = s.o.VolumeStats(ctx, pod)
+	}
+	for name := range fromDrivers {
+		delete(claims, name) // only the driver accesses a CSI volume
+	}
 	measured, err := statspb.NewStatsServiceClient(s.o.HostServices).MeasureStorage(ctx, &statspb.MeasureStorageRequest{
-		Uid: string(pod.UID), Namespace: pod.Namespace, Name: pod.Name, Claims: claimMounts(pod, status),
+		Uid: string(pod.UID), Namespace: pod.Namespace, Name: pod.Name, Claims: claims,
 	})
 	err = grpcutil.ToNative(ctx, err)
 	s.reportStatsError(err)
@@ -155,6 +164,10 @@ func (s *Server) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry *stora
 	entry.inFlight, entry.latest, entry.due = false, nil, now.Add(storagePeriod)
 	switch {
 	case err == nil:
+		if measured.Volumes == nil {
+			measured.Volumes = map[string]*statspb.Usage{}
+		}
+		maps.Copy(measured.Volumes, fromDrivers)
 		entry.latest = &podStorage{MeasureStorageResponse: measured, pod: pod, at: now}
 	case unreachable(err): // the next scrape retries
 		entry.due = now

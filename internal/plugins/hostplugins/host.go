@@ -41,8 +41,10 @@ type Options struct {
 	RootDir string
 	// BootID defaults to the kernel's.
 	BootID string
-	Clock  clock.Clock
-	Logger *slog.Logger
+	// Volumes is used only by the calls to CSI drivers.
+	Volumes plugins.PodVolumes
+	Clock   clock.Clock
+	Logger  *slog.Logger
 }
 
 // Host runs the plugins of one root directory.

@@ -28,6 +28,15 @@ var methods = map[method]handler{
 	{plugins.TypeDevice, "/v1beta1.DevicePlugin/GetPreferredAllocation"}: (*Host).relay,
 	{plugins.TypeDevice, "/v1beta1.DevicePlugin/Allocate"}:               (*Host).relay,
 	{plugins.TypeDevice, "/v1beta1.DevicePlugin/PreStartContainer"}:      (*Host).relay,
+
+	{plugins.TypeCSI, "/csi.v1.Node/NodeGetInfo"}:         (*Host).relay,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeGetCapabilities"}: (*Host).relay,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeStageVolume"}:     (*Host).stageVolume,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeUnstageVolume"}:   (*Host).unstageVolume,
+	{plugins.TypeCSI, "/csi.v1.Node/NodePublishVolume"}:   (*Host).publishVolume,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeUnpublishVolume"}: (*Host).unpublishVolume,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeExpandVolume"}:    (*Host).expandVolume,
+	{plugins.TypeCSI, "/csi.v1.Node/NodeGetVolumeStats"}:  (*Host).getVolumeStats,
 }
 
 // relay passes the request and the response on unchanged, as the unknown fields of an empty message.

@@ -87,7 +87,7 @@ func (h *Host) startSession(ctx context.Context) (*pluginpb.Session, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	session := &pluginpb.Session{Id: rand.Text(), BootId: h.opts.BootID, RootDir: h.opts.RootDir}
+	session := &pluginpb.Session{Id: rand.Text(), BootId: h.opts.BootID, RootDir: h.opts.RootDir, Selinux: seLinuxEnabled()}
 	var err error
 	if session.Records, session.DamagedRecords, err = h.records.load(); err != nil {
 		return nil, fmt.Errorf("reading the plugin records: %w", err)

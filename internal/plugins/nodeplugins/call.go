@@ -26,6 +26,8 @@ type Call struct {
 	Timeout time.Duration
 	// Keys name what the call changes, and must be unique among all plugins. See CallPluginRequest.
 	Keys []string
+	// Volume is set for a call about a CSI volume.
+	Volume *pluginpb.CSIVolume
 }
 
 // PluginError is a status that a plugin returned. It has no errdefs class, so it is never mistaken for a link failure.
@@ -55,6 +57,7 @@ func (c *Client) Call(ctx context.Context, call Call, request, response proto.Me
 	begin := c.opts.Clock.Now()
 	result, err := c.host.CallPlugin(timed, &pluginpb.CallPluginRequest{
 		Session: session, Instance: call.Plugin.GetInstance(), Method: call.Method, Request: body, Timeout: durationpb.New(call.Timeout), Keys: call.Keys,
+		Volume: call.Volume,
 	})
 	if err != nil {
 		return hostError(ctx, err)

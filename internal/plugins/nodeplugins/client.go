@@ -133,6 +133,7 @@ func (c *Client) apply(response *pluginpb.WatchPluginsResponse, end context.Canc
 		s.PodResourcesRequested = response.GetPodResourcesRequested()
 		if s.Plugins = response.GetPlugins(); session != nil {
 			s.Known, s.Unsupported, s.Connected, s.BootID, s.Root = true, false, true, session.GetBootId(), plugins.Root(session.GetRootDir())
+			s.SELinux = session.GetSelinux()
 		}
 	})
 	if session != nil {

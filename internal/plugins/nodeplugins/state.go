@@ -31,6 +31,7 @@ type State struct {
 	Connected bool
 	BootID    string
 	Root      plugins.Root
+	SELinux   bool
 	// Plugins are all plugins that the host reports, in any state, oldest first.
 	Plugins []*pluginpb.Plugin
 	// PodResourcesRequested is set if the host needs a first table for the pod-resources API.

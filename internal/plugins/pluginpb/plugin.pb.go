@@ -196,8 +196,10 @@ type Session struct {
 	Records []*Record `protobuf:"bytes,4,rep,name=records,proto3" json:"records,omitempty"`
 	// The records that cannot be read.
 	DamagedRecords []*DamagedRecord `protobuf:"bytes,5,rep,name=damaged_records,json=damagedRecords,proto3" json:"damaged_records,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Whether SELinux is enabled on the host.
+	Selinux       bool `protobuf:"varint,6,opt,name=selinux,proto3" json:"selinux,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Session) Reset() {
@@ -263,6 +265,13 @@ func (x *Session) GetDamagedRecords() []*DamagedRecord {
 		return x.DamagedRecords
 	}
 	return nil
+}
+
+func (x *Session) GetSelinux() bool {
+	if x != nil {
+		return x.Selinux
+	}
+	return false
 }
 
 // Plugin is one registration of a plugin.
@@ -627,7 +636,9 @@ type CallPluginRequest struct {
 	Timeout *durationpb.Duration `protobuf:"bytes,5,opt,name=timeout,proto3" json:"timeout,omitempty"`
 	// The volumes or claims that the call changes. A call with keys continues if the caller leaves. It joins an identical call that is
 	// in flight, and waits for any other call with one of its keys.
-	Keys          []string `protobuf:"bytes,6,rep,name=keys,proto3" json:"keys,omitempty"`
+	Keys []string `protobuf:"bytes,6,rep,name=keys,proto3" json:"keys,omitempty"`
+	// The volume of a call to a CSI driver.
+	Volume        *CSIVolume `protobuf:"bytes,7,opt,name=volume,proto3" json:"volume,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -704,6 +715,159 @@ func (x *CallPluginRequest) GetKeys() []string {
 	return nil
 }
 
+func (x *CallPluginRequest) GetVolume() *CSIVolume {
+	if x != nil {
+		return x.Volume
+	}
+	return nil
+}
+
+// CSIVolume is one pod's use of a CSI volume. The host derives the volume ID and all paths of the request from it, and creates and
+// removes the directories.
+type CSIVolume struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The volume ID.
+	Handle string `protobuf:"bytes,1,opt,name=handle,proto3" json:"handle,omitempty"`
+	// The pod's UID. NodeStageVolume and NodeUnstageVolume ignore it.
+	PodUid string `protobuf:"bytes,2,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
+	// The name of the pod's PersistentVolume or inline volume. NodeStageVolume and NodeUnstageVolume ignore it.
+	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	// The name under which a block volume is staged: that of the first PersistentVolume with this handle.
+	StagingName string `protobuf:"bytes,4,opt,name=staging_name,json=stagingName,proto3" json:"staging_name,omitempty"`
+	// Whether the volume is a raw block device.
+	Block bool `protobuf:"varint,5,opt,name=block,proto3" json:"block,omitempty"`
+	// Whether the volume is an inline volume.
+	Inline bool `protobuf:"varint,6,opt,name=inline,proto3" json:"inline,omitempty"`
+	// Whether the volume is staged. Requests other than NodeStageVolume and NodeUnstageVolume otherwise have no staging path.
+	Staged bool `protobuf:"varint,7,opt,name=staged,proto3" json:"staged,omitempty"`
+	// Whether no earlier NodeStageVolume or NodePublishVolume can have had an effect. A final error then removes the directories.
+	FirstAttempt bool `protobuf:"varint,8,opt,name=first_attempt,json=firstAttempt,proto3" json:"first_attempt,omitempty"`
+	// The Node's name, for vol_data.json.
+	NodeName string `protobuf:"bytes,9,opt,name=node_name,json=nodeName,proto3" json:"node_name,omitempty"`
+	// The SELinux context among the mount options, for vol_data.json.
+	SelinuxContext string `protobuf:"bytes,10,opt,name=selinux_context,json=selinuxContext,proto3" json:"selinux_context,omitempty"`
+	// The group to which the host gives the volume's files after NodePublishVolume.
+	FsGroup *int64 `protobuf:"varint,11,opt,name=fs_group,json=fsGroup,proto3,oneof" json:"fs_group,omitempty"`
+	// Whether the ownership change is skipped if the top directory already has it.
+	OnRootMismatch bool `protobuf:"varint,12,opt,name=on_root_mismatch,json=onRootMismatch,proto3" json:"on_root_mismatch,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *CSIVolume) Reset() {
+	*x = CSIVolume{}
+	mi := &file_plugin_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CSIVolume) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CSIVolume) ProtoMessage() {}
+
+func (x *CSIVolume) ProtoReflect() protoreflect.Message {
+	mi := &file_plugin_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CSIVolume.ProtoReflect.Descriptor instead.
+func (*CSIVolume) Descriptor() ([]byte, []int) {
+	return file_plugin_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *CSIVolume) GetHandle() string {
+	if x != nil {
+		return x.Handle
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetPodUid() string {
+	if x != nil {
+		return x.PodUid
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetStagingName() string {
+	if x != nil {
+		return x.StagingName
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetBlock() bool {
+	if x != nil {
+		return x.Block
+	}
+	return false
+}
+
+func (x *CSIVolume) GetInline() bool {
+	if x != nil {
+		return x.Inline
+	}
+	return false
+}
+
+func (x *CSIVolume) GetStaged() bool {
+	if x != nil {
+		return x.Staged
+	}
+	return false
+}
+
+func (x *CSIVolume) GetFirstAttempt() bool {
+	if x != nil {
+		return x.FirstAttempt
+	}
+	return false
+}
+
+func (x *CSIVolume) GetNodeName() string {
+	if x != nil {
+		return x.NodeName
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetSelinuxContext() string {
+	if x != nil {
+		return x.SelinuxContext
+	}
+	return ""
+}
+
+func (x *CSIVolume) GetFsGroup() int64 {
+	if x != nil && x.FsGroup != nil {
+		return *x.FsGroup
+	}
+	return 0
+}
+
+func (x *CSIVolume) GetOnRootMismatch() bool {
+	if x != nil {
+		return x.OnRootMismatch
+	}
+	return false
+}
+
 // CallPluginResponse is a plugin's response or status.
 type CallPluginResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -719,7 +883,7 @@ type CallPluginResponse struct {
 
 func (x *CallPluginResponse) Reset() {
 	*x = CallPluginResponse{}
-	mi := &file_plugin_proto_msgTypes[9]
+	mi := &file_plugin_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -731,7 +895,7 @@ func (x *CallPluginResponse) String() string {
 func (*CallPluginResponse) ProtoMessage() {}
 
 func (x *CallPluginResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[9]
+	mi := &file_plugin_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -744,7 +908,7 @@ func (x *CallPluginResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPluginResponse.ProtoReflect.Descriptor instead.
 func (*CallPluginResponse) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{9}
+	return file_plugin_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *CallPluginResponse) GetCode() uint32 {
@@ -783,7 +947,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_plugin_proto_msgTypes[10]
+	mi := &file_plugin_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -795,7 +959,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[10]
+	mi := &file_plugin_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -808,7 +972,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{10}
+	return file_plugin_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Record) GetKind() string {
@@ -847,7 +1011,7 @@ type DamagedRecord struct {
 
 func (x *DamagedRecord) Reset() {
 	*x = DamagedRecord{}
-	mi := &file_plugin_proto_msgTypes[11]
+	mi := &file_plugin_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -859,7 +1023,7 @@ func (x *DamagedRecord) String() string {
 func (*DamagedRecord) ProtoMessage() {}
 
 func (x *DamagedRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[11]
+	mi := &file_plugin_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -872,7 +1036,7 @@ func (x *DamagedRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DamagedRecord.ProtoReflect.Descriptor instead.
 func (*DamagedRecord) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{11}
+	return file_plugin_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DamagedRecord) GetKind() string {
@@ -909,7 +1073,7 @@ type PutRecordRequest struct {
 
 func (x *PutRecordRequest) Reset() {
 	*x = PutRecordRequest{}
-	mi := &file_plugin_proto_msgTypes[12]
+	mi := &file_plugin_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -921,7 +1085,7 @@ func (x *PutRecordRequest) String() string {
 func (*PutRecordRequest) ProtoMessage() {}
 
 func (x *PutRecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[12]
+	mi := &file_plugin_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -934,7 +1098,7 @@ func (x *PutRecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutRecordRequest.ProtoReflect.Descriptor instead.
 func (*PutRecordRequest) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{12}
+	return file_plugin_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PutRecordRequest) GetSession() string {
@@ -960,7 +1124,7 @@ type PutRecordResponse struct {
 
 func (x *PutRecordResponse) Reset() {
 	*x = PutRecordResponse{}
-	mi := &file_plugin_proto_msgTypes[13]
+	mi := &file_plugin_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -972,7 +1136,7 @@ func (x *PutRecordResponse) String() string {
 func (*PutRecordResponse) ProtoMessage() {}
 
 func (x *PutRecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[13]
+	mi := &file_plugin_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -985,7 +1149,7 @@ func (x *PutRecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutRecordResponse.ProtoReflect.Descriptor instead.
 func (*PutRecordResponse) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{13}
+	return file_plugin_proto_rawDescGZIP(), []int{14}
 }
 
 // DescribePluginsRequest is empty.
@@ -997,7 +1161,7 @@ type DescribePluginsRequest struct {
 
 func (x *DescribePluginsRequest) Reset() {
 	*x = DescribePluginsRequest{}
-	mi := &file_plugin_proto_msgTypes[14]
+	mi := &file_plugin_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1009,7 +1173,7 @@ func (x *DescribePluginsRequest) String() string {
 func (*DescribePluginsRequest) ProtoMessage() {}
 
 func (x *DescribePluginsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[14]
+	mi := &file_plugin_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1022,7 +1186,7 @@ func (x *DescribePluginsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribePluginsRequest.ProtoReflect.Descriptor instead.
 func (*DescribePluginsRequest) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{14}
+	return file_plugin_proto_rawDescGZIP(), []int{15}
 }
 
 // DescribePluginsResponse describes the preconditions of plugins.
@@ -1042,7 +1206,7 @@ type DescribePluginsResponse struct {
 
 func (x *DescribePluginsResponse) Reset() {
 	*x = DescribePluginsResponse{}
-	mi := &file_plugin_proto_msgTypes[15]
+	mi := &file_plugin_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1054,7 +1218,7 @@ func (x *DescribePluginsResponse) String() string {
 func (*DescribePluginsResponse) ProtoMessage() {}
 
 func (x *DescribePluginsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_plugin_proto_msgTypes[15]
+	mi := &file_plugin_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1067,7 +1231,7 @@ func (x *DescribePluginsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribePluginsResponse.ProtoReflect.Descriptor instead.
 func (*DescribePluginsResponse) Descriptor() ([]byte, []int) {
-	return file_plugin_proto_rawDescGZIP(), []int{15}
+	return file_plugin_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DescribePluginsResponse) GetRootDir() string {
@@ -1107,13 +1271,14 @@ const file_plugin_proto_rawDesc = "" +
 	"\x14WatchPluginsResponse\x124\n" +
 	"\asession\x18\x01 \x01(\v2\x1a.tombolo.plugin.v1.SessionR\asession\x123\n" +
 	"\aplugins\x18\x02 \x03(\v2\x19.tombolo.plugin.v1.PluginR\aplugins\x126\n" +
-	"\x17pod_resources_requested\x18\x03 \x01(\bR\x15podResourcesRequested\"\xcd\x01\n" +
+	"\x17pod_resources_requested\x18\x03 \x01(\bR\x15podResourcesRequested\"\xe7\x01\n" +
 	"\aSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\aboot_id\x18\x02 \x01(\tR\x06bootId\x12\x19\n" +
 	"\broot_dir\x18\x03 \x01(\tR\arootDir\x123\n" +
 	"\arecords\x18\x04 \x03(\v2\x19.tombolo.plugin.v1.RecordR\arecords\x12I\n" +
-	"\x0fdamaged_records\x18\x05 \x03(\v2 .tombolo.plugin.v1.DamagedRecordR\x0edamagedRecords\"\xed\x02\n" +
+	"\x0fdamaged_records\x18\x05 \x03(\v2 .tombolo.plugin.v1.DamagedRecordR\x0edamagedRecords\x12\x18\n" +
+	"\aselinux\x18\x06 \x01(\bR\aselinux\"\xed\x02\n" +
 	"\x06Plugin\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
@@ -1137,14 +1302,30 @@ const file_plugin_proto_rawDesc = "" +
 	"\asession\x18\x01 \x01(\tR\asession\x12\x1a\n" +
 	"\binstance\x18\x02 \x01(\tR\binstance\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\"\x1c\n" +
-	"\x1aNotifyRegistrationResponse\"\xc4\x01\n" +
+	"\x1aNotifyRegistrationResponse\"\xfa\x01\n" +
 	"\x11CallPluginRequest\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\x12\x1a\n" +
 	"\binstance\x18\x02 \x01(\tR\binstance\x12\x16\n" +
 	"\x06method\x18\x03 \x01(\tR\x06method\x12\x18\n" +
 	"\arequest\x18\x04 \x01(\fR\arequest\x123\n" +
 	"\atimeout\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x12\x12\n" +
-	"\x04keys\x18\x06 \x03(\tR\x04keys\"^\n" +
+	"\x04keys\x18\x06 \x03(\tR\x04keys\x124\n" +
+	"\x06volume\x18\a \x01(\v2\x1c.tombolo.plugin.v1.CSIVolumeR\x06volume\"\xfb\x02\n" +
+	"\tCSIVolume\x12\x16\n" +
+	"\x06handle\x18\x01 \x01(\tR\x06handle\x12\x17\n" +
+	"\apod_uid\x18\x02 \x01(\tR\x06podUid\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12!\n" +
+	"\fstaging_name\x18\x04 \x01(\tR\vstagingName\x12\x14\n" +
+	"\x05block\x18\x05 \x01(\bR\x05block\x12\x16\n" +
+	"\x06inline\x18\x06 \x01(\bR\x06inline\x12\x16\n" +
+	"\x06staged\x18\a \x01(\bR\x06staged\x12#\n" +
+	"\rfirst_attempt\x18\b \x01(\bR\ffirstAttempt\x12\x1b\n" +
+	"\tnode_name\x18\t \x01(\tR\bnodeName\x12'\n" +
+	"\x0fselinux_context\x18\n" +
+	" \x01(\tR\x0eselinuxContext\x12\x1e\n" +
+	"\bfs_group\x18\v \x01(\x03H\x00R\afsGroup\x88\x01\x01\x12(\n" +
+	"\x10on_root_mismatch\x18\f \x01(\bR\x0eonRootMismatchB\v\n" +
+	"\t_fs_group\"^\n" +
 	"\x12CallPluginResponse\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12\x1a\n" +
@@ -1193,7 +1374,7 @@ func file_plugin_proto_rawDescGZIP() []byte {
 }
 
 var file_plugin_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_plugin_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_plugin_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_plugin_proto_goTypes = []any{
 	(RegistrationState)(0),             // 0: tombolo.plugin.v1.RegistrationState
 	(*WatchPluginsRequest)(nil),        // 1: tombolo.plugin.v1.WatchPluginsRequest
@@ -1205,40 +1386,42 @@ var file_plugin_proto_goTypes = []any{
 	(*NotifyRegistrationRequest)(nil),  // 7: tombolo.plugin.v1.NotifyRegistrationRequest
 	(*NotifyRegistrationResponse)(nil), // 8: tombolo.plugin.v1.NotifyRegistrationResponse
 	(*CallPluginRequest)(nil),          // 9: tombolo.plugin.v1.CallPluginRequest
-	(*CallPluginResponse)(nil),         // 10: tombolo.plugin.v1.CallPluginResponse
-	(*Record)(nil),                     // 11: tombolo.plugin.v1.Record
-	(*DamagedRecord)(nil),              // 12: tombolo.plugin.v1.DamagedRecord
-	(*PutRecordRequest)(nil),           // 13: tombolo.plugin.v1.PutRecordRequest
-	(*PutRecordResponse)(nil),          // 14: tombolo.plugin.v1.PutRecordResponse
-	(*DescribePluginsRequest)(nil),     // 15: tombolo.plugin.v1.DescribePluginsRequest
-	(*DescribePluginsResponse)(nil),    // 16: tombolo.plugin.v1.DescribePluginsResponse
-	(*durationpb.Duration)(nil),        // 17: google.protobuf.Duration
+	(*CSIVolume)(nil),                  // 10: tombolo.plugin.v1.CSIVolume
+	(*CallPluginResponse)(nil),         // 11: tombolo.plugin.v1.CallPluginResponse
+	(*Record)(nil),                     // 12: tombolo.plugin.v1.Record
+	(*DamagedRecord)(nil),              // 13: tombolo.plugin.v1.DamagedRecord
+	(*PutRecordRequest)(nil),           // 14: tombolo.plugin.v1.PutRecordRequest
+	(*PutRecordResponse)(nil),          // 15: tombolo.plugin.v1.PutRecordResponse
+	(*DescribePluginsRequest)(nil),     // 16: tombolo.plugin.v1.DescribePluginsRequest
+	(*DescribePluginsResponse)(nil),    // 17: tombolo.plugin.v1.DescribePluginsResponse
+	(*durationpb.Duration)(nil),        // 18: google.protobuf.Duration
 }
 var file_plugin_proto_depIdxs = []int32{
 	3,  // 0: tombolo.plugin.v1.WatchPluginsResponse.session:type_name -> tombolo.plugin.v1.Session
 	4,  // 1: tombolo.plugin.v1.WatchPluginsResponse.plugins:type_name -> tombolo.plugin.v1.Plugin
-	11, // 2: tombolo.plugin.v1.Session.records:type_name -> tombolo.plugin.v1.Record
-	12, // 3: tombolo.plugin.v1.Session.damaged_records:type_name -> tombolo.plugin.v1.DamagedRecord
+	12, // 2: tombolo.plugin.v1.Session.records:type_name -> tombolo.plugin.v1.Record
+	13, // 3: tombolo.plugin.v1.Session.damaged_records:type_name -> tombolo.plugin.v1.DamagedRecord
 	0,  // 4: tombolo.plugin.v1.Plugin.state:type_name -> tombolo.plugin.v1.RegistrationState
 	5,  // 5: tombolo.plugin.v1.Plugin.devices:type_name -> tombolo.plugin.v1.Device
 	6,  // 6: tombolo.plugin.v1.Plugin.options:type_name -> tombolo.plugin.v1.DevicePluginOptions
-	17, // 7: tombolo.plugin.v1.CallPluginRequest.timeout:type_name -> google.protobuf.Duration
-	11, // 8: tombolo.plugin.v1.PutRecordRequest.record:type_name -> tombolo.plugin.v1.Record
-	1,  // 9: tombolo.plugin.v1.PluginService.WatchPlugins:input_type -> tombolo.plugin.v1.WatchPluginsRequest
-	7,  // 10: tombolo.plugin.v1.PluginService.NotifyRegistration:input_type -> tombolo.plugin.v1.NotifyRegistrationRequest
-	9,  // 11: tombolo.plugin.v1.PluginService.CallPlugin:input_type -> tombolo.plugin.v1.CallPluginRequest
-	13, // 12: tombolo.plugin.v1.PluginService.PutRecord:input_type -> tombolo.plugin.v1.PutRecordRequest
-	15, // 13: tombolo.plugin.v1.PluginService.DescribePlugins:input_type -> tombolo.plugin.v1.DescribePluginsRequest
-	2,  // 14: tombolo.plugin.v1.PluginService.WatchPlugins:output_type -> tombolo.plugin.v1.WatchPluginsResponse
-	8,  // 15: tombolo.plugin.v1.PluginService.NotifyRegistration:output_type -> tombolo.plugin.v1.NotifyRegistrationResponse
-	10, // 16: tombolo.plugin.v1.PluginService.CallPlugin:output_type -> tombolo.plugin.v1.CallPluginResponse
-	14, // 17: tombolo.plugin.v1.PluginService.PutRecord:output_type -> tombolo.plugin.v1.PutRecordResponse
-	16, // 18: tombolo.plugin.v1.PluginService.DescribePlugins:output_type -> tombolo.plugin.v1.DescribePluginsResponse
-	14, // [14:19] is the sub-list for method output_type
-	9,  // [9:14] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	18, // 7: tombolo.plugin.v1.CallPluginRequest.timeout:type_name -> google.protobuf.Duration
+	10, // 8: tombolo.plugin.v1.CallPluginRequest.volume:type_name -> tombolo.plugin.v1.CSIVolume
+	12, // 9: tombolo.plugin.v1.PutRecordRequest.record:type_name -> tombolo.plugin.v1.Record
+	1,  // 10: tombolo.plugin.v1.PluginService.WatchPlugins:input_type -> tombolo.plugin.v1.WatchPluginsRequest
+	7,  // 11: tombolo.plugin.v1.PluginService.NotifyRegistration:input_type -> tombolo.plugin.v1.NotifyRegistrationRequest
+	9,  // 12: tombolo.plugin.v1.PluginService.CallPlugin:input_type -> tombolo.plugin.v1.CallPluginRequest
+	14, // 13: tombolo.plugin.v1.PluginService.PutRecord:input_type -> tombolo.plugin.v1.PutRecordRequest
+	16, // 14: tombolo.plugin.v1.PluginService.DescribePlugins:input_type -> tombolo.plugin.v1.DescribePluginsRequest
+	2,  // 15: tombolo.plugin.v1.PluginService.WatchPlugins:output_type -> tombolo.plugin.v1.WatchPluginsResponse
+	8,  // 16: tombolo.plugin.v1.PluginService.NotifyRegistration:output_type -> tombolo.plugin.v1.NotifyRegistrationResponse
+	11, // 17: tombolo.plugin.v1.PluginService.CallPlugin:output_type -> tombolo.plugin.v1.CallPluginResponse
+	15, // 18: tombolo.plugin.v1.PluginService.PutRecord:output_type -> tombolo.plugin.v1.PutRecordResponse
+	17, // 19: tombolo.plugin.v1.PluginService.DescribePlugins:output_type -> tombolo.plugin.v1.DescribePluginsResponse
+	15, // [15:20] is the sub-list for method output_type
+	10, // [10:15] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_plugin_proto_init() }
@@ -1246,13 +1429,14 @@ func file_plugin_proto_init() {
 	if File_plugin_proto != nil {
 		return
 	}
+	file_plugin_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_plugin_proto_rawDesc), len(file_plugin_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   16,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -17,10 +17,12 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/csi"
 	"github.com/tombolo-dev/tombolo/internal/plugins/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/plugins/dra"
 	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
 	"github.com/tombolo-dev/tombolo/internal/plugins/podresources"
+	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -50,6 +52,7 @@ type Options struct {
 // Set is the managers of all plugin types, and the client that they share.
 type Set struct {
 	client  *nodeplugins.Client
+	csi     *csi.Manager
 	dra     *dra.Manager
 	devices *deviceplugin.Manager
 	// podResources does not run in the offline standby, which may know only some of the pods.
@@ -66,6 +69,9 @@ func New(o Options) *Set {
 		Clock: o.Clock, Logger: o.Logger,
 	})
 	s.podResources, s.offline = podresources.New(podresources.Options{Client: s.client, Pods: o.Pods, Clock: o.Clock, Logger: o.Logger}), o.API == nil
+	s.csi = csi.New(csi.Options{
+		Client: s.client, API: o.API, NodeName: o.NodeName, Node: o.Node, Refresh: o.Refresh, Warn: o.Warn, Recorder: o.Recorder, Clock: o.Clock, Logger: o.Logger,
+	})
 	return s
 }
 
@@ -74,6 +80,7 @@ func (s *Set) ForEngine() lifecycle.Plugins {
 	return lifecycle.Plugins{
 		PodsChanged: s.podResources.PodsChanged,
 		Supported:   s.client.Supported,
+		Volumes:     s.csi,
 		Devices:     []plugins.DeviceManager{s.devices, s.dra},
 	}
 }
@@ -81,6 +88,11 @@ func (s *Set) ForEngine() lifecycle.Plugins {
 // DeviceResources returns the extended resources of device plugins. known is false until the host has responded.
 func (s *Set) DeviceResources() (capacity, allocatable v1.ResourceList, known bool) {
 	return s.devices.Resources()
+}
+
+// VolumeStats returns the usage of a pod's CSI volumes. See csi.Manager.Stats.
+func (s *Set) VolumeStats(ctx context.Context, pod *v1.Pod) map[string]*statspb.Usage {
+	return s.csi.Stats(ctx, pod)
 }
 
 // Run runs the client and the managers until ctx is canceled, and waits for them.
@@ -91,8 +103,10 @@ func (s *Set) Run(ctx context.Context) {
 		wg.Go(func() { s.podResources.Run(ctx) })
 	}
 	wg.Go(func() { s.devices.Run(ctx) })
+	wg.Go(func() { s.csi.Run(ctx) })
 	wg.Go(func() { s.dra.Run(ctx) })
 	s.client.Run(ctx, map[string]nodeplugins.Registrar{
+		plugins.TypeCSI: s.csi.Register,
 		plugins.TypeDRA: dra.Register,
 	})
 }

@@ -190,14 +190,16 @@ func (m *Manager) IsMounted(rel string) (bool, error) {
 
 // UnmountPod unmounts everything below a pod directory, including mounts that a container created in a volume. The sources of the
 // mounts are not affected. It returns FailedPrecondition if a mount remains; the caller must then not remove the directory.
-func (m *Manager) UnmountPod(uid types.UID) error {
-	mounts, err := m.MountsBelow(Path(uid))
+func (m *Manager) UnmountPod(uid types.UID) error { return m.unmountBelow(uid, Path(uid)) }
+
+func (m *Manager) unmountBelow(uid types.UID, dir string) error {
+	mounts, err := m.MountsBelow(dir)
 	for err == nil && len(mounts) > 0 {
 		if err := m.unmountAll(mounts); err != nil {
 			return err
 		}
 		before := len(mounts)
-		mounts, err = m.MountsBelow(Path(uid)) // includes mounts that were hidden by the ones just removed
+		mounts, err = m.MountsBelow(dir) // includes mounts that were hidden by the ones just removed
 		if len(mounts) >= before {
 			return fmt.Errorf("%d mounts below the directory of pod %s cannot be unmounted, the first at %s: %w",
 				len(mounts), uid, mounts[0].Mountpoint, errdefs.ErrFailedPrecondition)

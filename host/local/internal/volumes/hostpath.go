@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // expectedType maps each hostPath type to the file type that it requires, and to the kubelet's term for it in errors.
@@ -155,7 +156,7 @@ func (m *Manager) PinPath(ctx context.Context, uid types.UID, p host.PinnedPath)
 		return "", err
 	}
 	if rel, ok := fsutil.Below(filepath.Join(m.Dirs.RootDir, poddir.PodsDir), p.Path); ok {
-		return p.Path, checkManagedPath(rel)
+		return p.Path, checkManagedPath(uid, rel)
 	}
 	defer m.Dirs.Lock(uid)()
 	source, err := openPinned(ctx, p)
@@ -178,10 +179,15 @@ func pinName(p host.PinnedPath) string {
 }
 
 // checkManagedPath accepts a path relative to the pods directory only if it is exactly a volume, hosts file, termination log or
-// subPath mount. The pod controls the names inside a volume, and a parent directory would expose other volumes.
-func checkManagedPath(rel string) error {
+// subPath mount. The pod controls the names inside a volume, and a parent directory would expose other volumes. A CSI volume
+// must be the pod's own.
+func checkManagedPath(uid types.UID, rel string) error {
 	elements := strings.Split(rel, "/")
 	switch {
+	case len(elements) > 2 && elements[2] == poddir.PluginPrefix+string(plugins.CSIVolume):
+		if len(elements) == 5 && filepath.Join(poddir.PodsDir, rel) == plugins.PublishedPath(uid, elements[3], false) {
+			return nil
+		}
 	case len(elements) == 2 && elements[1] == poddir.HostsFile,
 		len(elements) == 4 && (elements[1] == poddir.VolumesDir || elements[1] == poddir.ContainersDir),
 		len(elements) == 5 && elements[1] == poddir.SubPathsDir:

@@ -23,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // maxMounts is an upper bound for the index of a container's mount.
@@ -35,7 +36,10 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	}
 	defer m.Dirs.Lock(uid)()
 	base, noLinks := part.HostPath, part.NoLinks
-	if part.Kind != "" {
+	if part.Kind == plugins.CSIVolume {
+		name, _ := plugins.PublishedName(uid, part.HostPath, false)
+		base, noLinks = filepath.Join(m.Dirs.RealRoot, plugins.PublishedPath(uid, name, false)), true
+	} else if part.Kind != "" {
 		base, noLinks = filepath.Join(m.Dirs.RealRoot, poddir.VolumePath(uid, part.Kind, part.Volume)), true
 	}
 	source, err := openSubPath(ctx, base, noLinks, part.Path, !part.ReadOnly)
@@ -61,7 +65,11 @@ func checkSubPath(uid types.UID, part host.SubPath) error {
 	if err := errors.Join(validate.UID(uid), validate.Label("volume", part.Volume), validate.Label("container", part.Container)); err != nil {
 		return err
 	}
-	if part.Kind != "" && part.Kind != host.LocalVolumeMount {
+	if part.Kind == plugins.CSIVolume {
+		if _, ok := plugins.PublishedName(uid, part.HostPath, false); !ok {
+			return fmt.Errorf("%s is not a CSI volume of pod %s: %w", part.HostPath, uid, errdefs.ErrInvalidArgument)
+		}
+	} else if part.Kind != "" && part.Kind != host.LocalVolumeMount {
 		if err := checkKind(part.Volume, part.Kind); err != nil {
 			return err
 		}

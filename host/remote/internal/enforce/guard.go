@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/ratelog"
 )
 
@@ -93,6 +94,9 @@ func (g Guard) Volume(ctx context.Context, uid string, v host.Volume) (host.Volu
 func (g Guard) SubPath(ctx context.Context, uid string, sub host.SubPath) (host.SubPath, error) {
 	if g.Policy != nil && strings.HasSuffix(sub.HostPath, "/"+uid+"/volumes/kubernetes.io~local-volume/"+sub.Volume) {
 		sub.Kind, sub.HostPath = host.LocalVolumeMount, "" // checked when it was mounted; the host finds it by volume name
+	}
+	if _, own := plugins.PublishedName(types.UID(uid), sub.HostPath, false); own && g.Policy != nil {
+		sub.Kind = plugins.CSIVolume // the host takes only the volume's name from the path
 	}
 	if g.Policy == nil || sub.Kind != "" {
 		return sub, nil
