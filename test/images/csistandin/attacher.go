@@ -9,7 +9,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"slices"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/status"
@@ -28,13 +27,6 @@ func runAttacher(ctx context.Context, flags *flag.FlagSet, args []string) error 
 	if err != nil {
 		return err
 	}
-	capabilities, err := s.controller.ControllerGetCapabilities(ctx, &csi.ControllerGetCapabilitiesRequest{})
-	if err != nil {
-		return fmt.Errorf("reading the driver's capabilities: %w", err)
-	}
-	publishes := slices.ContainsFunc(capabilities.GetCapabilities(), func(c *csi.ControllerServiceCapability) bool {
-		return c.GetRpc().GetType() == csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME
-	})
 	attachments := s.informers.Storage().V1().VolumeAttachments().Informer()
 	return s.run(ctx, func(ctx context.Context) (err error) {
 		for _, object := range attachments.GetStore().List() {
@@ -43,7 +35,7 @@ func runAttacher(ctx context.Context, flags *flag.FlagSet, args []string) error 
 			case a.DeletionTimestamp != nil:
 				err = errors.Join(err, s.detach(ctx, a))
 			case a.Status.Attached:
-			case publishes:
+			case s.attaches:
 				err = errors.Join(err, s.attach(ctx, a))
 			default:
 				err = errors.Join(err, s.setStatus(ctx, a, storagev1.VolumeAttachmentStatus{Attached: true}))

@@ -94,7 +94,7 @@ func (d *driver) ControllerPublishVolume(_ context.Context, r *csi.ControllerPub
 
 func (d *driver) ControllerUnpublishVolume(_ context.Context, r *csi.ControllerUnpublishVolumeRequest) (*csi.ControllerUnpublishVolumeResponse, error) {
 	if v := d.volumes[r.GetVolumeId()]; v != nil {
-		if v.Staged != "" {
+		if d.checkDetach && v.Staged != "" {
 			return nil, status.Error(codes.FailedPrecondition, "the volume is still staged")
 		}
 		v.Attached = false

@@ -34,8 +34,10 @@ type driver struct {
 
 	name, node, dir                 string
 	attach, topology, nodeExpansion bool
-	limit                           int64
-	log                             io.Writer
+	// checkDetach is optional, because one test detaches a volume that is in use.
+	checkDetach bool
+	limit       int64
+	log         io.Writer
 
 	mu      sync.Mutex // held during each call
 	volumes map[string]*volume

@@ -13,7 +13,7 @@ import (
 
 // The conformance tests notice a node that calls out of order only if the driver rejects the call.
 func TestDriverRejectsCallsOutOfOrder(t *testing.T) {
-	ctx, d := t.Context(), &driver{node: "node", dir: t.TempDir(), attach: true, volumes: map[string]*volume{}}
+	ctx, d := t.Context(), &driver{node: "node", dir: t.TempDir(), attach: true, checkDetach: true, volumes: map[string]*volume{}}
 	mount := &csi.VolumeCapability{AccessType: &csi.VolumeCapability_Mount{}}
 	expect := func(step string, want codes.Code, err error) {
 		t.Helper()

@@ -51,7 +51,8 @@ func runPlugin(ctx context.Context, flags *flag.FlagSet, args []string, out io.W
 	flags.BoolVar(&d.nodeExpansion, "node-expand-required", true, "require NodeExpandVolume")
 	flags.Int64Var(&d.limit, "attach-limit", 0, "the volume limit that the node reports; 0 means none")
 	flags.Int64Var(&d.limit, "maxvolumespernode", 0, "same as -attach-limit")
-	ignore(flags, "check-volume-lifecycle", "enable-controller-modify-volume", "accepted-mutable-parameter-names")
+	flags.BoolVar(&d.checkDetach, "check-volume-lifecycle", false, "reject the detachment of a staged volume")
+	ignore(flags, "enable-controller-modify-volume", "accepted-mutable-parameter-names")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

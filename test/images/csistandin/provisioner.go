@@ -50,7 +50,7 @@ func runProvisioner(ctx context.Context, flags *flag.FlagSet, args []string) err
 		for _, object := range volumes.GetStore().List() {
 			pv := object.(*v1.PersistentVolume)
 			if pv.Annotations[provisionedAnnotation] == s.driver && pv.Status.Phase == v1.VolumeReleased && pv.DeletionTimestamp == nil &&
-				pv.Spec.PersistentVolumeReclaimPolicy == v1.PersistentVolumeReclaimDelete && !attached[pv.Name] {
+				pv.Spec.PersistentVolumeReclaimPolicy == v1.PersistentVolumeReclaimDelete && (!s.attaches || !attached[pv.Name]) {
 				err = errors.Join(err, s.reclaim(ctx, pv))
 			}
 		}

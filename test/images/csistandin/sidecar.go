@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +32,7 @@ const (
 // A sidecar connects the API server with the controller service of a driver.
 type sidecar struct {
 	driver     string
+	attaches   bool // whether the driver implements ControllerPublishVolume
 	controller csi.ControllerClient
 	client     kubernetes.Interface
 	informers  informers.SharedInformerFactory
@@ -64,8 +66,16 @@ func connect(ctx context.Context, flags *flag.FlagSet, args []string) (*sidecar,
 	if err != nil {
 		return nil, fmt.Errorf("reading the driver's name: %w", err)
 	}
+	controller := csi.NewControllerClient(conn)
+	capabilities, err := controller.ControllerGetCapabilities(ctx, &csi.ControllerGetCapabilitiesRequest{})
+	if err != nil {
+		return nil, fmt.Errorf("reading the driver's capabilities: %w", err)
+	}
+	attaches := slices.ContainsFunc(capabilities.GetCapabilities(), func(c *csi.ControllerServiceCapability) bool {
+		return c.GetRpc().GetType() == csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME
+	})
 	return &sidecar{
-		driver: info.GetName(), controller: csi.NewControllerClient(conn), client: client, informers: informers.NewSharedInformerFactory(client, 0),
+		driver: info.GetName(), attaches: attaches, controller: controller, client: client, informers: informers.NewSharedInformerFactory(client, 0),
 	}, nil
 }
 
