@@ -15,6 +15,7 @@ const (
 	checkGuide  = "docs/check.md"
 	cliGuide    = "docs/cli.md"
 	policyGuide = "docs/host-policy.md"
+	gpuGuide    = "docs/gpus.md"
 	helmGuide   = "docs/install-helm.md"
 	manualGuide = "docs/install-manual.md"
 	identity    = "docs/identity.md"
@@ -103,6 +104,9 @@ func NotRun() map[Key]string {
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --all"}:                                            poolSteps,
 		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                                  "it needs systemd: make e2e-vm",
 		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                                                "it needs systemd: make e2e-vm",
+
+		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
+		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",
 
 		{offline, "tombolo host status"}: "TestHostStatusWithoutOfflineOperation runs the command with its host's root directory",
 		{offline, "(umask 077; head -c 32 /dev/urandom | base64 > /mnt/key/offline.key)"}: "it writes to a medium that only the reader has",
