@@ -94,3 +94,14 @@ func TestResponseIsAppliedOnceAndThePodWins(t *testing.T) {
 		t.Errorf("got %v, want %v", config, want)
 	}
 }
+
+func TestMountsAreIDMappedInAUserNamespace(t *testing.T) {
+	ids := []*runtimeapi.IDMapping{{HostId: 65536, Length: 65536}}
+	config := &runtimeapi.ContainerConfig{Linux: &runtimeapi.LinuxContainerConfig{SecurityContext: &runtimeapi.LinuxContainerSecurityContext{
+		NamespaceOptions: &runtimeapi.NamespaceOption{UsernsOptions: &runtimeapi.UserNamespace{Uids: ids, Gids: ids}},
+	}}}
+	apply(config, &deviceapi.ContainerAllocateResponse{Mounts: []*deviceapi.Mount{{ContainerPath: "/lib", HostPath: "/lib"}}}, "")
+	if want := (&runtimeapi.Mount{ContainerPath: "/lib", HostPath: "/lib", UidMappings: ids, GidMappings: ids}); !proto.Equal(config.GetMounts()[0], want) {
+		t.Errorf("got %v, want %v", config.GetMounts(), want)
+	}
+}

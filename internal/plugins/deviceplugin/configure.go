@@ -59,9 +59,13 @@ func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllo
 			config.Envs = append(config.Envs, &runtimeapi.KeyValue{Key: name, Value: []byte(response.GetEnvs()[name])})
 		}
 	}
+	userns := config.GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions()
 	for _, m := range response.GetMounts() {
 		if !slices.ContainsFunc(config.GetMounts(), func(other *runtimeapi.Mount) bool { return other.GetContainerPath() == m.GetContainerPath() }) {
-			config.Mounts = append(config.Mounts, &runtimeapi.Mount{ContainerPath: m.GetContainerPath(), HostPath: root.Map(m.GetHostPath()), Readonly: m.GetReadOnly()})
+			config.Mounts = append(config.Mounts, &runtimeapi.Mount{
+				ContainerPath: m.GetContainerPath(), HostPath: root.Map(m.GetHostPath()), Readonly: m.GetReadOnly(),
+				UidMappings: userns.GetUids(), GidMappings: userns.GetGids(),
+			})
 		}
 	}
 	for _, d := range response.GetDevices() {
