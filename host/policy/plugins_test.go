@@ -4,6 +4,7 @@
 package policy
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -74,4 +75,30 @@ func TestInvalidPluginNamesAreReported(t *testing.T) {
 			t.Errorf("%v does not name %s", err, field)
 		}
 	}
+}
+
+func TestPublishedBlockDeviceIsAllowedOnlyForItsOwnPod(t *testing.T) {
+	m := newMachine(t)
+	link := filepath.Join(m.root, plugins.PublishedPath("own", "pv", true))
+	requireAllowed(t, os.MkdirAll(filepath.Dir(link), 0o750))
+	requireAllowed(t, os.Symlink(m.secret, link))
+	check := func(allow, uid, path string) error {
+		p, err := Parse([]byte(header+"allow: {"+allow+"}"), Dirs{Pods: m.pods, Logs: m.logs, Kubelet: m.root})
+		requireAllowed(t, err)
+		_, err = p.Container(t.Context(), plain(func(cfg *runtimeapi.ContainerConfig) { cfg.Devices = []*runtimeapi.Device{{HostPath: path}} }),
+			&runtimeapi.PodSandboxConfig{Metadata: &runtimeapi.PodSandboxMetadata{Uid: uid}})
+		return err
+	}
+	const withCSI = "plugins: {csi: [a]}"
+	requireAllowed(t, check(withCSI, "own", link))
+	requireRefused(t, check(withCSI, "other", link), "allow.devices")
+	requireRefused(t, check("plugins: {dra: [a]}", "own", link), "allow.devices")
+	requireRefused(t, check(withCSI, "own", link+"-missing"), "allow.devices")
+	requireRefused(t, check(withCSI, "own", filepath.Join(m.shared, plugins.PublishedPath("own", "pv", true))), "allow.devices")
+}
+
+func TestDirectoryOfAllPodsIsNoManagedMount(t *testing.T) {
+	m := newMachine(t)
+	_, err := m.policy(t, "").Container(t.Context(), plain(func(cfg *runtimeapi.ContainerConfig) { cfg.Mounts = []*runtimeapi.Mount{{HostPath: m.pods}} }), nil)
+	requireRefused(t, err, "host path "+m.pods)
 }

@@ -4,10 +4,12 @@
 package hostreset
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -52,5 +54,22 @@ func TestResetAcceptsAHostThatLeftItsPoolWithoutEverRunning(t *testing.T) {
 	f.reset()
 	if exists(f.RootDir) {
 		t.Errorf("the root directory remains: %q", f.files())
+	}
+}
+
+func TestPublishedCSIVolumeSurvivesLeavingAPoolAndAReset(t *testing.T) {
+	f := newFixture(t)
+	const data = "root/pods/web-uid/volumes/kubernetes.io~csi/pv/mount/data"
+	f.write(data, "root/plugin-records/volumes/record.json")
+	f.must(RemoveNode(t.Context(), f.Options))
+	if len(f.runtime.Sandboxes("web-uid")) != 0 || !f.networkRemoved {
+		t.Error("the volume keeps the host from leaving")
+	}
+	f.Force = true
+	if _, err := Run(t.Context(), f.Options); !errors.Is(err, plugins.ErrPublished) {
+		t.Errorf("reset: %v", err)
+	}
+	if !exists(f.path(data)) || !exists(f.path("root/plugin-records/volumes/record.json")) {
+		t.Errorf("the data or its record is gone: %q", f.files())
 	}
 }

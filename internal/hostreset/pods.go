@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // podObjects are the CRI objects to remove.
@@ -139,7 +140,10 @@ func (r *reset) removePods(ctx context.Context, machine *local.Host, pods podObj
 	}
 	uids := sets.List(pods.uids.Insert(withDir...))
 	for _, uid := range uids {
-		errs = append(errs, machine.RemovePod(ctx, uid, true))
+		// The next node of this root directory has the drivers unpublish such volumes, and then removes the directory.
+		if err := machine.RemovePod(ctx, uid, true); !r.onlyRoot || !errors.Is(err, plugins.ErrPublished) {
+			errs = append(errs, err)
+		}
 	}
 	if err := errors.Join(append(errs, machine.RemoveLogLinks())...); err != nil {
 		return err

@@ -8,9 +8,13 @@ import (
 	"crypto/sha256"
 	"fmt"
 
+	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
+
+// ErrPublished is why a pod's directory cannot be removed before a driver has unpublished its volumes.
+var ErrPublished = fmt.Errorf("a CSI volume may still be published: %w", errdefs.ErrFailedPrecondition)
 
 // VolumeManager gives CSI volumes to pods. All methods are idempotent and safe for concurrent use, and the caller retries after an
 // error. An Unavailable error means that the host did not respond, and is not shown to the pod's user.

@@ -206,3 +206,17 @@ func TestStatsOfAnOlderHostLackOnlyTheNewParts(t *testing.T) {
 		`container_network_receive_bytes_total{container="",id="/poduid-used",image="",interface="eth0",name="box",namespace="ns",pod="used"}`: "11",
 	})
 }
+
+func TestCSIVolumesAreMeasuredOnlyByTheirDrivers(t *testing.T) {
+	b := newStorageBed(t, (&fakeStats{}).register)
+	b.server.o.VolumeStats = func(context.Context, *v1.Pod) map[string]*statspb.Usage {
+		return map[string]*statspb.Usage{"claim": {UsedBytes: 42}, "scratch": nil}
+	}
+	used := map[string]uint64{}
+	for _, v := range b.summary(t, "").Pods[0].VolumeStats {
+		used[v.Name] = *v.UsedBytes
+	}
+	if _, measured := used["scratch"]; used["claim"] != 42 || measured || used["disk"] != 100 {
+		t.Errorf("used bytes: %v", used)
+	}
+}

@@ -138,11 +138,13 @@ type pluginFault struct {
 
 var killNodeFault = pluginFault{"kill-node", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }}
 
+var cutLinkFault = pluginFault{"cut-link", func(k *tester) {
+	must(k.T, k.host.Disconnect(k.Context()))
+	k.awaitNotReady()
+}, func(k *tester) { must(k.T, k.host.Reconnect(k.Context())) }}
+
 var pluginFaults = []pluginFault{
-	{"cut-link", func(k *tester) {
-		must(k.T, k.host.Disconnect(k.Context()))
-		k.awaitNotReady()
-	}, func(k *tester) { must(k.T, k.host.Reconnect(k.Context())) }},
+	cutLinkFault,
 	killNodeFault,
 	{"kill-host", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(context.WithoutCancel(k.Context()))) }},
 }

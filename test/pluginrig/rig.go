@@ -26,6 +26,7 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/plugins/hostplugins"
 	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
@@ -34,9 +35,10 @@ import (
 // Rig is a host with a root directory, and the link to it. Set its fields before the call that uses them.
 type Rig struct {
 	RootDir string
-	// BootID and Policy apply to the next StartHost.
-	BootID string
-	Policy hostplugins.Policy
+	// BootID, Policy and Volumes apply to the next StartHost.
+	BootID  string
+	Policy  hostplugins.Policy
+	Volumes plugins.PodVolumes
 	// Clock is used by both ends.
 	Clock clock.Clock
 	// Conn is the node's end of the link.
@@ -88,7 +90,7 @@ func (r *Rig) StartHost() {
 	r.t.Helper()
 	r.StopHost()
 	var err error
-	r.host, err = hostplugins.Open(hostplugins.Options{RootDir: r.RootDir, BootID: r.BootID, Clock: r.Clock, Logger: r.Logger()})
+	r.host, err = hostplugins.Open(hostplugins.Options{RootDir: r.RootDir, BootID: r.BootID, Volumes: r.Volumes, Clock: r.Clock, Logger: r.Logger()})
 	r.Must(err)
 	r.host.Start(r.Policy)
 	r.RestoreLink()

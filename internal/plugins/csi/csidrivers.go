@@ -66,22 +66,31 @@ func (d *csiDrivers) run(ctx context.Context) {
 // get returns the spec of a CSIDriver, which must not be modified. It is the zero value if there is no such object.
 func (d *csiDrivers) get(ctx context.Context, name string) (spec storagev1.CSIDriverSpec, err error) {
 	d.want()
-	timer := d.clock.NewTimer(syncTimeout)
-	defer timer.Stop()
-	select {
-	case <-d.informer.HasSyncedChecker().Done():
-	case <-ctx.Done():
-		return spec, ctx.Err()
-	case <-timer.C():
-		err = errors.New("the API server has not responded")
-		if failure := d.failure.Load(); failure != nil && *failure != nil {
-			err = *failure
+	if !d.informer.HasSynced() {
+		if err := d.awaitSync(ctx); err != nil {
+			return spec, err
 		}
-		return spec, fmt.Errorf("watching CSIDrivers: %w", err)
 	}
 	object, _, err := d.store.GetByKey(name)
 	if found, ok := object.(*storagev1.CSIDriver); ok {
 		spec = found.Spec
 	}
 	return spec, err
+}
+
+func (d *csiDrivers) awaitSync(ctx context.Context) error {
+	timer := d.clock.NewTimer(syncTimeout)
+	defer timer.Stop()
+	select {
+	case <-d.informer.HasSyncedChecker().Done():
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-timer.C():
+		err := errors.New("the API server has not responded")
+		if failure := d.failure.Load(); failure != nil && *failure != nil {
+			err = *failure
+		}
+		return fmt.Errorf("watching CSIDrivers: %w", err)
+	}
 }

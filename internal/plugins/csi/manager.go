@@ -164,8 +164,12 @@ func (m *Manager) sleep(ctx context.Context, delay time.Duration, changed <-chan
 	return false
 }
 
-// wakeForNewDrivers ends the backoff of the pods with CSI volumes when a driver registers. It returns the registered instances.
+// wakeForNewDrivers ends the backoff of the pods with CSI volumes when a driver registers or the link returns. It returns the
+// usable instances.
 func (m *Manager) wakeForNewDrivers(state *nodeplugins.State, known map[string]bool) map[string]bool {
+	if !state.Connected {
+		return nil
+	}
 	current, wake := map[string]bool{}, false
 	for _, plugin := range state.Registered(plugins.TypeCSI, "") {
 		current[plugin.GetInstance()], wake = true, wake || !known[plugin.GetInstance()]

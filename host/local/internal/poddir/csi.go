@@ -7,14 +7,13 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
-// RequireUnpublished fails with FailedPrecondition while a CSI volume may be published in a pod's directory. A driver can keep data
+// RequireUnpublished fails with plugins.ErrPublished while a CSI volume may be published in a pod's directory. A driver can keep data
 // there without a mount, or mount it at any moment, so only NodeUnpublishVolume makes a removal safe. The check reads only the pod's
 // directory, and therefore also works with a damaged record or with plugins turned off. The caller holds the pod's lock.
 func (m *Manager) RequireUnpublished(uid types.UID) error {
@@ -28,8 +27,8 @@ func (m *Manager) RequireUnpublished(uid types.UID) error {
 			return fmt.Errorf("listing the CSI volumes of pod %s: %w", uid, err)
 		}
 		if len(entries) > 0 {
-			return fmt.Errorf("the CSI volume at %s may still be published; run the node, with --plugins on the host, until its driver has unpublished it, "+
-				"or unmount it and move that path out of the pod's directory: %w", m.Abs(filepath.Join(dir, entries[0].Name())), errdefs.ErrFailedPrecondition)
+			return fmt.Errorf("keeping %s; run the node, with --plugins on the host, until the driver has removed it, or unmount the volume and move that path "+
+				"out of the pod's directory: %w", m.Abs(filepath.Join(dir, entries[0].Name())), plugins.ErrPublished)
 		}
 	}
 	return nil

@@ -217,3 +217,14 @@ func TestWhatTheHostDoesNotKnowIsRefusedUnderAPolicy(t *testing.T) {
 		t.Errorf("without such a field: %v", err)
 	}
 }
+
+func TestSubPathOfACSIVolumeIsAllowedOnlyForItsOwnPod(t *testing.T) {
+	g := Guard{Policy: noPolicy{}, Log: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
+	sub := host.SubPath{Volume: "data", HostPath: "/root/pods/own/volumes/kubernetes.io~csi/pv/mount", Path: "part"}
+	if got, err := g.SubPath(t.Context(), "own", sub); err != nil || got.Kind != "csi" {
+		t.Errorf("the pod's own volume: %+v, %v", got, err)
+	}
+	if _, err := g.SubPath(t.Context(), "other", sub); err == nil {
+		t.Error("another pod's volume is allowed")
+	}
+}
