@@ -12,6 +12,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
 // prepareDevices allocates and prepares the pod's devices before anything starts. It runs for restarts too, because a reboot of the
@@ -34,11 +35,27 @@ func (p *pass) prepareDevices(ctx context.Context) error {
 	return nil
 }
 
+// addDevices adds the container's devices to its config. The command and arguments may refer to the variables that plugins set.
 func (p *pass) addDevices(ctx context.Context, c *v1.Container, config *runtimeapi.ContainerConfig) error {
+	own := len(config.GetEnvs())
 	for _, devices := range p.opts.Devices {
 		if err := devices.Configure(ctx, p.pod, c, config); err != nil {
 			return err
 		}
 	}
+	if len(config.GetEnvs()) > own {
+		config.Command, config.Args = expandAll(c.Command, config.GetEnvs()), expandAll(c.Args, config.GetEnvs())
+	}
 	return nil
+}
+
+func expandAll(texts []string, env []*runtimeapi.KeyValue) (expanded []string) {
+	values := make(map[string]string, len(env))
+	for _, variable := range env {
+		values[variable.GetKey()] = string(variable.GetValue())
+	}
+	for _, text := range texts {
+		expanded = append(expanded, podenv.Expand(text, values))
+	}
+	return expanded
 }

@@ -102,7 +102,7 @@ func (p *preparation) run(ctx context.Context, requests []request) error {
 	return nil
 }
 
-// needsPlugin tells the resources of device plugins from those that an administrator added to the Node, which have no devices. A new pod
+// needsPlugin distinguishes the resources of device plugins from those that an administrator added to the Node, which have no devices. A new pod
 // must not run without its devices because their plugin is denied or has expired since the pod's admission.
 func (p *preparation) needsPlugin(v view, r request) bool {
 	if p.own.find(r) != nil || v.inventory.serves(r.resource) {
