@@ -43,7 +43,8 @@ var pluginGroups = map[string]selection{
 			`MutableCSINodeAllocatableCount.* (Dynamic Allocatable Count|Attach Limit Exceeded) `,
 			hostPathTests + `CSI Ephemeral-volume `,
 			hostPathTests + `Dynamic PV \((default fs|block volmode|filesystem volmode)\)(\(allowExpansion\))?\] ` +
-				`(volumes|subPath|volumeMode|volume-expand|read-write-once-pod) `,
+				// The other volumeMode tests enter the mount namespace of PID 1, which is this machine's and not the host's.
+				`(volumes|subPath|volumeMode should fail|volume-expand|read-write-once-pod) `,
 		},
 		plugins: []string{
 			images.HostPathPlugin, images.CSIRegistrar, images.CSIProvisioner, images.CSIAttacher, images.CSIResizer, images.CSILivenessProbe,
