@@ -147,8 +147,8 @@ func (m *Manager) reconcile(ctx context.Context, what string, pass func(context.
 	}
 }
 
-// sleep waits for changed or for the delay, unless that is 0. It reports whether the delay has passed.
-func (m *Manager) sleep(ctx context.Context, delay time.Duration, changed <-chan struct{}) bool {
+// sleep waits for changed or for the delay, unless that is 0.
+func (m *Manager) sleep(ctx context.Context, delay time.Duration, changed <-chan struct{}) {
 	var passed <-chan time.Time
 	if delay > 0 {
 		timer := m.opts.Clock.NewTimer(delay)
@@ -157,11 +157,9 @@ func (m *Manager) sleep(ctx context.Context, delay time.Duration, changed <-chan
 	}
 	select {
 	case <-passed:
-		return true
 	case <-changed:
 	case <-ctx.Done():
 	}
-	return false
 }
 
 // wakeForNewDrivers ends the backoff of the pods with CSI volumes when a driver registers or the link returns. It returns the

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -31,7 +30,8 @@ func (m *Manager) preferred(ctx context.Context, plugin *pluginpb.Plugin, c cand
 		return nil, nil
 	}
 	request := &deviceapi.PreferredAllocationRequest{ContainerRequests: []*deviceapi.ContainerPreferredAllocationRequest{{
-		AvailableDeviceIDs: slices.Concat(c.reused, c.free), MustIncludeDeviceIDs: c.reused, AllocationSize: int32(min(count, math.MaxInt32)),
+		AvailableDeviceIDs: slices.Concat(c.reused, c.free), MustIncludeDeviceIDs: c.reused,
+		AllocationSize: int32(count), //nolint:gosec // at most the number of candidates
 	}}}
 	var response deviceapi.PreferredAllocationResponse
 	call := nodeplugins.Call{Plugin: plugin, Method: deviceapi.DevicePlugin_GetPreferredAllocation_FullMethodName, Timeout: allocateTimeout}

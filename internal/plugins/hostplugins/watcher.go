@@ -69,7 +69,8 @@ func (r *registry) watch(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-watcher.Events:
-		case <-watcher.Errors: // an overflow
+		case err := <-watcher.Errors:
+			r.opts.Logger.Debug("Lost events of the plugin registry", "error", err)
 		}
 	}
 }
