@@ -96,6 +96,7 @@ func (d *csiDriver) checkInUse(when, handle string) {
 func (k *tester) startCSIDriver() *csiDriver {
 	k.Helper()
 	d := &csiDriver{k: k, name: k.name + ".csi.example.com"}
+	d.gate.volume = "data" // a restarted node repeats the calls for other volumes at any time
 	must(k.T, k.host.ImportPluginImages(k.Context(), images.HostPathPlugin, images.CSIRegistrar))
 	_, err := k.client().StorageV1().CSIDrivers().Create(k.Context(), &storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: d.name}, Spec: storagev1.CSIDriverSpec{
 		PodInfoOnMount: new(true), FSGroupPolicy: new(storagev1.FileFSGroupPolicy),
@@ -177,7 +178,8 @@ func (d *csiDriver) awaitCSINode(want ...string) {
 	})
 }
 
-// provision creates a volume, its PersistentVolume and a claim of the given name. It returns the volume's handle.
+// provision creates a volume, its PersistentVolume and a claim of the given name. It returns the volume's handle, which
+// the stand-in makes equal to the name.
 func (d *csiDriver) provision(name string, mode v1.PersistentVolumeMode) string {
 	d.k.Helper()
 	capability := &csipb.VolumeCapability{AccessType: &csipb.VolumeCapability_Mount{Mount: &csipb.VolumeCapability_MountVolume{}}}

@@ -98,6 +98,9 @@ func (k *tester) awaitRegistration(r *registrar) (status *registerapi.Registrati
 
 // callGate holds calls to a plugin. The zero value holds none.
 type callGate struct {
+	// volume, if set, limits the gate to the calls about this CSI volume.
+	volume string
+
 	mu   sync.Mutex
 	next map[string]*heldCall // by method name, without the service
 }
@@ -117,6 +120,9 @@ func (g *callGate) holdNext(method string) *heldCall {
 
 // intercept lets a held call take effect even if its caller is gone, as it would in a real plugin.
 func (g *callGate) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	if r, ok := request.(interface{ GetVolumeId() string }); ok && g.volume != "" && r.GetVolumeId() != g.volume {
+		return handle(ctx, request)
+	}
 	g.mu.Lock()
 	held := g.next[path.Base(info.FullMethod)]
 	delete(g.next, path.Base(info.FullMethod))

@@ -63,13 +63,16 @@ func (o *operation) checkAttachment(ctx context.Context) error {
 	}
 	node, err := o.writeInUse(ctx)
 	switch {
-	case apierrors.IsConflict(err):
-		return errNotAttached
 	case err != nil:
 		return err
 	case !attachedTo(node) || !slices.Contains(node.Status.VolumesInUse, name):
 		return errNotAttached
 	}
+	return o.readPublishContext(ctx)
+}
+
+// readPublishContext sets the publish context from the VolumeAttachment, or returns errNotAttached.
+func (o *operation) readPublishContext(ctx context.Context) error {
 	attachment, err := o.attachment(ctx)
 	switch {
 	case apierrors.IsNotFound(err), apierrors.IsForbidden(err): // the Node authorizer does not know the object yet

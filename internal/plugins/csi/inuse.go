@@ -10,6 +10,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -71,6 +72,14 @@ func (m *Manager) writeInUse(ctx context.Context) (*v1.Node, error) {
 	defer unlock()
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
+	for { // the attach/detach controller writes the Node at the same time
+		if node, err := m.tryWriteInUse(ctx); !apierrors.IsConflict(err) {
+			return node, err
+		}
+	}
+}
+
+func (m *Manager) tryWriteInUse(ctx context.Context) (*v1.Node, error) {
 	nodes := m.opts.API.CoreV1().Nodes()
 	node, err := nodes.Get(ctx, m.opts.NodeName, metav1.GetOptions{})
 	if err != nil {

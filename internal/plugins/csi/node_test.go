@@ -192,3 +192,17 @@ func TestVolumeLimitIsUpdatedAndFailsAPodThatExceedsIt(t *testing.T) {
 	w.awaitClean()
 	w.wantCalls()
 }
+
+func TestConflictingWriteOfTheNodeIsRepeated(t *testing.T) {
+	w := newWorld(t, func(w *world) {
+		conflicts := 2
+		w.api.PrependReactor("patch", "nodes", func(action clienttesting.Action) (bool, runtime.Object, error) {
+			if action.GetSubresource() == "status" {
+				conflicts--
+			}
+			return action.GetSubresource() == "status" && conflicts >= 0, nil, apierrors.NewConflict(v1.Resource("nodes"), "n", errors.New("modified"))
+		})
+	})
+	w.Must(w.manager.store(t.Context(), &Volume{Driver: driverName, Handle: "h-pv", Attached: true, Users: []User{{Pod: "a"}}}))
+	w.Eventually("volumesInUse without a backoff", w.inUse)
+}

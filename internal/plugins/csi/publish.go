@@ -34,7 +34,7 @@ type operation struct {
 	driver driver
 	has    capabilities
 	spec   storagev1.CSIDriverSpec
-	// publishContext is set by checkAttachment.
+	// publishContext is set by readPublishContext.
 	publishContext map[string]string
 }
 

@@ -115,7 +115,7 @@ func (o *operation) republish(ctx context.Context) error {
 		return err
 	}
 	if o.attaches(o.spec) {
-		if err := o.checkAttachment(ctx); err != nil {
+		if err := o.readPublishContext(ctx); err != nil {
 			return o.failed(stepAttach, err)
 		}
 	}
