@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 // fakeDevices holds a device for each prepared pod, and fails the test if one is released while its pod runs.
@@ -109,6 +111,9 @@ func TestPodWaitsForItsDevicesAndReleasesThemBeforeItsTerminalPhase(t *testing.T
 		if status := w.api.get("a").Status; status.Phase != v1.PodRunning || status.ContainerStatuses[0].State.Terminated == nil {
 			t.Errorf("before the release, the status is %+v; want Running with a terminated container", status)
 		}
+		if ranked := w.engine.rankablePods(); len(ranked) > 0 {
+			t.Error("the stopped pod is a candidate for eviction, and would be chosen in every round")
+		}
 		d.fail(nil, nil)
 		w.eventually("gone", time.Minute, w.gone("a"))
 		w.eventually("released", time.Second, d.allReleased)
@@ -138,5 +143,48 @@ func TestDevicesOfPodsThatVanishedDuringARestartAreReleased(t *testing.T) {
 		d.held["without-directory"] = true
 		w.start()
 		w.eventually("released", 5*time.Minute, func() bool { return slices.Equal(d.Pods(), []types.UID{"kept"}) })
+	})
+}
+
+// slowVolumes has a volume of the pod "app", which takes two seconds to unpublish and three more to unstage.
+type slowVolumes struct {
+	plugins.VolumeManager
+	unpublished atomic.Pointer[time.Time]
+}
+
+func (*slowVolumes) Refresh(*v1.Pod) {}
+
+func (v *slowVolumes) Release(_ context.Context, uid types.UID) error {
+	if uid == "app" {
+		time.Sleep(2 * time.Second)
+		v.unpublished.Store(new(time.Now()))
+	}
+	return nil
+}
+
+func (v *slowVolumes) Pods() []types.UID {
+	if v.unpublished.Load() != nil {
+		return nil
+	}
+	return []types.UID{"app"}
+}
+
+func (v *slowVolumes) Unstaging() bool {
+	at := v.unpublished.Load()
+	return at != nil && time.Since(*at) < 3*time.Second
+}
+
+func TestShutdownStopsADriverOnlyAfterItsVolumesAreUnstaged(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.runWithPriority("app", 0, fakecri.TERM{})
+		w.runWithPriority("driver", 1000, fakecri.TERM{})
+		w.plugins = Plugins{Volumes: &slowVolumes{}}
+		w.restart()
+		w.eventually("the new process has the pods", time.Minute, func() bool { return len(w.engine.Observed()) == 2 && w.engine.Synced() })
+		start := time.Now()
+		awaitDone, end := w.shutDown(map[int32]time.Duration{0: 40 * time.Second, 1000: 20 * time.Second}, time.Minute)
+		defer end()
+		awaitDone()
+		w.requireStop("driver", start, 5, 20)
 	})
 }

@@ -64,12 +64,13 @@ func (e *Engine) underDiskPressure() bool {
 	return slices.Contains(e.Pressure(), v1.NodeDiskPressure)
 }
 
-// rankablePods returns the active pods, or none before the source has synced: the ranking of some pods may pick the wrong one.
+// rankablePods returns the active pods, or none before the source has synced: the ranking of some pods may pick the wrong one. It omits
+// the stopped pods that wait for a driver to release their devices, whose eviction would free nothing.
 func (e *Engine) rankablePods() []*v1.Pod {
 	if !e.Synced() {
 		return nil
 	}
-	return e.allocatedPods()
+	return slices.DeleteFunc(e.allocatedPods(), func(pod *v1.Pod) bool { return e.workers.TerminationRequested(pod.UID) && !e.pleg.MayRun(pod.UID) })
 }
 
 // reclaimDisk removes the containers of terminated pods and then, if images is set, the unused images.

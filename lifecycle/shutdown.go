@@ -40,7 +40,9 @@ const shutdownReserve = 3 * time.Second
 func (e *Engine) ShutDown(ctx context.Context, periods map[int32]time.Duration, deadline time.Time, done func()) {
 	e.shuttingDown.Store(true)
 	defer e.shuttingDown.Store(false)
-	s := shutdown{engine: e, periods: periods, priorities: slices.Sorted(maps.Keys(periods)), killed: sets.New[types.UID]()}
+	s := shutdown{
+		engine: e, periods: periods, priorities: slices.Sorted(maps.Keys(periods)), killed: sets.New[types.UID](), withVolumes: map[types.UID]int{},
+	}
 	s.run(ctx, deadline)
 	if ctx.Err() == nil {
 		done()
@@ -54,6 +56,8 @@ type shutdown struct {
 	periods    map[int32]time.Duration
 	priorities []int32 // the keys of periods, ascending; a group is an index into it
 	killed     sets.Set[types.UID]
+	// withVolumes has the group of each killed pod that had CSI volumes.
+	withVolumes map[types.UID]int
 }
 
 func (s *shutdown) run(ctx context.Context, deadline time.Time) {
@@ -63,7 +67,7 @@ func (s *shutdown) run(ctx context.Context, deadline time.Time) {
 		now := clock.Now()
 		left := deadline.Sub(now)
 		end := now.Add(min(s.share(group, left), left-reserve))
-		s.poll(ctx, end, func() bool { return s.terminate(group, end) })
+		s.poll(ctx, end, func() bool { return s.terminate(group, end) && s.unmounted(group) })
 	}
 	last := len(s.priorities) - 1
 	if !s.poll(ctx, deadline, func() bool { return s.terminate(last, deadline.Add(-reserve)) && s.reported() }) && ctx.Err() == nil {
@@ -113,6 +117,9 @@ func (s *shutdown) terminate(group int, end time.Time) (stopped bool) {
 		g := s.groupOf(pod)
 		if g <= group && !s.killed.Has(pod.UID) {
 			s.killed.Insert(pod.UID)
+			if volumes := e.opts.Plugins.Volumes; volumes != nil && slices.Contains(volumes.Pods(), pod.UID) {
+				s.withVolumes[pod.UID] = g
+			}
 			own := podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
 			why := &status.Failure{Reason: shutdownReason, Message: shutdownMessage, Disruption: shutdownMessage}
 			e.killPod(pod, why, min(own, end.Sub(e.clock.Now())))
@@ -120,6 +127,17 @@ func (s *shutdown) terminate(group int, end time.Time) (stopped bool) {
 		stopped = stopped && g != group
 	}
 	return stopped
+}
+
+// unmounted reports whether the CSI volumes of a group's pods are unpublished and unstaged. Their drivers are in a later group.
+func (s *shutdown) unmounted(group int) bool {
+	volumes := s.engine.opts.Plugins.Volumes
+	for uid, g := range s.withVolumes {
+		if g == group && (slices.Contains(volumes.Pods(), uid) || volumes.Unstaging()) {
+			return false
+		}
+	}
+	return true
 }
 
 // reported reports whether all killed pods have stopped and the API server has their final statuses.

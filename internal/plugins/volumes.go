@@ -29,6 +29,8 @@ type VolumeManager interface {
 	Release(ctx context.Context, uid types.UID) error
 	// Pods returns the pods that hold volumes, so that garbage collection finds those that no longer exist. It does not block.
 	Pods() []types.UID
+	// Unstaging reports whether a volume that no pod uses has yet to be unstaged. It does not block.
+	Unstaging() bool
 }
 
 // PublishedVolume is a CSI volume that a pod's containers can use.

@@ -87,6 +87,16 @@ func (m *Manager) unpublish(ctx context.Context, v *Volume, user *User) error {
 	return err
 }
 
+// Unstaging implements plugins.VolumeManager.
+func (m *Manager) Unstaging() bool {
+	for _, volume := range m.records.Cached() {
+		if len(volume.Users) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // startUnstaging starts a task for each volume without users.
 func (m *Manager) startUnstaging() {
 	for key, volume := range m.records.Cached() {
