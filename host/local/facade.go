@@ -5,6 +5,7 @@ package local
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -152,7 +153,7 @@ func (h *Host) ListPods(context.Context) ([]types.UID, error) {
 // empty log directories, and while logs remain it keeps the pod directory with the termination messages and hook records: the
 // API server may not have the final status yet, and garbage collection finds the logs through that directory once the containers
 // are gone. A running pod is never removed (FailedPrecondition), because it belongs to another node. Neither is a pod
-// to which a CSI volume may be published.
+// to which a CSI volume may be published, but its emptyDir volumes are removed, so that a missing driver cannot defeat an eviction.
 func (h *Host) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
 	if err := validate.UID(uid); err != nil {
 		return err
@@ -170,7 +171,7 @@ func (h *Host) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) er
 		return fmt.Errorf("a hook of pod %s is running: %w", uid, errdefs.ErrFailedPrecondition)
 	}
 	if err := h.dirs.RequireUnpublished(uid); err != nil {
-		return err
+		return errors.Join(err, h.dirs.RemoveEmptyDirs(ctx, uid))
 	}
 	if err := h.dirs.UnmountPod(uid); err != nil {
 		return err

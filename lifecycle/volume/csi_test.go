@@ -62,8 +62,19 @@ func TestCSIFailuresKeepTheirEventsAndBlockCleanup(t *testing.T) {
 	if cause, ok := errors.AsType[*SetUpError](err); !ok || cause.Reason() != ReasonMap || cause.Error() != `MapVolume.SetUpDevice failed for volume "disk-1" : no disk` {
 		t.Errorf("got %v", err)
 	}
-	m.opts.Dirs = nil // the pod's directory must not be touched
-	if err := m.Cleanup(t.Context(), pod.UID); !errdefs.IsAborted(err) {
-		t.Errorf("got %v", err)
+	dirs := &removalCounter{}
+	m.opts.Dirs = dirs // the host keeps the published volumes, and removes the emptyDir volumes
+	if err := m.Cleanup(t.Context(), pod.UID); !errdefs.IsAborted(err) || dirs.removals != 1 {
+		t.Errorf("got %v after %d requests to remove the pod", err, dirs.removals)
 	}
+}
+
+type removalCounter struct {
+	Dirs
+	removals int
+}
+
+func (d *removalCounter) RemovePod(context.Context, types.UID, bool) error {
+	d.removals++
+	return plugins.ErrPublished
 }

@@ -161,6 +161,7 @@ func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
 	m.mu.Unlock()
 	if m.opts.CSI != nil {
 		if err := m.opts.CSI.Release(ctx, uid); err != nil {
+			_ = m.opts.Dirs.RemovePod(ctx, uid, false) // frees the emptyDir volumes, and fails like the release
 			return err
 		}
 	}

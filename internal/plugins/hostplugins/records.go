@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/atomicfile"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
@@ -25,6 +26,10 @@ import (
 const (
 	recordVersion = 1
 	recordSuffix  = ".json"
+
+	// reserveFile holds disk space for the records.
+	reserveFile  = plugins.RecordsDir + "/.reserve"
+	reserveBytes = 1 << 20
 )
 
 var kindPattern = regexp.MustCompile(`^[a-z][-a-z]*$`)
@@ -74,7 +79,32 @@ func (s recordStore) put(record *pluginpb.Record) error {
 			return err
 		}
 	}
-	return atomicfile.Write(s.root, path, path+".tmp", content, 0o600)
+	return s.write(path, content)
+}
+
+// write replaces a file. On a full disk it gives up the reserve, because a pod's teardown writes records before it can free any space.
+func (s recordStore) write(path string, content []byte) error {
+	err := atomicfile.Write(s.root, path, path+".tmp", content, 0o600)
+	switch {
+	case err == nil:
+		s.ensureReserve()
+	case errors.Is(err, unix.ENOSPC):
+		_ = s.root.Remove(reserveFile) // a concurrent write may have removed it
+		err = atomicfile.Write(s.root, path, path+".tmp", content, 0o600)
+	}
+	return err
+}
+
+// ensureReserve creates the reserve if it is missing and there is room for it.
+func (s recordStore) ensureReserve() {
+	file, err := s.root.OpenFile(reserveFile, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	if unix.Fallocate(int(file.Fd()), 0, 0, reserveBytes) != nil {
+		_ = s.root.Remove(reserveFile)
+	}
 }
 
 func encodeRecord(record *pluginpb.Record) ([]byte, error) {

@@ -4,11 +4,14 @@
 package poddir
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
@@ -37,4 +40,13 @@ func (m *Manager) RequireUnpublished(uid types.UID) error {
 // UnmountSubPaths unmounts a pod's subPaths, which would keep a volume's filesystem in use after it was unpublished.
 func (m *Manager) UnmountSubPaths(uid types.UID) error {
 	return m.unmountBelow(uid, filepath.Join(Path(uid), SubPathsDir))
+}
+
+// RemoveEmptyDirs removes a stopped pod's emptyDir volumes and nothing else. The caller holds the pod's lock.
+func (m *Manager) RemoveEmptyDirs(ctx context.Context, uid types.UID) error {
+	dir := VolumePath(uid, host.EmptyDirVolume, "")
+	if err := errors.Join(m.UnmountSubPaths(uid), m.unmountBelow(uid, dir)); err != nil {
+		return err
+	}
+	return fsutil.RemoveAll(ctx, m.Root, dir)
 }
