@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
@@ -24,11 +25,16 @@ func TestRemovePodRefusesWhileACSIVolumeMayBePublished(t *testing.T) {
 		h, _ := newTestHost(t)
 		data := filepath.Join(h.dirs.Abs(plugins.PublishedPath(testUID, "pv", block)), "data") // nothing is mounted
 		put(t, data, "precious")
+		scratch := h.dirs.Abs(poddir.VolumePath(testUID, host.EmptyDirVolume, "scratch"))
+		put(t, filepath.Join(scratch, "large"), "")
 		if err := h.RemovePod(t.Context(), testUID, true); !errors.Is(err, plugins.ErrPublished) || !errdefs.IsFailedPrecondition(err) {
 			t.Errorf("block %t: %v", block, err)
 		}
 		if _, err := os.Stat(data); err != nil {
 			t.Fatal(err)
+		}
+		if _, err := os.Stat(scratch); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("block %t: the emptyDir volume was not removed: %v", block, err)
 		}
 		err := os.RemoveAll(filepath.Join(h.dirs.Abs(plugins.PublishedDir(testUID, block)), "pv"))
 		if err := errors.Join(err, h.RemovePod(t.Context(), testUID, true)); err != nil || h.dirs.Exists(testUID) {
@@ -84,6 +90,15 @@ func TestOnlyAPodsOwnCSIVolumeIsPinned(t *testing.T) {
 	} {
 		if _, err := h.PinPath(t.Context(), testUID, host.PinnedPath{Path: path, Container: "main"}); allowed && err != nil || !allowed && !errdefs.IsPermissionDenied(err) {
 			t.Errorf("%s: %v", path, err)
+		}
+	}
+}
+
+func TestTheDirectoriesThatContainAllPodsAreNotPinned(t *testing.T) {
+	h, _ := newTestHost(t)
+	for _, path := range []string{h.dirs.RealRoot, filepath.Join(h.dirs.RealRoot, PodsDir)} {
+		if got, err := h.PinPath(t.Context(), testUID, host.PinnedPath{Path: path, Container: "main"}); got != path || err != nil {
+			t.Errorf("%s is pinned at %q: %v", path, got, err)
 		}
 	}
 }

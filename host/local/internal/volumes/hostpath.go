@@ -155,6 +155,9 @@ func (m *Manager) PinPath(ctx context.Context, uid types.UID, p host.PinnedPath)
 	if err := errors.Join(validate.UID(uid), validate.ContainerName(p.Container), checkHostPath(p.Path), checkMountIndex(p.Container, p.Mount)); err != nil {
 		return "", err
 	}
+	if p.Path == m.Dirs.RealRoot || p.Path == filepath.Join(m.Dirs.RealRoot, poddir.PodsDir) {
+		return p.Path, nil // no pod can replace these, and a pin would copy the mounts of all pods into one pod's directory
+	}
 	if rel, ok := fsutil.Below(filepath.Join(m.Dirs.RootDir, poddir.PodsDir), p.Path); ok {
 		return p.Path, checkManagedPath(uid, rel)
 	}
