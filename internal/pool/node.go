@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -100,14 +101,25 @@ func isTerminal(pod *v1.Pod) bool {
 	return pod.Status.Phase == v1.PodSucceeded || pod.Status.Phase == v1.PodFailed
 }
 
-// needsDrain reports whether a drain waits for pod. DaemonSet pods and mirror pods would be recreated on a cordoned node.
-func needsDrain(pod *v1.Pod) bool {
+// staysDuringDrain reports whether pod is a DaemonSet pod or a mirror pod, which would be recreated on a cordoned node.
+func staysDuringDrain(pod *v1.Pod) bool {
 	_, mirror := pod.Annotations[v1.MirrorPodAnnotationKey]
 	owner := metav1.GetControllerOfNoCopy(pod)
-	return !isTerminal(pod) && !mirror && (owner == nil || owner.Kind != "DaemonSet")
+	return mirror || owner != nil && owner.Kind == "DaemonSet"
 }
 
-// drain cordons the Node, requests the termination of its pods, and returns those that have not terminated yet.
+// needsDrain reports whether a drain waits for pod. The node deletes a terminal pod only after its volumes are unpublished.
+func needsDrain(pod *v1.Pod) bool {
+	return !staysDuringDrain(pod) && (!isTerminal(pod) || pod.DeletionTimestamp != nil && len(pod.Finalizers) == 0)
+}
+
+// keepsClaim reports whether pod may keep a volume in use throughout a drain.
+func keepsClaim(pod v1.Pod) bool {
+	return staysDuringDrain(&pod) && slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
+}
+
+// drain cordons the Node, requests the termination of its pods, and returns those that have not terminated yet. After them, it
+// returns the attached volumes that are not unstaged yet.
 func (n node) drain(ctx context.Context, mode join.LeaveMode) (remaining []string, err error) {
 	if err := n.setLeaving(ctx, true); err != nil {
 		return nil, err
@@ -124,7 +136,21 @@ func (n node) drain(ctx context.Context, mode join.LeaveMode) (remaining []strin
 			problems = append(problems, n.terminate(ctx, pod, mode))
 		}
 	}
+	if err == nil && len(remaining) == 0 && !slices.ContainsFunc(pods, keepsClaim) {
+		return n.volumesInUse(ctx)
+	}
 	return remaining, errors.Join(append(problems, err)...)
+}
+
+func (n node) volumesInUse(ctx context.Context) (names []string, err error) {
+	existing, err := n.get(ctx)
+	if existing == nil {
+		return nil, err
+	}
+	for _, name := range existing.Status.VolumesInUse {
+		names = append(names, "volume "+string(name))
+	}
+	return names, nil
 }
 
 func (n node) terminate(ctx context.Context, pod *v1.Pod, mode join.LeaveMode) (err error) {

@@ -261,6 +261,40 @@ func TestLeaveDrainsAndFreesTheSlot(t *testing.T) {
 	}
 }
 
+func TestLeaveWaitsUntilVolumesAreUnpublishedAndUnstaged(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.join(0)
+	p.connect(host, 0)
+	<-p.members[0].conns
+	wantWaitingFor := func(want ...string) {
+		t.Helper()
+		status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveDelete)
+		if p.must(err); !slices.Equal(status.Pods, want) || status.Left {
+			t.Fatalf("status = %+v, want a wait for %q", status, want)
+		}
+	}
+	setInUse := func(volumes ...v1.UniqueVolumeName) {
+		node, err := p.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
+		p.must(err)
+		node.Status.VolumesInUse = volumes
+		_, err = p.api.CoreV1().Nodes().UpdateStatus(t.Context(), node, metav1.UpdateOptions{})
+		p.must(err)
+	}
+	stopped := podOn("burst-0", "db")
+	stopped.DeletionTimestamp, stopped.Status.Phase = new(metav1.Now()), v1.PodSucceeded
+	p.must(p.api.Tracker().Add(stopped))
+	setInUse("kubernetes.io/csi/d^1")
+	wantWaitingFor("app/db")
+	p.must(p.api.CoreV1().Pods("app").Delete(t.Context(), "db", metav1.DeleteOptions{}))
+	wantWaitingFor("volume kubernetes.io/csi/d^1")
+	setInUse()
+	p.eventually("the host has left", func() bool {
+		status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveDelete)
+		p.must(err)
+		return status.Left
+	})
+}
+
 func TestLeftoverNodes(t *testing.T) {
 	p := newTestPool(t, 2,
 		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0", Labels: NodeLabels("burst", types.NamespacedName{Namespace: "other", Name: "state"})}},
