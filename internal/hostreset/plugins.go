@@ -11,11 +11,20 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
-// removePluginFiles removes the records, the sockets and the empty directories of plugins. Any other file belongs to a driver, and
-// may be the data of a volume.
+// csiDir has the staging paths of CSI volumes, below a directory for each driver.
+const csiDir = plugins.PluginsDir + "/kubernetes.io/csi"
+
+// removePluginFiles removes the sockets, the empty directories and the records of plugins. Any other file belongs to a driver, and
+// may be the data of a volume. While a volume is staged, the records stay, so that a later node can have it unstaged.
 func removePluginFiles(root string) error {
-	if _, err := removeMatches(root, plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir); err != nil {
-		return err
+	for _, pattern := range []string{csiDir + "/volumeDevices/*", csiDir + "/*"} {
+		paths, err := fs.Glob(os.DirFS(root), pattern)
+		if err != nil {
+			return err
+		}
+		for _, path := range paths {
+			removeEmptyDir(filepath.Join(root, path))
+		}
 	}
 	for _, dir := range plugins.Dirs() {
 		// Drivers put their sockets at most one level down. Volumes are mounted deeper.
@@ -34,5 +43,9 @@ func removePluginFiles(root string) error {
 			}
 		}
 	}
-	return nil
+	if exists(filepath.Join(root, csiDir)) {
+		return nil
+	}
+	_, err := removeMatches(root, plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir)
+	return err
 }

@@ -14,7 +14,10 @@ import (
 func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) {
 	f := newFixture(t)
 	f.Force = true
-	f.write("root/plugin-records/claims/a.json", "root/plugins/driver/data")
+	f.write("root/plugin-records/claims/a.json", "root/plugin-records/.reserve", "root/plugins/driver/data")
+	for _, dir := range []string{"driver", "volumeDevices/staging"} {
+		f.must(os.MkdirAll(f.path("root/"+csiDir+"/"+dir), 0o750))
+	}
 	for _, socket := range []string{"plugins_registry/a.sock", "device-plugins/kubelet.sock", "plugins/driver/csi.sock", "plugins/other/dra.sock"} {
 		f.write("root/" + socket)
 		f.must(os.Remove(f.path("root/" + socket)))
@@ -27,4 +30,17 @@ func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) 
 	f.must(os.Remove(f.path("root/plugins/driver/data")))
 	f.reset()
 	f.wantFiles(afterReset...)
+}
+
+func TestRecordsStayWhileAVolumeIsStaged(t *testing.T) {
+	f := newFixture(t)
+	f.Force = true
+	kept := []string{"root/plugin-records/volumes/a.json", "root/" + csiDir + "/driver/hash/vol_data.json"}
+	f.write(kept...)
+	f.reset()
+	for _, name := range kept {
+		if !exists(f.path(name)) {
+			t.Errorf("%s was removed", name)
+		}
+	}
 }
