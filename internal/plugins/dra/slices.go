@@ -115,6 +115,9 @@ func (m *Manager) deleteDueSlices(ctx context.Context, a *absences, now time.Dur
 
 func (m *Manager) scheduleUnseenDrivers(ctx context.Context, a *absences, now time.Duration) error {
 	list, err := m.opts.API.ResourceV1().ResourceSlices().List(ctx, m.sliceSelector(unseenDrivers))
+	if apierrors.IsForbidden(err) && len(a.present) == 0 {
+		return nil // credentials without the Node authorizer need no access to ResourceSlices until a driver runs
+	}
 	if err != nil {
 		return err
 	}
