@@ -37,13 +37,11 @@ func relay(ctx context.Context, clients, servers net.Listener) error {
 	context.AfterFunc(relaying, func() { clients.Close(); servers.Close() })
 	for {
 		client, server, err := acceptPair(clients, servers)
+		if errors.Is(err, net.ErrClosed) {
+			return nil
+		}
 		if err != nil {
-			select {
-			case <-ctx.Done():
-				return nil
-			default:
-				return err
-			}
+			return err
 		}
 		paired, unpair := context.WithCancel(relaying)
 		context.AfterFunc(paired, func() { client.Close(); server.Close() })
