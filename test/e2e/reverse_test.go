@@ -143,6 +143,7 @@ func (s *site) startImpostor(t *testing.T, process, name string) *testbed.Proces
 	must(t, os.WriteFile(key, pair.KeyPEM, 0o600))
 	p, err := s.env.cluster.Run(s.name+"-"+process, s.env.cluster.Command(context.Background(), s.env.binary, "host",
 		"--containerd", filepath.Join(dir, "none.sock"), "--root", filepath.Join(dir, "root"), "--pod-logs-dir", filepath.Join(dir, "logs"),
+		"--plugins=false", // the process has no mount namespace of its own, and is killed before it could remove a mount
 		"--connect", s.listenAddress(), "--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", s.linkFile("ca.crt")))
 	must(t, err)
 	t.Cleanup(func() {
