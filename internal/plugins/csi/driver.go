@@ -62,7 +62,7 @@ func (m *Manager) awaitDriver(ctx context.Context, name string) (driver, error) 
 		if left <= 0 {
 			return driver{}, fmt.Errorf("driver name %s not found in the list of registered CSI drivers", name)
 		}
-		m.sleep(ctx, left, state.Changed)
+		m.opts.Client.AwaitChange(ctx, state, left)
 	}
 	return driver{}, ctx.Err()
 }

@@ -137,28 +137,13 @@ func (m *Manager) reconcile(ctx context.Context, what string, pass func(context.
 		again, err := pass(ctx, state)
 		if err == nil {
 			retry = backoff.Exponential(firstRetry, lastRetry)
-			m.sleep(ctx, again, state.Changed)
+			m.opts.Client.AwaitChange(ctx, state, again)
 			continue
 		}
 		if ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 			log.Warn("Failed to update the node's CSI state, will retry", "what", what, "error", err)
 		}
 		backoff.Sleep(ctx, m.opts.Clock, retry.Step())
-	}
-}
-
-// sleep waits for changed or for the delay, unless that is 0.
-func (m *Manager) sleep(ctx context.Context, delay time.Duration, changed <-chan struct{}) {
-	var passed <-chan time.Time
-	if delay > 0 {
-		timer := m.opts.Clock.NewTimer(delay)
-		defer timer.Stop()
-		passed = timer.C()
-	}
-	select {
-	case <-passed:
-	case <-changed:
-	case <-ctx.Done():
 	}
 }
 

@@ -41,17 +41,11 @@ func (m *Manager) Run(ctx context.Context) {
 
 // awaitChange returns when the view may be obsolete or ctx is done.
 func (m *Manager) awaitChange(ctx context.Context, v view) {
-	var expired <-chan time.Time
+	var limit time.Duration
 	if v.Connected && v.validFor != never {
-		timer := m.opts.Clock.NewTimer(v.validFor)
-		defer timer.Stop()
-		expired = timer.C()
+		limit = v.validFor
 	}
-	select {
-	case <-ctx.Done():
-	case <-v.Changed:
-	case <-expired:
-	}
+	m.opts.Client.AwaitChange(ctx, v.State, limit)
 }
 
 // keepLists keeps the records of the resources up to date until ctx is canceled.

@@ -69,24 +69,14 @@ func (m *Manager) cleanUpSlices(ctx context.Context) {
 	for ctx.Err() == nil {
 		state, now := m.opts.Client.State(), m.opts.Client.ConnectedTime()
 		wait := a.observe(connectedDrivers(state), now)
-		if state.Connected && wait <= 0 {
+		switch {
+		case !state.Connected || wait == never:
+			m.opts.Client.AwaitChange(ctx, state, 0)
+		case wait > 0:
+			m.opts.Client.AwaitChange(ctx, state, wait)
+		default:
 			m.deleteDueSlices(ctx, a, now)
-			continue
 		}
-		if !state.Connected || wait == never {
-			select {
-			case <-ctx.Done():
-			case <-state.Changed:
-			}
-			continue
-		}
-		timer := m.opts.Clock.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-		case <-state.Changed:
-		case <-timer.C():
-		}
-		timer.Stop()
 	}
 }
 

@@ -113,6 +113,21 @@ func (c *Client) await(ctx context.Context, met func() bool) (*State, error) {
 	}
 }
 
+// AwaitChange returns when state is obsolete, when limit has passed unless it is 0, or when ctx is done.
+func (c *Client) AwaitChange(ctx context.Context, state *State, limit time.Duration) {
+	var passed <-chan time.Time
+	if limit > 0 {
+		timer := c.opts.Clock.NewTimer(limit)
+		defer timer.Stop()
+		passed = timer.C()
+	}
+	select {
+	case <-passed:
+	case <-state.Changed:
+	case <-ctx.Done():
+	}
+}
+
 // ConnectedTime returns the total duration of all sessions. Grace periods are measured with it, so that an outage does not count.
 func (c *Client) ConnectedTime() time.Duration {
 	c.mu.Lock()
