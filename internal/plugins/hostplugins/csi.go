@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/tombolo-dev/tombolo/internal/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
@@ -34,14 +33,6 @@ func (h *Host) decodeCSI(c *call, request proto.Message) (csiCall, error) {
 		return csiCall{}, status.Error(codes.InvalidArgument, err.Error())
 	}
 	return csiCall{c, files}, proto.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(c.request.GetRequest(), request)
-}
-
-func (c csiCall) invoke(ctx context.Context, request proto.Message) ([]byte, error) {
-	var response emptypb.Empty // keeps the response as unknown fields
-	if err := c.conn.Invoke(ctx, c.request.GetMethod(), request, &response); err != nil {
-		return nil, err
-	}
-	return proto.Marshal(&response)
 }
 
 // setUp creates files and calls the driver. After a final error of a first attempt, no call will undo this one, so it removes the

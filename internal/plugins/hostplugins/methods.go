@@ -41,11 +41,17 @@ var methods = map[method]handler{
 
 // relay passes the request and the response on unchanged, as the unknown fields of an empty message.
 func (*Host) relay(ctx context.Context, c *call) ([]byte, error) {
-	var request, response emptypb.Empty
+	var request emptypb.Empty
 	if err := proto.Unmarshal(c.request.GetRequest(), &request); err != nil {
 		return nil, err
 	}
-	if err := c.conn.Invoke(ctx, c.request.GetMethod(), &request, &response); err != nil {
+	return c.invoke(ctx, &request)
+}
+
+// invoke sends a request to the plugin and returns the serialized response.
+func (c *call) invoke(ctx context.Context, request proto.Message) ([]byte, error) {
+	var response emptypb.Empty // keeps the response as unknown fields
+	if err := c.conn.Invoke(ctx, c.request.GetMethod(), request, &response); err != nil {
 		return nil, err
 	}
 	return proto.Marshal(&response)
