@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package volume sets up a pod's volumes on the host, keeps their contents current, and computes container mounts. It supports
-// emptyDir, hostPath, configMap, secret, downwardAPI and projected and CSI volumes, and PVCs bound to a PV that a Plugin supports.
+// emptyDir, hostPath, configMap, secret, downwardAPI, projected and CSI volumes, and PVCs bound to a PV that a Plugin supports.
 // Package admission rejects pods with other volume types.
 //
 // All file operations are delegated to the host. The caller drives the lifecycle: Prepare before creating containers, Refresh

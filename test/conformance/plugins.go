@@ -158,7 +158,7 @@ func (r Results) ran(names []string) Results {
 	return results
 }
 
-// runDRA runs the metadata tests on the first node, whose root directory they are told. The other tests assume /var/lib/kubelet, so they
+// runDRA runs the metadata tests on the first node, and passes them its root directory. The other tests assume /var/lib/kubelet, so they
 // test Tombolo's path mapping. They get a second node.
 func (r *runner) runDRA(ctx context.Context, cluster *testbed.Cluster, node *nodes.Node, registry string, s selection, dir string) (Results, error) {
 	var metadata, others []string

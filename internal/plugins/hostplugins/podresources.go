@@ -119,7 +119,7 @@ func (h *Host) readPodResources() (*podresourcesapi.ListPodResourcesResponse, er
 	return list, proto.Unmarshal(table.List, list)
 }
 
-// requestPodResources tells the node that the table is needed.
+// requestPodResources notifies the node that the table is needed.
 func (h *Host) requestPodResources() {
 	if !h.podResourcesRequested.Swap(true) {
 		h.mu.Lock()
