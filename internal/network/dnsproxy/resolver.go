@@ -27,13 +27,6 @@ const (
 	hostTimeout = 2 * time.Second
 )
 
-// Zone holds the cluster names that the host can resolve by itself.
-type Zone struct {
-	// Domain is the cluster domain. Like the names, it is in lower case and ends with a dot.
-	Domain string                  `json:"domain"`
-	Names  map[string][]netip.Addr `json:"names"`
-}
-
 // Options configure a Resolver. All fields are required.
 type Options struct {
 	// Session returns the current datagram tunnel, or nil.
