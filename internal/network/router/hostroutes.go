@@ -1,0 +1,39 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"errors"
+	"net/netip"
+	"slices"
+
+	"github.com/vishvananda/netlink"
+)
+
+// SetHostRoutes routes the IPv4 connections that the host opens to prefixes into the router. The rules match only unbound sockets and
+// the host's address in the pod CIDR, so replies on accepted connections, such as the link, keep their route.
+func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
+	index := slices.IndexFunc(r.config.PodCIDRs, func(cidr netip.Prefix) bool { return cidr.Addr().Is4() })
+	if index < 0 {
+		return nil
+	}
+	own := HostAddress(r.config.PodCIDRs[index])
+	err := syncRoutes(bridgeTable, prefixes, func(p netip.Prefix) netlink.Route {
+		route := via(p, ipv4.router)
+		route.Src = own.AsSlice()
+		return route
+	})
+	if len(prefixes) == 0 {
+		if rules, _ := bridgeRules(); len(rules) == 0 { // also on a kernel without policy routing
+			return err
+		}
+		return errors.Join(err, deleteRules())
+	}
+	for _, source := range []netip.Addr{netip.IPv4Unspecified(), own} {
+		rule := netlink.NewRule()
+		rule.Family, rule.Src, rule.Table, rule.Priority = ipv4.af, IPNet(Single(source)), bridgeTable, bridgeTable
+		err = errors.Join(err, addRule(rule))
+	}
+	return err
+}
