@@ -39,7 +39,6 @@ func TestHostDisruptions(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			part := e.part(t)
-			defer func() { e.nodeCommand = part.nodeCommand }()
 			defer part.stopNode()
 			tt.test(part)
 		})
@@ -212,7 +211,7 @@ func (e *edge) configureLogind() {
 
 func (e *edge) awaitInhibitor() {
 	e.Helper()
-	eventually(e.T, "tombolo host holds an inhibitor lock", func() error {
+	e.eventually("tombolo host holds an inhibitor lock", func() error {
 		_, err := e.machine.Run(e.Context(), "systemd-inhibit --list --no-pager | grep 'tombolo.*shutdown.*delay'")
 		return err
 	})
@@ -234,9 +233,7 @@ func (e *edge) restartNode(flags ...string) {
 
 func (e *edge) stopNode() {
 	e.Helper()
-	if e.node != nil {
-		must(e.T, e.node.Stop(context.WithoutCancel(e.Context())))
-	}
+	must(e.T, e.node.stop(context.WithoutCancel(e.Context())))
 }
 
 func (e *edge) kubectl(args ...string) {
@@ -247,7 +244,7 @@ func (e *edge) kubectl(args ...string) {
 
 func (e *edge) awaitLog(pod *v1.Pod, text string) {
 	e.Helper()
-	eventually(e.T, "pod "+pod.Name+" logs "+text, func() error {
+	e.eventually("pod "+pod.Name+" logs "+text, func() error {
 		if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); !strings.Contains(log, text) {
 			return errors.Join(err, fmt.Errorf("its log is %q", log))
 		}
@@ -278,7 +275,7 @@ func (e *edge) awaitFailure(pod *v1.Pod, reason, message string) *v1.Pod {
 
 func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStatus, message string) {
 	e.Helper()
-	eventually(e.T, fmt.Sprintf("the node has %s=%s", kind, status), func() error {
+	e.eventually(fmt.Sprintf("the node has %s=%s", kind, status), func() error {
 		node, err := e.cluster.Client().CoreV1().Nodes().Get(e.Context(), nodeName, metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -294,7 +291,7 @@ func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStat
 
 func (e *edge) awaitNodeEvent(kind, reason, message string) {
 	e.Helper()
-	eventually(e.T, "the node has event "+reason, func() error {
+	e.eventually("the node has event "+reason, func() error {
 		selector := "involvedObject.kind=Node,type=" + kind + ",reason=" + reason
 		list, err := e.cluster.Client().CoreV1().Events("").List(e.Context(), metav1.ListOptions{FieldSelector: selector})
 		if err != nil {

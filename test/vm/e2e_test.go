@@ -179,7 +179,7 @@ func podSlices(e *edge) {
 		e.requireFiles(podSlice(pod), tt.want.pod)
 		e.requireFiles(containerScope(pod), tt.want.container)
 		e.remove(pod)
-		eventually(e.T, "the end of its slice", func() error {
+		e.eventually("the end of its slice", func() error {
 			if left := e.on("ls -d " + podSlice(pod) + " 2> /dev/null || true"); left != "" {
 				return fmt.Errorf("left: %s", left)
 			}
@@ -257,7 +257,7 @@ func underPressure(e *edge) {
 				e.Errorf("%s of pod %s: %v", resource, pod.Name, err)
 			}
 		}
-		eventually(e.T, "it waits for a processor", func() error {
+		e.eventually("it waits for a processor", func() error {
 			text := e.on("cat " + dir + "/cpu.pressure")
 			if stalled, err := stalled(text); err != nil || stalled == 0 {
 				return fmt.Errorf("%q, %w", text, err)
@@ -324,7 +324,7 @@ func killed(e *edge) {
 	pod := e.run("lasting", "echo running; exec sleep 1d", func(*v1.Pod) {})
 	requireUsable := func() {
 		e.Helper()
-		eventually(e.T, "its log", func() error {
+		e.eventually("its log", func() error {
 			if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); err != nil || log != "running\n" {
 				return fmt.Errorf("%q, %w", log, err)
 			}
@@ -338,7 +338,7 @@ func killed(e *edge) {
 	requireUsable()
 	before := e.on("systemctl show --property=MainPID --value tombolo-host")
 	e.on("systemctl kill --signal=KILL tombolo-host")
-	eventually(e.T, "systemd starts tombolo host again", func() error {
+	e.eventually("systemd starts tombolo host again", func() error {
 		out := e.on("systemctl show --property=MainPID --value tombolo-host; systemctl is-active tombolo-host || true")
 		if pid, state, _ := strings.Cut(out, "\n"); pid == before || pid == "0" || state != "active" {
 			return fmt.Errorf("it is %s with pid %s, was %s", state, pid, before)
@@ -347,7 +347,7 @@ func killed(e *edge) {
 	})
 	requireUsable()
 
-	must(e.T, e.node.Kill())
+	must(e.T, e.node.kill())
 	e.startNode()
 	requireUsable()
 
@@ -411,7 +411,7 @@ const podGroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'cr
 // requireNone waits until a script prints nothing.
 func (e *edge) requireNone(what, script string) {
 	e.Helper()
-	eventually(e.T, "the end of the "+what, func() error {
+	e.eventually("the end of the "+what, func() error {
 		if left := e.on(script); left != "" {
 			return fmt.Errorf("left: %s", left)
 		}

@@ -41,17 +41,21 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// eventually waits until check returns nil and fails the test with its last error otherwise.
-func eventually(t *testing.T, what string, check func() error) {
-	t.Helper()
+// eventually waits until check returns nil and fails the test with its last error otherwise. It fails at once if the node process
+// exits.
+func (e *edge) eventually(what string, check func() error) {
+	e.Helper()
 	begin := time.Now()
 	for {
 		err := check()
+		if exit := e.node.unexpectedExit(); exit != nil {
+			e.Fatalf("%s: %v", what, exit)
+		}
 		if err == nil {
 			return
 		}
 		if time.Since(begin) > usual {
-			t.Fatalf("%s: not within %v: %v", what, usual, err)
+			e.Fatalf("%s: not within %v: %v", what, usual, err)
 		}
 		time.Sleep(pollInterval)
 	}
@@ -63,9 +67,8 @@ type edge struct {
 	cluster *testbed.Cluster
 	machine *Machine
 	binary  string
-
-	nodeCommand []string
-	node        *testbed.Process
+	// node is shared with subtests, so that each one sees the process that the previous one left running.
+	node *nodeProcess
 }
 
 // startEdge boots the machine, installs tombolo host there in the way of docs/install-helm.md, and makes a node of it.
@@ -90,7 +93,7 @@ func bootMachine(t *testing.T, o Options) *edge {
 	if os.Getenv(enableVariable) == "" {
 		t.Skipf("an end-to-end test on a virtual machine: run make e2e-vm, or set %s=1 and run as root", enableVariable)
 	}
-	e := &edge{T: t, cluster: testbed.StartT(t, testbed.Options{Log: os.Stdout})}
+	e := &edge{T: t, cluster: testbed.StartT(t, testbed.Options{Log: os.Stdout}), node: &nodeProcess{}}
 	e.binary = filepath.Join(e.cluster.StateDir(), "tombolo")
 	build := e.cluster.Command(t.Context(), "go", "build", "-trimpath", "-ldflags=-s -w", "-o", e.binary, "../../cmd/tombolo")
 	build.Env = append(build.Env, "CGO_ENABLED=0")
@@ -102,6 +105,9 @@ func bootMachine(t *testing.T, o Options) *edge {
 	e.machine, err = Start(t.Context(), e.cluster, o)
 	must(t, err)
 	t.Cleanup(func() {
+		if err := e.node.unexpectedExit(); err != nil {
+			t.Error(err)
+		}
 		if t.Failed() {
 			e.report()
 		}
@@ -169,14 +175,14 @@ func (e *edge) installHost() {
 // startNode starts tombolo node beside the control plane, with additional flags, and waits until the node is Ready.
 func (e *edge) startNode(flags ...string) {
 	e.Helper()
-	if e.nodeCommand == nil {
+	if e.node.command == nil {
 		kubeconfig, err := e.cluster.NodeKubeconfig(nodeName)
 		must(e.T, err)
 		cert, key, err := e.cluster.ServingCert(nodeName, e.cluster.Address())
 		must(e.T, err)
 		port, err := e.cluster.FreePort()
 		must(e.T, err)
-		e.nodeCommand = []string{
+		e.node.command = []string{
 			"node", "--name", nodeName, "--kubeconfig", kubeconfig, "--node-ip", e.cluster.Address().String(), "--port", strconv.Itoa(port),
 			"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", e.cluster.CAFile(), "--register-with-taints=",
 			"--host", "tls://" + net.JoinHostPort(e.machine.Address().String(), linkPort), "--host-ca-file", e.pki("ca.crt"),
@@ -184,15 +190,33 @@ func (e *edge) startNode(flags ...string) {
 			"--pod-max-pids", strconv.Itoa(podPIDs), "--memory-swap-behavior=LimitedSwap", "-v=4",
 		}
 	}
-	var err error
-	e.node, err = e.cluster.Run("tombolo-node", e.cluster.Command(context.Background(), e.binary, slices.Concat(e.nodeCommand, flags)...))
-	must(e.T, err)
+	begin := time.Now()
+	e.runNode(slices.Concat(e.node.command, flags)...)
+	// The Node can still be Ready from the previous process.
+	e.eventually("the new node process renews the Lease", func() error {
+		lease, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceNodeLease).Get(e.Context(), nodeName, metav1.GetOptions{})
+		if err == nil && (lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(begin)) {
+			err = fmt.Errorf("the last renewal was at %v", lease.Spec.RenewTime)
+		}
+		return err
+	})
 	e.awaitNodeReady()
+}
+
+// runNode starts the node process with these arguments, and does not wait for it.
+func (e *edge) runNode(args ...string) {
+	e.Helper()
+	if e.node.process != nil {
+		e.Fatalf("the node process %d has not been stopped", e.node.process.PID())
+	}
+	var err error
+	e.node.process, err = e.cluster.Run("tombolo-node", e.cluster.Command(context.Background(), e.binary, args...))
+	must(e.T, err)
 }
 
 func (e *edge) awaitNodeReady() {
 	e.Helper()
-	eventually(e.T, "the node is Ready", func() error {
+	e.eventually("the node is Ready", func() error {
 		_, err := e.readyNode(nodeName)
 		return err
 	})

@@ -4,7 +4,6 @@
 package vm
 
 import (
-	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -12,14 +11,12 @@ import (
 
 // withoutPodCgroups runs a pod with --cgroups-per-qos=false under the systemd driver, which needs a slice as the cgroup parent.
 func withoutPodCgroups(e *edge) {
-	restartNode := func(command []string) {
-		must(e.T, e.node.Kill())
-		e.nodeCommand = command
-		e.startNode()
+	restartNode := func(flags ...string) {
+		must(e.T, e.node.kill())
+		e.startNode(flags...)
 	}
-	original := e.nodeCommand
-	restartNode(append(slices.Clone(original), "--cgroups-per-qos=false", "--pod-max-pids=-1"))
-	defer restartNode(original)
+	defer restartNode()
+	restartNode("--cgroups-per-qos=false", "--pod-max-pids=-1")
 	pod := e.run("unmanaged", "exec sleep 1d", func(*v1.Pod) {})
 	id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 	if slice := e.on("systemctl show --property=Slice --value cri-containerd-" + id + ".scope"); slice != "tombolo-kubepods.slice" {

@@ -116,7 +116,7 @@ func TestOfflineReboot(t *testing.T) {
 			t.Errorf("pod %s runs container %s, but the standby started:\n%s", pod.Name, id, offline)
 		}
 	}
-	eventually(t, "a valid token replaces the placeholder", func() error {
+	e.eventually("a valid token replaces the placeholder", func() error {
 		token, err := e.cluster.Kubectl(t.Context(), "exec", app.Name, "--", "cat", tokenFile)
 		if err != nil {
 			return err
@@ -185,7 +185,7 @@ func (e *edge) reset() {
 	before := boots()
 	e.on("sync; (sleep 1; echo b > /proc/sysrq-trigger) < /dev/null > /dev/null 2>&1 &")
 	e.machine.drop() // the reset would not close the connection
-	eventually(e.T, "the kernel boots", func() error {
+	e.eventually("the kernel boots", func() error {
 		if boots() == before {
 			return errors.New("the console shows no new boot")
 		}
@@ -197,7 +197,7 @@ func (e *edge) reset() {
 // awaitOutput waits until a script on the machine prints the text.
 func (e *edge) awaitOutput(script, want string) {
 	e.Helper()
-	eventually(e.T, script+" prints "+want, func() error {
+	e.eventually(script+" prints "+want, func() error {
 		got, err := e.machine.Run(e.Context(), script)
 		if got = strings.TrimSpace(got); err == nil && got != want {
 			err = fmt.Errorf("it prints %q", got)

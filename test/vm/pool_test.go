@@ -4,7 +4,6 @@
 package vm
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"strconv"
@@ -94,15 +93,14 @@ func (e *edge) startPool() string {
 		return strconv.Itoa(number)
 	}
 	endpoint := net.JoinHostPort(ip, port())
-	e.node, err = e.cluster.Run("tombolo-node", e.cluster.Command(context.Background(), e.binary, "node",
+	e.runNode("node",
 		"--pool", poolName, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig(), "--client-ca-file", e.cluster.CAFile(),
 		"--node-ip", ip, "--address", ip, "--port", port(), "--listen", endpoint, "--pool-listen", net.JoinHostPort(ip, port()),
-		"--register-with-taints=", "--pod-cidr=10.251.0.0/24", "--peer-port=-1"))
-	must(e.T, err)
-	eventually(e.T, "the pool has created its CA", func() error {
+		"--register-with-taints=", "--pod-cidr=10.251.0.0/24", "--peer-port=-1")
+	e.eventually("the pool has created its CA", func() error {
 		secret, err := e.cluster.Client().CoreV1().Secrets(v1.NamespaceDefault).Get(e.Context(), poolName, metav1.GetOptions{})
 		if err == nil && len(secret.Data) == 0 {
-			err = fmt.Errorf("the Secret is empty: %s", e.node.LogTail(5))
+			err = fmt.Errorf("the Secret is empty: %s", e.node.process.LogTail(5))
 		}
 		return err
 	})
@@ -122,7 +120,7 @@ func (e *edge) poolToken(args ...string) string {
 // awaitNewPoolNode waits until the slot has a Ready Node other than previous, and returns its UID.
 func (e *edge) awaitNewPoolNode(previous types.UID) (uid types.UID) {
 	e.Helper()
-	eventually(e.T, "a new Node is Ready", func() error {
+	e.eventually("a new Node is Ready", func() error {
 		node, err := e.readyNode(poolNode)
 		if err != nil {
 			return err
