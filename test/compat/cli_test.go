@@ -97,7 +97,7 @@ func checkCommand(t *testing.T, old, current string, path []string) (flags int) 
 	return flags
 }
 
-// TestPolicyKeys parses a policy that sets every key of format version 1.
+// TestPolicyKeys parses a policy that sets every key of the last release.
 func TestPolicyKeys(t *testing.T) {
 	const everyKey = `apiVersion: tombolo.dev/v1alpha1
 kind: HostPolicy
@@ -105,8 +105,16 @@ allow:
   privileged: true
   hostNamespaces: [network, pid, ipc]
   hostPaths: [{path: /srv/data, readOnly: true}]
+  hostPorts: [443, 8000-8100]
   capabilities: [NET_ADMIN]
   devices: [/dev/fuse]
+  cdiDevices: [nvidia.com/gpu]
+  plugins: {csi: [nfs.csi.k8s.io], dra: [gpu.nvidia.com], devicePlugins: [nvidia.com/gpu]}
+  unconfinedAppArmor: true
+  seLinuxTypes: [spc_t]
+  unsafeSysctls: [net.core.somaxconn]
+  nodeLogs: true
+  network: {installCNI: true, capturedCIDRs: [10.96.0.0/12], inbound: true, hostRoutes: true}
 `
 	_, err := policy.Parse([]byte(everyKey), policy.Dirs{Pods: "/var/lib/tombolo/pods", Logs: "/var/log/pods"})
 	must(t, err)

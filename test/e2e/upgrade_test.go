@@ -26,7 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// releasedBinary builds the last release once for all upgrade tests.
+// releasedBinary builds the first release once for all upgrade tests.
 var releasedBinary = sync.OnceValues(func() (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
 	defer cancel()
@@ -34,7 +34,7 @@ var releasedBinary = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return released.Build(ctx, ".", released.Commit, cache)
+	return released.Build(ctx, ".", released.FirstCommit, cache)
 })
 
 func requireReleased(t *testing.T) string {

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package released extracts and builds the last release of Tombolo from git, for the compatibility checks and the upgrade tests.
+// Package released extracts and builds the releases of Tombolo from git, for the compatibility checks and the upgrade tests.
 //
 // # Concurrency
 //

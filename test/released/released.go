@@ -16,8 +16,12 @@ import (
 	"time"
 )
 
-// Commit is the last release. Update it, and docs/compatibility.md, with each release.
-const Commit = "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"
+const (
+	// Commit is the last release. Update it, and docs/compatibility.md, with each release.
+	Commit = "da019370aadeb55ed9b8bb7f7ee43efbb761581a"
+	// FirstCommit is the first release, which has no pod network, offline operation, plugins or pools.
+	FirstCommit = "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"
+)
 
 // ErrNoHistory is returned when git is missing or the checkout lacks the commit.
 var ErrNoHistory = errors.New("the released commit is not in this checkout; use a full clone, or run git fetch --unshallow")
