@@ -33,6 +33,10 @@ const attemptTimeout = 20 * time.Second
 // redialed in a tight loop.
 const stableAfter = 10 * time.Second
 
+// restartWindow is how long the backoff does not grow, after the start and after the loss of a stable connection. A node process
+// that restarts is thus reached within a second.
+const restartWindow = 30 * time.Second
+
 // reconnectBackoff starts at about 0.5s and grows to between 7s and 10.5s, including jitter.
 func reconnectBackoff() wait.Backoff {
 	return wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.7, Jitter: 0.5, Steps: 10, Cap: 7 * time.Second}
@@ -60,7 +64,7 @@ type ConnectorOptions struct {
 }
 
 // Connector is the host side of a reverse link: a net.Listener whose Accept dials the node, one connection at a time. It retries
-// indefinitely, with jittered exponential backoff of up to about ten seconds.
+// indefinitely: more than once a second at first, and then with jittered exponential backoff of up to about ten seconds.
 type Connector struct {
 	o          ConnectorOptions
 	serverName string
@@ -75,6 +79,8 @@ type Connector struct {
 	// Guarded by free.
 	backoff wait.Backoff
 	tried   bool
+	// growsAt is the end of the restartWindow.
+	growsAt time.Time
 }
 
 var _ net.Listener = (*Connector)(nil)
@@ -91,7 +97,7 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	c := &Connector{
 		o: o, serverName: serverName, dial: dial, tracker: newTracker(o.Address, o.Clock, o.Logger),
-		free: make(chan struct{}, 1), backoff: reconnectBackoff(),
+		free: make(chan struct{}, 1), backoff: reconnectBackoff(), growsAt: o.Clock.Now().Add(restartWindow),
 	}
 	c.attempts = newConnectorMetrics(o.Registerer, c)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -125,15 +131,18 @@ func (c *Connector) Accept() (net.Conn, error) {
 		if err == nil {
 			c.attempts.WithLabelValues(attemptWelcome).Inc()
 			tracked := &conn{Conn: &notifyingConn{Conn: secured, onClose: c.release(c.o.Clock.Now())}, tracker: c.tracker}
-			return &acceptedConn{Conn: tracked, state: secured.ConnectionState()}, nil
+			return &acceptedConn{conn: tracked, state: secured.ConnectionState()}, nil
 		}
 		if c.ctx.Err() != nil {
 			return nil, net.ErrClosed
 		}
 		c.attempts.WithLabelValues(attemptFailed).Inc()
 		c.tracker.failed(safetext.ExcerptError(fmt.Errorf("%s: %w", c.tracker.trying, err)))
-		if c.o.Revoked != nil && reverse.IsRevoked(err) {
-			c.o.Revoked(c.ctx)
+		if reverse.IsRevoked(err) {
+			c.growsAt = time.Time{}
+			if c.o.Revoked != nil {
+				c.o.Revoked(c.ctx)
+			}
 		}
 	}
 }
@@ -143,6 +152,9 @@ func (c *Connector) waitBackoff() bool {
 	if !c.tried {
 		c.tried = true
 		return c.ctx.Err() == nil
+	}
+	if c.o.Clock.Now().Before(c.growsAt) {
+		c.backoff = reconnectBackoff()
 	}
 	timer := c.o.Clock.NewTimer(c.backoff.Step())
 	defer timer.Stop()
@@ -158,7 +170,7 @@ func (c *Connector) waitBackoff() bool {
 func (c *Connector) release(begin time.Time) func() {
 	return func() {
 		if c.o.Clock.Since(begin) >= stableAfter {
-			c.backoff = reconnectBackoff()
+			c.growsAt = c.o.Clock.Now().Add(restartWindow)
 		}
 		c.free <- struct{}{}
 	}
@@ -221,7 +233,7 @@ func (c connectorCredentials) Clone() credentials.TransportCredentials { return 
 
 // acceptedConn is a connection that the node has accepted, with its TLS state.
 type acceptedConn struct {
-	net.Conn
+	*conn
 	state tls.ConnectionState
 }
 

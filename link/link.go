@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/liveness"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
@@ -251,6 +252,14 @@ func (c *conn) writeFailureCause(err error) error {
 func (c *conn) Close() error {
 	c.end(errClosed)
 	return c.Conn.Close()
+}
+
+// SetSilent implements liveness.Observer.
+func (c *conn) SetSilent(silent bool) {
+	c.tracker.setSilent(c, silent)
+	if observer, ok := c.Conn.(liveness.Observer); ok {
+		observer.SetSilent(silent)
+	}
 }
 
 // end records the first error that terminated the connection.

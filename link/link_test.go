@@ -190,7 +190,7 @@ tombolo_node_host_certificates_refused_total 0
 # HELP tombolo_node_link_losses_total Number of established connections to the host that were lost, for any reason.
 # TYPE tombolo_node_link_losses_total counter
 tombolo_node_link_losses_total %d
-# HELP tombolo_node_link_up 1 if the connection to the host is open and has received data, 0 otherwise.
+# HELP tombolo_node_link_up 1 if the connection to the host is open and has received data within the last 15 seconds, 0 otherwise.
 # TYPE tombolo_node_link_up gauge
 tombolo_node_link_up %d
 `, losses, up)

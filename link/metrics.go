@@ -48,7 +48,7 @@ func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *promet
 	if registerer != nil {
 		registerer.MustRegister(attempts, expiration(c.o.Certificates), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "tombolo_host_link_up",
-			Help: "1 if the host's connection to the node is open and has received data, 0 otherwise.",
+			Help: "1 if the host's connection to the node is open and has received data within the last 15 seconds, 0 otherwise.",
 		}, c.tracker.up))
 	}
 	return attempts
@@ -100,7 +100,7 @@ func (t *tracker) register(registerer prometheus.Registerer) {
 	}
 	registerer.MustRegister(t.losses, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "tombolo_node_link_up",
-		Help: "1 if the connection to the host is open and has received data, 0 otherwise.",
+		Help: "1 if the connection to the host is open and has received data within the last 15 seconds, 0 otherwise.",
 	}, t.up))
 }
 

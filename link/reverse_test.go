@@ -195,8 +195,8 @@ func TestHostConnectsAndBothEndsKnowWhoTheOtherIs(t *testing.T) {
 	if n, err := testutil.GatherAndCount(b.metrics, "tombolo_host_link_up", "tombolo_host_certificate_expiration_timestamp_seconds"); n != 2 || err != nil {
 		t.Errorf("%d metrics, %v", n, err)
 	}
-	made := host.(*acceptedConn).Conn.(*conn).Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
-	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn().(opaqueConn).Conn
+	made := host.(*acceptedConn).conn.Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
+	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn()
 	for end, raw := range map[string]net.Conn{"host": made, "node": taken} {
 		if got := userTimeout(t, raw); got != tcpUserTimeout {
 			t.Errorf("the kernel of the %s waits %s for an acknowledgement", end, got)

@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/liveness"
 )
 
 const (
@@ -26,8 +28,8 @@ const (
 
 // State is the state of a link.
 type State struct {
-	// Up is true if the newest connection is open and has received data. A completed handshake is not enough, because with
-	// TLS 1.3 the peer can still reject the client certificate afterwards.
+	// Up is true if the newest connection is open, has received data and is not silent. A completed handshake is not enough,
+	// because with TLS 1.3 the peer can still reject the client certificate afterwards.
 	Up bool
 	// Since is when Up last changed, or when the link was created.
 	Since time.Time
@@ -53,7 +55,7 @@ type tracker struct {
 
 	mu       sync.Mutex
 	state    State
-	current  *conn                // the connection in use while the link is up
+	current  *conn                // the connection in use while the link is up or silent
 	logged   map[string]time.Time // when each error may be logged again
 	loggedUp bool                 // the last message logged was "Link is up"
 	closed   bool
@@ -93,6 +95,24 @@ func (t *tracker) connected(c *conn) {
 	}
 	t.current = c
 	t.backoff = unexpectedPeerBackoff()
+	t.setUp()
+}
+
+// setSilent records that c, which stays open, has stopped or resumed receiving data.
+func (t *tracker) setSilent(c *conn, silent bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.closed || t.current != c:
+	case silent:
+		t.setDown(fmt.Errorf("connection to %s is silent: %w", t.target, liveness.ErrSilent), liveness.ErrSilent)
+	default:
+		t.setUp()
+	}
+}
+
+// setUp requires mu.
+func (t *tracker) setUp() {
 	if t.state.Up {
 		return
 	}
@@ -148,12 +168,19 @@ func (t *tracker) lost(c *conn, err error) {
 	}
 	t.current = nil
 	t.losses.Inc()
-	if t.clock.Since(t.state.Since) >= stableAfter {
-		t.logged = nil // a flapping link keeps its entries, and so logs once a minute
+	t.setDown(fmt.Errorf("connection to %s lost: %w", t.target, err), err)
+}
+
+// setDown sets the state's error and logs its cause. The caller must hold mu.
+func (t *tracker) setDown(err, cause error) {
+	if t.state.Up {
+		if t.clock.Since(t.state.Since) >= stableAfter {
+			t.logged = nil // a flapping link keeps its entries, and so logs once a minute
+		}
+		t.state = State{Since: t.clock.Now()}
 	}
-	t.state = State{Since: t.clock.Now(), Err: fmt.Errorf("connection to %s lost: %w", t.target, err)}
-	if t.shouldLog(t.state.Err, repeatedErrorInterval) {
-		t.logger.Warn("Link is down", "target", t.target, "error", err)
+	if t.state.Err = err; t.shouldLog(err, repeatedErrorInterval) {
+		t.logger.Warn("Link is down", "target", t.target, "error", cause)
 	}
 }
 

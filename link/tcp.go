@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/liveness"
 )
 
 // tcpUserTimeout is the TCP_USER_TIMEOUT: how long sent data may stay unacknowledged before the kernel drops the connection. Without
-// it, a connection to a vanished peer hangs for about 15 minutes.
+// it, a connection to a vanished peer hangs for about 15 minutes. Package liveness takes over once the connection carries a link.
 const tcpUserTimeout = 15 * time.Second
 
 // unsentLimit is the TCP_NOTSENT_LOWAT, in bytes. Without it, a log stream or port forward queues megabytes in the socket and
@@ -26,7 +28,18 @@ const unsentLimit = 32 << 10
 const synRetries = 1
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	return (&net.Dialer{Control: setDialOptions}).DialContext(ctx, "tcp", address)
+	dialer := net.Dialer{Control: setDialOptions}
+	conn, err := dialer.DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	return liveness.Expose(conn, func(ctx context.Context) error {
+		probe, err := dialer.DialContext(ctx, "tcp", address)
+		if err != nil {
+			return err
+		}
+		return probe.Close()
+	}), nil
 }
 
 // setDialOptions adds TCP_SYNCNT to setSocketOptions. A listening socket omits it, because there it limits SYN-ACK retries.
@@ -36,8 +49,8 @@ func setDialOptions(network, address string, raw syscall.RawConn) error {
 	return errors.Join(err, failed, setSocketOptions(network, address, raw))
 }
 
-// Listen listens for a link's peer on address:port. Accepted connections have the same limits as dialed ones: they are dropped
-// after 15 seconds without an acknowledgment, and queue at most 32 KiB of unsent data.
+// Listen listens for a link's peer on address:port. Accepted connections have the same limits as dialed ones: they queue at
+// most 32 KiB of unsent data and, until they carry a link, are dropped after 15 seconds without an acknowledgment.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
 	config := net.ListenConfig{Control: setSocketOptions} // accepted sockets inherit the options
 	config.SetMultipathTCP(false)                         // with MPTCP, they do not inherit all of them
@@ -56,12 +69,8 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return opaqueConn{c}, nil
+	return liveness.Expose(c, nil), nil
 }
-
-// opaqueConn hides the *net.TCPConn from gRPC, which would set TCP_USER_TIMEOUT to its keepalive timeout. A few seconds of packet
-// loss would then drop the connection.
-type opaqueConn struct{ net.Conn }
 
 // setSocketOptions sets TCP_USER_TIMEOUT and TCP_NOTSENT_LOWAT.
 func setSocketOptions(_, _ string, raw syscall.RawConn) error {

@@ -86,11 +86,11 @@ func TestKernelGivesConnectionsOfEitherEndUpInTimeAndKeepsLittleToSend(t *testin
 	if status.Code(err) != codes.Unimplemented {
 		t.Fatal(err)
 	}
-	served, ok := (<-conns).(opaqueConn)
-	if !ok {
+	served := <-conns
+	if _, ok := served.(*net.TCPConn); ok {
 		t.Fatal("gRPC sees a connection of TCP, and would set its own timeout")
 	}
-	for end, c := range map[string]net.Conn{"accepted": served.Conn, "dialled": dialled} {
+	for end, c := range map[string]net.Conn{"accepted": served, "dialled": dialled} {
 		if got := userTimeout(t, c); got != 15*time.Second {
 			t.Errorf("%s: the kernel waits %s for an acknowledgement", end, got)
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/tombolo-dev/tombolo/link/stdio"
 )
 
-// previousProcessTimeout is how long a --stdio process waits for the previous one to release the root directory. That process
-// detects a lost SSH connection within 15 s and exits a few seconds later.
+// previousProcessTimeout is how long a --stdio process waits for the previous one to release the root directory. While a
+// successor waits, that process gives up a silent SSH connection after 15 s, and exits a few seconds later.
 const previousProcessTimeout = 22 * time.Second
 
 // checkStdio rejects flags that conflict with --stdio.

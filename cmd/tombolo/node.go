@@ -120,7 +120,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 // hostOptions returns the options for connecting to the host.
 func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Logger) hostconn.Options {
 	return hostconn.Options{
-		Target: o.host, Files: o.hostFiles, ServerName: o.serverName, Listen: o.hostListen,
+		Target: o.host, Files: o.hostFiles, ServerName: o.serverName, Listen: o.hostListen, LinkTimeout: o.link.timeout,
 		Join: hostconn.Join{Dir: o.join.dir, Validity: o.join.validity}, RootDir: o.rootDir, PodLogsDir: o.podLogsDir,
 		Disk:                          o.disk.disk(),
 		ImageCredentialProviderConfig: o.credentials.config, ImageCredentialProviderBinDir: o.credentials.binDir, NoPlugins: !o.plugins.enabled,

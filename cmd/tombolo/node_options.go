@@ -58,6 +58,7 @@ type nodeOptions struct {
 	hostFiles  link.Files
 	serverName string
 	hostListen string
+	link       linkOptions
 	join       joinOptions
 	pool       poolOptions
 	ssh        sshOptions
@@ -119,6 +120,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	o.hostFiles.Names = link.FileNames{CA: "--host-ca-file", Cert: "--host-cert-file", Key: "--host-key-file"}
 	fs.StringVar(&o.serverName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the one in --host (tls://)")
 	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address:port on which to accept the host's connection (reverse://)")
+	o.link.addFlags(fs)
 	o.join.addFlags(fs)
 	o.pool.addFlags(fs)
 	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "root directory for Tombolo's state on the host, such as pod directories and volumes (unix://, ssh://)")
@@ -213,7 +215,7 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 	}
 	if err := usage(slices.Concat(
 		host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static, network, eviction,
-		shutdown, o.offline.check(s.target.Scheme),
+		shutdown, o.offline.check(s.target.Scheme), o.link.check(),
 		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.log.check(), sysctls,
 	)); err != nil {
 		return nil, err

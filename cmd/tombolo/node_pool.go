@@ -120,7 +120,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	node.Store(newSlotNode())
 	registry := prometheus.NewRegistry()
 	options := pool.Options{
-		Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity,
+		Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.link.timeout,
 		Clock: p.clock, Logger: logger.With("part", "pool"), Registerer: registry,
 		RunNode: func(ctx context.Context, host link.Acceptor) error {
 			defer node.Store(newSlotNode())

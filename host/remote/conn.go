@@ -4,12 +4,14 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
@@ -20,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
+	"github.com/tombolo-dev/tombolo/internal/liveness"
 )
 
 // HTTP/2 flow-control windows. With 2 MiB, one stream can fill 160 Mbit/s at a 100 ms round trip. gRPC replenishes the connection
@@ -29,12 +32,11 @@ const (
 	connectionWindow = 16 << 20
 )
 
-// Keepalive between machines. A peer is considered dead if it is idle for keepaliveInterval and then does not acknowledge a ping
-// within keepaliveTimeout. The sum leaves one second of the 15 s budget for detecting and reporting a dead link. The server
-// permits pings at twice the clients' rate to tolerate clock differences.
+// Keepalive between machines. gRPC pings a peer that has been idle for keepaliveInterval. Package liveness decides when to give up,
+// so keepaliveTimeout is never reached. The server permits pings at twice the clients' rate to tolerate clock differences.
 const (
 	keepaliveInterval    = 10 * time.Second
-	keepaliveTimeout     = 4 * time.Second
+	keepaliveTimeout     = 2 * liveness.MaxTimeout
 	keepaliveMinInterval = 5 * time.Second
 )
 
@@ -63,6 +65,11 @@ type ConnOptions struct {
 	Version    string
 	// ConnectTimeout bounds one connection attempt. Default: 5 s.
 	ConnectTimeout time.Duration
+	// Timeout is how long both ends keep a connection on which nothing arrives, from 15 s to 1 h. Default: 60 s. Pod traffic, logs
+	// and streaming sessions wait meanwhile. All other calls fail with UNAVAILABLE after 15 s. Local disables it.
+	Timeout time.Duration
+	// MaxBackoff limits the delay between connection attempts. Default: 1 s.
+	MaxBackoff time.Duration
 	// Window is the connection's receive window in bytes. The default, 16 MiB, suits links that add little buffering of their own.
 	Window int32
 
@@ -72,9 +79,17 @@ type ConnOptions struct {
 // NewConn returns a client connection that connects in the background and reconnects indefinitely. While the server is unreachable,
 // calls fail fast with UNAVAILABLE, the server's name and the cause. The caller must close the connection.
 func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
-	delays := backoff.Config{BaseDelay: 200 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 2 * time.Second}
+	delays := backoff.Config{BaseDelay: 200 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: cmp.Or(o.MaxBackoff, time.Second)}
+	var watching []grpc.DialOption
 	if o.Local {
-		delays.BaseDelay, delays.MaxDelay = 100*time.Millisecond, time.Second
+		delays.BaseDelay = 100 * time.Millisecond
+	} else {
+		w := &clientWatch{timeout: cmp.Or(o.Timeout, liveness.DefaultTimeout), silence: newSilence()}
+		if err := liveness.CheckTimeout(w.timeout); err != nil {
+			return nil, fmt.Errorf("link timeout %s: %w: %w", w.timeout, err, errdefs.ErrInvalidArgument)
+		}
+		o.Dial, watching = w.watch(o.Dial), append(w.options(), grpc.WithKeepaliveParams(keepalive.ClientParameters{
+			Time: keepaliveInterval, Timeout: keepaliveTimeout, PermitWithoutStream: true}))
 	}
 	if o.ConnectTimeout <= 0 {
 		o.ConnectTimeout = connectTimeout
@@ -107,15 +122,11 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		grpc.WithUnaryInterceptor(nameUnreachable(o.Name, o.Down)),
 		grpc.WithStreamInterceptor(nameUnreachableStream(o.Name, o.Down)),
 	}
-	options = append(options, identify(o.Node)...)
+	options = slices.Concat(options, watching, identify(o.Node))
 	if o.Offline {
 		options = append(options, announceOffline()...)
 	}
 	options = append(options, negotiating...)
-	if !o.Local {
-		options = append(options, grpc.WithKeepaliveParams(keepalive.ClientParameters{
-			Time: keepaliveInterval, Timeout: keepaliveTimeout, PermitWithoutStream: true}))
-	}
 	// The target is a placeholder, because o.Dial chooses the address.
 	conn, err := grpc.NewClient("passthrough:///tombolo", options...)
 	if err != nil {

@@ -32,7 +32,7 @@ type interceptor struct {
 	fence   *fencing.Fence
 	// ownerGate may be nil.
 	ownerGate Gate
-	// nodeStreams counts the open streams of nodes. The keepalive ends them when the link is lost.
+	// nodeStreams counts the open streams of nodes, each until it ends or its connection becomes silent.
 	nodeStreams atomic.Int32
 }
 
@@ -52,6 +52,8 @@ func (i *interceptor) admit(ctx context.Context, method string) error {
 func (i *interceptor) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (resp any, err error) {
 	defer i.observe(ctx, info.FullMethod)(&err)
 	defer i.recover(info.FullMethod, &err)
+	ctx, release := observeLink(ctx).bind(ctx)
+	defer release()
 	if err := i.admit(ctx, info.FullMethod); err != nil {
 		return nil, err
 	}
@@ -60,28 +62,34 @@ func (i *interceptor) unary(ctx context.Context, req any, info *grpc.UnaryServer
 		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
 	}
-	return handle(ctx, req)
+	resp, err = handle(ctx, req)
+	return resp, silenced(ctx, err)
 }
 
 func (i *interceptor) stream(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
 	defer i.observe(stream.Context(), info.FullMethod)(&err)
 	defer i.recover(info.FullMethod, &err)
-	if err := i.admit(stream.Context(), info.FullMethod); err != nil {
+	ctx, release := observeLink(stream.Context()).bind(stream.Context())
+	defer release()
+	if err := i.admit(ctx, info.FullMethod); err != nil {
 		return err
 	}
-	if node, _ := fencing.Caller(stream.Context()); node != "" {
+	if node, _ := fencing.Caller(ctx); node != "" {
 		i.nodeStreams.Add(1)
-		defer i.nodeStreams.Add(-1)
+		context.AfterFunc(ctx, func() { i.nodeStreams.Add(-1) })
+	}
+	if survivesSilence(info.FullMethod) {
+		return handle(server, stream)
 	}
 	if limit := streamDeadline(info.FullMethod); limit > 0 {
-		ctx, cancel := context.WithTimeout(stream.Context(), limit)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
-		stream = boundedStream{ServerStream: stream, ctx: ctx}
 	}
-	return handle(server, stream)
+	return silenced(ctx, handle(server, boundedStream{ServerStream: stream, ctx: ctx}))
 }
 
-// boundedStream overrides a stream's context to apply the server's deadline.
+// boundedStream overrides a stream's context to apply the server's deadline and cancellation.
 type boundedStream struct {
 	grpc.ServerStream
 	ctx context.Context

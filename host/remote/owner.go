@@ -3,7 +3,11 @@
 
 package remote
 
-import "time"
+import (
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/liveness"
+)
 
 // Owner describes the node that owns the host.
 type Owner struct {
@@ -18,6 +22,6 @@ type Owner struct {
 // Owner returns the host's current or last owner.
 func (s *Server) Owner() Owner {
 	node, lastSeen := s.calls.fence.Owner()
-	recent := !lastSeen.IsZero() && s.calls.clock.Since(lastSeen) < keepaliveInterval+keepaliveTimeout
+	recent := !lastSeen.IsZero() && s.calls.clock.Since(lastSeen) < liveness.SilentAfter
 	return Owner{Node: node, LastSeen: lastSeen, Connected: recent || s.calls.nodeStreams.Load() > 0}
 }

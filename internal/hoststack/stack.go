@@ -154,6 +154,9 @@ func (s *Stack) start(ctx context.Context) (err error) {
 
 // openHost calls local.New and retries for up to timeout while another process holds the root directory.
 func openHost(ctx context.Context, o local.Options, timeout time.Duration) (*local.Host, error) {
+	if timeout > 0 {
+		defer announceWaiting(o.RootDir)()
+	}
 	start := o.Clock.Now()
 	for first := true; ; first = false {
 		machine, err := local.New(o)

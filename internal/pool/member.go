@@ -35,7 +35,7 @@ const (
 	anonymousBurst = 100
 )
 
-// Options configure a Member. Only Registerer is optional.
+// Options configure a Member. Only LinkTimeout and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
@@ -47,6 +47,8 @@ type Options struct {
 	PeerAddress            string
 	// ReleaseAfter is how long a host may stay disconnected. Validity is the lifetime of its certificates.
 	ReleaseAfter, Validity time.Duration
+	// LinkTimeout is how long the pod keeps a silent connection that it passes on to another pod.
+	LinkTimeout time.Duration
 	// RunNode runs the slot's node, with NodeLabels, until ctx is canceled. It is called once per claim, never concurrently.
 	RunNode func(ctx context.Context, host link.Acceptor) error
 

@@ -5,6 +5,7 @@ package pool
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/internal/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/liveness"
 )
 
 const (
@@ -109,7 +111,8 @@ func (r *router) listen(ctx context.Context, listener net.Listener, decide route
 				r.rejectLog.Warn("Failed to route connection", "peer", conn.RemoteAddr().String(), "error", err)
 				_ = conn.Close()
 			case peer != nil:
-				relay(ctx, replay, peer)
+				watch := liveness.Options{Timeout: cmp.Or(r.o.LinkTimeout, liveness.DefaultTimeout)}
+				relay(ctx, liveness.Watch(replay, watch), liveness.Watch(peer, watch))
 			default:
 				r.deliver(replay)
 			}
@@ -203,7 +206,7 @@ func dialPeer(ctx context.Context, address, greeting string) (net.Conn, error) {
 		_ = peer.Close()
 		return nil, fmt.Errorf("%s did not accept the connection: %w", address, err)
 	}
-	return peer, nil
+	return liveness.Expose(peer, nil), nil
 }
 
 // relay copies in both directions until either connection ends or ctx is canceled, and closes both.

@@ -132,8 +132,8 @@ func (a *Acceptor) Dial(ctx context.Context) (net.Conn, error) {
 	}
 }
 
-// Connected reports whether the host has an open connection.
-func (a *Acceptor) Connected() bool { return a.newest() != nil }
+// Connected reports whether the host has an open connection that is not silent.
+func (a *Acceptor) Connected() bool { return a.newest().responsive() }
 
 // Revoke closes the host's connection and frees the name for another host. Check must already reject the host.
 func (a *Acceptor) Revoke() {
@@ -316,7 +316,7 @@ func (a *Acceptor) newest() *conn {
 func (a *Acceptor) takeOver(c *conn, by claim) (old *conn, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if err := a.holder.yield(by, a.current != nil); err != nil {
+	if err := a.holder.yield(by, a.current.responsive()); err != nil {
 		return nil, err
 	}
 	old = a.current

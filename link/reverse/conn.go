@@ -29,6 +29,7 @@ type conn struct {
 	onClose  func(*conn)
 	once     sync.Once
 	abortErr atomic.Pointer[error] // set by abort, returned by Read and Write
+	silent   atomic.Bool
 }
 
 var _ net.Conn = (*conn)(nil)
@@ -44,6 +45,12 @@ func (c *conn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	return n, c.cause(err)
 }
+
+// SetSilent implements liveness.Observer.
+func (c *conn) SetSilent(silent bool) { c.silent.Store(silent) }
+
+// responsive reports whether c is a connection that is not silent. c may be nil.
+func (c *conn) responsive() bool { return c != nil && !c.silent.Load() }
 
 func (c *conn) cause(err error) error {
 	if why := c.abortErr.Load(); err != nil && why != nil {

@@ -45,6 +45,10 @@ type Options struct {
 	// SSH configures an ssh:// link.
 	SSH SSH
 
+	// LinkTimeout is how long both ends keep a connection on which nothing arrives, from 15 s to 1 h. Default: 60 s. It does not
+	// apply to unix://.
+	LinkTimeout time.Duration
+
 	// Inspect opens a read-only connection that provides only CRI and Facts. It does not lock the host's root directory, so it works
 	// next to a running node.
 	Inspect bool
@@ -160,7 +164,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 // connectRemote connects to a host process over a link.
 func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Connection, error) {
 	target := to.Target().String()
-	options.Name, options.Dial = "host "+target, to.Dial
+	options.Name, options.Dial, options.Timeout = "host "+target, to.Dial, o.LinkTimeout
 	c := &Connection{Target: target, link: to}
 	c.Introduce("")
 	options.Node = func() string { return *c.node.Load() }

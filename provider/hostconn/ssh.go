@@ -6,6 +6,7 @@ package hostconn
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/link"
@@ -35,6 +36,9 @@ type SSH struct {
 // limit, because this end writes directly to the network.
 const sshWindow = 384 << 10
 
+// sshMaxBackoff is longer than that of other links, because SSH servers penalize clients that connect often.
+const sshMaxBackoff = 2 * time.Second
+
 // connectSSH returns a connection that starts a new host process over SSH each time it connects.
 func connectSSH(o Options, target link.Target) (*Connection, error) {
 	to, err := link.New(link.Options{Target: target, Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer, SSH: &sshlink.Options{
@@ -55,6 +59,7 @@ func connectSSH(o Options, target link.Target) (*Connection, error) {
 	return connectRemote(o, to, remote.ConnOptions{
 		ConnectTimeout: sshlink.ConnectTimeout,
 		Down:           func() error { return to.State().Err },
+		MaxBackoff:     sshMaxBackoff,
 		Window:         sshWindow,
 	})
 }

@@ -43,6 +43,7 @@ func TestLostLinkIsNoticedAndTold(t *testing.T) {
 			t.Parallel()
 			s := e.newSite("islet-" + name)
 			kind(s)
+			s.nodeArgs = []string{"--link-timeout=" + silence.String()}
 			s.startFor(t)
 			lostLink(on(t, s))
 		})
@@ -151,7 +152,7 @@ func (k *tester) requireSince(message string, cut time.Time) string {
 	return found[1]
 }
 
-// awaitLink waits for the node's metrics of its connection, which is given up 14 s after the last sign of life.
+// awaitLink waits for the node's metrics of its connection, which is given up 15 s after the last sign of life.
 func (k *tester) awaitLink(up, losses int) {
 	k.Helper()
 	eventually(k.T, silence, "metrics of the link", func() error {

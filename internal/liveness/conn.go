@@ -1,0 +1,170 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package liveness
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/utils/clock"
+)
+
+const (
+	// SilentAfter is how long a connection may receive nothing before it counts as silent: the ping interval, and four seconds for
+	// the response.
+	SilentAfter = 14 * time.Second
+
+	// The default and the limits of Options.Timeout.
+	DefaultTimeout = time.Minute
+	MinTimeout     = 15 * time.Second
+	MaxTimeout     = time.Hour
+
+	// period is the interval between checks. Silence is counted in checks, so that a suspended process does not blame its peer.
+	period = time.Second
+)
+
+// ErrSilent describes a silent connection.
+var ErrSilent = errors.New("nothing has been received on the connection for more than " + SilentAfter.String())
+
+// CheckTimeout validates a configured Options.Timeout.
+func CheckTimeout(timeout time.Duration) error {
+	if timeout < MinTimeout || timeout > MaxTimeout {
+		return fmt.Errorf("must be from %s to %.0fh", MinTimeout, MaxTimeout.Hours())
+	}
+	return nil
+}
+
+// Observer is an optional interface of a watched connection. SetSilent is called like Options.OnSilence.
+type Observer interface {
+	SetSilent(silent bool)
+}
+
+// Options configure Watch. Only Timeout is required.
+type Options struct {
+	// Timeout is how long the connection may receive nothing before it is closed.
+	Timeout time.Duration
+	// OnSilence is called with true when the connection becomes silent, and with false when it then receives data or is closed.
+	// It must not block or use the connection.
+	OnSilence func(silent bool)
+	// Superseded is polled while the connection is silent. If it returns true, the connection is closed before its timeout.
+	Superseded func() bool
+}
+
+// Conn is a watched connection.
+type Conn struct {
+	net.Conn
+	o       Options
+	clock   clock.WithDelayedExecution
+	timeout atomic.Int64
+	heard   atomic.Bool // data has arrived since the last check
+	silent  atomic.Bool // changes only while mu is held
+
+	mu          sync.Mutex
+	timer       clock.Timer
+	socket      *socket // nil unless the connection runs over a socket from Expose
+	closed      bool
+	established bool          // data has arrived at least once
+	quiet       time.Duration // since data last arrived
+	recoveredAt time.Duration // the value of quiet when TCP first recovered from an outage, or zero
+}
+
+// Watch starts to watch conn. The caller must read from the result continuously, and close it instead of conn.
+func Watch(conn net.Conn, o Options) *Conn {
+	c := &Conn{Conn: conn, o: o, clock: clock.RealClock{}} // the kernel's timers, which this package steers, use real time
+	c.SetTimeout(o.Timeout)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if exposed, ok := conn.LocalAddr().(socketAddr); ok {
+		c.socket = newSocket(exposed.conn, c.clock)
+	}
+	c.timer = c.clock.AfterFunc(period, c.tick)
+	return c
+}
+
+// SetTimeout replaces Options.Timeout.
+func (c *Conn) SetTimeout(timeout time.Duration) { c.timeout.Store(int64(timeout)) }
+
+// Read reads from the connection.
+func (c *Conn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if n > 0 {
+		c.heard.Store(true)
+		if c.silent.Load() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.setSilent(false)
+		}
+	}
+	return n, err
+}
+
+// Close closes the connection.
+func (c *Conn) Close() error {
+	c.mu.Lock()
+	if !c.closed && c.socket != nil {
+		c.socket.release()
+	}
+	c.closed = true
+	c.timer.Stop()
+	c.mu.Unlock()
+	err := c.Conn.Close()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.setSilent(false)
+	return err
+}
+
+func (c *Conn) tick() {
+	if !c.check() {
+		_ = c.Close()
+	}
+}
+
+// check accounts for one period, and reports whether to keep the connection.
+func (c *Conn) check() (keep bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return true
+	}
+	c.timer.Reset(period)
+	if c.quiet += period; c.heard.Swap(false) {
+		c.established, c.quiet, c.recoveredAt = true, 0, 0
+	}
+	if c.socket != nil {
+		switch c.socket.check() {
+		case pathGone:
+			return false
+		case pathRecovered:
+			// The peer's kernel responds again, but its data may wait for a retransmission that this process cannot hasten, as with
+			// an SSH server or a proxy. That wait is shorter than the outage was, so the timeout starts again, once.
+			if c.recoveredAt == 0 {
+				c.recoveredAt = c.quiet
+			}
+		case pathUnchanged:
+		}
+	}
+	if c.quiet >= SilentAfter && (!c.established || c.o.Superseded != nil && c.o.Superseded()) {
+		return false
+	}
+	c.setSilent(c.quiet >= SilentAfter)
+	return c.quiet-c.recoveredAt < time.Duration(c.timeout.Load())
+}
+
+// setSilent reports a change. The caller must hold mu.
+func (c *Conn) setSilent(silent bool) {
+	if c.silent.Swap(silent) == silent {
+		return
+	}
+	if observer, ok := c.Conn.(Observer); ok {
+		observer.SetSilent(silent)
+	}
+	if c.o.OnSilence != nil {
+		c.o.OnSilence(silent)
+	}
+}

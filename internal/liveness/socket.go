@@ -1,0 +1,175 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package liveness
+
+import (
+	"context"
+	"net"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/clock"
+)
+
+const (
+	// retransmitLimit replaces TCP's limit of two minutes between retransmissions. With that limit, an outage is followed by a delay
+	// of up to the same length.
+	retransmitLimit = 2 * time.Second
+	// fallbackLimit is retransmitLimit for kernels without TCP_RTO_MAX_MS. The kernel drops the connection if this process does not
+	// run for about that long during an outage.
+	fallbackLimit = 5 * time.Second
+	// heldUserTimeout is a TCP_USER_TIMEOUT that never expires before a Conn's own timeout.
+	heldUserTimeout = 2 * MaxTimeout
+	// caRecovery is the lowest tcpi_ca_state in which a socket retransmits.
+	caRecovery = 3
+)
+
+// Expose makes a TCP socket known to Watch, even below layers such as TLS or SSH. The result is no *net.TCPConn, so gRPC does not set
+// its TCP_USER_TIMEOUT. probe, which may be nil, tests whether the peer's address accepts a new connection.
+func Expose(conn net.Conn, probe func(context.Context) error) net.Conn {
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		return &exposedConn{TCPConn: tcp, probe: probe}
+	}
+	return conn
+}
+
+type exposedConn struct {
+	*net.TCPConn
+	probe func(context.Context) error
+	// withoutRTOMax makes a test use the fallback for older kernels.
+	withoutRTOMax bool
+}
+
+// LocalAddr returns a socketAddr.
+func (c *exposedConn) LocalAddr() net.Addr { return socketAddr{Addr: c.TCPConn.LocalAddr(), conn: c} }
+
+// socketAddr carries a socket in its local address, which is the only value that every layer above the socket passes on.
+type socketAddr struct {
+	net.Addr
+	conn *exposedConn
+}
+
+// pathEvent is the result of one check of a socket.
+type pathEvent int
+
+const (
+	pathUnchanged pathEvent = iota
+	// pathRecovered means that the peer's kernel acknowledges data again.
+	pathRecovered
+	// pathGone means that the peer accepts new connections, while this one still gets no acknowledgment.
+	pathGone
+)
+
+// socket steers the kernel's timers for one connection. It ignores failures of socket options, after which the kernel's own
+// behavior applies. It is not safe for concurrent use.
+type socket struct {
+	conn  *exposedConn
+	clock clock.Clock
+	// The options' original values, in milliseconds. rtoMax is zero before Linux 6.15.
+	userTimeout, rtoMax int
+
+	lossless time.Time // the last check that found no retransmission in progress
+	stalled  time.Duration
+	paced    bool
+	prober   *prober // nil unless the socket has been stalled for probeAfter
+}
+
+func newSocket(conn *exposedConn, clk clock.Clock) *socket {
+	s := &socket{conn: conn, clock: clk, lossless: clk.Now()}
+	s.control(func(fd int) {
+		s.userTimeout, _ = unix.GetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT)
+		if value, err := unix.GetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS); err == nil && !conn.withoutRTOMax {
+			s.rtoMax = value
+		}
+	})
+	s.set(unix.TCP_USER_TIMEOUT, milliseconds(heldUserTimeout))
+	return s
+}
+
+// check must be called once per period.
+func (s *socket) check() pathEvent {
+	info := s.info()
+	s.pace(info)
+	if info.Retransmits == 0 && info.Probes == 0 {
+		wasStalled := s.stalled > period
+		s.stalled = 0
+		s.stopProber()
+		if wasStalled {
+			return pathRecovered
+		}
+		return pathUnchanged
+	}
+	if s.stalled += period; s.stalled >= probeAfter && s.prober == nil && s.conn.probe != nil {
+		s.prober = startProber(s.conn.probe, s.clock)
+	}
+	if s.prober != nil && s.prober.reachable.Load() {
+		return pathGone
+	}
+	return pathUnchanged
+}
+
+// pace limits the time between the kernel's attempts to send.
+func (s *socket) pace(info *unix.TCPInfo) {
+	if info.Retransmits == 0 && info.Ca_state < caRecovery {
+		s.lossless = s.clock.Now()
+	}
+	if info.Probes > 0 {
+		// A packet that fails locally, for lack of a route or in the firewall, is retried by the window probe timer. The kernel allows
+		// only 15 probes, so their backoff must stay. Setting this option makes one more attempt.
+		s.set(unix.TCP_NODELAY, 1)
+	}
+	roundTrips := 2 * time.Duration(info.Rtt) * time.Microsecond
+	switch {
+	case info.Retransmits > 0 && s.rtoMax > 0:
+		s.set(unix.TCP_RTO_MAX_MS, min(milliseconds(max(retransmitLimit, roundTrips)), s.rtoMax))
+	case info.Retransmits > 0:
+		// Since Linux 4.19, the retransmission timer fires no later than TCP_USER_TIMEOUT after the first retransmission. If the
+		// timeout has moved by then, the kernel retransmits instead of dropping the connection.
+		s.set(unix.TCP_USER_TIMEOUT, milliseconds(s.clock.Since(s.lossless)+max(fallbackLimit, roundTrips)))
+	case s.paced && s.rtoMax > 0:
+		s.set(unix.TCP_RTO_MAX_MS, s.rtoMax)
+	case s.paced:
+		s.set(unix.TCP_USER_TIMEOUT, milliseconds(heldUserTimeout))
+	}
+	s.paced = info.Retransmits > 0
+}
+
+// release prepares the socket for Close. A stalled socket discards its data, which would otherwise reach the peer much later.
+func (s *socket) release() {
+	s.stopProber()
+	s.set(unix.TCP_USER_TIMEOUT, s.userTimeout)
+	if s.stalled > period {
+		_ = s.conn.SetLinger(0)
+	}
+}
+
+func (s *socket) stopProber() {
+	if s.prober != nil {
+		s.prober.stop()
+		s.prober = nil
+	}
+}
+
+// info returns the socket's state, which is empty if the socket is closed.
+func (s *socket) info() *unix.TCPInfo {
+	info := &unix.TCPInfo{}
+	s.control(func(fd int) {
+		if current, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
+			info = current
+		}
+	})
+	return info
+}
+
+func (s *socket) set(option, value int) {
+	s.control(func(fd int) { _ = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, option, value) })
+}
+
+func (s *socket) control(use func(fd int)) {
+	if raw, err := s.conn.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { use(int(fd)) })
+	}
+}
+
+func milliseconds(d time.Duration) int { return int(d.Milliseconds()) }

@@ -1,0 +1,88 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// sessionScript holds one TCP connection to netprobe's echo operation, and sends lines while the mark NAME-talk exists. It stores
+// the echo in the mark NAME, and never reconnects.
+const sessionScript = `{ printf '\3\0\0\0\0\0\0\20\0'; while sleep 0.2; do [ ! -e /marks/%[1]s-talk ] || seq 500; done; } | nc %[2]s %[3]d > /marks/%[1]s; exec sleep 1d`
+
+// TestShortOutageIsADelay drops all packets of each kind of link, while a pod holds a TCP connection to the cluster.
+func TestShortOutageIsADelay(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	cluster := startNetwork(t, testbed.Options{})
+	for _, kind := range []string{"tls", "reverse", "ssh"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			k := cluster.isolatedSite(t, "gap-"+kind, func(s *site) { must(t, s.reachBy(kind)); s.bare = true })
+			k.runNode()
+			must(t, k.awaitReady(t.Context()))
+			held := k.hold(k.create(k.pod(k.name, fmt.Sprintf(sessionScript, k.name, k.clusterIP("single"), servicePort), everlasting, everywhere)))
+			k.put(k.name + "-talk")
+			k.awaitLines(k.name, 1)
+			firewall := [2]func(){func() { k.setLinkCut("-I") }, func() { k.setLinkCut("-D") }}
+			cable := [2]func(){func() { must(t, k.host.Disconnect(t.Context())) }, func() { must(t, k.host.Reconnect(t.Context())) }}
+			k.requireSessionSurvives(8*time.Second, cable)
+			k.requireSessionSurvives(45*time.Second, cable)
+			must(t, os.Remove(k.mark(k.name+"-talk")))
+			k.requireSessionSurvives(45*time.Second, firewall)
+			k.awaitLink(1, 0)
+			k.requireUnchanged(held)
+			if k.sshUser != "" {
+				k.requireSuccessorTakesOver()
+				k.requireUnchanged(held)
+			}
+		})
+	}
+}
+
+// requireSessionSurvives interrupts the link of the pod that runs sessionScript, and requires that the echo resumes.
+func (k *tester) requireSessionSurvives(outage time.Duration, fault [2]func()) {
+	k.Helper()
+	fault[0]()
+	time.Sleep(outage)
+	before := k.lines(k.name)
+	fault[1]()
+	ended := time.Now()
+	k.put(k.name + "-talk")
+	k.awaitLines(k.name, before+1)
+	took, limit := time.Since(ended), resumeLimit
+	if k.sshUser != "" {
+		limit += outage // the SSH server's retransmissions back off
+	}
+	k.Logf("the session resumed %.1f s after an outage of %s", took.Seconds(), outage)
+	if took > limit {
+		k.Errorf("want at most %s", limit)
+	}
+	must(k.T, k.awaitReady(k.Context()))
+}
+
+// requireSuccessorTakesOver replaces the node process without the SSH server noticing. The old host process must not keep the root
+// directory until its timeout.
+func (k *tester) requireSuccessorTakesOver() {
+	k.Helper()
+	reached := func() error {
+		_, err := k.tryKubectl(nil, "logs", k.name)
+		return err
+	}
+	k.runNode("--link-timeout=1h")
+	eventually(k.T, usual, "the log of the pod", reached)
+	// The rules match only the current connection.
+	k.inNetwork(`for port in $(ss -Htn state established sport = :22 | sed 's/.*://'); do
+		iptables -A INPUT -p tcp --sport $port -j DROP; iptables -A OUTPUT -p tcp --dport $port -j DROP; done`)
+	k.killNode(k.T)
+	k.restartNode(k.T)
+	restarted := time.Now()
+	eventually(k.T, usual, "the log of the pod", reached)
+	k.Logf("the new node process reached the host after %.1f s", time.Since(restarted).Seconds())
+}
