@@ -4,8 +4,12 @@
 package dnsproxy
 
 import (
+	"bytes"
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/miekg/dns"
@@ -18,6 +22,8 @@ const (
 	maxTTL         = 300 // seconds
 	// maxStale is how long an expired answer remains usable during an outage (RFC 8767).
 	maxStale = 24 * time.Hour
+	// refreshPeriod is how far the time of an unchanged answer may lag in the stored copy of the cache.
+	refreshPeriod = 10 * time.Minute
 )
 
 // key holds everything of a query that is forwarded.
@@ -38,54 +44,129 @@ func (k key) query() *dns.Msg {
 	return query
 }
 
+// entry is immutable.
 type entry struct {
-	answer *dns.Msg
+	// packed is nil for an answer that is too large to keep.
+	packed []byte
 	stored time.Time
 	ttl    uint32
+	// digest identifies the answer apart from its TTLs and order. changedAt is when the entry last made the cache signal a change.
+	digest    uint32
+	changedAt time.Time
 }
 
-type cache struct{ entries *lru.Cache }
+type cache struct {
+	// changed signals that the stored copy of the cache is out of date.
+	changed chan struct{}
 
-func newCache() *cache { return &cache{lru.New(cacheEntries)} }
+	mu      sync.Mutex
+	entries map[key]*entry
+	recent  *lru.Cache // the keys of entries
+}
 
-// put stores a copy of answer for the lowest TTL of its records. A negative answer has the TTL of its SOA record (RFC 2308).
+func newCache() *cache {
+	c := &cache{changed: make(chan struct{}, 1), entries: map[key]*entry{}}
+	c.recent = lru.NewWithEvictionFunc(cacheEntries, func(k lru.Key, _ any) { delete(c.entries, k.(key)) }) //nolint:errcheck // the only type
+	return c
+}
+
+// put stores answer for the lowest TTL of its records. A negative answer has the TTL of its SOA record (RFC 2308). Without that record,
+// it is used only during an outage, and NXDOMAIN is stored only in place of an earlier answer.
 func (c *cache) put(k key, answer *dns.Msg, now time.Time) {
-	records := slices.Concat(answer.Answer, answer.Ns, answer.Extra)
-	if len(records) == 0 || answer.Len() > maxCachedBytes {
-		c.entries.Remove(k)
-		return
-	}
-	ttl := uint32(maxTTL)
-	for _, record := range records {
-		if ttl = min(ttl, record.Header().Ttl); record.Header().Rrtype == dns.TypeSOA {
-			if soa, ok := record.(*dns.SOA); ok {
-				ttl = min(ttl, soa.Minttl)
-			}
+	e := &entry{stored: now, digest: digestOf(answer), changedAt: now}
+	for i, record := range slices.Concat(answer.Answer, answer.Ns, answer.Extra) {
+		if i == 0 {
+			e.ttl = maxTTL
+		}
+		e.ttl = min(e.ttl, record.Header().Ttl)
+		if soa, ok := record.(*dns.SOA); ok {
+			e.ttl = min(e.ttl, soa.Minttl)
 		}
 	}
-	c.entries.Add(k, &entry{answer.Copy(), now, ttl})
+	compressed := *answer
+	compressed.Compress = true
+	if packed, err := compressed.Pack(); err == nil && len(packed) <= maxCachedBytes {
+		e.packed = bytes.Clone(packed) // Pack allocates the uncompressed size
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if answer.Rcode == dns.RcodeNameError && len(answer.Ns) == 0 && c.entries[k] == nil {
+		return
+	}
+	if old := c.entries[k]; old != nil && old.digest == e.digest && now.Sub(old.changedAt) < refreshPeriod {
+		e.changedAt = old.changedAt
+	} else {
+		select {
+		case c.changed <- struct{}{}:
+		default:
+		}
+	}
+	c.entries[k] = e
+	c.recent.Add(k, nil)
+}
+
+func digestOf(answer *dns.Msg) uint32 {
+	digest := uint32(answer.Rcode) //nolint:gosec // 12 bits
+	for _, record := range answer.Answer {
+		digest += crc32.ChecksumIEEE([]byte(strings.TrimPrefix(record.String(), record.Header().String())))
+	}
+	return digest
+}
+
+// lookup returns the entry of a key, or nil if there is none within maxStale.
+func (c *cache) lookup(k key, now time.Time) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.recent.Get(k) // marks the key as used
+	if e := c.entries[k]; e != nil && now.Sub(e.stored) <= maxStale {
+		return e
+	}
+	return nil
 }
 
 // get returns a copy of the stored answer, or nil, and whether it is within its TTL.
 func (c *cache) get(k key, now time.Time) (answer *dns.Msg, fresh bool) {
-	value, _ := c.entries.Get(k)
-	e, ok := value.(*entry)
-	if !ok || now.Sub(e.stored) > maxStale {
+	e, answer := c.lookup(k, now), new(dns.Msg)
+	if e == nil || e.packed == nil || answer.Unpack(e.packed) != nil {
 		return nil, false
 	}
-	age, ttl := uint32(now.Sub(e.stored).Seconds()), uint32(offlineTTL)
+	age, ttl := uint32(max(now.Sub(e.stored), 0).Seconds()), uint32(offlineTTL)
 	if fresh = age < e.ttl; fresh {
 		ttl = e.ttl - age
 	}
-	answer = e.answer.Copy()
 	for _, record := range slices.Concat(answer.Answer, answer.Ns, answer.Extra) {
 		record.Header().Ttl = ttl
 	}
-	// Clients of a headless Service use the first address, so the order varies as it does in CoreDNS. A CNAME chain keeps its order.
-	if records := answer.Answer; !slices.ContainsFunc(records, func(r dns.RR) bool { return r.Header().Rrtype != k.qtype }) {
-		rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] }) //nolint:gosec // load balancing
+	// A CNAME chain keeps its order.
+	if !slices.ContainsFunc(answer.Answer, func(r dns.RR) bool { return r.Header().Rrtype != k.qtype }) {
+		shuffle(answer.Answer)
 	}
 	return answer, fresh
+}
+
+// related looks for answers to similar queries. It returns one that also answers k, or nil, and whether the cluster DNS has answered
+// for the name at all.
+func (c *cache) related(k key, now time.Time) (answer *dns.Msg, known bool) {
+	for _, qtype := range []uint16{k.qtype, dns.TypeA, dns.TypeAAAA} {
+		for flags := range 4 {
+			similar := key{k.name, qtype, k.qclass, flags&1 != 0, flags&2 != 0}
+			if c.lookup(similar, now) == nil {
+				continue
+			}
+			known = true
+			// An answer that the cluster DNS did not validate must not reach a client that expects validation.
+			answer, _ := c.get(similar, now)
+			if answer != nil && (k.checkDisabled || !similar.checkDisabled) && (qtype == k.qtype || answer.Rcode == dns.RcodeNameError) {
+				return answer, true
+			}
+		}
+	}
+	return nil, known
+}
+
+// shuffle varies the order of records as CoreDNS does, because the clients of a headless Service use the first address.
+func shuffle(records []dns.RR) {
+	rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] }) //nolint:gosec // load balancing
 }
 
 // withoutOPT removes the OPT record, which describes one hop and not the answer.

@@ -22,13 +22,14 @@ const (
 	checkPeriod    = 250 * time.Millisecond
 )
 
-var errLinkDown error = tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)
+// errUnreachable means that the link is down, or that the cluster DNS has no endpoint.
+var errUnreachable = errors.New("the cluster DNS is unreachable")
 
 // askCluster forwards a query as a flow of the pod that sent it: over UDP, and again over TCP if the answer is truncated.
 func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, error) {
 	session := r.opts.Session()
 	if session == nil || !session.Responsive() {
-		return nil, errLinkDown
+		return nil, errUnreachable
 	}
 	packed, err := query.Pack()
 	if err != nil {
@@ -37,8 +38,12 @@ func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, e
 	answer := new(dns.Msg)
 	for _, target.Protocol = range []netpb.Protocol{netpb.Protocol_PROTOCOL_UDP, netpb.Protocol_PROTOCOL_TCP} {
 		data, err := r.exchange(session, target, packed)
-		if err == nil {
+		switch reason, _ := errors.AsType[tunnel.AbortError](err); {
+		case err == nil:
 			err = answer.Unpack(data)
+		case answer.Truncated: // the cluster DNS has an answer, so no other source may give one
+		case netpb.Reason(reason) == netpb.Reason_REASON_LINK_DOWN || netpb.Reason(reason) == netpb.Reason_REASON_NO_ENDPOINTS:
+			return nil, errUnreachable
 		}
 		if err != nil {
 			return nil, fmt.Errorf("querying the cluster DNS: %w", err)

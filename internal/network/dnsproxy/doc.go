@@ -4,10 +4,12 @@
 // Package dnsproxy answers the pods' queries to the cluster DNS address.
 //
 // While the link is up, it forwards queries to the cluster's DNS service and caches the answers. Without the link, it answers from
-// the records of local Services, from expired cache entries, and through the host's resolver.
+// the records of local Services, from expired cache entries, and through the host's resolver, in that order. Any other query for a name
+// that may exist gets SERVFAIL, which clients retry.
 //
 // The host process binds the cluster DNS addresses. A detached standby process holds sockets on the wildcard address, so the kernel
-// passes queries to it whenever the host process is not running. With ssh://, that is the case during every link outage.
+// passes queries to it whenever the host process is not running. With ssh://, that is the case during every link outage. The
+// standby reads the zone and the cache from files.
 //
 // # Concurrency
 //

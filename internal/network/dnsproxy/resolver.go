@@ -27,6 +27,8 @@ const (
 	hostTimeout = 2 * time.Second
 )
 
+var errBusy = errors.New("too many queries are waiting")
+
 // Options configure a Resolver. All fields are required.
 type Options struct {
 	// Session returns the current datagram tunnel, or nil.
@@ -42,12 +44,12 @@ type Options struct {
 type Resolver struct {
 	opts    Options
 	cache   *cache
-	waiting chan struct{} // semaphore
+	waiting *shares
 }
 
 // NewResolver returns a Resolver with an empty cache.
 func NewResolver(o Options) *Resolver {
-	return &Resolver{opts: o, cache: newCache(), waiting: make(chan struct{}, maxQueries)}
+	return &Resolver{opts: o, cache: newCache(), waiting: newShares(maxQueries)}
 }
 
 // ServeDNS answers one query. The server has already checked that it has exactly one question.
@@ -79,39 +81,49 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 	if fresh {
 		return cached, tunnel.DNSCached
 	}
-	var mayWait, linkDown bool
-	select {
-	case r.waiting <- struct{}{}:
-		defer func() { <-r.waiting }()
-		answer, err := r.askCluster(key.query(), target)
-		if err == nil && isFinal(answer) {
+	// Local and stale answers need no upstream, so a query beyond the limit still gets them.
+	err := errBusy
+	if source := target.Source.Addr(); r.waiting.acquire(source) {
+		defer r.waiting.release(source)
+		var answer *dns.Msg
+		answer, err = r.askCluster(key.query(), target)
+		switch {
+		case err != nil:
+		case isFinal(answer):
 			r.cache.put(key, answer, r.opts.Clock.Now())
 			return answer, tunnel.DNSForwarded
+		case answer.Rcode == dns.RcodeRefused:
+			return answer, tunnel.DNSForwarded
 		}
-		mayWait, linkDown = true, errors.Is(err, errLinkDown)
-	default: // local and stale answers need no upstream
 	}
+	return r.fallBack(key, cached, errors.Is(err, errUnreachable))
+}
+
+// fallBack answers a query that the cluster DNS did not answer. stale is the expired answer, or nil. While the cluster DNS is reachable,
+// only its earlier answers and the zone may replace its failure.
+func (r *Resolver) fallBack(k key, stale *dns.Msg, unreachable bool) (*dns.Msg, tunnel.DNSResult) {
 	zone := r.opts.Zone()
-	addresses, known := zone.Names[key.name]
-	if known {
-		if answer := localAnswer(query.Question[0], addresses); answer != nil {
-			return answer, tunnel.DNSLocal
-		}
+	if answer := zone.answer(k); answer != nil {
+		return answer, tunnel.DNSLocal
 	}
-	inCluster := dns.IsSubDomain(zone.Domain, key.name)
-	if !inCluster && mayWait {
-		if answer := r.askHost(key.query()); answer != nil {
+	var known bool
+	if stale == nil {
+		stale, known = r.cache.related(k, r.opts.Clock.Now())
+	}
+	if stale != nil && !zone.contradicts(k.name, stale) {
+		return stale, tunnel.DNSStale
+	}
+	switch verdict := zone.classify(k); {
+	case !unreachable:
+	case verdict == noName:
+		return withCode(dns.RcodeNameError), tunnel.DNSLocal
+	case verdict == noRecords:
+		return withCode(dns.RcodeSuccess), tunnel.DNSLocal
+	case verdict == external && !known: // a name that the cluster DNS knows may be in a private zone
+		// A cluster can have public addresses, whose names the host's nameservers would deny.
+		if answer := r.askHost(k.query()); answer != nil && (len(answer.Answer) > 0 || !reverseAddress(k.name).IsValid()) {
 			return answer, tunnel.DNSHostResolver
 		}
-	}
-	switch {
-	case cached != nil:
-		return cached, tunnel.DNSStale
-	case known && linkDown:
-		return withCode(dns.RcodeSuccess), tunnel.DNSLocal // NXDOMAIN would also deny the name's addresses
-	case inCluster && linkDown:
-		// A pod tries the cluster's search domains before an internet name, and musl ends the search at SERVFAIL.
-		return withCode(dns.RcodeNameError), tunnel.DNSLocal
 	}
 	return withCode(dns.RcodeServerFailure), tunnel.DNSFailed
 }
@@ -122,23 +134,6 @@ func withCode(code int) *dns.Msg {
 
 func isFinal(answer *dns.Msg) bool {
 	return answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError
-}
-
-// localAnswer returns the A or AAAA records of a local name, or nil for any other type.
-func localAnswer(q dns.Question, addresses []netip.Addr) *dns.Msg {
-	if q.Qtype != dns.TypeA && q.Qtype != dns.TypeAAAA {
-		return nil
-	}
-	answer, header := withCode(dns.RcodeSuccess), dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: dns.ClassINET, Ttl: offlineTTL}
-	for _, addr := range addresses {
-		switch {
-		case q.Qtype == dns.TypeA && addr.Is4():
-			answer.Answer = append(answer.Answer, &dns.A{Hdr: header, A: addr.AsSlice()})
-		case q.Qtype == dns.TypeAAAA && addr.Is6():
-			answer.Answer = append(answer.Answer, &dns.AAAA{Hdr: header, AAAA: addr.AsSlice()})
-		}
-	}
-	return answer
 }
 
 // askHost returns the first final answer of the host's nameservers, or nil.

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -62,6 +63,7 @@ type fixture struct {
 	*Resolver
 	t           *testing.T
 	session     *tunnel.Session
+	zone        *Zone
 	hostServers []string
 	cut         atomic.Bool
 	flows       atomic.Int32
@@ -79,6 +81,8 @@ func newFixture(t *testing.T, clk clock.WithTickerAndDelayedExecution) *fixture 
 	start(up, down)
 	f.session = start(down, up)
 	zone := &Zone{Domain: "cluster.local.", Names: map[string][]netip.Addr{localName: {netip.MustParseAddr("10.96.0.2")}}}
+	zone.Services = map[string]bool{localName: true, remoteName: true}
+	f.zone = zone
 	f.Resolver = NewResolver(Options{
 		Session: func() *tunnel.Session { return f.session }, Zone: func() *Zone { return zone },
 		HostServers: func() []string { return f.hostServers }, Count: func(tunnel.DNSResult) {}, Clock: clk,
@@ -106,6 +110,12 @@ func (f *fixture) serveCluster(flow *tunnel.Flow) {
 	}
 	answer := reply(query, "10.96.0.1", 30)
 	switch query.Question[0].Name {
+	case "refused.example.":
+		answer = new(dns.Msg).SetRcode(query, dns.RcodeRefused)
+	case "empty.example.":
+		answer.Answer = nil
+	case "huge.example.":
+		answer.Answer = slices.Repeat(answer.Answer, 300)
 	case bigName:
 		if answer.Truncated = !tcp; answer.Truncated {
 			answer.Answer = nil
@@ -113,9 +123,9 @@ func (f *fixture) serveCluster(flow *tunnel.Flow) {
 	case missingName:
 		answer = new(dns.Msg).SetRcode(query, dns.RcodeNameError)
 		answer.Ns = []dns.RR{&dns.SOA{Hdr: dns.RR_Header{Name: "cluster.local.", Rrtype: dns.TypeSOA, Class: dns.ClassINET, Ttl: 30}, Ns: ".", Mbox: ".", Minttl: 10}}
-	case brokenName:
+	case brokenName, "broken.example.":
 		answer = new(dns.Msg).SetRcode(query, dns.RcodeServerFailure)
-	case slowName:
+	case slowName, "slow.example.":
 		<-flow.Context().Done()
 		return
 	}
@@ -180,12 +190,12 @@ func TestTruncatedAnswerIsRepeatedOverTCP(t *testing.T) {
 	})
 }
 
-func TestSilentServerFailsButCutLinkEndsTheSearch(t *testing.T) {
+func TestSilentServerAndCutLinkFail(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(slowName, "failed SERVFAIL")
 		f.cut.Store(true)
-		f.want(remoteName, "local NXDOMAIN")
+		f.want(remoteName, "failed SERVFAIL")
 		start := time.Now()
 		f.want(localName, "local NOERROR 10.96.0.2 5")
 		if waited := time.Since(start); waited != 0 {
@@ -217,13 +227,15 @@ func TestOfflineOrder(t *testing.T) {
 	f.wantType(localName, dns.TypeAAAA, "local NOERROR")
 	f.wantType(localName, dns.TypeHTTPS, "local NOERROR")
 	f.want(remoteName, "stale NOERROR 10.96.0.1 5")
-	f.want(missingName, "local NXDOMAIN")
-	f.want(internetName, "host_resolver NOERROR 192.0.2.1 60")
-	f.hostServers = nil
+	f.want(missingName, "failed SERVFAIL")
 	f.want(internetName, "stale NOERROR 10.96.0.1 5")
+	f.wantType(internetName, dns.TypeAAAA, "failed SERVFAIL") // the name may be in a private zone
+	f.want("other."+internetName, "host_resolver NOERROR 192.0.2.1 60")
 	clk.Step(maxStale)
+	f.want(internetName, "host_resolver NOERROR 192.0.2.1 60")
+	f.want(remoteName, "failed SERVFAIL")
+	f.hostServers = nil
 	f.want(internetName, "failed SERVFAIL")
-	f.want(remoteName, "local NXDOMAIN")
 }
 
 func TestWaitingQueriesDoNotBlockOfflineAnswers(t *testing.T) {
@@ -232,11 +244,14 @@ func TestWaitingQueriesDoNotBlockOfflineAnswers(t *testing.T) {
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
 		time.Sleep(time.Minute)
 		for range maxQueries {
-			f.waiting <- struct{}{}
+			f.waiting.acquire(netip.MustParseAddr("10.251.0.2"))
 		}
 		f.want(localName, "local NOERROR 10.96.0.2 5")
 		f.want(remoteName, "stale NOERROR 10.96.0.1 5")
 		f.want(missingName, "failed SERVFAIL")
 		f.wantFlows(1)
+		if !f.waiting.acquire(netip.MustParseAddr("10.251.0.3")) {
+			t.Error("one pod's queries block those of another")
+		}
 	})
 }

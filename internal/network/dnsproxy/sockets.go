@@ -15,7 +15,6 @@ import (
 	"syscall"
 
 	"github.com/miekg/dns"
-	"golang.org/x/net/netutil"
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/network/router"
@@ -74,7 +73,7 @@ func (s *sockets) serve(handler dns.Handler) *Server {
 		server.serve(&dns.Server{PacketConn: packets, UDPSize: dns.DefaultMsgSize, Handler: handler})
 	}
 	for _, listener := range s.tcp {
-		server.serve(&dns.Server{Listener: netutil.LimitListener(listener, maxConnections), Handler: handler})
+		server.serve(&dns.Server{Listener: sharedListener{listener, newShares(maxConnections)}, Handler: handler})
 	}
 	return server
 }

@@ -14,9 +14,11 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"sync/atomic"
 	"syscall"
 	"time"
 
+	"github.com/miekg/dns"
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
@@ -30,19 +32,22 @@ import (
 const StandbyName = dormant.Name
 
 const (
-	zoneFile = router.RunDir + "/dns.json"
+	// outdatedFile marks the running standby for replacement.
+	outdatedFile = router.RunDir + "/dns.outdated"
 	// lockFile is locked by the running standby. The lock identifies the process, so a reused PID is never signaled.
 	lockFile = router.RunDir + "/dns.lock"
 	// lockTimeout is how long a new standby may take to lock that file.
 	lockTimeout = 30 * time.Second
 )
 
-// SaveZone stores the zone for the standby.
-func SaveZone(zone *Zone) error { return router.WriteState(zoneFile, zone) }
-
-// StartStandby starts program as the standby unless one is running. The standby outlives this process, and is dormant until its
-// first query.
+// StartStandby starts program as the standby unless one is running that RestartStandby has not marked. The standby outlives this
+// process, and is dormant until its first query.
 func StartStandby(program string) error {
+	if _, err := os.Stat(outdatedFile); err == nil {
+		if err := killStandby(); err != nil {
+			return err
+		}
+	}
 	if pid, err := standbyPID(); pid != 0 || err != nil {
 		return err
 	}
@@ -103,16 +108,19 @@ func spawnStandby(program string, sockets *sockets) error {
 	return nil
 }
 
-// RestartStandby replaces the standby with one that runs program.
+// RestartStandby starts program as the standby, or marks a running standby, which the next StartStandby then replaces. That standby
+// may still hold queries, and a pod's resolver repeats a lost query only after five seconds.
 func RestartStandby(program string) error {
-	if err := killStandby(); err != nil {
-		return err
+	if pid, _ := standbyPID(); pid != 0 { // StartStandby reports the error
+		return os.WriteFile(outdatedFile, nil, 0o600)
 	}
 	return StartStandby(program)
 }
 
 // StopStandby kills the standby, if there is one, and removes its files.
-func StopStandby() error { return errors.Join(os.RemoveAll(zoneFile), killStandby()) }
+func StopStandby() error {
+	return errors.Join(os.RemoveAll(zoneFile), os.RemoveAll(cacheFile), killStandby())
+}
 
 func killStandby() error {
 	pid, err := standbyPID()
@@ -124,7 +132,7 @@ func killStandby() error {
 	if err != nil {
 		return fmt.Errorf("stopping %s: %w", StandbyName, err)
 	}
-	return os.RemoveAll(lockFile) // the next standby need not wait for this one to exit
+	return errors.Join(os.RemoveAll(outdatedFile), os.RemoveAll(lockFile)) // the next standby need not wait for this one to exit
 }
 
 // standbyPID returns the PID of the running standby, or zero.
@@ -149,12 +157,20 @@ func RunStandby() error {
 	if err != nil {
 		return err
 	}
-	server := sockets.serve(NewResolver(Options{
-		Session: func() *tunnel.Session { return nil }, Count: func(tunnel.DNSResult) {}, HostServers: HostServers, Clock: clock.RealClock{},
-		Zone: func() *Zone {
-			zone, _ := router.ReadState[Zone](zoneFile) // without it, the host's resolver gets every query
-			return &zone
-		},
+	var zone atomic.Pointer[Zone]
+	zone.Store(&Zone{}) // without the file, the host's resolver gets every query
+	resolver := NewResolver(Options{
+		Session: func() *tunnel.Session { return nil }, Count: func(tunnel.DNSResult) {}, HostServers: HostServers, Zone: zone.Load, Clock: clock.RealClock{},
+	})
+	zones, answers := &fileWatch{path: zoneFile}, &fileWatch{path: cacheFile}
+	server := sockets.serve(dns.HandlerFunc(func(w dns.ResponseWriter, query *dns.Msg) {
+		zones.ifChanged(func(path string) {
+			if stored, err := router.ReadState[Zone](path); err == nil {
+				zone.Store(&stored)
+			}
+		})
+		answers.ifChanged(resolver.cache.load)
+		resolver.ServeDNS(w, query)
 	}))
 	defer idlemem.Start(clock.RealClock{}, slog.New(slog.DiscardHandler))()
 	server.running.Wait()
