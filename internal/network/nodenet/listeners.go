@@ -19,8 +19,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
 )
 
-// listenErrorDelay keeps a persistent socket error from spinning a loop.
-const listenErrorDelay = 100 * time.Millisecond
+const (
+	// listenErrorDelay keeps a persistent socket error from spinning a loop.
+	listenErrorDelay = 100 * time.Millisecond
+	// The kernel has already accepted a client's connection, so the connection waits for a link that is down, for up to linkWait.
+	linkWait        = time.Minute
+	linkRetryPeriod = 500 * time.Millisecond
+)
 
 // listeners serves the NodePorts and the exposed ports. Their connections enter an in-memory tunnel, so that they have the same limits
 // and take the same paths as all other flows.
@@ -59,7 +64,7 @@ func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Ba
 func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, error) {
 	if l.entries[port.Protocol] == nil {
 		near, far := tunnel.Pipe(ctx)
-		o := tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.opts.Clock}
+		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.opts.Clock}
 		l.entries[port.Protocol] = tunnel.NewSession(near, o)
 		o.Accept = l.accept
 		for _, session := range []*tunnel.Session{l.entries[port.Protocol], tunnel.NewSession(far, o)} {
@@ -91,7 +96,7 @@ func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, 
 	if err != nil {
 		return nil, err
 	}
-	l.running.Go(func() { l.serveTCP(listener.(*net.TCPListener), open) }) //nolint:errcheck // the network is TCP
+	l.running.Go(func() { l.serveTCP(ctx, listener.(*net.TCPListener), open) }) //nolint:errcheck // the network is TCP
 	return listener, nil
 }
 
@@ -107,7 +112,7 @@ func (l *listeners) survives(err error) bool {
 // opener starts the flow of a client.
 type opener func(client netip.AddrPort) (*tunnel.Flow, error)
 
-func (l *listeners) serveTCP(listener *net.TCPListener, open opener) {
+func (l *listeners) serveTCP(ctx context.Context, listener *net.TCPListener, open opener) {
 	for {
 		conn, err := listener.AcceptTCP()
 		if err != nil {
@@ -116,12 +121,34 @@ func (l *listeners) serveTCP(listener *net.TCPListener, open opener) {
 			}
 			return
 		}
-		client, _ := conn.RemoteAddr().(*net.TCPAddr)
-		if flow, err := open(client.AddrPort()); err == nil {
-			l.running.Go(func() { flow.RelayTCP(conn) })
-		} else {
+		l.running.Go(func() {
+			client, _ := conn.RemoteAddr().(*net.TCPAddr)
+			if flow := l.connect(ctx, client.AddrPort(), open); flow != nil {
+				flow.RelayTCP(conn)
+				return
+			}
 			_ = conn.SetLinger(0)
 			conn.Close()
+		})
+	}
+}
+
+// connect returns a TCP flow that an endpoint has accepted, or nil. Each attempt selects an endpoint again.
+func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open opener) *tunnel.Flow {
+	for start := l.opts.Clock.Now(); ; {
+		flow, err := open(client)
+		if err != nil {
+			return nil
+		}
+		if err = flow.AwaitConfirmation(); err == nil {
+			return flow
+		}
+		retry := errors.Is(err, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)) && ctx.Err() == nil && l.opts.Clock.Since(start) < linkWait
+		if retry {
+			l.opts.Clock.Sleep(linkRetryPeriod) // the flow is not closed yet, so the flow limits bound the waiting connections
+		}
+		if flow.Close(); !retry {
+			return nil
 		}
 	}
 }
@@ -140,7 +167,7 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 		}
 		mu.Lock()
 		flow := flows[client]
-		if flow == nil {
+		if flow == nil || flow.Context().Err() != nil {
 			if flow, err = open(client); err == nil {
 				flows[client] = flow
 				l.running.Go(func() {
@@ -150,7 +177,9 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 					}
 					mu.Lock()
 					defer mu.Unlock()
-					delete(flows, client)
+					if flows[client] == flow {
+						delete(flows, client)
+					}
 				})
 			}
 		}

@@ -21,7 +21,11 @@ const dialTimeout = 10 * time.Second
 // Connect dials an address for a flow that the peer opened, reports the result, and relays the flow until it ends.
 func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
 	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
-	conn, err := dialer.DialContext(f.ctx, f.Protocol.Network(), to.String())
+	ctx := f.ctx
+	if !f.isStream() { // the datagrams that preceded an abort are still delivered
+		ctx = context.WithoutCancel(ctx)
+	}
+	conn, err := dialer.DialContext(ctx, f.Protocol.Network(), to.String())
 	var timeout net.Error
 	switch {
 	case err == nil:
@@ -63,6 +67,9 @@ func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
 	for from, to := range map[*Flow]*Flow{f: next, next: f} {
 		// The copy does not see an abort after a half-close, or while it waits for credit.
 		defer context.AfterFunc(from.ctx, func() { f.session.opts.Clock.AfterFunc(drainTimeout, func() { to.Abort(from.reason()) }) })()
+		if from.isStream() {
+			from.forwardKeepAlive(to)
+		}
 		copying.Go(func() { from.copyToFlow(to) })
 	}
 	copying.Wait()

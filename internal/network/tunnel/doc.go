@@ -8,6 +8,9 @@
 // flow, and smux has neither a reset nor a bound that isolates stalled flows. The writer serves pods in turn, and sends control
 // frames and small writes first.
 //
+// Each direction, each source address and DNS have a share of the flows, so that none can block the others. At its limit, a TCP flow is
+// rejected, and a UDP flow replaces the oldest unanswered one.
+//
 // The package must not know about Services or the kernel's packet path.
 //
 // # Concurrency

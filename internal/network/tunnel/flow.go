@@ -4,6 +4,7 @@
 package tunnel
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,7 @@ type Flow struct {
 	session *Session
 	pod     *pod
 	id      uint64
+	own     bool // whether this end opened the flow
 	ctx     context.Context
 	cancel  context.CancelFunc
 	changed sync.Cond
@@ -52,6 +54,16 @@ type Flow struct {
 	finSent, finReceived bool
 	err                  error
 	idleSweeps           int
+
+	// source counts the flow against its quota, or is nil once the flow has left it. place is a UDP flow's element in a list of source.
+	source   *source
+	place    *list.Element
+	answered bool
+
+	// watch, if set, is called after each sweep without the Session's lock.
+	watch func()
+	// These are set once the application at this end, and at the far end, is known to use TCP keepalive.
+	keepAliveSent, keepAliveReceived bool
 
 	// Sending.
 	credit int
@@ -72,6 +84,9 @@ type Flow struct {
 func (f *Flow) Context() context.Context { return f.ctx }
 
 func (f *Flow) isStream() bool { return f.Protocol == netpb.Protocol_PROTOCOL_TCP }
+
+// isIdle reports whether the flow has moved no data in the last seconds.
+func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
 // Confirm reports to the opener that the destination accepted the flow.
 func (f *Flow) Confirm() {
@@ -130,6 +145,7 @@ func (f *Flow) Offer(datagram []byte) {
 
 func (f *Flow) enqueueData(data []byte) {
 	f.sent, f.idleSweeps = true, 0
+	f.touch(true)
 	f.session.out.enqueue(f, &netpb.Frame{Flow: f.id, Kind: &netpb.Frame_Data{Data: data}})
 	f.session.opts.Metrics.sent.Add(float64(len(data)))
 }
@@ -181,7 +197,7 @@ func (f *Flow) Abort(reason netpb.Reason) {
 func (f *Flow) AbortIfIdle(reason netpb.Reason) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	if f.idleSweeps > stalledSweeps {
+	if f.isIdle() {
 		f.abort(reason)
 	}
 }
@@ -213,7 +229,9 @@ func (f *Flow) fail(reason netpb.Reason) {
 	if f.err == nil {
 		f.err = AbortError(reason)
 		f.session.opts.Metrics.aborted(reason, f.opened)
-		f.cancel()
+		if f.cancel(); !f.isStream() { // the flow that replaces it may be next in the batch
+			f.leaveQuota()
+		}
 		f.changed.Broadcast()
 	}
 }
@@ -232,6 +250,7 @@ func (f *Flow) handle(frame *netpb.Frame) error {
 		return f.buffer(kind.Data)
 	case *netpb.Frame_Credit:
 		f.credit += int(kind.Credit)
+		f.keepAliveReceived = f.keepAliveReceived || kind.Credit == 0
 	case *netpb.Frame_Release:
 		n := int(kind.Release)
 		if n > f.window-max(initialWindow, f.buffered+f.unreturned) {
@@ -252,7 +271,9 @@ func (f *Flow) handle(frame *netpb.Frame) error {
 func (f *Flow) buffer(data []byte) error {
 	f.session.opts.Metrics.received.Add(float64(len(data)))
 	if !f.isStream() {
-		if f.charged < maxDatagramBacklog && f.session.used+cost(data) <= f.session.opts.Limits.Budget {
+		f.touch(false)
+		// The pod's usage counts twice, so that one pod never holds more than half of the budget.
+		if f.charged < maxDatagramBacklog && f.session.used+f.pod.used+cost(data) <= f.session.opts.Limits.Budget {
 			f.inbox = append(f.inbox, data)
 			f.charge(cost(data))
 		}

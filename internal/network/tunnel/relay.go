@@ -39,6 +39,9 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 	if err != nil {
 		return
 	}
+	// Until both directions have ended, closing the socket sends a reset. A killed process thus never signals a complete stream.
+	_ = conn.SetLinger(0)
+	f.setWatch((&socketWatch{flow: f, conn: conn, raw: raw}).check)
 	// Failing to shrink the buffers only costs memory.
 	_ = conn.SetReadBuffer(socketBuffer)
 	_ = raw.Control(func(fd uintptr) {
@@ -71,7 +74,8 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 	<-uploaded
 	if writeFailed.Load() || f.ctx.Err() != nil {
 		f.Abort(netpb.Reason_REASON_RESET)
-		_ = conn.SetLinger(0) // Close then sends a reset
+	} else {
+		_ = conn.SetLinger(-1)
 	}
 }
 

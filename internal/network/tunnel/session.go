@@ -17,24 +17,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 )
 
-// Limits bound the resources of one Session.
-type Limits struct {
-	// Flows and PodFlows limit the open flows in total and per source address.
-	Flows, PodFlows int
-	// Stalled limits the flows that hold data without making progress. Each pins socket buffers.
-	Stalled int
-	// Budget limits, in bytes, the windows beyond their initial size plus the received datagrams.
-	Budget int
-}
-
-// The limits of the tunnels. docs/network.md states them.
-var (
-	StreamLimits   = Limits{Flows: 8192, PodFlows: 7000, Stalled: 1500, Budget: 32 << 20}
-	DatagramLimits = Limits{Flows: 2048, PodFlows: 1536, Stalled: 256, Budget: 4 << 20}
-	// PeerLimits apply to each connection between a node and a gateway or another node. They are smaller because a node has many.
-	PeerLimits = Limits{Flows: 8192, PodFlows: 7000, Stalled: 512, Budget: 8 << 20}
-)
-
 const (
 	// pingAfter is how long the peer must be silent before Responsive sends a ping.
 	pingAfter = 250 * time.Millisecond
@@ -53,8 +35,7 @@ type Stream interface {
 // Options configure a Session. Only Accept is optional.
 type Options struct {
 	Limits Limits
-	// EvenIDs must be set at one end of a tunnel if both ends open flows. That end leaves a quarter of Limits.Flows to the other, so that
-	// inbound traffic cannot starve the pods' own connections and DNS.
+	// EvenIDs must be set at one end of a tunnel if both ends open flows.
 	EvenIDs bool
 	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
 	Accept  func(*Flow)
@@ -75,6 +56,8 @@ type Session struct {
 	pods   map[netip.Addr]*pod
 	used   int // of Limits.Budget
 	out    scheduler
+	// general and dns count the flows against Limits.Flows and Limits.DNSFlows.
+	general, dns quota
 
 	lastSeen, pingSent time.Time
 	awaitingPong       bool
@@ -92,7 +75,8 @@ type pod struct {
 func NewSession(stream Stream, o Options) *Session {
 	s := &Session{
 		stream: stream, opts: o, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
-		out: scheduler{wake: make(chan struct{}, 1)},
+		out:     scheduler{wake: make(chan struct{}, 1)},
+		general: newQuota(o.Limits.Flows, o.Limits.PodFlows), dns: newQuota(o.Limits.DNSFlows, o.Limits.DNSFlows),
 	}
 	if o.EvenIDs {
 		s.nextID = 2
@@ -112,7 +96,9 @@ func (s *Session) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-ticker.C():
-			s.sweep()
+			for _, watch := range s.sweep() {
+				watch()
+			}
 		case <-ctx.Done():
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -132,19 +118,21 @@ func (s *Session) Wait() { s.running.Wait() }
 func (s *Session) Open(t Target) (*Flow, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed {
+	// Flows that time out during a long silence leave their frames in the queue, which must stay below maxUrgent.
+	if s.closed || len(s.out.urgent) > maxUrgent/2 {
 		return nil, AbortError(netpb.Reason_REASON_LINK_DOWN)
 	}
 	for s.flows[s.nextID] != nil { // the peer used one of this end's IDs
 		s.nextID += 2
 	}
-	if s.opts.EvenIDs && len(s.flows) >= s.opts.Limits.Flows*3/4 {
+	f := s.add(s.nextID, t, true)
+	if f == nil && !s.responsive() { // the flows that wait for a silent peer have filled the quota
+		return nil, AbortError(netpb.Reason_REASON_LINK_DOWN)
+	} else if f == nil {
 		s.opts.Metrics.aborted(netpb.Reason_REASON_FLOW_LIMIT, true)
-		return nil, AbortError(netpb.Reason_REASON_FLOW_LIMIT)
-	}
-	f := s.add(s.nextID, t)
-	if f == nil {
-		s.opts.Metrics.reportOverLimit()
+		if !s.opts.EvenIDs { // the node exports the host's counts, but not the reverse
+			s.opts.Metrics.reportOverLimit()
+		}
 		return nil, AbortError(netpb.Reason_REASON_FLOW_LIMIT)
 	}
 	s.nextID += 2
@@ -170,6 +158,10 @@ func (s *Session) Flows() []*Flow {
 func (s *Session) Responsive() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.responsive()
+}
+
+func (s *Session) responsive() bool {
 	now := s.opts.Clock.Now()
 	switch {
 	case s.closed:
@@ -183,27 +175,31 @@ func (s *Session) Responsive() bool {
 	return true
 }
 
-// add registers a flow. It returns nil if the flow would exceed a limit.
-func (s *Session) add(id uint64, t Target) *Flow {
-	p := s.pods[t.Source.Addr()]
-	if p == nil {
-		p = &pod{}
+// add registers a flow, which this end opens if own is set. It returns nil if the flow would exceed a limit.
+func (s *Session) add(id uint64, t Target, own bool) *Flow {
+	quota := &s.general
+	if s.dns.limit > 0 && t.Destination.Port() == dnsPort {
+		quota = &s.dns
 	}
-	if len(s.flows) >= s.opts.Limits.Flows || p.flows >= s.opts.Limits.PodFlows {
-		s.opts.Metrics.aborted(netpb.Reason_REASON_FLOW_LIMIT, true)
+	f := &Flow{Target: t, session: s, id: id, own: own, credit: initialWindow, window: initialWindow}
+	// A UDP flow leaves its quota when it is aborted, but uses memory until its owner closes it.
+	if len(s.flows) >= 2*(s.general.limit+s.dns.limit) || !quota.admit(f) {
 		return nil
 	}
-	f := &Flow{Target: t, session: s, pod: p, id: id, credit: initialWindow, window: initialWindow}
+	if f.pod = s.pods[t.Source.Addr()]; f.pod == nil {
+		f.pod = &pod{}
+	}
 	f.changed.L = &s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
-	p.flows++
-	s.flows[id], s.pods[t.Source.Addr()] = f, p
+	f.pod.flows++
+	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
 	s.opts.Metrics.opened(t.Protocol)
 	return f
 }
 
 // remove unregisters a flow and returns its share of the budget.
 func (s *Session) remove(f *Flow) {
+	f.leaveQuota()
 	f.charge(-f.charged)
 	delete(s.flows, f.id)
 	if f.pod.flows--; f.pod.flows == 0 {
@@ -269,8 +265,9 @@ func (s *Session) accept(id uint64, open *netpb.Open) error {
 		s.out.control(abortFrame(id, netpb.Reason_REASON_UNKNOWN_DESTINATION))
 		return nil
 	}
-	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination})
+	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination}, false)
 	if f == nil {
+		s.opts.Metrics.aborted(netpb.Reason_REASON_FLOW_LIMIT, true)
 		s.out.control(abortFrame(id, netpb.Reason_REASON_FLOW_LIMIT))
 		return nil
 	}

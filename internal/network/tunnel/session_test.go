@@ -287,8 +287,8 @@ func TestIdleUDPFlowEnds(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for range 2 {
-			elapse(udpIdleSweeps * sweepPeriod)
+		for _, idle := range []time.Duration{30 * time.Second, 120 * time.Second} { // conntrack's timeouts before and after an answer
+			elapse(idle)
 			f.Offer([]byte("ping"))
 			if data, err := f.Receive(); string(data) != "ping" {
 				t.Fatalf("Receive() = %q, %v", data, err)
@@ -348,7 +348,7 @@ func TestDataNeverOvertakesOpenOrOpened(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	accepted := s.add(2, target(2, 80))
+	accepted := s.add(2, target(2, 80), false)
 	accepted.Confirm()
 	if err := errors.Join(opened.Send(make([]byte, smallFrame+1)), accepted.Send(make([]byte, smallFrame+1))); err != nil {
 		t.Fatal(err)

@@ -14,13 +14,16 @@ import (
 
 const (
 	sweepPeriod = time.Second
-	// A TCP flow with pending data is stalled after stalledSweeps without progress. A UDP flow ends after udpIdleSweeps.
+	// A TCP flow with pending data is stalled after stalledSweeps without progress.
 	stalledSweeps = 2
-	udpIdleSweeps = 30
+	// An idle UDP flow outlasts the conntrack entry of a kube-proxy node, which has 30 s, or 120 s after an answer.
+	udpUnansweredSweeps = 35
+	udpIdleSweeps       = 125
 )
 
-// sweep returns the credit of idle senders, ends idle UDP flows, enforces Limits.Stalled and sends the metrics report.
-func (s *Session) sweep() {
+// sweep returns the credit of idle senders, ends idle UDP flows, enforces Limits.Stalled and sends the metrics report. It returns
+// the watch functions of the flows.
+func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var stalled []*Flow
@@ -28,14 +31,16 @@ func (s *Session) sweep() {
 		if f.err != nil {
 			continue
 		}
-		f.idleSweeps++
+		if f.idleSweeps++; f.watch != nil {
+			watches = append(watches, f.watch)
+		}
 		switch {
 		case !f.isStream():
-			if f.idleSweeps > udpIdleSweeps {
+			if f.idleSweeps > udpIdleSweeps || !f.answered && f.idleSweeps > udpUnansweredSweeps {
 				f.abort(netpb.Reason_REASON_UNSPECIFIED)
 			}
 			continue
-		case f.idleSweeps > stalledSweeps && (f.buffered > 0 || f.credit == 0 || f.queued > 0):
+		case f.isIdle() && (f.buffered > 0 || f.credit == 0 || f.queued > 0):
 			stalled = append(stalled, f)
 		}
 		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && !f.sent && f.queued == 0 {
@@ -54,4 +59,5 @@ func (s *Session) sweep() {
 	if report := s.opts.Metrics.takeReport(); report != nil {
 		s.out.control(&netpb.Frame{Kind: &netpb.Frame_Report{Report: report}})
 	}
+	return watches
 }
