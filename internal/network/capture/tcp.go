@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	// handshakeTimeout bounds the time from a SYN to its accepted connection. It exceeds the node's dial timeout.
+	// handshakeTimeout bounds the time from a SYN to its accepted connection. It exceeds the node's dial timeout, so it expires
+	// only on a silent link. The client's next retransmission then starts another handshake.
 	handshakeTimeout = 20 * time.Second
 	// headerBytes covers the longest IPv4 header and the ports.
 	headerBytes = 64
@@ -77,6 +78,17 @@ func (s heldSYN) approve() {
 func (s heldSYN) refuse() { _ = s.queue.SetVerdict(s.id, nfqueue.NfAccept) }
 func (s heldSYN) drop()   { _ = s.queue.SetVerdict(s.id, nfqueue.NfDrop) }
 
+// fail refuses a SYN only if the error is the destination's answer. After an interruption, the retransmission may find the link restored,
+// a local backend or another endpoint.
+func (s heldSYN) fail(err error) {
+	switch reason, _ := errors.AsType[tunnel.AbortError](err); netpb.Reason(reason) {
+	case netpb.Reason_REASON_LINK_DOWN, netpb.Reason_REASON_TIMEOUT, netpb.Reason_REASON_UNSPECIFIED: // the last is a process that exits
+		s.drop()
+	default:
+		s.refuse()
+	}
+}
+
 // hold opens a flow for a SYN. It does not block.
 func (p *Proxy) hold(syn heldSYN, packet []byte) {
 	target, ok := parseSYN(packet)
@@ -96,7 +108,7 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 	}
 	flow, err := p.open(target)
 	if err != nil {
-		syn.refuse()
+		syn.fail(err)
 		return
 	}
 	pending := &handshake{conn: make(chan *net.TCPConn, 1)}
@@ -126,11 +138,8 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) *ne
 		}
 	}
 	p.claim(flow.Target, pending, nil)
-	switch {
-	case errors.Is(err, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)):
-		syn.drop() // the retransmission may get a local backend
-	case err != nil:
-		syn.refuse()
+	if err != nil {
+		syn.fail(err)
 	}
 	select {
 	case conn := <-pending.conn:

@@ -14,8 +14,16 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
 )
 
+// listenerBuffer holds a burst of datagrams from new sockets, each of which waits while its session starts.
+const listenerBuffer = 2 << 20
+
 // receive handles the datagrams that belong to no session socket yet.
 func (p *Proxy) receive(listener *net.UDPConn) {
+	if raw, err := listener.SyscallConn(); err == nil { // the default size only drops more of a burst
+		_ = raw.Control(func(fd uintptr) {
+			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, listenerBuffer)
+		})
+	}
 	buffer, control := make([]byte, 64<<10), make([]byte, unix.CmsgSpace(unix.SizeofSockaddrInet6))
 	for {
 		n, controlLength, _, source, err := listener.ReadMsgUDPAddrPort(buffer, control)
@@ -40,7 +48,7 @@ func (p *Proxy) session(target tunnel.Target) *tunnel.Flow {
 	p.mu.Lock()
 	flow := p.datagrams[target]
 	p.mu.Unlock()
-	if flow != nil {
+	if flow != nil && flow.Context().Err() == nil {
 		return flow
 	}
 	flow, err := p.open(target)
@@ -66,7 +74,9 @@ func (p *Proxy) session(target tunnel.Target) *tunnel.Flow {
 		flow.RelayUDP(conn.(*net.UDPConn)) //nolint:errcheck // the network is UDP
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		delete(p.datagrams, target)
+		if p.datagrams[target] == flow {
+			delete(p.datagrams, target)
+		}
 	})
 	return flow
 }

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
@@ -313,8 +314,9 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	offline := func(when string) {
 		t.Helper()
 		m.eventually(func() error {
-			if _, err := c.dial("tcp", "10.96.0.20:80"); !errors.Is(err, syscall.ECONNREFUSED) {
-				return fmt.Errorf("%s, a remote Service: %w", when, err)
+			dial := func() error { _, err := net.DialTimeout("tcp", "10.96.0.20:80", 200*time.Millisecond); return err }
+			if err, ok := errors.AsType[net.Error](c.do(dial)); !ok || !err.Timeout() && when == "without the link" {
+				return fmt.Errorf("%s, a remote Service: %w, want a timeout", when, err)
 			}
 			for range 30 {
 				if _, err := c.ask("tcp", "10.96.0.31:80"); err != nil {

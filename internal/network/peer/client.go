@@ -75,7 +75,10 @@ func (c *Client) Close() {
 // Open starts a flow to the node that holds the destination, without blocking. The error is a tunnel.AbortError.
 func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	owner := c.opts.Directory().Owner(target.Destination.Addr())
-	if owner == nil || !owner.Address.IsValid() {
+	switch {
+	case owner == nil: // the record of a node that starts or registers again may not have arrived, so the client retries
+		return nil, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)
+	case !owner.Address.IsValid():
 		return nil, tunnel.AbortError(netpb.Reason_REASON_UNKNOWN_DESTINATION)
 	}
 	c.mu.Lock()

@@ -32,18 +32,26 @@ const (
 	// handshakeTimeout bounds the dial, the TLS handshake and the authentication.
 	handshakeTimeout = 5 * time.Second
 	// deadTimeout is how long a peer may leave data or keepalive probes unacknowledged.
-	deadTimeout = 20 * time.Second
+	deadTimeout = time.Minute
+	// retryPeriod is the longest time between two keepalive probes, and between two retransmissions if the kernel has tcpRTOMaxMS.
+	retryPeriod = 5 * time.Second
+	// tcpRTOMaxMS is the socket option TCP_RTO_MAX_MS of Linux 6.15.
+	tcpRTOMaxMS = 44
 	// The size limits of the first message, which comes from an unauthenticated caller, and of all others.
 	maxHello   = 16 << 10
 	maxMessage = 4 << 20
 )
 
-var keepAlive = net.KeepAliveConfig{Enable: true, Idle: deadTimeout / 2, Interval: deadTimeout / 4}
+var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * retryPeriod, Interval: retryPeriod}
 
 // setDeadTimeout is the Control function of all sockets.
 func setDeadTimeout(_, _ string, raw syscall.RawConn) error {
 	return raw.Control(func(fd uintptr) {
-		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(deadTimeout.Milliseconds())) // the kernel's default is only slower
+		timeout := deadTimeout
+		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, tcpRTOMaxMS, int(retryPeriod.Milliseconds())) != nil {
+			timeout *= 2 // with exponential backoff, the next retransmission can follow an outage by the outage's length
+		}
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds())) // the kernel's default is only slower
 	})
 }
 
