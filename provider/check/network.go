@@ -136,6 +136,8 @@ func (n *observedNetwork) evaluatePodNetwork(d nodenet.Decision, notReady string
 			strings.Join(n.host.GetBinDirs(), ", "), strings.Join(missing, ", ")), remedy)
 	case d.NoPodNetwork != "":
 		return failed(checkNetwork, "the host has no CNI configuration, and the built-in pod network cannot be installed: "+d.NoPodNetwork, networkRemedy)
+	case installed && n.host.GetInstallProblem() != "":
+		return failed(checkNetwork, "the built-in pod network cannot work: "+n.host.GetInstallProblem(), "fix this on the host")
 	case d.BuiltIn && !installed:
 		return ok(checkNetwork, "the host has no CNI configuration, so the node will install the built-in pod network")
 	case installed && notReady == "":
@@ -147,6 +149,8 @@ func (n *observedNetwork) evaluatePodNetwork(d nodenet.Decision, notReady string
 
 func (n *observedNetwork) evaluateDataPath(d nodenet.Decision) []Finding {
 	switch {
+	case d.Unexpected && n.host.GetInstallProblem() != "":
+		return nil // the pod network has failed, and turning the cluster network off would not help
 	case d.Unexpected:
 		report := warning
 		if n.settings.Mode == nodenet.On {
@@ -157,7 +161,7 @@ func (n *observedNetwork) evaluateDataPath(d nodenet.Decision) []Finding {
 		return nil
 	case n.selfTestErr != nil:
 		return []Finding{failed(checkNetwork, "the data path test failed: "+n.selfTestErr.Error(),
-			"run tombolo on the host as root, on Linux 5.4 or later with veth, nftables and nft_tproxy, or set --cluster-network=off")}
+			"run tombolo on the host as root, on Linux 5.4 or later with the modules in docs/network-host.md, or set --cluster-network=off")}
 	default:
 		return []Finding{ok(checkNetwork, "the data path works: a test pod on the host exchanged TCP and UDP data with this process")}
 	}
@@ -263,7 +267,7 @@ func overlaps(left, right []netip.Prefix) iter.Seq2[netip.Prefix, netip.Prefix] 
 func (n *observedNetwork) evaluateForwarding() (findings []Finding) {
 	for _, chain := range n.host.GetDroppingChains() {
 		if chain.GetManaged() {
-			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
+			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
 		} else {
 			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), nodenet.ForwardingRemedy(chain.GetName())))
 		}

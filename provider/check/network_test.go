@@ -58,6 +58,14 @@ func TestNetworkFindings(t *testing.T) {
 		{"bare, no pool", "no CNI", []edit{func(n *observedNetwork) { n.settings.Pool = nil }}, []string{"failed: the host has no CNI configuration, and the built-in pod network cannot be installed: --pod-network-pool is empty"}},
 		{"bare, control characters", "no CNI", []edit{func(n *observedNetwork) { n.host.InstallProblem = "a kubelet\x1b[2J" }}, []string{"cannot be installed: a kubelet"}},
 		{"built-in", "", []edit{builtIn}, []string{"ok: the built-in pod network is ready, with pod CIDRs 10.251.3.0/24", dataPath}},
+		{"built-in, kernel without a module", "", []edit{builtIn, noCapture, func(n *observedNetwork) { n.host.InstallProblem = "the kernel lacks nft_masq" }},
+			[]string{"failed: the built-in pod network cannot work: the kernel lacks nft_masq"}},
+		{"firewalld", "no CNI", []edit{func(n *observedNetwork) {
+			n.host.DroppingChains = []*netpb.ForwardChain{{Name: "inet firewalld filter_FORWARD"}}
+		}},
+			[]string{install, dataPath, "firewall-cmd --permanent --zone=trusted --add-interface=tombolo0 && firewall-cmd --reload"}},
+		{"iptables rule against the pods", "no CNI", []edit{func(n *observedNetwork) { n.host.DroppingChains = []*netpb.ForwardChain{{Name: "ip6 mangle FORWARD"}} }},
+			[]string{install, dataPath, "ip6tables -t mangle -I FORWARD -i tombolo0 -j ACCEPT"}},
 		{"built-in, not ready", "broken", []edit{builtIn}, []string{"failed: the pod network is not ready: broken", dataPath}},
 		{"failed self-test", "no CNI", []edit{func(n *observedNetwork) { n.selfTestErr = errors.New("boom") }}, []string{install, "failed: the data path test failed: boom"}},
 		{"dropping chains", "no CNI", []edit{chains}, []string{install, dataPath, `ok: the host's firewall chain "ip filter FORWARD"`, `failed: forwarding is restricted by "inet fw forward" -> ` + nodenet.ForwardingRemedy("inet fw forward")}},

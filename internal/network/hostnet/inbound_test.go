@@ -219,6 +219,7 @@ func TestGatewayKeepsSourcesAndLeavesNothing(t *testing.T) {
 	m.connectTo(client, "10.244.0.1/24", "10.244.0.2", nil)
 	must(t, os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0))
 	must(t, netlink.RouteAdd(&netlink.Route{Gw: client.ips[0].AsSlice()}))
+	m.addAddress("fd00:1::1")
 	cni := &nftables.Conn{} // masquerades everything, as a CNI does for destinations outside the cluster
 	nat := cni.AddChain(&nftables.Chain{
 		Table: cni.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "nat"}), Name: "POSTROUTING",
@@ -253,7 +254,7 @@ func TestGatewayKeepsSourcesAndLeavesNothing(t *testing.T) {
 		must(t, gateway.Attach())
 		m.expect(client, "10.251.3.4:53", "10.244.0.2 to 10.251.3.4:53")
 		m.expect(nil, "10.251.3.4:80", "10.244.0.1 to 10.251.3.4:80")
-		m.expect(nil, "[fd74:6f6d:626f:3::4]:80", "fd74:6f6d:626e::6 to")
+		m.expect(nil, "[fd74:6f6d:626f:3::4]:80", "fd00:1::1 to")
 		link, err := netlink.LinkByName("tombolo-gw")
 		must(t, err)
 		must(t, netlink.LinkDel(link))

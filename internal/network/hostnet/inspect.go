@@ -46,7 +46,25 @@ func (a *Agent) readSetup(ctx context.Context, policy Policy) (*setup, error) {
 	if s.kind == netpb.PodNetwork_POD_NETWORK_UNSPECIFIED && s.installProblem == "" {
 		s.installProblem, err = a.findOtherNetwork(ctx)
 	}
+	// The check loads kernel modules, which a host with its own CNI may never need. There, Configure's error names the missing ones.
+	if s.installProblem == "" && (s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL || a.opts.ReadOnly) {
+		s.checkKernel(router.CheckKernel)
+	}
 	return s, err
+}
+
+// checkKernel reports the kernel modules that are missing. The built-in pod network can lose them in a kernel upgrade.
+func (s *setup) checkKernel(check func(router.Feature) error) {
+	if s.kind != netpb.PodNetwork_POD_NETWORK_EXTERNAL {
+		if err := check(router.PodNetwork); err != nil {
+			s.installProblem = err.Error()
+		}
+	}
+	if s.captureProblem == "" {
+		if err := check(router.PodNetwork | router.ClusterNetwork); err != nil {
+			s.captureProblem = err.Error()
+		}
+	}
 }
 
 // findOtherNetwork returns an install problem if the CNI configuration is only missing for now, as while a CNI agent restarts. The

@@ -21,11 +21,18 @@ import (
 // gatewayLink is the name of a gateway's veth, and of its nftables table, in the namespace of its node.
 const gatewayLink = "tombolo-gw"
 
-// gatewayAddresses returns the addresses at the two ends of a gateway's veth. They follow those of a host's uplink.
+// gatewayAddresses returns the addresses at the two ends of a gateway's veth. They are link-local: every node has the same ones, and a CNI
+// that autodetects the node's address must not pick them.
 func (f *family) gatewayAddresses() (router, node netip.Prefix) {
-	next := f.host.Addr().Next().Next().Next()
-	return netip.PrefixFrom(next, f.host.Bits()), netip.PrefixFrom(next.Next(), f.host.Bits())
+	if f == ipv6 {
+		return netip.MustParsePrefix("fe80::5/64"), netip.MustParsePrefix("fe80::6/64")
+	}
+	return netip.MustParsePrefix("169.254.84.5/30"), netip.MustParsePrefix("169.254.84.6/30")
 }
+
+// gatewayErrorSource is the source of a gateway's ICMPv6 errors, because the node would not forward them from a link-local address. It
+// exists only in the gateway's namespace.
+var gatewayErrorSource = netip.MustParsePrefix("fd74:6f6d:626e::5/128")
 
 // Gateway is a router without pods on an ordinary node, which captures the traffic to the pool of all Tombolo hosts. Nothing keeps its
 // namespace alive, so the kernel removes the veth and its routes when the process exits.
@@ -35,12 +42,15 @@ type Gateway struct {
 	*Router
 	pool []netip.Prefix
 	// sources are the node's addresses for its own connections to each CIDR of pool.
-	sources map[netip.Prefix]net.IP
+	sources map[netip.Prefix]netip.Addr
 	lock    io.Closer
 }
 
 // NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN.
 func NewGateway(pool []netip.Prefix) (*Gateway, error) {
+	if err := CheckKernel(gatewayNetwork); err != nil {
+		return nil, err
+	}
 	lock, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@" + gatewayLink})
 	if errors.Is(err, unix.EADDRINUSE) {
 		return nil, fmt.Errorf("another gateway runs on this node: enable the gateway in only one release: %w", errdefs.ErrAlreadyExists)
@@ -52,7 +62,7 @@ func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 		lock.Close()
 		return nil, err
 	}
-	g := &Gateway{Router: &Router{namespace, Config{PodCIDRs: pool}}, pool: pool, sources: map[netip.Prefix]net.IP{}, lock: lock}
+	g := &Gateway{Router: &Router{namespace, Config{PodCIDRs: pool}}, pool: pool, lock: lock}
 	if err := g.setUp(); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
@@ -73,11 +83,10 @@ func (g *Gateway) setUp() error {
 		} else if len(existing) > 0 {
 			return fmt.Errorf("the node already has a route to %s: remove it, or use another --pod-network-pool: %w", cidr, errdefs.ErrFailedPrecondition)
 		}
-		if routes, _ := netlink.RouteGet(cidr.Addr().AsSlice()); len(routes) > 0 { // a node without a default route uses the veth's address
-			g.sources[cidr] = routes[0].Src
-		}
 	}
+	g.findSources()
 	err := g.Do(func() error {
+		setTimeoutPolicies()
 		return errors.Join(SetLoopbackUp(), applyRules(func(conn *nftables.Conn) {
 			// The pool is local here, but a ping must not suggest that a pod has answered.
 			input := addChain(conn, conn.AddTable(inetTable("gateway")), "input", nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter-1)
@@ -90,40 +99,140 @@ func (g *Gateway) setUp() error {
 	return errors.Join(err, g.SetCaptureRules(Capture{}), g.SetCaptureRoutes(g.pool))
 }
 
+// findSources records the node's addresses on its default routes. It names the interface, so that a VPN's ip rules do not select the VPN's
+// address. Without a default route, the kernel selects the source of each connection.
+func (g *Gateway) findSources() {
+	g.sources = map[netip.Prefix]netip.Addr{}
+	for _, cidr := range g.pool {
+		options := &netlink.RouteGetOptions{}
+		defaults, _ := dump(func() ([]netlink.Route, error) {
+			return netlink.RouteListFiltered(familyOf(cidr.Addr()).af, &netlink.Route{}, netlink.RT_FILTER_DST)
+		})
+		if len(defaults) > 0 {
+			options.OifIndex = defaults[0].LinkIndex
+		}
+		if routes, _ := netlink.RouteGetWithOptions(cidr.Addr().AsSlice(), options); len(routes) > 0 {
+			if source, _ := netip.AddrFromSlice(routes[0].Src); source.IsGlobalUnicast() {
+				g.sources[cidr] = source.Unmap()
+			}
+		}
+	}
+}
+
+// replaceLostSources removes the veth and selects new sources if the node has lost one, as it does when a VPN disconnects.
+func (g *Gateway) replaceLostSources() error {
+	local, err := localAddresses()
+	if err != nil {
+		return fmt.Errorf("listing the node's addresses: %w", err)
+	}
+	for _, source := range g.sources {
+		if !local[source] {
+			defer g.findSources()
+			return deleteLink(gatewayLink)
+		}
+	}
+	return nil
+}
+
 // Attach routes the pool into the gateway. It is idempotent, and restores what other software has removed.
 func (g *Gateway) Attach() error {
+	if err := g.replaceLostSources(); err != nil {
+		return err
+	}
 	// Creating a veth and moving one end needs only CAP_NET_ADMIN.
 	veth := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: routerUplink, PeerNamespace: netlink.NsFd(g.fd()), PeerTxQLen: -1}
 	veth.Name, veth.MTU, veth.HardwareAddr = gatewayLink, hostMTU(), randomMAC()
 	if err := netlink.LinkAdd(veth); err != nil && !errors.Is(err, unix.EEXIST) {
 		return fmt.Errorf("creating interface %s: %w", gatewayLink, err)
 	}
-	var inner, outer []netip.Prefix
-	var innerRoutes, outerRoutes []netlink.Route
+	others, err := otherDestinations(veth.Name)
+	if err != nil {
+		return err
+	}
+	var inner, outer, innerLoopback []netip.Prefix
+	var innerRoutes, outerRoutes, pinned []netlink.Route
 	for _, cidr := range g.pool {
 		f := familyOf(cidr.Addr())
 		router, node := f.gatewayAddresses()
 		route := via(cidr, router)
-		route.Src = g.sources[cidr]
+		route.Src = g.sources[cidr].AsSlice()
 		inner, outer = append(inner, router), append(outer, node)
 		innerRoutes, outerRoutes = append(innerRoutes, via(f.all, node)), append(outerRoutes, route)
+		if f == ipv6 { // the route lets the errors pass a reverse path filter
+			innerLoopback, pinned = append(innerLoopback, gatewayErrorSource), append(pinned, via(gatewayErrorSource, router))
+		} else {
+			pinned = append(pinned, onLink(node))
+		}
+		// The node's more specific routes into the pool keep their precedence.
+		for _, part := range without(cidr, slices.DeleteFunc(slices.Clone(others), func(p netip.Prefix) bool { return p == cidr })) {
+			route.Dst = IPNet(part)
+			pinned = append(pinned, route)
+		}
 	}
-	if _, err := (&nftables.Conn{}).ListTableOfFamily(gatewayLink, nftables.TableFamilyINet); err != nil {
+	if !hasChain(gatewayLink, clampChain) {
 		if err := applyRules(addGatewayTable); err != nil {
 			return err
 		}
 	}
-	if err := g.Do(func() error { return configureLink(routerUplink, inner, innerRoutes) }); err != nil {
+	err = g.Do(func() error {
+		return errors.Join(configureLink(loopback.Name, innerLoopback, nil), configureLink(routerUplink, inner, innerRoutes))
+	})
+	if err != nil {
 		return err
 	}
-	return configureLink(gatewayLink, outer, outerRoutes)
+	if err := configureLink(gatewayLink, outer, nil); err != nil {
+		return err
+	}
+	return errors.Join(pinRoutes(gatewayLink, pinned), configureLink(gatewayLink, nil, outerRoutes))
+}
+
+// otherDestinations returns the destinations of the main table's routes, except those through an interface.
+func otherDestinations(name string) (destinations []netip.Prefix, err error) {
+	link, err := netlink.LinkByName(name)
+	if err != nil {
+		return nil, fmt.Errorf("finding interface %s: %w", name, err)
+	}
+	routes, err := dump(func() ([]netlink.Route, error) { return netlink.RouteList(nil, netlink.FAMILY_ALL) })
+	if err != nil {
+		return nil, fmt.Errorf("listing the node's routes: %w", err)
+	}
+	for _, route := range routes {
+		if route.LinkIndex != link.Attrs().Index {
+			destinations = append(destinations, prefixOf(route.Dst))
+		}
+	}
+	return destinations, nil
+}
+
+// setTimeoutPolicies is raiseConntrackTimeouts for a container, whose /proc/sys is read-only. A kernel without
+// CONFIG_NF_CONNTRACK_TIMEOUT keeps its defaults.
+func setTimeoutPolicies() {
+	_ = applyRules(func(conn *nftables.Conn) {
+		table := conn.AddTable(inetTable("timeouts"))
+		c := addChain(conn, table, "timeouts", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle)
+		for name, policy := range map[string]*expr.CtTimeout{
+			"tcp": {L3Proto: unix.NFPROTO_INET, L4Proto: TCP, Policy: expr.CtStatePolicyTimeout{
+				expr.CtStateTCPESTABLISHED: establishedTimeout, expr.CtStateTCPCLOSEWAIT: closeWaitTimeout,
+			}},
+			"udp": {L3Proto: unix.NFPROTO_INET, L4Proto: UDP, Policy: expr.CtStatePolicyTimeout{
+				expr.CtStateUDPUNREPLIED: udpTimeout, expr.CtStateUDPREPLIED: udpStreamTimeout,
+			}},
+		} {
+			conn.AddObj(&nftables.NamedObj{Table: table, Name: name, Type: nftables.ObjTypeCtTimeout, Obj: policy})
+			c.add(protocolIs(policy.L4Proto), term{&expr.Objref{Type: int(nftables.ObjTypeCtTimeout), Name: name}})
+		}
+	})
 }
 
 // addGatewayTable keeps the clients' addresses. The first NAT rule that matches wins, so translating the source to itself keeps the CNI
 // and kube-proxy from masquerading it. Replies always return through this node, so they need no masquerading.
 func addGatewayTable(conn *nftables.Conn) {
-	snat := addChain(conn, conn.AddTable(inetTable(gatewayLink)), "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
-	snat.add(outputIs(gatewayLink), sourceIn(localhost), masquerade())
+	deleteTable(conn, gatewayLink) // a gateway that was killed leaves its table
+	table := conn.AddTable(inetTable(gatewayLink))
+	addClampChain(conn, table, gatewayLink)
+	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
+	_, node := ipv4.gatewayAddresses()
+	snat.add(outputIs(gatewayLink), sourceIn(localhost), snatTo(node.Addr()))
 	for _, f := range supportedFamilies() {
 		snat.add(outputIs(gatewayLink), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
 	}

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -22,8 +21,8 @@ const (
 	// hostUplink and routerUplink are the ends of the veth between the host and the router.
 	hostUplink   = "tombolo0"
 	routerUplink = "host"
-	// bridgeTable is the number of the routing table, and the priority of the ip rule, that capture traffic from the owner's bridge or from
-	// the host itself.
+	// bridgeTable is the number of the routing table, and the default priority of the ip rules, that capture traffic from the owner's
+	// bridge or from the host itself.
 	bridgeTable = 8470
 	defaultMTU  = 1500
 	minimumMTU  = 1280 // of IPv6
@@ -44,26 +43,35 @@ func (r *Router) families() []*family {
 	return families
 }
 
+// uplinkRoutes returns the host's routes to the router's end of the uplink, and those to the pods.
+func (r *Router) uplinkRoutes() (subnets, pods []netlink.Route) {
+	for _, f := range r.families() {
+		subnets = append(subnets, onLink(f.host))
+	}
+	for _, cidr := range r.config.PodCIDRs {
+		// The host reaches pods from the first address of the CIDR, as with a bridge.
+		route := via(cidr, familyOf(cidr.Addr()).router)
+		route.Src = HostAddress(cidr).AsSlice()
+		pods = append(pods, route)
+	}
+	return subnets, pods
+}
+
 // hostIsSetUp checks the parts that other software removes: "nft flush ruleset" deletes the table, and network managers delete
-// foreign routes and rules.
+// foreign addresses and routes. It is false for the table of a release that did not clamp the MSS.
 func (r *Router) hostIsSetUp() bool {
 	link, err := netlink.LinkByName(hostUplink)
 	if err != nil || link.Attrs().Flags&net.FlagUp == 0 {
 		return false
 	}
-	for _, cidr := range r.config.PodCIDRs {
-		routes, err := netlink.RouteGet(cidr.Addr().Next().Next().AsSlice())
-		if err != nil || len(routes) == 0 || routes[0].LinkIndex != link.Attrs().Index {
+	routes, _ := dump(func() ([]netlink.Route, error) { return netlink.RouteList(link, netlink.FAMILY_ALL) })
+	subnets, pods := r.uplinkRoutes()
+	for _, want := range append(subnets, pods...) {
+		if !slices.ContainsFunc(routes, func(route netlink.Route) bool { return prefixOf(route.Dst) == prefixOf(want.Dst) }) {
 			return false
 		}
 	}
-	if r.config.Bridge != "" {
-		if rules, err := bridgeRules(); err != nil || len(rules) < len(r.families()) {
-			return false
-		}
-	}
-	_, err = (&nftables.Conn{}).ListTableOfFamily(hostTable, nftables.TableFamilyINet)
-	return err == nil
+	return hasChain(hostTable, clampChain)
 }
 
 // setUpHost connects the router to the host. It is idempotent, and writes the nftables table last.
@@ -71,40 +79,32 @@ func (r *Router) setUpHost() error {
 	uplink := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: routerUplink, PeerNamespace: netlink.NsFd(r.fd()), PeerTxQLen: -1}
 	uplink.Name, uplink.MTU, uplink.HardwareAddr = hostUplink, hostMTU(), randomMAC()
 	if err := netlink.LinkAdd(uplink); err != nil && !errors.Is(err, unix.EEXIST) {
-		return fmt.Errorf("creating interface %s: %w", hostUplink, err)
+		return explainMissingModules(fmt.Errorf("creating interface %s: %w", hostUplink, err))
 	}
-	err := setSysctls(map[string]string{
-		"ipv4/conf/" + hostUplink + "/rp_filter":      "2", // replies from ClusterIPs have no route in the main table
-		"ipv4/conf/" + hostUplink + "/route_localnet": "1", // for hostPorts on 127.0.0.1
-		"ipv4/conf/" + hostUplink + "/send_redirects": "0",
-		"ipv6/conf/" + hostUplink + "/accept_dad":     "0",
-		"ipv6/conf/" + hostUplink + "/accept_ra":      "0",
-		"ipv6/conf/" + hostUplink + "/disable_ipv6":   "0",
-	})
-	if err != nil {
+	if err := setSysctls(uplinkSysctls); err != nil {
 		return err
 	}
 	var hostAddresses, routerAddresses []netip.Prefix
-	var hostRoutes, routerRoutes []netlink.Route
+	var routerRoutes []netlink.Route
 	for _, f := range r.families() {
 		hostAddresses, routerAddresses = append(hostAddresses, f.host), append(routerAddresses, f.router)
 		routerRoutes = append(routerRoutes, via(f.all, f.host))
 	}
 	for _, cidr := range r.config.PodCIDRs {
-		// The host reaches pods from the first address of the CIDR, as with a bridge.
-		own, route := HostAddress(cidr), via(cidr, familyOf(cidr.Addr()).router)
-		route.Src = own.AsSlice()
-		hostAddresses, hostRoutes = append(hostAddresses, Single(own)), append(hostRoutes, route)
+		own := HostAddress(cidr)
+		hostAddresses = append(hostAddresses, Single(own))
 		// A packet for an unassigned pod address would otherwise loop between the host and the router.
 		routerRoutes = append(routerRoutes, via(Single(own), familyOf(own).host), netlink.Route{Dst: IPNet(cidr), Type: unix.RTN_UNREACHABLE})
-		if err := enableForwarding(familyOf(own)); err != nil {
-			return err
-		}
 	}
 	if err := r.Do(func() error { return configureLink(routerUplink, routerAddresses, routerRoutes) }); err != nil {
 		return err
 	}
-	if err := errors.Join(configureLink(hostUplink, hostAddresses, hostRoutes), r.addBridgeRules()); err != nil {
+	if err := configureLink(hostUplink, hostAddresses, nil); err != nil {
+		return err
+	}
+	// The kernel resolves a new route's gateway through the ip rules, so the main table's routes follow the pinned ones.
+	subnets, pods := r.uplinkRoutes()
+	if err := errors.Join(r.enforceHostSettings(), configureLink(hostUplink, nil, append(subnets, pods...))); err != nil {
 		return err
 	}
 	if err := AllowForwarding(); err != nil {
@@ -113,60 +113,29 @@ func (r *Router) setUpHost() error {
 	return writeHostTable(r.config)
 }
 
-func (r *Router) addBridgeRules() error {
+// enforceHostSettings restores the host's sysctls and the precedence of Tombolo's routes. It writes only what differs.
+func (r *Router) enforceHostSettings() error {
+	subnets, pods := r.uplinkRoutes()
+	err := errors.Join(setSysctls(uplinkSysctls), r.enableForwarding(), pinRoutes(hostUplink, append(subnets, pods...)))
 	if r.config.Bridge == "" {
-		return nil
+		return err
 	}
+	var rules []hostRule
 	for _, f := range r.families() {
-		rule := netlink.NewRule()
-		rule.Family, rule.IifName, rule.Table, rule.Priority = f.af, r.config.Bridge, bridgeTable, bridgeTable
-		if err := netlink.RuleAdd(rule); err != nil && !errors.Is(err, unix.EEXIST) {
-			return fmt.Errorf("adding an ip rule for %s: %w", r.config.Bridge, err)
+		rules = append(rules, hostRule{af: f.af, table: bridgeTable, input: r.config.Bridge})
+	}
+	for _, address := range globalAddresses(r.config.Bridge) {
+		replies := hostRule{af: familyOf(address.Addr()).af, table: unix.RT_TABLE_MAIN, input: hostUplink, destination: address.Masked()}
+		if !slices.Contains(rules, replies) {
+			rules = append(rules, replies)
 		}
 	}
-	return nil
-}
-
-func bridgeRules() ([]netlink.Rule, error) {
-	rules, err := dump(func() ([]netlink.Rule, error) { return netlink.RuleList(netlink.FAMILY_ALL) })
-	if err != nil {
-		return nil, fmt.Errorf("listing ip rules: %w", err)
-	}
-	return slices.DeleteFunc(rules, func(r netlink.Rule) bool { return r.Table != bridgeTable || r.Priority != bridgeTable }), nil
-}
-
-func deleteRules() error {
-	rules, err := bridgeRules()
-	for _, rule := range rules {
-		err = errors.Join(err, netlink.RuleDel(&rule))
-	}
-	return err
+	return errors.Join(err, syncHostRules(rules))
 }
 
 // tearDownHost undoes setUpHost, except for forwarding. The routes disappear with the uplink.
 func tearDownHost() error {
-	return errors.Join(deleteRules(), deleteLink(hostUplink), applyRules(func(conn *nftables.Conn) { deleteTable(conn, hostTable) }))
-}
-
-func enableForwarding(f *family) error {
-	if f == ipv4 {
-		return setSysctls(map[string]string{"ipv4/ip_forward": "1"})
-	}
-	if read("/proc/sys/net/ipv6/conf/all/forwarding") == "1" {
-		return nil
-	}
-	// With forwarding, accept_ra=1 ignores router advertisements, and the host would lose its default route. 2 keeps them.
-	paths, _ := filepath.Glob("/proc/sys/net/ipv6/conf/*/accept_ra") // the pattern is valid
-	keep := map[string]string{}
-	for _, path := range paths {
-		if name := filepath.Base(filepath.Dir(path)); name != "all" && name != "default" && read(path) == "1" {
-			keep[strings.TrimPrefix(path, "/proc/sys/net/")] = "2"
-		}
-	}
-	if err := setSysctls(keep); err != nil {
-		return err
-	}
-	return setSysctls(map[string]string{"ipv6/conf/all/forwarding": "1"})
+	return errors.Join(syncHostRules(nil), deleteLink(hostUplink), applyRules(func(conn *nftables.Conn) { deleteTable(conn, hostTable) }))
 }
 
 // read returns the trimmed content of a proc file, or "" if it is unreadable.
@@ -189,10 +158,12 @@ func hostMTU() int {
 	return max(mtu, minimumMTU)
 }
 
-// HostRoutes returns the destinations of the host's routes, except Tombolo's own. It omits routes that are broader than a /16 or
-// a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
+// HostRoutes returns the destinations of the host's routes in all tables, except Tombolo's own. It omits routes that are broader than
+// a /16 or a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
 func HostRoutes() ([]netip.Prefix, error) {
-	routes, err := dump(func() ([]netlink.Route, error) { return netlink.RouteList(nil, netlink.FAMILY_ALL) })
+	routes, err := dump(func() ([]netlink.Route, error) {
+		return netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{}, netlink.RT_FILTER_TABLE)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("listing the host's routes: %w", err)
 	}
@@ -201,7 +172,7 @@ func HostRoutes() ([]netip.Prefix, error) {
 	for _, route := range routes {
 		to := prefixOf(route.Dst)
 		specific := to.Bits() >= 48 || to.Addr().Is4() && to.Bits() >= 16
-		if route.Type == unix.RTN_UNICAST && route.LinkIndex != own && to.Addr().IsGlobalUnicast() && specific {
+		if route.Type == unix.RTN_UNICAST && route.Table != unix.RT_TABLE_LOCAL && route.LinkIndex != own && to.Addr().IsGlobalUnicast() && specific {
 			destinations = append(destinations, to)
 		}
 	}

@@ -24,16 +24,11 @@ func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
 		route.Src = own.AsSlice()
 		return route
 	})
-	if len(prefixes) == 0 {
-		if rules, _ := bridgeRules(); len(rules) == 0 { // also on a kernel without policy routing
-			return err
+	var rules []hostRule
+	if len(prefixes) > 0 {
+		for _, source := range []netip.Addr{netip.IPv4Unspecified(), own} {
+			rules = append(rules, hostRule{af: ipv4.af, table: bridgeTable, source: Single(source)})
 		}
-		return errors.Join(err, deleteRules())
 	}
-	for _, source := range []netip.Addr{netip.IPv4Unspecified(), own} {
-		rule := netlink.NewRule()
-		rule.Family, rule.Src, rule.Table, rule.Priority = ipv4.af, IPNet(Single(source)), bridgeTable, bridgeTable
-		err = errors.Join(err, addRule(rule))
-	}
-	return err
+	return errors.Join(err, syncHostRules(rules))
 }

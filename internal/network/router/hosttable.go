@@ -4,14 +4,19 @@
 package router
 
 import (
+	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
 )
 
-// hostTable is Tombolo's nftables table in the host's namespace.
-const hostTable = "tombolo"
+const (
+	// hostTable is Tombolo's nftables table in the host's namespace.
+	hostTable  = "tombolo"
+	clampChain = "mss"
+)
 
 var localhost = netip.MustParsePrefix("127.0.0.0/8")
 
@@ -31,6 +36,12 @@ func writeHostTable(c Config) error {
 	if err != nil {
 		return err
 	}
+	var local []term
+	if hasHostPorts(pods) {
+		if local, err = localDestinations(); err != nil {
+			return err
+		}
+	}
 	restricted := forwardingIsRestricted()
 	return applyRules(func(conn *nftables.Conn) {
 		deleteTable(conn, hostTable)
@@ -38,6 +49,7 @@ func writeHostTable(c Config) error {
 		// route_localnet must not expose the host's loopback services to pods.
 		addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
 			add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
+		addClampChain(conn, table, hostUplink)
 		if restricted {
 			// The accept rules in the owner's FORWARD chain are broad, so this chain keeps its intent: no unsolicited packets.
 			forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
@@ -56,27 +68,67 @@ func writeHostTable(c Config) error {
 		snat.add(toRouter(), sourceIn(localhost), masquerade())
 		for _, cidr := range c.PodCIDRs {
 			// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
-			f := familyOf(cidr.Addr())
-			snat.add(toRouter(), sourceIn(cidr), isDNAT(), term{&expr.Immediate{Register: 1, Data: f.host.Addr().AsSlice()}, f.nat(expr.NATTypeSourceNAT, 0)})
+			snat.add(toRouter(), sourceIn(cidr), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
-		addHostPorts(addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT), pods)
-		addHostPorts(addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT), pods)
+		addHostPorts(addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT), pods, local)
+		addHostPorts(addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT), pods, local)
 	})
 }
 
-func addHostPorts(c chain, pods []podState) {
+// addClampChain keeps TCP through an interface from depending on path MTU discovery, which fails where ICMP is filtered.
+func addClampChain(conn *nftables.Conn, table *nftables.Table, link string) {
+	c := addChain(conn, table, clampChain, nftables.ChainTypeFilter, nftables.ChainHookForward, priorityMangle)
+	c.add(inputIs(link), clampMSS())
+	c.add(outputIs(link), clampMSS())
+}
+
+func hasHostPorts(pods []podState) bool {
+	return slices.ContainsFunc(pods, func(p podState) bool { return len(p.HostPorts) > 0 })
+}
+
+// localDestinations returns matches of which one applies to each packet for an address of the host. Without nft_fib_inet, they list the
+// current addresses, so the rules that use them must be rewritten periodically.
+func localDestinations() ([]term, error) {
+	if fibModule.available() {
+		return []term{destinationIsLocal()}, nil
+	}
+	addresses, err := localAddresses()
+	if err != nil {
+		return nil, fmt.Errorf("listing the host's addresses: %w", err)
+	}
+	matches := []term{destinationIn(localhost)}
+	for addr := range addresses {
+		if !addr.IsLoopback() && !ipv6LinkLocal.Contains(addr) {
+			matches = append(matches, destinationIn(Single(addr)))
+		}
+	}
+	return matches, nil
+}
+
+// hostPortsListAddresses reports whether the host's table depends on the host's current addresses.
+func hostPortsListAddresses() bool {
+	if fibModule.available() {
+		return false
+	}
+	pods, _ := readPods()
+	return hasHostPorts(pods)
+}
+
+func addHostPorts(c chain, pods []podState, local []term) {
 	c.add(destinationIn(Single(netip.IPv6Loopback())), verdict(expr.VerdictAccept)) // IPv6 has no route_localnet
 	for _, pod := range pods {
 		for _, port := range pod.HostPorts {
 			for _, addr := range pod.Addresses {
-				destination := append(familyOf(addr).matches(), destinationIsLocal()...)
+				destinations := local
 				if port.HostIP.IsValid() && port.HostIP.Is4() != addr.Is4() {
 					continue
 				} else if port.HostIP.IsValid() && !port.HostIP.IsUnspecified() {
-					destination = destinationIn(Single(port.HostIP))
+					destinations = []term{destinationIn(Single(port.HostIP))}
 				}
-				c.add(portIs(port.Protocol, port.HostPort), destination, dnat(netip.AddrPortFrom(addr, port.ContainerPort)))
+				for _, destination := range destinations {
+					c.add(portIs(port.Protocol, port.HostPort), familyOf(addr).matches(), destination, dnat(netip.AddrPortFrom(addr, port.ContainerPort)))
+				}
 			}
 		}
 	}

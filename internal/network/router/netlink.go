@@ -129,11 +129,16 @@ func dump[T any](list func() ([]T, error)) (items []T, err error) {
 	return items, err
 }
 
-// routeProtocol marks the routes that syncRoutes owns.
+// routeProtocol marks the routes that syncRoutes owns, and the ip rules on the host.
 const routeProtocol = 84
 
 // syncRoutes makes prefixes the only marked routes of a table. It adds before it deletes, so that no captured packet leaks.
 func syncRoutes(table int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
+	return syncLinkRoutes(table, 0, prefixes, build)
+}
+
+// syncLinkRoutes is syncRoutes for the routes through one interface, or for all routes if link is 0.
+func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
 	existing, err := dump(func() ([]netlink.Route, error) {
 		filter := &netlink.Route{Table: table, Protocol: routeProtocol}
 		return netlink.RouteListFiltered(netlink.FAMILY_ALL, filter, netlink.RT_FILTER_TABLE|netlink.RT_FILTER_PROTOCOL)
@@ -143,7 +148,9 @@ func syncRoutes(table int, prefixes []netip.Prefix, build func(netip.Prefix) net
 	}
 	stale := map[netip.Prefix]bool{}
 	for _, route := range existing {
-		stale[prefixOf(route.Dst)] = true
+		if link == 0 || route.LinkIndex == link {
+			stale[prefixOf(route.Dst)] = true
+		}
 	}
 	change := func(apply func(*netlink.Route) error, prefix netip.Prefix) {
 		route := build(prefix)
@@ -170,7 +177,7 @@ func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) er
 	for _, f := range supportedFamilies() {
 		_, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, netlink.InetFamily(f.af), udpFilter(match)) //nolint:gosec // AF_INET or AF_INET6
 		if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) {
-			return fmt.Errorf("deleting stale conntrack entries: %w", err)
+			return fmt.Errorf("deleting stale conntrack entries, which needs the kernel module nf_conntrack_netlink: %w", err)
 		}
 	}
 	return nil

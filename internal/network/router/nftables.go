@@ -27,7 +27,7 @@ const (
 // netlinkBuffer must hold one whole transaction and its acknowledgments.
 const netlinkBuffer = 32 << 20
 
-// applyRules runs one nftables transaction in the current namespace.
+// applyRules runs one nftables transaction in the current namespace. The error names the kernel modules that are missing.
 func applyRules(build func(*nftables.Conn)) error {
 	conn, err := nftables.New(nftables.AsLasting(), nftables.WithSockOptions(growBuffers))
 	if err == nil {
@@ -36,9 +36,15 @@ func applyRules(build func(*nftables.Conn)) error {
 		err = conn.Flush()
 	}
 	if err != nil {
-		return fmt.Errorf("applying nftables rules: %w", err)
+		return explainMissingModules(fmt.Errorf("applying nftables rules: %w", err))
 	}
 	return nil
+}
+
+// hasChain reports whether an inet table of the current namespace has a chain.
+func hasChain(table, name string) bool {
+	_, err := (&nftables.Conn{}).ListChain(inetTable(table), name)
+	return err == nil
 }
 
 // growBuffers enlarges a netlink socket's buffers beyond net.core.rmem_max. The defaults suffice for small transactions.
@@ -121,6 +127,21 @@ func isSYN() term {
 	return append(protocolIs(unix.IPPROTO_TCP), flags, masked([]byte{syn | ack}), equal([]byte{syn}))
 }
 
+// clampMSS lowers the MSS of a forwarded SYN or SYN-ACK to what the routes to its destination and to its source can carry.
+func clampMSS() term {
+	const flagsOffset, syn, mssOption = 13, 0x02, 2
+	return append(protocolIs(unix.IPPROTO_TCP),
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1}, masked([]byte{syn}), equal([]byte{syn}),
+		&expr.Rt{Register: 1, Key: expr.RtTCPMSS},
+		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 2, Size: 2},
+		&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: mssOption, Offset: 2, Len: 2},
+	)
+}
+
+func snatTo(addr netip.Addr) term {
+	return term{&expr.Immediate{Register: 1, Data: addr.AsSlice()}, familyOf(addr).nat(expr.NATTypeSourceNAT, 0)}
+}
+
 func isDNAT() term {
 	const dstNAT = 1 << 5 // IPS_DST_NAT
 	return term{&expr.Ct{Register: 1, Key: expr.CtKeySTATUS}, masked(native(dstNAT)), notEqual(native(0))}
@@ -130,6 +151,7 @@ func isEstablished() term {
 	return term{&expr.Ct{Register: 1, Key: expr.CtKeySTATE}, masked(native(expr.CtStateBitESTABLISHED | expr.CtStateBitRELATED)), notEqual(native(0))}
 }
 
+// destinationIsLocal needs nft_fib_inet. On the host, localDestinations works without it.
 func destinationIsLocal() term {
 	return term{&expr.Fib{Register: 1, FlagDADDR: true, ResultADDRTYPE: true}, equal(native(unix.RTN_LOCAL))}
 }

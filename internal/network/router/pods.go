@@ -222,7 +222,7 @@ func (r *Router) connect(record podRecord, pod Pod) error {
 		if err := netlink.LinkAdd(veth); err != nil {
 			return fmt.Errorf("creating the pod's veth: %w", err)
 		}
-		if err := configureLink(veth.Name, gateways, toPod); err != nil {
+		if err := errors.Join(configureLink(veth.Name, gateways, toPod), r.admitSource(record)); err != nil {
 			return err
 		}
 		return limitBandwidth(veth, record.ifb(), pod.IngressRate, pod.EgressRate)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/google/nftables"
-	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
@@ -75,11 +74,12 @@ func Ensure(c Config) (*Router, error) {
 	}
 	r := &Router{namespace, c}
 	if current.Equal(c) && r.hostIsSetUp() {
-		return r, nil
-	}
-	// The config is written first, so that Remove recognizes a router whose setup failed.
-	if err = WriteState(configFile, c); err == nil {
+		err = r.enforceHostSettings()
+	} else if err = WriteState(configFile, c); err == nil { // written first, so that Remove recognizes a router whose setup failed
 		err = r.setUpHost()
+	}
+	if err == nil {
+		err = r.Do(raiseConntrackTimeouts) // the host's NAT rules have loaded nf_conntrack
 	}
 	if err != nil {
 		r.Close()
@@ -142,6 +142,9 @@ var routerSysctls = map[string]string{
 }
 
 func newRouterNamespace() (*Namespace, error) {
+	if err := CheckKernel(PodNetwork); err != nil {
+		return nil, err
+	}
 	namespace, err := NewNamespace()
 	if err != nil {
 		return nil, err
@@ -150,11 +153,7 @@ func newRouterNamespace() (*Namespace, error) {
 		if err := errors.Join(setSysctls(routerSysctls), SetLoopbackUp()); err != nil {
 			return err
 		}
-		return applyRules(func(conn *nftables.Conn) {
-			table := conn.AddTable(inetTable("router"))
-			validate := addChain(conn, table, "validate", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw)
-			validate.add(noRouteToSource(), verdict(expr.VerdictDrop))
-		})
+		return validateSources()
 	})
 	if err != nil {
 		namespace.Close()
