@@ -71,6 +71,9 @@ type Options struct {
 	// DiscoverHostDNS and AwaitNetwork are those of podsync.Options. They may be nil.
 	DiscoverHostDNS func(ctx context.Context) (servers []string, domain string, err error)
 	AwaitNetwork    func(ctx context.Context, uid types.UID, ips []string) error
+	// Unreachable, if set, reports whether the cluster has no path to the pods. Their Ready condition is then false in the API, so that
+	// they leave their Services. It must not block.
+	Unreachable func() bool
 	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count, and a negative value none.
 	MaxPods int
 	// MaxParallelStarts limits how many new pods start concurrently. Zero means podsync.DefaultParallelStarts.
@@ -269,6 +272,9 @@ func (e *Engine) Run(ctx context.Context) error {
 	}
 	if e.pressure != nil {
 		wg.Go(func() { e.pressure.Run(ctx) })
+	}
+	if e.opts.Unreachable != nil {
+		wg.Go(func() { e.followReachability(ctx) })
 	}
 	e.syncLoop(ctx, &wg)
 	wg.Wait()

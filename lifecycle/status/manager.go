@@ -72,6 +72,8 @@ type Manager struct {
 	ready []types.UID
 	// invalidSince holds, per pod, when the first of a series of invalid statuses was dropped.
 	invalidSince map[types.UID]time.Time
+	// unreachable is set between SetUnreachable and SetReachable.
+	unreachable bool
 }
 
 // entry is the Manager's state for one pod. Manager.mu guards it.

@@ -48,6 +48,9 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 		uid: e.uid, name: e.name, seen: e.api, known: e.known(m.clock.Now()), behind: e.behind,
 		status: e.status, version: e.version, changed: e.changed, finished: e.finished,
 	}
+	if m.unreachable {
+		s.status = asUnreachable(s.status)
+	}
 	e.changed = time.Time{}
 	m.mu.Unlock()
 
