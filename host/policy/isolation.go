@@ -44,14 +44,18 @@ func (p *Policy) hostPorts(cfg *runtimeapi.PodSandboxConfig) []string {
 	var problems []string
 	for _, mapping := range cfg.GetPortMappings() {
 		port := mapping.GetHostPort()
-		if port != 0 && !slices.ContainsFunc(p.allow.HostPorts, func(text string) bool {
-			first, last, _ := portRange(text)
-			return first <= port && port <= last
-		}) {
+		if port != 0 && !listsPort(p.allow.HostPorts, port) {
 			problems = append(problems, fmt.Sprintf("host port %d (allow.hostPorts)", port))
 		}
 	}
 	return problems
+}
+
+func listsPort(ranges []string, port int32) bool {
+	return slices.ContainsFunc(ranges, func(text string) bool {
+		first, last, _ := portRange(text)
+		return first <= port && port <= last
+	})
 }
 
 func (p *Policy) sysctls(values map[string]string) []string {

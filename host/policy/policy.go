@@ -77,6 +77,10 @@ type network struct {
 	Inbound bool `json:"inbound"`
 	// HostRoutes allows routing the host's own traffic, and so that of hostNetwork pods, to the cluster.
 	HostRoutes bool `json:"hostRoutes"`
+	// HostInbound allows connections from the cluster to the ports of hostNetwork pods. It also needs Inbound.
+	HostInbound bool `json:"hostInbound"`
+	// NodePorts are the NodePorts, as ports or ranges, that may be served at the host's addresses.
+	NodePorts []string `json:"nodePorts"`
 }
 
 type hostPath struct {
@@ -148,6 +152,14 @@ func (p *Policy) AllowsInbound() bool { return p.allow.Network.Inbound }
 
 // AllowsHostRoutes reports whether the node may route the host's own traffic to the cluster.
 func (p *Policy) AllowsHostRoutes() bool { return p.allow.Network.HostRoutes }
+
+// AllowsHostInbound reports whether the cluster may open connections to the host's own ports.
+func (p *Policy) AllowsHostInbound() bool { return p.allow.Network.HostInbound }
+
+// AllowsNodePort reports whether a NodePort may be served at the host's addresses.
+func (p *Policy) AllowsNodePort(port uint16) bool {
+	return listsPort(p.allow.Network.NodePorts, int32(port))
+}
 
 // AllowsNodeLogs reports whether the node may read the host's system logs.
 func (p *Policy) AllowsNodeLogs() bool { return p.allow.NodeLogs }

@@ -47,10 +47,12 @@ func (r *report) validate(f *file) {
 			r.add("allow.hostPaths[%d].path %s: must be a clean absolute path", i, quote(dir.Path))
 		}
 	}
-	r.each("hostPorts", a.HostPorts, "a port from 1 to 65535, or an ascending range such as 8000-8100", func(text string) bool {
+	isPortRange := func(text string) bool {
 		_, _, ok := portRange(text)
 		return ok
-	})
+	}
+	r.each("hostPorts", a.HostPorts, "a port from 1 to 65535, or an ascending range such as 8000-8100", isPortRange)
+	r.each("network.nodePorts", a.Network.NodePorts, "a port from 1 to 65535, or an ascending range such as 30000-32767", isPortRange)
 	for i, name := range a.Capabilities {
 		if name != Any && !slices.Contains(knownCapabilities, strings.TrimPrefix(name, "CAP_")) {
 			r.add("allow.capabilities[%d] %s: unknown capability%s; must be an upper-case name from capabilities(7), or %q for all",

@@ -32,6 +32,7 @@ func (s *Stack) services(hostPolicy *policy.Policy) services {
 		network = hostnet.Policy{
 			InstallCNI: hostPolicy.AllowsCNIInstall(), CapturedCIDRs: hostPolicy.CapturedCIDRs(),
 			Inbound: hostPolicy.AllowsInbound(), HostRoutes: hostPolicy.AllowsHostRoutes(),
+			HostInbound: hostPolicy.AllowsHostInbound(), NodePort: hostPolicy.AllowsNodePort,
 		}
 	}
 	list := services{s.network.Service(network), s.credentials, &resolvconf.Service{}}

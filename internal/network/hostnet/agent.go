@@ -32,13 +32,16 @@ type Runtime interface {
 
 // Policy is what the host's owner allows.
 type Policy struct {
-	InstallCNI, Inbound, HostRoutes bool
-	CapturedCIDRs                   []netip.Prefix
+	InstallCNI, Inbound, HostRoutes, HostInbound bool
+	CapturedCIDRs                                []netip.Prefix
+	// NodePort reports whether a NodePort may be served at the host's addresses. If it is nil, none may.
+	NodePort func(port uint16) bool
 }
 
 // Unrestricted is the policy of a host without a policy file.
 var Unrestricted = Policy{
 	InstallCNI: true, Inbound: true, HostRoutes: true, CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
+	HostInbound: true, NodePort: func(uint16) bool { return true },
 }
 
 // Options configure an Agent. Only Program and Registerer are optional.
@@ -141,7 +144,7 @@ type service struct {
 func (s *service) Inspect(ctx context.Context, _ *netpb.InspectRequest) (*netpb.InspectResponse, error) {
 	resp, err := s.agent.inspect(ctx, s.policy)
 	if err == nil {
-		resp.AcceptsInbound = s.policy.Inbound
+		resp.AcceptsInbound, resp.AcceptsHostInbound, resp.CapturesPorts = s.policy.Inbound, s.policy.Inbound && s.policy.HostInbound, true
 	}
 	return resp, errgrpc.ToGRPC(err)
 }

@@ -227,5 +227,5 @@ func removeRouter(rootDir string) error {
 	if current, err := router.Current(); errors.Is(err, fs.ErrNotExist) || err == nil && current.RootDir != rootDir {
 		return nil
 	}
-	return errors.Join(dnsproxy.StopStandby(), router.Remove())
+	return errors.Join(dnsproxy.StopStandby(), router.ClearRedirects(), router.Remove())
 }

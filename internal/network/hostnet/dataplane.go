@@ -27,6 +27,8 @@ type dataPlane struct {
 	// applied is nil before the first update and after a failed one.
 	applied      *router.Capture
 	hostRoutes   []netip.Prefix
+	redirects    router.Redirects
+	redirector   router.Redirector
 	remoteUsable bool
 }
 
@@ -35,7 +37,10 @@ func (a *Agent) applyCluster(cluster *netpb.Cluster, policy Policy) (*netpb.Conf
 	if err != nil {
 		return nil, err
 	}
-	p, err := makePlan(cluster, surroundings{podCIDRs: a.config.PodCIDRs, subnets: subnets, allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, routes: a.router.Routes})
+	p, err := makePlan(cluster, surroundings{
+		podCIDRs: a.config.PodCIDRs, subnets: subnets, routes: a.router.Routes,
+		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +77,7 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &dataPlane{router: a.router, proxy: proxy}
+	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}}
 	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
 		Session: func() *tunnel.Session { return a.datagrams.Load().current() },
 		Zone:    d.zone.Load, HostServers: dnsproxy.HostServers, Count: a.metrics.DNSQuery, Clock: a.opts.Clock,
@@ -108,8 +113,8 @@ func (d *dataPlane) update(p *plan) (err error) {
 			return err
 		}
 	}
-	if all || !slices.Equal(old.Prefixes, next.Prefixes) {
-		if err := d.router.SetCaptureRoutes(next.Prefixes); err != nil {
+	if all || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
+		if err := errors.Join(d.router.SetCaptureRoutes(next.Prefixes, next.Ports...), d.router.ReleaseUDP(old.Ports, next.Ports)); err != nil {
 			return err
 		}
 	}
@@ -118,16 +123,19 @@ func (d *dataPlane) update(p *plan) (err error) {
 			return err
 		}
 	}
-	d.applied, d.hostRoutes = next, p.hostRoutes
+	if err := d.redirector.Set(p.redirects); err != nil {
+		return err
+	}
+	d.applied, d.hostRoutes, d.redirects = next, p.hostRoutes, p.redirects
 	return nil
 }
 
-// repair restores the routes, which a network manager may delete on the host.
+// repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
 func (d *dataPlane) repair() error {
 	if d.applied == nil {
 		return nil
 	}
-	err := d.router.SetCaptureRoutes(d.applied.Prefixes)
+	err := errors.Join(d.router.SetBridgeRoutes(d.applied.Prefixes, d.applied.Ports), d.redirector.Set(d.redirects))
 	if len(d.hostRoutes) > 0 {
 		err = errors.Join(err, d.router.SetHostRoutes(d.hostRoutes))
 	}

@@ -23,6 +23,7 @@ type plan struct {
 	capture router.Capture
 	// hostRoutes are the captured prefixes that the host's own traffic is routed to.
 	hostRoutes []netip.Prefix
+	redirects  router.Redirects
 	zone       dnsproxy.Zone
 	warnings   []*netpb.Warning
 }
@@ -31,6 +32,8 @@ type plan struct {
 type surroundings struct {
 	podCIDRs, subnets, allowed []netip.Prefix
 	hostRoutes                 bool // whether the policy allows them
+	// nodePort is Policy.NodePort.
+	nodePort func(uint16) bool
 	// routes reports whether the router has the IP family of an address.
 	routes func(netip.Addr) bool
 }
@@ -44,7 +47,7 @@ func makePlan(cluster *netpb.Cluster, host surroundings) (*plan, error) {
 	if err := errors.Join(cidrErr, endpointErr, serverErr, podErr); err != nil {
 		return nil, err
 	}
-	p := &plan{zone: dnsproxy.Zone{Domain: dnsproxy.Canonical(cluster.GetDomain()), Names: map[string][]netip.Addr{}}}
+	p := &plan{}
 	for _, cidr := range cidrs {
 		if host.routes(cidr.Addr()) {
 			p.addServiceCIDR(cidr.Masked(), host)
@@ -63,23 +66,46 @@ func makePlan(cluster *netpb.Cluster, host surroundings) (*plan, error) {
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !netpb.Contains(services, addr) })
+	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster)); err != nil {
+		return nil, err
+	}
 	for _, local := range cluster.GetLocalServices() {
 		service, err := parseService(local)
-		if err != nil {
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if netpb.Contains(services, service.Frontend.Addr()) {
+		case service.Frontend.Addr().IsUnspecified():
+			p.addNodePort(service, host)
+		case netpb.Contains(services, service.Frontend.Addr()),
+			slices.ContainsFunc(p.capture.Ports, func(r router.PortRange) bool { return r.Contains(service.Protocol, service.Frontend) }):
 			p.capture.Services = append(p.capture.Services, service)
 		}
 	}
+	return p, nil
+}
+
+func (p *plan) addZone(cluster *netpb.Cluster) error {
+	p.zone = dnsproxy.Zone{Domain: dnsproxy.Canonical(cluster.GetDomain()), Names: map[string][]netip.Addr{}, SRV: map[string][]dnsproxy.SRV{}}
 	for _, name := range cluster.GetNames() {
 		addresses, err := netpb.Parse(name.GetAddresses(), netip.ParseAddr)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		p.zone.Names[name.GetName()] = addresses
 	}
-	return p, nil
+	for _, record := range cluster.GetServiceRecords() {
+		if len(p.zone.Names[record.GetTarget()]) > 0 { // a backend that is not ready has no address
+			srv := dnsproxy.SRV{Target: record.GetTarget(), Port: uint16(record.GetPort())} //nolint:gosec // a port
+			p.zone.SRV[record.GetName()] = append(p.zone.SRV[record.GetName()], srv)
+		}
+	}
+	for _, name := range cluster.GetServiceNames() {
+		if p.zone.Services == nil { // it stays nil with an older node
+			p.zone.Services = map[string]bool{}
+		}
+		p.zone.Services[name] = true
+	}
+	return nil
 }
 
 func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {
@@ -128,7 +154,7 @@ func (p *plan) addDestinations(what string, prefixes []netip.Prefix, host surrou
 		case !addr.IsGlobalUnicast() || !host.routes(addr) || slices.ContainsFunc(host.podCIDRs, prefix.Overlaps):
 		case index >= 0:
 			shadowing[host.subnets[index]] = true
-		case !slices.ContainsFunc(host.allowed, func(a netip.Prefix) bool { return a.Contains(addr) && a.Bits() <= prefix.Bits() }):
+		case !netpb.Covers(host.allowed, prefix):
 			denied = true
 		default:
 			p.capture.Prefixes = append(p.capture.Prefixes, prefix)

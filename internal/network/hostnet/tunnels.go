@@ -6,6 +6,7 @@ package hostnet
 import (
 	"context"
 	"fmt"
+	"net"
 	"sync/atomic"
 
 	"github.com/containerd/errdefs"
@@ -65,6 +66,9 @@ func (a *Agent) serveInbound(flow *tunnel.Flow, policy Policy) {
 		flow.Abort(netpb.Reason_REASON_HOST_POLICY)
 	case r == nil: // the node opens its tunnels before it configures this process
 		flow.Abort(netpb.Reason_REASON_LINK_DOWN)
+	case policy.HostInbound && r.IsHostAddress(flow.Destination.Addr()):
+		// The host could not route its reply to the client's address, so the connection comes from the host itself.
+		flow.Connect(net.Dialer{}, flow.Destination)
 	case !r.IsPodAddress(flow.Destination.Addr()):
 		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
 	default:

@@ -17,6 +17,7 @@ const (
 	ReasonPodNetworkFailed     = "PodNetworkFailed"
 	ReasonClusterNetworkFailed = "ClusterNetworkFailed"
 	ReasonForwardingBlocked    = "ForwardingBlocked"
+	ReasonNoClusterDNS         = "ClusterDNSNotFound"
 	ReasonNetworkPolicyFailed  = "NetworkPolicyFailed"
 )
 
@@ -32,6 +33,11 @@ func Strings[T fmt.Stringer](values []T) []string {
 // Contains reports whether any of the prefixes contains addr.
 func Contains(prefixes []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(addr) })
+}
+
+// Covers reports whether one of the prefixes contains all of p.
+func Covers(prefixes []netip.Prefix, p netip.Prefix) bool {
+	return slices.ContainsFunc(prefixes, func(outer netip.Prefix) bool { return outer.Bits() <= p.Bits() && outer.Contains(p.Addr()) })
 }
 
 // Network returns the protocol's name in package net.

@@ -285,8 +285,12 @@ type InspectResponse struct {
 	Routes []string `protobuf:"bytes,10,rep,name=routes,proto3" json:"routes,omitempty"`
 	// Whether the host accepts flows that the node opens to its pods.
 	AcceptsInbound bool `protobuf:"varint,11,opt,name=accepts_inbound,json=acceptsInbound,proto3" json:"accepts_inbound,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Whether the host accepts flows to its own address in the pod CIDR, which pods on the host network then have.
+	AcceptsHostInbound bool `protobuf:"varint,12,opt,name=accepts_host_inbound,json=acceptsHostInbound,proto3" json:"accepts_host_inbound,omitempty"`
+	// Whether the host supports Cluster.ports and NodePorts. An older host ignores them.
+	CapturesPorts bool `protobuf:"varint,13,opt,name=captures_ports,json=capturesPorts,proto3" json:"captures_ports,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InspectResponse) Reset() {
@@ -392,6 +396,20 @@ func (x *InspectResponse) GetRoutes() []string {
 func (x *InspectResponse) GetAcceptsInbound() bool {
 	if x != nil {
 		return x.AcceptsInbound
+	}
+	return false
+}
+
+func (x *InspectResponse) GetAcceptsHostInbound() bool {
+	if x != nil {
+		return x.AcceptsHostInbound
+	}
+	return false
+}
+
+func (x *InspectResponse) GetCapturesPorts() bool {
+	if x != nil {
+		return x.CapturesPorts
 	}
 	return false
 }
@@ -771,7 +789,15 @@ type Cluster struct {
 	// The CIDRs and addresses of the pods on other nodes that are reachable on any port. The host's subnets take precedence over them.
 	PodCidrs []string `protobuf:"bytes,7,rep,name=pod_cidrs,json=podCidrs,proto3" json:"pod_cidrs,omitempty"`
 	// Whether processes in the host's network namespace reach service_cidrs and pod_cidrs as well.
-	HostRoutes    bool `protobuf:"varint,8,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
+	HostRoutes bool `protobuf:"varint,8,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
+	// The destinations of which only some ports are captured. The host's subnets take precedence over them.
+	Ports []*PortRange `protobuf:"bytes,9,rep,name=ports,proto3" json:"ports,omitempty"`
+	// The host's addresses, with a port, at which pods reach the node's kubelet API.
+	KubeletAddresses []string `protobuf:"bytes,10,rep,name=kubelet_addresses,json=kubeletAddresses,proto3" json:"kubelet_addresses,omitempty"`
+	// The SRV records that the host serves without the link. Their targets are in names.
+	ServiceRecords []*ServiceRecord `protobuf:"bytes,11,rep,name=service_records,json=serviceRecords,proto3" json:"service_records,omitempty"`
+	// The DNS names of all Services, in the form of Name.name.
+	ServiceNames  []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -862,12 +888,177 @@ func (x *Cluster) GetHostRoutes() bool {
 	return false
 }
 
-// LocalService is one port of one ClusterIP.
+func (x *Cluster) GetPorts() []*PortRange {
+	if x != nil {
+		return x.Ports
+	}
+	return nil
+}
+
+func (x *Cluster) GetKubeletAddresses() []string {
+	if x != nil {
+		return x.KubeletAddresses
+	}
+	return nil
+}
+
+func (x *Cluster) GetServiceRecords() []*ServiceRecord {
+	if x != nil {
+		return x.ServiceRecords
+	}
+	return nil
+}
+
+func (x *Cluster) GetServiceNames() []string {
+	if x != nil {
+		return x.ServiceNames
+	}
+	return nil
+}
+
+// PortRange is a load balancer address or external IP with one port, or an entry of --egress-cidrs.
+type PortRange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The addresses.
+	Cidr string `protobuf:"bytes,1,opt,name=cidr,proto3" json:"cidr,omitempty"`
+	// The transport protocol, or unspecified for TCP and UDP.
+	Protocol Protocol `protobuf:"varint,2,opt,name=protocol,proto3,enum=tombolo.network.v1.Protocol" json:"protocol,omitempty"`
+	// The first port.
+	Port uint32 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
+	// The last port.
+	EndPort       uint32 `protobuf:"varint,4,opt,name=end_port,json=endPort,proto3" json:"end_port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PortRange) Reset() {
+	*x = PortRange{}
+	mi := &file_network_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortRange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortRange) ProtoMessage() {}
+
+func (x *PortRange) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortRange.ProtoReflect.Descriptor instead.
+func (*PortRange) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *PortRange) GetCidr() string {
+	if x != nil {
+		return x.Cidr
+	}
+	return ""
+}
+
+func (x *PortRange) GetProtocol() Protocol {
+	if x != nil {
+		return x.Protocol
+	}
+	return Protocol_PROTOCOL_UNSPECIFIED
+}
+
+func (x *PortRange) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *PortRange) GetEndPort() uint32 {
+	if x != nil {
+		return x.EndPort
+	}
+	return 0
+}
+
+// ServiceRecord is an SRV record.
+type ServiceRecord struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The record's name, in the form of Name.name.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The name of the backend or Service.
+	Target string `protobuf:"bytes,2,opt,name=target,proto3" json:"target,omitempty"`
+	// The target's port.
+	Port          uint32 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServiceRecord) Reset() {
+	*x = ServiceRecord{}
+	mi := &file_network_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServiceRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServiceRecord) ProtoMessage() {}
+
+func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServiceRecord.ProtoReflect.Descriptor instead.
+func (*ServiceRecord) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *ServiceRecord) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ServiceRecord) GetTarget() string {
+	if x != nil {
+		return x.Target
+	}
+	return ""
+}
+
+func (x *ServiceRecord) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+// LocalService is one port of one address of a Service.
 type LocalService struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The transport protocol.
 	Protocol Protocol `protobuf:"varint,1,opt,name=protocol,proto3,enum=tombolo.network.v1.Protocol" json:"protocol,omitempty"`
-	// The ClusterIP and port.
+	// A ClusterIP or an address in Cluster.ports, with the port. An unspecified address denotes a NodePort at the host's addresses.
 	Frontend string `protobuf:"bytes,2,opt,name=frontend,proto3" json:"frontend,omitempty"`
 	// The addresses and ports of the backends on this host.
 	Backends []string `protobuf:"bytes,3,rep,name=backends,proto3" json:"backends,omitempty"`
@@ -881,7 +1072,7 @@ type LocalService struct {
 
 func (x *LocalService) Reset() {
 	*x = LocalService{}
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -893,7 +1084,7 @@ func (x *LocalService) String() string {
 func (*LocalService) ProtoMessage() {}
 
 func (x *LocalService) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -906,7 +1097,7 @@ func (x *LocalService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalService.ProtoReflect.Descriptor instead.
 func (*LocalService) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{8}
+	return file_network_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *LocalService) GetProtocol() Protocol {
@@ -957,7 +1148,7 @@ type Name struct {
 
 func (x *Name) Reset() {
 	*x = Name{}
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -969,7 +1160,7 @@ func (x *Name) String() string {
 func (*Name) ProtoMessage() {}
 
 func (x *Name) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -982,7 +1173,7 @@ func (x *Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Name.ProtoReflect.Descriptor instead.
 func (*Name) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{9}
+	return file_network_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Name) GetName() string {
@@ -1016,7 +1207,7 @@ type ConfigureResponse struct {
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1028,7 +1219,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1232,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{10}
+	return file_network_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ConfigureResponse) GetDnsServers() []string {
@@ -1085,7 +1276,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1097,7 +1288,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1110,7 +1301,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{11}
+	return file_network_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Warning) GetReason() string {
@@ -1141,7 +1332,7 @@ type PeerHello struct {
 
 func (x *PeerHello) Reset() {
 	*x = PeerHello{}
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1153,7 +1344,7 @@ func (x *PeerHello) String() string {
 func (*PeerHello) ProtoMessage() {}
 
 func (x *PeerHello) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1166,7 +1357,7 @@ func (x *PeerHello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerHello.ProtoReflect.Descriptor instead.
 func (*PeerHello) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{12}
+	return file_network_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PeerHello) GetNode() string {
@@ -1194,7 +1385,7 @@ type PeerWelcome struct {
 
 func (x *PeerWelcome) Reset() {
 	*x = PeerWelcome{}
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1206,7 +1397,7 @@ func (x *PeerWelcome) String() string {
 func (*PeerWelcome) ProtoMessage() {}
 
 func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1219,7 +1410,7 @@ func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerWelcome.ProtoReflect.Descriptor instead.
 func (*PeerWelcome) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{13}
+	return file_network_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PeerWelcome) GetRefusal() string {
@@ -1240,7 +1431,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1252,7 +1443,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1265,7 +1456,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{14}
+	return file_network_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Batch) GetFrames() []*Frame {
@@ -1301,7 +1492,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1313,7 +1504,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1326,7 +1517,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{15}
+	return file_network_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Frame) GetFlow() uint64 {
@@ -1522,7 +1713,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1534,7 +1725,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1547,7 +1738,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{16}
+	return file_network_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Open) GetProtocol() Protocol {
@@ -1584,7 +1775,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1596,7 +1787,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1609,7 +1800,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{17}
+	return file_network_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -1631,7 +1822,7 @@ var File_network_proto protoreflect.FileDescriptor
 const file_network_proto_rawDesc = "" +
 	"\n" +
 	"\rnetwork.proto\x12\x12tombolo.network.v1\"\x10\n" +
-	"\x0eInspectRequest\"\xbf\x03\n" +
+	"\x0eInspectRequest\"\x98\x04\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -1645,7 +1836,9 @@ const file_network_proto_rawDesc = "" +
 	"\x0fdropping_chains\x18\t \x03(\v2 .tombolo.network.v1.ForwardChainR\x0edroppingChains\x12\x16\n" +
 	"\x06routes\x18\n" +
 	" \x03(\tR\x06routes\x12'\n" +
-	"\x0faccepts_inbound\x18\v \x01(\bR\x0eacceptsInbound\"<\n" +
+	"\x0faccepts_inbound\x18\v \x01(\bR\x0eacceptsInbound\x120\n" +
+	"\x14accepts_host_inbound\x18\f \x01(\bR\x12acceptsHostInbound\x12%\n" +
+	"\x0ecaptures_ports\x18\r \x01(\bR\rcapturesPorts\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\amanaged\x18\x02 \x01(\bR\amanaged\"\x9a\x01\n" +
@@ -1673,7 +1866,7 @@ const file_network_proto_rawDesc = "" +
 	"\tAddresses\x12\x12\n" +
 	"\x04pods\x18\x01 \x03(\tR\x04pods\x12\x12\n" +
 	"\x04cidr\x18\x02 \x01(\tR\x04cidr\x12\x16\n" +
-	"\x06except\x18\x03 \x03(\tR\x06except\"\xcd\x02\n" +
+	"\x06except\x18\x03 \x03(\tR\x06except\"\xa0\x04\n" +
 	"\aCluster\x12#\n" +
 	"\rservice_cidrs\x18\x01 \x03(\tR\fserviceCidrs\x12-\n" +
 	"\x12endpoint_addresses\x18\x02 \x03(\tR\x11endpointAddresses\x12G\n" +
@@ -1684,7 +1877,21 @@ const file_network_proto_rawDesc = "" +
 	"\x05names\x18\x06 \x03(\v2\x18.tombolo.network.v1.NameR\x05names\x12\x1b\n" +
 	"\tpod_cidrs\x18\a \x03(\tR\bpodCidrs\x12\x1f\n" +
 	"\vhost_routes\x18\b \x01(\bR\n" +
-	"hostRoutes\"\xd4\x01\n" +
+	"hostRoutes\x123\n" +
+	"\x05ports\x18\t \x03(\v2\x1d.tombolo.network.v1.PortRangeR\x05ports\x12+\n" +
+	"\x11kubelet_addresses\x18\n" +
+	" \x03(\tR\x10kubeletAddresses\x12J\n" +
+	"\x0fservice_records\x18\v \x03(\v2!.tombolo.network.v1.ServiceRecordR\x0eserviceRecords\x12#\n" +
+	"\rservice_names\x18\f \x03(\tR\fserviceNames\"\x88\x01\n" +
+	"\tPortRange\x12\x12\n" +
+	"\x04cidr\x18\x01 \x01(\tR\x04cidr\x128\n" +
+	"\bprotocol\x18\x02 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x12\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\x12\x19\n" +
+	"\bend_port\x18\x04 \x01(\rR\aendPort\"O\n" +
+	"\rServiceRecord\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06target\x18\x02 \x01(\tR\x06target\x12\x12\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\"\xd4\x01\n" +
 	"\fLocalService\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x1a\n" +
 	"\bfrontend\x18\x02 \x01(\tR\bfrontend\x12\x1a\n" +
@@ -1781,7 +1988,7 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_network_proto_goTypes = []any{
 	(PodNetwork)(0),           // 0: tombolo.network.v1.PodNetwork
 	(Protocol)(0),             // 1: tombolo.network.v1.Protocol
@@ -1794,17 +2001,19 @@ var file_network_proto_goTypes = []any{
 	(*FilterRule)(nil),        // 8: tombolo.network.v1.FilterRule
 	(*Addresses)(nil),         // 9: tombolo.network.v1.Addresses
 	(*Cluster)(nil),           // 10: tombolo.network.v1.Cluster
-	(*LocalService)(nil),      // 11: tombolo.network.v1.LocalService
-	(*Name)(nil),              // 12: tombolo.network.v1.Name
-	(*ConfigureResponse)(nil), // 13: tombolo.network.v1.ConfigureResponse
-	(*Warning)(nil),           // 14: tombolo.network.v1.Warning
-	(*PeerHello)(nil),         // 15: tombolo.network.v1.PeerHello
-	(*PeerWelcome)(nil),       // 16: tombolo.network.v1.PeerWelcome
-	(*Batch)(nil),             // 17: tombolo.network.v1.Batch
-	(*Frame)(nil),             // 18: tombolo.network.v1.Frame
-	(*Open)(nil),              // 19: tombolo.network.v1.Open
-	(*Report)(nil),            // 20: tombolo.network.v1.Report
-	nil,                       // 21: tombolo.network.v1.Report.DnsQueriesEntry
+	(*PortRange)(nil),         // 11: tombolo.network.v1.PortRange
+	(*ServiceRecord)(nil),     // 12: tombolo.network.v1.ServiceRecord
+	(*LocalService)(nil),      // 13: tombolo.network.v1.LocalService
+	(*Name)(nil),              // 14: tombolo.network.v1.Name
+	(*ConfigureResponse)(nil), // 15: tombolo.network.v1.ConfigureResponse
+	(*Warning)(nil),           // 16: tombolo.network.v1.Warning
+	(*PeerHello)(nil),         // 17: tombolo.network.v1.PeerHello
+	(*PeerWelcome)(nil),       // 18: tombolo.network.v1.PeerWelcome
+	(*Batch)(nil),             // 19: tombolo.network.v1.Batch
+	(*Frame)(nil),             // 20: tombolo.network.v1.Frame
+	(*Open)(nil),              // 21: tombolo.network.v1.Open
+	(*Report)(nil),            // 22: tombolo.network.v1.Report
+	nil,                       // 23: tombolo.network.v1.Report.DnsQueriesEntry
 }
 var file_network_proto_depIdxs = []int32{
 	0,  // 0: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
@@ -1815,31 +2024,34 @@ var file_network_proto_depIdxs = []int32{
 	8,  // 5: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
 	9,  // 6: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
 	9,  // 7: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
-	11, // 8: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
-	12, // 9: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
-	1,  // 10: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
-	14, // 11: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
-	18, // 12: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
-	19, // 13: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
-	2,  // 14: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	20, // 15: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
-	1,  // 16: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	21, // 17: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	3,  // 18: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	6,  // 19: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	17, // 20: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	17, // 21: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	17, // 22: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	4,  // 23: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	13, // 24: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	17, // 25: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	17, // 26: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	17, // 27: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	23, // [23:28] is the sub-list for method output_type
-	18, // [18:23] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	13, // 8: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
+	14, // 9: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
+	11, // 10: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
+	12, // 11: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
+	1,  // 12: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
+	1,  // 13: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
+	16, // 14: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
+	20, // 15: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
+	21, // 16: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
+	2,  // 17: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
+	22, // 18: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	1,  // 19: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
+	23, // 20: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	3,  // 21: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	6,  // 22: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	19, // 23: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	19, // 24: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	19, // 25: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	4,  // 26: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	15, // 27: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	19, // 28: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	19, // 29: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	19, // 30: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	26, // [26:31] is the sub-list for method output_type
+	21, // [21:26] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -1847,7 +2059,7 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
-	file_network_proto_msgTypes[15].OneofWrappers = []any{
+	file_network_proto_msgTypes[17].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),
 		(*Frame_Data)(nil),
@@ -1865,7 +2077,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   19,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -20,7 +20,7 @@ import (
 // The interface between the capture rules and the process that proxies captured flows.
 const (
 	// Queue is the NFQUEUE that holds each captured SYN. A SYN that is accepted with MarkApproved reaches ProxyPort; any other
-	// is answered with a reset.
+	// is answered with a reset. While no process reads the queue, the kernel drops the SYNs, so their clients retry.
 	Queue        = 0
 	MarkApproved = 1
 	// ProxyPort is the port of the transparent TCP and UDP listeners.
@@ -39,12 +39,16 @@ const (
 	captureTable = "capture"
 	markDiverted = 2
 	markInbound  = 3
+	markUnserved = 4
+	// markCaptured is the conntrack mark of a flow that belongs to the proxy.
+	markCaptured = 5
 )
 
 // Capture selects the cluster traffic that the router keeps from the host.
 type Capture struct {
-	// Prefixes are the captured destinations, without duplicates.
+	// Prefixes are the destinations that are captured on all ports, without duplicates.
 	Prefixes   []netip.Prefix
+	Ports      []PortRange
 	DNSServers []netip.Addr
 	Services   []Service
 }
@@ -52,36 +56,26 @@ type Capture struct {
 // Routes reports whether the router has the IP family of addr. Only such addresses may be captured.
 func (r *Router) Routes(addr netip.Addr) bool { return slices.Contains(r.families(), familyOf(addr)) }
 
-// SetCaptureRoutes makes prefixes the captured destinations.
-func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix) error {
-	err := r.Do(func() error {
-		return syncRoutes(unix.RT_TABLE_LOCAL, prefixes, func(p netip.Prefix) netlink.Route {
-			return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
-		})
-	})
-	if err != nil || r.config.Bridge == "" {
-		return err
-	}
-	return syncRoutes(bridgeTable, prefixes, func(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) })
-}
-
 // SetCaptureRules replaces the rules that divert captured traffic to local backends and to the proxy. It keeps session affinity.
 func (r *Router) SetCaptureRules(c Capture) error {
 	return r.Do(func() error {
+		if err := r.deliverMarked(markDiverted, markUnserved); err != nil {
+			return err
+		}
 		// Kernels lack either the nftables queue expression or the xtables target.
 		err := applyRules(func(conn *nftables.Conn) {
-			r.addCaptureRules(conn, c, &expr.Queue{Num: Queue, Flag: expr.QueueFlagBypass})
+			r.addCaptureRules(conn, c, &expr.Queue{Num: Queue})
 		})
 		if errors.Is(err, unix.ENOENT) || errors.Is(err, unix.EOPNOTSUPP) {
-			const queues, bypass = 1, 1
-			info := xt.Unknown(binary.NativeEndian.AppendUint16(binary.NativeEndian.AppendUint16(binary.NativeEndian.AppendUint16(nil, Queue), queues), bypass))
+			const queues, flags = 1, 0
+			info := xt.Unknown(binary.NativeEndian.AppendUint16(binary.NativeEndian.AppendUint16(binary.NativeEndian.AppendUint16(nil, Queue), queues), flags))
 			info = append(info, 0, 0) // struct xt_NFQ_info_v3, padded
 			err = applyRules(func(conn *nftables.Conn) {
 				r.addCaptureRules(conn, c, &expr.Target{Name: "NFQUEUE", Rev: 3, Info: &info})
 			})
 		}
 		if errors.Is(err, unix.ENOENT) {
-			return fmt.Errorf("the kernel needs the modules nft_tproxy, nft_fib_inet, nft_numgen, nft_reject_inet, and nft_queue or xt_NFQUEUE: %w", unix.ENOENT)
+			return fmt.Errorf("the kernel needs the modules nft_tproxy, nft_ct, nft_numgen, nft_reject_inet, and nft_queue or xt_NFQUEUE: %w", unix.ENOENT)
 		}
 		return err
 	})
@@ -89,8 +83,8 @@ func (r *Router) SetCaptureRules(c Capture) error {
 
 // ClearCapture stops capturing.
 func (r *Router) ClearCapture() error {
-	return errors.Join(r.SetHostRoutes(nil), r.SetCaptureRoutes(nil), r.Do(func() error {
-		return applyRules(func(conn *nftables.Conn) { deleteTable(conn, captureTable) })
+	return errors.Join(r.SetHostRoutes(nil), r.SetCaptureRoutes(nil), ClearRedirects(), r.Do(func() error {
+		return applyRules(func(conn *nftables.Conn) { deleteTable(conn, captureTable); deleteTable(conn, destinationTable) })
 	}))
 }
 
@@ -111,14 +105,43 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 			exempt.add(destinationIn(Single(server)), portIs(TCP, DNSPort), verdict(expr.VerdictAccept))
 		}
 	}
-	hold.add(isSYN(), destinationIsLocal(), term{queue})
-	divert.add(isSYN(), not(markIs(MarkApproved)), verdict(expr.VerdictAccept))
+	captured := conntrackMarkIs(markCaptured)
+	hold.add(isSYN(), captured, term{queue})
+	divert.add(isSYN(), captured, not(markIs(MarkApproved)), setMark(markUnserved), verdict(expr.VerdictAccept))
 	for _, protocol := range []uint8{TCP, UDP} {
 		tproxy := term{&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1}}
-		divert.add(protocolIs(protocol), destinationIsLocal(), tproxy, setMark(markDiverted))
+		divert.add(protocolIs(protocol), captured, tproxy, setMark(markDiverted), verdict(expr.VerdictAccept))
 	}
-	// TPROXY does not match while the proxy is down, so its flows are refused too.
+	// TPROXY does not match while the proxy is down. New flows then wait for it, and the kernel resets the connections that it had.
+	divert.add(isSYN(), captured, verdict(expr.VerdictDrop))
+	divert.add(protocolIs(UDP), captured, verdict(expr.VerdictDrop))
+	divert.add(captured, setMark(markUnserved))
 	input.add(markIs(markDiverted), verdict(expr.VerdictAccept))
-	input.add(isSYN(), term{&expr.Reject{Type: unix.NFT_REJECT_TCP_RST}})
+	input.add(isSYN(), resetTCP())
 	input.add(protocolIs(UDP), reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))
+}
+
+func conntrackMarkIs(mark uint32) term {
+	return term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}, equal(native(mark))}
+}
+
+// deliverMarked routes the packets with these marks to the router itself, whatever their destination. It runs inside the namespace.
+func (r *Router) deliverMarked(marks ...uint32) error {
+	for _, f := range r.families() {
+		// With src_valid_mark, which a namespace inherits from hosts that run a VPN, the kernel looks up a packet's source with the
+		// packet's mark, as if it came from the loopback interface. That lookup must not find a local route.
+		source := netlink.NewRule()
+		source.Family, source.IifName, source.Table, source.Priority = f.af, loopback.Name, unix.RT_TABLE_MAIN, localTable-1
+		route := &netlink.Route{Dst: IPNet(f.all), Table: localTable, LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
+		err := errors.Join(netlink.RouteReplace(route), addRule(source))
+		for _, mark := range marks {
+			rule := netlink.NewRule()
+			rule.Family, rule.Mark, rule.Table, rule.Priority = f.af, mark, localTable, localTable
+			err = errors.Join(err, addRule(rule))
+		}
+		if err != nil {
+			return fmt.Errorf("adding a policy route, which needs the kernel option IP_MULTIPLE_TABLES or IPV6_MULTIPLE_TABLES: %w", err)
+		}
+	}
+	return nil
 }

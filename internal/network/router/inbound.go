@@ -5,7 +5,6 @@ package router
 
 import (
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -26,13 +25,8 @@ const (
 // EnableInbound makes the pods' replies to a PodDialer reach its socket, although they are addressed to another machine.
 func (r *Router) EnableInbound() error {
 	return r.Do(func() error {
-		for _, f := range r.families() {
-			rule := netlink.NewRule()
-			rule.Family, rule.Mark, rule.Table, rule.Priority = f.af, markDiverted, localTable, localTable
-			route := &netlink.Route{Dst: IPNet(f.all), Table: localTable, LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
-			if err := errors.Join(netlink.RouteReplace(route), addRule(rule)); err != nil {
-				return fmt.Errorf("adding a policy route: %w", err)
-			}
+		if err := r.deliverMarked(markDiverted); err != nil {
+			return err
 		}
 		return applyRules(func(conn *nftables.Conn) {
 			deleteTable(conn, inboundTable)
@@ -40,7 +34,7 @@ func (r *Router) EnableInbound() error {
 			addChain(conn, table, "requests", nftables.ChainTypeFilter, nftables.ChainHookOutput, priorityMangle).
 				add(markIs(markInbound), term{&expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}})
 			addChain(conn, table, "replies", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle).
-				add(term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}, equal(native(markInbound))}, setMark(markDiverted))
+				add(conntrackMarkIs(markInbound), setMark(markDiverted))
 		})
 	})
 }
@@ -55,6 +49,11 @@ func addRule(rule *netlink.Rule) error {
 // IsPodAddress reports whether addr can only belong to a pod of this router.
 func (r *Router) IsPodAddress(addr netip.Addr) bool {
 	return slices.ContainsFunc(r.config.PodCIDRs, func(cidr netip.Prefix) bool { return cidr.Contains(addr) && addr != HostAddress(cidr) })
+}
+
+// IsHostAddress reports whether addr is the host's address in a pod CIDR.
+func (r *Router) IsHostAddress(addr netip.Addr) bool {
+	return slices.ContainsFunc(r.config.PodCIDRs, func(cidr netip.Prefix) bool { return addr == HostAddress(cidr) })
 }
 
 // PodDialer returns a dialer for the network "tcp" or "udp" whose connection to a pod comes from source. If the pod could not reply to

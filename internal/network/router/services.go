@@ -18,7 +18,7 @@ import (
 // RemoteTimeout is how long after SetRemote(true) the kernel falls back to local backends by itself.
 const RemoteTimeout = 5 * time.Second
 
-// Service is a port of a ClusterIP with backends on this host.
+// Service is a port of a Service's address with backends on this host.
 type Service struct {
 	Protocol uint8
 	Frontend netip.AddrPort
@@ -81,8 +81,9 @@ func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, service
 		}
 	}
 	// A reply must return through the router to be translated back. It would not between two ports of a bridge, or within a pod.
+	// With a bridge, the ports of an address that are not captured also pass through the router.
 	if r.config.Bridge != "" {
-		hairpin.add(isDNAT(), masquerade())
+		hairpin.add(outputIs(routerUplink), masquerade())
 		return
 	}
 	for addr := range addresses {

@@ -1,0 +1,148 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// destinationTable decides which flows are captured, and records that in their conntrack mark. A flow therefore continues when its
+	// destination is no longer captured.
+	destinationTable = "destinations"
+	// elementsPerMessage keeps a list of set elements below the 64 KiB of a netlink attribute.
+	elementsPerMessage = 1000
+)
+
+// PortRange is a range of ports at the addresses of a CIDR.
+type PortRange struct {
+	CIDR          netip.Prefix
+	Protocol      uint8
+	Port, EndPort uint16
+}
+
+// Contains reports whether the range includes a destination.
+func (p PortRange) Contains(protocol uint8, to netip.AddrPort) bool {
+	return p.Protocol == protocol && p.CIDR.Contains(to.Addr()) && p.Port <= to.Port() && to.Port() <= p.EndPort
+}
+
+// SetCaptureRoutes makes prefixes and ports the captured destinations of new flows.
+func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) error {
+	err := r.Do(func() error {
+		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports) }); err != nil {
+			return err
+		}
+		// The local routes serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink.
+		return syncRoutes(unix.RT_TABLE_LOCAL, prefixes, func(p netip.Prefix) netlink.Route {
+			return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return r.SetBridgeRoutes(prefixes, ports)
+}
+
+// SetBridgeRoutes restores the part of SetCaptureRoutes that is on the host: the routes from the owner's bridge into the router. The
+// destination of an established flow keeps its route until a later call.
+func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) error {
+	if r.config.Bridge == "" {
+		return nil
+	}
+	routed := slices.Clone(prefixes)
+	for _, p := range ports {
+		routed = append(routed, p.CIDR)
+	}
+	inUse, err := r.capturedDestinations()
+	for addr := range inUse {
+		if !slices.ContainsFunc(routed, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+			routed = append(routed, Single(addr))
+		}
+	}
+	return errors.Join(err, syncRoutes(bridgeTable, routed, func(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }))
+}
+
+// capturedDestinations returns the destinations of the flows that the proxy has.
+func (r *Router) capturedDestinations() (map[netip.Addr]bool, error) {
+	addresses := map[netip.Addr]bool{}
+	return addresses, r.Do(func() error {
+		for _, f := range r.families() {
+			flows, err := dump(func() ([]*netlink.ConntrackFlow, error) {
+				return netlink.ConntrackTableList(netlink.ConntrackTable, netlink.InetFamily(f.af)) //nolint:gosec // AF_INET or AF_INET6
+			})
+			if err != nil {
+				return fmt.Errorf("listing conntrack entries: %w", err)
+			}
+			for _, flow := range flows {
+				if addr, ok := netip.AddrFromSlice(flow.Forward.DstIP); ok && flow.Mark == markCaptured {
+					addresses[addr.Unmap()] = true
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// ReleaseUDP deletes the conntrack entries of the UDP flows to ports that are no longer captured. A busy client would otherwise
+// send to the proxy forever.
+func (r *Router) ReleaseUDP(previous, current []PortRange) error {
+	removed := slices.DeleteFunc(slices.Clone(previous), func(p PortRange) bool { return p.Protocol != UDP || slices.Contains(current, p) })
+	if len(removed) == 0 {
+		return nil
+	}
+	return r.Do(func() error {
+		return deleteUDPConntrack(func(destination, _ netip.AddrPort) bool {
+			return slices.ContainsFunc(removed, func(p PortRange) bool { return p.Contains(UDP, destination) })
+		})
+	})
+}
+
+// addDestinationRules flushes the table instead of recreating it: deleting a base chain drops the SYNs in the queue.
+func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []PortRange) {
+	existing, _ := conn.GetSets(inetTable(destinationTable)) // fails if the table does not exist yet
+	table := conn.AddTable(inetTable(destinationTable))
+	conn.FlushTable(table)
+	for _, set := range existing {
+		set.Table = table
+		conn.DelSet(set)
+	}
+	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
+	accept := verdict(expr.VerdictAccept)
+	capture := slices.Concat(term{&expr.Immediate{Register: 1, Data: native(markCaptured)}, &expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}}, accept)
+	const reply = 1 // IP_CT_DIR_REPLY
+	c.add(term{&expr.Ct{Register: 1, Key: expr.CtKeyDIRECTION}, equal([]byte{reply})}, accept)
+	c.add(conntrackMarkIs(markCaptured), accept)
+
+	// Each prefix length has a hash set, because an interval set rejects overlapping CIDRs.
+	byLength := map[netip.Prefix][]nftables.SetElement{}
+	for _, p := range prefixes {
+		length := netip.PrefixFrom(familyOf(p.Addr()).all.Addr(), p.Bits())
+		byLength[length] = append(byLength[length], nftables.SetElement{Key: p.Masked().Addr().AsSlice()})
+	}
+	for length, elements := range byLength {
+		f := familyOf(length.Addr())
+		set := &nftables.Set{Table: table, Name: fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()), KeyType: f.addressType()}
+		_ = conn.AddSet(set, nil) // Flush reports errors
+		for chunk := range slices.Chunk(elements, elementsPerMessage) {
+			_ = conn.SetAddElements(set, chunk)
+		}
+		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}}, capture)
+	}
+
+	// A connection that left by the uplink stays there when its destination becomes a Service's.
+	c.add(protocolIs(TCP), not(isSYN()), accept)
+	for _, p := range ports {
+		port := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2}
+		between := &expr.Range{Op: expr.CmpOpEq, Register: 1, FromData: bigEndian(p.Port), ToData: bigEndian(p.EndPort)}
+		c.add(protocolIs(p.Protocol), term{port, between}, destinationIn(p.CIDR), capture)
+	}
+}
