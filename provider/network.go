@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
 	"github.com/tombolo-dev/tombolo/internal/network/services"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
+	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
 // Network configures the built-in pod network and the cluster network. With the zero value, the node leaves the host's network alone.
@@ -34,6 +35,10 @@ type Network struct {
 	PodToPod, NetworkPolicy, HostRoutes, NodePorts bool
 	// Expose holds the entries of --expose.
 	Expose []string
+	// EgressCIDRs holds the entries of --egress-cidrs.
+	EgressCIDRs []string
+	// These settings correspond to --host-network-inbound and --host-node-ports.
+	HostInbound, HostNodePorts bool
 }
 
 // accountClient returns a client with the configured credentials, before TLS bootstrapping or impersonation. It returns nil if
@@ -48,7 +53,7 @@ func (o *Options) accountClient() (kubernetes.Interface, error) {
 }
 
 // networkController returns nil if Options.Network is unset.
-func (o *Options) networkController(n *assembly, clients *clients, conn *hostconn.Connection) (*nodenet.Controller, error) {
+func (o *Options) networkController(n *assembly, clients *clients, conn *hostconn.Connection, listener net.Listener) (*nodenet.Controller, error) {
 	if o.Network.Mode == "" {
 		return nil, nil
 	}
@@ -61,6 +66,11 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 	if err != nil {
 		return nil, fmt.Errorf("provider options: Network.Expose: %w", err)
 	}
+	egress, err := netpb.Parse(s.EgressCIDRs, services.ParseEgress)
+	if err != nil {
+		return nil, fmt.Errorf("provider options: Network.EgressCIDRs: %w", err)
+	}
+	kubeletAPI, _ := netip.ParseAddrPort(listener.Addr().String()) // both frontends have a TCP address
 	address, _, _ := net.SplitHostPort(o.Listen)
 	var snapshotChanged func()
 	if n.offline != nil {
@@ -70,7 +80,10 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 		Settings: nodenet.Settings{
 			Mode: mode, Pool: s.Pool, PodCIDRs: s.PodCIDRs, PeerPort: s.PeerPort, Gateway: s.Gateway, Expose: expose,
 			PodToPod: s.PodToPod, NetworkPolicy: s.NetworkPolicy, HostRoutes: s.HostRoutes, NodePorts: s.NodePorts,
+			Egress: egress, HostInbound: s.HostInbound, HostNodePorts: s.HostNodePorts,
 		},
+		Pods: func() []*v1.Pod { return n.engine.Pods() }, Statuses: func() ([]*v1.Pod, bool) { return n.engine.UnfinishedPods() },
+		HostIPs: n.monitor.HostIPs, HostIPsChanged: n.refreshPods, HostDown: n.hostDown, KubeletAPI: kubeletAPI,
 		Address: address, LocalPods: func() map[netip.Addr]*v1.Pod { return n.engine.PodsByIP() },
 		NodeName: o.Name, Node: n.status.Node, NodeIP: o.address.get, PodIPs: func() []netip.Addr { return n.engine.PodIPs() },
 		Host:      netpb.NewNetworkServiceClient(conn.Extensions),
@@ -79,3 +92,29 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 		SnapshotChanged: snapshotChanged, Event: n.status.Event, Clock: o.Clock, Logger: o.Logger.With("part", "network"), Registerer: n.metrics,
 	})
 }
+
+// hostDown returns since when the host has not responded, or the zero time.
+func (n *assembly) hostDown() time.Time {
+	if outage := n.monitor.State().Link; outage != nil {
+		return outage.Since
+	}
+	return time.Time{}
+}
+
+func (n *assembly) refreshPods() {
+	var uids []types.UID
+	for _, pod := range n.engine.Pods() {
+		uids = append(uids, pod.UID)
+	}
+	n.engine.Refresh(uids)
+	n.changed()
+}
+
+// networkedMachine lets the cluster network decide the host's IPs.
+type networkedMachine struct {
+	*machine.Monitor
+	network *nodenet.Controller
+}
+
+// HostIPs implements lifecycle.Machine.
+func (m networkedMachine) HostIPs() []string { return m.network.HostIPs() }

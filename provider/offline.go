@@ -71,9 +71,13 @@ func (o *Options) offlineSources(n *assembly, engine *lifecycle.Options) nodeoff
 			if node == nil || n.monitor.Facts() == nil {
 				return nil
 			}
+			hostIPs := o.HostIPs
+			if n.network != nil && n.network.ReplacesHostIPs() {
+				hostIPs = n.network.HostIPs()
+			}
 			return &checkpoint.Node{
 				Name: o.Name, Cluster: o.ClusterID, Labels: node.Labels, Capacity: node.Status.Capacity, Allocatable: node.Status.Allocatable,
-				ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, ResolvConf: o.ResolvConf, HostIPs: o.HostIPs, DetectedIPs: n.monitor.HostIPs(),
+				ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, ResolvConf: o.ResolvConf, HostIPs: hostIPs, DetectedIPs: n.monitor.HostIPs(),
 				MaxPods: o.MaxPods, MaxParallelStarts: o.MaxParallelStarts, MaxPIDs: o.MaxPIDs, NoPodCgroups: o.NoPodCgroups,
 				LimitedSwap: o.LimitedSwap, UnsafeSysctls: o.UnsafeSysctls, Eviction: o.Eviction,
 				NetworkPolicy: n.network != nil && o.Network.NetworkPolicy,

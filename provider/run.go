@@ -193,7 +193,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	var err error
 	var discoverDNS, discoverHostDNS func(context.Context) ([]string, string, error)
 	var awaitNetwork func(context.Context, types.UID, []string) error
-	if n.network, err = o.networkController(n, clients, conn); err != nil {
+	if n.network, err = o.networkController(n, clients, conn, listener); err != nil {
 		return err
 	} else if n.network != nil {
 		discoverDNS, discoverHostDNS, awaitNetwork = n.network.ClusterDNS, n.network.HostDNS, n.network.AwaitPolicies
@@ -212,6 +212,9 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 			Warn: func(reason, message string) { n.status.Event(v1.EventTypeWarning, reason, message) },
 		},
 		RuntimeClasses: newRuntimeClasses(clients.general.NodeV1()), Node: n.status.Node, Clock: o.Clock, Logger: o.Logger, Registerer: n.metrics,
+	}
+	if n.network != nil {
+		engine.Machine, engine.Unreachable = networkedMachine{n.monitor, n.network}, n.network.Unreachable
 	}
 	if n.engine, err = lifecycle.New(engine); err != nil {
 		return err

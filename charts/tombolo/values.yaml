@@ -59,6 +59,9 @@ nodeDefaults:
     - virtual-kubelet.io/provider=tombolo:NoSchedule
   # -- Maximum number of pods per node.
   maxPods: 110
+  # -- How long both ends keep a link on which nothing arrives, from `15s` to `1h`. The pods' connections survive a shorter outage.
+  # Defaults to `60s`.
+  linkTimeout: ""
   # -- Extra arguments of `tombolo node`, such as `--eviction-hard=memory.available<100Mi,nodefs.available<10%`. Kubernetes expands
   # `$(NAME)` in them.
   extraArgs: []
@@ -91,6 +94,14 @@ cluster:
   enforceNetworkPolicy: false
   # -- Give `hostNetwork` pods, and so every process on the hosts, the cluster network over IPv4. A host policy must allow it.
   hostNetworkRoutes: false
+  # -- Let the cluster reach the declared ports of `hostNetwork` pods. `status.hostIP` then is the first address of the host's pod CIDR.
+  # A host policy must allow it.
+  hostNetworkInbound: false
+  # -- Serve NodePorts at each host's own addresses, with the backends on that host. A host policy must allow it.
+  hostNodePorts: false
+  # -- Destinations outside the cluster that pods on the hosts reach through the node pod: CIDRs or IPs with an optional port or range,
+  # e.g. `10.20.0.0/16:5432`. A host policy must list them.
+  egressCIDRs: []
   # -- Cluster DNS addresses for pods with `dnsPolicy: ClusterFirst`. While the cluster network is on, they default to those of the
   # cluster's DNS Service. While it is off, set them only if pods on the hosts can reach them by another route.
   dns: []

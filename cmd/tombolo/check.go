@@ -29,7 +29,7 @@ const defaultCheckTimeout = time.Minute
 // checkFlags are the name prefixes of the "tombolo node" flags that affect a check. The other node flags are accepted but hidden,
 // so that a check can reuse the node's configuration.
 var checkFlags = []string{
-	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "cluster-network", "config", "expose", "gateway-service-account", "help", "host", "impersonate-node", "join-",
+	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "cluster-dns", "cluster-network", "config", "expose", "gateway-service-account", "help", "host", "impersonate-node", "join-",
 	"kubeconfig", "listen", "log-", "name", "network-policy", "node-ip-type", "node-labels", "offline", "output", "peer-port", "pod-cidr", "pod-logs-dir", "pod-network-pool",
 	"pod-to-pod", "pool", "provider-id", "root-dir", "rotate-server-certificates", "serving-signer-name", "timeout", "tls-cert-file", "v",
 }
@@ -98,7 +98,9 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 			f.Hidden = f.Hidden && !strings.HasPrefix(f.Name, beginning)
 		}
 	})
-	fs.Lookup("host-ip").Hidden, fs.Lookup("host-network-routes").Hidden = true, true // affect only pods
+	for _, name := range []string{"host-ip", "host-network-routes", "host-network-inbound", "host-node-ports"} { // affect only pods
+		fs.Lookup(name).Hidden = true
+	}
 	fs.Lookup("pool-listen").Hidden, fs.Lookup("pool-release-after").Hidden = true, true
 	// Link errors appear in the findings, so logging them would duplicate them.
 	level := fs.Lookup("log-level")
@@ -162,7 +164,7 @@ func (o *checkOptions) network() check.Network {
 	n, _ := o.node.network.validate() // checkOptions.validate has already reported the errors
 	return check.Network{
 		Mode: n.Mode, Pool: n.Pool, PodCIDRs: n.PodCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway, Expose: n.Expose,
-		PodToPod: n.PodToPod, NetworkPolicy: n.NetworkPolicy,
+		PodToPod: n.PodToPod, NetworkPolicy: n.NetworkPolicy, ClusterDNS: o.node.clusterDNS,
 	}
 }
 

@@ -25,9 +25,9 @@ type networkOptions struct {
 	pool, podCIDRs []string
 	peerPort       int
 	gateway        string
-	expose         []string
+	expose, egress []string
 
-	podToPod, networkPolicy, hostRoutes, nodePorts bool
+	podToPod, networkPolicy, hostRoutes, nodePorts, hostInbound, hostNodePorts bool
 }
 
 func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
@@ -41,6 +41,9 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.podToPod, "pod-to-pod", false, "let pods reach every pod IP and every node's NodePorts; the node then watches all pods")
 	fs.BoolVar(&o.networkPolicy, "network-policy", false, "enforce NetworkPolicy for the pods on the host; the node then watches all pods, namespaces and policies")
 	fs.BoolVar(&o.hostRoutes, "host-network-routes", false, "give hostNetwork pods, and so every process on the host, the cluster network over IPv4; a host policy must allow it")
+	fs.BoolVar(&o.hostInbound, "host-network-inbound", false, "let the cluster reach the declared ports of hostNetwork pods; status.hostIP becomes the first address of the pod CIDR; a host policy must allow it")
+	fs.BoolVar(&o.hostNodePorts, "host-node-ports", false, "serve NodePorts at the host's own addresses, with the backends on the host; a host policy must allow it")
+	fs.StringSliceVar(&o.egress, "egress-cidrs", nil, "destinations outside the cluster that pods reach through this process, as comma-separated CIDRs or IPs with an optional :port or :first-last, e.g. 10.20.0.0/16:5432")
 }
 
 func (o *networkOptions) validate() (network provider.Network, problems []error) {
@@ -58,8 +61,18 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	gateway, invalid := parseServiceAccount("gateway-service-account", o.gateway)
 	network.PeerPort, network.Gateway, network.Expose = o.peerPort, gateway, o.expose
 	network.PodToPod, network.NetworkPolicy, network.HostRoutes, network.NodePorts = o.podToPod, o.networkPolicy, o.hostRoutes, o.nodePorts
-	return network, slices.Concat(problems, invalid, o.checkInbound(), errorIf(mode == nodenet.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
-		"--network-policy, --pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"))
+	network.HostInbound, network.HostNodePorts = o.hostInbound, o.hostNodePorts
+	for _, text := range o.egress {
+		if strings.TrimSpace(text) != "" {
+			_, err := services.ParseEgress(text)
+			network.EgressCIDRs, problems = append(network.EgressCIDRs, text), append(problems, errorIf(err != nil, "--egress-cidrs %v", err)...)
+		}
+	}
+	return network, slices.Concat(problems, invalid, o.checkInbound(),
+		errorIf(mode == nodenet.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
+			"--network-policy, --pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
+		errorIf(mode == nodenet.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
+			"--host-network-inbound, --host-node-ports and --egress-cidrs need the cluster network: omit them, or --cluster-network=off"))
 }
 
 func (o *networkOptions) checkInbound() []error {

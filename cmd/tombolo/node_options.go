@@ -323,7 +323,7 @@ func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
 			ips = append(ips, addr.String())
 		}
 	}
-	return ips, problems
+	return ips, append(problems, errorIf(len(o.hostIPs) > 0 && o.network.hostInbound, "--host-ip and --host-network-inbound both set status.hostIP: omit one")...)
 }
 
 func (o *nodeOptions) checkAddressType() (v1.NodeAddressType, []error) {

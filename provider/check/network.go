@@ -38,6 +38,8 @@ type Network struct {
 	PodToPod, NetworkPolicy bool
 	// Expose holds the entries of --expose.
 	Expose []string
+	// ClusterDNS holds the addresses of --cluster-dns.
+	ClusterDNS []string
 }
 
 // observedNetwork is the state of the host's network. host is nil if the host was not asked, is too old, or failed with err.
@@ -48,6 +50,7 @@ type observedNetwork struct {
 	selfTestErr  error
 	serviceCIDRs []netip.Prefix
 	exposes      bool
+	noDNS        bool
 	access       []networkAccess
 }
 
@@ -74,7 +77,9 @@ func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceC
 		n.selfTestErr = nodenet.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
 	}
 	if decision.BuiltIn || decision.NoClusterNetwork == "" {
-		n.observeAPI(ctx, o.networkCredentials(ctx))
+		credentials := o.networkCredentials(ctx)
+		n.observeAPI(ctx, credentials)
+		n.noDNS = decision.NoClusterNetwork == "" && len(s.ClusterDNS) == 0 && lacksDNSService(ctx, credentials)
 	}
 	return n
 }
@@ -101,7 +106,7 @@ func (n *observedNetwork) evaluate(notReady string) []Finding {
 		findings = append(findings, evaluateNetworkReady(notReady))
 	} else {
 		d := n.settings.Decide(n.host)
-		findings = slices.Concat([]Finding{n.evaluatePodNetwork(d, notReady)}, n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d))
+		findings = slices.Concat([]Finding{n.evaluatePodNetwork(d, notReady)}, n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d), n.evaluateDNS())
 		if d.BuiltIn || d.NoClusterNetwork == "" {
 			findings = slices.Concat(findings, n.evaluateOverlaps(d), n.evaluateForwarding())
 		}

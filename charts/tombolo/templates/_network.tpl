@@ -40,6 +40,9 @@
   "TOMBOLO_POD_TO_POD" $cluster.podToPod
   "TOMBOLO_NETWORK_POLICY" $cluster.enforceNetworkPolicy
   "TOMBOLO_HOST_NETWORK_ROUTES" $cluster.hostNetworkRoutes
+  "TOMBOLO_HOST_NETWORK_INBOUND" $cluster.hostNetworkInbound
+  "TOMBOLO_HOST_NODE_PORTS" $cluster.hostNodePorts
+  "TOMBOLO_EGRESS_CIDRS" (join "," ($cluster.egressCIDRs | default list))
   "TOMBOLO_EXPOSE" (join "," $expose) -}}
 {{- if $value }}{{ $_ := set $env $name (toString $value) }}{{ end -}}
 {{- end -}}

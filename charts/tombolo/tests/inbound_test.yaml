@@ -72,6 +72,18 @@ tests:
         documentIndex: 0
       - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_NETWORK_POLICY}, any: true}
         documentIndex: 1
+  - it: passes the link timeout and the settings for addresses
+    template: templates/deployment.yaml
+    set:
+      cluster: {hostNetworkInbound: true, hostNodePorts: true, egressCIDRs: ['10.20.0.0/16:5432', '[fd00::5]:53']}
+      nodeDefaults: {linkTimeout: 2m}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_HOST_NETWORK_INBOUND, value: 'true'}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_HOST_NODE_PORTS, value: 'true'}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_EGRESS_CIDRS, value: '10.20.0.0/16:5432,[fd00::5]:53'}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_LINK_TIMEOUT, value: 2m}}
   - it: renders one Service for the nodes that expose a name
     set:
       nodes:

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"github.com/google/nftables"
-	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
@@ -315,7 +314,7 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 		t.Helper()
 		m.eventually(func() error {
 			dial := func() error { _, err := net.DialTimeout("tcp", "10.96.0.20:80", 200*time.Millisecond); return err }
-			if err, ok := errors.AsType[net.Error](c.do(dial)); !ok || !err.Timeout() && when == "without the link" {
+			if err, ok := errors.AsType[net.Error](c.do(dial)); !ok || !err.Timeout() {
 				return fmt.Errorf("%s, a remote Service: %w, want a timeout", when, err)
 			}
 			for range 30 {
@@ -370,26 +369,8 @@ func TestBridgeOfTheOwner(t *testing.T) {
 		return
 	}
 	m := newMachine(t)
-	const config = `{"cniVersion": "1.0.0", "name": "own", "plugins": [{"type": "bridge", "isGateway": true, "ipam": {"type": "host-local"}}]}`
-	must(t, errors.Join(os.MkdirAll(m.cni.ConfDir, 0o755), os.WriteFile(m.cni.ConfDir+"/10-own.conflist", []byte(config), 0o644)))
-	bridge := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "cni0", Flags: net.FlagUp, HardwareAddr: net.HardwareAddr{2, 0, 0, 0, 0, 1}}}
-	must(t, netlink.LinkAdd(bridge))
-	must(t, netlink.AddrAdd(bridge, &netlink.Addr{IPNet: router.IPNet(netip.MustParsePrefix("10.88.0.1/24"))}))
-	must(t, os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644))
-	firewall := &nftables.Conn{}
-	nat := firewall.AddChain(&nftables.Chain{
-		Table: firewall.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "nat"}), Name: "POSTROUTING", Type: nftables.ChainTypeNAT,
-		Hooknum: nftables.ChainHookPostrouting, Priority: nftables.ChainPriorityNATSource,
-	})
-	firewall.AddRule(&nftables.Rule{Table: nat.Table, Chain: nat, Exprs: []expr.Any{ // as the plugin's ipMasq does
-		&expr.Meta{Key: expr.MetaKeyIIFNAME, Register: 1}, &expr.Cmp{Register: 1, Data: []byte("cni0\x00")}, &expr.Masq{},
-	}})
-	must(t, firewall.Flush())
-	a, b := m.newNamespace("a"), m.newNamespace("b")
-	m.connectTo(a, "10.88.0.1/24", "10.88.0.2", bridge)
-	m.connectTo(b, "10.88.0.1/24", "10.88.0.3", bridge)
-	m.register(a)
-	m.register(b)
+	pods := m.addBridge("a", "b")
+	a, b := pods[0], pods[1]
 	remote := m.addAddress("10.244.0.5")
 	m.serve(nil, remote, "remote")
 	m.serve(b, b.ips[0], "b")

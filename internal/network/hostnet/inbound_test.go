@@ -50,6 +50,7 @@ func TestInboundFlowsKeepTheirSourceAndReachOnlyPods(t *testing.T) {
 		return
 	}
 	m := newMachine(t)
+	m.policy.HostInbound = false
 	m.start()
 	m.connect(podCIDRs...)
 	a, b := m.addPod("a", `{}`), m.addPod("b", `{}`)

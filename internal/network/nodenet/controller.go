@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -42,7 +43,7 @@ const (
 	defaultDomain = "cluster.local"
 )
 
-// Options configure a Controller. Only Account, ClusterDNS, ClusterDomain, SnapshotChanged and Registerer are optional.
+// Options configure a Controller. Only Account, ClusterDNS, ClusterDomain, KubeletAPI, SnapshotChanged and Registerer are optional.
 type Options struct {
 	Settings
 	NodeName string
@@ -53,11 +54,22 @@ type Options struct {
 	PodIPs func() []netip.Addr
 	// LocalPods returns the pods of PodIPs by address.
 	LocalPods func() map[netip.Addr]*v1.Pod
+	// Pods returns the node's desired pods. Statuses, which costs more, returns the unfinished ones with their latest status, or false
+	// until they are all known.
+	Pods     func() []*v1.Pod
+	Statuses func() ([]*v1.Pod, bool)
+	// HostIPs returns the host's configured or detected IPs. HostIPsChanged is called when Controller.HostIPs replaces them.
+	HostIPs        func() []string
+	HostIPsChanged func()
+	// KubeletAPI is the address on which the kubelet API listens.
+	KubeletAPI netip.AddrPort
 	// Address is the IP on which the peer port listens.
 	Address string
 	Host    netpb.NetworkServiceClient
 	// HostState returns when the link last went up or down, and whether the runtime reports NetworkReady.
 	HostState func() (linkChanged time.Time, networkReady bool)
+	// HostDown returns since when the host has not responded, or the zero time.
+	HostDown func() time.Time
 	// Client has the node's identity. Account has the process's own credentials, and is preferred for the requests that the Node
 	// authorizer does not allow.
 	Client, Account kubernetes.Interface
@@ -85,6 +97,9 @@ type Controller struct {
 	markDecided func()
 	dnsServers  atomic.Pointer[[]string]
 	hostRoutes  atomic.Bool // whether the host has them
+	// enabled is whether the cluster network is on, and hostAddresses replaces the host's IPs unless it is empty. Both are nil until known.
+	enabled       atomic.Pointer[bool]
+	hostAddresses atomic.Pointer[[]netip.Addr]
 
 	identity  *peer.Identity
 	directory atomic.Pointer[peer.Directory]
@@ -113,8 +128,11 @@ type Controller struct {
 	local      snapshot.Local
 	localPods  map[netip.Addr]types.UID
 	unfiltered bool
-	// warned holds the pods that have the event ReasonUnreachable.
-	warned    map[v1.ObjectReference]string
+	// stale is the table's Stale, and podState the result of describePods, at the last rebuild.
+	stale    bool
+	podState map[types.UID]bool
+	// warned holds the pod events that have been recorded and still apply.
+	warned    map[podWarning]string
 	sent      *netpb.ConfigureRequest
 	sentCIDRs []string // from the last request that had any
 	offReason *string  // as last logged
@@ -217,6 +235,9 @@ func (c *Controller) Run(ctx context.Context) {
 			return
 		case <-ticker.C():
 			c.dialer.Prune()
+			if c.tunnels != nil && !maps.Equal(c.podState, c.describePods()) {
+				c.notify()
+			}
 		case <-c.changed:
 			if c.tunnels == nil {
 				break
@@ -274,4 +295,5 @@ func (c *Controller) logState(offReason string) {
 		c.opts.Logger.Info("Cluster network is off", "reason", offReason)
 	}
 	c.offReason = &offReason
+	c.enabled.Store(new(offReason == ""))
 }

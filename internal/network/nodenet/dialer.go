@@ -56,7 +56,7 @@ type stickiness struct {
 	expires  time.Time
 }
 
-// NewDialer returns a Dialer that rejects every flow until it has a table. podIPs returns the IPs of the node's running pods.
+// NewDialer returns a Dialer whose clients must retry until it has a table. podIPs returns the IPs of the node's running pods.
 func NewDialer(podIPs func() []netip.Addr, clk clock.Clock) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk, sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}}
 	d.table.Store(&services.Table{})
@@ -106,7 +106,7 @@ func (d *Dialer) forget(flow *tunnel.Flow) {
 }
 
 // Prune ends the flows of pods that are gone, and the UDP flows whose endpoint is gone so that the next datagram gets another.
-// TCP connections outlive their endpoint's removal, as they do with kube-proxy.
+// TCP connections outlive their endpoint's removal, as they do with kube-proxy, and so do UDP flows to a pod's own address.
 func (d *Dialer) Prune() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -124,7 +124,7 @@ func (d *Dialer) Prune() {
 	for flow, endpoint := range d.endpoints {
 		if gone(client{flow.Source.Addr(), destinationOf(flow)}) {
 			flow.AbortIfIdle(netpb.Reason_REASON_UNKNOWN_SOURCE)
-		} else if flow.Protocol == netpb.Protocol_PROTOCOL_UDP {
+		} else if flow.Protocol == netpb.Protocol_PROTOCOL_UDP && endpoint != flow.Destination {
 			if backends, _ := lookup(table, destinationOf(flow)); !slices.Contains(backends.Addresses, endpoint) {
 				flow.Abort(netpb.Reason_REASON_UNSPECIFIED)
 			}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"slices"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 	"github.com/tombolo-dev/tombolo/internal/network/router"
@@ -20,7 +19,7 @@ func (d *Dialer) Serve(flow *tunnel.Flow) {
 	source := flow.Source.Addr()
 	switch {
 	case !d.await(flow.Context(), func() bool { return isHost(d.table.Load(), source) || d.isPod(source) && d.policyKnows(source) }):
-		flow.Abort(netpb.Reason_REASON_UNKNOWN_SOURCE)
+		flow.Abort(d.unknown(source, netpb.Reason_REASON_UNKNOWN_SOURCE))
 	case isListener(destinationOf(flow)):
 		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
 	default:
@@ -31,10 +30,19 @@ func (d *Dialer) Serve(flow *tunnel.Flow) {
 // ServePeer handles a flow from a gateway or another node, whose source is already verified. It reaches only this node's pods.
 func (d *Dialer) ServePeer(flow *tunnel.Flow) {
 	if !netpb.Contains(d.table.Load().PodCIDRs, flow.Destination.Addr()) {
-		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
+		flow.Abort(d.unknown(flow.Destination.Addr(), netpb.Reason_REASON_UNKNOWN_DESTINATION))
 		return
 	}
 	d.forward(flow, flow.Destination)
+}
+
+// unknown returns the reason for a flow whose pod is not known to run. A process that has just started may only lack its table or
+// its first observation of the pod, so the client must retry instead of being refused.
+func (d *Dialer) unknown(pod netip.Addr, reason netpb.Reason) netpb.Reason {
+	if table := d.table.Load(); table.Cluster == nil || table.Reported(pod) {
+		return netpb.Reason_REASON_LINK_DOWN
+	}
+	return reason
 }
 
 // isListener reports whether a flow arrived at a port of the node process. Such a destination has no address.
@@ -50,7 +58,7 @@ func lookup(table *services.Table, d services.Destination) (services.Backends, b
 
 // isHost reports whether addr is the source of the host's own connections, and those may reach the cluster.
 func isHost(table *services.Table, addr netip.Addr) bool {
-	return table.Cluster.GetHostRoutes() && slices.ContainsFunc(table.PodCIDRs, func(cidr netip.Prefix) bool { return router.HostAddress(cidr) == addr })
+	return table.Cluster.GetHostRoutes() && table.IsHost(addr)
 }
 
 // serveService selects an endpoint for the flow's destination.
@@ -58,7 +66,7 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 	backends, known := lookup(d.table.Load(), destinationOf(flow))
 	switch {
 	case !known:
-		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
+		flow.Abort(d.unknown(netip.Addr{}, netpb.Reason_REASON_UNKNOWN_DESTINATION))
 	case len(backends.Addresses) == 0:
 		flow.Abort(netpb.Reason_REASON_NO_ENDPOINTS)
 	default:
@@ -71,11 +79,14 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	table, next := d.table.Load(), tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
 	local := netpb.Contains(table.PodCIDRs, endpoint.Addr())
+	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	switch {
-	case local && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
-		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
+	case local && !isKubelet && !d.await(flow.Context(), func() bool { return d.accepts(next) }):
+		flow.Abort(d.unknown(endpoint.Addr(), netpb.Reason_REASON_UNKNOWN_DESTINATION))
 	case !d.allowed(flow.Context(), table, next):
 		flow.Abort(netpb.Reason_REASON_NETWORK_POLICY)
+	case isKubelet:
+		flow.Connect(net.Dialer{}, kubeletAPI)
 	case local:
 		flow.Forward(d.ToHost, next)
 	case netpb.Contains(table.Peers, endpoint.Addr()):
@@ -89,6 +100,15 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	default:
 		flow.Connect(net.Dialer{}, endpoint)
 	}
+}
+
+// accepts reports whether a destination on this node's host is a running pod, or a port that a pod on the host network declares.
+func (d *Dialer) accepts(t tunnel.Target) bool {
+	addr := t.Destination.Addr()
+	if table := d.table.Load(); table.IsHost(addr) {
+		return table.HostPortOpen(services.Port{Protocol: t.Protocol, Number: t.Destination.Port()})
+	}
+	return d.isPod(addr) && d.policyKnows(addr)
 }
 
 // policyKnows reports whether the NetworkPolicies of a pod on this node can be evaluated, or need not be.

@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/services"
 	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -27,6 +28,8 @@ import (
 const (
 	// hostTimeout leaves time to copy the plugin to a slow disk.
 	hostTimeout = time.Minute
+	// hostDownTimeout replaces hostTimeout while the host does not respond.
+	hostDownTimeout = 2 * time.Second
 	// apiTimeout is short, because pod traffic waits for a reconciliation after each reconnection.
 	apiTimeout = 5 * time.Second
 	// claimPeriod is how often the node verifies that its Leases still exist.
@@ -60,9 +63,10 @@ func (c *Controller) reconcile(ctx context.Context) error {
 
 // configure returns why the cluster network is off, or "". It adds the problems that need the owner's attention to found.
 func (c *Controller) configure(ctx context.Context, found warnings) (offReason string, err error) {
-	host, err := callHost(ctx, c.opts.Host.Inspect, &netpb.InspectRequest{})
+	host, err := callHost(ctx, c, c.opts.Host.Inspect, &netpb.InspectRequest{})
 	if errdefs.IsNotImplemented(err) {
 		c.turnOff(ctx)
+		c.setHostAddresses(false)
 		return "the host runs a version without the cluster network: upgrade tombolo host", nil
 	} else if err != nil {
 		return "", err
@@ -88,6 +92,9 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		c.ownCIDRs, _ = netpb.Parse(req.PodCidrs, netip.ParsePrefix)
 	}
 	c.claimPending = isTransient(err) && len(c.ownCIDRs) == 0
+	if !c.claimPending {
+		c.setHostAddresses(decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
+	}
 	return c.configureCluster(ctx, req, host, decision.NoClusterNetwork, found)
 }
 
@@ -106,6 +113,7 @@ func (c *Controller) configureCluster(
 	if offReason == "" {
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
+		c.addUnmetSettings(found, host, state.GetCluster())
 		c.ensureTunnels(ctx)
 		if err := c.listenForPeers(ctx); err != nil {
 			found.add(netpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
@@ -146,6 +154,22 @@ func addProblems(found warnings, host *netpb.InspectResponse, d Decision) {
 		if d.BuiltIn && !chain.GetManaged() {
 			found.add(netpb.ReasonForwardingBlocked, "Forwarding is restricted: %s", ForwardingRemedy(chain.GetName()))
 		}
+	}
+}
+
+// addUnmetSettings adds what the settings ask for, or pods expect, and the host or the cluster lacks.
+func (c *Controller) addUnmetSettings(found warnings, host *netpb.InspectResponse, cluster *netpb.Cluster) {
+	if len(cluster.GetDnsServers()) == 0 {
+		found.add(netpb.ReasonNoClusterDNS, "The cluster has no DNS Service, so pods use the host's nameservers and cannot resolve Services: %s", services.NoDNSRemedy)
+	}
+	if (len(c.opts.Egress) > 0 || c.opts.HostNodePorts) && !host.GetCapturesPorts() {
+		found.add(netpb.ReasonClusterNetworkFailed, "The host ignores --egress-cidrs and --host-node-ports: upgrade tombolo host")
+	}
+	if c.opts.HostNodePorts && c.externalCNI {
+		found.add(netpb.ReasonClusterNetworkFailed, "The host serves no NodePorts: --host-node-ports needs the built-in pod network")
+	}
+	if c.opts.HostInbound && (c.externalCNI || !host.GetAcceptsHostInbound()) {
+		found.add(netpb.ReasonClusterNetworkFailed, "The cluster cannot reach pods with hostNetwork: %s", hostInboundRemedy)
 	}
 }
 
@@ -212,7 +236,7 @@ func (c *Controller) domain() string { return cmp.Or(c.opts.ClusterDomain, defau
 
 func (c *Controller) send(ctx context.Context, req *netpb.ConfigureRequest) error {
 	c.sent = nil
-	resp, err := callHost(ctx, c.opts.Host.Configure, req)
+	resp, err := callHost(ctx, c, c.opts.Host.Configure, req)
 	if err != nil {
 		return err
 	}
@@ -241,9 +265,26 @@ func (c *Controller) send(ctx context.Context, req *netpb.ConfigureRequest) erro
 
 const maxHostWarnings = 16
 
-func callHost[Req, Resp proto.Message](ctx context.Context, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req) (Resp, error) {
+// callHost gives up early while the host is down, because the NodePorts' backends must follow the cluster in the meantime.
+func callHost[Req, Resp proto.Message](
+	ctx context.Context, c *Controller, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
+) (Resp, error) {
 	ctx, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
+	c.running.Go(func() {
+		ticker := c.opts.Clock.NewTicker(hostDownTimeout)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C():
+				if !c.opts.HostDown().IsZero() {
+					cancel()
+				}
+			}
+		}
+	})
 	resp, err := rpc(ctx, req)
 	return resp, errgrpc.ToNative(err)
 }

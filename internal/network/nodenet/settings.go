@@ -52,6 +52,10 @@ type Settings struct {
 	// NetworkPolicy enforces NetworkPolicies, and NodePorts serves NodePorts at the node's IP.
 	NetworkPolicy, NodePorts bool
 	Expose                   []services.Exposed
+	// Egress holds the destinations outside the cluster that the node dials for pods.
+	Egress []services.Egress
+	// HostInbound makes hostNetwork pods reachable from the cluster, and HostNodePorts serves NodePorts at the host's addresses.
+	HostInbound, HostNodePorts bool
 }
 
 // watched returns the resources that the node must be allowed to list and watch.

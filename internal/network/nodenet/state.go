@@ -5,11 +5,14 @@ package nodenet
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/netip"
 
+	"github.com/containerd/errdefs"
 	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
@@ -33,7 +36,7 @@ func (c *Controller) watch(ctx context.Context) error {
 	informers := c.watcher.informers()
 	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
 	connected := c.tunnels != nil && c.tunnels.Err() == nil
-	if c.peers == nil && (c.opts.PodToPod || c.usesPeerPort()) && (!c.peersDenied || connected) {
+	if c.peers == nil && (c.opts.PodToPod || c.opts.PeerPort >= 0) && (!c.peersDenied || connected) {
 		peers, err := withCredentials(ctx, c, peer.NewWatch)
 		switch {
 		case err == nil:
@@ -44,7 +47,7 @@ func (c *Controller) watch(ctx context.Context) error {
 			return err
 		default: // Services and the gateway work without this permission
 			c.peersDenied = true
-			c.opts.Logger.Info("Pods cannot reach other Tombolo hosts; grant list and watch on nodes and on leases in kube-node-lease", "error", err)
+			c.opts.Logger.Info("Pods cannot reach other Tombolo hosts, or the unlisted ports of headless Services; grant list and watch on nodes and on leases in kube-node-lease", "error", err)
 		}
 	}
 	if c.peers != nil {
@@ -52,7 +55,13 @@ func (c *Controller) watch(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	return informers.AwaitSync(ctx)
+	if err := informers.AwaitSync(ctx); err != nil {
+		return err
+	}
+	if _, known := c.opts.Statuses(); !known { // without them, stale EndpointSlices would take the local backends from the host
+		return fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
+	}
+	return nil
 }
 
 // rebuild updates the node's own state from the informers, and returns the host's part of it.
@@ -60,7 +69,14 @@ func (c *Controller) rebuild(ctx context.Context) *netpb.ConfigureRequest {
 	in := services.Input{
 		Node: c.opts.NodeName, Own: append(interfaceAddresses(), c.opts.NodeIP()), Pool: WholePool(c.opts.Pool),
 		PodCIDRs: c.ownCIDRs, Inbound: c.hostAccepts, HostRoutes: c.opts.HostRoutes, Expose: c.opts.Expose,
-		ClusterDNS: c.opts.ClusterDNS, Domain: c.domain(),
+		ClusterDNS: c.opts.ClusterDNS, Domain: c.domain(), Egress: c.opts.Egress, KubeletAPI: c.opts.KubeletAPI,
+		HostInbound: c.ReplacesHostIPs(), HostNodePorts: c.opts.HostNodePorts,
+	}
+	c.podState = c.describePods()
+	in.OwnPods, _ = c.opts.Statuses()
+	in.HostIPs, _ = netpb.Parse(c.HostIPs(), netip.ParseAddr) // they are validated already
+	if in.KubeletAPI.Addr().IsUnspecified() {
+		in.KubeletAPI = netip.AddrPortFrom(c.opts.NodeIP(), in.KubeletAPI.Port())
 	}
 	if node := c.opts.Node(); node != nil {
 		in.Zone = node.Labels[v1.LabelTopologyZone]
@@ -70,23 +86,40 @@ func (c *Controller) rebuild(ctx context.Context) *netpb.ConfigureRequest {
 	}
 	c.watcher.fill(&in)
 	if c.peers != nil {
+		in.Machines = objectcache.List[*v1.Node](c.peers.Nodes)
 		directory := c.peers.Directory(in.Pool)
 		if c.directory.Store(directory); c.usesPeerPort() {
 			in.Peers = directory.Reachable(c.opts.NodeName)
 		}
 	}
 	if c.opts.PodToPod {
-		if in.Pods = objectcache.List[*v1.Pod](c.watcher.pods); c.peers != nil {
-			in.Nodes = objectcache.List[*v1.Node](c.peers.Nodes)
-		}
+		in.Pods, in.Nodes = objectcache.List[*v1.Pod](c.watcher.pods), in.Machines
 	}
 	table := services.Build(in)
 	req := &netpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.rebuildPolicies(table)}
-	c.local = table.Local
+	c.local, c.stale = table.Local, table.Stale
 	c.dialer.SetTable(table)
 	c.listeners.sync(ctx, table.Listeners)
-	c.warnUnreachable(ctx, table.Backing)
+	c.warnPods(ctx, table)
 	return req
+}
+
+// describePods returns what a rebuild needs to know of the pods beyond the EndpointSlices: which pods use the host network and, while
+// the slices are stale, which are ready.
+func (c *Controller) describePods() map[types.UID]bool {
+	state := map[types.UID]bool{}
+	for _, pod := range c.opts.Pods() {
+		if pod.Spec.HostNetwork {
+			state[pod.UID] = false
+		}
+	}
+	if c.stale {
+		pods, _ := c.opts.Statuses()
+		for _, pod := range pods {
+			state[pod.UID] = services.IsReady(pod)
+		}
+	}
+	return state
 }
 
 func interfaceAddresses() (own []netip.Addr) {

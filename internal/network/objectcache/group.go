@@ -73,6 +73,7 @@ func strip(object any) (any, error) {
 		return pod, nil
 	case *v1.Node:
 		node := &v1.Node{ObjectMeta: identity(&o.ObjectMeta), Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs}, Status: v1.NodeStatus{Addresses: o.Status.Addresses}}
+		node.Status.NodeInfo.KubeletVersion = o.Status.NodeInfo.KubeletVersion
 		node.Annotations = map[string]string{netpb.AnnotationPeer: o.Annotations[netpb.AnnotationPeer]}
 		return node, nil
 	case metav1.Object:

@@ -19,19 +19,24 @@ import (
 // metadataServers are the cloud metadata addresses that are not link-local: those of AWS and Google over IPv6, and of Alibaba.
 var metadataServers = []netip.Addr{netip.MustParseAddr("fd00:ec2::254"), netip.MustParseAddr("fd20:ce::254"), netip.MustParseAddr("100.100.100.200")}
 
+// sliceController manages the EndpointSlices whose conditions follow those of the pods.
+const sliceController = "endpointslice-controller.k8s.io"
+
 // endpoint is one backend of a Service port.
 type endpoint struct {
 	address netip.AddrPort
 	// draining is true for a terminating endpoint that still serves.
 	local, ready, draining bool
-	hints                  discoveryv1.EndpointHints
-	target                 *v1.ObjectReference
+	// readyOnHost is true for a pod of this node that is ready by its own latest status.
+	readyOnHost bool
+	hints       discoveryv1.EndpointHints
+	target      *v1.ObjectReference
 }
 
 // stored returns the endpoint for Table.Local.
 func (e endpoint) stored(service *v1.Service) snapshot.Endpoint {
 	stored := snapshot.Endpoint{Address: e.address.Addr(), Port: e.address.Port(), Ready: e.ready}
-	if e.target != nil && e.target.Kind == "Pod" {
+	if isPod(e.target) {
 		stored.Pod, stored.PodName, stored.PublishNotReady = e.target.UID, e.target.Namespace+"/"+e.target.Name, service.Spec.PublishNotReadyAddresses
 	}
 	return stored
@@ -60,7 +65,11 @@ func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr net
 func parseAddress(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(text)
 	addr = addr.Unmap()
-	return addr, err == nil && addr.IsGlobalUnicast() && addr.Zone() == "" && !slices.Contains(metadataServers, addr)
+	return addr, err == nil && dialable(addr)
+}
+
+func dialable(addr netip.Addr) bool {
+	return addr.IsGlobalUnicast() && !addr.Is4In6() && addr.Zone() == "" && !slices.Contains(metadataServers, addr)
 }
 
 // endpoints returns the usable endpoints of a Service port in one IP family, sorted by address.
@@ -75,11 +84,7 @@ func (b *builder) endpoints(service *v1.Service, own []*discoveryv1.EndpointSlic
 		}
 		for _, e := range slice.Endpoints {
 			if addr, local, usable := b.locate(service, &e); usable && addr.Is4() == ipv4 {
-				all = append(all, endpoint{
-					address: addrPort(addr, *slice.Ports[index].Port), local: local, ready: ptr.Deref(e.Conditions.Ready, true),
-					draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
-					hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}), target: e.TargetRef,
-				})
+				all = append(all, b.endpoint(slice, &e, addrPort(addr, *slice.Ports[index].Port), local))
 			}
 		}
 	}
@@ -87,12 +92,29 @@ func (b *builder) endpoints(service *v1.Service, own []*discoveryv1.EndpointSlic
 	return all
 }
 
-// selectEndpoints applies internalTrafficPolicy, readiness and the hints of trafficDistribution.
-func (b *builder) selectEndpoints(service *v1.Service, all []endpoint) []endpoint {
-	if ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal {
-		all = filter(all, func(e endpoint) bool { return e.local })
+func (b *builder) endpoint(slice *discoveryv1.EndpointSlice, e *discoveryv1.Endpoint, address netip.AddrPort, local bool) endpoint {
+	return endpoint{
+		address: address, local: local, ready: ptr.Deref(e.Conditions.Ready, true),
+		draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
+		hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}), target: e.TargetRef,
+		readyOnHost: local && isPod(e.TargetRef) && !ptr.Deref(e.Conditions.Terminating, false) &&
+			slice.Labels[discoveryv1.LabelManagedBy] == sliceController &&
+			slices.Contains(b.ready[e.TargetRef.Namespace+"/"+e.TargetRef.Name], address.Addr()),
 	}
-	return b.selectServing(all)
+}
+
+func isPod(target *v1.ObjectReference) bool { return target != nil && target.Kind == "Pod" }
+
+// asOnHost returns the endpoints as the host's own clients must see them. The pods of a host that was unreachable are not ready in
+// their EndpointSlices until some time after its return, but they never stopped serving.
+func (b *builder) asOnHost(all []endpoint) []endpoint {
+	all = slices.Clone(all)
+	for i, e := range all {
+		if e.readyOnHost && !e.ready {
+			all[i].ready, b.table.Stale = true, true
+		}
+	}
+	return all
 }
 
 // selectServing applies readiness and the hints of trafficDistribution.

@@ -75,6 +75,9 @@ func (b *builder) addInbound(service *v1.Service, own []*discoveryv1.EndpointSli
 			all := b.endpoints(service, own, port, ip.Is4())
 			key := nodePortKey(Destination{protocol, addrPort(ip, port.NodePort)})
 			b.table.nodePorts[key] = b.inboundBackends(service, all, false)
+			if b.HostNodePorts {
+				b.addHostNodePort(service, key, all)
+			}
 			taken := slices.ContainsFunc(b.Expose, func(e Exposed) bool { return e.Number == key.Address.Port() })
 			if b.NodeIP.IsValid() && b.NodeIP.Is4() == ip.Is4() && !taken {
 				onlyLocal := service.Spec.ExternalTrafficPolicy == v1.ServiceExternalTrafficPolicyLocal
@@ -93,6 +96,14 @@ func (b *builder) addInbound(service *v1.Service, own []*discoveryv1.EndpointSli
 	}
 }
 
+// addHostNodePort lets the host serve a NodePort with its pods outside the host network, whose replies pass through the router.
+func (b *builder) addHostNodePort(service *v1.Service, frontend Destination, all []endpoint) {
+	local := slices.DeleteFunc(b.asOnHost(all), func(e endpoint) bool {
+		return !netpb.Contains(b.PodCIDRs, e.address.Addr()) || b.table.IsHost(e.address.Addr())
+	})
+	b.addLocal(service, frontend, local, b.selectServing(local))
+}
+
 // inboundBackends selects among the endpoints that the node can connect to. It reaches a local one only through the host's tunnel.
 func (b *builder) inboundBackends(service *v1.Service, all []endpoint, onlyLocal bool) Backends {
 	backends := Backends{Affinity: affinityOf(service)}
@@ -107,11 +118,16 @@ func (b *builder) inboundBackends(service *v1.Service, all []endpoint, onlyLocal
 func (b *builder) addBacking(service *v1.Service, own []*discoveryv1.EndpointSlice) {
 	for _, slice := range own {
 		for _, e := range slice.Endpoints {
-			if ptr.Deref(e.NodeName, "") != b.Node || e.TargetRef == nil || e.TargetRef.Kind != "Pod" {
+			if ptr.Deref(e.NodeName, "") != b.Node || !isPod(e.TargetRef) {
 				continue
 			}
-			if addr, _, usable := b.locate(service, &e); usable && netpb.Contains(b.PodCIDRs, addr) {
-				b.table.Backing[v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: e.TargetRef.Namespace, Name: e.TargetRef.Name, UID: e.TargetRef.UID}] = service.Name
+			pod := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: e.TargetRef.Namespace, Name: e.TargetRef.Name, UID: e.TargetRef.UID}
+			switch addr, _, usable := b.locate(service, &e); {
+			case !usable || len(b.PodCIDRs) == 0:
+			case netpb.Contains(b.PodCIDRs, addr):
+				b.table.Backing[pod] = service.Name
+			case slices.Contains(b.HostIPs, addr):
+				b.table.HostBacking[pod] = service.Name
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -29,6 +30,18 @@ func StatusAddresses(pod *v1.Pod) (addresses []netip.Addr) {
 		}
 	}
 	return addresses
+}
+
+// indexMachines cannot vouch for the pods of other Tombolo nodes, whose hosts' addresses are not in their Nodes.
+func (b *builder) indexMachines() {
+	b.ordinary, b.machines = map[string]bool{}, map[netip.Addr]bool{}
+	for _, node := range b.Machines {
+		for _, address := range node.Status.Addresses {
+			if addr, valid := parseAddress(address.Address); valid {
+				b.machines[addr], b.ordinary[node.Name] = true, !strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
+			}
+		}
+	}
 }
 
 // addPods makes the pods of other nodes and the nodes' NodePorts reachable by address. The host captures a node's whole pod CIDR if the

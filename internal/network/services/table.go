@@ -8,12 +8,10 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -40,6 +38,17 @@ type Input struct {
 	// Pods, and the NodePorts of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
 	Pods  []*v1.Pod
 	Nodes []*v1.Node
+	// Machines are all Nodes, if the node may watch them. They show which endpoints are pods with their own address.
+	Machines []*v1.Node
+	// OwnPods are this node's unfinished pods, with their latest status.
+	OwnPods []*v1.Pod
+	// Egress holds the destinations outside the cluster that the node dials for pods.
+	Egress []Egress
+	// KubeletAPI is the address of the node's kubelet API, which pods reach at HostIPs.
+	KubeletAPI netip.AddrPort
+	HostIPs    []netip.Addr
+	// HostInbound opens the declared ports of the pods on the host network, and HostNodePorts serves NodePorts on the host.
+	HostInbound, HostNodePorts bool
 	// NodeIP, if valid, is the address at which the node serves NodePorts.
 	NodeIP netip.Addr
 	Expose []Exposed
@@ -74,6 +83,10 @@ type Table struct {
 	Listeners map[Port]Backends
 	// Backing holds the pods on this node's host that a Service selects, with the name of one such Service. Exposed Services are left out.
 	Backing map[v1.ObjectReference]string
+	// HostBacking is like Backing, for the pods on the host network that have no address in PodCIDRs.
+	HostBacking map[v1.ObjectReference]string
+	// Stale is set if Cluster uses a pod that is ready although its EndpointSlice does not show that yet.
+	Stale bool
 	// DNSEndpoints are the UDP backends of the cluster DNS, on any node.
 	DNSEndpoints []netip.AddrPort
 
@@ -83,6 +96,15 @@ type Table struct {
 	// nodePorts holds the backends of the NodePorts at the addresses in nodes. The keys have an unspecified address of their IP family.
 	nodePorts map[Destination]Backends
 	nodes     map[netip.Addr]bool
+	// egress is dialed except at the addresses in internal.
+	egress   []Egress
+	internal []netip.Prefix
+	// kubelet holds the destinations that lead to kubeletAPI.
+	kubelet    map[netip.AddrPort]bool
+	kubeletAPI netip.AddrPort
+	// hostPorts holds the open ports at the host's address in PodCIDRs, and reported the addresses in the statuses of OwnPods.
+	hostPorts map[Port]bool
+	reported  map[netip.Addr]bool
 }
 
 // Lookup returns the endpoints for a destination. It returns false if the node must not dial it.
@@ -93,7 +115,7 @@ func (t *Table) Lookup(d Destination) (Backends, bool) {
 	if backends, ok := t.nodePorts[nodePortKey(d)]; ok && t.nodes[d.Address.Addr()] {
 		return backends, true
 	}
-	if t.anyPort[d.Address.Addr()] || netpb.Contains(t.Peers, d.Address.Addr()) {
+	if t.anyPort[d.Address.Addr()] || netpb.Contains(t.Peers, d.Address.Addr()) || t.allowsEgress(d.Address) {
 		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
 	}
 	return Backends{}, false
@@ -103,8 +125,6 @@ var protocols = map[v1.Protocol]netpb.Protocol{
 	"": netpb.Protocol_PROTOCOL_TCP, v1.ProtocolTCP: netpb.Protocol_PROTOCOL_TCP, v1.ProtocolUDP: netpb.Protocol_PROTOCOL_UDP,
 }
 
-const dnsPort = 53
-
 type builder struct {
 	Input
 	table    *Table
@@ -112,6 +132,11 @@ type builder struct {
 	names    map[string][]string
 	// virtual holds the ClusterIPs, because ServiceCIDRs may be unknown.
 	virtual map[netip.Addr]bool
+	// ordinary holds the names of the Machines that run a kubelet, and machines the addresses of all.
+	ordinary map[string]bool
+	machines map[netip.Addr]bool
+	// ready holds the addresses of the OwnPods that are ready, by namespace/name. A static pod's endpoint has another UID.
+	ready map[string][]netip.Addr
 }
 
 // Build computes the table.
@@ -119,14 +144,17 @@ func Build(in Input) *Table {
 	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, virtual: map[netip.Addr]bool{}, table: &Table{
 		backends: map[Destination]Backends{}, anyPort: map[netip.Addr]bool{},
 		nodePorts: map[Destination]Backends{}, nodes: map[netip.Addr]bool{},
+		kubelet: map[netip.AddrPort]bool{}, hostPorts: map[Port]bool{}, reported: map[netip.Addr]bool{}, HostBacking: map[v1.ObjectReference]string{},
 		PodCIDRs: in.PodCIDRs, Peers: in.Peers, Listeners: map[Port]Backends{}, Backing: map[v1.ObjectReference]string{},
 		Local:   snapshot.Local{Names: map[string][]snapshot.Endpoint{}},
 		Cluster: &netpb.Cluster{ServiceCidrs: netpb.Strings(in.ServiceCIDRs), Domain: in.Domain, DnsServers: in.ClusterDNS, HostRoutes: in.HostRoutes},
 	}}
 	cluster := b.table.Cluster
 	if len(cluster.DnsServers) == 0 {
-		cluster.DnsServers = discoverDNS(in.Services)
+		cluster.DnsServers = DiscoverDNS(in.Services)
 	}
+	b.indexMachines()
+	b.indexOwnPods()
 	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
 	for _, slice := range in.Slices {
 		name := types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
@@ -137,8 +165,12 @@ func Build(in Input) *Table {
 			b.virtual[ip] = true
 		}
 	}
+	slicesOf := func(service *v1.Service) []*discoveryv1.EndpointSlice {
+		return byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
+	}
 	for _, service := range in.Services {
-		own := byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
+		own := slicesOf(service)
+		cluster.ServiceNames = append(cluster.ServiceNames, b.name(service, ""))
 		if service.Spec.ClusterIP == v1.ClusterIPNone {
 			b.addHeadless(service, own)
 		}
@@ -148,8 +180,13 @@ func Build(in Input) *Table {
 		b.addInbound(service, own)
 	}
 	b.addPods()
+	b.addExternal(slicesOf)
+	b.addKubelet()
+	b.addEgress()
 	cluster.EndpointAddresses = netpb.Strings(slices.SortedFunc(maps.Keys(b.captured), netip.Addr.Compare))
 	slices.Sort(cluster.ServiceCidrs)
+	slices.Sort(cluster.ServiceNames)
+	b.sortRecords()
 	slices.SortFunc(cluster.LocalServices, func(a, b *netpb.LocalService) int {
 		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
 	})
@@ -177,53 +214,61 @@ func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discov
 	if !netpb.Contains(b.ServiceCIDRs, ip) { // the ServiceCIDR API is absent or not readable
 		cluster.ServiceCidrs = append(cluster.ServiceCidrs, netip.PrefixFrom(ip, ip.BitLen()).String())
 	}
-	affinity := affinityOf(service)
 	for _, port := range service.Spec.Ports {
 		protocol, supported := protocols[port.Protocol]
 		if !supported {
 			continue
 		}
-		var local, remote []netip.AddrPort
 		all := b.endpoints(service, own, port, ip.Is4())
-		for _, e := range b.selectEndpoints(service, all) {
-			if e.local {
-				local = append(local, e.address)
-			} else {
-				remote = append(remote, e.address)
-			}
-		}
-		frontend := addrPort(ip, port.Port)
-		b.addLocal(service, snapshot.Service{Protocol: protocol, Frontend: frontend, AffinitySeconds: uint32(affinity.Seconds())}, all)
+		onlyLocal := ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal
+		frontend := Destination{protocol, addrPort(ip, port.Port)}
+		local := b.addLocal(service, frontend, all, b.addRemote(service, frontend, all, onlyLocal))
 		if protocol == netpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(cluster.DnsServers, ip.String()) {
-			b.table.DNSEndpoints = slices.Concat(b.table.DNSEndpoints, local, remote)
+			b.table.DNSEndpoints = slices.Concat(b.table.DNSEndpoints, local, b.table.backends[frontend].Addresses)
 		}
-		b.table.backends[Destination{protocol, frontend}] = Backends{Addresses: remote, Affinity: affinity}
-		if len(local) > 0 {
-			cluster.LocalServices = append(cluster.LocalServices, &netpb.LocalService{
-				Protocol: protocol, Frontend: frontend.String(), Backends: netpb.Strings(local),
-				RemoteBackends: uint32(len(remote)), AffinitySeconds: uint32(affinity.Seconds()), //nolint:gosec // a slice length
-			})
-			b.names[b.name(service, "")] = netpb.Strings(clusterIPs(service))
+		if slices.ContainsFunc(all, func(e endpoint) bool { return e.local }) {
+			b.addServiceName(service, port, len(local) > 0)
 		}
 	}
 }
 
-// addLocal adds a Service port to Table.Local if it has endpoints on this host. It ignores the topology hints, because they assume
-// that other nodes are reachable.
-func (b *builder) addLocal(service *v1.Service, port snapshot.Service, all []endpoint) {
-	for _, e := range all {
-		if e.local {
-			port.Endpoints = append(port.Endpoints, e.stored(service))
+// addRemote selects the endpoints for the pods on this host, lets the node dial those on other nodes, and returns all of them.
+func (b *builder) addRemote(service *v1.Service, frontend Destination, all []endpoint, onlyLocal bool) []endpoint {
+	selected := b.selectServing(slices.DeleteFunc(b.asOnHost(all), func(e endpoint) bool { return onlyLocal && !e.local }))
+	backends := Backends{Affinity: affinityOf(service)}
+	for _, e := range selected {
+		if !e.local {
+			backends.Addresses = append(backends.Addresses, e.address)
 		}
 	}
-	if len(port.Endpoints) == 0 {
-		return
+	b.table.backends[frontend] = backends
+	return selected
+}
+
+// addLocal lets the host serve a frontend with the selected endpoints that it has, and returns those. Table.Local gets all endpoints on
+// the host instead, because the topology hints assume that other nodes are reachable.
+func (b *builder) addLocal(service *v1.Service, frontend Destination, all, selected []endpoint) (local []netip.AddrPort) {
+	stored := snapshot.Service{Protocol: frontend.Protocol, Frontend: frontend.Address, AffinitySeconds: uint32(affinityOf(service).Seconds())}
+	for _, e := range b.asOnHost(all) {
+		if e.local {
+			stored.Endpoints = append(stored.Endpoints, e.stored(service))
+		}
 	}
-	var addresses []snapshot.Endpoint
-	for _, ip := range clusterIPs(service) {
-		addresses = append(addresses, snapshot.Endpoint{Address: ip, Ready: true})
+	if len(stored.Endpoints) > 0 {
+		b.table.Local.Services = append(b.table.Local.Services, stored)
 	}
-	b.table.Local.Services, b.table.Local.Names[b.name(service, "")] = append(b.table.Local.Services, port), addresses
+	for _, e := range selected {
+		if e.local {
+			local = append(local, e.address)
+		}
+	}
+	if len(local) > 0 {
+		b.table.Cluster.LocalServices = append(b.table.Cluster.LocalServices, &netpb.LocalService{
+			Protocol: frontend.Protocol, Frontend: frontend.Address.String(), Backends: netpb.Strings(local),
+			RemoteBackends: uint32(len(selected) - len(local)), AffinitySeconds: stored.AffinitySeconds, //nolint:gosec // a slice length
+		})
+	}
+	return local
 }
 
 // addHeadless allows each endpoint whatever its conditions, as a pod network does: peers of a StatefulSet connect before they are ready.
@@ -233,24 +278,15 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 			addr, local, usable := b.locate(service, &e)
 			switch {
 			case !usable:
-			case !local:
-				// A slice also lacks ports if its pods lack the Service's named target ports.
-				b.addHeadlessEndpoint(addr, slice.Ports, len(service.Spec.Ports) == 0 && e.TargetRef != nil && e.TargetRef.Kind == "Pod")
+			case local:
+				b.addMember(service, slice, &e, addr)
 			default:
-				member := endpoint{address: addrPort(addr, 0), ready: ptr.Deref(e.Conditions.Ready, true), target: e.TargetRef}.stored(service)
-				b.addMember(b.name(service, ""), member)
-				if hostname := ptr.Deref(e.Hostname, ""); hostname != "" {
-					b.addMember(b.name(service, hostname+"."), member)
-				}
+				// A slice also lacks ports if its pods lack the Service's named target ports.
+				portless := len(slice.Ports) == 0 && len(service.Spec.Ports) == 0
+				ownAddress := b.ordinary[ptr.Deref(e.NodeName, "")] && !b.machines[addr]
+				b.addHeadlessEndpoint(addr, slice.Ports, isPod(e.TargetRef) && (portless || ownAddress))
 			}
 		}
-	}
-}
-
-// addMember adds an endpoint on this host to a name of a headless Service.
-func (b *builder) addMember(name string, e snapshot.Endpoint) {
-	if b.table.Local.Names[name] = append(b.table.Local.Names[name], e); e.Ready {
-		b.names[name] = append(b.names[name], e.Address.String())
 	}
 }
 
@@ -258,8 +294,9 @@ func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.Endpo
 	if netpb.Contains(b.ServiceCIDRs, addr) { // must not take over another Service's ClusterIP
 		return
 	}
-	if len(ports) == 0 && anyPort {
+	if anyPort {
 		b.captured[addr], b.table.anyPort[addr] = true, true
+		return
 	}
 	for _, port := range ports {
 		if protocol, supported := protocols[ptr.Deref(port.Protocol, "")]; supported && port.Port != nil {
@@ -267,31 +304,6 @@ func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.Endpo
 			b.captured[addr], b.table.backends[Destination{protocol, address}] = true, Backends{Addresses: []netip.AddrPort{address}}
 		}
 	}
-}
-
-func (b *builder) name(service *v1.Service, prefix string) string {
-	return strings.ToLower(prefix + service.Name + "." + service.Namespace + ".svc." + strings.TrimSuffix(b.Domain, ".") + ".")
-}
-
-// discoverDNS returns the ClusterIPs of the DNS Service. Distributions differ in its name, but nearly all keep the label.
-func discoverDNS(services []*v1.Service) []string {
-	var best *v1.Service
-	rank := func(s *v1.Service) int {
-		return slices.Index([]bool{s.Name == "kube-dns", s.Labels["k8s-app"] == "kube-dns", s.Name == "coredns"}, true)
-	}
-	for _, s := range services {
-		servesDNS := slices.ContainsFunc(s.Spec.Ports, func(p v1.ServicePort) bool { return p.Port == dnsPort && p.Protocol == v1.ProtocolUDP })
-		if s.Namespace != metav1.NamespaceSystem || rank(s) < 0 || !servesDNS || len(clusterIPs(s)) == 0 {
-			continue
-		}
-		if best == nil || cmp.Or(cmp.Compare(rank(s), rank(best)), cmp.Compare(s.Name, best.Name)) < 0 {
-			best = s
-		}
-	}
-	if best == nil {
-		return nil
-	}
-	return netpb.Strings(clusterIPs(best))
 }
 
 func clusterIPs(service *v1.Service) (ips []netip.Addr) {

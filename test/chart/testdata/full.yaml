@@ -79,6 +79,8 @@ cluster:
   podToPod: true
   enforceNetworkPolicy: true
   hostNetworkRoutes: true
+  hostNodePorts: true
+  egressCIDRs: ["10.20.0.0/16:5432", "192.0.2.7", "[2001:db8::1]:8000-8100"]
 gateway:
   enabled: true
   namespace: kube-system
