@@ -8,6 +8,8 @@
 //	name tcp|udp ADDRESS N            open N flows, and print the distinct names of the servers
 //	source tcp|udp ADDRESS            print the name of the server, and the client's address as the server sees it
 //	steady ADDRESS                    open 50 TCP connections a second until killed, and print the server's name or the error of each
+//	sample ADDRESS                    like steady, but 10 a second without waiting for each other; each line begins with the Unix time in ms
+//	kubelet ADDRESS                   print the status codes of a kubelet API's /pods, without and with the pod's token
 //	connect ADDRESS                   open a TCP connection and send nothing
 //	lookup tcp|udp NAME               resolve NAME over that transport, and print its addresses
 //	upload|download ADDRESS N         transfer N bytes and compare checksums; the sender half-closes the connection
