@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
+
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -27,7 +29,7 @@ func TestShortOutageIsADelay(t *testing.T) {
 			k := cluster.isolatedSite(t, "gap-"+kind, func(s *site) { must(t, s.reachBy(kind)); s.bare = true })
 			k.runNode()
 			must(t, k.awaitReady(t.Context()))
-			held := k.hold(k.create(k.pod(k.name, fmt.Sprintf(sessionScript, k.name, k.clusterIP("single"), servicePort), everlasting, everywhere)))
+			held := k.hold(k.create(k.pod(k.name, fmt.Sprintf(sessionScript, k.name, k.clusterIP("single"), servicePort), everywhere)))
 			k.put(k.name + "-talk")
 			k.awaitLines(k.name, 1)
 			firewall := [2]func(){func() { k.setLinkCut("-I") }, func() { k.setLinkCut("-D") }}
@@ -36,14 +38,40 @@ func TestShortOutageIsADelay(t *testing.T) {
 			k.requireSessionSurvives(45*time.Second, cable)
 			must(t, os.Remove(k.mark(k.name+"-talk")))
 			k.requireSessionSurvives(45*time.Second, firewall)
-			k.awaitLink(1, 0)
+			k.requireNoLinkLoss()
 			k.requireUnchanged(held)
 			if k.sshUser != "" {
-				k.requireSuccessorTakesOver()
+				k.requireSuccessorTakesOver(held.pod)
 				k.requireUnchanged(held)
 			}
 		})
 	}
+	t.Run("offline", func(t *testing.T) {
+		t.Parallel()
+		testHandBackOnSurvivingConnection(t, cluster)
+	})
+}
+
+// testHandBackOnSurvivingConnection lets the standby take over while the node keeps its connection. A pod that is deleted meanwhile
+// gets its hook and its stop signal once, although its deadline has passed.
+func testHandBackOnSurvivingConnection(t *testing.T, cluster *tester) {
+	k := cluster.isolatedSite(t, "gap-offline", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })
+	k.runNode("--offline", "--link-timeout=10m")
+	must(t, k.awaitReady(t.Context()))
+	held := k.hold(k.create(k.backend(k.name)))
+	late := k.create(k.pod("gap-late", `trap "echo x >> /marks/gap-late-term; exit 0" TERM; sleep 1d & wait`,
+		everywhere, grace(10), preStop("echo x >> /marks/gap-late-hook")))
+	k.awaitCheckpoint(held.pod, late)
+	k.setLinkCut("-I")
+	k.remove(late)
+	awaitLog(t, k.hostProc, logTakeover)
+	k.setLinkCut("-D")
+	k.awaitHandBack(1)
+	k.awaitRemoteBackend(held.pod)
+	k.awaitGone(late, usual)
+	k.requireRuns(map[string]int{"gap-late-hook": 1, "gap-late-term": 1})
+	k.requireNoLinkLoss()
+	k.requireUnchanged(held)
 }
 
 // requireSessionSurvives interrupts the link of the pod that runs sessionScript, and requires that the echo resumes.
@@ -69,20 +97,30 @@ func (k *tester) requireSessionSurvives(outage time.Duration, fault [2]func()) {
 
 // requireSuccessorTakesOver replaces the node process without the SSH server noticing. The old host process must not keep the root
 // directory until its timeout.
-func (k *tester) requireSuccessorTakesOver() {
+func (k *tester) requireSuccessorTakesOver(pod *v1.Pod) {
 	k.Helper()
-	reached := func() error {
-		_, err := k.tryKubectl(nil, "logs", k.name)
-		return err
-	}
 	k.runNode("--link-timeout=1h")
-	eventually(k.T, usual, "the log of the pod", reached)
+	k.awaitRemoteBackend(pod)
 	// The rules match only the current connection.
 	k.inNetwork(`for port in $(ss -Htn state established sport = :22 | sed 's/.*://'); do
 		iptables -A INPUT -p tcp --sport $port -j DROP; iptables -A OUTPUT -p tcp --dport $port -j DROP; done`)
 	k.killNode(k.T)
 	k.restartNode(k.T)
 	restarted := time.Now()
-	eventually(k.T, usual, "the log of the pod", reached)
+	k.awaitRemoteBackend(pod)
 	k.Logf("the new node process reached the host after %.1f s", time.Since(restarted).Seconds())
+}
+
+// awaitRemoteBackend waits until a new connection from the pod crosses the link.
+func (k *tester) awaitRemoteBackend(pod *v1.Pod) {
+	k.Helper()
+	k.awaitProbe(pod, "name tcp "+endpoint(k.clusterIP("single"), servicePort)+" 1", "remote-0")
+}
+
+func (k *tester) requireNoLinkLoss() {
+	k.Helper()
+	metrics := k.scrapeNode()
+	if up, losses := metricSum(k.T, metrics, "tombolo_node_link_up"), metricSum(k.T, metrics, "tombolo_node_link_losses_total"); up != 1 || losses != 0 {
+		k.Errorf("the link is up: %v, and was lost %v times; want 1 and 0", up, losses)
+	}
 }
