@@ -313,8 +313,7 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	offline := func(when string) {
 		t.Helper()
 		m.eventually(func() error {
-			dial := func() error { _, err := net.DialTimeout("tcp", "10.96.0.20:80", 200*time.Millisecond); return err }
-			if err, ok := errors.AsType[net.Error](c.do(dial)); !ok || !err.Timeout() {
+			if err := c.connectBriefly("10.96.0.20:80"); !os.IsTimeout(err) {
 				return fmt.Errorf("%s, a remote Service: %w, want a timeout", when, err)
 			}
 			for range 30 {
@@ -448,4 +447,9 @@ func (m *machine) stopAndWake(client *pod, network string) {
 	if got := client.resolve(network, "local.default.svc.cluster.local."); got != "10.96.0.30" {
 		m.Errorf("the standby's first query, over %s: got %s", network, got)
 	}
+}
+
+// connectBriefly returns the error of a connect that gives up before it retransmits its SYN.
+func (p *pod) connectBriefly(address string) error {
+	return p.do(func() error { _, err := net.DialTimeout("tcp", address, 200*time.Millisecond); return err })
 }
