@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -26,25 +27,36 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// releasedBinary builds the first release once for all upgrade tests.
-var releasedBinary = sync.OnceValues(func() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
-	defer cancel()
-	cache, err := testbed.CacheDir()
-	if err != nil {
-		return "", err
-	}
-	return released.Build(ctx, ".", released.FirstCommit, cache)
-})
+// Each release is built once for all upgrade tests.
+var firstRelease, lastRelease = buildOnce(released.FirstCommit), buildOnce(released.Commit)
 
-func requireReleased(t *testing.T) string {
+func buildOnce(commit string) func() (string, error) {
+	return sync.OnceValues(func() (string, error) {
+		ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
+		defer cancel()
+		cache, err := testbed.CacheDir()
+		if err != nil {
+			return "", err
+		}
+		return released.Build(ctx, ".", commit, cache)
+	})
+}
+
+// requireRelease returns the binary of firstRelease or lastRelease.
+func requireRelease(t *testing.T, build func() (string, error)) string {
 	t.Helper()
-	binary, err := releasedBinary()
+	binary, err := build()
 	if errors.Is(err, released.ErrNoHistory) {
 		prereq.Missing(t, err)
 	}
 	must(t, err)
 	return binary
+}
+
+// requireReleased returns the binary of the first release, for tests of a feature that it lacks.
+func requireReleased(t *testing.T) string {
+	t.Helper()
+	return requireRelease(t, firstRelease)
 }
 
 // switchNode restarts tombolo node from another binary.
@@ -63,13 +75,89 @@ func (s *site) switchHost(t *testing.T, binary string) {
 	must(t, s.startHost())
 }
 
-// TestUpgradeOfEitherEnd upgrades each process from the release and rolls it back, in both orders, so that each version of the node
-// runs against each version of the host. The release creates the link certificates and the host's root directory.
+// TestUpgradeOfEitherEnd upgrades the node and then the host from the last release, and rolls them back in the same order, so that
+// each version of the node runs against each version of the host. The release creates the link certificates, the host's root
+// directory, the built-in pod network, an offline checkpoint and a plugin record.
 func TestUpgradeOfEitherEnd(t *testing.T) {
 	t.Parallel()
 	e := require(t)
-	old := requireReleased(t)
+	old := requireRelease(t, lastRelease)
 	s := e.newSite("slipway")
+	s.hostBinary, s.nodeBinary, s.pki, s.bare = old, old, t.TempDir(), true
+	// The node shares its address with other nodes, so it opens no peer port and no NodePorts.
+	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline", "--pod-cidr=10.251.255.0/24", "--peer-port=-1", "--node-ports=false"}
+	must(t, e.runBinary(t.Context(), old, "pki", "init", "--dir", s.pki))
+	e.allowClusterNetwork(t, s.name)
+	s.startFor(t)
+	v := board(t, s)
+	must(t, e.tombolo(t.Context(), "pki", "node", "--dir", s.pki, "--name", "issued-by-the-old-ca"))
+	dra := v.newDRADriver()
+	dra.register()
+	claimant := dra.createPod("claimant", everywhere, behind("greeter"), func(p *v1.Pod) {
+		p.Spec.Containers[0].Command = []string{"nc", "-ll", "-p", strconv.Itoa(backendPort), "-e", "echo", "hello"}
+	})
+	greeter := v.service("greeter", "greeter")
+	held := v.hold(claimant)
+	dra.awaitPrepared(claimant.Name)
+	crew := v.held[0].pod
+	v.awaitCheckpoint(crew, claimant)
+	v.requireCheckpoint(e.binary, crew, claimant)
+
+	step := func(switchTo func(*testing.T, string), binary string) {
+		v.replace(func() { switchTo(t, binary) })
+		v.requireRoutes()
+		// The passenger is new, and the crew has its network from the release.
+		for _, pod := range []*v1.Pod{v.passenger, crew} {
+			v.awaitExec(pod, "", "sh", "-c", connectToAPIServer)
+			v.awaitExec(pod, "hello", "sh", "-c", fmt.Sprintf("nc -w 5 %s %d -e sh -c 'cat > /tmp/greeting' && cat /tmp/greeting", greeter, servicePort))
+		}
+		v.requireUnchanged(held)
+	}
+	step(s.switchNode, e.binary)
+	step(s.switchHost, e.binary)
+	v.requireCheckpoint(old, crew, claimant)
+	dra.awaitPrepared(claimant.Name)
+	step(s.switchNode, old)
+	step(s.switchHost, old)
+	v.remove(claimant)
+	dra.awaitPrepared()
+	s.requireNothingSkipped(t)
+}
+
+// connectToAPIServer is a script that succeeds only with the cluster network.
+const connectToAPIServer = "nc -w 5 $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true"
+
+// allowClusterNetwork grants a node the permissions that the cluster network of the last release needs with --pod-cidr.
+func (e *environment) allowClusterNetwork(t *testing.T, node string) {
+	t.Helper()
+	for _, args := range [][]string{
+		{"create", "clusterrole", "network-" + node, "--verb=list,watch", "--resource=endpointslices.discovery.k8s.io,servicecidrs.networking.k8s.io"},
+		{"create", "clusterrolebinding", "network-" + node, "--clusterrole=network-" + node, "--user=system:node:" + node},
+	} {
+		_, err := e.cluster.Kubectl(t.Context(), args...)
+		must(t, err)
+	}
+}
+
+// TestUpgradeFromTheFirstRelease covers the links for which the other upgrade tests start from the last release.
+func TestUpgradeFromTheFirstRelease(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	e := require(t)
+	old := requireRelease(t, firstRelease)
+	t.Run("tls", func(t *testing.T) {
+		t.Parallel()
+		testUpgradeInBothOrders(t, e.newSite("first-slipway"), old)
+	})
+	t.Run("reverse", func(t *testing.T) {
+		t.Parallel()
+		testUpgradeOfAJoinedHost(t, e.newSite("first-mooring"), old)
+	})
+}
+
+// testUpgradeInBothOrders upgrades each process and rolls it back, first the node and then the host, and then in the other order.
+func testUpgradeInBothOrders(t *testing.T, s *site, old string) {
+	e := s.env
 	s.hostBinary, s.nodeBinary, s.pki = old, old, t.TempDir()
 	must(t, e.runBinary(t.Context(), old, "pki", "init", "--dir", s.pki))
 	s.startFor(t)
@@ -126,13 +214,15 @@ func (v *voyage) requireRoutes() {
 	}
 }
 
-// TestUpgradeOfAJoinedHost upgrades and rolls back both ends of a reverse link. The release creates the join directory, the host's
-// join identity and the node's certificate directory, and no later process may need to bootstrap or join again.
 func TestUpgradeOfAJoinedHost(t *testing.T) {
 	t.Parallel()
-	e := require(t)
-	old := requireReleased(t)
-	s := e.newSite("mooring")
+	testUpgradeOfAJoinedHost(t, require(t).newSite("mooring"), requireRelease(t, lastRelease))
+}
+
+// testUpgradeOfAJoinedHost upgrades and rolls back both ends of a reverse link. The release creates the join directory, the host's
+// join identity and the node's certificate directory, and no later process may need to bootstrap or join again.
+func testUpgradeOfAJoinedHost(t *testing.T, s *site, old string) {
+	e := s.env
 	s.hostBinary, s.nodeBinary = old, old
 	s.reverse, s.joins, s.bootstrap = true, true, true
 	s.startFor(t)
@@ -173,11 +263,11 @@ func TestUpgradeOfAJoinedHost(t *testing.T) {
 	}
 }
 
-// TestUpgradeOverSSH replaces the node, which uploads its own binary to the host.
+// TestUpgradeOverSSH replaces a node of the first release. Each node uploads its own binary to the host.
 func TestUpgradeOverSSH(t *testing.T) {
 	t.Parallel()
 	e := require(t)
-	old := requireReleased(t)
+	old := requireRelease(t, firstRelease)
 	s := e.newSite("drydock")
 	s.sshUser, s.nodeBinary = testbed.SSHUser, old
 	s.startFor(t)
