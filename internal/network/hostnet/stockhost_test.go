@@ -129,6 +129,7 @@ func TestReloadedSysctlsAreRepaired(t *testing.T) {
 		"echo 1 > ipv6/conf/lan/accept_ra",
 		"echo 1 > ipv6/conf/lan/accept_ra; echo 0 > ipv6/conf/all/forwarding",
 		"echo 1 > ipv6/conf/tombolo0/disable_ipv6",
+		"ip addr del 169.254.84.2/30 dev tombolo0",
 		"for i in default lan private tombolo0; do echo 0 > ipv4/conf/$i/forwarding; done",
 	} {
 		m.shell(nil, "cd /proc/sys/net; "+reload)

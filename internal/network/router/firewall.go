@@ -130,6 +130,24 @@ type outcome struct {
 	mayAccept, opened bool
 }
 
+// pass adds what another part of the way may do.
+func (o *outcome) pass(part outcome) {
+	o.exceptions += part.exceptions
+	o.mayAccept, o.opened = o.mayAccept || part.mayAccept, o.opened || part.opened
+}
+
+// conditional returns what the outcome's action means if it applies to only some of the packets.
+func (o *outcome) conditional(named bool) outcome {
+	switch o.action {
+	case actionDeny:
+		return outcome{exceptions: 1}
+	case actionAccept, actionReturn:
+		return outcome{mayAccept: true, opened: named}
+	default:
+		return outcome{}
+	}
+}
+
 // predict follows a packet through the ruleset. It skips Tombolo's rules unless withOurs is set.
 func (s *ruleset) predict(p packet, withOurs bool) outcome {
 	o := s.walk(s.base, p, withOurs, 0)
@@ -152,14 +170,10 @@ func (s *ruleset) walk(chain string, p packet, withOurs bool, depth int) (o outc
 		if rule.action == actionJump || rule.action == actionGoto {
 			inner = s.walk(rule.target, p, withOurs, depth+1)
 		}
-		o.exceptions += inner.exceptions
-		o.mayAccept, o.opened = o.mayAccept || inner.mayAccept, o.opened || inner.opened
+		o.pass(inner)
 		switch {
-		case m == sometimes && inner.action == actionDeny:
-			o.exceptions++
-		case m == sometimes && (inner.action == actionAccept || inner.action == actionReturn):
-			o.mayAccept, o.opened = true, o.opened || named
 		case m == sometimes:
+			o.pass(inner.conditional(named))
 		case inner.action == actionAccept:
 			o.action = actionAccept
 			return o

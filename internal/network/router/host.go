@@ -64,9 +64,13 @@ func (r *Router) hostIsSetUp() bool {
 	if err != nil || link.Attrs().Flags&net.FlagUp == 0 {
 		return false
 	}
+	addresses, _ := localAddresses()
+	if slices.ContainsFunc(r.families(), func(f *family) bool { return !addresses[f.host.Addr()] }) {
+		return false
+	}
 	routes, _ := dump(func() ([]netlink.Route, error) { return netlink.RouteList(link, netlink.FAMILY_ALL) })
-	subnets, pods := r.uplinkRoutes()
-	for _, want := range append(subnets, pods...) {
+	_, pods := r.uplinkRoutes()
+	for _, want := range pods {
 		if !slices.ContainsFunc(routes, func(route netlink.Route) bool { return prefixOf(route.Dst) == prefixOf(want.Dst) }) {
 			return false
 		}
@@ -103,8 +107,8 @@ func (r *Router) setUpHost() error {
 		return err
 	}
 	// The kernel resolves a new route's gateway through the ip rules, so the main table's routes follow the pinned ones.
-	subnets, pods := r.uplinkRoutes()
-	if err := errors.Join(r.enforceHostSettings(), configureLink(hostUplink, nil, append(subnets, pods...))); err != nil {
+	_, pods := r.uplinkRoutes()
+	if err := errors.Join(r.enforceHostSettings(), configureLink(hostUplink, nil, pods)); err != nil {
 		return err
 	}
 	if err := AllowForwarding(); err != nil {

@@ -58,7 +58,7 @@ var (
 		{name: "nft_tproxy", config: "CONFIG_NFT_TPROXY", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(term{
 			&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1},
 		})},
-		{name: "nft_reject_inet", config: "CONFIG_NFT_REJECT_INET", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))},
+		{name: "nft_reject_inet", config: "CONFIG_NFT_REJECT_INET", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED))},
 		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: ClusterNetwork | gatewayNetwork, try: tryQueue},
 		{name: "nft_numgen", config: "CONFIG_NFT_NUMGEN", neededBy: localBackends, try: tryRule(chance(1, 2))},
 	}
