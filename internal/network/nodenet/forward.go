@@ -78,10 +78,12 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 // forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, through another node, or directly.
 func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	table, next := d.table.Load(), tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
-	local := netpb.Contains(table.PodCIDRs, endpoint.Addr())
+	local, toHost := netpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
 	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	switch {
-	case local && !isKubelet && !d.await(flow.Context(), func() bool { return d.accepts(next) }):
+	case toHost && !isKubelet && !table.HostPortOpen(services.Port{Protocol: flow.Protocol, Number: endpoint.Port()}):
+		flow.Abort(netpb.Reason_REASON_UNKNOWN_DESTINATION)
+	case local && !toHost && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
 		flow.Abort(d.unknown(endpoint.Addr(), netpb.Reason_REASON_UNKNOWN_DESTINATION))
 	case !d.allowed(flow.Context(), table, next):
 		flow.Abort(netpb.Reason_REASON_NETWORK_POLICY)
@@ -100,15 +102,6 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	default:
 		flow.Connect(net.Dialer{}, endpoint)
 	}
-}
-
-// accepts reports whether a destination on this node's host is a running pod, or a port that a pod on the host network declares.
-func (d *Dialer) accepts(t tunnel.Target) bool {
-	addr := t.Destination.Addr()
-	if table := d.table.Load(); table.IsHost(addr) {
-		return table.HostPortOpen(services.Port{Protocol: t.Protocol, Number: t.Destination.Port()})
-	}
-	return d.isPod(addr) && d.policyKnows(addr)
 }
 
 // policyKnows reports whether the NetworkPolicies of a pod on this node can be evaluated, or need not be.
