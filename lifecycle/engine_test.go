@@ -43,6 +43,8 @@ type world struct {
 	engine  *Engine
 	machine fakeMachine // of engines started from now on
 	plugins Plugins     // of engines started from now on
+	// unreachable is Options.Unreachable of engines started from now on.
+	unreachable func() bool
 }
 
 // inWorld runs body with an engine running, in a bubble with a fake clock.
@@ -62,7 +64,7 @@ func (w *world) start() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.metrics = prometheus.NewRegistry()
 	e, err := New(Options{
-		Registerer: w.metrics, Plugins: w.plugins,
+		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable,
 		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity, ClusterDomain: "cluster.local", MaxPods: w.maxPods,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),

@@ -9,14 +9,17 @@ import (
 	"time"
 )
 
-const reachabilityPeriod = time.Second
+const (
+	reachabilityPeriod = time.Second
+	observationTimeout = 5 * time.Second
+)
 
 // followReachability keeps the pods not ready in the API while Options.Unreachable is true. The node lifecycle controller does that
 // only for a node that stops reporting. The pods become ready again after a new observation, because the host may have rebooted.
 func (e *Engine) followReachability(ctx context.Context) {
 	ticker := e.clock.NewTicker(reachabilityPeriod)
 	defer ticker.Stop()
-	var since time.Time
+	var marked bool
 	for {
 		select {
 		case <-ctx.Done():
@@ -25,30 +28,28 @@ func (e *Engine) followReachability(ctx context.Context) {
 		}
 		switch {
 		case e.opts.Unreachable():
-			if since.IsZero() {
+			if !marked {
 				e.log.Warn("Marking pods not ready because the host is unreachable")
-				since = e.clock.Now()
+				marked = true
 			}
 			e.status.SetUnreachable(e.Pods())
-		case !since.IsZero() && e.observedAfter(since):
+		case marked && e.runtimeResponds(ctx):
 			e.log.Info("Restoring the readiness of pods because the host is reachable")
-			since = time.Time{}
+			marked = false
 			e.status.SetReachable()
 		}
 	}
 }
 
-// observedAfter reports whether the runtime has been observed after t. If not, it requests a relist, because the PLEG is quiet on a
-// connection that has survived the outage. The pod is a random one, so that a pod whose inspection hangs delays no other.
-func (e *Engine) observedAfter(t time.Time) bool {
+// runtimeResponds observes one pod, because the PLEG is quiet on a connection that has survived the outage. The pod is a random one, so
+// that a pod whose inspection hangs delays no other.
+func (e *Engine) runtimeResponds(ctx context.Context) bool {
 	pods := e.Pods()
-	for _, pod := range pods {
-		if rs, err := e.pleg.Get(pod.UID); err == nil && rs.ObservedAt.After(t) {
-			return true
-		}
+	if len(pods) == 0 {
+		return true
 	}
-	if len(pods) > 0 {
-		e.pleg.RequestRelist(pods[rand.N(len(pods))].UID) //nolint:gosec // not security-sensitive
-	}
-	return len(pods) == 0
+	ctx, cancel := context.WithTimeout(ctx, observationTimeout)
+	defer cancel()
+	_, err := e.pleg.GetNewerThan(ctx, pods[rand.N(len(pods))].UID, e.clock.Now()) //nolint:gosec // not security-sensitive
+	return err == nil
 }
