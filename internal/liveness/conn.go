@@ -19,10 +19,12 @@ const (
 	// the response.
 	SilentAfter = 14 * time.Second
 
-	// The default and the limits of Options.Timeout.
+	// DefaultTimeout is the default of a link's timeout.
 	DefaultTimeout = time.Minute
-	MinTimeout     = 15 * time.Second
-	MaxTimeout     = time.Hour
+	// MinTimeout is the shortest configurable timeout. An idle connection would reach a shorter one between two pings.
+	MinTimeout = 15 * time.Second
+	// MaxTimeout is the longest configurable timeout.
+	MaxTimeout = time.Hour
 
 	// period is the interval between checks. Silence is counted in checks, so that a suspended process does not blame its peer.
 	period = time.Second
