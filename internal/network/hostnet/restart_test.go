@@ -6,6 +6,8 @@ package hostnet_test
 import (
 	"context"
 	"errors"
+	"net"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/miekg/dns"
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
@@ -56,6 +59,26 @@ func TestRestartsRefuseNoConnectionAndLoseNoQuery(t *testing.T) {
 		running.Wait()
 	}
 	clients.Wait()
+}
+
+func TestNewHostProcessLetsTheStandbyAnswer(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, a, _, _ := startWithRemoteBackends(t)
+	slow, err := net.ListenPacket("udp", "127.0.0.54:53")
+	must(t, errors.Join(err, os.WriteFile("/etc/resolv.conf", []byte("nameserver 127.0.0.54\n"), 0o644)))
+	defer slow.Close()
+	m.stop()
+	answer := make(chan string)
+	go func() { answer <- a.resolve("udp", "slow.test.") }()
+	_, _, err = slow.ReadFrom(make([]byte, dns.MinMsgSize)) // the standby now holds the query
+	must(t, err)
+	m.start()
+	m.connect()
+	if got := <-answer; got != "SERVFAIL" {
+		t.Errorf("got %s, want SERVFAIL", got)
+	}
 }
 
 type batchStream = grpc.BidiStreamingClient[netpb.Batch, netpb.Batch]

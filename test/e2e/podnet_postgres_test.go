@@ -1,0 +1,89 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/tombolo-dev/tombolo/test/prereq"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// reconnectLimit is how soon after the start of a new host process a client that reconnects by name must get an answer. It is
+// the goal of 3 s with a margin for a loaded machine, and less than the 5 s that a lost DNS query costs.
+const reconnectLimit = 4 * time.Second
+
+// withMachinePrograms gives a pod this machine's programs and their libraries.
+func withMachinePrograms(p *v1.Pod) {
+	for _, dir := range []string{"usr", "lib", "lib64"} {
+		if _, err := os.Stat("/" + dir); err == nil {
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: dir, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: "/" + dir}}})
+			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: dir, MountPath: "/" + dir, ReadOnly: true})
+		}
+	}
+}
+
+// TestPostgresClientReconnectsAfterHostRestart runs psql, and so glibc's resolver, against PostgreSQL on a kubelet node. It is not
+// parallel because of reconnectLimit.
+func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
+	testbed.Long(t)
+	servers, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
+	if len(servers) == 0 {
+		prereq.Missing(t, errors.New("PostgreSQL is not installed: install Debian's package postgresql"))
+	}
+	bin := filepath.Dir(servers[0])
+	cluster := startNetwork(t, testbed.Options{})
+	cluster.create(cluster.pod("db", bin+`/initdb --no-sync -U postgres -A trust /tmp/db && echo "host all all all trust" >>/tmp/db/pg_hba.conf &&
+		exec `+bin+`/postgres -D /tmp/db -h '*' -k /tmp`, everywhere, behind("db"), withMachinePrograms, func(p *v1.Pod) {
+		p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: new(int64(65534))}
+	}))
+	cluster.service("db", "db", func(s *v1.ServiceSpec) { s.Ports = []v1.ServicePort{{Port: 5432, TargetPort: intstr.FromInt32(5432)}} })
+	k := cluster.isolatedSite(t, "edge", func(s *site) { s.bare = true })
+	k.runNode()
+	must(t, k.awaitReady(t.Context()))
+	k.create(k.pod("psql", `while :; do
+		printf '%s\n' 'select (extract(epoch from clock_timestamp()) * 1000)::bigint from pg_sleep(0.2) \watch 0.01' |
+			`+bin+`/psql -h db -U postgres -At >>/marks/answers 2>>/marks/errors
+		echo "psql exited at $(date +%T.%N)" >>/marks/errors; sleep 0.1
+	done`, withMachinePrograms))
+	k.awaitLines("answers", 2)
+
+	for i, kill := range []bool{false, true, false, true} {
+		if i == 2 { // a search that passes the Service's name now waits for the host's nameserver
+			k.inNetwork("iptables -I OUTPUT -p udp --dport 53 -j DROP")
+		}
+		if kill {
+			k.killHost(t)
+		} else {
+			must(t, k.hostProc.Stop(t.Context()))
+		}
+		started := time.Now()
+		must(t, k.startHost())
+		var took time.Duration
+		eventually(t, usual, "an answer after the restart", func() error {
+			for _, line := range strings.Fields(k.read("answers")) {
+				if millis, err := strconv.ParseInt(line, 10, 64); err == nil && time.UnixMilli(millis).After(started) {
+					took = time.UnixMilli(millis).Sub(started)
+					return nil
+				}
+			}
+			return errNotYet
+		})
+		if t.Logf("killed %t at %s: the next answer came after %.1f s", kill, started.Format(time.StampMilli), took.Seconds()); took > reconnectLimit {
+			t.Errorf("the client got no answer within %v", reconnectLimit)
+		}
+	}
+	if log := k.read("errors"); t.Failed() || strings.Contains(log, "could not translate host name") || strings.Contains(log, "refused") {
+		t.Errorf("the client's errors:\n%s", log)
+	}
+}
