@@ -59,7 +59,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 	k.awaitLines("answers", 2)
 
 	for i, kill := range []bool{false, true, false, true} {
-		if i == 2 { // a search that passes the Service's name now waits for the host's nameserver
+		if i == 2 { // the Service's name must not depend on the host's nameserver
 			k.inNetwork("iptables -I OUTPUT -p udp --dport 53 -j DROP")
 		}
 		if kill {
