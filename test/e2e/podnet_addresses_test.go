@@ -22,7 +22,6 @@ func TestAddressesOfApplications(t *testing.T) {
 	m.startGateway()
 	m.step("load balancer", (*mesh).testLoadBalancerAddress)
 	m.step("egress", (*mesh).testEgressCIDRs)
-	m.step("headless", (*mesh).testUnlistedPortOfHeadlessService)
 	m.step("kubelet API", (*mesh).testKubeletAPIAtHostIP)
 	m.step("host ports", (*mesh).testPortsOfTheHost)
 	m.step("no DNS Service", func(m *mesh) {
@@ -54,11 +53,6 @@ func (m *mesh) testEgressCIDRs() {
 		m.awaitResponse(m.natPod, "name "+protocol+" "+endpoint("managed", backendPort)+" 1", database.name)
 	}
 	must(m.T, m.checkFailure(m.natPod, "connect "+endpoint(database.ip, unlistedPort), "timeout"))
-}
-
-func (m *mesh) testUnlistedPortOfHeadlessService() {
-	m.service("peers", "single", func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
-	m.awaitResponse(m.natPod, "name tcp "+endpoint(m.remote.ip, unlistedPort)+" 1", m.remote.name)
 }
 
 func (m *mesh) testKubeletAPIAtHostIP() {

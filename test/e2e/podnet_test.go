@@ -187,10 +187,7 @@ func (k *tester) testHeadless(client, _ *v1.Pod) {
 	for _, protocol := range []string{"tcp", "udp"} {
 		k.awaitProbe(client, "name "+protocol+" "+endpoint(remote.Status.PodIP, backendPort)+" 1", remote.Name)
 	}
-	unlisted := endpoint(remote.Status.PodIP, unlistedPort)
-	_, err = k.env.cluster.Host(nodes.Worker).Exec(k.Context(), k.mark("netprobe"), "connect", unlisted)
-	must(k.T, err)
-	k.requireProbeFails(client, "connect "+unlisted, refused)
+	k.awaitProbe(client, "name tcp "+endpoint(remote.Status.PodIP, unlistedPort)+" 1", remote.Name)
 }
 
 func (k *tester) testDNSAndAPIServer(client, _ *v1.Pod) {

@@ -267,7 +267,7 @@ type InspectResponse struct {
 	PodNetwork PodNetwork `protobuf:"varint,1,opt,name=pod_network,json=podNetwork,proto3,enum=tombolo.network.v1.PodNetwork" json:"pod_network,omitempty"`
 	// The CIDRs of the built-in pod network.
 	PodCidrs []string `protobuf:"bytes,2,rep,name=pod_cidrs,json=podCidrs,proto3" json:"pod_cidrs,omitempty"`
-	// Why the built-in pod network cannot be installed, with the remedy. Empty if it can, or if a pod network exists.
+	// Why the built-in pod network cannot be installed, or lacks a kernel module, with the remedy. Empty with the owner's CNI.
 	InstallProblem string `protobuf:"bytes,3,opt,name=install_problem,json=installProblem,proto3" json:"install_problem,omitempty"`
 	// Why cluster traffic cannot be captured, with the remedy. Empty if it can.
 	CaptureProblem string `protobuf:"bytes,4,opt,name=capture_problem,json=captureProblem,proto3" json:"capture_problem,omitempty"`
@@ -279,7 +279,7 @@ type InspectResponse struct {
 	MissingPlugins []string `protobuf:"bytes,7,rep,name=missing_plugins,json=missingPlugins,proto3" json:"missing_plugins,omitempty"`
 	// The directories in which containerd looks for CNI plugins.
 	BinDirs []string `protobuf:"bytes,8,rep,name=bin_dirs,json=binDirs,proto3" json:"bin_dirs,omitempty"`
-	// The firewall chains that drop forwarded packets by default.
+	// The firewall chains that drop or reject forwarded packets by default.
 	DroppingChains []*ForwardChain `protobuf:"bytes,9,rep,name=dropping_chains,json=droppingChains,proto3" json:"dropping_chains,omitempty"`
 	// The networks that the host has specific routes to, such as those of a VPN. A new pod CIDR must not overlap them.
 	Routes []string `protobuf:"bytes,10,rep,name=routes,proto3" json:"routes,omitempty"`

@@ -74,9 +74,6 @@ func (r *Router) SetCaptureRules(c Capture) error {
 				r.addCaptureRules(conn, c, &expr.Target{Name: "NFQUEUE", Rev: 3, Info: &info})
 			})
 		}
-		if errors.Is(err, unix.ENOENT) {
-			return fmt.Errorf("the kernel needs the modules nft_tproxy, nft_ct, nft_numgen, nft_reject_inet, and nft_queue or xt_NFQUEUE: %w", unix.ENOENT)
-		}
 		return err
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/google/nftables"
-	"github.com/google/nftables/expr"
 )
 
 // redirectTable is the nftables table, in the host's namespace, that leads ports of the host's addresses into the router.
@@ -97,9 +96,8 @@ func (r *Router) addRedirects(conn *nftables.Conn, rules []redirect) {
 			continue
 		}
 		for _, cidr := range r.config.PodCIDRs {
-			if f := familyOf(cidr.Addr()); f == familyOf(to.Addr()) {
-				source := term{&expr.Immediate{Register: 1, Data: HostAddress(cidr).AsSlice()}, f.nat(expr.NATTypeSourceNAT, 0)}
-				snat.add(portIs(TCP, to.Port()), destinationIn(Single(to.Addr())), isDNAT(), source)
+			if cidr.Addr().Is4() == to.Addr().Is4() {
+				snat.add(portIs(TCP, to.Port()), destinationIn(Single(to.Addr())), isDNAT(), snatTo(HostAddress(cidr)))
 			}
 		}
 	}
