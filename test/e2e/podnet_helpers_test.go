@@ -78,7 +78,7 @@ func (k *tester) isolatedSite(t *testing.T, name string, edit func(*site)) *test
 	must(t, s.startMachine(t.Context()))
 	other := &tester{T: t, site: s, namespace: k.namespace, dir: k.dir}
 	t.Cleanup(func() {
-		if t.Failed() {
+		if t.Failed() && k.env.cluster.Host(name) != nil {
 			diagnosef(t, "network of host %s:\n%s", name, other.networkState())
 		}
 	})

@@ -87,9 +87,10 @@ func TestServicesFollowALostHost(t *testing.T) {
 		must(m.T, m.nat.host.Remove(m.Context()))
 		m.awaitReadyEndpoints(name, 2, off, leaveLimit)
 		for _, sampler := range outside {
-			if lost := m.lostRequests(sampler, off.Add(leaveLimit), off.Add(leaveLimit+30*time.Second)); len(lost) > 0 {
+			if lost := m.lostRequests(sampler, off.Add(leaveLimit), off.Add(leaveLimit+45*time.Second)); len(lost) > 0 {
 				m.Errorf("%s lost requests later than %v after the power-off: %q", sampler, leaveLimit, lost)
 			}
+			m.Logf("%s lost these requests before that: %q", sampler, m.lostRequests(sampler, off, off.Add(leaveLimit)))
 		}
 	})
 }

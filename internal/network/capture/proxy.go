@@ -25,13 +25,15 @@ import (
 // errorDelay keeps a persistent socket error, such as a lack of file descriptors, from spinning a loop.
 const errorDelay = 100 * time.Millisecond
 
-// Options configure a Proxy. All fields are required.
+// Options configure a Proxy. Only Dropping is optional.
 type Options struct {
 	Namespace *router.Namespace
 	// Open starts a flow on the current tunnel, or fails if there is none.
-	Open   func(tunnel.Target) (*tunnel.Flow, error)
-	Clock  clock.WithDelayedExecution
-	Logger *slog.Logger
+	Open func(tunnel.Target) (*tunnel.Flow, error)
+	// Dropping is called before the SYN of a flow that was interrupted is dropped.
+	Dropping func(tunnel.Target)
+	Clock    clock.WithDelayedExecution
+	Logger   *slog.Logger
 }
 
 // Proxy serves the diverted traffic of one router.

@@ -26,8 +26,9 @@ const (
 	// only on a silent link. The client's next retransmission then starts another handshake.
 	handshakeTimeout = 20 * time.Second
 	// headerBytes covers the longest IPv4 header and the ports.
-	headerBytes = 64
-	queueBuffer = 8 << 20
+	headerBytes  = 64
+	queueBuffer  = 8 << 20
+	bindAttempts = 20
 )
 
 // handshake is a TCP flow whose connection the listener has not accepted yet.
@@ -36,7 +37,17 @@ type handshake struct {
 	conn      chan *net.TCPConn // has room for the connection
 }
 
-func (p *Proxy) openQueue() error {
+// openQueue repeats a failed attempt, because the library mistakes a SYN that arrives during the setup for the kernel's response.
+func (p *Proxy) openQueue() (err error) {
+	for range bindAttempts {
+		if err = p.bindQueue(); err == nil {
+			break
+		}
+	}
+	return err
+}
+
+func (p *Proxy) bindQueue() error {
 	// The flow limits bound the held SYNs, so one pod cannot fill the queue.
 	queue, err := nfqueue.Open(&nfqueue.Config{
 		NfQueue: router.Queue, MaxQueueLen: uint32(2 * tunnel.StreamLimits.Flows), //nolint:gosec // a small constant
@@ -45,7 +56,6 @@ func (p *Proxy) openQueue() error {
 	if err != nil {
 		return fmt.Errorf("opening NFQUEUE: %w", err)
 	}
-	p.sockets = append(p.sockets, queue)
 	// A SYN that overflows the socket is dropped, and the pod sends it again.
 	_, _ = queue.Con.SetReadBuffer(queueBuffer), queue.SetOption(netlink.NoENOBUFS, true)
 	err = queue.RegisterWithErrorFunc(p.ctx, func(packet nfqueue.Attribute) int {
@@ -61,8 +71,10 @@ func (p *Proxy) openQueue() error {
 		return 1
 	})
 	if err != nil {
+		queue.Close()
 		return fmt.Errorf("binding NFQUEUE, which needs the kernel module nfnetlink_queue: %w", err)
 	}
+	p.sockets = append(p.sockets, queue)
 	return nil
 }
 
@@ -80,9 +92,12 @@ func (s heldSYN) drop()   { _ = s.queue.SetVerdict(s.id, nfqueue.NfDrop) }
 
 // fail refuses a SYN only if the error is the destination's answer. After an interruption, the retransmission may find the link restored,
 // a local backend or another endpoint.
-func (s heldSYN) fail(err error) {
+func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 	switch reason, _ := errors.AsType[tunnel.AbortError](err); netpb.Reason(reason) {
 	case netpb.Reason_REASON_LINK_DOWN, netpb.Reason_REASON_TIMEOUT, netpb.Reason_REASON_UNSPECIFIED: // the last is a process that exits
+		if p.opts.Dropping != nil {
+			p.opts.Dropping(target)
+		}
 		s.drop()
 	default:
 		s.refuse()
@@ -108,7 +123,7 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 	}
 	flow, err := p.open(target)
 	if err != nil {
-		syn.fail(err)
+		p.fail(syn, target, err)
 		return
 	}
 	pending := &handshake{conn: make(chan *net.TCPConn, 1)}
@@ -139,7 +154,7 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) *ne
 	}
 	p.claim(flow.Target, pending, nil)
 	if err != nil {
-		syn.fail(err)
+		p.fail(syn, flow.Target, err)
 	}
 	select {
 	case conn := <-pending.conn:

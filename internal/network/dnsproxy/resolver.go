@@ -90,6 +90,12 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 		switch {
 		case err != nil:
 		case isFinal(answer):
+			// After an outage, the cluster DNS lacks the host's pods until their EndpointSlices have caught up.
+			if len(answer.Answer) == 0 {
+				if local := r.opts.Zone().answer(key); local != nil && len(local.Answer) > 0 {
+					return local, tunnel.DNSLocal
+				}
+			}
 			r.cache.put(key, answer, r.opts.Clock.Now())
 			return answer, tunnel.DNSForwarded
 		case answer.Rcode == dns.RcodeRefused:

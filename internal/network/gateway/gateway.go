@@ -92,7 +92,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Identity: g.identity, Directory: g.directory.Load, Hello: g.hello.Load, Metrics: tunnel.NewMetrics(o.Registerer), Clock: o.Clock, Logger: o.Logger,
 	})
 	defer client.Close()
-	proxy, err := capture.Start(capture.Options{Namespace: r.Namespace, Open: client.Open, Clock: o.Clock, Logger: o.Logger})
+	proxy, err := capture.Start(capture.Options{Namespace: r.Namespace, Open: client.Open, Dropping: g.forgetAttempt, Clock: o.Clock, Logger: o.Logger})
 	if err != nil {
 		return err
 	}
@@ -115,6 +115,13 @@ func Run(ctx context.Context, o Options) (err error) {
 				o.Logger.Warn("Failed to maintain the gateway", "error", err)
 			}
 		}
+	}
+}
+
+// forgetAttempt lets kube-proxy select an endpoint again for the client's retransmission.
+func (g *gateway) forgetAttempt(t tunnel.Target) {
+	if err := router.ForgetConnection(t.Source, t.Destination); err != nil {
+		g.Logger.Debug("Failed to delete a conntrack entry", "source", t.Source, "destination", t.Destination, "error", err)
 	}
 }
 

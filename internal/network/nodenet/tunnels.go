@@ -52,9 +52,10 @@ func (t *Tunnels) start(
 	return session
 }
 
-// Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil.
+// Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil. A connection does not wait for a silent
+// host, so that its client's retry can get another endpoint.
 func (t *Tunnels) Open(target tunnel.Target) (*tunnel.Flow, error) {
-	if t == nil || t.sessions[target.Protocol] == nil {
+	if t == nil || t.sessions[target.Protocol] == nil || target.Protocol == netpb.Protocol_PROTOCOL_TCP && !t.sessions[target.Protocol].Responsive() {
 		return nil, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)
 	}
 	return t.sessions[target.Protocol].Open(target)
