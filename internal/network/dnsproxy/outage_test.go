@@ -94,6 +94,12 @@ func TestFailureOfTheClusterDNSIsNotPassedToTheHost(t *testing.T) {
 	})
 }
 
+func TestLocalBackendsResolveWhileTheClusterDNSLacksThem(t *testing.T) {
+	f := newFixture(t, clock.RealClock{})
+	f.zone.Names[missingName] = []netip.Addr{netip.MustParseAddr("10.251.7.2")}
+	f.want(missingName, "local 10.251.7.2")
+}
+
 func TestStaleAnswersFollowTheServices(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})

@@ -1644,7 +1644,7 @@ type Frame_Data struct {
 }
 
 type Frame_Credit struct {
-	// Allows the peer to send this many more bytes.
+	// Allows the peer to send this many more bytes. Zero reports that the application at the sender's end uses TCP keepalive.
 	Credit uint32 `protobuf:"varint,5,opt,name=credit,proto3,oneof"`
 }
 
