@@ -97,7 +97,7 @@ func TestFailureOfTheClusterDNSIsNotPassedToTheHost(t *testing.T) {
 func TestLocalBackendsResolveWhileTheClusterDNSLacksThem(t *testing.T) {
 	f := newFixture(t, clock.RealClock{})
 	f.zone.Names[missingName] = []netip.Addr{netip.MustParseAddr("10.251.7.2")}
-	f.want(missingName, "local 10.251.7.2")
+	f.want(missingName, "local NOERROR 10.251.7.2 5")
 }
 
 func TestStaleAnswersFollowTheServices(t *testing.T) {
