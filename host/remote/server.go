@@ -80,9 +80,8 @@ type ServerOptions struct {
 	Pins Pins
 	// LeaderFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
 	LeaderFile string
-	// Superseded reports whether another process waits to replace this server. A silent connection is then closed without waiting
-	// for the node's ConnOptions.Timeout. Optional.
-	Superseded func() bool
+	// While Successor waits, a silent connection is closed without waiting for the node's ConnOptions.Timeout. Optional.
+	Successor Successor
 	// Version is the Tombolo version that Hello reports along with the supported protocol range.
 	Version string
 	Clock   clock.WithDelayedExecution
@@ -132,7 +131,7 @@ func NewServer(o ServerOptions) *Server {
 // newGRPC returns a gRPC server for the services. All such servers share the policy and the in-flight calls.
 func (s *Server) newGRPC(creds credentials.TransportCredentials) *grpc.Server {
 	server := grpc.NewServer(
-		grpc.Creds(watchingCredentials{TransportCredentials: creds, superseded: s.options.Superseded}),
+		grpc.Creds(watchingCredentials{TransportCredentials: creds, successor: s.options.Successor}),
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.NumStreamWorkers(streamWorkers),

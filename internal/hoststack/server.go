@@ -48,7 +48,7 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 	options := remote.ServerOptions{
 		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Extensions: s.services(o.Policy), Credentials: o.Credentials,
 		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
-		Superseded: func() bool { return hasSuccessor(s.options.RootDir) },
+		Successor: successor{s.options.RootDir},
 	}
 	if o.Standby != nil {
 		options.Gate, options.Extensions = o.Standby, services{options.Extensions, o.Standby}

@@ -22,6 +22,11 @@ func announceWaiting(dir string) (done func()) {
 	return func() { _ = file.Close() }
 }
 
+// successor is the remote.Successor of a root directory.
+type successor struct{ dir string }
+
+func (s successor) Waits() bool { return hasSuccessor(s.dir) }
+
 // hasSuccessor reports whether another process is waiting for dir.
 func hasSuccessor(dir string) bool {
 	file, err := os.Open(dir)
