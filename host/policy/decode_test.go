@@ -84,6 +84,7 @@ func TestErrorsNameEveryProblem(t *testing.T) {
 			"allow.privileged: must be true or false", "allow.devices: must be a list", "allow.hostPaths[0]: must be a mapping", "allow.hostPorts[0]: must be a single"}},
 		"ports": {`allow: {hostPorts: [0, 65536, 90-80, 80-, -1, 1.5, http, "*", 1-2-3]}`, []string{
 			`hostPorts[0] "0"`, "hostPorts[1]", "hostPorts[2]", "hostPorts[3]", "hostPorts[4]", "hostPorts[5]", "hostPorts[6]", "hostPorts[7]", "hostPorts[8]"}},
+		"network":            {`allow: {network: {hostInbound: true, nodePorts: [30000-32767, 70000]}}`, []string{"without allow.network.inbound", "network.nodePorts[1]"}},
 		"sysctls and types":  {`allow: {unsafeSysctls: ["net.*.x", ""], seLinuxTypes: ["a:b"]}`, []string{"unsafeSysctls[0]", "unsafeSysctls[1]", "seLinuxTypes[0]"}},
 		"control characters": {`allow: {"a\nb\e[2J": 1, devices: ["\e\u009b"]}`, []string{`"a\nb\x1b[2J"`, `"\x1b\u009b"`}},
 		"long value":         {"allow: {capabilities: [" + strings.Repeat("A", 500_000) + "]}", []string{`A…"`}},

@@ -66,6 +66,9 @@ func (r *report) validate(f *file) {
 	r.each("plugins.dra", a.Plugins.DRA, "a driver name such as gpu.nvidia.com", driverName.MatchString)
 	r.each("seLinuxTypes", a.SELinuxTypes, "an SELinux type such as spc_t", seLinuxType.MatchString)
 	r.each("unsafeSysctls", a.UnsafeSysctls, "a sysctl such as net.core.somaxconn, or a prefix followed by *", sysctlPattern.MatchString)
+	if a.Network.HostInbound && !a.Network.Inbound {
+		r.add("allow.network.hostInbound: has no effect without allow.network.inbound; set both")
+	}
 	r.each("network.capturedCIDRs", a.Network.CapturedCIDRs, "a CIDR without host bits, such as 10.96.0.0/12", func(text string) bool {
 		cidr, err := netip.ParsePrefix(text)
 		return err == nil && cidr == cidr.Masked()

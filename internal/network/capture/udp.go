@@ -5,12 +5,14 @@ package capture
 
 import (
 	"bytes"
+	"errors"
 	"net"
 	"net/netip"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	"github.com/tombolo-dev/tombolo/internal/network/router"
 	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
 )
 
@@ -72,6 +74,12 @@ func (p *Proxy) session(target tunnel.Target) *tunnel.Flow {
 	p.datagrams[target] = flow
 	p.running.Go(func() {
 		flow.RelayUDP(conn.(*net.UDPConn)) //nolint:errcheck // the network is UDP
+		// The destination may no longer be captured, but a busy client would keep its conntrack mark forever.
+		if _, err := flow.Receive(); errors.Is(err, tunnel.AbortError(netpb.Reason_REASON_UNKNOWN_DESTINATION)) {
+			if err := p.opts.Namespace.Do(func() error { return router.ForgetFlow(router.UDP, target.Source, target.Destination) }); err != nil {
+				p.log.Warn("Failed to delete a conntrack entry", "error", err)
+			}
+		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.datagrams[target] == flow {

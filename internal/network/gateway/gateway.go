@@ -118,9 +118,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 }
 
-// forgetAttempt lets kube-proxy select an endpoint again for the client's retransmission.
+// forgetAttempt lets kube-proxy select an endpoint again for the client's retransmission. The unanswered conntrack entry would
+// also lead every new connection from the same port to the lost endpoint, for two minutes.
 func (g *gateway) forgetAttempt(t tunnel.Target) {
-	if err := router.ForgetConnection(t.Source, t.Destination); err != nil {
+	if err := router.ForgetFlow(router.TCP, t.Source, t.Destination); err != nil {
 		g.Logger.Debug("Failed to delete a conntrack entry", "source", t.Source, "destination", t.Destination, "error", err)
 	}
 }

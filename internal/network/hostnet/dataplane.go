@@ -114,7 +114,7 @@ func (d *dataPlane) update(p *plan) (err error) {
 		}
 	}
 	if all || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
-		if err := errors.Join(d.router.SetCaptureRoutes(next.Prefixes, next.Ports...), d.router.ReleaseUDP(old.Ports, next.Ports)); err != nil {
+		if err := d.router.SetCaptureRoutes(next.Prefixes, next.Ports...); err != nil {
 			return err
 		}
 	}

@@ -223,10 +223,7 @@ func TestConnectionWaitsForTheHostProcess(t *testing.T) {
 	m.awaitTunnels(a, "10.96.9.9:80")
 }
 
-func TestExternalAddressesOfServices(t *testing.T)         { testExternalAddresses(t, false) }
-func TestExternalAddressesOfServicesOnBridge(t *testing.T) { testExternalAddresses(t, true) }
-
-func testExternalAddresses(t *testing.T, bridge bool) {
+func TestBridgeCapturesOnlyListedExternalAddresses(t *testing.T) {
 	if !isolate(t) {
 		return
 	}
@@ -235,7 +232,65 @@ func testExternalAddresses(t *testing.T, bridge bool) {
 	outside := m.addOutside(shared.String())
 	m.serve(outside, shared, "outside")
 	m.serveEchoes(outside, shared)
-	a := m.startWithPod(bridge)
+	a := m.startWithPod(true)
+	m.addService("default/web", "10.96.0.20", testPort, netip.MustParseAddr("10.244.9.9")).Spec.ExternalIPs = []string{shared.String()}
+	m.configure()
+	// The address may be a node's, whose connections to the pods need the direct route.
+	if routes, err := netlink.RouteGetWithOptions(shared.AsSlice(), &netlink.RouteGetOptions{Iif: "cni0", SrcAddr: a.ips[0].AsSlice()}); err != nil ||
+		!routes[0].Gw.Equal(outside.ips[0].AsSlice()) {
+		t.Errorf("a pod's packets take the route %v (%v)", routes, err)
+	}
+
+	m.cluster.Egress = []services.Egress{{CIDR: router.Single(shared), Port: testPort, EndPort: testPort}}
+	m.configure()
+	m.expect(a, "203.0.113.7:80", "remote ")
+	check := m.holdFlows(a, shared, "tcp", "udp") // the address's other ports are not captured
+	m.cluster.Egress = nil
+	m.configure()
+	check("after the entry was removed")
+}
+
+func TestBusyUDPClientLeavesARemovedDestination(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	shared := netip.MustParseAddr("203.0.113.7")
+	m.serve(m.addOutside(shared.String()), shared, "outside")
+	a := m.startWithPod(false)
+	web := m.addService("default/web", "10.96.0.20", testPort, netip.MustParseAddr("10.244.9.9"))
+	conn, err := a.dial("udp", "203.0.113.7:80")
+	must(t, err)
+	for _, step := range []struct {
+		addresses []string
+		want      string
+	}{{[]string{shared.String()}, "remote "}, {nil, "outside "}} {
+		web.Spec.ExternalIPs = step.addresses
+		m.configure()
+		m.dialer.Prune()
+		m.eventually(func() error {
+			response := make([]byte, 100)
+			_, writeErr := conn.Write([]byte("?"))
+			must(t, conn.SetDeadline(time.Now().Add(100*time.Millisecond)))
+			n, err := conn.Read(response)
+			if must(t, conn.SetDeadline(time.Time{})); !strings.HasPrefix(string(response[:n]), step.want) {
+				return fmt.Errorf("got %q, want %q: %w", response[:n], step.want, errors.Join(writeErr, err))
+			}
+			return nil
+		})
+	}
+}
+
+func TestExternalAddressesOfServices(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	shared := netip.MustParseAddr("203.0.113.7")
+	outside := m.addOutside(shared.String())
+	m.serve(outside, shared, "outside")
+	m.serveEchoes(outside, shared)
+	a := m.startWithPod(false)
 	m.expect(a, "203.0.113.7:80", "outside ")
 
 	web := m.addService("default/web", "10.96.0.20", testPort, netip.MustParseAddr("10.244.9.9"))

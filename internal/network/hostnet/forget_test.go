@@ -57,7 +57,7 @@ func TestRetransmissionGetsAnotherEndpointAfterTheGatewayDropsASYN(t *testing.T)
 			return nil, tunnel.AbortError(netpb.Reason_REASON_LINK_DOWN)
 		},
 		Dropping: func(target tunnel.Target) {
-			for _, err := range []error{setEndpoint("10.244.1.5"), router.ForgetConnection(target.Source, target.Destination)} {
+			for _, err := range []error{setEndpoint("10.244.1.5"), router.ForgetFlow(router.TCP, target.Source, target.Destination)} {
 				if err != nil {
 					t.Error(err)
 				}

@@ -31,16 +31,22 @@ func (p *plan) addPorts(ranges []*netpb.PortRange, host surroundings) error {
 		if err != nil || r.GetPort() > r.GetEndPort() || r.GetEndPort() > math.MaxUint16 {
 			return fmt.Errorf("the port range %q is invalid: %w", r, errdefs.ErrInvalidArgument)
 		}
-		if cidr = cidr.Masked(); !host.routes(cidr.Addr()) {
+		// The host routes a bridge's packets by address, so the pods' replies to that address would be diverted too. A load balancer
+		// often shares the address of a node, whose connections to the pods must keep working.
+		egress := r.GetProtocol() == netpb.Protocol_PROTOCOL_UNSPECIFIED
+		if cidr = cidr.Masked(); !host.routes(cidr.Addr()) || len(host.podCIDRs) == 0 && !egress {
 			continue
 		}
+		// The host's own networks are likely to reach a load balancer that lies in them or is public, so that is no problem.
 		parts := subtract(cidr, own)
-		if len(parts) == 0 {
+		if len(parts) == 0 && egress {
 			uncaptured = append(uncaptured, cidr)
 		}
 		for _, part := range parts {
 			denied := subtract(part, host.allowed)
-			uncaptured = append(uncaptured, denied...)
+			if egress || cidr.Addr().IsPrivate() {
+				uncaptured = append(uncaptured, denied...)
+			}
 			for _, allowed := range subtract(part, denied) {
 				p.addPortRange(allowed, r)
 			}

@@ -62,7 +62,7 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 	for _, p := range ports {
 		routed = append(routed, p.CIDR)
 	}
-	inUse, err := r.capturedDestinations()
+	inUse, err := r.destinationsInUse()
 	for addr := range inUse {
 		if !slices.ContainsFunc(routed, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			routed = append(routed, Single(addr))
@@ -71,8 +71,8 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 	return errors.Join(err, syncRoutes(bridgeTable, routed, func(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }))
 }
 
-// capturedDestinations returns the destinations of the flows that the proxy has.
-func (r *Router) capturedDestinations() (map[netip.Addr]bool, error) {
+// destinationsInUse returns the destinations of the flows that the proxy has, or that the router returns to the host.
+func (r *Router) destinationsInUse() (map[netip.Addr]bool, error) {
 	addresses := map[netip.Addr]bool{}
 	return addresses, r.Do(func() error {
 		for _, f := range r.families() {
@@ -83,26 +83,12 @@ func (r *Router) capturedDestinations() (map[netip.Addr]bool, error) {
 				return fmt.Errorf("listing conntrack entries: %w", err)
 			}
 			for _, flow := range flows {
-				if addr, ok := netip.AddrFromSlice(flow.Forward.DstIP); ok && flow.Mark == markCaptured {
+				if addr, ok := netip.AddrFromSlice(flow.Forward.DstIP); ok && flow.Forward.DstIP.Equal(flow.Reverse.SrcIP) {
 					addresses[addr.Unmap()] = true
 				}
 			}
 		}
 		return nil
-	})
-}
-
-// ReleaseUDP deletes the conntrack entries of the UDP flows to ports that are no longer captured. A busy client would otherwise
-// send to the proxy forever.
-func (r *Router) ReleaseUDP(previous, current []PortRange) error {
-	removed := slices.DeleteFunc(slices.Clone(previous), func(p PortRange) bool { return p.Protocol != UDP || slices.Contains(current, p) })
-	if len(removed) == 0 {
-		return nil
-	}
-	return r.Do(func() error {
-		return deleteUDPConntrack(func(destination, _ netip.AddrPort) bool {
-			return slices.ContainsFunc(removed, func(p PortRange) bool { return p.Contains(UDP, destination) })
-		})
 	})
 }
 

@@ -12,9 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ForgetConnection deletes the current namespace's conntrack entry of a TCP connection, given its addresses after NAT. An unanswered
-// entry would lead the retransmissions, and for two minutes every new connection from the same port, to the same backend.
-func ForgetConnection(source, destination netip.AddrPort) error {
+// ForgetFlow deletes the current namespace's conntrack entry of a flow, given its addresses after NAT. The flow's next packet is then
+// treated as its first.
+func ForgetFlow(protocol uint8, source, destination netip.AddrPort) error {
 	from, to := nl.CTA_IP_V4_SRC, nl.CTA_IP_V4_DST
 	if source.Addr().Is6() {
 		from, to = nl.CTA_IP_V6_SRC, nl.CTA_IP_V6_DST
@@ -25,7 +25,7 @@ func ForgetConnection(source, destination netip.AddrPort) error {
 	addresses.AddRtAttr(from, destination.Addr().AsSlice())
 	addresses.AddRtAttr(to, source.Addr().AsSlice())
 	ports := reply.AddRtAttr(unix.NLA_F_NESTED|nl.CTA_TUPLE_PROTO, nil)
-	ports.AddRtAttr(nl.CTA_PROTO_NUM, []byte{TCP})
+	ports.AddRtAttr(nl.CTA_PROTO_NUM, []byte{protocol})
 	ports.AddRtAttr(nl.CTA_PROTO_SRC_PORT, bigEndian(destination.Port()))
 	ports.AddRtAttr(nl.CTA_PROTO_DST_PORT, bigEndian(source.Port()))
 	request := nl.NewNetlinkRequest(netlink.ConntrackTable<<8|nl.IPCTNL_MSG_CT_DELETE, unix.NLM_F_ACK)

@@ -38,9 +38,9 @@ func ParseEgress(text string) (Egress, error) {
 	}
 	switch addr := e.CIDR.Addr(); {
 	case !e.CIDR.IsValid():
-		return e, fmt.Errorf("%q must be a CIDR or an IP address with an optional port or port range, e.g. 10.20.0.0/16:5432 or 10.20.3.4:8000-8100", text)
+		return e, fmt.Errorf("%q must be a CIDR or an IP address with an optional port or port range, e.g. 10.20.0.0/16:5432 or [fd00::7]:8000-8100", text)
 	case e.CIDR != e.CIDR.Masked():
-		return e, fmt.Errorf("%q has host bits: use %s or %s", text, e.CIDR.Masked(), addr)
+		return e, fmt.Errorf("%q has host bits: replace %s with %s or %s", text, e.CIDR, e.CIDR.Masked(), addr)
 	case !dialable(addr) && (!addr.IsUnspecified() || e.CIDR.IsSingleIP()):
 		return e, fmt.Errorf("%q: the node never dials loopback, link-local, multicast or metadata addresses: omit it", text)
 	}
