@@ -53,8 +53,8 @@ nodeDefaults:
   # -- Node labels, merged with each entry's `labels`. Other tools recognize virtual nodes by `type: virtual-kubelet`.
   labels:
     type: virtual-kubelet
-  # -- Node taints (key=value:effect), applied only at registration; use `kubectl taint` afterwards. With an empty list, any pod can
-  # be scheduled to the nodes.
+  # -- Node taints (key=value:effect), applied only at registration; use `kubectl taint` afterwards. A node cannot register
+  # without them. With an empty list, any pod can be scheduled to the nodes.
   taints:
     - virtual-kubelet.io/provider=tombolo:NoSchedule
   # -- Maximum number of pods per node.
@@ -227,7 +227,8 @@ networkPolicy:
   egress: []
 
 podDisruptionBudget:
-  # -- Let a drain evict one node pod at a time. An offline host blocks these evictions, so enable only if hosts are always online.
+  # -- Create a PodDisruptionBudget for each pool and each node. A drain then evicts one pod of a pool at a time. A node's own budget
+  # never blocks a drain.
   enabled: false
 
 # -- PriorityClass of the node pods, to protect them from preemption.
@@ -237,7 +238,7 @@ nodeSelector:
   kubernetes.io/os: linux
 # -- Tolerations of the node pods. The not-ready and unreachable taints are tolerated for 30 s unless this list covers them.
 tolerations: []
-# -- Affinity of the node pods. Replaces the default, which keeps them off virtual nodes.
+# -- Affinity of the node pods; the approver gets its `nodeAffinity`. The chart adds the exclusion of virtual nodes to each required term.
 affinity: {}
 # -- Annotations of the node pods.
 podAnnotations: {}

@@ -268,18 +268,16 @@ spec:
           effect: NoExecute
           tolerationSeconds: 30
       affinity:
-        nodeAffinity: # keeps this pod off its own node and off other virtual nodes
+        nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-              - matchExpressions:
-                  - key: type
-                    operator: NotIn
-                    values: [virtual-kubelet]
-                  - key: tombolo.dev/virtual-node # always set, whereas values can override the "type" label
-                    operator: DoesNotExist
-                  - key: kubernetes.io/hostname
-                    operator: NotIn
-                    values: ["edge-1"]
+            - matchExpressions:
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
+              - key: tombolo.dev/virtual-node
+                operator: DoesNotExist
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -385,3 +383,67 @@ spec:
           secret:
             secretName: "edge-1-link"
             defaultMode: 0440
+
+---
+# Source: tombolo/templates/admission.yaml
+# A node without its label and taints could attract other pods, such as node pods and the approver, and obtain their tokens and Secrets.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "tombolo-tombolo-nodes"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: tombolo-0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [nodes, nodes/status]
+  matchConditions:
+    - name: is-a-node-of-the-release
+      expression: >-
+        request.userInfo.username in ["system:node:edge-1"]
+  variables:
+    - name: required
+      expression: >-
+        {"system:node:edge-1":"virtual-kubelet.io/provider=tombolo:NoSchedule"}[request.userInfo.username].split(',').filter(t, t != '')
+    - name: taints
+      expression: >-
+        has(object.spec.taints) ? object.spec.taints.map(t, t.key + '=' + t.?value.orValue('') + ':' + t.effect) : []
+    - name: oldTaints
+      expression: >-
+        oldObject != null && has(oldObject.spec.taints) ?
+        oldObject.spec.taints.map(t, t.key + '=' + t.?value.orValue('') + ':' + t.effect) : []
+  # A node can still update a Node from which an administrator has removed the label or a taint.
+  validations:
+    - expression: >-
+        object.metadata.?labels[?'tombolo.dev/virtual-node'].hasValue() ||
+        oldObject != null && !oldObject.metadata.?labels[?'tombolo.dev/virtual-node'].hasValue()
+      message: a Tombolo node must keep the label tombolo.dev/virtual-node
+      reason: Forbidden
+    - expression: >-
+        variables.required.all(t, t in variables.taints || oldObject != null && !(t in variables.oldTaints))
+      message: a Tombolo node must keep the taints from the chart's values; change nodeDefaults.taints, or the taints of its entry
+      reason: Forbidden
+
+---
+# Source: tombolo/templates/admission.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "tombolo-tombolo-nodes"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: tombolo-0.1.0
+spec:
+  policyName: "tombolo-tombolo-nodes"
+  validationActions: [Deny]

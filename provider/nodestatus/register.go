@@ -146,16 +146,15 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 	plain, deleted := c.replacement()
 	restored := plain.DeepCopy()
 	omitted := restoreMetadata(restored, deleted)
-	nodes := c.opts.Client.CoreV1().Nodes()
-	_, err = nodes.Create(ctx, restored, metav1.CreateOptions{})
+	err = c.createReplacement(ctx, restored)
 	lost := ""
 	if len(omitted) > 0 {
 		lost = "the labels that a node may not set on itself: " + strings.Join(omitted, ", ")
 	}
 	// An admission webhook or policy may reject other metadata. Registration matters more, because the pods depend on it.
-	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
+	if isDenied(err) {
 		lost = "its former labels and annotations: " + err.Error()
-		_, err = nodes.Create(ctx, plain, metav1.CreateOptions{})
+		err = c.createReplacement(ctx, plain)
 	}
 	switch {
 	case apierrors.IsAlreadyExists(err):
@@ -166,6 +165,38 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 		c.Event(v1.EventTypeWarning, "MetadataNotRestored", "The Node was deleted, and is registered again without "+lost)
 	}
 	return nil
+}
+
+// createReplacement creates node. If that is denied, it restores the configured taints that an administrator removed or changed,
+// because the chart's admission policy requires them at registration.
+func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) error {
+	nodes := c.opts.Client.CoreV1().Nodes()
+	_, denial := nodes.Create(ctx, node, metav1.CreateOptions{})
+	if !isDenied(denial) {
+		return denial
+	}
+	node = node.DeepCopy()
+	var restored []string
+	for _, taint := range c.opts.Config.Taints {
+		if !slices.ContainsFunc(node.Spec.Taints, func(t v1.Taint) bool { return t.MatchTaint(&taint) && t.Value == taint.Value }) {
+			node.Spec.Taints = append(slices.DeleteFunc(node.Spec.Taints, func(t v1.Taint) bool { return t.MatchTaint(&taint) }), taint)
+			restored = append(restored, taint.ToString())
+		}
+	}
+	if len(restored) == 0 {
+		return denial
+	}
+	if _, err := nodes.Create(ctx, node, metav1.CreateOptions{}); err != nil {
+		return err
+	}
+	c.Event(v1.EventTypeWarning, "TaintsRestored", fmt.Sprintf("The Node was deleted, and is registered again with the configured taints %s: %v",
+		strings.Join(restored, ", "), denial))
+	return nil
+}
+
+// isDenied reports whether admission rejected a request.
+func isDenied(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 // replacement returns the Node to create after a deletion, and the deleted Node, which is empty if it was never observed. The

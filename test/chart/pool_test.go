@@ -86,7 +86,9 @@ func TestSelectorsTellPoolsApart(t *testing.T) {
 		{"Deployment", lookUp[*appsv1.Deployment](t, decoded, "Deployment 1e3-123").Spec.Selector.MatchLabels, []string{"node"}},
 		{"metrics", lookUp[*v1.Service](t, decoded, "Service 1e3-metrics").Spec.Selector, []string{"no", "1e3", "node"}},
 		{"NetworkPolicy", lookUp[*networkingv1.NetworkPolicy](t, decoded, "NetworkPolicy 1e3").Spec.PodSelector.MatchLabels, []string{"no", "1e3", "node"}},
-		{"PodDisruptionBudget", lookUp[*policyv1.PodDisruptionBudget](t, decoded, "PodDisruptionBudget 1e3").Spec.Selector.MatchLabels, []string{"no", "1e3", "node"}},
+		{"pool's budget", lookUp[*policyv1.PodDisruptionBudget](t, decoded, "PodDisruptionBudget 1e3-no").Spec.Selector.MatchLabels, []string{"no"}},
+		{"node's budget", lookUp[*policyv1.PodDisruptionBudget](t, decoded, "PodDisruptionBudget 1e3-123").Spec.Selector.MatchLabels, []string{"node"}},
+		{"spread constraint", lookUp[*appsv1.StatefulSet](t, decoded, "StatefulSet 1e3-no").Spec.Template.Spec.TopologySpreadConstraints[0].LabelSelector.MatchLabels, []string{"no"}},
 	} {
 		for name, pod := range pods {
 			if matches := labels.SelectorFromSet(tc.selector).Matches(pod); matches != slices.Contains(tc.want, name) {

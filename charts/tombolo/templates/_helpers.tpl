@@ -166,17 +166,41 @@ seccompProfile:
 {{- dig "podPool" (list (include "tombolo.defaultPodPool" .)) .Values.cluster | compact | join "," -}}
 {{- end -}}
 
-{{/* Node selector terms for a pod whose token no Tombolo node may get. A node can obtain the token of any pod that is bound to it, and
-can change its own labels, so each of .terms also excludes this release's nodes by name. The names of a pool change with its
-size, so pool-admission.yaml protects the label of those nodes instead. */}}
+{{/* The taints that .entry registers with, as comma-separated key=value:effect. The "=" is present even without a value. */}}
+{{- define "tombolo.requiredTaints" -}}
+{{- $taints := list -}}
+{{- range dig "taints" .root.Values.nodeDefaults.taints .entry -}}
+{{- $taints = append $taints (ternary . (replace ":" "=:" .) (contains "=" .)) -}}
+{{- end -}}
+{{- join "," $taints -}}
+{{- end -}}
+
+{{/* The value of affinity, with node selector terms that keep a pod off virtual nodes. A node can obtain the token and the Secrets of
+any pod that is bound to it. The terms name no node, because Karpenter creates no machine for a pod with matchFields or with a term on
+kubernetes.io/hostname. admission.yaml keeps the nodes from dropping their label instead. */}}
+{{- define "tombolo.affinity" -}}
+{{- $affinity := deepCopy (default dict .Values.affinity) -}}
+{{- $nodeAffinity := default dict $affinity.nodeAffinity -}}
+{{- $required := default dict $nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution -}}
+{{- $terms := include "tombolo.guardedTerms" (dict "terms" $required.nodeSelectorTerms "fields" list) | fromYamlArray -}}
+{{- $_ := set $nodeAffinity "requiredDuringSchedulingIgnoredDuringExecution" (dict "nodeSelectorTerms" $terms) -}}
+{{- toYaml (set $affinity "nodeAffinity" $nodeAffinity) -}}
+{{- end -}}
+
+{{/* Node selector terms for a DaemonSet, whose pods need no new machine. Each of .terms also excludes this release's nodes by name. */}}
 {{- define "tombolo.ordinaryNodeTerms" -}}
 {{- $names := list -}}
 {{- range .root.Values.nodes }}{{ $names = append $names (dict "key" "metadata.name" "operator" "NotIn" "values" (list .name)) }}{{ end -}}
+{{- include "tombolo.guardedTerms" (dict "terms" .terms "fields" $names) -}}
+{{- end -}}
+
+{{/* Adds .fields and the exclusion of virtual nodes to each of .terms. Values can override the label "type", but not the other one. */}}
+{{- define "tombolo.guardedTerms" -}}
 {{- $virtual := list (dict "key" "type" "operator" "NotIn" "values" (list "virtual-kubelet")) (dict "key" "tombolo.dev/virtual-node" "operator" "DoesNotExist") -}}
 {{- $terms := list -}}
 {{- range .terms | default (list dict) -}}
 {{- $term := dict "matchExpressions" (concat (default list .matchExpressions) $virtual) -}}
-{{- with concat (default list .matchFields) $names }}{{ $_ := set $term "matchFields" . }}{{ end -}}
+{{- with concat (default list .matchFields) $.fields }}{{ $_ := set $term "matchFields" . }}{{ end -}}
 {{- $terms = append $terms $term -}}
 {{- end -}}
 {{- toYaml $terms -}}

@@ -74,24 +74,17 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
         {{- end }}
         {{- end }}
       affinity:
-        {{- if $root.Values.affinity }}
-        {{- toYaml $root.Values.affinity | nindent 8 }}
-        {{- else }}
-        nodeAffinity: # keeps this pod off its own node and off other virtual nodes
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-              - matchExpressions:
-                  - key: type
-                    operator: NotIn
-                    values: [virtual-kubelet]
-                  - key: tombolo.dev/virtual-node # always set, whereas values can override the "type" label
-                    operator: DoesNotExist
-                  {{- if not $pool }}
-                  - key: kubernetes.io/hostname
-                    operator: NotIn
-                    values: [{{ .name | quote }}]
-                  {{- end }}
-        {{- end }}
+        {{- include "tombolo.affinity" $root | nindent 8 }}
+      {{- if $pool }}
+      {{- /* Karpenter puts at most maxSkew pending pods on a new machine, so a skew of 1 would cost a machine per slot. */}}
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 5
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              {{- include "tombolo.merge" (list (include "tombolo.selector" $root | fromYaml) (dict "tombolo.dev/pool" .name)) | nindent 14 }}
+      {{- end }}
       securityContext:
         {{- include "tombolo.podSecurityContext" $root | nindent 8 }}
       containers:

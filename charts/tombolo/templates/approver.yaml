@@ -93,7 +93,6 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 {{- end }}
-{{- $terms := dig "nodeAffinity" "requiredDuringSchedulingIgnoredDuringExecution" "nodeSelectorTerms" list (default dict .Values.affinity) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -134,10 +133,8 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity:
-        nodeAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-              {{- include "tombolo.ordinaryNodeTerms" (dict "root" . "terms" $terms) | nindent 14 }}
+        {{- /* Pod affinities in the values are meant for the node pods. */}}
+        {{- pick (include "tombolo.affinity" . | fromYaml) "nodeAffinity" | toYaml | nindent 8 }}
       securityContext:
         {{- include "tombolo.podSecurityContext" . | nindent 8 }}
       containers:

@@ -1,17 +1,19 @@
-{{- if and .Values.podDisruptionBudget.enabled (or .Values.nodes .Values.pools) }}
+{{- if .Values.podDisruptionBudget.enabled }}
+{{- range include "tombolo.entries" . | fromJsonArray }}
+---
+# A node pod whose host is offline is not ready, and would use up a budget that it shared with other node pods.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "tombolo.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
+  name: {{ quote .account }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
-    {{- include "tombolo.labels" . | nindent 4 }}
+    {{- include "tombolo.merge" (list (include "tombolo.labels" $ | fromYaml) .objectLabels) | nindent 4 }}
 spec:
-  # A drain may evict node pods one at a time; pods on the hosts keep running. A node pod whose host is offline is not
-  # ready, and uses up this budget.
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
-      {{- include "tombolo.selector" . | nindent 6 }}
+      {{- include "tombolo.merge" (list (include "tombolo.selector" $ | fromYaml) .objectLabels) | nindent 6 }}
+{{- end }}
 {{- end }}

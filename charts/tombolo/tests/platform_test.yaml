@@ -87,8 +87,6 @@ tests:
                 - {key: pool, operator: Exists}
                 - {key: type, operator: NotIn, values: [virtual-kubelet]}
                 - {key: tombolo.dev/virtual-node, operator: DoesNotExist}
-              matchFields:
-                - {key: metadata.name, operator: NotIn, values: [edge-1]}
   - it: requests certificates if the approver is enabled
     template: templates/deployment.yaml
     set: {identity: {approver: {enabled: true}}}

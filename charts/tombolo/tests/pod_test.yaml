@@ -17,9 +17,6 @@ tests:
       - contains:
           path: spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions
           content: {key: tombolo.dev/virtual-node, operator: DoesNotExist}
-      - contains:
-          path: spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions
-          content: {key: kubernetes.io/hostname, operator: NotIn, values: [edge-1]}
       - notExists: {path: spec.template.spec.priorityClassName}
       - equal:
           path: spec.template.spec.tolerations
@@ -43,7 +40,10 @@ tests:
             - {key: node-role.kubernetes.io/control-plane, operator: Exists}
             - {key: node.kubernetes.io/unreachable, operator: Exists}
             - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-      - equal: {path: spec.template.spec.affinity, value: {podAntiAffinity: {}}}
+      - equal: {path: spec.template.spec.affinity.podAntiAffinity, value: {}}
+      - contains:
+          path: spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions
+          content: {key: tombolo.dev/virtual-node, operator: DoesNotExist}
   - it: tolerate a lost machine for a while though they may be put anywhere
     template: templates/deployment.yaml
     set: {tolerations: [{operator: Exists, effect: NoSchedule}]}

@@ -101,13 +101,8 @@ tests:
       - notExists: {path: metadata.annotations}
       - equal: {path: metadata.name, value: shore-tombolo-burst-2}
         documentIndex: 3
-  - it: creates no admission policy without a gateway or an approver
-    template: templates/pool-admission.yaml
-    asserts:
-      - hasDocuments: {count: 0}
-  - it: protects the label from the nodes for another release's gateway
-    template: templates/pool-admission.yaml
-    set: {gateway: {external: a/b}}
+  - it: creates an admission policy by default
+    template: templates/admission.yaml
     asserts:
       - hasDocuments: {count: 2}
   - it: creates no roles without rbac.create
