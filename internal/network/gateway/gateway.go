@@ -18,8 +18,6 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sys/unix"
-	authenticationv1 "k8s.io/api/authentication/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
@@ -29,15 +27,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/network/router"
 	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
 const (
 	// repairPeriod is how often the gateway restores its route and checks its token.
 	repairPeriod = 15 * time.Second
-	// tokenLifetime is long, so that the token outlasts an API outage. It is useless without this process's key.
-	tokenLifetime = 24 * time.Hour
-	apiTimeout    = 10 * time.Second
+	apiTimeout   = 10 * time.Second
 )
 
 // Options configure Run. Only Registerer is optional.
@@ -151,25 +146,6 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 		g.Logger.Warn("Waiting for the API server", "error", err)
 		g.Clock.Sleep(time.Second)
 	}
-}
-
-// renewToken requests a token for this process's key when a tenth of the last one's lifetime has passed.
-func (g *gateway) renewToken(ctx context.Context) error {
-	now := g.Clock.Now()
-	if now.Before(g.renewAt) {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	token, err := g.Client.CoreV1().ServiceAccounts(g.Account.Namespace).CreateToken(ctx, g.Account.Name, &authenticationv1.TokenRequest{
-		Spec: authenticationv1.TokenRequestSpec{Audiences: []string{peer.Audience(g.identity.Key)}, ExpirationSeconds: new(int64(tokenLifetime.Seconds()))},
-	}, metav1.CreateOptions{})
-	if err != nil {
-		return fmt.Errorf("requesting a token for %s: %w", g.Account, apierr.Classify(err))
-	}
-	g.hello.Store(&netpb.PeerHello{Token: token.Status.Token})
-	g.renewAt = now.Add(token.Status.ExpirationTimestamp.Sub(now) / 10)
-	return nil
 }
 
 // dropSysAdmin removes CAP_SYS_ADMIN from all threads, before the process handles any traffic.

@@ -22,8 +22,12 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// redialDelay is how long flows to a node fail immediately after its connection has failed.
-const redialDelay = 500 * time.Millisecond
+const (
+	// redialDelay is how long flows to a node fail immediately after its connection has failed.
+	redialDelay = 500 * time.Millisecond
+	// presentPeriod is how soon a gateway presents a new token to the nodes to which it is connected.
+	presentPeriod = 10 * time.Second
+)
 
 // ClientOptions configure a Client. All fields are required.
 type ClientOptions struct {
@@ -100,6 +104,9 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 func (c *Client) run(l lane, node string, session *tunnel.Session, stream *pendingStream) {
 	var cancel context.CancelFunc
 	stream.ctx, cancel = context.WithCancel(c.ctx)
+	if token := c.opts.Hello().GetToken(); token != "" {
+		c.running.Go(func() { c.presentTokens(stream.ctx, l, token) })
+	}
 	err := session.Run(stream.ctx)
 	cancel()
 	session.Wait()
@@ -110,6 +117,29 @@ func (c *Client) run(l lane, node string, session *tunnel.Session, stream *pendi
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.sessions, l)
+}
+
+// presentTokens keeps a lane's connection valid beyond the expiry of its first token. A node reviews the last token that it got from
+// a key, so a short connection with each new token is enough, and an older node needs no new message.
+func (c *Client) presentTokens(ctx context.Context, l lane, presented string) {
+	ticker := c.opts.Clock.NewTicker(presentPeriod)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C():
+		}
+		if token := c.opts.Hello().GetToken(); token != presented {
+			attempt, cancel := context.WithCancel(ctx)
+			if _, err := c.connect(attempt, l); err == nil {
+				presented = token
+			} else if ctx.Err() == nil {
+				c.log.Warn("Failed to present a new token to a node, will retry", "address", l.address, "error", err)
+			}
+			cancel()
+		}
+	}
 }
 
 // connect returns an authenticated connection, which is closed when ctx is done.

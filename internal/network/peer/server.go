@@ -11,14 +11,9 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
-	authenticationv1 "k8s.io/api/authentication/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	"k8s.io/utils/clock"
 
@@ -31,11 +26,6 @@ import (
 const (
 	// maxUnauthenticated limits the connections that have not authenticated yet.
 	maxUnauthenticated = 256
-	// reviewsPerSecond limits the TokenReviews that unauthenticated callers can cause. The burst is maxUnauthenticated.
-	reviewsPerSecond = 20
-	// gatewayMemory is how long a gateway's key is accepted without another TokenReview, so that it can reconnect during an API outage.
-	gatewayMemory = time.Hour
-	maxGateways   = 5000
 	// A node that has just started can call before its record has reached this node's directory.
 	recordRetries, recordRetryPeriod = 20, 100 * time.Millisecond
 )
@@ -68,18 +58,18 @@ type server struct {
 	ServerOptions
 	log      *ratelog.Logger
 	pending  *connlimit.Limiter
-	reviews  *rate.Limiter
-	gateways *utilcache.LRUExpireCache // by key
+	gateways *gateways
 }
 
 // Serve accepts connections until ctx is canceled. It closes the listener, and returns when all flows have ended.
 func Serve(ctx context.Context, listener net.Listener, o ServerOptions) {
-	s := &server{
-		ServerOptions: o, log: ratelog.New(o.Logger, o.Clock), pending: connlimit.New(maxUnauthenticated),
-		reviews: rate.NewLimiter(reviewsPerSecond, maxUnauthenticated), gateways: utilcache.NewLRUExpireCacheWithClock(maxGateways, o.Clock),
-	}
+	s := &server{ServerOptions: o, log: ratelog.New(o.Logger, o.Clock), pending: connlimit.New(maxUnauthenticated)}
+	s.gateways = newGateways(&s.ServerOptions, s.log)
 	var running sync.WaitGroup
 	defer running.Wait()
+	if o.Gateway != "" {
+		running.Go(func() { s.gateways.recheck(ctx) })
+	}
 	context.AfterFunc(ctx, func() { listener.Close() })
 	for {
 		raw, err := listener.Accept()
@@ -136,7 +126,7 @@ func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) 
 			return owner != nil && owner.Name == name && owner.Key == key
 		}
 	} else {
-		err = s.authenticateGateway(ctx, hello.GetToken(), key)
+		err = s.gateways.admit(ctx, c, hello.GetToken())
 		mayUse = func(source netip.Addr) bool {
 			return !source.Is4In6() && source.Zone() == "" && !netpb.Contains(s.Pool, source)
 		}
@@ -158,28 +148,4 @@ func (s *server) authenticateNode(ctx context.Context, name, key string) error {
 		s.Clock.Sleep(recordRetryPeriod)
 	}
 	return errors.New("the caller's key is not in the annotation of its Node, or this node may not watch Nodes")
-}
-
-func (s *server) authenticateGateway(ctx context.Context, token, key string) error {
-	if s.Gateway == "" {
-		return errors.New("this node accepts no gateway: set --gateway-service-account")
-	}
-	if _, known := s.gateways.Get(key); known {
-		return nil
-	}
-	if token == "" || !s.reviews.Allow() {
-		return errors.New("the caller sent no token, or too many callers are authenticating")
-	}
-	review, err := s.Reviews.Create(ctx, &authenticationv1.TokenReview{
-		Spec: authenticationv1.TokenReviewSpec{Token: token, Audiences: []string{Audience(key)}},
-	}, metav1.CreateOptions{})
-	if err != nil {
-		s.log.Warn("Failed to review a gateway's token", "error", err)
-		return errors.New("the token could not be reviewed")
-	}
-	if status := review.Status; !status.Authenticated || !slices.Contains(status.Audiences, Audience(key)) || status.User.Username != s.Gateway {
-		return errors.New("the token is not that of --gateway-service-account for the caller's key")
-	}
-	s.gateways.Add(key, true, gatewayMemory)
-	return nil
 }
