@@ -40,7 +40,7 @@ func (e *Engine) admit(pod *v1.Pod, final bool) bool {
 		e.preempt(pod, preemption)
 	case rejection == nil:
 		return true
-	case rejection.Reason == admission.ReasonNodeAffinity && !final:
+	case rejection.Undecided, rejection.Reason == admission.ReasonNodeAffinity && !final:
 		e.pods.MarkDeferred(pod.UID)
 	default:
 		e.reject(pod, rejection)

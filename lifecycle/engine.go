@@ -101,6 +101,8 @@ type Options struct {
 	Plugins Plugins
 	// RuntimeClasses looks up the cluster's RuntimeClasses. If it is nil, no RuntimeClass exists.
 	RuntimeClasses podsync.RuntimeClasses
+	// Admit, if set, is an admission check that precedes the built-in ones.
+	Admit admission.Handler
 	// Node, if set, returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
 	Node       func() *v1.Node
 	Clock      clock.WithTicker
@@ -183,6 +185,9 @@ func New(o Options) (*Engine, error) {
 		evicted:   evictions{pods: map[types.UID]*status.Failure{}}, preemptions: map[types.UID][]types.UID{},
 	}
 	e.admitHandlers = append(admission.Handlers{e.checkShutdown}, e.admitHandlers...)
+	if o.Admit != nil {
+		e.admitHandlers = append(admission.Handlers{o.Admit}, e.admitHandlers...)
+	}
 	e.assemble()
 	return e, nil
 }

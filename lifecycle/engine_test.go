@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -45,6 +46,8 @@ type world struct {
 	plugins Plugins     // of engines started from now on
 	// unreachable is Options.Unreachable of engines started from now on.
 	unreachable func() bool
+	// admit is Options.Admit of engines started from now on.
+	admit admission.Handler
 }
 
 // inWorld runs body with an engine running, in a bubble with a fake clock.
@@ -64,7 +67,7 @@ func (w *world) start() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.metrics = prometheus.NewRegistry()
 	e, err := New(Options{
-		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable,
+		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit,
 		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity, ClusterDomain: "cluster.local", MaxPods: w.maxPods,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/imagecreds"
 	"github.com/tombolo-dev/tombolo/internal/imagereclaim"
+	"github.com/tombolo-dev/tombolo/internal/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
 	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
 	"github.com/tombolo-dev/tombolo/internal/plugins/pluginset"
@@ -215,6 +216,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	}
 	if n.network != nil {
 		engine.Machine, engine.Unreachable = networkedMachine{n.monitor, n.network}, n.network.Unreachable
+		engine.Admit = agents.Handler(n.network.BuiltIn)
 	}
 	if n.engine, err = lifecycle.New(engine); err != nil {
 		return err

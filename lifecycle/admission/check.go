@@ -27,6 +27,8 @@ type Rejection struct {
 	Field string
 	// Message lists the offending fields with their remedies, or describes what the node lacks.
 	Message string
+	// Undecided means that the check lacks a fact. The pod then waits, and is checked again.
+	Undecided bool
 }
 
 // Facts are the node state that admission checks a pod against.

@@ -40,6 +40,7 @@ func Evaluate(o *Observed) []Finding {
 	} else {
 		findings = append(findings, evaluateVersions(o), evaluateClock(o))
 		findings = append(findings, evaluateRuntime(o)...)
+		findings = append(findings, evaluateAgents(o)...)
 		findings = append(findings, evaluateCgroups(o.Machine)...)
 		findings = append(findings, evaluateDisk(o.Machine)...)
 		findings = append(findings, evaluatePlugins(o.plugins)...)

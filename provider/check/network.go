@@ -52,6 +52,7 @@ type observedNetwork struct {
 	exposes      bool
 	noDNS        bool
 	access       []networkAccess
+	agents       []networkAgent
 }
 
 func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceClient) (n observedNetwork) {
@@ -80,6 +81,9 @@ func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceC
 		credentials := o.networkCredentials(ctx)
 		n.observeAPI(ctx, credentials)
 		n.noDNS = decision.NoClusterNetwork == "" && len(s.ClusterDNS) == 0 && lacksDNSService(ctx, credentials)
+		if decision.BuiltIn {
+			n.agents = findAgents(ctx, credentials, o.Node)
+		}
 	}
 	return n
 }

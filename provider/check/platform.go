@@ -49,6 +49,8 @@ type Registration struct {
 	ServingSigner string
 	// ServingFile means that the serving certificate comes from a file.
 	ServingFile bool
+	// Taints are those that a new Node gets.
+	Taints []v1.Taint
 }
 
 // observedCluster is what the platform and topology checks know about the cluster.

@@ -97,6 +97,8 @@ type Controller struct {
 	markDecided func()
 	dnsServers  atomic.Pointer[[]string]
 	hostRoutes  atomic.Bool // whether the host has them
+	// builtIn is the result of BuiltIn, or nil until it is known.
+	builtIn atomic.Pointer[bool]
 	// enabled is whether the cluster network is on, and hostAddresses replaces the host's IPs unless it is empty. Both are nil until known.
 	enabled       atomic.Pointer[bool]
 	hostAddresses atomic.Pointer[[]netip.Addr]

@@ -67,11 +67,13 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	if errdefs.IsNotImplemented(err) {
 		c.turnOff(ctx)
 		c.setHostAddresses(false)
+		c.builtIn.Store(new(false))
 		return "the host runs a version without the cluster network: upgrade tombolo host", nil
 	} else if err != nil {
 		return "", err
 	}
 	decision := c.opts.Decide(host)
+	c.builtIn.Store(new(decision.BuiltIn))
 	addProblems(found, host, decision)
 	c.externalCNI, c.hostAccepts = host.GetPodNetwork() == netpb.PodNetwork_POD_NETWORK_EXTERNAL, host.GetAcceptsInbound()
 	if c.externalCNI && c.opts.NetworkPolicy {

@@ -1,0 +1,38 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package agents
+
+import (
+	"fmt"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+)
+
+// Reason is the reason in the status and the event of an agent's pod.
+const Reason = "NetworkAgentNotRun"
+
+// Handler returns the admission check. builtIn reports whether the host has the built-in pod network, and whether that is known yet.
+// Static pods are admitted, because their manifests were written for this node.
+func Handler(builtIn func() (yes, known bool)) admission.Handler {
+	return func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
+		agent := Blocked(&pod.ObjectMeta, &pod.Spec)
+		if agent == "" || podrules.Static(pod) {
+			return nil
+		}
+		yes, known := builtIn()
+		switch {
+		case known && !yes:
+			return nil
+		case !known || facts.Node == nil:
+			return &admission.Rejection{Reason: Reason, Undecided: true}
+		}
+		// With a field, the pod of a controller stays Pending, so the controller does not replace it.
+		return &admission.Rejection{Reason: Reason, Field: "spec.hostNetwork", Message: fmt.Sprintf(
+			"%s is a networking agent of the cluster, and does not work on a host with Tombolo's built-in pod network. %s",
+			agent, WorkloadOf(pod).Remedy(facts.Node.Labels))}
+	}
+}

@@ -1,0 +1,51 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package agents
+
+import (
+	"fmt"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	labelVirtualNode = "tombolo.dev/virtual-node"
+	patch            = `{"spec":{"template":{"spec":{"affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":` +
+		`{"nodeSelectorTerms":[{"matchExpressions":[{"key":"` + labelVirtualNode + `","operator":"DoesNotExist"}]}]}}}}}}}`
+	override = "To run it anyway, set the pod annotation " + AnnotationRun + "=true"
+)
+
+// Workload identifies the object that has an agent's pod template, or a pod without a controller.
+type Workload struct{ Kind, Namespace, Name string }
+
+// String returns the kind, namespace and name.
+func (w Workload) String() string { return w.Kind + " " + w.Namespace + "/" + w.Name }
+
+// WorkloadOf returns the workload of a pod.
+func WorkloadOf(pod *v1.Pod) Workload {
+	owner := metav1.GetControllerOfNoCopy(pod)
+	if owner == nil {
+		return Workload{"Pod", pod.Namespace, pod.Name}
+	}
+	if name, ok := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey]); ok && owner.Kind == "ReplicaSet" {
+		return Workload{"Deployment", pod.Namespace, name}
+	}
+	return Workload{owner.Kind, pod.Namespace, owner.Name}
+}
+
+// Remedy returns the override, and how to keep the workload's pods off a Node with these labels.
+func (w Workload) Remedy(nodeLabels map[string]string) string {
+	if w.Kind == "Pod" {
+		return override + ". Otherwise, create the pod on another node"
+	}
+	label := ""
+	if _, ok := nodeLabels[labelVirtualNode]; !ok {
+		label = "give the Node the label " + labelVirtualNode + "=true and "
+	}
+	return fmt.Sprintf("%s. To keep it away, %sadd this expression to each of its required node affinity terms, or if it has none, run: "+
+		"kubectl -n %s patch %s %s -p '%s'", override, label, w.Namespace, strings.ToLower(w.Kind), w.Name, patch)
+}
