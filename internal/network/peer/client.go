@@ -48,6 +48,8 @@ type Client struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+	// streams and datagrams limit the flows to all nodes together.
+	streams, datagrams *tunnel.Account
 
 	mu       sync.Mutex
 	sessions map[lane]*tunnel.Session
@@ -64,6 +66,7 @@ type lane struct {
 // NewClient returns a Client, which the caller must close.
 func NewClient(o ClientOptions) *Client {
 	c := &Client{opts: o, log: ratelog.New(o.Logger, o.Clock), sessions: map[lane]*tunnel.Session{}}
+	c.streams, c.datagrams = tunnel.NewAccount(tunnel.CallerStreamLimits), tunnel.NewAccount(tunnel.CallerDatagramLimits)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -94,7 +97,11 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	if c.sessions[l] == nil {
 		stream := &pendingStream{}
 		stream.connect = sync.OnceValues(func() (*conn, error) { return c.connect(stream.ctx, l) })
-		session := tunnel.NewSession(stream, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: c.opts.Metrics, Clock: c.opts.Clock})
+		account := c.streams
+		if l.protocol != netpb.Protocol_PROTOCOL_TCP {
+			account = c.datagrams
+		}
+		session := tunnel.NewSession(stream, tunnel.Options{Account: account, Metrics: c.opts.Metrics, Clock: c.opts.Clock})
 		c.sessions[l] = session
 		c.running.Go(func() { c.run(l, owner.Name, session, stream) })
 	}

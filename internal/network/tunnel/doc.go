@@ -16,5 +16,5 @@
 // # Concurrency
 //
 // A Session is safe for concurrent use. A Flow supports one sender and one receiver at a time, and Close from any goroutine.
-// One mutex per Session guards all of its flows.
+// One mutex per Account guards all of its Sessions and flows.
 package tunnel

@@ -44,8 +44,10 @@ type Flow struct {
 	Target
 	session *Session
 	pod     *pod
+	usage   *usage // of the source, in all Sessions of the Account
 	id      uint64
-	own     bool // whether this end opened the flow
+	serial  uint64 // orders the flows of the Account by age
+	own     bool   // whether this end opened the flow
 	ctx     context.Context
 	cancel  context.CancelFunc
 	changed sync.Cond
@@ -88,6 +90,11 @@ func (f *Flow) isStream() bool { return f.Protocol == netpb.Protocol_PROTOCOL_TC
 // isIdle reports whether the flow has moved no data in the last seconds.
 func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
+// isStalled reports whether an open TCP flow holds data without making progress.
+func (f *Flow) isStalled() bool {
+	return f.err == nil && f.isIdle() && (f.buffered > 0 || f.credit == 0 || f.queued > 0)
+}
+
 // Confirm reports to the opener that the destination accepted the flow.
 func (f *Flow) Confirm() {
 	f.session.mu.Lock()
@@ -115,6 +122,13 @@ func (f *Flow) AwaitConfirmation() error {
 func (f *Flow) Send(data []byte) error {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
+	if a := f.session.opts.Account; a != nil && !f.isStream() && f.err == nil && f.queued > 0 {
+		if a.waiting >= a.limits.Stalled {
+			return nil // the datagram is dropped, because the socket of each waiting flow fills its buffer
+		}
+		a.waiting++
+		defer func() { a.waiting-- }()
+	}
 	for {
 		for f.err == nil && (f.queued >= maxQueued || f.credit == 0) {
 			f.changed.Wait()
@@ -273,7 +287,7 @@ func (f *Flow) buffer(data []byte) error {
 	if !f.isStream() {
 		f.touch(false)
 		// The pod's usage counts twice, so that one pod never holds more than half of the budget.
-		if f.charged < maxDatagramBacklog && f.session.used+f.pod.used+cost(data) <= f.session.opts.Limits.Budget {
+		if a := f.session.account; f.charged < maxDatagramBacklog && a.total.used+f.usage.used+cost(data) <= a.limits.Budget {
 			f.inbox = append(f.inbox, data)
 			f.charge(cost(data))
 		}
@@ -310,7 +324,7 @@ func (f *Flow) resize(want int) {
 		return
 	}
 	s := f.session
-	share := (s.opts.Limits.Budget - s.used - f.pod.used + 2*f.charged) / 8
+	share := (s.account.limits.Budget - s.account.total.used - f.usage.used + 2*f.charged) / 8
 	window := max(min(want, initialWindow+share), initialWindow, f.window-f.unreturned) // granted credit cannot be revoked
 	credit := f.unreturned + window - f.window
 	f.charge(window - f.window)
@@ -322,6 +336,6 @@ func (f *Flow) resize(want int) {
 
 func (f *Flow) charge(bytes int) {
 	f.charged += bytes
-	f.pod.used += bytes
-	f.session.used += bytes
+	f.usage.used += bytes
+	f.session.account.total.used += bytes
 }

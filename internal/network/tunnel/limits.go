@@ -10,7 +10,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
 )
 
-// Limits bound the resources of one Session.
+// Limits bound the resources of one Session, or of all that share an Account.
 type Limits struct {
 	// Flows limits the open flows of both directions. One direction gets at most seven eighths of them.
 	Flows int
@@ -18,7 +18,8 @@ type Limits struct {
 	PodFlows int
 	// DNSFlows, if set, limits the flows to port 53, which then do not count against Flows.
 	DNSFlows int
-	// Stalled limits the flows that hold data without making progress. Each pins socket buffers.
+	// Stalled limits the flows that hold data without making progress. Each pins socket buffers. In a shared Account, it also
+	// limits the UDP flows that wait for queue space; the others drop datagrams instead.
 	Stalled int
 	// Budget limits, in bytes, the windows beyond their initial size plus the received datagrams.
 	Budget int
@@ -29,8 +30,12 @@ var (
 	StreamLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 1500, Budget: 32 << 20}
 	// DatagramLimits leave room for DNS at an older peer, which rejects any flow beyond 2,048 in total or 1,536 per source.
 	DatagramLimits = Limits{Flows: 2048, PodFlows: 1400, DNSFlows: 1024, Stalled: 256, Budget: 4 << 20}
-	// PeerLimits apply to each connection between a node and a gateway or another node. They are smaller because a node has many.
+	// PeerLimits apply to each connection on a node's peer port. They are smaller because a node has many.
 	PeerLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 512, Budget: 8 << 20}
+	// CallerStreamLimits and CallerDatagramLimits apply to all flows that a gateway or node opens at peer ports together. They fit the
+	// chart's memory limit, and leave room for other hosts while one holds all the flows that its link takes.
+	CallerStreamLimits   = Limits{Flows: 9216, PodFlows: 6272, Stalled: 512, Budget: 16 << 20}
+	CallerDatagramLimits = Limits{Flows: 3072, PodFlows: 2304, Stalled: 128, Budget: 4 << 20}
 	// ListenerLimits apply to the clients of a node's own ports. These clients share one source address on the way to another host,
 	// so none may reach PeerLimits.PodFlows.
 	ListenerLimits = Limits{Flows: 8192, PodFlows: 4096, Stalled: 512, Budget: 8 << 20}

@@ -62,7 +62,7 @@ func TestSourcesAndDirectionsCannotBlockEachOther(t *testing.T) {
 	for _, f := range s.Flows() {
 		f.Close()
 	}
-	if q := s.general; q.own.flows+q.peer.flows+len(q.own.sources)+len(q.peer.sources) != 0 {
+	if q := s.account.general; q.own.flows+q.peer.flows+len(q.own.sources)+len(q.peer.sources) != 0 {
 		t.Errorf("closed flows remain in the quota: %+v", q)
 	}
 }

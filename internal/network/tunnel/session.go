@@ -32,9 +32,11 @@ type Stream interface {
 	Recv() (*netpb.Batch, error)
 }
 
-// Options configure a Session. Only Accept is optional.
+// Options configure a Session. Only Account and Accept are optional.
 type Options struct {
 	Limits Limits
+	// Account, if set, replaces Limits with limits that the Session shares with others.
+	Account *Account
 	// EvenIDs must be set at one end of a tunnel if both ends open flows.
 	EvenIDs bool
 	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
@@ -48,35 +50,35 @@ type Session struct {
 	stream  Stream
 	opts    Options
 	running sync.WaitGroup
+	account *Account
 
-	mu     sync.Mutex
+	mu     *sync.Mutex // the account's
 	closed bool
 	nextID uint64
 	flows  map[uint64]*Flow
 	pods   map[netip.Addr]*pod
-	used   int // of Limits.Budget
 	out    scheduler
-	// general and dns count the flows against Limits.Flows and Limits.DNSFlows.
-	general, dns quota
 
 	lastSeen, pingSent time.Time
 	awaitingPong       bool
 	roundTrip          time.Duration
 }
 
-// pod accounts for the flows of one source address.
+// pod schedules the flows of one source address.
 type pod struct {
 	flows int
-	used  int     // of Limits.Budget
 	ready []*Flow // the flows with frames in their outbox
 }
 
 // NewSession returns a Session on stream. Flows make progress only while Run runs.
 func NewSession(stream Stream, o Options) *Session {
+	account := o.Account
+	if account == nil {
+		account = NewAccount(o.Limits)
+	}
 	s := &Session{
-		stream: stream, opts: o, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
-		out:     scheduler{wake: make(chan struct{}, 1)},
-		general: newQuota(o.Limits.Flows, o.Limits.PodFlows), dns: newQuota(o.Limits.DNSFlows, o.Limits.DNSFlows),
+		stream: stream, opts: o, account: account, mu: &account.mu, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
+		out: scheduler{wake: make(chan struct{}, 1)},
 	}
 	if o.EvenIDs {
 		s.nextID = 2
@@ -120,6 +122,10 @@ func (s *Session) Open(t Target) (*Flow, error) {
 	defer s.mu.Unlock()
 	// Flows that time out during a long silence leave their frames in the queue, which must stay below maxUrgent.
 	if s.closed || len(s.out.urgent) > maxUrgent/2 {
+		return nil, AbortError(netpb.Reason_REASON_LINK_DOWN)
+	}
+	// The flows that wait for one silent peer must leave room for the other Sessions.
+	if s.opts.Account != nil && len(s.flows) >= s.account.limits.Flows/silentShare && !s.responsive() {
 		return nil, AbortError(netpb.Reason_REASON_LINK_DOWN)
 	}
 	for s.flows[s.nextID] != nil { // the peer used one of this end's IDs
@@ -177,19 +183,14 @@ func (s *Session) responsive() bool {
 
 // add registers a flow, which this end opens if own is set. It returns nil if the flow would exceed a limit.
 func (s *Session) add(id uint64, t Target, own bool) *Flow {
-	quota := &s.general
-	if s.dns.limit > 0 && t.Destination.Port() == dnsPort {
-		quota = &s.dns
-	}
 	f := &Flow{Target: t, session: s, id: id, own: own, credit: initialWindow, window: initialWindow}
-	// A UDP flow leaves its quota when it is aborted, but uses memory until its owner closes it.
-	if len(s.flows) >= 2*(s.general.limit+s.dns.limit) || !quota.admit(f) {
+	if !s.account.admit(f) {
 		return nil
 	}
 	if f.pod = s.pods[t.Source.Addr()]; f.pod == nil {
 		f.pod = &pod{}
 	}
-	f.changed.L = &s.mu
+	f.changed.L = s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.pod.flows++
 	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
@@ -199,8 +200,7 @@ func (s *Session) add(id uint64, t Target, own bool) *Flow {
 
 // remove unregisters a flow and returns its share of the budget.
 func (s *Session) remove(f *Flow) {
-	f.leaveQuota()
-	f.charge(-f.charged)
+	s.account.release(f)
 	delete(s.flows, f.id)
 	if f.pod.flows--; f.pod.flows == 0 {
 		delete(s.pods, f.Source.Addr())

@@ -102,7 +102,7 @@ func (e *end) wantResets(t *testing.T, reason string, want float64) {
 func (e *end) budgetUsed() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.used
+	return e.account.total.used
 }
 
 const echoPort, holdPort = 7, 9

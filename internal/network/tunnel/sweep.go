@@ -4,9 +4,7 @@
 package tunnel
 
 import (
-	"cmp"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/network/netpb"
@@ -26,7 +24,7 @@ const (
 func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var stalled []*Flow
+	stalled := false
 	for _, f := range s.flows {
 		if f.err != nil {
 			continue
@@ -40,8 +38,8 @@ func (s *Session) sweep() (watches []func()) {
 				f.abort(netpb.Reason_REASON_UNSPECIFIED)
 			}
 			continue
-		case f.isIdle() && (f.buffered > 0 || f.credit == 0 || f.queued > 0):
-			stalled = append(stalled, f)
+		case f.isStalled():
+			stalled, s.account.stalled[f] = true, struct{}{}
 		}
 		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && !f.sent && f.queued == 0 {
 			f.credit -= excess
@@ -49,12 +47,8 @@ func (s *Session) sweep() (watches []func()) {
 		}
 		f.sent = false
 	}
-	if len(stalled) > s.opts.Limits.Stalled {
-		// The pod with the most flows loses its newest ones first.
-		slices.SortFunc(stalled, func(a, b *Flow) int { return cmp.Or(cmp.Compare(a.pod.flows, b.pod.flows), cmp.Compare(a.id, b.id)) })
-		for _, f := range stalled[s.opts.Limits.Stalled:] {
-			f.abort(netpb.Reason_REASON_MEMORY_LIMIT)
-		}
+	if stalled {
+		s.account.limitStalled()
 	}
 	if report := s.opts.Metrics.takeReport(); report != nil {
 		s.out.control(&netpb.Frame{Kind: &netpb.Frame_Report{Report: report}})
