@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 
 	// Fallback root CAs for the container image and for hosts without a CA bundle. System roots take precedence.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/memlimit"
 	"github.com/tombolo-dev/tombolo/internal/network/cni"
 	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
 )
@@ -30,6 +32,7 @@ func main() {
 		cni.Main()
 		return
 	}
+	debug.SetMemoryLimit(memlimit.Default(os.DirFS("/"), os.Getenv))
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // restores default signal handling, so that a second signal kills the process
 	os.Exit(run(ctx, os.Args[1:], os.LookupEnv, os.Stdin, os.Stdout, os.Stderr))

@@ -14,9 +14,6 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	coreinformers "k8s.io/client-go/informers/core/v1"
-	discoveryinformers "k8s.io/client-go/informers/discovery/v1"
-	networkinginformers "k8s.io/client-go/informers/networking/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
@@ -43,14 +40,14 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Setti
 		return nil, fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
 	}
 	w := &watcher{
-		services: coreinformers.NewServiceInformer(node, metav1.NamespaceAll, 0, nil),
-		slices:   discoveryinformers.NewEndpointSliceInformer(client, metav1.NamespaceAll, 0, nil),
+		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
+		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
 	}
 	if s.PodToPod || s.NetworkPolicy {
 		if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
 			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
 		}
-		w.pods = coreinformers.NewPodInformer(client, metav1.NamespaceAll, 0, nil)
+		w.pods = objectcache.NewInformer(client, client.CoreV1().Pods(metav1.NamespaceAll), &v1.Pod{})
 	}
 	if s.NetworkPolicy {
 		if _, err := client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll).List(ctx, one); err != nil {
@@ -59,11 +56,12 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Setti
 		if _, err := client.CoreV1().Namespaces().List(ctx, one); err != nil {
 			return nil, fmt.Errorf("listing namespaces: %w", apierr.Classify(err))
 		}
-		w.policies, w.namespaces = networkinginformers.NewNetworkPolicyInformer(client, metav1.NamespaceAll, 0, nil), coreinformers.NewNamespaceInformer(client, 0, nil)
+		w.policies = objectcache.NewInformer(client, client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll), &networkingv1.NetworkPolicy{})
+		w.namespaces = objectcache.NewInformer(client, client.CoreV1().Namespaces(), &v1.Namespace{})
 	}
 	cidrs, err := ListServiceCIDRs(ctx, client)
 	if len(cidrs) > 0 {
-		w.cidrs = networkinginformers.NewServiceCIDRInformer(client, 0, nil)
+		w.cidrs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
 	}
 	return w, err
 }

@@ -24,7 +24,10 @@ type Group []cache.SharedIndexInformer
 func (g Group) Start(ctx context.Context, running *sync.WaitGroup, changed func()) {
 	for _, informer := range g {
 		// Both calls fail only on an informer that has started.
-		_ = informer.SetTransform(strip)
+		_ = informer.SetTransform(func(object any) (any, error) {
+			strip(object)
+			return object, nil
+		})
 		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 			AddFunc: func(any) { changed() }, DeleteFunc: func(any) { changed() },
 			UpdateFunc: func(before, after any) {
@@ -62,27 +65,29 @@ func List[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
 	return objects
 }
 
-func strip(object any) (any, error) {
+// strip removes the fields that the network does not need. It works in place, so that stripping an object again costs little memory.
+func strip(object any) {
 	switch o := object.(type) {
 	case *v1.Pod:
-		pod := &v1.Pod{
-			ObjectMeta: identity(&o.ObjectMeta), Status: v1.PodStatus{Phase: o.Status.Phase, PodIPs: o.Status.PodIPs},
+		meta := identity(&o.ObjectMeta)
+		meta.Labels = o.Labels
+		*o = v1.Pod{
+			ObjectMeta: meta, Status: v1.PodStatus{Phase: o.Status.Phase, PodIPs: o.Status.PodIPs},
 			Spec: v1.PodSpec{NodeName: o.Spec.NodeName, HostNetwork: o.Spec.HostNetwork, Containers: ports(o.Spec.Containers), InitContainers: ports(o.Spec.InitContainers)},
 		}
-		pod.Labels = o.Labels
-		return pod, nil
 	case *v1.Node:
-		node := &v1.Node{ObjectMeta: identity(&o.ObjectMeta), Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs}, Status: v1.NodeStatus{Addresses: o.Status.Addresses}}
-		node.Status.NodeInfo.KubeletVersion = o.Status.NodeInfo.KubeletVersion
-		node.Annotations = map[string]string{netpb.AnnotationPeer: o.Annotations[netpb.AnnotationPeer]}
-		return node, nil
+		meta := identity(&o.ObjectMeta)
+		meta.Annotations = map[string]string{netpb.AnnotationPeer: o.Annotations[netpb.AnnotationPeer]}
+		*o = v1.Node{
+			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},
+			Status: v1.NodeStatus{Addresses: o.Status.Addresses, NodeInfo: v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion}},
+		}
 	case metav1.Object:
 		o.SetManagedFields(nil)
 		if o.GetLabels()[netpb.LabelPodCIDR] == "" {
 			o.SetAnnotations(nil)
 		}
 	}
-	return object, nil
 }
 
 func identity(m *metav1.ObjectMeta) metav1.ObjectMeta {

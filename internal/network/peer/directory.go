@@ -15,7 +15,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	coordinationinformers "k8s.io/client-go/informers/coordination/v1"
-	coreinformers "k8s.io/client-go/informers/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
@@ -134,7 +133,7 @@ func NewWatch(ctx context.Context, client kubernetes.Interface) (*Watch, error) 
 	}
 	probe.Stop()
 	return &Watch{
-		Nodes: coreinformers.NewNodeInformer(client, 0, nil),
+		Nodes: objectcache.NewInformer(client, client.CoreV1().Nodes(), &v1.Node{}),
 		Leases: coordinationinformers.NewFilteredLeaseInformer(client, v1.NamespaceNodeLease, 0, nil,
 			func(o *metav1.ListOptions) { o.LabelSelector = netpb.LabelPodCIDR }),
 	}, nil

@@ -1,0 +1,63 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objectcache
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+)
+
+// pageSize is the most objects that a list holds in full.
+const pageSize = 500
+
+// Resource is the typed client of one resource, with the list type L.
+type Resource[L runtime.Object] interface {
+	List(context.Context, metav1.ListOptions) (L, error)
+	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
+}
+
+// NewInformer returns an informer for a Group, on a resource of client. If the API server cannot stream lists, it lists in pages and
+// strips each one. The informers of client-go would decode the whole list first.
+func NewInformer[L runtime.Object](client kubernetes.Interface, resource Resource[L], example runtime.Object) cache.SharedIndexInformer {
+	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
+			return listStripped(ctx, resource)
+		},
+		WatchFuncWithContext: resource.Watch,
+	}, client), example, 0, nil)
+}
+
+// listStripped lists the newest state, which satisfies any resource version that the informer requests. With the version "0", the API
+// server would ignore the limit. If the list expires between two pages, the informer starts again.
+func listStripped[L runtime.Object](ctx context.Context, resource Resource[L]) (runtime.Object, error) {
+	all := &metainternalversion.List{}
+	for options := (metav1.ListOptions{Limit: pageSize}); ; {
+		page, err := resource.List(ctx, options)
+		if err != nil {
+			return nil, err
+		}
+		listMeta, err := meta.ListAccessor(page)
+		if err != nil {
+			return nil, err
+		}
+		// Each item is a copy, so that it does not keep its page in memory.
+		if err := meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
+			strip(item)
+			all.Items = append(all.Items, item)
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+		if all.ResourceVersion, options.Continue = listMeta.GetResourceVersion(), listMeta.GetContinue(); options.Continue == "" {
+			return all, nil
+		}
+	}
+}
