@@ -11,6 +11,9 @@ import (
 // maxMessagesPod is the kubelet's limit in bytes for a pod's termination messages, divided evenly among its containers.
 const maxMessagesPod = 12 * 1024
 
+// maxIdentifier is the limit in bytes for the IDs, image names and reasons that the host reports.
+const maxIdentifier = 4 * 1024
+
 // joinMessages appends the container's termination message to the runtime's message.
 func joinMessages(fromRuntime, fromContainer string) string {
 	if fromRuntime != "" && fromContainer != "" {

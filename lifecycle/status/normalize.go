@@ -30,6 +30,9 @@ func normalize(pod *v1.Pod, status *v1.PodStatus) {
 		status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses,
 	} {
 		for i := range list {
+			for _, text := range []*string{&list[i].ContainerID, &list[i].Image, &list[i].ImageID} {
+				*text = validMessage(*text, maxIdentifier)
+			}
 			normalizeState(&list[i].State, messageLimit)
 			normalizeState(&list[i].LastTerminationState, messageLimit)
 		}
@@ -52,9 +55,10 @@ func normalizeState(state *v1.ContainerState, messageLimit int) {
 		truncate(&t.StartedAt)
 		truncate(&t.FinishedAt)
 		t.Message = validMessage(t.Message, messageLimit)
+		t.Reason, t.ContainerID = validMessage(t.Reason, maxIdentifier), validMessage(t.ContainerID, maxIdentifier)
 	}
 	if w := state.Waiting; w != nil {
-		w.Message = validMessage(w.Message, maxMessagesPod)
+		w.Reason, w.Message = validMessage(w.Reason, maxIdentifier), validMessage(w.Message, maxMessagesPod)
 	}
 }
 

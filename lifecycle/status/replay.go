@@ -29,6 +29,9 @@ func Merge(stored, ours *v1.PodStatus, mayRun bool, now time.Time) *v1.PodStatus
 // pod is gone or its status is newer. No Manager may be writing the pod.
 func Replay(ctx context.Context, sink Sink, api *v1.Pod, recorded *v1.PodStatus, now time.Time) error {
 	uid := api.UID
+	recorded = recorded.DeepCopy() // the other engine ran on the host, so the limits are applied again
+	normalize(api, recorded)
+	recorded.Reason, recorded.Message = validMessage(recorded.Reason, maxIdentifier), validMessage(recorded.Message, maxMessagesPod)
 	for attempt := 1; ; attempt++ {
 		if api.UID != uid || supersedes(&api.Status, recorded) {
 			return nil

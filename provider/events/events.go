@@ -32,7 +32,7 @@ func Start(ctx context.Context, client corev1client.EventsGetter, node string, l
 	})
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: client.Events(metav1.NamespaceAll)})
 	return &Recorder{
-		EventRecorder: broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: component, Host: node}),
+		EventRecorder: bounded{broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: component, Host: node})},
 		broadcaster:   broadcaster,
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
@@ -74,7 +75,7 @@ var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.Resource
 
 // describe builds the Node, without conditions, from the host's facts. Fields that the runtime has not reported yet are omitted.
 func (c *Config) describe(s *machine.State) *v1.Node {
-	node := c.skeleton(s.Facts.OS, s.Facts.Architecture)
+	node := c.skeleton(labelValue(s.Facts.OS), labelValue(s.Facts.Architecture))
 	node.Status.Capacity = c.capacity(s.Facts)
 	node.Status.Allocatable = pressure.Allocatable(cmp.Or(c.Eviction, evict.DefaultPolicy()), node.Status.Capacity)
 	node.Status.NodeInfo = c.nodeInfo(s)
@@ -146,7 +147,7 @@ func (c *Config) capacity(f *host.Facts) v1.ResourceList {
 	if fs := f.Filesystem(host.NodeFS); fs != nil {
 		list[v1.ResourceEphemeralStorage] = bytesQuantity(fs.CapacityBytes)
 	}
-	for _, pages := range f.HugePages {
+	for _, pages := range f.HugePages[:min(len(f.HugePages), maxHugePageSizes)] {
 		size := int64(min(pages.PageBytes, 1<<62))
 		list[cri.HugePageResource(size)] = bytesQuantity(pages.PageBytes * pages.Count)
 	}
@@ -161,17 +162,17 @@ func bytesQuantity(n uint64) resource.Quantity {
 func (c *Config) nodeInfo(s *machine.State) v1.NodeSystemInfo {
 	f := s.Facts
 	info := v1.NodeSystemInfo{
-		MachineID:       f.MachineID,
-		SystemUUID:      f.SystemUUID,
-		BootID:          f.BootID,
-		KernelVersion:   f.KernelVersion,
-		OSImage:         f.OSImage,
+		MachineID:       safetext.Short(f.MachineID),
+		SystemUUID:      safetext.Short(f.SystemUUID),
+		BootID:          safetext.Short(f.BootID),
+		KernelVersion:   safetext.Short(f.KernelVersion),
+		OSImage:         safetext.Short(f.OSImage),
 		KubeletVersion:  c.KubeletVersion,
-		OperatingSystem: f.OS,
-		Architecture:    f.Architecture,
+		OperatingSystem: safetext.Short(f.OS),
+		Architecture:    safetext.Short(f.Architecture),
 	}
 	if s.Version != nil {
-		info.ContainerRuntimeVersion = s.Version.GetRuntimeName() + "://" + strings.TrimPrefix(s.Version.GetRuntimeVersion(), "v")
+		info.ContainerRuntimeVersion = safetext.Short(s.Version.GetRuntimeName() + "://" + strings.TrimPrefix(s.Version.GetRuntimeVersion(), "v"))
 	}
 	if f.SwapBytes > 0 { // the API server rejects a swap capacity of zero
 		info.Swap = &v1.NodeSwapStatus{Capacity: new(int64(min(f.SwapBytes, 1<<62)))}
@@ -182,8 +183,9 @@ func (c *Config) nodeInfo(s *machine.State) v1.NodeSystemInfo {
 // runtimeHandlers returns status.runtimeHandlers, sorted by name, with the features that pods can request.
 func runtimeHandlers(s *machine.State) []v1.NodeRuntimeHandler {
 	var out []v1.NodeRuntimeHandler
-	for _, h := range s.Runtime.GetRuntimeHandlers() {
-		handler := v1.NodeRuntimeHandler{Name: h.GetName()}
+	handlers := s.Runtime.GetRuntimeHandlers()
+	for _, h := range handlers[:min(len(handlers), maxRuntimeHandlers)] {
+		handler := v1.NodeRuntimeHandler{Name: safetext.Short(h.GetName())}
 		if f := h.GetFeatures(); f != nil {
 			handler.Features = &v1.NodeRuntimeHandlerFeatures{
 				RecursiveReadOnlyMounts: new(f.GetRecursiveReadOnlyMounts()), UserNamespaces: new(f.GetUserNamespaces()),

@@ -91,7 +91,7 @@ func (c *Controller) publishDevices(ctx context.Context) {
 	if c.sent == nil || api == nil || c.opts.Clock.Since(c.devicesFailedAt) < updatePeriod {
 		return
 	}
-	patch := c.devices().patch(api)
+	patch := c.devices().limited(api).patch(api)
 	if patch == nil {
 		return
 	}

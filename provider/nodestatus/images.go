@@ -25,7 +25,7 @@ func images(list []*runtimeapi.Image) []v1.ContainerImage {
 	})
 	var out []v1.ContainerImage
 	for _, image := range sorted {
-		names := slices.Concat(image.GetRepoDigests(), image.GetRepoTags())
+		names := slices.DeleteFunc(slices.Concat(image.GetRepoDigests(), image.GetRepoTags()), func(name string) bool { return len(name) > maxImageName })
 		if len(names) == 0 {
 			continue
 		}

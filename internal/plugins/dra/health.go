@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -23,6 +24,18 @@ type deviceHealth struct {
 	message string
 }
 
+// maxHealthMessage is the API server's limit in bytes.
+const maxHealthMessage = 1024
+
+// boundedHealth returns a health that the API server accepts, because it would otherwise reject the pod's whole status.
+func boundedHealth(text, message string) deviceHealth {
+	status := v1.ResourceHealthStatus(text)
+	if status != v1.ResourceHealthStatusHealthy && status != v1.ResourceHealthStatusUnhealthy {
+		status = v1.ResourceHealthStatusUnknown
+	}
+	return deviceHealth{status, strings.ToValidUTF8(message[:min(len(message), maxHealthMessage)], "")}
+}
+
 // healthOf returns what the drivers currently report. The newest endpoint of a driver takes precedence.
 func healthOf(state *nodeplugins.State) map[deviceKey]deviceHealth {
 	health := map[deviceKey]deviceHealth{}
@@ -31,7 +44,7 @@ func healthOf(state *nodeplugins.State) map[deviceKey]deviceHealth {
 			continue
 		}
 		for _, device := range plugin.GetDevices() {
-			health[deviceKey{plugin.GetName(), device.GetId()}] = deviceHealth{v1.ResourceHealthStatus(device.GetHealth()), device.GetMessage()}
+			health[deviceKey{plugin.GetName(), device.GetId()}] = boundedHealth(device.GetHealth(), device.GetMessage())
 		}
 	}
 	return health

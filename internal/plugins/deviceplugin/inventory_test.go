@@ -1,0 +1,22 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package deviceplugin
+
+import (
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
+)
+
+func TestInventoryHasOnlyExtendedResources(t *testing.T) {
+	state, recorded := &nodeplugins.State{}, map[string]deviceList{"memory": {}}
+	for _, name := range []string{"example.com/gpu", "pods", "hugepages-2Mi", "kubernetes.io/x", "requests.example.com/x", "example.com/a,b", ""} {
+		state.Plugins = append(state.Plugins, &pluginpb.Plugin{Type: plugins.TypeDevice, Name: name, State: pluginpb.RegistrationState_REGISTRATION_STATE_REGISTERED})
+	}
+	if got := (inventory{}).next(state, recorded, false, 0); len(got) != 1 || !got.serves("example.com/gpu") {
+		t.Errorf("got %v, want only example.com/gpu", got)
+	}
+}
