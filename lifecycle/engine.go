@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -71,6 +72,9 @@ type Options struct {
 	// DiscoverHostDNS and AwaitNetwork are those of podsync.Options. They may be nil.
 	DiscoverHostDNS func(ctx context.Context) (servers []string, domain string, err error)
 	AwaitNetwork    func(ctx context.Context, uid types.UID, ips []string) error
+	// CheckPodIP, if set, returns why a sandbox's IP is rejected. That IP is in neither the pod's status nor PodIPs, but its containers
+	// run. An Unavailable error postpones the decision until Refresh. It must not block.
+	CheckPodIP func(uid types.UID, ip netip.Addr) error
 	// Unreachable, if set, reports whether the cluster has no path to the pods. Their Ready condition is then false in the API, so that
 	// they leave their Services. It must not block.
 	Unreachable func() bool

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,6 +49,8 @@ type world struct {
 	unreachable func() bool
 	// admit is Options.Admit of engines started from now on.
 	admit admission.Handler
+	// checkPodIP is Options.CheckPodIP of engines started from now on.
+	checkPodIP func(types.UID, netip.Addr) error
 }
 
 // inWorld runs body with an engine running, in a bubble with a fake clock.
@@ -67,7 +70,7 @@ func (w *world) start() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.metrics = prometheus.NewRegistry()
 	e, err := New(Options{
-		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit,
+		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit, CheckPodIP: w.checkPodIP,
 		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity, ClusterDomain: "cluster.local", MaxPods: w.maxPods,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),

@@ -10,11 +10,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
 )
+
+const reasonInvalidPodIP = "InvalidPodIP"
 
 // podIPs holds the last known IPs of each ready sandbox. It learns them before the sandbox's first container starts, which the
 // PLEG cache does not, and keeps them while the runtime is unreachable.
@@ -78,12 +81,28 @@ func (e *Engine) sandboxIPs() map[netip.Addr]types.UID {
 			delete(e.podIPs.byPod, uid)
 		}
 		for _, text := range known.ips {
-			if ip, err := netip.ParseAddr(text); err == nil {
+			if ip, err := netip.ParseAddr(text); err == nil && e.checkPodIP(uid, ip) == nil {
 				all[ip] = uid
 			}
 		}
 	}
 	return all
+}
+
+func (e *Engine) checkPodIP(uid types.UID, ip netip.Addr) error {
+	if e.opts.CheckPodIP == nil {
+		return nil
+	}
+	return e.opts.CheckPodIP(uid, ip)
+}
+
+// acceptPodIP reports whether a sandbox's IP may be published, and records an event if it is rejected.
+func (e *Engine) acceptPodIP(pod *v1.Pod, ip netip.Addr) bool {
+	err := e.checkPodIP(pod.UID, ip)
+	if err != nil && !errdefs.IsUnavailable(err) {
+		e.opts.Recorder.Eventf(pod, v1.EventTypeWarning, reasonInvalidPodIP, "The node rejects the IP %s that the host reports for the pod, because %v", ip, err)
+	}
+	return err == nil
 }
 
 func readySandboxIPs(rs *cri.PodStatus) []string {

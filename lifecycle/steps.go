@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -170,7 +171,8 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 	in := status.Input{
 		Probes: e.probes, Starting: func(cs *cri.ContainerStatus) bool { return e.sync.AwaitsPostStart(pod, cs) },
 		Pod: pod, Runtime: rs, SandboxMade: e.published.newSandbox[pod.UID], Terminal: terminal, HostIPs: e.opts.Machine.HostIPs(), Now: e.clock.Now(),
-		Ended: func(cs *cri.ContainerStatus) bool { return e.hasExited(pod.UID, cs.ID) },
+		AcceptIP: func(ip netip.Addr) bool { return e.acceptPodIP(pod, ip) },
+		Ended:    func(cs *cri.ContainerStatus) bool { return e.hasExited(pod.UID, cs.ID) },
 		WaitingReason: func(container string) (string, string, bool) {
 			return e.sync.WaitingReason(pod.UID, container)
 		},

@@ -27,6 +27,8 @@ type Network struct {
 	Mode string
 	// Pool holds the CIDRs from which the node claims its pod CIDRs, at most one per IP family. PodCIDRs, if set, are used instead.
 	Pool, PodCIDRs []netip.Prefix
+	// AllowedHostCIDRs holds the entries of --allowed-host-cidrs.
+	AllowedHostCIDRs []netip.Prefix
 	// PeerPort is the port for gateways and other nodes. Zero selects a free one, and a negative value turns both off.
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
@@ -80,10 +82,10 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 		Settings: nodenet.Settings{
 			Mode: mode, Pool: s.Pool, PodCIDRs: s.PodCIDRs, PeerPort: s.PeerPort, Gateway: s.Gateway, Expose: expose,
 			PodToPod: s.PodToPod, NetworkPolicy: s.NetworkPolicy, HostRoutes: s.HostRoutes, NodePorts: s.NodePorts,
-			Egress: egress, HostInbound: s.HostInbound, HostNodePorts: s.HostNodePorts,
+			AllowedHostCIDRs: s.AllowedHostCIDRs, Egress: egress, HostInbound: s.HostInbound, HostNodePorts: s.HostNodePorts,
 		},
 		Pods: func() []*v1.Pod { return n.engine.Pods() }, Statuses: func() ([]*v1.Pod, bool) { return n.engine.UnfinishedPods() },
-		HostIPs: n.monitor.HostIPs, HostIPsChanged: n.refreshPods, HostDown: n.hostDown, KubeletAPI: kubeletAPI,
+		HostIPs: n.monitor.HostIPs, HostIPsConfigured: len(o.HostIPs) > 0, HostIPsChanged: n.refreshPods, HostDown: n.hostDown, KubeletAPI: kubeletAPI,
 		Address: address, LocalPods: func() map[netip.Addr]*v1.Pod { return n.engine.PodsByIP() },
 		NodeName: o.Name, Node: n.status.Node, NodeIP: o.address.get, PodIPs: func() []netip.Addr { return n.engine.PodIPs() },
 		Host:      netpb.NewNetworkServiceClient(conn.Extensions),

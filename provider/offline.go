@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -53,6 +54,7 @@ func (o *Options) offlineAgent(clients *clients, conn *hostconn.Connection) *nod
 		ListPods: func(ctx context.Context) ([]v1.Pod, error) {
 			return podsource.List(ctx, clients.general.CoreV1(), o.Name)
 		},
+		PodIPBounds:    slices.Concat(o.Network.PodCIDRs, o.Network.AllowedHostCIDRs),
 		PersistSecrets: o.Offline.PersistSecrets, Clock: o.Clock, Logger: o.Logger.With("part", "offline"),
 	}
 	if o.Host.Join.Dir != "" {

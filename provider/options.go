@@ -93,6 +93,9 @@ type Options struct {
 	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones, as names or as prefixes ending in "*".
 	UnsafeSysctls []string
 
+	// CSI restricts the host's CSI drivers.
+	CSI CSIPolicy
+
 	// Host configures the host connection. Run sets its Clock, Logger, Version and Registerer.
 	Host hostconn.Options
 

@@ -197,7 +197,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	if n.network, err = o.networkController(n, clients, conn, listener); err != nil {
 		return err
 	} else if n.network != nil {
-		discoverDNS, discoverHostDNS, awaitNetwork = n.network.ClusterDNS, n.network.HostDNS, n.network.AwaitPolicies
+		discoverDNS, discoverHostDNS, awaitNetwork = n.network.ClusterDNS, n.network.HostDNS, n.network.AwaitNetwork
 	}
 	n.plugins = o.pluginSet(n, clients, conn)
 	engine := lifecycle.Options{
@@ -217,6 +217,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	if n.network != nil {
 		engine.Machine, engine.Unreachable = networkedMachine{n.monitor, n.network}, n.network.Unreachable
 		engine.Admit = agents.Handler(n.network.BuiltIn)
+		engine.CheckPodIP = n.network.CheckPodIP
 	}
 	if n.engine, err = lifecycle.New(engine); err != nil {
 		return err

@@ -62,6 +62,14 @@ nodeDefaults:
   # -- How long both ends keep a link on which nothing arrives, from `15s` to `1h`. The pods' connections survive a shorter outage.
   # Defaults to `60s`.
   linkTimeout: ""
+  # -- CIDRs that must contain the [addresses that a host chooses](../../docs/security.md#addresses): its own, and the pod IPs of its own
+  # CNI. With an empty list, they are not restricted to any CIDR.
+  allowedHostCIDRs: []
+  # -- CSI drivers, or patterns ending in `*`, that may register and receive volumes. An empty list allows all.
+  allowedCSIDrivers: []
+  # -- Topology keys, or patterns ending in `*`, that a CSI driver may add to the Node's labels besides
+  # [the default ones](../../docs/security.md#csi-drivers). An empty list allows no others in a pool, and all on other nodes.
+  allowedTopologyKeys: []
   # -- Extra arguments of `tombolo node`, such as `--eviction-hard=memory.available<100Mi,nodefs.available<10%`. Kubernetes expands
   # `$(NAME)` in them.
   extraArgs: []

@@ -108,7 +108,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		ClusterID: o.clusterID, ClusterDNS: o.clusterDNS, ClusterDomain: o.clusterDomain, ResolvConf: &o.resolvConf.path, Network: s.network,
 		IssuedServing: o.identity.rotateServing, ServingSigner: o.identity.servingSigner, ClientCAFromCluster: o.identity.clientCAFromCluster,
 		Host:       o.hostOptions(p, s.ssh, logger),
-		StaticPods: s.static, UnsafeSysctls: o.unsafeSysctls,
+		StaticPods: s.static, UnsafeSysctls: o.unsafeSysctls, CSI: o.trust.csiPolicy(o.pool.name != ""),
 		MaxPIDs: max(o.maxPIDs, 0), LimitedSwap: o.swapBehavior == limitedSwap, ShutdownGracePeriods: s.shutdown,
 		Eviction: s.eviction, Offline: provider.Offline(o.offline),
 		Listen: o.listen(), NodeIP: s.nodeIP, SecondaryNodeIP: s.secondaryNodeIP, Debug: o.debug.apply(),

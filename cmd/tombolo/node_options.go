@@ -104,6 +104,7 @@ type nodeOptions struct {
 	network       networkOptions
 
 	unsafeSysctls []string
+	trust         trustOptions
 
 	log logOptions
 }
@@ -161,6 +162,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster, e.g. cluster.local, which is the default if the cluster network is on")
 	o.resolvConf.addFlags(fs)
 	o.network.addFlags(fs)
+	o.trust.addFlags(fs)
 	fs.StringVar(&o.clusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same host; defaults to the UID that the default/kubernetes Service had when the node first registered")
 	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil, "comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
 	o.log.addFlags(fs)
@@ -207,6 +209,8 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 	s.shutdown, shutdown = o.shutdown.validate()
 	s.static, static = o.static.validate()
 	s.network, network = o.network.validate()
+	hostCIDRs, trust := o.trust.validate()
+	s.network.AllowedHostCIDRs, network = hostCIDRs, append(network, trust...)
 	s.eviction, eviction = o.eviction.validate()
 	for _, pattern := range o.unsafeSysctls {
 		if err := admission.ValidateSysctlPattern(pattern); err != nil {

@@ -4,6 +4,8 @@
 package status
 
 import (
+	"net/netip"
+
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -29,12 +31,14 @@ func (g *generator) setAddresses(status *v1.PodStatus) {
 	}
 }
 
-// podIPs returns the sandbox's IPs, or the previously reported ones if it has none.
+// podIPs returns the sandbox's accepted IPs, or the previously reported ones if it has none.
 func (g *generator) podIPs() []v1.PodIP {
 	var ips []v1.PodIP
 	if g.in.Runtime != nil {
 		for _, ip := range podrules.PodIPs(g.in.Pod, g.in.Runtime.IPs, g.in.HostIPs) {
-			ips = append(ips, v1.PodIP{IP: ip})
+			if g.in.AcceptIP == nil || g.in.AcceptIP(netip.MustParseAddr(ip)) { // PodIPs returns only valid addresses
+				ips = append(ips, v1.PodIP{IP: ip})
+			}
 		}
 	}
 	if len(ips) == 0 {

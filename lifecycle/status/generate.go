@@ -4,6 +4,7 @@
 package status
 
 import (
+	"net/netip"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -51,6 +52,8 @@ type Input struct {
 	Terminal bool
 	// HostIPs are the node's IPs, primary first, at most one per family.
 	HostIPs []string
+	// AcceptIP reports whether an IP of the sandbox may be published. Optional.
+	AcceptIP func(netip.Addr) bool
 	// Now is used as the transition time of changed conditions, and as the start time of a pod that has none.
 	Now time.Time
 }

@@ -13,6 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/network/services"
 )
 
 // State is a snapshot of the host and its container runtime. Each value is kept until a newer response replaces it.
@@ -95,7 +96,8 @@ func (s *State) condition(what, kind string) error {
 	return fmt.Errorf("%s: %s=false reason:NotReported message:the runtime does not report this condition", what, kind)
 }
 
-// HostIPs returns the addresses for a pod's status.hostIPs: the configured IPs, or else the host's first address of each family.
+// HostIPs returns the addresses for a pod's status.hostIPs: the configured IPs, or else the host's first routable address of each
+// family.
 func (s *State) HostIPs() []string {
 	if len(s.Given) > 0 {
 		return s.Given
@@ -107,10 +109,10 @@ func (s *State) HostIPs() []string {
 	families := map[bool]bool{}
 	for _, text := range s.Facts.Addresses {
 		addr, err := netip.ParseAddr(text)
-		if err != nil {
+		if addr = addr.Unmap(); err != nil || !services.Dialable(addr) { // the cluster would connect to it as a hostNetwork pod's IP
 			continue
 		}
-		if addr = addr.Unmap(); !families[addr.Is4()] {
+		if !families[addr.Is4()] {
 			families[addr.Is4()] = true
 			out = append(out, addr.String())
 		}

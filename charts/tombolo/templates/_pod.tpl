@@ -26,6 +26,9 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- $taints := $defaults.taints }}
 {{- if hasKey . "taints" }}{{ $taints = .taints }}{{ end }}
 {{- $labels := include "tombolo.merge" (list $platformLabels $defaults.labels .labels (dict "tombolo.dev/virtual-node" "true")) | fromYaml }}
+{{- with $defaults.allowedHostCIDRs }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_HOST_CIDRS" (join "," .) }}{{ end }}
+{{- with $defaults.allowedCSIDrivers }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_CSI_DRIVERS" (join "," .) }}{{ end }}
+{{- with $defaults.allowedTopologyKeys }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_TOPOLOGY_KEYS" (join "," .) }}{{ end }}
 {{- with $defaults.linkTimeout }}{{ $_ := set $features.env "TOMBOLO_LINK_TIMEOUT" . }}{{ end }}
 {{- if dig "offline" "enabled" false . }}
 {{- $_ := set $labels "tombolo.dev/offline-node" "true" }}

@@ -84,6 +84,16 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_HOST_NODE_PORTS, value: 'true'}}
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_EGRESS_CIDRS, value: '10.20.0.0/16:5432,[fd00::5]:53'}}
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_LINK_TIMEOUT, value: 2m}}
+  - it: passes the bounds on what a host reports
+    template: templates/deployment.yaml
+    set:
+      nodeDefaults: {allowedHostCIDRs: [10.88.0.0/16, 'fd00::/8'], allowedCSIDrivers: [nfs.csi.k8s.io], allowedTopologyKeys: [rack, 'openebs.io/*']}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_ALLOWED_HOST_CIDRS, value: '10.88.0.0/16,fd00::/8'}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_ALLOWED_CSI_DRIVERS, value: nfs.csi.k8s.io}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_ALLOWED_TOPOLOGY_KEYS, value: 'rack,openebs.io/*'}}
   - it: renders one Service for the nodes that expose a name
     set:
       nodes:

@@ -59,7 +59,7 @@ func candidates(pool netip.Prefix, node string, current, avoid []netip.Prefix) f
 	return func(yield func(netip.Prefix) bool) {
 		length := netpb.BlockLength(pool)
 		for _, block := range current {
-			if block.Bits() == length && pool.Contains(block.Addr()) && !yield(block) {
+			if block.Bits() == length && block == block.Masked() && pool.Contains(block.Addr()) && !yield(block) {
 				return
 			}
 		}

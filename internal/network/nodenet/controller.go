@@ -58,9 +58,11 @@ type Options struct {
 	// until they are all known.
 	Pods     func() []*v1.Pod
 	Statuses func() ([]*v1.Pod, bool)
-	// HostIPs returns the host's configured or detected IPs. HostIPsChanged is called when Controller.HostIPs replaces them.
-	HostIPs        func() []string
-	HostIPsChanged func()
+	// HostIPs returns the host's configured or detected IPs. HostIPsChanged is called when Controller.HostIPs replaces them, and
+	// when an address that was rejected needs another check. HostIPsConfigured is set if the IPs do not come from the host.
+	HostIPs           func() []string
+	HostIPsConfigured bool
+	HostIPsChanged    func()
 	// KubeletAPI is the address on which the kubelet API listens.
 	KubeletAPI netip.AddrPort
 	// Address is the IP on which the peer port listens.
@@ -102,6 +104,12 @@ type Controller struct {
 	// enabled is whether the cluster network is on, and hostAddresses replaces the host's IPs unless it is empty. Both are nil until known.
 	enabled       atomic.Pointer[bool]
 	hostAddresses atomic.Pointer[[]netip.Addr]
+
+	// scope bounds the addresses that the host reports. rejectedBy is the last scope that rejected one, and scoped is closed once a
+	// scope is known.
+	scope, rejectedBy atomic.Pointer[addressScope]
+	scoped            chan struct{}
+	markScoped        func()
 
 	identity  *peer.Identity
 	directory atomic.Pointer[peer.Directory]
@@ -150,8 +158,10 @@ func New(o Options) (*Controller, error) {
 	}
 	c := &Controller{
 		opts: o, dialer: NewDialer(o.PodIPs, o.Clock), metrics: tunnel.NewMetrics(o.Registerer),
-		changed: make(chan struct{}, 1), decided: make(chan struct{}), identity: identity,
+		changed: make(chan struct{}, 1), decided: make(chan struct{}), scoped: make(chan struct{}), identity: identity,
 	}
+	c.markScoped = sync.OnceFunc(func() { close(c.scoped) })
+	c.scope.Store(&addressScope{})
 	c.markDecided = sync.OnceFunc(func() { close(c.decided) })
 	c.dnsServers.Store(new([]string))
 	c.directory.Store(&peer.Directory{})
@@ -236,6 +246,7 @@ func (c *Controller) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
+			c.changeScope(func(*addressScope) {})
 			c.dialer.Prune()
 			if c.tunnels != nil && !maps.Equal(c.podState, c.describePods()) {
 				c.notify()

@@ -41,11 +41,11 @@ func (c *Controller) HostIPs() []string {
 	detected := c.opts.HostIPs()
 	switch addresses := c.hostAddresses.Load(); {
 	case !c.opts.HostInbound:
-		return detected
+		return c.acceptedHostIPs()
 	case addresses == nil || len(detected) == 0:
 		return nil
 	case len(*addresses) == 0:
-		return detected
+		return c.acceptedHostIPs()
 	default:
 		ips := netpb.Strings(*addresses)
 		if (*addresses)[0].Is6() != strings.Contains(detected[0], ":") { // the first address selects the pods' primary IP family

@@ -66,7 +66,7 @@ func node(name string, uid types.UID) *v1.Node {
 
 func mustClaim(t *testing.T, client *fake.Clientset, n *v1.Node, host *report) *claim {
 	t.Helper()
-	c, err := claimBlocks(t.Context(), client, n, smallPool, host)
+	c, err := claimBlocks(t.Context(), client, n, &Settings{Pool: smallPool}, host)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
 		if slices.Sort(blocks); !slices.Equal(blocks, []string{"10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.0/24"}) {
 			t.Errorf("racing %t: blocks = %v, want each block once", racing, blocks)
 		}
-		if _, err := claimBlocks(t.Context(), client, node("e", "1"), smallPool, host); !errdefs.IsResourceExhausted(err) {
+		if _, err := claimBlocks(t.Context(), client, node("e", "1"), &Settings{Pool: smallPool}, host); !errdefs.IsResourceExhausted(err) {
 			t.Errorf("racing %t: got %v, want ResourceExhausted", racing, err)
 		}
 	}

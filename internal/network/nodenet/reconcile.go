@@ -46,6 +46,9 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	}
 	if err != nil {
 		offReason = safetext.Excerpt(err.Error())
+		if !c.scope.Load().known && !c.claimPending { // a host that cannot be inspected may still have a working CNI
+			c.changeScope(func(s *addressScope) { *s = addressScope{known: true, hostAssigns: true} })
+		}
 	}
 	if c.opts.NetworkPolicy && offReason != "" {
 		if c.externalCNI {
@@ -55,6 +58,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 			c.setGate(gate{err: fmt.Errorf("the node cannot enforce NetworkPolicy: %s: %w", offReason, errdefs.ErrFailedPrecondition)})
 		}
 	}
+	c.addRejectedHostIPs(found)
 	c.problems = c.report(c.problems, found)
 	c.logState(offReason)
 	c.markDecided()
@@ -68,6 +72,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		c.turnOff(ctx)
 		c.setHostAddresses(false)
 		c.builtIn.Store(new(false))
+		c.changeScope(func(s *addressScope) { *s = addressScope{known: true, hostAssigns: true} })
 		return "the host runs a version without the cluster network: upgrade tombolo host", nil
 	} else if err != nil {
 		return "", err
@@ -94,6 +99,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		c.ownCIDRs, _ = netpb.Parse(req.PodCidrs, netip.ParsePrefix)
 	}
 	c.claimPending = isTransient(err) && len(c.ownCIDRs) == 0
+	c.setPodNetwork(host, decision.BuiltIn, err)
 	if !c.claimPending {
 		c.setHostAddresses(decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
 	}
@@ -191,7 +197,7 @@ func (c *Controller) podCIDRs(ctx context.Context, host *netpb.InspectResponse) 
 	}
 	if c.claim == nil || c.claim.node != node.UID || c.claim.inherited || len(host.GetPodCidrs()) == 0 || c.opts.Clock.Since(c.claimedAt) > claimPeriod {
 		claim, err := withCredentials(ctx, c, func(ctx context.Context, client kubernetes.Interface) (*claim, error) {
-			return claimBlocks(ctx, client, node, c.opts.Pool, host)
+			return claimBlocks(ctx, client, node, &c.opts.Settings, host)
 		})
 		if isDenied(err) {
 			err = fmt.Errorf("%w; grant create and list on leases in %s to the node's ServiceAccount, or set --pod-cidr", err, v1.NamespaceNodeLease)

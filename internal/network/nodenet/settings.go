@@ -43,6 +43,8 @@ type Settings struct {
 	// Pool holds the CIDRs from which nodes claim their blocks. PodCIDRs, if set, replace the claim. If both are empty, the
 	// built-in pod network is not installed.
 	Pool, PodCIDRs []netip.Prefix
+	// AllowedHostCIDRs, if set, bound the addresses that the host chooses: its own, and those of pods outside the node's pod CIDRs.
+	AllowedHostCIDRs []netip.Prefix
 	// PeerPort is the port for gateways and other nodes. Zero selects a free one, and a negative value turns both off.
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.

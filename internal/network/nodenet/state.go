@@ -88,6 +88,7 @@ func (c *Controller) rebuild(ctx context.Context) *netpb.ConfigureRequest {
 	if c.peers != nil {
 		in.Machines = objectcache.List[*v1.Node](c.peers.Nodes)
 		directory := c.peers.Directory(in.Pool)
+		c.setOtherNodes(directory.Others(c.opts.NodeName), in.Machines)
 		if c.directory.Store(directory); c.usesPeerPort() {
 			in.Peers = directory.Reachable(c.opts.NodeName)
 		}

@@ -32,13 +32,21 @@ func StatusAddresses(pod *v1.Pod) (addresses []netip.Addr) {
 	return addresses
 }
 
+// Dialable reports whether an endpoint may have an address: a global unicast one that is not a cloud's metadata server.
+func Dialable(addr netip.Addr) bool { return dialable(addr) }
+
+// IsTombolo reports whether a Node is a Tombolo node.
+func IsTombolo(node *v1.Node) bool {
+	return strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
+}
+
 // indexMachines cannot vouch for the pods of other Tombolo nodes, whose hosts' addresses are not in their Nodes.
 func (b *builder) indexMachines() {
 	b.ordinary, b.machines = map[string]bool{}, map[netip.Addr]bool{}
 	for _, node := range b.Machines {
 		for _, address := range node.Status.Addresses {
 			if addr, valid := parseAddress(address.Address); valid {
-				b.machines[addr], b.ordinary[node.Name] = true, !strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
+				b.machines[addr], b.ordinary[node.Name] = true, !IsTombolo(node)
 			}
 		}
 	}

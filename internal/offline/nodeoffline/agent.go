@@ -8,6 +8,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -52,7 +53,9 @@ type Options struct {
 	Host offlinepb.OfflineServiceClient
 	// ListPods reads the node's pods from the API server, bypassing caches. Sink writes their statuses.
 	ListPods func(context.Context) ([]v1.Pod, error)
-	Sink     status.Sink
+	// PodIPBounds are the configured CIDRs in which pods have their IPs, most specific first. They are optional.
+	PodIPBounds []netip.Prefix
+	Sink        status.Sink
 	// PersistSecrets allows the host to store Secrets encrypted on disk.
 	PersistSecrets bool
 	// CertificateValidity is the lifetime of a joined host's certificate, or zero.

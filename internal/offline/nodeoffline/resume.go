@@ -71,9 +71,11 @@ func (a *Agent) resume(ctx context.Context) (statuses int, err error) {
 	}
 	writes, writing := errgroup.WithContext(ctx)
 	writes.SetLimit(parallelReads)
+	cidrs := knownCIDRs(pods, a.opts.PodIPBounds)
 	for i := range pods {
 		if pod := &pods[i]; recorded[pod.UID] != nil {
 			statuses++
+			boundAddresses(recorded[pod.UID], pod, cidrs)
 			writes.Go(func() error { return a.replay(writing, pod, recorded[pod.UID]) })
 		}
 	}

@@ -93,7 +93,7 @@ func (a *advertiser) registered(state *nodeplugins.State) (infos nodeInfos, pres
 	defer a.mu.Unlock()
 	infos, present = nodeInfos{}, map[string]bool{}
 	for _, plugin := range state.Plugins {
-		if plugin.GetType() != plugins.TypeCSI {
+		if plugin.GetType() != plugins.TypeCSI || a.opts.Policy.checkDriver(plugin.GetName()) != nil {
 			continue
 		}
 		info := a.infos[plugin.GetInstance()]
@@ -115,6 +115,11 @@ func (m *Manager) writeDrivers(ctx context.Context, infos nodeInfos, drop func(n
 	node, err := nodes.Get(ctx, m.opts.NodeName, metav1.GetOptions{})
 	if err != nil {
 		return fmt.Errorf("reading the Node: %w", err)
+	}
+	for name, info := range infos {
+		if err := m.opts.Policy.checkInfo(node, name, info); err != nil {
+			return err
+		}
 	}
 	patch, err := metadataPatch(node, infos, drop)
 	if err != nil {
@@ -158,6 +163,8 @@ func metadataPatch(node *v1.Node, infos nodeInfos, drop func(name string) bool) 
 	}
 	patch.Metadata.Labels = labels
 	switch {
+	case len(ids) > max(maxDrivers, len(before)):
+		return nil, denied("the node already has %d CSI drivers: remove one that it does not need", maxDrivers)
 	case maps.Equal(ids, before) && len(labels) == 0:
 		return nil, nil
 	case len(ids) == 0:

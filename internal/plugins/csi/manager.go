@@ -39,12 +39,13 @@ const (
 
 var errOffline = errors.New("CSI volumes cannot be set up while the host is offline")
 
-// Options configure a Manager. All fields except API are required.
+// Options configure a Manager. All fields except API and Policy are required.
 type Options struct {
 	Client *nodeplugins.Client
 	// API is nil in the offline standby. Volumes that were published in this boot can then be used and torn down, but no others.
 	API      kubernetes.Interface
 	NodeName string
+	Policy   Policy
 	// Node returns the cached Node, or nil if there is none.
 	Node func() *v1.Node
 	// Refresh wakes the workers of pods. It must not block.

@@ -97,7 +97,11 @@ func (o *operation) setUp(ctx context.Context) (record Volume, err error) {
 	return record, err
 }
 
+// connect applies the policy itself, because the host decides which drivers it reports as registered.
 func (o *operation) connect(ctx context.Context) (err error) {
+	if err := o.opts.Policy.checkDriver(o.driverName); err != nil {
+		return err
+	}
 	if o.driver, err = o.awaitDriver(ctx, o.driverName); err == nil {
 		o.has, err = o.driver.capabilities(ctx)
 	}

@@ -25,6 +25,9 @@ func (m *Manager) Register(ctx context.Context, plugin *pluginpb.Plugin) error {
 	if !slices.ContainsFunc(plugin.GetVersions(), isVersion1) {
 		return fmt.Errorf("the driver supports the CSI versions %q, but must support 1.x", plugin.GetVersions())
 	}
+	if err := m.opts.Policy.checkDriver(plugin.GetName()); err != nil {
+		return err
+	}
 	if m.opts.API == nil {
 		return nil // the node registers the driver again when it returns
 	}
@@ -56,7 +59,7 @@ func (m *Manager) advertise(ctx context.Context, d driver) error {
 	}
 	defer unlock()
 	switch err := m.writeDrivers(ctx, nodeInfos{d.plugin.GetName(): info}, func(string) bool { return false }); {
-	case errdefs.IsConflict(err), apierrors.IsForbidden(err), apierrors.IsInvalid(err):
+	case errdefs.IsConflict(err), errdefs.IsPermissionDenied(err), apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		return err
 	case err != nil:
 		m.opts.Logger.Warn("Failed to add a CSI driver to the node, will retry", "driver", d.plugin.GetName(), "error", err)

@@ -54,6 +54,8 @@ type world struct {
 	// last has the last request of each call, and hooks decide its result.
 	last  map[string]proto.Message
 	hooks map[string]func() error
+	// policy applies to nodes started from now on.
+	policy Policy
 }
 
 func newWorld(t *testing.T, configure ...func(*world)) *world {
@@ -86,7 +88,7 @@ func (w *world) startNode(online bool) {
 	w.stopNode()
 	client := w.NewClient()
 	o := Options{
-		Client: client, NodeName: "n", Node: w.node, Refresh: func([]types.UID) {}, Recorder: w.events, Clock: w.Clock, Logger: w.Logger(),
+		Policy: w.policy, Client: client, NodeName: "n", Node: w.node, Refresh: func([]types.UID) {}, Recorder: w.events, Clock: w.Clock, Logger: w.Logger(),
 		Warn: func(reason, message string) { w.events.Event(nil, v1.EventTypeWarning, reason, message) },
 	}
 	if online {

@@ -26,13 +26,14 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// Options configure a Set. All fields except API and Registerer are required.
+// Options configure a Set. All fields except API, CSIPolicy and Registerer are required.
 type Options struct {
 	// Conn is the connection to the host's optional services.
 	Conn grpc.ClientConnInterface
 	// API is nil in the offline standby, which has only the host's records.
-	API      kubernetes.Interface
-	NodeName string
+	API       kubernetes.Interface
+	NodeName  string
+	CSIPolicy csi.Policy
 	// Node returns the cached Node, or nil if there is none.
 	Node func() *v1.Node
 	// Refresh wakes the workers of pods. It must not block.
@@ -70,6 +71,7 @@ func New(o Options) *Set {
 	})
 	s.podResources, s.offline = podresources.New(podresources.Options{Client: s.client, Pods: o.Pods, Clock: o.Clock, Logger: o.Logger}), o.API == nil
 	s.csi = csi.New(csi.Options{
+		Policy: o.CSIPolicy,
 		Client: s.client, API: o.API, NodeName: o.NodeName, Node: o.Node, Refresh: o.Refresh, Warn: o.Warn, Recorder: o.Recorder, Clock: o.Clock, Logger: o.Logger,
 	})
 	return s

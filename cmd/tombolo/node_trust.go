@@ -1,0 +1,62 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/tombolo-dev/tombolo/provider"
+)
+
+// trustOptions are the flags that bound what a host reports.
+type trustOptions struct {
+	hostCIDRs, csiDrivers, topologyKeys []string
+}
+
+func (o *trustOptions) addFlags(fs *pflag.FlagSet) {
+	fs.StringSliceVar(&o.hostCIDRs, "allowed-host-cidrs", nil, "comma-separated CIDRs that must contain the addresses that the host chooses: its own, and the pod IPs of its own CNI; if unset, they are not restricted to any CIDR")
+	fs.StringSliceVar(&o.csiDrivers, "allowed-csi-drivers", nil, "comma-separated CSI drivers, or patterns ending in *, that may register and receive volumes; if unset, all")
+	fs.StringSliceVar(&o.topologyKeys, "allowed-topology-keys", nil, "comma-separated topology keys, or patterns ending in *, that a CSI driver may add to the Node's labels besides the well-known keys and those in its own domain; if unset, none in a pool and all otherwise")
+}
+
+// validate returns the CIDRs of --allowed-host-cidrs, and the problems of all flags.
+func (o *trustOptions) validate() (hostCIDRs []netip.Prefix, problems []error) {
+	hostCIDRs, err := parseCIDRs(o.hostCIDRs, func([]netip.Prefix) error { return nil })
+	return hostCIDRs, slices.Concat(
+		errorIf(err != nil, "--allowed-host-cidrs: %v", err),
+		checkPatterns("allowed-csi-drivers", o.csiDrivers, func(name string) []string { return validation.IsDNS1123Subdomain(strings.ToLower(name)) }),
+		checkPatterns("allowed-topology-keys", o.topologyKeys, validation.IsQualifiedName),
+	)
+}
+
+// csiPolicy restricts topology keys in a pool by default, because anyone with a token can add a host to it.
+func (o *trustOptions) csiPolicy(pool bool) provider.CSIPolicy {
+	keys := trimPatterns(o.topologyKeys)
+	return provider.CSIPolicy{Drivers: trimPatterns(o.csiDrivers), RestrictTopology: pool || len(keys) > 0, TopologyKeys: keys}
+}
+
+func checkPatterns(flag string, patterns []string, check func(name string) []string) (problems []error) {
+	for _, pattern := range trimPatterns(patterns) {
+		name, wildcard := strings.CutSuffix(pattern, "*")
+		if wildcard {
+			name += "a"
+		}
+		problems = append(problems, errorIf(len(check(name)) > 0, "--%s %q: must be a valid name, or the start of one followed by *", flag, pattern)...)
+	}
+	return problems
+}
+
+func trimPatterns(entries []string) (patterns []string) {
+	for _, entry := range entries {
+		if entry = strings.TrimSpace(entry); entry != "" {
+			patterns = append(patterns, entry)
+		}
+	}
+	return patterns
+}
