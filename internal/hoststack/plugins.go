@@ -5,6 +5,7 @@ package hoststack
 
 import (
 	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/plugins/hostplugins"
 )
 
@@ -19,7 +20,7 @@ func (s *Stack) openPlugins() (err error) {
 			"root", o.RootDir, "error", err)
 	}
 	s.plugins.Host, err = hostplugins.Open(hostplugins.Options{
-		RootDir: o.RootDir, Volumes: s.machine.PodVolumes(), Clock: o.Clock, Logger: o.Logger.With("part", "plugins"),
+		RootDir: o.RootDir, KubeletDir: plugins.KubeletDir, Volumes: s.machine.PodVolumes(), Clock: o.Clock, Logger: o.Logger.With("part", "plugins"),
 	})
 	return err
 }

@@ -35,10 +35,12 @@ type Policy interface {
 	Plugin(pluginType, name string) error
 }
 
-// Options configure a Host. All fields except BootID are required.
+// Options configure a Host. All fields except BootID and KubeletDir are required.
 type Options struct {
 	// RootDir is the host's root directory, which the caller has locked.
 	RootDir string
+	// KubeletDir, if set, gets links to the directories of DRA drivers.
+	KubeletDir string
 	// BootID defaults to the kernel's.
 	BootID string
 	// Volumes is used only by the calls to CSI drivers.

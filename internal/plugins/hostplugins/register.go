@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -17,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/backoff"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins/kubeletlinks"
 	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
 )
 
@@ -152,6 +155,9 @@ func (r *registration) registerDriver(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
+	if r.info.GetType() == plugins.TypeDRA {
+		r.linkDirs()
+	}
 	r.update(in, func(p *pluginpb.Plugin) { p.State = pluginpb.RegistrationState_REGISTRATION_STATE_REGISTERED })
 	log := r.opts.Logger.With("type", r.info.GetType(), "name", r.info.GetName(), "endpoint", r.info.GetEndpoint())
 	log.Info("Registered plugin")
@@ -162,6 +168,22 @@ func (r *registration) registerDriver(ctx context.Context) error {
 		log.Info("Deregistered plugin")
 	}
 	return ctx.Err()
+}
+
+// linkDirs makes the paths in a DRA driver's CDI specs resolve on the host. The links outlive the registration, because containers
+// restart without their driver.
+func (r *registration) linkDirs() {
+	names := []string{r.info.GetName()}
+	if rel, ok := plugins.Within(r.path(plugins.PluginsDir), r.endpointPath); ok {
+		dir, _, _ := strings.Cut(rel, "/")
+		names = append(names, dir)
+	}
+	links := kubeletlinks.Links{KubeletDir: r.opts.KubeletDir, RootDir: r.opts.RootDir}
+	for _, name := range slices.Compact(names) {
+		if err := links.Add(name); err != nil && r.root.Spelling(r.info.GetEndpoint()) == plugins.KubeletDir {
+			r.opts.Logger.Warn("Failed to link the DRA driver's directory; CDI hooks and mounts in it will not resolve", "name", r.info.GetName(), "error", err)
+		}
+	}
 }
 
 // notifyPlugin reports the result of the registration to the plugin. An empty rejection means success.
