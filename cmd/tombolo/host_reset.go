@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
 	"github.com/tombolo-dev/tombolo/internal/hostreset"
 	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
@@ -82,7 +83,7 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 	p.requireGracefulStop()
 	report, err := hostreset.Run(ctx, hostreset.Options{
 		RootDir: filepath.Clean(o.rootDir), PodLogsDir: filepath.Clean(o.podLogsDir), CacheDirs: sshCacheDirs(p), Force: o.force,
-		Runtime: client, Cgroups: podcgroup.Existing(),
+		Runtime: client, Cgroups: podcgroup.Existing(), KubeletDir: plugins.KubeletDir,
 		RemoveNetwork: func(ctx context.Context) error {
 			cni, _ := client.CNIConfig(ctx) // without containerd, the usual directories apply
 			return hostnet.Remove(ctx, hostnet.RemoveOptions{RootDir: filepath.Clean(o.rootDir), CNI: cni})

@@ -56,20 +56,8 @@ func isRoot(dir string) (bool, error) {
 // removeRoot removes the root directory, whose pods are gone. If files of another origin remain in it, the lock file and the pods
 // directory stay as well, so that isRoot still accepts it.
 func (r *reset) removeRoot() error {
-	if err := checkpoint.Destroy(r.RootDir); err != nil {
+	if err := r.removeState(); err != nil {
 		return err
-	}
-	if _, err := removeMatches(r.RootDir, stateFiles...); err != nil {
-		return err
-	}
-	if err := removePluginFiles(r.RootDir); err != nil {
-		return err
-	}
-	if logs, err := filepath.Rel(r.RootDir, r.PodLogsDir); err == nil && filepath.IsLocal(logs) {
-		removeEmptyDir(filepath.Join(r.RootDir, filepath.Dir(logs), "containers"))
-		for ; logs != "."; logs = filepath.Dir(logs) {
-			removeEmptyDir(filepath.Join(r.RootDir, logs))
-		}
 	}
 	names, err := entries(r.RootDir)
 	if err != nil {
@@ -95,6 +83,36 @@ func (r *reset) removeRoot() error {
 		r.removed("the contents of %s", r.RootDir)
 	}
 	return nil
+}
+
+// removeState removes Tombolo's files from the root directory. Pods can create symlinks there, so it follows none that leads outside.
+func (r *reset) removeState() error {
+	root, err := os.OpenRoot(r.RootDir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if isPlainDir(root, checkpoint.Dir) {
+		children, _ := listDir(root, checkpoint.Dir) // Destroy reports a failure
+		for _, child := range children {
+			if child.Type() == fs.ModeSymlink { // Destroy would fail on it
+				_ = root.Remove(filepath.Join(checkpoint.Dir, child.Name()))
+			}
+		}
+		if err := checkpoint.Destroy(r.RootDir); err != nil {
+			return err
+		}
+	}
+	if _, err := removeMatches(r.RootDir, stateFiles...); err != nil {
+		return err
+	}
+	if logs, err := filepath.Rel(r.RootDir, r.PodLogsDir); err == nil && filepath.IsLocal(logs) {
+		removeEmptyDirIn(root, filepath.Join(filepath.Dir(logs), "containers"))
+		for ; logs != "."; logs = filepath.Dir(logs) {
+			removeEmptyDirIn(root, logs)
+		}
+	}
+	return removePluginFiles(root)
 }
 
 // removeCaches removes the binaries that ssh:// uploaded, and each cache directory that held nothing else.
@@ -161,6 +179,31 @@ func entries(dir string) ([]string, error) {
 
 // removeEmptyDir reports whether path was an empty directory that it could remove.
 func removeEmptyDir(path string) bool { return unix.Rmdir(path) == nil }
+
+// removeEmptyDirIn removes dir if it is an empty directory that no symlink leads to.
+func removeEmptyDirIn(root *os.Root, dir string) {
+	if isPlainDir(root, dir) {
+		_ = root.Remove(dir)
+	}
+}
+
+// listDir lists dir. It returns nothing unless isPlainDir accepts dir.
+func listDir(root *os.Root, dir string) ([]fs.DirEntry, error) {
+	if !isPlainDir(root, dir) {
+		return nil, nil
+	}
+	return fs.ReadDir(root.FS(), dir)
+}
+
+// isPlainDir reports whether dir is a directory, and no element of its path is a symlink.
+func isPlainDir(root *os.Root, dir string) bool {
+	for ; dir != "."; dir = filepath.Dir(dir) {
+		if info, err := root.Lstat(dir); err != nil || !info.IsDir() {
+			return false
+		}
+	}
+	return true
+}
 
 func isEmpty(dir string) bool {
 	names, err := entries(dir)

@@ -18,7 +18,7 @@ import (
 const stopGrace = 5 * time.Second
 
 // RemoveNode removes the pods and the pod network of a node that no longer exists, so that the host can become another node. Unlike
-// Run, it keeps the root directory, touches only pods that have a directory in it, and ignores Force and CacheDirs. The
+// Run, it keeps the root directory, touches only pods that have a directory in it, and ignores Force, KubeletDir and CacheDirs. The
 // directory of a pod with a published CSI volume stays.
 //
 // RemoveNode is idempotent, and the caller retries. It returns FailedPrecondition while a host process holds the root directory.

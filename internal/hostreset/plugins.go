@@ -4,6 +4,7 @@
 package hostreset
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,36 +17,37 @@ const csiDir = plugins.PluginsDir + "/kubernetes.io/csi"
 
 // removePluginFiles removes the sockets, the empty directories and the records of plugins. Any other file belongs to a driver, and
 // may be the data of a volume. While a volume is staged, the records stay, so that a later node can have it unstaged.
-func removePluginFiles(root string) error {
-	for _, pattern := range []string{csiDir + "/volumeDevices/*", csiDir + "/*"} {
-		paths, err := fs.Glob(os.DirFS(root), pattern)
+func removePluginFiles(root *os.Root) error {
+	errs := []error{prune(root, csiDir+"/volumeDevices", 1), prune(root, csiDir, 1)}
+	for _, dir := range plugins.Dirs() {
+		errs = append(errs, prune(root, dir, 2)) // drivers put their sockets at most one level down, and volumes are mounted deeper
+	}
+	if err := errors.Join(errs...); err != nil || exists(filepath.Join(root.Name(), csiDir)) {
+		return err
+	}
+	_, err := removeMatches(root.Name(), plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir)
+	return err
+}
+
+// prune removes the sockets and empty directories up to depth levels below dir, and then dir if it is empty.
+func prune(root *os.Root, dir string, depth int) error {
+	if depth > 0 {
+		entries, err := listDir(root, dir)
 		if err != nil {
 			return err
 		}
-		for _, path := range paths {
-			removeEmptyDir(filepath.Join(root, path))
-		}
-	}
-	for _, dir := range plugins.Dirs() {
-		// Drivers put their sockets at most one level down. Volumes are mounted deeper.
-		for _, pattern := range []string{dir + "/*/*", dir + "/*", dir} {
-			paths, err := fs.Glob(os.DirFS(root), pattern)
+		for _, entry := range entries {
+			switch path := filepath.Join(dir, entry.Name()); entry.Type() {
+			case fs.ModeSocket:
+				err = root.Remove(path)
+			case fs.ModeDir:
+				err = prune(root, path, depth-1)
+			}
 			if err != nil {
 				return err
 			}
-			for _, path := range paths {
-				path = filepath.Join(root, path)
-				if info, err := os.Lstat(path); err != nil || info.Mode().Type() != fs.ModeSocket {
-					removeEmptyDir(path)
-				} else if err := os.Remove(path); err != nil {
-					return err
-				}
-			}
 		}
 	}
-	if exists(filepath.Join(root, csiDir)) {
-		return nil
-	}
-	_, err := removeMatches(root, plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir)
-	return err
+	removeEmptyDirIn(root, dir)
+	return nil
 }

@@ -31,7 +31,8 @@ type podObjects struct {
 	unreachable error
 }
 
-// findPods lists Tombolo's CRI objects. Unless Force is set, it fails if the runtime is unreachable or a pod is running.
+// findPods lists Tombolo's CRI objects. Unless Force is set, it fails if the runtime is unreachable or a pod is running. It always
+// fails if a CSI volume may be published.
 func (r *reset) findPods(ctx context.Context) (podObjects, error) {
 	pods, err := r.listPods(ctx)
 	switch {
@@ -44,7 +45,7 @@ func (r *reset) findPods(ctx context.Context) (podObjects, error) {
 			strings.Join(sets.List(pods.running), ", "))
 	}
 	pods.unreachable = err
-	return pods, nil
+	return pods, r.requireUnpublished()
 }
 
 func (r *reset) listPods(ctx context.Context) (podObjects, error) {

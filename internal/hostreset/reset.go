@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/plugins/kubeletlinks"
 )
 
 // Cgroups removes Tombolo's cgroups. podcgroup.Manager implements it.
@@ -23,9 +24,11 @@ type Cgroups interface {
 	RemoveParents() (bool, error)
 }
 
-// Options configures Run. All fields except CacheDirs and Force are required.
+// Options configures Run. All fields except KubeletDir, CacheDirs and Force are required.
 type Options struct {
 	RootDir, PodLogsDir string
+	// KubeletDir may have links to the directories of DRA drivers.
+	KubeletDir string
 	// CacheDirs are the directories in which ssh:// may have cached binaries.
 	CacheDirs []string
 	// Force kills running pods, and continues if the runtime is unreachable.
@@ -43,8 +46,8 @@ type Report struct {
 
 // Run resets the host. It is idempotent, and a failed run can be repeated; the report is valid even then.
 //
-// Run changes nothing and returns FailedPrecondition if the root directory is not Tombolo's or is in use, or, without Force, if a
-// pod is running or the runtime is unreachable.
+// Run changes nothing and returns FailedPrecondition if the root directory is not Tombolo's or is in use, if a CSI volume may be
+// published, or, without Force, if a pod is running or the runtime is unreachable.
 func Run(ctx context.Context, o Options) (Report, error) {
 	r := &reset{Options: o}
 	err := r.run(ctx)
@@ -86,6 +89,11 @@ func (r *reset) run(ctx context.Context) (err error) {
 		return fmt.Errorf("removing the pod network: %w", err)
 	}
 	r.removed("the pod network of %s, if it had one", r.RootDir)
+	if linked, err := (kubeletlinks.Links{KubeletDir: r.KubeletDir, RootDir: r.RootDir}).Remove(); err != nil {
+		return fmt.Errorf("removing the links in %s: %w", r.KubeletDir, err)
+	} else if linked {
+		r.removed("the links to DRA drivers in %s", r.KubeletDir)
+	}
 	if hasRoot {
 		if err := r.removeRoot(); err != nil {
 			return fmt.Errorf("removing %s: %w", r.RootDir, err)
