@@ -66,8 +66,8 @@ type feed struct {
 	// existing is Options.Existing, and may be nil.
 	existing func(context.Context) (map[types.NamespacedName]types.UID, error)
 
-	// neverValid is true if some manifest has not been valid since this process started. It may define a running pod.
-	neverValid atomic.Bool
+	// neverValid lists the manifests that have not been valid since this process started. They may define running pods.
+	neverValid atomic.Pointer[[]invalidManifest]
 
 	// The fields below belong to the goroutine that calls run.
 	manifests map[string]*manifest            // by origin
@@ -123,13 +123,14 @@ func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
 	f.update(docs, broken)
 	candidates := map[types.NamespacedName][]candidate{}
 	var invalid []*manifest
+	var neverValid []invalidManifest
 	for _, origin := range slices.Sorted(maps.Keys(f.manifests)) {
 		m := f.manifests[origin]
 		if m.err != nil {
 			errs[origin] = m.err
 		}
 		if !m.wasValid {
-			invalid = append(invalid, m)
+			invalid, neverValid = append(invalid, m), append(neverValid, f.describeInvalid(m))
 		}
 		for _, d := range m.definitions {
 			candidates[nameOf(d.pod)] = append(candidates[nameOf(d.pod)], candidate{d, m})
@@ -138,7 +139,7 @@ func (f *feed) poll(ctx context.Context) []lifecycle.PodEvent {
 	for _, list := range candidates {
 		slices.SortStableFunc(list, byPreference)
 	}
-	f.neverValid.Store(len(invalid) > 0)
+	f.neverValid.Store(&neverValid)
 	if !f.synced {
 		f.reportAll(errs) // restoreOwners may wait for the host
 		if !f.restoreOwners(ctx, candidates, invalid) {

@@ -30,6 +30,8 @@ const (
 	AnnotationMirror = v1.MirrorPodAnnotationKey
 )
 
+var errEmpty = errors.New("the manifest is empty: it must hold a Pod or PodList")
+
 // decoder is strict, so that a misspelled field is rejected instead of silently ignored.
 var decoder = serializer.NewCodecFactory(scheme.Scheme, serializer.EnableStrict).UniversalDeserializer()
 
@@ -77,7 +79,7 @@ func (d document) decode(node string) (definitions []definition, duplicates []st
 	case syntax != nil:
 		err = errors.Join(err, fmt.Errorf("reading YAML: %w", syntax))
 	case len(stream.documents) == 0:
-		err = errors.New("the manifest is empty: it must hold a Pod or PodList")
+		err = errEmpty
 	}
 	return definitions, stream.duplicates, err
 }
@@ -134,6 +136,9 @@ func (d document) complete(pod *v1.Pod, node string, uid types.UID) {
 		pod.Annotations = map[string]string{}
 	}
 	pod.Annotations[AnnotationSource] = d.kind
+	if d.kind == "file" {
+		pod.Annotations[annotationFile] = fileAnnotation(d.origin)
+	}
 	setUID(pod, uid)
 	pod.Spec.NodeName = node
 	// Static pods tolerate all NoExecute taints, so node problems never evict them.

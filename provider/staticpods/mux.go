@@ -99,15 +99,23 @@ func New(o Options) *Mux {
 // Events returns the channel of pod events. It is never closed.
 func (m *Mux) Events() <-chan lifecycle.PodEvent { return m.events }
 
-// Live reads a pod from the API server. For a static pod it returns the mirror pod, which has a different UID. While any manifest
-// has never been valid, Live returns Unavailable for static pod names, because that manifest may define the pod.
+// Live reads a pod from the API server. For a static pod it returns the mirror pod, which has a different UID. Live returns
+// Unavailable for a static pod name while a manifest that has never been valid may define the pod.
 func (m *Mux) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
+	pod, err := m.api.Live(ctx, namespace, name)
 	for _, f := range m.feeds {
-		if f.neverValid.Load() && strings.HasSuffix(name, "-"+strings.ToLower(f.node)) {
-			return nil, fmt.Errorf("%s has an invalid manifest that may define pod %s/%s: %w", f.name, namespace, name, errdefs.ErrUnavailable)
+		manifestName, static := strings.CutSuffix(name, "-"+strings.ToLower(f.node))
+		invalid := f.neverValid.Load()
+		if !static || invalid == nil {
+			continue
+		}
+		for _, manifest := range *invalid {
+			if manifest.mayDefine(manifestName, pod, f.clock.Now()) {
+				return nil, fmt.Errorf("the invalid manifest %s may define pod %s/%s: %w", displayName(manifest.origin), namespace, name, errdefs.ErrUnavailable)
+			}
 		}
 	}
-	return m.api.Live(ctx, namespace, name)
+	return pod, err
 }
 
 // Run delivers events until ctx is canceled. It must be called only once.
