@@ -24,7 +24,7 @@ type serviceOptions struct {
 }
 
 func (o *serviceOptions) addFlags(fs *pflag.FlagSet) {
-	fs.BoolVar(&o.install, "install-service", false, "install this binary as /usr/local/bin/tombolo, and install, enable and start "+hostservice.HostUnit)
+	fs.BoolVar(&o.install, "install-service", false, "install this binary in /usr/local/bin, or in /opt/bin if that is read-only, and install, enable and start "+hostservice.HostUnit)
 	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "also install "+hostservice.PoolUnit+", which leaves the pool when the machine shuts down and joins again at boot; stores the token in /etc/tombolo. Requires --install-service")
 }
 

@@ -30,6 +30,9 @@ const (
 	scopeDropInPath = unitDir + "cri-containerd-.scope.d/tombolo-pool.conf"
 )
 
+// fallbackBinaryPath replaces binaryPath where /usr is read-only, as on Flatcar.
+const fallbackBinaryPath = "opt/bin/tombolo"
+
 // scopeDropIn matters with the systemd cgroup driver, where each container is a scope that systemd stops at shutdown.
 const scopeDropIn = `# Installed by tombolo host join --leave-on-shutdown. systemd stops the containers only after the node has been drained.
 [Unit]
@@ -52,28 +55,31 @@ type file struct {
 }
 
 // hostFiles returns the files that the host process depends on, except for the binary.
-func (s Service) hostFiles() []file {
+func (s Service) hostFiles(binary string) []file {
 	environment := []byte("# tombolo host join --install-service rewrites this file. Add your own settings to /etc/tombolo/environment.\n")
 	for _, name := range slices.Sorted(maps.Keys(s.Environment)) {
 		environment = fmt.Appendf(environment, "%s=%s\n", name, quote(s.Environment[name]))
 	}
 	dropIn := fmt.Sprintf("%s\n[Unit]\nRequiresMountsFor=%s\nConditionPathExists=%s\n",
-		systemd.JoinedDropIn, escapeSpecifiers(quote(s.RootDir)), escapeSpecifiers(s.Certificate))
+		withBinary(systemd.JoinedDropIn, binary), escapeSpecifiers(quote(s.RootDir)), escapeSpecifiers(s.Certificate))
 	return []file{
 		{environmentPath, environment, 0o600}, // a proxy URL can contain a password
 		{dropInPath, []byte(dropIn), 0o644},
-		{unitDir + HostUnit, []byte(systemd.HostUnit), 0o644},
+		{unitDir + HostUnit, []byte(withBinary(systemd.HostUnit, binary)), 0o644},
 	}
 }
 
 // poolFiles returns the files of PoolUnit.
-func (s Service) poolFiles() []file {
+func (s Service) poolFiles(binary string) []file {
 	return []file{
 		{tokenPath, []byte(s.Invitation + "\n"), 0o600},
 		{scopeDropInPath, []byte(scopeDropIn), 0o644},
-		{unitDir + PoolUnit, []byte(systemd.PoolUnit), 0o644},
+		{unitDir + PoolUnit, []byte(withBinary(systemd.PoolUnit, binary)), 0o644},
 	}
 }
+
+// withBinary returns a unit that runs the binary at this path.
+func withBinary(unit, binary string) string { return strings.ReplaceAll(unit, binaryPath, binary) }
 
 // quote returns text as one word of a unit file or an environment file.
 func quote(text string) string {

@@ -15,8 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/tombolo-dev/tombolo/internal/atomicfile"
 )
 
@@ -36,18 +34,6 @@ type System struct {
 // Local returns this machine, with the running binary.
 func Local() System { return System{Root: "/", Binary: "/proc/self/exe", Systemctl: "systemctl"} }
 
-// Check returns the reason why Install would fail, if it is known in advance. It changes nothing.
-func (m System) Check() error {
-	if _, err := exec.LookPath(m.Systemctl); err != nil {
-		return fmt.Errorf("this machine has no systemd (%w): omit the flag, and start tombolo host with its init system", err)
-	}
-	dir := filepath.Join(m.Root, unitDir)
-	if err := unix.Access(dir, unix.W_OK); err != nil {
-		return fmt.Errorf("cannot write to %s (%w): run the command as root", dir, err)
-	}
-	return nil
-}
-
 // Install installs the binary and the units, and enables and starts them. It is idempotent, and restarts a running host process only
 // if the binary or its settings have changed. Pods keep running.
 func (m System) Install(ctx context.Context, s Service) error {
@@ -55,7 +41,11 @@ func (m System) Install(ctx context.Context, s Service) error {
 	if err != nil {
 		return fmt.Errorf("reading the binary: %w", err)
 	}
-	changed, err := m.writeAll(append(s.hostFiles(), file{binaryPath, binary, 0o755}))
+	path, err := m.chooseBinaryPath()
+	if err != nil {
+		return err
+	}
+	changed, err := m.writeAll(append([]file{{path, binary, 0o755}}, s.hostFiles(path)...))
 	if err != nil {
 		return err
 	}
@@ -66,7 +56,7 @@ func (m System) Install(ctx context.Context, s Service) error {
 	if s.Invitation == "" {
 		err = m.removePoolUnit(ctx)
 	} else {
-		_, err = m.writeAll(s.poolFiles())
+		_, err = m.writeAll(s.poolFiles(path))
 		commands = append(commands, []string{"enable", "--now", PoolUnit}) // a restart would drain the node
 	}
 	if err != nil {
@@ -88,7 +78,7 @@ func (m System) removePoolUnit(ctx context.Context) error {
 	if err := m.systemctl(ctx, "disable", PoolUnit); err != nil {
 		return err
 	}
-	for _, f := range (Service{}).poolFiles() {
+	for _, f := range (Service{}).poolFiles(binaryPath) {
 		if err := os.Remove(filepath.Join(m.Root, f.path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -86,7 +86,7 @@ func TestPoolUnitIsAddedAndRemovedWithoutStoppingIt(t *testing.T) {
 	}
 	s.Invitation = ""
 	install(t, m, s, "disable "+PoolUnit, "daemon-reload", "enable "+HostUnit, "start "+HostUnit)
-	for _, f := range s.poolFiles() {
+	for _, f := range s.poolFiles(binaryPath) {
 		if _, err := os.Stat(filepath.Join(m.Root, f.path)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s remains: %v", f.path, err)
 		}
