@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/host/policy"
 )
 
 // Values of the kind field in config files.
@@ -135,7 +136,9 @@ func newConfigCheckCommand(p *process) *cobra.Command {
 		Use:   "check FILE [-- FLAGS]",
 		Short: "Validate a config file",
 		Long: `Validates a config file together with the environment and any flags after '--', exactly as 'tombolo node' or 'tombolo host'
-would. Every error is reported with its line number. To verify the files and addresses that it references, run 'tombolo check'.`,
+would. Every error is reported with its line number. To verify the files and addresses that it references, run 'tombolo check'.
+
+The file may also be a HostPolicy, which is validated as by 'tombolo host --policy'.`,
 		Example: `  tombolo config check /etc/tombolo/node.yaml
   tombolo config check /etc/tombolo/node.yaml -- --name edge-1`,
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -149,13 +152,22 @@ would. Every error is reported with its line number. To verify the files and add
 
 // checkFile validates a config file, combined with flags, as the subcommand for its kind would.
 func (p *process) checkFile(path string, flags []string) error {
-	file, err := settings.Read(path)
+	data, err := settings.ReadBytes(path)
+	if err != nil {
+		return usageError{err}
+	}
+	file, err := settings.Parse(path, data)
+	// The policy's own parser has the last word on a file that it accepts.
+	if _, invalid := policy.Parse(data, policy.Dirs{}); invalid == nil || err == nil && file.Kind() == policy.Kind {
+		return p.reportPolicy(path, invalid, flags)
+	}
 	if err != nil {
 		return usageError{err}
 	}
 	i := slices.IndexFunc(p.configured, func(c configured) bool { return c.kind == file.Kind() })
 	if i < 0 {
-		return usageError{fmt.Errorf("%s: unknown kind %q: must be %s (tombolo node) or %s (tombolo host)", path, file.Kind(), kindNode, kindHost)}
+		return usageError{fmt.Errorf("%s: unknown kind %q: must be %s (tombolo node), %s (tombolo host) or %s (tombolo host --policy)",
+			path, file.Kind(), kindNode, kindHost, policy.Kind)}
 	}
 	c := p.configured[i]
 	if err := c.cmd.ParseFlags(flags); err != nil {
@@ -171,5 +183,17 @@ func (p *process) checkFile(path string, flags []string) error {
 		return err
 	}
 	_, err = fmt.Fprintf(p.stdout, "%s is a valid %s\n", path, c.kind)
+	return err
+}
+
+// reportPolicy reports the result of parsing a host policy.
+func (p *process) reportPolicy(path string, invalid error, flags []string) error {
+	if len(flags) > 0 {
+		return usageError{fmt.Errorf("%q: expected one file, because a %s takes no flags", strings.Join(flags, " "), policy.Kind)}
+	}
+	if invalid != nil {
+		return usageError{fmt.Errorf("%s: %w", path, invalid)}
+	}
+	_, err := fmt.Fprintf(p.stdout, "%s is a valid %s\n", path, policy.Kind)
 	return err
 }

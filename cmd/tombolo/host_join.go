@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,8 +22,8 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// maxInvitation is the maximum number of bytes of TOKEN@HOST:PORT that are read from stdin.
-const maxInvitation = 4096
+// maxInvitation is the maximum number of bytes of stdin that are searched for TOKEN@HOST:PORT.
+const maxInvitation = 1 << 20
 
 const defaultJoinTimeout = time.Minute
 
@@ -88,7 +87,10 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, invitation string)
 		}
 		invitation = string(text)
 	}
-	invitation = strings.TrimSpace(invitation)
+	invitation, err := findInvitation(invitation)
+	if err != nil {
+		return usageError{err}
+	}
 	problems := slices.Concat(o.complete(cmd), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
 	token, endpoint, err := join.ParseInvitation(invitation)
 	if err != nil {

@@ -12,8 +12,6 @@ import (
 
 	"github.com/spf13/pflag"
 	netutils "k8s.io/utils/net"
-
-	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 )
 
 // This file accepts the kubelet's syntax for the flags that have a kubelet flag's name.
@@ -24,67 +22,6 @@ func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		name = "log-format"
 	}
 	return pflag.NormalizedName(name)
-}
-
-// mapVar defines a map flag that ignores empty items, and spaces around keys and values.
-func mapVar(fs *pflag.FlagSet, values *map[string]string, name, usage string) {
-	fs.StringToStringVar(values, name, nil, usage)
-	f := fs.Lookup(name)
-	f.Value = mapValue{f.Value}
-}
-
-type mapValue struct{ pflag.Value }
-
-func (v mapValue) Set(text string) error {
-	if strings.Contains(text, `"`) { // no valid key or value contains a quote, so this is pflag's CSV
-		return v.Value.Set(text)
-	}
-	for _, item := range splitList(text) {
-		if key, value, ok := strings.Cut(item, "="); ok {
-			item = strings.TrimSpace(key) + "=" + strings.TrimSpace(value)
-		}
-		if err := v.Value.Set(item); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// headersVar defines a list flag whose items may contain quotes, as in If-Match:"v1". pflag's CSV allows them only in quoted items.
-func headersVar(fs *pflag.FlagSet, headers *[]string, name, usage string) {
-	fs.StringSliceVar(headers, name, nil, usage)
-	f := fs.Lookup(name)
-	if list, ok := f.Value.(listValue); ok {
-		f.Value = headersValue{list}
-	}
-}
-
-type listValue interface {
-	pflag.Value
-	pflag.SliceValue
-}
-
-type headersValue struct{ listValue }
-
-func (v headersValue) Set(text string) error {
-	if v.listValue.Set(text) == nil {
-		return nil
-	}
-	record, err := settings.CSV(splitList(text))
-	if err != nil {
-		return err
-	}
-	return v.listValue.Set(record)
-}
-
-// splitList returns the comma-separated items of text that are not blank, without surrounding spaces.
-func splitList(text string) (items []string) {
-	for item := range strings.SplitSeq(text, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
 }
 
 // standardIP removes leading zeros, which the kubelet accepts and reads as decimal. It returns any other text unchanged.

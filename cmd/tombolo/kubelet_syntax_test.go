@@ -44,6 +44,7 @@ func TestFlagsAcceptTheKubeletsSyntax(t *testing.T) {
 		{[]string{"--node-ip=2001:db8::1, 192.000.002.010,"}, nodeIPs, "2001:db8::1 192.0.2.10"},
 		{[]string{"--node-ip=0.0.0.0"}, nodeIPs, "0.0.0.0 invalid IP"},
 		{[]string{"--node_ip", "::"}, nodeIPs, ":: invalid IP"},
+		{[]string{"--node-labels=a, b=c,d"}, labels, "map[a: b:c d:]"},
 		{[]string{"--node-labels="}, labels, "map[]"},
 		{[]string{"--node-labels=,a=b,", "--node_labels=c = d, e="}, labels, "map[a:b c:d e:]"},
 		{[]string{`--node-labels="a=b","c=d"`}, labels, "map[a:b c:d]"},

@@ -41,12 +41,12 @@ func (o *evictionOptions) addFlags(fs *pflag.FlagSet) {
 	for _, name := range []string{"eviction-hard", "eviction-soft"} { // a KubeletConfiguration has them as maps
 		fs.Lookup(name).Annotations = map[string][]string{settings.PairSeparator: {"<"}}
 	}
-	mapVar(fs, &o.softGrace, "eviction-soft-grace-period", "how long each soft threshold must be met before pods are evicted, e.g. memory.available=1m30s")
+	fs.StringToStringVar(&o.softGrace, "eviction-soft-grace-period", nil, "how long each soft threshold must be met before pods are evicted, e.g. memory.available=1m30s")
 	fs.Int64Var(&o.maxPodGrace, "eviction-max-pod-grace-period", 0, "maximum grace period in seconds of a pod that a soft threshold evicts; negative for the pod's own")
-	mapVar(fs, &o.minReclaim, "eviction-minimum-reclaim", "how far each signal must rise above its threshold before eviction stops, e.g. imagefs.available=2Gi")
+	fs.StringToStringVar(&o.minReclaim, "eviction-minimum-reclaim", nil, "how far each signal must rise above its threshold before eviction stops, e.g. imagefs.available=2Gi")
 	fs.DurationVar(&o.transition, "eviction-pressure-transition-period", defaults.TransitionPeriod, "how long a pressure condition stays true after its thresholds were last met")
-	mapVar(fs, &o.systemReserved, "system-reserved", "resources of the host that are not allocatable to pods because the system uses them, e.g. cpu=200m,memory=500Mi,ephemeral-storage=1Gi")
-	mapVar(fs, &o.kubeReserved, "kube-reserved", "resources of the host that are not allocatable to pods because containerd and Tombolo use them, e.g. cpu=100m,memory=200Mi")
+	fs.StringToStringVar(&o.systemReserved, "system-reserved", nil, "resources of the host that are not allocatable to pods because the system uses them, e.g. cpu=200m,memory=500Mi,ephemeral-storage=1Gi")
+	fs.StringToStringVar(&o.kubeReserved, "kube-reserved", nil, "resources of the host that are not allocatable to pods because containerd and Tombolo use them, e.g. cpu=100m,memory=200Mi")
 }
 
 func (o *evictionOptions) validate() (*evict.Policy, []error) {

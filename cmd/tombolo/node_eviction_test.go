@@ -36,6 +36,7 @@ func TestEvictionFlags(t *testing.T) {
 		var o evictionOptions
 		fs := pflag.NewFlagSet("node", pflag.ContinueOnError)
 		o.addFlags(fs)
+		relaxLists(fs)
 		if err := fs.Parse(strings.Fields(args)); err != nil {
 			t.Fatal(err)
 		}

@@ -141,7 +141,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.clientCAFile, "client-ca-file", "", "CA bundle used to verify client certificates on the kubelet API; if unset, only bearer tokens are accepted")
 	o.debug.addFlags(fs)
 
-	mapVar(fs, &o.labels, "node-labels", "labels to set on the Node, as comma-separated key=value pairs")
+	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels to set on the Node, as comma-separated key=value pairs")
 	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints to register the Node with, as comma-separated key=value:effect; "" for none`)
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of a new Node, or none; defaults to tombolo://<name>, so that cloud controllers do not delete the Node. An existing Node keeps its ID")
 	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")

@@ -24,7 +24,7 @@ type staticOptions struct {
 func (o *staticOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.dir, "pod-manifest-path", "", "directory of static pod manifests, or a single manifest, on the machine that runs this process")
 	fs.StringVar(&o.url, "manifest-url", "", "URL of a static pod manifest (a Pod or PodList), polled every 20 seconds")
-	headersVar(fs, &o.header, "manifest-url-header", "HTTP headers for --manifest-url, as comma-separated name:value pairs")
+	fs.StringSliceVar(&o.header, "manifest-url-header", nil, "HTTP headers for --manifest-url, as comma-separated name:value pairs")
 }
 
 // validate parses the flags and returns all errors.

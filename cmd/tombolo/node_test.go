@@ -45,6 +45,7 @@ func parseNode(t *testing.T, args ...string) *nodeOptions {
 	o := &nodeOptions{}
 	fs := pflag.NewFlagSet("node", pflag.ContinueOnError)
 	o.addFlags(fs)
+	relaxLists(fs)
 	if err := fs.Parse(append([]string{"--name=edge-1", "--host=unix:///run/containerd/containerd.sock"}, args...)); err != nil {
 		t.Fatal(err)
 	}

@@ -156,6 +156,7 @@ Exit codes:
 	for _, sub := range subcommands {
 		root.AddCommand(sub(p))
 	}
+	relaxAllLists(root)
 	completeFlags(root)
 	return root
 }

@@ -41,6 +41,15 @@ func (f *File) Kind() string { return f.kind }
 
 // Read reads and parses a config file. The error lists each problem on its own line.
 func Read(path string) (*File, error) {
+	data, err := ReadBytes(path)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(path, data)
+}
+
+// ReadBytes returns the content of a file that is within the size limit of a config file.
+func ReadBytes(path string) ([]byte, error) {
 	data, err := readBounded(path)
 	if failed := (*fs.PathError)(nil); errors.As(err, &failed) {
 		failed.Path = safetext.Escape(failed.Path)
@@ -51,7 +60,7 @@ func Read(path string) (*File, error) {
 	if len(data) > maxFileBytes {
 		return nil, fmt.Errorf("%s is larger than %d bytes (1 MiB), the limit for a config file", safetext.Escape(path), maxFileBytes)
 	}
-	return Parse(path, data)
+	return data, nil
 }
 
 // readBounded reads at most one byte more than maxFileBytes.
