@@ -22,7 +22,7 @@ func TestNetworkAgentIsNotRun(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("breakwater")
-	s.bare, s.nodeArgs = true, []string{"--node-labels=tombolo.dev/virtual-node=true"}
+	s.bare, s.nodeArgs = true, []string{"--node-labels=tombolo.dev/virtual-node=true", "--pod-cidr=10.251.254.0/24", "--cluster-network=off"}
 	s.closeAfter(t)
 	must(t, s.startMachine(t.Context()))
 	k := on(t, s)
