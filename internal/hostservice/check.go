@@ -39,12 +39,11 @@ func (m System) chooseBinaryPath() (string, error) {
 	var problems []error
 	for _, path := range []string{binaryPath, fallbackBinaryPath} {
 		dir, err := m.writableDir(path)
-		if err == nil {
-			var stat unix.Statfs_t
-			if unix.Statfs(dir, &stat) != nil || stat.Flags&unix.ST_NOEXEC == 0 {
-				return path, nil
-			}
+		if err == nil && isNoExec(dir) {
 			err = fmt.Errorf("%s is on a noexec mount", dir)
+		}
+		if err == nil {
+			return path, nil
 		}
 		problems = append(problems, err)
 	}
@@ -65,4 +64,9 @@ func (m System) writableDir(file string) (string, error) {
 		return "", fmt.Errorf("cannot write to %s (%w)", parent, err)
 	}
 	return dir, nil
+}
+
+func isNoExec(dir string) bool {
+	var stat unix.Statfs_t
+	return unix.Statfs(dir, &stat) == nil && stat.Flags&unix.ST_NOEXEC != 0
 }

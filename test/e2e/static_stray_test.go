@@ -36,5 +36,4 @@ func TestEmptyFileKeepsOnlyItsOwnStaticPod(t *testing.T) {
 
 	write("b.json", k.manifest("truncated", "one"))
 	k.requireSame(truncated, "one")
-
 }
