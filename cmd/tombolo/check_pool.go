@@ -79,7 +79,7 @@ func evaluatePool(validTokens int, slots []pool.Slot, own int) []check.Finding {
 	case i < 0:
 		slot.Status, slot.Message, slot.Remedy = check.Failed, fmt.Sprintf("slot %d has no Lease", own), "upgrade the Helm release, which creates one Lease per slot"
 	case slots[i].Claim != nil:
-		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, claimState(slots[i].Claim), safetext.Short(slots[i].Claim.Hostname))
+		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, slotState(slots[i]), safetext.Short(slots[i].Claim.Hostname))
 	case slots[i].Address == "":
 		slot.Status, slot.Message, slot.Remedy = check.Warning, fmt.Sprintf("slot %d cannot be claimed, because its pod has not started", own), "see the log of the slot's pod"
 	}

@@ -152,10 +152,12 @@ func (o *nodeOptions) connectPool(ctx context.Context, options *pool.Options, as
 	options.AsNode, err = kubernetes.NewForConfig(config)
 	config.Impersonate = rest.ImpersonationConfig{}
 	account, accountErr := kubernetes.NewForConfig(config)
-	if err := cmp.Or(err, accountErr); err != nil {
+	config.Timeout = 0
+	watcher, watcherErr := kubernetes.NewForConfig(config)
+	if err := cmp.Or(err, accountErr, watcherErr); err != nil {
 		return fmt.Errorf("creating a Kubernetes API client: %w", err)
 	}
-	options.Store = pool.NewStore(account, secret, options.Clock)
+	options.Store, options.Watcher = pool.NewStore(account, secret, options.Clock), watcher
 
 	if options.Listener, err = link.Listen(ctx, o.hostListen); err != nil {
 		return fmt.Errorf("listening on --listen %s: %w", o.hostListen, err)

@@ -247,6 +247,31 @@ func TestPoolRevocationSelectsHosts(t *testing.T) {
 	}
 }
 
+func TestPoolRevocationOfAbsentHosts(t *testing.T) {
+	c, gone := newCommandPool(t, 1), newPoolMachine(t)
+	invitation, _ := c.token()
+	c.want(exitSuccess, "no host of the pool is absent", "token", "revoke", "--absent")
+	for range 2 { // the second join reaches the slot's pod
+		c.want(exitSuccess, "burst-0", gone.host("join", invitation)...)
+	}
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		list := strings.Join(strings.Fields(c.want(exitSuccess, "", "token", "list")), " ")
+		if strings.Contains(list, "burst-0 absent") {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("want one absent host: %s", list)
+		}
+	}
+	c.want(exitSuccess, "node burst-0 revoked", "token", "revoke", "--absent")
+	c.awaitClaimed(0)
+
+	slots := []pool.Slot{{Claim: &pool.Claim{Token: "a"}}, {Index: 1, Claim: &pool.Claim{Token: "a"}, Absent: true}}
+	if selected, err := (revocation{absent: true}).selectSlots(slots); err != nil || len(selected) != 1 || selected[0].Index != 1 {
+		t.Errorf("selected %+v, %v, want only the absent host", selected, err)
+	}
+}
+
 func TestPoolCommandsRejectBadInput(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, id := c.token()

@@ -230,7 +230,7 @@ func newTokenRevokeCommand(p *process) *cobra.Command {
 		Long: `For a single node, revokes all of the host's certificates and all unused join tokens. The node disconnects the host within
 seconds and rejects it until it joins again with a new token. Pods on the host keep running.
 
-For a pool, revokes the hosts that node names, --token or --all select. Within seconds and without a drain, the pool deletes
+For a pool, revokes the hosts that node names, --token, --absent or --all select. Within seconds and without a drain, the pool deletes
 their Nodes and frees their slots, and each host removes its pods. A host that is revoked by name can join again while it has a
 valid token.`,
 		Example: `  tombolo token revoke --join-dir /var/lib/tombolo-join
@@ -243,8 +243,8 @@ valid token.`,
 			if r.nodes = args; o.inPool() {
 				return o.revokeInPool(cmd.Context(), p, r)
 			}
-			if len(r.nodes) > 0 || r.token != "" {
-				return usageError{errors.New("node names and --token apply only to a pool: omit them, or set --pool-secret")}
+			if len(r.nodes) > 0 || r.token != "" || r.absent {
+				return usageError{errors.New("node names, --token and --absent apply only to a pool: omit them, or set --pool-secret")}
 			}
 			store, err := o.openStore(p)
 			if err != nil {
@@ -260,6 +260,7 @@ valid token.`,
 	}
 	o.addFlags(cmd.Flags())
 	cmd.Flags().StringVar(&r.token, "token", "", "ID of a pool's token; deletes the token and revokes every host that joined with it")
+	cmd.Flags().BoolVar(&r.absent, "absent", false, "release every disconnected host of a pool now, even while releases are paused because most hosts are absent")
 	cmd.Flags().BoolVar(&r.all, "all", false, "delete all tokens of a pool and revoke all of its hosts")
 	return cmd
 }

@@ -85,20 +85,25 @@ func describePool(tokens []pool.Token, slots []pool.Slot, now time.Time) string 
 	claimed := claimedSlots(slots)
 	for _, slot := range claimed {
 		c := slot.Claim
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), claimState(c),
-			cmp.Or(safetext.Short(c.Hostname), "<none>"), c.Peer, c.Token, c.Joined.UTC().Format(time.RFC3339))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), slotState(slot),
+			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339))
 	}
 	_ = table.Flush()
 	fmt.Fprintf(&text, "\n%d of %d slots are claimed\n", len(claimed), len(slots))
 	return text.String()
 }
 
-func claimState(c *pool.Claim) string {
-	switch {
+// slotState describes a slot that has a claim.
+func slotState(slot pool.Slot) string {
+	switch c := slot.Claim; {
 	case c.ID == "":
 		return "unreadable"
 	case c.Released != "":
 		return "releasing"
+	case c.Lost:
+		return "reserved"
+	case slot.Absent:
+		return "absent"
 	}
 	return "claimed"
 }
@@ -112,11 +117,13 @@ type revocation struct {
 	nodes []string
 	token string
 	all   bool
+	// absent selects the hosts that are disconnected.
+	absent bool
 }
 
 // selectors counts the ways in which r selects hosts.
 func (r revocation) selectors() (n int) {
-	for _, set := range []bool{len(r.nodes) > 0, r.token != "", r.all} {
+	for _, set := range []bool{len(r.nodes) > 0, r.token != "", r.all, r.absent} {
 		if set {
 			n++
 		}
@@ -126,7 +133,7 @@ func (r revocation) selectors() (n int) {
 
 func (o *tokenOptions) revokeInPool(ctx context.Context, p *process, r revocation) (err error) {
 	if r.selectors() != 1 {
-		return usageError{errors.New("for a pool, exactly one of node names, --token and --all is required (see tombolo token list)")}
+		return usageError{errors.New("for a pool, exactly one of node names, --token, --absent and --all is required (see tombolo token list)")}
 	}
 	if r.token != "" {
 		if r.token, err = join.ParseID(r.token); err != nil {
@@ -154,19 +161,26 @@ func (r revocation) run(ctx context.Context, store *pool.Store, out io.Writer) e
 	if slots, err = r.selectSlots(slots); err != nil {
 		return err
 	}
+	var errs []error
+	if r.all || r.token != "" { // also for a token that is already deleted
+		errs = append(errs, store.RevokeMissing(ctx, r.token))
+	}
 	if r.token != "" && deleted == 0 && len(slots) == 0 {
 		return fmt.Errorf("the pool has no token %s and no host that joined with it: see tombolo token list", r.token)
 	}
-	var errs []error
+	reason, nothing := pool.ReasonRevoked, "the pool has no tokens and no hosts"
+	if r.absent {
+		reason, nothing = pool.ReasonAbsent, "no host of the pool is absent"
+	}
 	for _, slot := range slots {
-		if err := store.Release(ctx, slot.Index, slot.Claim.ID, pool.ReasonRevoked); err != nil {
+		if err := store.Release(ctx, slot.Index, slot.Claim.ID, reason); err != nil {
 			errs = append(errs, fmt.Errorf("revoking node %s: %w", slot.Claim.Node, err))
 			continue
 		}
 		fmt.Fprintf(out, "node %s revoked\n", slot.Claim.Node)
 	}
 	if deleted == 0 && len(slots) == 0 {
-		fmt.Fprintln(out, "the pool has no tokens and no hosts")
+		fmt.Fprintln(out, nothing)
 	}
 	return errors.Join(errs...)
 }
@@ -198,6 +212,6 @@ func (r revocation) selectSlots(slots []pool.Slot) ([]pool.Slot, error) {
 		}
 	}
 	return slices.DeleteFunc(slots, func(s pool.Slot) bool {
-		return !r.all && !slices.Contains(r.nodes, s.Claim.Node) && (r.token == "" || s.Claim.Token != r.token)
+		return !r.all && (!r.absent || !s.Absent) && !slices.Contains(r.nodes, s.Claim.Node) && (r.token == "" || s.Claim.Token != r.token)
 	}), nil
 }

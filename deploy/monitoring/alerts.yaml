@@ -194,3 +194,10 @@ groups:
         annotations:
           summary: A claimed slot has no host.
           description: The host of {{ or $labels.pod $labels.instance }} in pool {{ $labels.pool }} is not connected. Its slot is released after releaseAfter.
+      - alert: TomboloPoolReleasesPaused
+        expr: |
+          sum by (pool) (tombolo_pool_release_paused) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Most hosts of a pool are absent, so their slots are not released.
+          description: Pool {{ $labels.pool }} keeps the slots of {{ $value }} absent hosts. Check its load balancer. If the machines are gone, run "tombolo token revoke --absent".

@@ -8,6 +8,9 @@
 // connection, still encrypted, to the Member of the slot that the host names in ALPN. That Member runs the node while the slot is
 // claimed, and releases the slot when the host leaves, stays away or is revoked.
 //
+// Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the
+// host's certificate. Members watch both kinds of objects, so that unauthenticated peers cause no API request.
+//
 // # Concurrency
 //
 // All types are safe for concurrent use. Only a slot's Member frees the slot, after it has removed the Node and its pods.

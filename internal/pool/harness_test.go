@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
@@ -47,6 +48,7 @@ type testPool struct {
 	members []*testMember
 
 	apiDown atomic.Bool
+	noWatch atomic.Bool
 	reads   atomic.Int64 // lists of Leases, also failed ones
 	// phaseAtDeletion is the phase of the pod that was deleted last.
 	phaseAtDeletion atomic.Value
@@ -84,6 +86,9 @@ func newTestPool(t *testing.T, size int, objects ...runtime.Object) *testPool {
 			p.reads.Add(1)
 		}
 		return p.apiDown.Load(), nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("outage"))
+	})
+	p.api.PrependWatchReactor("*", func(action clienttesting.Action) (bool, watch.Interface, error) {
+		return p.noWatch.Load(), nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no permission"))
 	})
 	p.store = NewStore(p.api, testSecret, p.clock)
 	for i := range size {

@@ -30,18 +30,20 @@ import (
 const (
 	// apiTimeout bounds a read or an update of the slot's Lease.
 	apiTimeout = 5 * time.Second
-	// anonymousQPS and anonymousBurst limit the API reads that unauthenticated peers can cause through one pod.
+	// anonymousQPS and anonymousBurst limit the API reads that unauthenticated peers can cause through a pod that may not watch.
 	anonymousQPS   = 20
 	anonymousBurst = 100
 )
 
-// Options configure a Member. Only LinkTimeout and Registerer are optional.
+// Options configure a Member. Only Watcher, LinkTimeout and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
 	// Store uses the pod's own credentials. AsNode acts as the slot's node. Both clients must have a request timeout.
 	Store  *Store
 	AsNode kubernetes.Interface
+	// Watcher has the credentials of Store, but no request timeout. It defaults to the client of Store.
+	Watcher kubernetes.Interface
 	// Listener accepts hosts. PeerListener accepts the pool's other pods, which reach it at PeerAddress. Run closes both.
 	Listener, PeerListener net.Listener
 	PeerAddress            string
@@ -64,8 +66,12 @@ type Member struct {
 	metrics   *metrics
 	rejectLog *ratelog.Logger
 	anonymous *rate.Limiter
-	// changed signals that current has changed.
-	changed chan struct{}
+	view      *view
+	// changed signals that current has changed. leaseChanged and secretDamaged signal that a repair may be needed.
+	changed, leaseChanged, secretDamaged chan struct{}
+	// published is true once the slot may be claimed. paused is true while its release is due, but most hosts are absent.
+	published, paused atomic.Bool
+	presence          atomic.Pointer[presence]
 
 	// ca is set before acceptor, which is nil until the Member accepts connections.
 	ca       *pki.CA
@@ -86,11 +92,15 @@ type Member struct {
 
 // New returns a Member. Call Run to start it.
 func New(o Options) *Member {
+	if o.Watcher == nil {
+		o.Watcher = o.Store.client
+	}
 	m := &Member{
 		o: o, node: node{name: NodeName(o.Pool, o.Slot), poolID: NodeLabels(o.Pool, o.Store.secret)[labelPoolID], own: o.AsNode, account: o.Store.client},
 		rejectLog: ratelog.New(o.Logger, o.Clock), anonymous: rate.NewLimiter(anonymousQPS, anonymousBurst), changed: make(chan struct{}, 1),
+		view: newView(), leaseChanged: make(chan struct{}, 1), secretDamaged: make(chan struct{}, 1),
 	}
-	m.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.claim() != nil }, m.connected)
+	m.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.claim() != nil }, m.connected, m.paused.Load)
 	return m
 }
 
@@ -118,6 +128,17 @@ func (m *Member) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var background, watching sync.WaitGroup
+	defer background.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for _, s := range []source{m.secretSource(), m.leaseSource()} {
+		watching.Add(1)
+		background.Go(func() { m.follow(ctx, s, watching.Done) })
+	}
+	watching.Wait()
+	background.Go(func() { m.keepRepairing(ctx) })
+
 	routes := newRouter(m)
 	acceptor := reverse.Listen(reverse.Options{
 		Listener: routes, TLS: config, Check: m.check, Until: m.until,
@@ -129,7 +150,6 @@ func (m *Member) Run(ctx context.Context) error {
 
 	var routing sync.WaitGroup
 	defer routing.Wait()
-	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	routing.Go(func() { routes.run(ctx) })
 	return m.runSlot(ctx)
@@ -137,6 +157,12 @@ func (m *Member) Run(ctx context.Context) error {
 
 func (m *Member) load(ctx context.Context) (err error) {
 	if m.ca, err = m.o.Store.ensureCA(ctx, m.o.Pool); err != nil {
+		return err
+	}
+	if err := m.readSecret(ctx); err != nil {
+		return err
+	}
+	if err := m.noteUpgrade(ctx); err != nil {
 		return err
 	}
 	return m.refresh(ctx)

@@ -152,8 +152,9 @@ func TestConnectionReachesItsSlotThroughAnyPod(t *testing.T) {
 }
 
 func TestAbsentHostIsReleasedAndTheNextInheritsNothing(t *testing.T) {
-	p := newTestPool(t, 1).published()
+	p := newTestPool(t, 2).published()
 	first := p.join(0)
+	p.connect(p.join(0), 0) // without another host, the release would be paused
 	conn := p.connect(first, 0)
 	<-p.members[0].conns
 	job := podOn("burst-0", "job")
@@ -203,10 +204,11 @@ func TestOutagesReleaseNothing(t *testing.T) {
 }
 
 func TestHostThatNeverConnectsIsReleased(t *testing.T) {
-	p := newTestPool(t, 1).published()
+	p := newTestPool(t, 2).published()
+	p.connect(p.join(0), 0)
 	p.join(0)
-	p.eventually("the pod has found the claim", func() bool { p.clock.Step(time.Second); return p.members[0].runs.Load() == 1 })
-	p.advance("the slot is free", func() bool { return p.slot(0).Claim == nil })
+	released := p.members[1].metrics.releases.WithLabelValues(ReasonAbsent)
+	p.eventually("the slot is released", func() bool { p.clock.Step(100 * time.Millisecond); return testutil.ToFloat64(released) == 1 })
 }
 
 func TestRevokedHostIsDisconnected(t *testing.T) {
@@ -221,17 +223,6 @@ func TestRevokedHostIsDisconnected(t *testing.T) {
 	p.advance("the slot is free", func() bool { return p.slot(0).Claim == nil })
 	if _, err := conn.Read(make([]byte, 1)); err == nil || p.connect(host, 0) != nil {
 		t.Error("the host is still connected")
-	}
-}
-
-func TestHostOfARemovedSlotIsRevoked(t *testing.T) {
-	p := newTestPool(t, 2).published()
-	p.join(0)
-	host := p.join(0)
-	p.members[1].stop()
-	p.must(p.api.CoordinationV1().Leases("ns").Delete(t.Context(), "state-1", metav1.DeleteOptions{}))
-	if p.connect(host, 0) != nil {
-		t.Error("the host was accepted")
 	}
 }
 

@@ -28,6 +28,8 @@ const (
 	probeBudget = 2*peerTimeout + time.Second
 	// maxListedPods keeps a response to a leave request below the protocol's size limit.
 	maxListedPods = 50
+	// tokenLag is how long a join waits for the watch to deliver a token that may have just been created.
+	tokenLag = 500 * time.Millisecond
 )
 
 var errBadRequest = errors.New("invalid request")
@@ -76,6 +78,8 @@ func refusal(err error) (result string, response joinproto.Response) {
 		return resultRefusedFull, response
 	case errors.Is(err, errBadRequest):
 		return resultRefusedRequest, response
+	case errors.Is(err, errNoSlot):
+		return resultRefusedCertificate, response
 	case errors.Is(err, errRevoked):
 		response.Revoked = true
 		return resultRefusedCertificate, response
@@ -95,7 +99,7 @@ func parseCSR(request joinproto.Request) (*x509.CertificateRequest, error) {
 }
 
 func (m *Member) join(ctx context.Context, request joinproto.Request, peer string) (none joinproto.Response, _ error) {
-	if err := m.anonymous.Wait(ctx); err != nil {
+	if err := m.screenToken(ctx, request); err != nil {
 		return none, err
 	}
 	if err := m.checkToken(ctx, request); err != nil {
@@ -115,7 +119,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, peer strin
 	m.claiming.Lock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
 	claim, err := m.o.Store.claim(ctx, m.o.Pool, Claim{
-		ID: rand.Text(), Key: key[:], Hostname: hostname, Token: request.TokenID, Peer: peer, Joined: m.o.Clock.Now(),
+		ID: rand.Text() + "-" + request.TokenID, Key: key[:], Hostname: hostname, Token: request.TokenID, Peer: peer, Joined: m.o.Clock.Now(),
 	}, func(slot Slot) bool { return m.isDown(probing, slot, peer) })
 	cancel()
 	m.claiming.Unlock()
@@ -132,6 +136,31 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, peer strin
 	m.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", peer, "token", request.TokenID)
 	response, _, err := m.issue(claim.Node, claim.ID, csr)
 	return response, err
+}
+
+// screenToken rejects a bad token without an API request.
+func (m *Member) screenToken(ctx context.Context, request joinproto.Request) error {
+	waiting, cancel := context.WithTimeout(ctx, tokenLag)
+	defer cancel()
+	for {
+		tokens, state, changed := m.view.readTokens()
+		if state == forbidden {
+			return m.anonymous.Wait(ctx)
+		}
+		err := checkToken(tokens, request.TokenID, request.Secret, m.o.Clock.Now())
+		switch {
+		case !errors.Is(err, errUnknownToken):
+			return err
+		case waiting.Err() != nil && state == stale:
+			return errors.New("the watch of the pool's Secret is interrupted")
+		case waiting.Err() != nil:
+			return err
+		}
+		select {
+		case <-changed:
+		case <-waiting.Done():
+		}
+	}
 }
 
 func (m *Member) checkToken(ctx context.Context, request joinproto.Request) error {
@@ -187,7 +216,7 @@ func (m *Member) leave(ctx context.Context, presented *x509.Certificate, mode jo
 		return response, fmt.Errorf("%w: unknown way to leave: upgrade the pool", errBadRequest)
 	}
 	claimID, err := m.check(presented)
-	if errdefs.IsPermissionDenied(err) {
+	if errdefs.IsPermissionDenied(err) || errors.Is(err, errNoSlot) {
 		_, claimID = pki.PoolOf(presented)
 		current := m.claim()
 		response.Left = current == nil || current.ID != claimID

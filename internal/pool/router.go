@@ -30,6 +30,9 @@ const (
 	peerTimeout = 2 * time.Second
 	// maxUnrouted limits the connections that wait for their ClientHello or for the slot's pod.
 	maxUnrouted = 256
+	// maxGuests is below the acceptor's limit of handshakes, so that joins and hellos for unknown slots cannot evict the slot's host,
+	// even if a load balancer gives all peers one address.
+	maxGuests = 48
 
 	// A pod passes a connection on with the line "peerGreeting NODE SOURCE". The slot's pod accepts with an empty line. It closes a
 	// connection for another node, so a stale address causes no loop.
@@ -45,17 +48,15 @@ type router struct {
 	close   func()
 	limiter *connlimit.Limiter
 	group   sync.WaitGroup
-
-	addressMu sync.Mutex
-	// addresses keeps the routes working while the API server is down.
-	addresses map[int]string
+	// guests tracks the connections that this pod serves although they do not name its slot.
+	guests *connlimit.Limiter
 }
 
 func newRouter(m *Member) *router {
 	closed := make(chan struct{})
 	return &router{
 		Member: m, local: make(chan net.Conn), closed: closed, close: sync.OnceFunc(func() { close(closed) }),
-		limiter: connlimit.New(maxUnrouted), addresses: map[int]string{},
+		limiter: connlimit.New(maxUnrouted), guests: connlimit.New(maxGuests),
 	}
 }
 
@@ -132,19 +133,37 @@ func (r *router) deliver(conn net.Conn) {
 func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
 	name, replay := peekNode(ctx, conn)
 	index, ok := indexOf(r.o.Pool, name)
-	if !ok || index == r.o.Slot {
+	if !ok {
+		return r.asGuest(replay), nil, nil
+	}
+	if index == r.o.Slot {
 		return replay, nil, nil
 	}
 	peer, err = r.dialSlot(ctx, index, conn.RemoteAddr())
 	switch {
 	case errdefs.IsNotFound(err):
-		return replay, nil, nil
+		return r.asGuest(replay), nil, nil
 	case err != nil:
 		r.metrics.forwarded.WithLabelValues(resultFailed).Inc()
 		return nil, nil, fmt.Errorf("connecting to the pod of %s: %w", name, err)
 	}
 	r.metrics.forwarded.WithLabelValues(resultForwarded).Inc()
 	return replay, peer, nil
+}
+
+// guestConn is a connection that counts against maxGuests until it is closed.
+type guestConn struct {
+	net.Conn
+	release func()
+}
+
+func (c guestConn) Close() error {
+	c.release()
+	return c.Conn.Close()
+}
+
+func (r *router) asGuest(conn net.Conn) net.Conn {
+	return guestConn{Conn: conn, release: r.guests.Add(conn.RemoteAddr(), func() { _ = conn.Close() })}
 }
 
 // fromPeer accepts a connection that another pod passes on.
@@ -162,16 +181,18 @@ func (r *router) fromPeer(_ context.Context, conn net.Conn) (replay, peer net.Co
 	return replayConn{Conn: conn, reader: conn, source: net.TCPAddrFromAddrPort(source)}, nil, err
 }
 
-// dialSlot connects to the pod of a slot, first at its last known address.
+// dialSlot connects to the pod of a slot at its last known address. It returns NotFound if the slot does not exist.
 func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.Conn, error) {
 	greeting := greetingFor(NodeName(r.o.Pool, index), source.String())
-	r.addressMu.Lock()
-	known := r.addresses[index]
-	r.addressMu.Unlock()
-	if known != "" {
-		if peer, err := dialPeer(ctx, known, greeting); err == nil {
-			return peer, nil
-		}
+	address, exists, state := r.view.route(index)
+	peer, err := dialPeer(ctx, address, greeting)
+	switch {
+	case err == nil:
+		return peer, nil
+	case state != forbidden && !exists:
+		return nil, r.o.Store.errNoLease(index)
+	case state != forbidden:
+		return nil, err
 	}
 	if err := r.anonymous.Wait(ctx); err != nil {
 		return nil, err
@@ -180,18 +201,16 @@ func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.
 	if err != nil {
 		return nil, err
 	}
-	if slot.Address == "" {
-		return nil, errors.New("the pod has not started")
-	}
-	r.addressMu.Lock()
-	r.addresses[index] = slot.Address
-	r.addressMu.Unlock()
+	r.view.setSlots(false, slot)
 	return dialPeer(ctx, slot.Address, greeting)
 }
 
 func greetingFor(node, source string) string { return peerGreeting + " " + node + " " + source + "\n" }
 
 func dialPeer(ctx context.Context, address, greeting string) (net.Conn, error) {
+	if address == "" {
+		return nil, errors.New("the pod has not started")
+	}
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	peer, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)

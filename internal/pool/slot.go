@@ -10,8 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// How often a Member reads its Lease. A host's connection triggers a read, so a free slot polls only to find a claim whose host
-// never connects.
+// How often a Member reads its Lease. A host's connection and the watch trigger a read too, so a free slot rarely polls.
 const (
 	freePeriod    = time.Minute
 	claimedPeriod = 10 * time.Second
@@ -27,26 +26,33 @@ func (m *Member) claim() *Claim {
 	return m.current
 }
 
-// refresh reads the slot's claim.
+// refresh reads the slot's claim, and restores what the Lease has lost.
 func (m *Member) refresh(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
+	return m.refreshWith(ctx, func(*Slot) bool { return false })
+}
+
+// refreshWith is refresh with a further change to the slot, which returns true if it changed anything.
+func (m *Member) refreshWith(ctx context.Context, change func(*Slot) bool) error {
 	m.refreshing.Lock()
 	defer m.refreshing.Unlock()
-	slot, err := m.o.Store.slot(ctx, m.o.Slot)
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	var claim *Claim
+	err := m.o.Store.updateSlot(ctx, m.o.Slot, func(slot *Slot) bool {
+		reconciled, changed := m.reconcile(slot), change(slot)
+		claim = slot.Claim
+		return reconciled || changed
+	})
 	if err != nil {
 		return err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if slot.Claim == nil && m.current == nil || slot.Claim != nil && slot.Claim.Released == "" && m.current.active(slot.Claim.ID) {
+	if claim == nil && m.current == nil || claim != nil && claim.Released == "" && m.current.active(claim.ID) {
 		return nil
 	}
-	m.current, m.notAfter = slot.Claim, time.Time{}
-	select {
-	case m.changed <- struct{}{}:
-	default:
-	}
+	m.current, m.notAfter = claim, time.Time{}
+	signal(m.changed)
 	return nil
 }
 
@@ -60,11 +66,11 @@ func (m *Member) release(ctx context.Context, claimID, reason string) error {
 
 // runSlot serves one claim after another.
 func (m *Member) runSlot(ctx context.Context) error {
-	// An earlier installation may have left a Node behind. The slot cannot be claimed until it has an address.
-	if m.claim() == nil && !m.retry(ctx, "remove the Node of a free slot", m.node.remove) {
+	// The slot cannot be claimed until it has an address.
+	if !m.retry(ctx, "inspect the Node of a free slot", m.inspectFreeSlot) {
 		return nil
 	}
-	if !m.retry(ctx, "publish the pod's address", func(ctx context.Context) error { return m.o.Store.publish(ctx, m.o.Slot, m.o.PeerAddress) }) {
+	if m.published.Store(true); !m.retry(ctx, "publish the pod's address", m.refresh) {
 		return nil
 	}
 	m.o.Logger.Info("Accepting hosts", "pool", m.o.Pool, "node", m.node.name, "address", m.o.Listener.Addr().String())
@@ -77,7 +83,10 @@ func (m *Member) runSlot(ctx context.Context) error {
 		if err := m.serveClaim(ctx, claim); err != nil || ctx.Err() != nil {
 			return err
 		}
-		m.retry(ctx, "free the slot", func(ctx context.Context) error { return m.free(ctx, claim) })
+		// A placeholder also ends when its host returns.
+		if ended := m.applyRecord(claim); ended.Released != "" {
+			m.retry(ctx, "free the slot", func(ctx context.Context) error { return m.free(ctx, ended) })
+		}
 	}
 	return nil
 }
@@ -116,6 +125,10 @@ func (m *Member) serveClaim(ctx context.Context, claim *Claim) error {
 	if claim.Released != "" {
 		return nil
 	}
+	if claim.Lost {
+		m.watchHost(ctx, claim)
+		return nil
+	}
 	m.o.Logger.Info("Starting the node of the claimed slot", "node", m.node.name, "hostname", claim.Hostname)
 	ctx, stop := context.WithCancel(ctx)
 	done := make(chan error, 1)
@@ -131,34 +144,6 @@ func (m *Member) serveClaim(ctx context.Context, claim *Claim) error {
 	m.watchHost(ctx, claim)
 	stop()
 	return <-done
-}
-
-// watchHost returns when the claim has ended, and ends it once the host has been absent for ReleaseAfter. The absence is a count of
-// consecutive successful polls, not a timestamp, so that an outage of this pod or of the API server does not add to it.
-func (m *Member) watchHost(ctx context.Context, claim *Claim) {
-	period := min(claimedPeriod, m.o.ReleaseAfter/4)
-	var absent time.Duration
-	for present := true; ctx.Err() == nil && m.claim().active(claim.ID); {
-		result := m.poll(ctx, period)
-		if result == interrupted {
-			continue
-		}
-		if m.connected() {
-			m.undoAbandonedLeave(ctx)
-		}
-		// A period counts only if the host was already absent at its start.
-		wasPresent := present
-		if present = m.takeSeen() || m.connected() || result == unreadable; present || wasPresent {
-			absent = 0
-			continue
-		}
-		if absent += period; absent < m.o.ReleaseAfter {
-			continue
-		}
-		if err := m.release(ctx, claim.ID, ReasonAbsent); err != nil && ctx.Err() == nil {
-			m.o.Logger.Warn("Failed to release the slot of an absent host", "node", m.node.name, "error", err)
-		}
-	}
 }
 
 // undoAbandonedLeave uncordons the Node of a connected host that has stopped requesting to leave, for example because it lost power
@@ -180,13 +165,14 @@ func (m *Member) takeSeen() (seen bool) {
 	return seen
 }
 
-// free removes what a claim that has ended left in the cluster, and then frees the slot.
+// free removes what a released claim left in the cluster, and then frees the slot.
 func (m *Member) free(ctx context.Context, claim *Claim) error {
-	reason := ReasonRevoked // also if an administrator removed the claim from the Lease
-	if current := m.claim(); current != nil && current.ID == claim.ID {
-		reason = current.Released
-	}
+	reason := claim.Released
 	m.acceptor.Load().Revoke()
+	// A command of release da01937 marks only the Lease.
+	if err := m.o.Store.record(ctx, releaseOf(m.o.Slot, claim, reason)); err != nil {
+		return err
+	}
 	if err := m.node.remove(ctx); err != nil {
 		return err
 	}

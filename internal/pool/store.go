@@ -54,11 +54,15 @@ func (s *Store) readSecret(ctx context.Context) (*v1.Secret, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the pool's Secret %s: %w", s.secret, apierr.Classify(err))
 	}
+	return secret, s.checkVersion(secret)
+}
+
+func (s *Store) checkVersion(secret *v1.Secret) error {
 	if version := string(secret.Data[keyVersion]); len(secret.Data) > 0 && version != formatVersion {
-		return nil, fmt.Errorf("the Secret %s has the pool format %q, but this release reads %q: upgrade Tombolo, or name an empty Secret in --pool-secret: %w",
+		return fmt.Errorf("the Secret %s has the pool format %q, but this release reads %q: upgrade Tombolo, or name an empty Secret in --pool-secret: %w",
 			s.secret, version, formatVersion, errdefs.ErrFailedPrecondition)
 	}
-	return secret, nil
+	return nil
 }
 
 // updateSecret applies change to the Secret, and writes it if change returns true. A conflict repeats the call.
@@ -88,10 +92,14 @@ func (s *Store) ensureCA(ctx context.Context, pool string) (ca *pki.CA, err erro
 		if ca, err = pki.NewCA(joinproto.PoolCAPrefix+pool, pki.Lifetime{From: s.clock.Now(), Validity: caValidity}); err != nil {
 			return false, err
 		}
-		secret.Data = map[string][]byte{keyVersion: []byte(formatVersion), keyCACert: ca.Pair().CertificatePEM, keyCAKey: ca.Pair().KeyPEM}
-		return true, nil
+		secret.Data = dataOf(ca)
+		return addReleases(secret, releases{Complete: true})
 	})
 	return ca, err
+}
+
+func dataOf(ca *pki.CA) map[string][]byte {
+	return map[string][]byte{keyVersion: []byte(formatVersion), keyCACert: ca.Pair().CertificatePEM, keyCAKey: ca.Pair().KeyPEM}
 }
 
 func (s *Store) parseCA(secret *v1.Secret) (*pki.CA, error) {

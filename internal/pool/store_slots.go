@@ -30,6 +30,10 @@ import (
 const (
 	annotationAddress = "tombolo.dev/pool-address"
 	annotationClaim   = "tombolo.dev/pool-claim"
+	// annotationAbsent holds the ID of a claim whose host is disconnected.
+	annotationAbsent = "tombolo.dev/pool-absent"
+	// annotationRecorder repeats the address of a pod that records its releases. A pod of release da01937 changes only the address.
+	annotationRecorder = "tombolo.dev/pool-recorder"
 )
 
 // Reasons for releasing a slot.
@@ -54,8 +58,12 @@ type Slot struct {
 	Address string
 	// Claim is nil while the slot is free.
 	Claim *Claim
+	// Absent is true if the slot's pod last found the host of an active claim disconnected.
+	Absent bool
 
-	lease *coordinationv1.Lease
+	// recorder is the value of annotationRecorder.
+	recorder string
+	lease    *coordinationv1.Lease
 	// unreadable is set if the claim is damaged or has a newer format. Such a slot is neither claimed nor released.
 	unreadable error
 }
@@ -63,7 +71,7 @@ type Slot struct {
 // Claim is a host's hold on a slot.
 type Claim struct {
 	Version string `json:"version"`
-	// ID is random, and is part of every certificate that is issued for the claim.
+	// ID is random apart from the token's ID at its end, and is part of every certificate that is issued for the claim.
 	ID   string `json:"id"`
 	Node string `json:"node"`
 	// Key is the hash of the public key that joined. The same key gets the same slot again, in case the response was lost.
@@ -75,10 +83,25 @@ type Claim struct {
 	Joined   time.Time `json:"joined"`
 	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
 	Released string `json:"released,omitempty"`
+	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of
+	// the placeholder that a restored claim took over.
+	Lost     bool   `json:"lost,omitempty"`
+	Replaces string `json:"replaces,omitempty"`
+}
+
+// tokenOf returns the ID of the token in a claim's ID. It is empty for a claim of release da01937.
+func tokenOf(claimID string) string {
+	_, token, _ := strings.Cut(claimID, "-")
+	return token
 }
 
 // active reports whether c has this ID and has not been released. c may be nil.
 func (c *Claim) active(id string) bool { return c != nil && c.ID == id && c.Released == "" }
+
+// continues reports whether c has this ID, or took over the placeholder that had it. c may be nil.
+func (c *Claim) continues(id string) bool {
+	return c != nil && (c.ID == id || c.Replaces != "" && c.Replaces == id)
+}
 
 // NodeName returns the name of a slot's Node.
 func NodeName(pool string, slot int) string { return pool + "-" + strconv.Itoa(slot) }
@@ -90,7 +113,7 @@ func indexOf(prefix, name string) (index int, ok bool) {
 }
 
 func parseSlot(index int, lease *coordinationv1.Lease) Slot {
-	slot := Slot{Index: index, Address: lease.Annotations[annotationAddress], lease: lease}
+	slot := Slot{Index: index, Address: lease.Annotations[annotationAddress], recorder: lease.Annotations[annotationRecorder], lease: lease}
 	text, claimed := lease.Annotations[annotationClaim]
 	if !claimed {
 		return slot
@@ -98,9 +121,10 @@ func parseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot.Claim = &Claim{}
 	if err := json.Unmarshal([]byte(text), slot.Claim); err != nil || slot.Claim.Version != formatVersion || slot.Claim.ID == "" {
 		slot.Claim = &Claim{}
-		slot.unreadable = fmt.Errorf("the annotation %s of the Lease %s is damaged or was written by a newer release: upgrade Tombolo, or remove the annotation to free the slot: %w",
+		slot.unreadable = fmt.Errorf("the annotation %s of the Lease %s is damaged or was written by a newer release: upgrade Tombolo, or remove the annotation: %w",
 			annotationClaim, lease.Name, errdefs.ErrFailedPrecondition)
 	}
+	slot.Absent = slot.unreadable == nil && slot.Claim.active(lease.Annotations[annotationAbsent])
 	return slot
 }
 
@@ -133,14 +157,22 @@ func (s *Store) slot(ctx context.Context, index int) (Slot, error) {
 			return slot, slot.unreadable
 		}
 	}
-	return Slot{}, fmt.Errorf("the pool has no slot %d, because the Lease %s/%s does not exist: %w", index, s.secret.Namespace, name, errdefs.ErrNotFound)
+	return Slot{}, s.errNoLease(index)
+}
+
+func (s *Store) errNoLease(index int) error {
+	return fmt.Errorf("the pool has no slot %d, because the Lease %s does not exist: %w", index, NodeName(s.secret.String(), index), errdefs.ErrNotFound)
 }
 
 // write stores a slot unless its Lease has changed since it was read.
 func (s *Store) write(ctx context.Context, slot Slot) error {
 	lease := slot.lease.DeepCopy()
 	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, annotationAddress, slot.Address)
+	if slot.recorder != "" {
+		lease.Annotations[annotationRecorder] = slot.recorder
+	}
 	delete(lease.Annotations, annotationClaim)
+	delete(lease.Annotations, annotationAbsent)
 	lease.Spec.HolderIdentity = nil
 	if slot.Claim != nil {
 		text, err := json.Marshal(slot.Claim)
@@ -148,6 +180,9 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 			return fmt.Errorf("encoding a claim: %w", err)
 		}
 		lease.Annotations[annotationClaim] = string(text)
+		if slot.Absent {
+			lease.Annotations[annotationAbsent] = slot.Claim.ID
+		}
 		lease.Spec.HolderIdentity = new(cmp.Or(slot.Claim.Hostname, slot.Claim.Peer)) // for kubectl get leases
 	}
 	if _, err := s.client.CoordinationV1().Leases(lease.Namespace).Update(ctx, lease, metav1.UpdateOptions{}); err != nil {
@@ -225,18 +260,6 @@ func chooseSlot(slots []Slot, key []byte) (Slot, error) {
 	return Slot{}, exhausted
 }
 
-// Release ends a claim and revokes its certificates. The slot's Member then removes the Node and frees the slot. Release does
-// nothing if the claim has already ended.
-func (s *Store) Release(ctx context.Context, index int, claimID, reason string) error {
-	return s.updateSlot(ctx, index, func(slot *Slot) bool {
-		if !slot.Claim.active(claimID) {
-			return false
-		}
-		slot.Claim.Released = reason
-		return true
-	})
-}
-
 // free removes a claim from its slot.
 func (s *Store) free(ctx context.Context, index int, claimID string) error {
 	return s.updateSlot(ctx, index, func(slot *Slot) bool {
@@ -245,13 +268,5 @@ func (s *Store) free(ctx context.Context, index int, claimID string) error {
 		}
 		slot.Claim = nil
 		return true
-	})
-}
-
-// publish records the address of a slot's pod.
-func (s *Store) publish(ctx context.Context, index int, address string) error {
-	return s.updateSlot(ctx, index, func(slot *Slot) (changed bool) {
-		changed, slot.Address = slot.Address != address, address
-		return changed
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/containerd/errdefs"
 )
@@ -91,6 +92,9 @@ func PoolOf(cert *x509.Certificate) (pool, claim string) {
 	}
 	return "", ""
 }
+
+// IssuedAt returns when a CA of this package issued cert, rounded down to a second.
+func IssuedAt(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdating) }
 
 func (a *CA) signRequest(template *x509.Certificate, request *x509.CertificateRequest) (*x509.Certificate, error) {
 	key, ok := request.PublicKey.(*ecdsa.PublicKey)

@@ -95,8 +95,8 @@ func (p *Pool) grantPermissions(ctx context.Context) error {
 
 	for in, rules := range map[string][]rbacv1.PolicyRule{
 		namespace: {
-			rule("", "secrets", []string{stateName}, "get", "update"),
-			rule(coordination, "leases", nil, "list"),
+			rule("", "secrets", []string{stateName}, "get", "watch", "update"),
+			rule(coordination, "leases", nil, "list", "watch"),
 			rule(coordination, "leases", p.perSlot(stateName), "get", "update"),
 		},
 		v1.NamespaceNodeLease: {rule(coordination, "leases", nil, "create", "list", "watch")}, // pod CIDRs

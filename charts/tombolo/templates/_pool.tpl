@@ -11,6 +11,27 @@ resourceNames would match every object. */}}
 {{- include "tombolo.merge" (list (include "tombolo.labels" .root | fromYaml) (dict "tombolo.dev/pool" .name)) -}}
 {{- end -}}
 
+{{/* Fails an upgrade that would delete the Lease of a claimed slot, by shrinking, renaming or removing its pool. */}}
+{{- define "tombolo.checkClaimedSlots" -}}
+{{- if .Release.IsUpgrade -}}
+{{- $kept := dict -}}
+{{- range .Values.pools -}}
+{{- range include "tombolo.perSlot" (list (printf "%s-%s" (include "tombolo.fullname" $) .name) .size) | fromJsonArray }}{{ $_ := set $kept . true }}{{ end -}}
+{{- end -}}
+{{- $nodes := list -}}
+{{- range (lookup "coordination.k8s.io/v1" "Lease" .Release.Namespace "").items -}}
+{{- $annotations := default dict .metadata.annotations -}}
+{{- $claim := get $annotations "tombolo.dev/pool-claim" -}}
+{{- if and $claim (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) (not (hasKey $kept .metadata.name)) -}}
+{{- $nodes = append $nodes (default .metadata.name (fromJson $claim).node) -}}
+{{- end -}}
+{{- end -}}
+{{- with $nodes -}}
+{{- fail (printf "pools: the upgrade would remove the claimed slots of %s; keep the size, or first run tombolo host leave on these hosts or tombolo token revoke %s in a pod of their pool, and wait until the Nodes are gone" (join ", " .) (join " " .)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The part of tombolo.check that concerns pools. */}}
 {{- define "tombolo.checkPools" -}}
 {{- $full := include "tombolo.fullname" . -}}

@@ -38,10 +38,10 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [{{ quote $name }}]
-    verbs: [get, update]
+    verbs: [get, watch, update]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: {{ include "tombolo.perSlot" (list $name .size) }}

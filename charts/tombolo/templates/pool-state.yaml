@@ -1,4 +1,5 @@
 {{- /* The pool's pods write the content of these objects. The templates set none of it, so that an upgrade keeps it. */}}
+{{- include "tombolo.checkClaimedSlots" . }}
 {{- range .Values.pools }}
 {{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}

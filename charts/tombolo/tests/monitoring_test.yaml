@@ -21,7 +21,7 @@ tests:
   - it: omits excluded alerts, and a group without alerts
     set:
       metrics:
-        prometheusRule: {enabled: true, exclude: [TomboloNodeNotReady, TomboloPoolNearlyFull, TomboloPoolJoinsRejected, TomboloPoolHostAbsent]}
+        prometheusRule: {enabled: true, exclude: [TomboloNodeNotReady, TomboloPoolNearlyFull, TomboloPoolJoinsRejected, TomboloPoolHostAbsent, TomboloPoolReleasesPaused]}
     asserts:
       - lengthEqual: {path: spec.groups, count: 2}
       - equal: {path: 'spec.groups[0].rules[0].alert', value: TomboloNodeUnreachable}

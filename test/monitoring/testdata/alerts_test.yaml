@@ -433,6 +433,23 @@ tests:
         eval_time: 18m
         exp_samples: []
 
+  - name: paused releases raise one alert for the pool
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_pool_release_paused{job="tombolo", instance="a", pool="spot"}', values: 0 0 1 1 0}
+      - {series: 'tombolo_pool_release_paused{job="tombolo", instance="b", pool="spot"}', values: 0 0 1 1 0}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolReleasesPaused", severity="critical", pool="spot"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+
   - name: the absent host of a claimed slot raises one alert until the slot is released
     interval: 1m
     input_series:
