@@ -18,7 +18,12 @@ import (
 func TestStrangersCauseNoAPIRequest(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[1].stop()
-	forged := p.token
+	// A request from the start of a pod may fall into the first round.
+	p.eventually("a round of strangers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
+}
+
+func (p *testPool) requestsForStrangers() int {
+	t, forged := p.t, p.token
 	forged.ID = "0123456789ab"
 	before := len(p.api.Actions())
 	var strangers sync.WaitGroup
@@ -36,9 +41,7 @@ func TestStrangersCauseNoAPIRequest(t *testing.T) {
 		})
 	}
 	strangers.Wait()
-	if actions := p.api.Actions()[before:]; len(actions) > 0 {
-		t.Errorf("API requests: %v", actions)
-	}
+	return len(p.api.Actions()) - before
 }
 
 func TestPoolWorksWithoutPermissionToWatch(t *testing.T) {

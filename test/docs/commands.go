@@ -102,6 +102,7 @@ func NotRun() map[Key]string {
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --endpoint pool.example.com:8470 --validity 720h"}: poolSteps,
 		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                                              poolSteps,
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --all"}:                                            poolSteps,
+		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --absent"}:                                         "TestPoolKeepsDataWithoutARelease runs it for its own release",
 		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                                  "it needs systemd: make e2e-vm",
 		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                                                "it needs systemd: make e2e-vm",
 

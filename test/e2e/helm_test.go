@@ -276,17 +276,18 @@ func (s *site) linkValues(t *testing.T) (secret []string, values string) {
 
 // balance stands for the load balancer of the Service to which the host of a reverse link connects: it forwards connections to
 // the Service's endpoint of the moment.
-func (r *release) balance(to *site) {
+func (r *release) balance(to *site) (stop func()) {
 	r.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(r.Context(), "tcp", to.listenAddress())
 	must(r.T, err)
 	var connections sync.WaitGroup
 	ctx, cancel := context.WithCancel(context.WithoutCancel(r.Context()))
-	r.Cleanup(func() {
+	stop = sync.OnceFunc(func() {
 		cancel()
 		_ = listener.Close()
 		connections.Wait()
 	})
+	r.Cleanup(stop)
 	service := fmt.Sprintf("%s-tombolo-%s-link", r.Name, to.name)
 	connections.Go(func() {
 		for {
@@ -302,6 +303,7 @@ func (r *release) balance(to *site) {
 			})
 		}
 	})
+	return stop
 }
 
 // dialService connects to an endpoint of a Service.

@@ -38,6 +38,8 @@ type helmPool struct {
 	object string
 	// token is the reusable argument of tombolo host join.
 	token string
+	// stopBalancer closes the endpoint and its connections.
+	stopBalancer func()
 }
 
 // TestPoolWithHelm follows docs/pools.md and docs/burst.md with real containerd. The pool's pods run under the restricted Pod Security
@@ -49,7 +51,7 @@ func TestPoolWithHelm(t *testing.T) {
 	ordinary := e.newSite("polder")
 	ordinary.nodeArgs = []string{"--node-labels", helmPoolLabel + "=true", "--max-pods=1"}
 	ordinary.startFor(t)
-	p, k := installHelmPool(t, e.ownSite(t, "mole")), on(t, ordinary)
+	p, k := installHelmPool(t, e.ownSite(t, "mole"), helmPoolName), on(t, ordinary)
 	first, second, third := p.boot("vm-a"), p.boot("vm-b"), p.boot("vm-c")
 	if nodes := k.kubectl("get", "nodes", "-l", "tombolo.dev/pool="+helmPoolName, "-o", "name"); nodes != "" {
 		t.Errorf("a pool without hosts has the nodes %s", nodes)
@@ -122,22 +124,22 @@ func TestPoolWithHelm(t *testing.T) {
 }
 
 // installHelmPool installs a pool of one slot whose pods run on from, and creates a token.
-func installHelmPool(t *testing.T, from *site) *helmPool {
+func installHelmPool(t *testing.T, from *site, name string) *helmPool {
 	t.Helper()
 	e := from.env
 	must(t, e.importImage(t, from))
-	r := releaseOf(t, from, helmPoolName, fmt.Sprintf(`pools:
-  - {name: %s, size: 1, releaseAfter: 30s, labels: {%s: "true"}, service: {type: ClusterIP}}
-`, helmPoolName, helmPoolLabel))
+	r := releaseOf(t, from, name, fmt.Sprintf(`pools:
+  - {name: %s, size: 1, releaseAfter: 30s, labels: {example.com/%s: "true"}, service: {type: ClusterIP}}
+`, name, name))
 	r.Set = []string{"identity.approver.enabled=true"}
-	p := &helmPool{release: r, endpoint: e.newSite(helmPoolName), object: r.Name + "-tombolo-" + helmPoolName}
+	p := &helmPool{release: r, endpoint: e.newSite(name), object: r.Name + "-tombolo-" + name}
 	var err error
 	p.endpoint.listen, err = e.cluster.FreePort()
 	must(t, err)
-	r.balance(p.endpoint)
+	p.stopBalancer = r.balance(p.endpoint)
 	r.helm("install", append(r.Args(), "--wait", "--timeout", helmTimeout)...)
 	t.Cleanup(func() {
-		_, _ = e.cluster.Kubectl(context.WithoutCancel(t.Context()), "delete", "nodes", "-l", "tombolo.dev/pool="+helmPoolName)
+		_, _ = e.cluster.Kubectl(context.WithoutCancel(t.Context()), "delete", "nodes", "-l", "tombolo.dev/pool="+name)
 	})
 	printed := p.inPod("token", "create", "--endpoint", p.endpoint.listenAddress(), "--validity", "720h")
 	for field := range strings.FieldsSeq(printed) {
