@@ -71,7 +71,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 		must(t, k.startHost())
 		var took time.Duration
 		eventually(t, usual, "an answer after the restart", func() error {
-			for _, line := range strings.Fields(k.read("answers")) {
+			for line := range strings.FieldsSeq(k.read("answers")) {
 				if millis, err := strconv.ParseInt(line, 10, 64); err == nil && time.UnixMilli(millis).After(started) {
 					took = time.UnixMilli(millis).Sub(started)
 					return nil
