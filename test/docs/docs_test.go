@@ -162,7 +162,7 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, yaml.UnmarshalStrict([]byte(text), &kubeletconfig.CredentialProviderConfig{})
 	case version != "":
 		return object, conformer.Check(t.Context(), text)
-	case content["nodes"] != nil || content["pools"] != nil || content["nodeDefaults"] != nil || content["metrics"] != nil:
+	case content["nodes"] != nil || content["pools"] != nil || content["nodeDefaults"] != nil || content["metrics"] != nil || content["cluster"] != nil:
 		file := filepath.Join(t.TempDir(), "values.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return values, err
