@@ -70,7 +70,7 @@ func TestHostPolicyIsolatesTheHost(t *testing.T) {
 	}
 
 	before := serveOnHostLoopback(k)
-	running := k.awaitPodReady(k.create(k.pod("running", sleep, hostPort(2222), main(func(c *v1.Container) {
+	running := k.awaitPodReady(k.create(k.pod("running", sleep, grace(5), hostPort(2222), main(func(c *v1.Container) {
 		get := &v1.HTTPGetAction{Host: "127.0.0.1", Port: before.port}
 		c.LivenessProbe, c.ReadinessProbe = probe(v1.ProbeHandler{HTTPGet: get}), probe(v1.ProbeHandler{HTTPGet: get})
 		c.Lifecycle = &v1.Lifecycle{PostStart: &v1.LifecycleHandler{HTTPGet: get}, PreStop: &v1.LifecycleHandler{HTTPGet: get}}

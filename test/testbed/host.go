@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -303,8 +304,10 @@ func (h *Host) defaultGateway() netip.Addr {
 func (h *Host) connect(ctx context.Context, pid int) error {
 	id := h.cluster.id
 	outer := vethName(id, h.index)
+	// A host may get the address of a removed one. With another MAC address, it would be unreachable until the ARP entries expire.
+	mac := append(net.HardwareAddr{0x02, 0x74}, h.Address().AsSlice()...)
 	err := ip(ctx,
-		"link add "+outer+" type veth peer name eth0 netns "+strconv.Itoa(pid),
+		"link add "+outer+" type veth peer name eth0 address "+mac.String()+" netns "+strconv.Itoa(pid),
 		"link set "+outer+" master "+bridgeName(id),
 		"link set "+outer+" up",
 	)
