@@ -81,8 +81,11 @@ func (m *Member) applyRecord(claim *Claim) *Claim {
 	if claim == nil || claim.Released != "" {
 		return claim
 	}
-	marked := *claim
-	marked.Released = m.view.released().Slots[m.o.Slot].reason(claim.ID, claim.Joined)
+	marked, known := *claim, m.view.released()
+	marked.Released = known.Slots[m.o.Slot].reason(claim.ID, claim.Joined)
+	if marked.Released == "" && (claim.Joined.Before(known.All) || slices.Contains(known.Tokens, claim.Token)) {
+		marked.Released = ReasonRevoked
+	}
 	return &marked
 }
 

@@ -149,6 +149,23 @@ func TestRevocationCoversMissingClaims(t *testing.T) {
 	}
 }
 
+func TestRevocationCoversAClaimThatIsRestoredLater(t *testing.T) {
+	for _, all := range []bool{false, true} {
+		p := newTestPool(t, 1).published()
+		host, token, lease := p.withPod(), p.token.ID, p.slot(0).lease.Annotations
+		if all {
+			token = ""
+		}
+		p.clock.Step(time.Second)
+		p.whileStopped(0, func() {
+			p.replaceLease(0, nil)
+			p.must(p.store.RevokeMissing(t.Context(), token))
+			p.replaceLease(0, lease)
+		})
+		p.requireRevoked(host)
+	}
+}
+
 func TestRevokedHostStaysRevoked(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()
