@@ -69,7 +69,7 @@ func (p *testPool) setSecretData(data map[string][]byte) {
 func (p *testPool) requireBack(host *link.Certificates) {
 	p.t.Helper()
 	if p.connect(host, 0) == nil {
-		p.t.Fatal("the host was told that it is revoked")
+		p.t.Fatal("the pool reported the host as revoked")
 	}
 	<-p.members[0].conns
 	if claim := p.slot(0).Claim; claim == nil || claim.Lost || claim.Token != p.token.ID || !p.exists("pods", "app", "db") || !p.exists("nodes", "", "burst-0") {
@@ -204,7 +204,7 @@ func TestHostWaitsForASlotThatAnotherHostHasTaken(t *testing.T) {
 	p.requireWaiting(host, "burst-0", "another host holds it")
 	p.revoke(0)
 	if p.connect(host, 0) == nil {
-		t.Error("the host was told that it is revoked")
+		t.Error("the pool reported the host as revoked")
 	}
 }
 

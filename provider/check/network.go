@@ -181,7 +181,7 @@ func (n *observedNetwork) evaluateInbound(d nodenet.Decision) []Finding {
 	const prefix = "the gateway and --expose cannot reach pods: "
 	s := &n.settings
 	outsidePool := func(cidr netip.Prefix) bool {
-		return !slices.ContainsFunc(nodenet.WholePool(s.Pool), func(pool netip.Prefix) bool { return pool.Contains(cidr.Addr()) && pool.Bits() <= cidr.Bits() })
+		return !netpb.Covers(nodenet.WholePool(s.Pool), cidr)
 	}
 	report := warning // all nodes of a release accept the gateway, also those that do not need it
 	if n.exposes {

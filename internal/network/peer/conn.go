@@ -33,10 +33,8 @@ const (
 	handshakeTimeout = 5 * time.Second
 	// deadTimeout is how long a peer may leave data or keepalive probes unacknowledged.
 	deadTimeout = time.Minute
-	// retryPeriod is the longest time between two keepalive probes, and between two retransmissions if the kernel has tcpRTOMaxMS.
+	// retryPeriod is the longest time between two keepalive probes, and between two retransmissions if the kernel has TCP_RTO_MAX_MS (Linux 6.15).
 	retryPeriod = 5 * time.Second
-	// tcpRTOMaxMS is the socket option TCP_RTO_MAX_MS of Linux 6.15.
-	tcpRTOMaxMS = 44
 	// The size limits of the first message, which comes from an unauthenticated caller, and of all others.
 	maxHello   = 16 << 10
 	maxMessage = 4 << 20
@@ -48,7 +46,7 @@ var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * retryPeriod, Interva
 func setDeadTimeout(_, _ string, raw syscall.RawConn) error {
 	return raw.Control(func(fd uintptr) {
 		timeout := deadTimeout
-		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, tcpRTOMaxMS, int(retryPeriod.Milliseconds())) != nil {
+		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS, int(retryPeriod.Milliseconds())) != nil {
 			timeout *= 2 // with exponential backoff, the next retransmission can follow an outage by the outage's length
 		}
 		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds())) // the kernel's default is only slower

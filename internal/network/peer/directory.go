@@ -75,7 +75,7 @@ func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip
 		claimed := member.PodCIDRs[:min(len(member.PodCIDRs), 2)]
 		member.PodCIDRs, d.byName[node.Name] = nil, member
 		for _, cidr := range claimed {
-			inPool := slices.ContainsFunc(pool, func(p netip.Prefix) bool { return p.Contains(cidr.Addr()) && p.Bits() <= cidr.Bits() })
+			inPool := netpb.Covers(pool, cidr)
 			if inPool && cidr == cidr.Masked() && (holders[cidr] == node.Name || d.isFree(cidr, node.Name, holders)) && !slices.ContainsFunc(member.PodCIDRs, cidr.Overlaps) {
 				member.PodCIDRs, d.blocks = append(member.PodCIDRs, cidr), append(d.blocks, ownedBlock{cidr, member})
 			}
