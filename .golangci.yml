@@ -17,6 +17,7 @@ linters:
     - gocyclo
     - goheader
     - gosec
+    - importas
     - misspell
     - modernize
     - nilerr
@@ -79,7 +80,7 @@ linters:
             - github.com/tombolo-dev/tombolo/cri
         host:
           list-mode: lax
-          files: ["**/host/**", "!**/link/**", "!**/cmd/**", "!**/lifecycle/**", "!**/provider/**", "!**/test/**"]
+          files: ["**/host/**", "!**/internal/feature/**", "!**/link/**", "!**/cmd/**", "!**/lifecycle/**", "!**/provider/**", "!**/test/**"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo
               desc: host may import only cri and internal, so that tombolo host stays small
@@ -107,8 +108,8 @@ linters:
               desc: flags become options in cmd and nothing reads them below it
         status-codes:
           list-mode: lax
-          # host/local/probe runs gRPC health probes, whose result is a status code. In internal/plugins, a plugin's status code is data.
-          files: ["!**/cri/**", "!**/host/remote/**", "!**/internal/grpcutil/**", "!**/host/hostpb/**", "!**/host/local/probe/**", "!**/internal/plugins/**", "!**/test/**", "!$test"]
+          # host/local/probe runs gRPC health probes, whose result is a status code. In internal/feature/plugins, a plugin's status code is data.
+          files: ["!**/cri/**", "!**/host/remote/**", "!**/internal/util/grpcutil/**", "!**/host/hostpb/**", "!**/host/local/probe/**", "!**/internal/feature/plugins/**", "!**/test/**", "!$test"]
           deny:
             - pkg: google.golang.org/grpc/codes
               desc: errors are classes of github.com/containerd/errdefs; gRPC codes appear only at RPC boundaries
@@ -146,6 +147,14 @@ linters:
         G301: "0755"
         G302: "0644"
         G306: "0644"
+
+    importas:
+      no-unaliased: true
+      alias: # every feature has packages of these names
+        - pkg: github.com/tombolo-dev/tombolo/internal/feature/(\w+)/(node|engine|host|pb)
+          alias: ${1}${2}
+        - pkg: github.com/tombolo-dev/tombolo/internal/hostd/(reset|service|status)
+          alias: host$1
 
     modernize:
       disable:

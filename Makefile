@@ -17,7 +17,7 @@ ARGS ?=
 # Packages to fuzz, and inputs per target. A duration (FUZZTIME=1m) also works, but Go can fail a target that is busy at the deadline.
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
 # host/local/probe is omitted, because each endless response would take a full probe timeout.
-FUZZ ?= ./internal/connholder ./host/local ./host/local/fileset ./host/local/internal/... ./host/policy ./lifecycle/image/... \
+FUZZ ?= ./internal/hostd/connholder ./host/local ./host/local/fileset ./host/local/internal/... ./host/policy ./lifecycle/image/... \
 	./lifecycle/podenv ./cri ./link/sshlink
 FUZZTIME ?= 3000x
 # Number of random histories. Their seeds are fixed.

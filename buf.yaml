@@ -3,16 +3,16 @@
 version: v2
 modules:
   - path: host/hostpb
-  - path: internal/batch/batchpb
-  - path: internal/imagecreds/credspb
-  - path: internal/imagereclaim
-  - path: internal/network/netpb
-  - path: internal/offline/offlinepb
-  - path: internal/plugins/pluginpb
-  - path: internal/shutdown/shutdownpb
-  - path: internal/resolvconf/resolvconfpb
-  - path: internal/nodelogs/logspb
-  - path: internal/stats/statspb
+  - path: internal/protocol/batch/batchpb
+  - path: internal/feature/imagecreds/pb
+  - path: internal/feature/eviction/pb
+  - path: internal/feature/network/pb
+  - path: internal/feature/offline/pb
+  - path: internal/feature/plugins/pb
+  - path: internal/feature/shutdown/pb
+  - path: internal/feature/resolvconf/pb
+  - path: internal/feature/nodelogs/pb
+  - path: internal/feature/stats/pb
 lint:
   use:
     - STANDARD
@@ -20,10 +20,22 @@ lint:
   except:
     - PACKAGE_DIRECTORY_MATCH # the folder is named after the Go package, not after tombolo/host/v1
   ignore_only: # both directions of a tunnel carry the same message type
-    RPC_REQUEST_RESPONSE_UNIQUE: [internal/network/netpb/network.proto]
-    RPC_REQUEST_STANDARD_NAME: [internal/network/netpb/network.proto]
-    RPC_RESPONSE_STANDARD_NAME: [internal/network/netpb/network.proto]
+    RPC_REQUEST_RESPONSE_UNIQUE: [internal/feature/network/pb/network.proto]
+    RPC_REQUEST_STANDARD_NAME: [internal/feature/network/pb/network.proto]
+    RPC_RESPONSE_STANDARD_NAME: [internal/feature/network/pb/network.proto]
   disallow_comment_ignores: true
 breaking:
   use:
     - FILE
+  ignore_only:
+    FILE_SAME_GO_PACKAGE: # internal Go packages may move
+      - internal/protocol/batch/batchpb/batch.proto
+      - internal/feature/eviction/pb/imagereclaim.proto
+      - internal/feature/imagecreds/pb/credentials.proto
+      - internal/feature/network/pb/network.proto
+      - internal/feature/nodelogs/pb/nodelogs.proto
+      - internal/feature/offline/pb/offline.proto
+      - internal/feature/plugins/pb/plugin.proto
+      - internal/feature/resolvconf/pb/resolvconf.proto
+      - internal/feature/shutdown/pb/shutdown.proto
+      - internal/feature/stats/pb/stats.proto

@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
 )
 
 func TestNetworkAgentStaysPendingUnlessItAlreadyRuns(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/credentials"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/connlimit"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )

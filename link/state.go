@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 const (

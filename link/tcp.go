@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // tcpUserTimeout is the TCP_USER_TIMEOUT: how long sent data may stay unacknowledged before the kernel drops the connection. Without

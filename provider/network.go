@@ -14,9 +14,9 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
-	"github.com/tombolo-dev/tombolo/internal/network/services"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
@@ -55,20 +55,20 @@ func (o *Options) accountClient() (kubernetes.Interface, error) {
 }
 
 // networkController returns nil if Options.Network is unset.
-func (o *Options) networkController(n *assembly, clients *clients, conn *hostconn.Connection, listener net.Listener) (*nodenet.Controller, error) {
+func (o *Options) networkController(n *assembly, clients *clients, conn *hostconn.Connection, listener net.Listener) (*networknode.Controller, error) {
 	if o.Network.Mode == "" {
 		return nil, nil
 	}
-	mode, err := nodenet.ParseMode(o.Network.Mode)
+	mode, err := networknode.ParseMode(o.Network.Mode)
 	if err != nil {
 		return nil, fmt.Errorf("provider options: Network.Mode %q: %w", o.Network.Mode, err)
 	}
 	s := &o.Network
-	expose, err := netpb.Parse(s.Expose, services.ParseExposed)
+	expose, err := networkpb.Parse(s.Expose, services.ParseExposed)
 	if err != nil {
 		return nil, fmt.Errorf("provider options: Network.Expose: %w", err)
 	}
-	egress, err := netpb.Parse(s.EgressCIDRs, services.ParseEgress)
+	egress, err := networkpb.Parse(s.EgressCIDRs, services.ParseEgress)
 	if err != nil {
 		return nil, fmt.Errorf("provider options: Network.EgressCIDRs: %w", err)
 	}
@@ -78,8 +78,8 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 	if n.offline != nil {
 		snapshotChanged = n.offline.Changed
 	}
-	return nodenet.New(nodenet.Options{
-		Settings: nodenet.Settings{
+	return networknode.New(networknode.Options{
+		Settings: networknode.Settings{
 			Mode: mode, Pool: s.Pool, PodCIDRs: s.PodCIDRs, PeerPort: s.PeerPort, Gateway: s.Gateway, Expose: expose,
 			PodToPod: s.PodToPod, NetworkPolicy: s.NetworkPolicy, HostRoutes: s.HostRoutes, NodePorts: s.NodePorts,
 			AllowedHostCIDRs: s.AllowedHostCIDRs, Egress: egress, HostInbound: s.HostInbound, HostNodePorts: s.HostNodePorts,
@@ -88,7 +88,7 @@ func (o *Options) networkController(n *assembly, clients *clients, conn *hostcon
 		HostIPs: n.monitor.HostIPs, HostIPsConfigured: len(o.HostIPs) > 0, HostIPsChanged: n.refreshPods, HostDown: n.hostDown, KubeletAPI: kubeletAPI,
 		Address: address, LocalPods: func() map[netip.Addr]*v1.Pod { return n.engine.PodsByIP() },
 		NodeName: o.Name, Node: n.status.Node, NodeIP: o.address.get, PodIPs: func() []netip.Addr { return n.engine.PodIPs() },
-		Host:      netpb.NewNetworkServiceClient(conn.Extensions),
+		Host:      networkpb.NewNetworkServiceClient(conn.Extensions),
 		HostState: func() (time.Time, bool) { return conn.State().Since, n.monitor.NetworkReady() == nil },
 		Client:    clients.general, Account: clients.account, ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain,
 		SnapshotChanged: snapshotChanged, Event: n.status.Event, Clock: o.Clock, Logger: o.Logger.With("part", "network"), Registerer: n.metrics,
@@ -115,7 +115,7 @@ func (n *assembly) refreshPods() {
 // networkedMachine lets the cluster network decide the host's IPs.
 type networkedMachine struct {
 	*machine.Monitor
-	network *nodenet.Controller
+	network *networknode.Controller
 }
 
 // HostIPs implements lifecycle.Machine.

@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
-	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -45,11 +45,11 @@ func (o *Options) checkOffline() error {
 }
 
 // offlineAgent returns nil if offline operation is off.
-func (o *Options) offlineAgent(clients *clients, conn *hostconn.Connection) *nodeoffline.Agent {
+func (o *Options) offlineAgent(clients *clients, conn *hostconn.Connection) *offlinenode.Agent {
 	if !o.Offline.Enabled {
 		return nil
 	}
-	options := nodeoffline.Options{
+	options := offlinenode.Options{
 		Host: offlinepb.NewOfflineServiceClient(conn.Extensions), Sink: statussink.New(clients.general, o.Name),
 		ListPods: func(ctx context.Context) ([]v1.Pod, error) {
 			return podsource.List(ctx, clients.general.CoreV1(), o.Name)
@@ -60,12 +60,12 @@ func (o *Options) offlineAgent(clients *clients, conn *hostconn.Connection) *nod
 	if o.Host.Join.Dir != "" {
 		options.CertificateValidity = o.Host.Join.Validity
 	}
-	return nodeoffline.New(options)
+	return offlinenode.New(options)
 }
 
 // offlineSources returns the inputs of the checkpoint, given the options of the node's engine.
-func (o *Options) offlineSources(n *assembly, engine *lifecycle.Options) nodeoffline.Sources {
-	sources := nodeoffline.Sources{
+func (o *Options) offlineSources(n *assembly, engine *lifecycle.Options) offlinenode.Sources {
+	sources := offlinenode.Sources{
 		Pods: n.engine.UnfinishedPods, Objects: n.objects, Profiles: engine.Profiles, RuntimeClasses: engine.RuntimeClasses,
 		Recorder: n.recorder, Warn: engine.NodePressure.Warn,
 		Node: func() *checkpoint.Node {

@@ -7,8 +7,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins/csi"
-	"github.com/tombolo-dev/tombolo/internal/plugins/pluginset"
+	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -24,8 +24,8 @@ type CSIPolicy struct {
 }
 
 // pluginSet returns the node's end of the CSI drivers, device plugins and DRA drivers.
-func (o *Options) pluginSet(n *assembly, clients *clients, conn *hostconn.Connection) *pluginset.Set {
-	return pluginset.New(pluginset.Options{
+func (o *Options) pluginSet(n *assembly, clients *clients, conn *hostconn.Connection) *pluginsengine.Set {
+	return pluginsengine.New(pluginsengine.Options{
 		Conn: conn.Extensions, API: clients.objects, NodeName: o.Name, Node: n.status.Node,
 		CSIPolicy: csi.Policy(o.CSI),
 		Refresh:   func(pods []types.UID) { n.engine.Refresh(pods) },

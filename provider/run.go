@@ -17,14 +17,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/imagecreds"
-	"github.com/tombolo-dev/tombolo/internal/imagereclaim"
-	"github.com/tombolo-dev/tombolo/internal/network/agents"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
-	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
-	"github.com/tombolo-dev/tombolo/internal/plugins/pluginset"
-	"github.com/tombolo-dev/tombolo/internal/resolvconf"
-	"github.com/tombolo-dev/tombolo/internal/shutdown/nodeshutdown"
+	evictionengine "github.com/tombolo-dev/tombolo/internal/feature/eviction/engine"
+	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
+	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
+	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
+	shutdownnode "github.com/tombolo-dev/tombolo/internal/feature/shutdown/node"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/provider/events"
@@ -80,7 +80,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	offline := o.offlineAgent(clients, conn)
 	for {
 		n := &assembly{frontend: o.frontend, certificates: certificates, offline: offline, metrics: &scopedRegisterer{Registerer: o.Registry}}
-		if err := o.runAssembly(ctx, n, clients, conn, listener); !errors.Is(err, nodeoffline.ErrStandby) {
+		if err := o.runAssembly(ctx, n, clients, conn, listener); !errors.Is(err, offlinenode.ErrStandby) {
 			return ignoreCanceled(ctx, err)
 		}
 		n.metrics.unregisterAll()
@@ -144,16 +144,16 @@ type assembly struct {
 	status   *nodestatus.Controller
 	api      *kubeletapi.Server
 	recorder *events.Recorder
-	network  *nodenet.Controller // nil if Options.Network is unset
+	network  *networknode.Controller // nil if Options.Network is unset
 
-	plugins      *pluginset.Set
+	plugins      *pluginsengine.Set
 	certificates *certificates
 	address      func(context.Context) // keeps the node IP up to date
-	shutdown     *nodeshutdown.Manager // nil if graceful shutdown is off
+	shutdown     *shutdownnode.Manager // nil if graceful shutdown is off
 	metrics      *scopedRegisterer
 
-	offline        *nodeoffline.Agent // nil if offline operation is off
-	offlineSources nodeoffline.Sources
+	offline        *offlinenode.Agent // nil if offline operation is off
+	offlineSources offlinenode.Sources
 }
 
 // assemble creates the node's components and wires them together.
@@ -161,7 +161,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	identity := cri.Identity{Cluster: o.ClusterID, Node: o.Name}
 	conn.Introduce(fmt.Sprintf("node %s of cluster %s", identity.Node, identity.Cluster))
 	runtime := cri.NewClient(conn.CRI, cri.ClientOptions{Identity: identity, Observer: cri.NewMetrics(n.metrics), Clock: o.Clock})
-	resolv := resolvconf.NewSource(conn.Extensions, o.ResolvConf)
+	resolv := resolvconfengine.NewSource(conn.Extensions, o.ResolvConf)
 	n.monitor = machine.New(machine.Options{
 		Target: conn.Target, Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err },
 		Heard: conn.LastSeen, HostIPs: o.HostIPs,
@@ -205,11 +205,11 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 		Sink:     &staticpods.Sink{Base: o.frontend.statusSink(o, clients), Mux: sources},
 		Recorder: n.recorder, Identity: identity, ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, MaxPods: o.MaxPods,
 		MaxParallelStarts: o.MaxParallelStarts, MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls), Profiles: profiles, NoPodCgroups: o.NoPodCgroups, UnsafeSysctls: o.UnsafeSysctls,
-		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, DiscoverDNS: discoverDNS, CredentialProviders: imagecreds.NewClient(conn.Extensions),
+		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, DiscoverDNS: discoverDNS, CredentialProviders: imagecredsengine.NewClient(conn.Extensions),
 		ResolvConf:      podsync.ResolvConf{Read: resolv.Reader(), None: resolv.Path == ""},
 		DiscoverHostDNS: discoverHostDNS, AwaitNetwork: awaitNetwork, Plugins: n.plugins.ForEngine(),
 		NodePressure: &lifecycle.NodePressure{
-			Policy: o.Eviction, Stats: runtime, ReclaimImages: func(ctx context.Context) error { return imagereclaim.Request(ctx, conn.Extensions) },
+			Policy: o.Eviction, Stats: runtime, ReclaimImages: func(ctx context.Context) error { return evictionengine.ReclaimImages(ctx, conn.Extensions) },
 			Warn: func(reason, message string) { n.status.Event(v1.EventTypeWarning, reason, message) },
 		},
 		RuntimeClasses: newRuntimeClasses(clients.general.NodeV1()), Node: n.status.Node, Clock: o.Clock, Logger: o.Logger, Registerer: n.metrics,

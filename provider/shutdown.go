@@ -8,13 +8,13 @@ import (
 	"maps"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/internal/shutdown/nodeshutdown"
-	"github.com/tombolo-dev/tombolo/internal/shutdown/shutdownpb"
+	shutdownnode "github.com/tombolo-dev/tombolo/internal/feature/shutdown/node"
+	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
 // shutdownManager returns nil if graceful shutdown is off.
-func (o *Options) shutdownManager(n *assembly, conn *hostconn.Connection) *nodeshutdown.Manager {
+func (o *Options) shutdownManager(n *assembly, conn *hostconn.Connection) *shutdownnode.Manager {
 	periods := maps.Clone(o.ShutdownGracePeriods)
 	var total time.Duration
 	for priority, period := range periods {
@@ -24,7 +24,7 @@ func (o *Options) shutdownManager(n *assembly, conn *hostconn.Connection) *nodes
 	if total <= 0 {
 		return nil
 	}
-	return nodeshutdown.New(nodeshutdown.Options{
+	return shutdownnode.New(shutdownnode.Options{
 		Host: shutdownpb.NewShutdownServiceClient(conn.Extensions), Period: total,
 		Terminate: func(ctx context.Context, deadline time.Time, done func()) {
 			n.engine.ShutDown(ctx, periods, deadline, done)

@@ -12,7 +12,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/tombolo-dev/tombolo/internal/approver"
+	"github.com/tombolo-dev/tombolo/internal/feature/approver"
 )
 
 // approverOptions are the flags of "tombolo approver".

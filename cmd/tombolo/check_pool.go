@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/internal/pool"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
@@ -20,7 +20,7 @@ const checkPoolName = "pool"
 func (o *checkOptions) validatePool() []error {
 	n := &o.node
 	_, problems := parsePoolSecret(n.pool.secret)
-	n.name, n.identity.impersonate = pool.NodeName(n.pool.name, n.pool.slot), true
+	n.name, n.identity.impersonate = poolnode.NodeName(n.pool.name, n.pool.slot), true
 	return slices.Concat(problems, checkAtLeast("pool-slot", n.pool.slot, 0),
 		errorIf(n.host != "", "--host and LINK do not apply to a pool: omit them, or set --pool= to check another host"))
 }
@@ -46,8 +46,8 @@ func (o *checkOptions) poolReport(ctx context.Context, p *process, report *check
 }
 
 func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Finding {
-	var tokens []pool.Token
-	var slots []pool.Slot
+	var tokens []poolnode.Token
+	var slots []poolnode.Slot
 	store, err := (&tokenOptions{poolSecret: o.node.pool.secret, kubeconfig: o.node.kubeconfig}).openPool(p)
 	if err == nil {
 		tokens, slots, err = readPool(ctx, store)
@@ -59,12 +59,12 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 		}}
 	}
 	now := p.clock.Now()
-	valid := slices.DeleteFunc(tokens, func(t pool.Token) bool { return now.After(t.Expires) })
+	valid := slices.DeleteFunc(tokens, func(t poolnode.Token) bool { return now.After(t.Expires) })
 	return evaluatePool(len(valid), slots, o.node.pool.slot)
 }
 
 // evaluatePool reports whether another host can join, and the state of the slot own.
-func evaluatePool(validTokens int, slots []pool.Slot, own int) []check.Finding {
+func evaluatePool(validTokens int, slots []poolnode.Slot, own int) []check.Finding {
 	claimed := len(claimedSlots(slots))
 	capacity := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots))}
 	if claimed == len(slots) {
@@ -75,7 +75,7 @@ func evaluatePool(validTokens int, slots []pool.Slot, own int) []check.Finding {
 		tokens.Status, tokens.Remedy = check.Warning, "run tombolo token create to let hosts join"
 	}
 	slot := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("slot %d is free", own)}
-	switch i := slices.IndexFunc(slots, func(s pool.Slot) bool { return s.Index == own }); {
+	switch i := slices.IndexFunc(slots, func(s poolnode.Slot) bool { return s.Index == own }); {
 	case i < 0:
 		slot.Status, slot.Message, slot.Remedy = check.Failed, fmt.Sprintf("slot %d has no Lease", own), "upgrade the Helm release, which creates one Lease per slot"
 	case slots[i].Claim != nil:

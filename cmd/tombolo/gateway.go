@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/network/gateway"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/gateway"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 )
 
 // gatewayOptions are the flags of "tombolo gateway".
@@ -49,7 +49,7 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 	fs := cmd.Flags()
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the gateway's credentials; if unset, the pod's service account is used")
 	fs.StringVar(&o.account, "service-account", "", "namespace/name of the service account that the gateway presents to the nodes; it must match their --gateway-service-account")
-	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{nodenet.DefaultPool.String()}, "CIDRs, at most one per IP family, that hold the pod addresses of all Tombolo hosts; it must match the nodes' flag")
+	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, "CIDRs, at most one per IP family, that hold the pod addresses of all Tombolo hosts; it must match the nodes' flag")
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP; if unset, they are not served")
 	o.log.addFlags(fs)
 	return cmd
@@ -58,7 +58,7 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 // validate reports all invalid flags together.
 func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.NamespacedName, err error) {
 	account, problems := parseServiceAccount("service-account", o.account)
-	pool, err = parseCIDRs(o.pool, nodenet.ValidatePool)
+	pool, err = parseCIDRs(o.pool, networknode.ValidatePool)
 	problems = slices.Concat(problems, o.log.check(),
 		errorIf(o.account == "", "--service-account is required: set namespace/name"), errorIf(err != nil, "--pod-network-pool: %v", err),
 		errorIf(err == nil && len(pool) == 0, "--pod-network-pool is empty: set the pool of the nodes"),
@@ -66,7 +66,7 @@ func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.Namespac
 	if o.metricsAddress != "" {
 		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
 	}
-	return nodenet.WholePool(pool), account, usage(problems)
+	return networknode.WholePool(pool), account, usage(problems)
 }
 
 // run serves until ctx is canceled.

@@ -20,10 +20,10 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/connholder"
-	"github.com/tombolo-dev/tombolo/internal/hoststack"
-	"github.com/tombolo-dev/tombolo/internal/idlemem"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd"
+	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -159,7 +159,7 @@ With --stdio the host serves the single node that started it over SSH, and exits
 // run serves nodes until ctx is canceled.
 func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) (err error) {
 	registry := newRegistry()
-	options := hoststack.Options{
+	options := hostd.Options{
 		Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
 		Program: connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
 		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"), NetworkRegisterer: registry,
@@ -176,7 +176,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 	}
 	logExposed(logger, o.files.KeyFile, o.offline.keyFile)
 	options.ImageCredentials = o.credentials.options(rules, registry)
-	stack, err := hoststack.Open(ctx, options)
+	stack, err := hostd.Open(ctx, options)
 	if err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 		defer cancel()
 		err = errors.Join(err, stack.Close(stopping))
 	}()
-	serverOptions := hoststack.ServerOptions{
+	serverOptions := hostd.ServerOptions{
 		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
 		PersistOwner: !o.stdio && o.connect.address == "", // only a listening host can be reached by competing nodes
 	}
@@ -207,7 +207,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 }
 
 // loadPolicy loads --policy. It returns nil if the flag is unset.
-func (o *hostOptions) loadPolicy(stack *hoststack.Options, logger *slog.Logger) (*policy.Policy, error) {
+func (o *hostOptions) loadPolicy(stack *hostd.Options, logger *slog.Logger) (*policy.Policy, error) {
 	if o.policy == "" {
 		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
 		return nil, nil
@@ -222,7 +222,7 @@ func (o *hostOptions) loadPolicy(stack *hoststack.Options, logger *slog.Logger) 
 
 // serve runs the listeners until ctx is canceled or one of them fails. supervisor is nil if offline operation is off.
 func (o *hostOptions) serve(
-	ctx context.Context, server *remote.Server, supervisor *standby.Supervisor, nodes *access, registry *prometheus.Registry, logger *slog.Logger,
+	ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, nodes *access, registry *prometheus.Registry, logger *slog.Logger,
 ) error {
 	if supervisor != nil {
 		nodes.revoked = clearOnRevocation(supervisor, logger)

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/host/policy"
-	"github.com/tombolo-dev/tombolo/internal/imagecreds"
+	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 )
 
 // credentialOptions are the flags for image credential providers. The names match the kubelet's.
@@ -27,6 +27,6 @@ func (o *credentialOptions) check() []error {
 		"--image-credential-provider-config and --image-credential-provider-bin-dir must be used together: set both or neither")
 }
 
-func (o *credentialOptions) options(rules *policy.Policy, registerer prometheus.Registerer) imagecreds.Options {
-	return imagecreds.Options{Config: o.config, BinDir: o.binDir, Policy: rules, Registerer: registerer}
+func (o *credentialOptions) options(rules *policy.Policy, registerer prometheus.Registerer) imagecredshost.Options {
+	return imagecredshost.Options{Config: o.config, BinDir: o.binDir, Policy: rules, Registerer: registerer}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/poolhost"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
-	"github.com/tombolo-dev/tombolo/internal/hostservice"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
 // serviceOptions are the flags of "tombolo host join" that install systemd units.

@@ -13,7 +13,7 @@ import (
 	"net/url"
 	"os"
 
-	"github.com/tombolo-dev/tombolo/internal/poolhost"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"

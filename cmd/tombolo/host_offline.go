@@ -18,13 +18,13 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/hoststack"
-	"github.com/tombolo-dev/tombolo/internal/hoststatus"
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
-// minOfflineMax rejects a mistaken unit. The standby starts only after standby.TakeoverDelay.
+// minOfflineMax rejects a mistaken unit. The standby starts only after offlinehost.TakeoverDelay.
 const minOfflineMax = time.Minute
 
 // hostOfflineOptions are the offline flags of "tombolo host".
@@ -64,8 +64,8 @@ func (o *hostOfflineOptions) loadKey() (key *checkpoint.Key, err error) {
 // newServer returns the server for a stack that has locked the root directory, and its Supervisor. If offline operation is off,
 // newServer removes a previous checkpoint and the Supervisor is nil.
 func (o *hostOptions) newServer(
-	stack *hoststack.Stack, options hoststack.ServerOptions, key *checkpoint.Key, clk clock.WithTickerAndDelayedExecution, logger *slog.Logger,
-) (server *remote.Server, supervisor *standby.Supervisor, closeStore func() error, err error) {
+	stack *hostd.Stack, options hostd.ServerOptions, key *checkpoint.Key, clk clock.WithTickerAndDelayedExecution, logger *slog.Logger,
+) (server *remote.Server, supervisor *offlinehost.Supervisor, closeStore func() error, err error) {
 	if o.offline.max == 0 {
 		if err := checkpoint.Destroy(o.rootDir); err != nil {
 			logger.Warn("Failed to erase the offline checkpoint", "error", err)
@@ -80,9 +80,9 @@ func (o *hostOptions) newServer(
 		return nil, nil, nil, fmt.Errorf("--offline-max: %w", err)
 	}
 	// The server needs the Supervisor as its gate, so the Supervisor finds the server only when it starts the standby.
-	backend := standby.ServerBackend(func() (*grpc.ClientConn, func(), error) { return server.Local() })
-	supervisor = standby.New(standby.Options{
-		Store: store, Max: o.offline.max, Backend: backend, Clocks: standby.SystemClocks(clk), Clock: clk, Logger: logger,
+	backend := offlinehost.ServerBackend(func() (*grpc.ClientConn, func(), error) { return server.Local() })
+	supervisor = offlinehost.New(offlinehost.Options{
+		Store: store, Max: o.offline.max, Backend: backend, Clocks: offlinehost.SystemClocks(clk), Clock: clk, Logger: logger,
 	})
 	options.Standby = supervisor
 	server = stack.NewServer(options)
@@ -90,7 +90,7 @@ func (o *hostOptions) newServer(
 }
 
 // clearOnRevocation returns the handler for a revoked certificate. The node rejects every attempt, so a failure is retried.
-func clearOnRevocation(supervisor *standby.Supervisor, logger *slog.Logger) func(context.Context) {
+func clearOnRevocation(supervisor *offlinehost.Supervisor, logger *slog.Logger) func(context.Context) {
 	return func(ctx context.Context) {
 		if err := supervisor.Clear(ctx, "the node reports that the host's certificate was revoked"); err != nil && ctx.Err() == nil {
 			logger.Warn("Failed to erase the offline checkpoint", "error", err)

@@ -15,10 +15,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/hoststatus"
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
-	"github.com/tombolo-dev/tombolo/internal/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 

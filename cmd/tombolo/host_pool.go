@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
-	"github.com/tombolo-dev/tombolo/internal/hostreset"
-	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
-	"github.com/tombolo-dev/tombolo/internal/poolhost"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -65,7 +65,7 @@ func (o *memberOptions) removeNode(ctx context.Context, p *process) error {
 			if cni.ConfDir == "" {
 				return nil // unlike a reset, this does not guess the directories; the next node reconfigures the network
 			}
-			return hostnet.Remove(ctx, hostnet.RemoveOptions{RootDir: rootDir, CNI: cni})
+			return networkhost.Remove(ctx, networkhost.RemoveOptions{RootDir: rootDir, CNI: cni})
 		},
 	})
 }

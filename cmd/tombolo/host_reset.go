@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
-	"github.com/tombolo-dev/tombolo/internal/hostreset"
-	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
@@ -86,7 +86,7 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 		Runtime: client, Cgroups: podcgroup.Existing(), KubeletDir: plugins.KubeletDir,
 		RemoveNetwork: func(ctx context.Context) error {
 			cni, _ := client.CNIConfig(ctx) // without containerd, the usual directories apply
-			return hostnet.Remove(ctx, hostnet.RemoveOptions{RootDir: filepath.Clean(o.rootDir), CNI: cni})
+			return networkhost.Remove(ctx, networkhost.RemoveOptions{RootDir: filepath.Clean(o.rootDir), CNI: cni})
 		},
 	})
 	if err == nil {

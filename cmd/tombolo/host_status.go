@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/hoststatus"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
 func newHostStatusCommand(p *process) *cobra.Command {
@@ -65,7 +65,7 @@ containerd is not running, the command shows the rest, warns about what is unkno
 }
 
 // serveStatus serves "tombolo host status" until stop is called. A failure, as on a full disk, does not keep the host from starting.
-func (o *hostOptions) serveStatus(ctx context.Context, p *process, server *remote.Server, supervisor *standby.Supervisor, logger *slog.Logger) (stop func() error) {
+func (o *hostOptions) serveStatus(ctx context.Context, p *process, server *remote.Server, supervisor *offlinehost.Supervisor, logger *slog.Logger) (stop func() error) {
 	options := hoststatus.ServerOptions{RootDir: o.rootDir, Owner: server.Owner, Clock: p.clock}
 	if supervisor != nil {
 		options.Supervisor = supervisor

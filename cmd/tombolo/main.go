@@ -14,10 +14,10 @@ import (
 	// Fallback root CAs for the container image and for hosts without a CA bundle. System roots take precedence.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
-	"github.com/tombolo-dev/tombolo/internal/connholder"
-	"github.com/tombolo-dev/tombolo/internal/memlimit"
-	"github.com/tombolo-dev/tombolo/internal/network/cni"
-	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/memlimit"
 )
 
 func main() {

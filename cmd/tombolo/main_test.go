@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 )
 
 // TestMain does as main: a test whose host starts a container has this program started as its heir, which must not run the tests again.

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/tombolo-dev/tombolo/internal/network/cni"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
-	"github.com/tombolo-dev/tombolo/internal/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/provider"
 )
 
@@ -31,8 +31,8 @@ type networkOptions struct {
 }
 
 func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.mode, "cluster-network", string(nodenet.Auto), "carry the pods' traffic to Services, cluster DNS and the API server over the link: auto (on with the built-in pod network, off with the host's own CNI), on or off")
-	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{nodenet.DefaultPool.String()}, `CIDRs, at most one per IP family, from which the node claims a /24 and a /64 for the built-in pod network of a host without a CNI configuration; "" to never install it`)
+	fs.StringVar(&o.mode, "cluster-network", string(networknode.Auto), "carry the pods' traffic to Services, cluster DNS and the API server over the link: auto (on with the built-in pod network, off with the host's own CNI), on or off")
+	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, `CIDRs, at most one per IP family, from which the node claims a /24 and a /64 for the built-in pod network of a host without a CNI configuration; "" to never install it`)
 	fs.StringSliceVar(&o.podCIDRs, "pod-cidr", nil, "CIDRs of the built-in pod network, at most one per IP family, instead of a block from --pod-network-pool; they must be unique in the cluster")
 	fs.IntVar(&o.peerPort, "peer-port", 0, "port on which gateways and other Tombolo nodes connect to this node's pods; 0 selects a free port, and -1 turns that traffic off in both directions")
 	fs.StringVar(&o.gateway, "gateway-service-account", "", "namespace/name of the service account of tombolo gateway; if unset, the node accepts no gateway")
@@ -47,12 +47,12 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 }
 
 func (o *networkOptions) validate() (network provider.Network, problems []error) {
-	mode, err := nodenet.ParseMode(o.mode)
+	mode, err := networknode.ParseMode(o.mode)
 	if err != nil {
 		problems = append(problems, fmt.Errorf("--cluster-network %q: %w", o.mode, err))
 	}
 	network.Mode = string(mode)
-	if network.Pool, err = parseCIDRs(o.pool, nodenet.ValidatePool); err != nil {
+	if network.Pool, err = parseCIDRs(o.pool, networknode.ValidatePool); err != nil {
 		problems = append(problems, fmt.Errorf("--pod-network-pool: %w", err))
 	}
 	if network.PodCIDRs, err = parseCIDRs(o.podCIDRs, cni.ValidatePodCIDRs); err != nil {
@@ -69,9 +69,9 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 		}
 	}
 	return network, slices.Concat(problems, invalid, o.checkInbound(),
-		errorIf(mode == nodenet.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
+		errorIf(mode == networknode.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
 			"--network-policy, --pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
-		errorIf(mode == nodenet.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
+		errorIf(mode == networknode.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
 			"--host-network-inbound, --host-node-ports and --egress-cidrs need the cluster network: omit them, or --cluster-network=off"))
 }
 
@@ -105,7 +105,7 @@ func parseCIDRs(texts []string, validate func([]netip.Prefix) error) (cidrs []ne
 		}
 		cidr, err := netip.ParsePrefix(text)
 		if err != nil {
-			return nil, fmt.Errorf("%q must be a CIDR, e.g. %s", text, nodenet.DefaultPool)
+			return nil, fmt.Errorf("%q must be a CIDR, e.g. %s", text, networknode.DefaultPool)
 		}
 		cidrs = append(cidrs, cidr)
 	}

@@ -25,7 +25,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/tombolo-dev/tombolo/internal/pool"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
 )
@@ -67,14 +67,14 @@ func parsePoolSecret(text string) (types.NamespacedName, []error) {
 func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 	p := &o.pool
 	_, secret := parsePoolSecret(p.secret)
-	label, labeled := o.labels[pool.LabelPool]
+	label, labeled := o.labels[poolnode.LabelPool]
 	problems := slices.Concat(
-		checkFormat("pool", p.name, validation.IsDNS1123Label(pool.NodeName(p.name, max(p.slot, 0)))),
+		checkFormat("pool", p.name, validation.IsDNS1123Label(poolnode.NodeName(p.name, max(p.slot, 0)))),
 		checkAtLeast("pool-slot", p.slot, 0), secret, checkListenAddress("pool-listen", p.listen), checkListenAddress("listen", o.hostListen),
 		errorIf(p.releaseAfter < minReleaseAfter, "--pool-release-after %s: must be at least %s", p.releaseAfter, minReleaseAfter),
 		errorIf(!nodeIP.IsValid() || nodeIP.IsUnspecified(), "--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
 		errorIf(o.offline.Enabled, "--offline and --pool are mutually exclusive, because a pool deletes the Node of a disconnected host: omit one of them"),
-		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", pool.LabelPool),
+		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolnode.LabelPool),
 		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
 	)
 	for _, flag := range [][2]string{
@@ -104,12 +104,12 @@ func newSlotNode() *slotNode { return &slotNode{registry: newRegistry(), health:
 // runPool serves one slot of a pool until ctx is canceled.
 func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) (err error) {
 	slot := *o
-	slot.name = pool.NodeName(o.pool.name, o.pool.slot)
+	slot.name = poolnode.NodeName(o.pool.name, o.pool.slot)
 	slot.host, slot.identity.impersonate = link.SchemeReverse+"://"+slot.name, true
 	secret, _ := parsePoolSecret(o.pool.secret) // checkPool has reported the errors
 	slot.labels = map[string]string{}
 	maps.Copy(slot.labels, o.labels)
-	maps.Copy(slot.labels, pool.NodeLabels(o.pool.name, secret))
+	maps.Copy(slot.labels, poolnode.NodeLabels(o.pool.name, secret))
 	config, _, err := slot.restConfig()
 	if err := errors.Join(err, o.checkFiles()); err != nil {
 		return err
@@ -119,7 +119,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	var node atomic.Pointer[slotNode]
 	node.Store(newSlotNode())
 	registry := prometheus.NewRegistry()
-	options := pool.Options{
+	options := poolnode.Options{
 		Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.link.timeout,
 		Clock: p.clock, Logger: logger.With("part", "pool"), Registerer: registry,
 		RunNode: func(ctx context.Context, host link.Acceptor) error {
@@ -132,7 +132,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	if err := o.connectPool(ctx, &options, config, secret, s.nodeIP); err != nil {
 		return err
 	}
-	member := pool.New(options)
+	member := poolnode.New(options)
 	gatherer := prometheus.Gatherers{registry, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return node.Load().registry.Gather() })}
 	stop, err := o.identity.serveHealth(ctx, gatherer, func() error { return node.Load().health.Live() }, member.Ready, logger)
 	if err != nil {
@@ -145,7 +145,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 }
 
 // connectPool adds the API clients and the listeners to options. asNode impersonates the slot's node.
-func (o *nodeOptions) connectPool(ctx context.Context, options *pool.Options, asNode *rest.Config, secret types.NamespacedName, nodeIP netip.Addr) (err error) {
+func (o *nodeOptions) connectPool(ctx context.Context, options *poolnode.Options, asNode *rest.Config, secret types.NamespacedName, nodeIP netip.Addr) (err error) {
 	config := rest.CopyConfig(asNode)
 	config.UserAgent = "tombolo-node/" + buildVersion() + " pool"
 	config.QPS, config.Burst, config.Timeout = poolAPIQPS, poolAPIBurst, poolAPITimeout
@@ -157,7 +157,7 @@ func (o *nodeOptions) connectPool(ctx context.Context, options *pool.Options, as
 	if err := cmp.Or(err, accountErr, watcherErr); err != nil {
 		return fmt.Errorf("creating a Kubernetes API client: %w", err)
 	}
-	options.Store, options.Watcher = pool.NewStore(account, secret, options.Clock), watcher
+	options.Store, options.Watcher = poolnode.NewStore(account, secret, options.Clock), watcher
 
 	if options.Listener, err = link.Listen(ctx, o.hostListen); err != nil {
 		return fmt.Errorf("listening on --listen %s: %w", o.hostListen, err)

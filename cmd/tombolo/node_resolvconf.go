@@ -10,14 +10,14 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/internal/resolvconf"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 )
 
 // resolvConfOptions holds --resolv-conf.
 type resolvConfOptions struct{ path string }
 
 func (o *resolvConfOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.path, "resolv-conf", resolvconf.DefaultPath,
+	fs.StringVar(&o.path, "resolv-conf", resolvconfengine.DefaultPath,
 		`resolver configuration file on the host that is the basis for the pods' DNS configuration; "" to inherit nothing. With the default, the upstream servers replace a systemd-resolved stub`)
 }
 

@@ -24,8 +24,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/hostservice"
-	"github.com/tombolo-dev/tombolo/internal/pool"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -39,7 +39,7 @@ func (c fastClock) NewTimer(d time.Duration) clock.Timer { return c.RealClock.Ne
 type commandPool struct {
 	*testing.T
 	api     *fake.Clientset
-	store   *pool.Store
+	store   *poolnode.Store
 	address string
 	system  hostservice.System
 }
@@ -48,17 +48,17 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 	t.Helper()
 	secret := types.NamespacedName{Namespace: "tombolo", Name: "state"}
 	c := &commandPool{T: t, api: fake.NewSimpleClientset(&v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: secret.Name}})}
-	c.store = pool.NewStore(c.api, secret, clock.RealClock{})
+	c.store = poolnode.NewStore(c.api, secret, clock.RealClock{})
 	root := t.TempDir()
 	c.system = hostservice.System{Root: root, Binary: filepath.Join(root, "systemctl"), Systemctl: filepath.Join(root, "systemctl")}
 	noError(t, os.MkdirAll(filepath.Join(root, "etc/systemd/system"), 0o755))
 	noError(t, os.WriteFile(c.system.Systemctl, []byte("#!/bin/sh\necho \"$*\" >> \"$0.log\"\n"), 0o755))
 	for slot := range size {
-		noError(t, c.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: pool.NodeName(secret.Name, slot)}}))
+		noError(t, c.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: poolnode.NodeName(secret.Name, slot)}}))
 		public, peers := listenLoopback(t), listenLoopback(t)
 		c.address = public.Addr().String()
 		log := &output{}
-		member := pool.New(pool.Options{
+		member := poolnode.New(poolnode.Options{
 			Pool: "burst", Slot: slot, Store: c.store, AsNode: c.api, Listener: public, PeerListener: peers, PeerAddress: peers.Addr().String(),
 			ReleaseAfter: time.Hour, Validity: time.Hour, Clock: fastClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 			RunNode: holdConnections,
@@ -266,7 +266,7 @@ func TestPoolRevocationOfAbsentHosts(t *testing.T) {
 	c.want(exitSuccess, "node burst-0 revoked", "token", "revoke", "--absent")
 	c.awaitClaimed(0)
 
-	slots := []pool.Slot{{Claim: &pool.Claim{Token: "a"}}, {Index: 1, Claim: &pool.Claim{Token: "a"}, Absent: true}}
+	slots := []poolnode.Slot{{Claim: &poolnode.Claim{Token: "a"}}, {Index: 1, Claim: &poolnode.Claim{Token: "a"}, Absent: true}}
 	if selected, err := (revocation{absent: true}).selectSlots(slots); err != nil || len(selected) != 1 || selected[0].Index != 1 {
 		t.Errorf("selected %+v, %v, want only the absent host", selected, err)
 	}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
-	"github.com/tombolo-dev/tombolo/internal/hostservice"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
 // Exit codes of the process.

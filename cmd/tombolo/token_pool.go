@@ -16,7 +16,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/pool"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -30,7 +30,7 @@ const (
 func (o *tokenOptions) inPool() bool { return o.poolSecret != "" }
 
 // openPool opens the state of the pool in --pool-secret.
-func (o *tokenOptions) openPool(p *process) (*pool.Store, error) {
+func (o *tokenOptions) openPool(p *process) (*poolnode.Store, error) {
 	if o.dir != "" {
 		return nil, usageError{errors.New("--join-dir and --pool-secret are mutually exclusive: omit one of them")}
 	}
@@ -42,11 +42,11 @@ func (o *tokenOptions) openPool(p *process) (*pool.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pool.NewStore(client, secret, p.clock), nil
+	return poolnode.NewStore(client, secret, p.clock), nil
 }
 
 // readPool returns the tokens and the slots of a pool.
-func readPool(ctx context.Context, store *pool.Store) ([]pool.Token, []pool.Slot, error) {
+func readPool(ctx context.Context, store *poolnode.Store) ([]poolnode.Token, []poolnode.Slot, error) {
 	tokens, err := store.Tokens(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -69,7 +69,7 @@ func (o *tokenOptions) listPool(ctx context.Context, p *process) error {
 }
 
 // describePool formats the tokens and the claimed slots as tables.
-func describePool(tokens []pool.Token, slots []pool.Slot, now time.Time) string {
+func describePool(tokens []poolnode.Token, slots []poolnode.Slot, now time.Time) string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES")
@@ -94,7 +94,7 @@ func describePool(tokens []pool.Token, slots []pool.Slot, now time.Time) string 
 }
 
 // slotState describes a slot that has a claim.
-func slotState(slot pool.Slot) string {
+func slotState(slot poolnode.Slot) string {
 	switch c := slot.Claim; {
 	case c.ID == "":
 		return "unreadable"
@@ -108,8 +108,8 @@ func slotState(slot pool.Slot) string {
 	return "claimed"
 }
 
-func claimedSlots(slots []pool.Slot) []pool.Slot {
-	return slices.DeleteFunc(slices.Clone(slots), func(s pool.Slot) bool { return s.Claim == nil })
+func claimedSlots(slots []poolnode.Slot) []poolnode.Slot {
+	return slices.DeleteFunc(slices.Clone(slots), func(s poolnode.Slot) bool { return s.Claim == nil })
 }
 
 // revocation selects what "tombolo token revoke" revokes in a pool.
@@ -148,7 +148,7 @@ func (o *tokenOptions) revokeInPool(ctx context.Context, p *process, r revocatio
 }
 
 // run deletes the selected tokens and releases the selected slots. It can be repeated.
-func (r revocation) run(ctx context.Context, store *pool.Store, out io.Writer) error {
+func (r revocation) run(ctx context.Context, store *poolnode.Store, out io.Writer) error {
 	// The tokens go first, so that a revoked host cannot join again in between.
 	deleted, err := r.deleteTokens(ctx, store, out)
 	if err != nil {
@@ -168,9 +168,9 @@ func (r revocation) run(ctx context.Context, store *pool.Store, out io.Writer) e
 	if r.token != "" && deleted == 0 && len(slots) == 0 {
 		return fmt.Errorf("the pool has no token %s and no host that joined with it: see tombolo token list", r.token)
 	}
-	reason, nothing := pool.ReasonRevoked, "the pool has no tokens and no hosts"
+	reason, nothing := poolnode.ReasonRevoked, "the pool has no tokens and no hosts"
 	if r.absent {
-		reason, nothing = pool.ReasonAbsent, "no host of the pool is absent"
+		reason, nothing = poolnode.ReasonAbsent, "no host of the pool is absent"
 	}
 	for _, slot := range slots {
 		if err := store.Release(ctx, slot.Index, slot.Claim.ID, reason); err != nil {
@@ -185,7 +185,7 @@ func (r revocation) run(ctx context.Context, store *pool.Store, out io.Writer) e
 	return errors.Join(errs...)
 }
 
-func (r revocation) deleteTokens(ctx context.Context, store *pool.Store, out io.Writer) (deleted int, err error) {
+func (r revocation) deleteTokens(ctx context.Context, store *poolnode.Store, out io.Writer) (deleted int, err error) {
 	tokens, err := store.Tokens(ctx)
 	if err != nil {
 		return 0, err
@@ -204,14 +204,14 @@ func (r revocation) deleteTokens(ctx context.Context, store *pool.Store, out io.
 }
 
 // selectSlots returns the claimed slots that r selects. It fails if a named node has no host.
-func (r revocation) selectSlots(slots []pool.Slot) ([]pool.Slot, error) {
+func (r revocation) selectSlots(slots []poolnode.Slot) ([]poolnode.Slot, error) {
 	slots = claimedSlots(slots)
 	for _, node := range r.nodes {
-		if !slices.ContainsFunc(slots, func(s pool.Slot) bool { return s.Claim.Node == node }) {
+		if !slices.ContainsFunc(slots, func(s poolnode.Slot) bool { return s.Claim.Node == node }) {
 			return nil, fmt.Errorf("no host of this pool is node %q, so nothing was revoked: see tombolo token list", node)
 		}
 	}
-	return slices.DeleteFunc(slots, func(s pool.Slot) bool {
+	return slices.DeleteFunc(slots, func(s poolnode.Slot) bool {
 		return !r.all && (!r.absent || !s.Absent) && !slices.Contains(r.nodes, s.Claim.Node) && (r.token == "" || s.Claim.Token != r.token)
 	}), nil
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/local/probe"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
 // Facts implements host.FactsReader.

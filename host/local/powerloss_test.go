@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 // loopDisk is an ext4 filesystem in a file, mounted at dir.

@@ -15,7 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/tombolo-dev/tombolo/internal/suggest"
+	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
 const (

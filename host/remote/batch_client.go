@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/tombolo-dev/tombolo/internal/batch"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
 
 // batcher sends a CRI call through BatchService if its context has a batch.Request.

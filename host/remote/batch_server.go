@@ -14,8 +14,8 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/batch"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
 
 const (

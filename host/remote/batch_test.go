@@ -23,8 +23,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/batch"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 

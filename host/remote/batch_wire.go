@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/batch"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
 
 // batchable reports whether BatchService accepts a method.

@@ -22,7 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // HTTP/2 flow-control windows. With 2 MiB, one stream can fill 160 Mbit/s at a 100 ms round trip. gRPC replenishes the connection

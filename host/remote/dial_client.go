@@ -18,7 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // chunkSize is the payload limit of one Dial or ReadLog message.

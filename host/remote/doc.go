@@ -5,10 +5,10 @@
 // container runtime. NewClient returns a host.Host that calls such a server. On each connection, both sides first exchange their
 // protocol ranges and reject a peer with no version in common.
 //
-// A connection outlasts an outage of up to ConnOptions.Timeout (see internal/liveness), but only streams that carry the data of pods
+// A connection outlasts an outage of up to ConnOptions.Timeout (see internal/protocol/liveness), but only streams that carry the data of pods
 // and users wait that long.
 //
-// The transport adds deadlines, error classes, metrics, flow control and batches (see internal/batch).
+// The transport adds deadlines, error classes, metrics, flow control and batches (see internal/protocol/batch).
 // The server delegates host policy enforcement to
 // internal/enforce and host ownership to internal/fencing. This package must not depend on how a connection is established or
 // secured. The client returns errors with the classes of github.com/containerd/errdefs, not gRPC codes.

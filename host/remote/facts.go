@@ -12,7 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // factsService serves Hello and Facts. All other HostService methods are Unimplemented.

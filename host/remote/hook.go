@@ -13,7 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 func (c *client) RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {

@@ -20,7 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // interceptor wraps every server call with the version gate, fencing, a deadline, metrics, logging and panic recovery.

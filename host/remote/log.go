@@ -14,7 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 func (c *client) ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error {

@@ -6,7 +6,7 @@ package remote
 import (
 	"time"
 
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // Owner describes the node that owns the host.

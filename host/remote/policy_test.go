@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // sandboxRuntime has one sandbox and one container per pod. Both have the pod's UID as their ID.

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 

@@ -25,8 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // service exposes a host.Host as HostService and converts its errors to gRPC statuses.

@@ -24,7 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // fill gives every field of a structure a value of its own.

@@ -12,9 +12,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/liveness"
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/nodelogs/logspb"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // timeoutHeader is the gRPC metadata key for ConnOptions.Timeout, which the host applies to its end of the connection.
@@ -28,11 +28,11 @@ var errSilent = status.Error(codes.Unavailable, liveness.ErrSilent.Error())
 // they stop counting grace periods, and retry.
 func survivesSilence(method string) bool {
 	switch method {
-	case netpb.NetworkService_StreamTunnel_FullMethodName,
-		netpb.NetworkService_DatagramTunnel_FullMethodName,
+	case networkpb.NetworkService_StreamTunnel_FullMethodName,
+		networkpb.NetworkService_DatagramTunnel_FullMethodName,
 		hostpb.HostService_Dial_FullMethodName,
 		hostpb.HostService_ReadLog_FullMethodName,
-		logspb.NodeLogsService_Read_FullMethodName:
+		nodelogspb.NodeLogsService_Read_FullMethodName:
 		return true
 	default:
 		return false

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
-	"github.com/tombolo-dev/tombolo/internal/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // clientWatch watches the connections of one ClientConn.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/nodelogs/logspb"
-	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
-	"github.com/tombolo-dev/tombolo/internal/shutdown/shutdownpb"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
 
 // Timeouts of HostService calls, applied by both client and server.
@@ -44,7 +44,7 @@ func unaryDeadline(method string, req any) time.Duration {
 		return noDeadline // the duration depends on the amount of data
 	case *batchpb.CallAndInspectRequest:
 		return noDeadline // each call of the batch has its own
-	case *pluginpb.CallPluginRequest:
+	case *pluginspb.CallPluginRequest:
 		return noDeadline // the call may wait for another one, and each has its own
 	case *hostpb.RunHookRequest:
 		return hookDeadline(r.GetTimeout().AsDuration())
@@ -72,13 +72,13 @@ func streamDeadline(method string) time.Duration {
 	switch method {
 	case runtimeapi.RuntimeService_GetContainerEvents_FullMethodName,
 		hostpb.HostService_ReadLog_FullMethodName,
-		logspb.NodeLogsService_Read_FullMethodName,
+		nodelogspb.NodeLogsService_Read_FullMethodName,
 		hostpb.HostService_WatchPods_FullMethodName,
 		hostpb.HostService_Dial_FullMethodName,
-		pluginpb.PluginService_WatchPlugins_FullMethodName,
+		pluginspb.PluginService_WatchPlugins_FullMethodName,
 		shutdownpb.ShutdownService_Inhibit_FullMethodName,
-		netpb.NetworkService_StreamTunnel_FullMethodName,
-		netpb.NetworkService_DatagramTunnel_FullMethodName:
+		networkpb.NetworkService_StreamTunnel_FullMethodName,
+		networkpb.NetworkService_DatagramTunnel_FullMethodName:
 		return noDeadline
 	default:
 		return cri.DefaultTimeout

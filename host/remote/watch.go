@@ -16,7 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed func(host.PodsChanged) error) error {

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // exitReasonDelay is the delay before a killed container is inspected again. The runtime may only learn of an OOM kill after the

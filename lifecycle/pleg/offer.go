@@ -7,7 +7,7 @@ import (
 	"context"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 
 // offer is an inspection that waits for the loop's decision.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // A failed list or inspection of a pod is retried with exponential backoff. The limit is low because a pod worker may be waiting.

@@ -10,7 +10,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (

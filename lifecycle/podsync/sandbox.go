@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/batch"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 
 // classTimeout bounds a RuntimeClass lookup.

@@ -9,7 +9,7 @@ package guestlist
 import (
 	"net"
 
-	"github.com/tombolo-dev/tombolo/internal/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
 )
 
 // List tracks unauthenticated connections.

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/internal/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )

@@ -7,7 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 
-	"github.com/tombolo-dev/tombolo/internal/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 

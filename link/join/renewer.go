@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (

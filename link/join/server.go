@@ -16,8 +16,8 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/tombolo-dev/tombolo/internal/joinproto"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )

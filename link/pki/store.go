@@ -16,7 +16,7 @@ import (
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 // File names in a Store.

@@ -21,9 +21,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/backoff"
-	"github.com/tombolo-dev/tombolo/internal/connlimit"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 const (

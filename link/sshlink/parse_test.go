@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 func pemText(block *pem.Block) string { return string(pem.EncodeToMemory(block)) }

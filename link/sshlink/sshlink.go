@@ -19,7 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // timeouts bound the steps of a connection attempt.

@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -44,8 +44,8 @@ type Network struct {
 
 // observedNetwork is the state of the host's network. host is nil if the host was not asked, is too old, or failed with err.
 type observedNetwork struct {
-	settings     nodenet.Settings
-	host         *netpb.InspectResponse
+	settings     networknode.Settings
+	host         *networkpb.InspectResponse
 	err          error
 	selfTestErr  error
 	serviceCIDRs []netip.Prefix
@@ -55,19 +55,19 @@ type observedNetwork struct {
 	agents       []networkAgent
 }
 
-func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceClient) (n observedNetwork) {
+func (o *Options) observeNetwork(ctx context.Context, host networkpb.NetworkServiceClient) (n observedNetwork) {
 	if o.Network.Mode == "" {
 		return n
 	}
-	mode, err := nodenet.ParseMode(o.Network.Mode)
+	mode, err := networknode.ParseMode(o.Network.Mode)
 	if err != nil {
 		return observedNetwork{err: fmt.Errorf("check options: Network.Mode %q: %w", o.Network.Mode, err)}
 	}
 	s := &o.Network
-	n.exposes, n.settings = len(s.Expose) > 0, nodenet.Settings{
+	n.exposes, n.settings = len(s.Expose) > 0, networknode.Settings{
 		Mode: mode, Pool: s.Pool, PodCIDRs: s.PodCIDRs, PeerPort: s.PeerPort, Gateway: s.Gateway, PodToPod: s.PodToPod, NetworkPolicy: s.NetworkPolicy,
 	}
-	if n.host, err = host.Inspect(ctx, &netpb.InspectRequest{}); err != nil {
+	if n.host, err = host.Inspect(ctx, &networkpb.InspectRequest{}); err != nil {
 		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {
 			err = nil
 		}
@@ -75,7 +75,7 @@ func (o *Options) observeNetwork(ctx context.Context, host netpb.NetworkServiceC
 	}
 	decision := n.settings.Decide(n.host)
 	if decision.NoClusterNetwork == "" {
-		n.selfTestErr = nodenet.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
+		n.selfTestErr = networknode.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
 	}
 	if decision.BuiltIn || decision.NoClusterNetwork == "" {
 		credentials := o.networkCredentials(ctx)
@@ -97,7 +97,7 @@ func (n *observedNetwork) observeAPI(ctx context.Context, credentials []credenti
 		n.access = append(n.access, need.review(ctx, credentials))
 	}
 	for _, c := range credentials {
-		if n.serviceCIDRs, _ = nodenet.ListServiceCIDRs(ctx, c); len(n.serviceCIDRs) > 0 {
+		if n.serviceCIDRs, _ = networknode.ListServiceCIDRs(ctx, c); len(n.serviceCIDRs) > 0 {
 			return
 		}
 	}
@@ -132,8 +132,8 @@ func evaluateNetworkReady(notReady string) Finding {
 	return ok(checkNetwork, "the pod network (CNI) is ready")
 }
 
-func (n *observedNetwork) evaluatePodNetwork(d nodenet.Decision, notReady string) Finding {
-	installed := n.host.GetPodNetwork() == netpb.PodNetwork_POD_NETWORK_BUILT_IN
+func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady string) Finding {
+	installed := n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_BUILT_IN
 	switch missing := n.host.GetMissingPlugins(); {
 	case len(missing) > 0:
 		// containerd reports NetworkReady as soon as it can parse a configuration.
@@ -156,13 +156,13 @@ func (n *observedNetwork) evaluatePodNetwork(d nodenet.Decision, notReady string
 	}
 }
 
-func (n *observedNetwork) evaluateDataPath(d nodenet.Decision) []Finding {
+func (n *observedNetwork) evaluateDataPath(d networknode.Decision) []Finding {
 	switch {
 	case d.Unexpected && n.host.GetInstallProblem() != "":
 		return nil // the pod network has failed, and turning the cluster network off would not help
 	case d.Unexpected:
 		report := warning
-		if n.settings.Mode == nodenet.On {
+		if n.settings.Mode == networknode.On {
 			report = failed
 		}
 		return []Finding{report(checkNetwork, "pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")}
@@ -177,11 +177,11 @@ func (n *observedNetwork) evaluateDataPath(d nodenet.Decision) []Finding {
 }
 
 // evaluateInbound reports what keeps the connections that the flags ask for from the host's pods.
-func (n *observedNetwork) evaluateInbound(d nodenet.Decision) []Finding {
+func (n *observedNetwork) evaluateInbound(d networknode.Decision) []Finding {
 	const prefix = "the gateway and --expose cannot reach pods: "
 	s := &n.settings
 	outsidePool := func(cidr netip.Prefix) bool {
-		return !netpb.Covers(nodenet.WholePool(s.Pool), cidr)
+		return !networkpb.Covers(networknode.WholePool(s.Pool), cidr)
 	}
 	report := warning // all nodes of a release accept the gateway, also those that do not need it
 	if n.exposes {
@@ -203,11 +203,11 @@ func (n *observedNetwork) evaluateInbound(d nodenet.Decision) []Finding {
 	}
 }
 
-func (n *observedNetwork) evaluateEnforcement(d nodenet.Decision) []Finding {
+func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []Finding {
 	switch {
 	case !n.settings.NetworkPolicy:
 		return nil
-	case n.host.GetPodNetwork() == netpb.PodNetwork_POD_NETWORK_EXTERNAL:
+	case n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL:
 		return []Finding{warning(checkNetwork, "the host has its own CNI, so --network-policy covers only traffic that crosses the link",
 			"use a CNI that enforces NetworkPolicy, or the built-in pod network")}
 	case d.NoClusterNetwork != "":
@@ -218,9 +218,9 @@ func (n *observedNetwork) evaluateEnforcement(d nodenet.Decision) []Finding {
 	}
 }
 
-func (n *observedNetwork) evaluateOverlaps(d nodenet.Decision) (findings []Finding) {
-	subnets, subnetsErr := netpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
-	podCIDRs, podErr := netpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
+func (n *observedNetwork) evaluateOverlaps(d networknode.Decision) (findings []Finding) {
+	subnets, subnetsErr := networkpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
+	podCIDRs, podErr := networkpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
 	if err := cmp.Or(subnetsErr, podErr); err != nil {
 		return []Finding{warning(checkNetwork, "the host reported an invalid CIDR: "+err.Error(), "install the same version on both ends")}
 	}
@@ -278,7 +278,7 @@ func (n *observedNetwork) evaluateForwarding() (findings []Finding) {
 		if chain.GetManaged() {
 			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
 		} else {
-			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), nodenet.ForwardingRemedy(chain.GetName())))
+			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networknode.ForwardingRemedy(chain.GetName())))
 		}
 	}
 	return findings

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 )
 
 // networkNeed is a set of permissions that one credential must have together. The node tries each of its credentials.
@@ -50,7 +50,7 @@ func watchOf(group, resource string) []Permission {
 }
 
 // needs returns the permissions that the node's network would use on this host.
-func (n *observedNetwork) needs(d nodenet.Decision) (needs []networkNeed) {
+func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
 	s, leases := &n.settings, Permission{Group: groupCoordination, Resource: "leases", Namespace: namespaceLeases}
 	if d.BuiltIn && len(s.PodCIDRs) == 0 && len(s.Pool) > 0 {
 		needs = append(needs, networkNeed{

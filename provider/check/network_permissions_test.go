@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
 // credentialWithout returns a credential that may do everything except with the given resources.
@@ -39,39 +39,39 @@ func TestNetworkPermissions(t *testing.T) {
 	}
 	podCIDRs := []netip.Prefix{netip.MustParsePrefix("10.251.1.0/24")}
 	for name, c := range map[string]struct {
-		settings    nodenet.Settings
-		host        netpb.PodNetwork
+		settings    networknode.Settings
+		host        networkpb.PodNetwork
 		credentials []credential
 		want        []string // a part of "status: message -> remedy" for each finding that is not ok
 	}{
 		"defaults": {credentials: account("pods", "namespaces", "networkpolicies")},
-		"own CNI":  {host: netpb.PodNetwork_POD_NETWORK_EXTERNAL, credentials: account(all...)},
-		"off":      {settings: nodenet.Settings{Mode: nodenet.Off}, credentials: account(all...), want: []string{"failed: account cannot create leases"}},
-		"no peers": {settings: nodenet.Settings{PeerPort: -1}, credentials: account("nodes")},
+		"own CNI":  {host: networkpb.PodNetwork_POD_NETWORK_EXTERNAL, credentials: account(all...)},
+		"off":      {settings: networknode.Settings{Mode: networknode.Off}, credentials: account(all...), want: []string{"failed: account cannot create leases"}},
+		"no peers": {settings: networknode.Settings{PeerPort: -1}, credentials: account("nodes")},
 		"no nodes": {credentials: account("nodes"), want: []string{"warning: account cannot list nodes, watch nodes: pods cannot reach other Tombolo hosts"}},
 		"no slices": {
 			credentials: account("endpointslices", "servicecidrs"),
 			want:        []string{"failed: account cannot list endpointslices.discovery.k8s.io, watch", "warning: account cannot list servicecidrs"},
 		},
 		"pod to pod": {
-			settings: nodenet.Settings{PodToPod: true}, credentials: account("pods", "namespaces"),
+			settings: networknode.Settings{PodToPod: true}, credentials: account("pods", "namespaces"),
 			want: []string{"failed: account cannot list pods, watch pods: the cluster network is off"},
 		},
 		"NetworkPolicy": {
-			settings: nodenet.Settings{NetworkPolicy: true}, credentials: account("namespaces", "networkpolicies"),
+			settings: networknode.Settings{NetworkPolicy: true}, credentials: account("namespaces", "networkpolicies"),
 			want: []string{"failed: account cannot list namespaces, watch namespaces, list networkpolicies.networking.k8s.io"},
 		},
-		"granted to the node": {settings: nodenet.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", all...), credentialWithout(node)}},
+		"granted to the node": {settings: networknode.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", all...), credentialWithout(node)}},
 		"claim as the node":   {credentials: []credential{credentialWithout(node)}, want: []string{"or set --pod-cidr"}},
 		"before bootstrapping": {
-			settings: nodenet.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", "endpointslices")},
+			settings: networknode.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", "endpointslices")},
 			want: []string{"skipped: bootstrap cannot list endpointslices"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := &observedNetwork{settings: c.settings, host: &netpb.InspectResponse{PodNetwork: c.host}}
-			if n.settings.Pool = []netip.Prefix{nodenet.DefaultPool}; n.settings.Mode == "" {
-				n.settings.Mode = nodenet.Auto
+			n := &observedNetwork{settings: c.settings, host: &networkpb.InspectResponse{PodNetwork: c.host}}
+			if n.settings.Pool = []netip.Prefix{networknode.DefaultPool}; n.settings.Mode == "" {
+				n.settings.Mode = networknode.Auto
 			}
 			var got []string
 			for _, need := range n.needs(n.settings.Decide(n.host)) {

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
 func TestNetworkFindings(t *testing.T) {
@@ -23,11 +23,11 @@ func TestNetworkFindings(t *testing.T) {
 	)
 	cidr := func(text string) []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix(text)} }
 	type edit = func(*observedNetwork)
-	external := func(n *observedNetwork) { n.host.PodNetwork = netpb.PodNetwork_POD_NETWORK_EXTERNAL }
+	external := func(n *observedNetwork) { n.host.PodNetwork = networkpb.PodNetwork_POD_NETWORK_EXTERNAL }
 	builtIn := func(n *observedNetwork) {
-		n.host.PodNetwork, n.host.PodCidrs = netpb.PodNetwork_POD_NETWORK_BUILT_IN, []string{"10.251.3.0/24"}
+		n.host.PodNetwork, n.host.PodCidrs = networkpb.PodNetwork_POD_NETWORK_BUILT_IN, []string{"10.251.3.0/24"}
 	}
-	mode := func(m nodenet.Mode) edit { return func(n *observedNetwork) { n.settings.Mode = m } }
+	mode := func(m networknode.Mode) edit { return func(n *observedNetwork) { n.settings.Mode = m } }
 	subnet := func(text string) edit { return func(n *observedNetwork) { n.host.Subnets = []string{text} } }
 	podCIDR := func(text string) edit { return func(n *observedNetwork) { n.settings.PodCIDRs = cidr(text) } }
 	missing := func(n *observedNetwork) { n.host.MissingPlugins = []string{"bridge", "portmap"} }
@@ -36,7 +36,7 @@ func TestNetworkFindings(t *testing.T) {
 	inbound := func(n *observedNetwork) { n.host.AcceptsInbound = true }
 	enforce := func(n *observedNetwork) { n.settings.NetworkPolicy = true }
 	chains := func(n *observedNetwork) {
-		n.host.DroppingChains = []*netpb.ForwardChain{{Name: "ip filter FORWARD", Managed: true}, {Name: "inet fw forward"}}
+		n.host.DroppingChains = []*networkpb.ForwardChain{{Name: "ip filter FORWARD", Managed: true}, {Name: "inet fw forward"}}
 	}
 	for _, c := range []struct {
 		name     string
@@ -48,12 +48,12 @@ func TestNetworkFindings(t *testing.T) {
 		{"failed inspection", "", []edit{func(n *observedNetwork) { n.host, n.err = nil, errors.New("boom") }}, []string{ready, "warning: failed to inspect the host's network: boom"}},
 		{"own CNI", "", []edit{external, chains, noCapture, subnet("10.0.0.0/8")}, []string{ready}},
 		{"own CNI, not ready", "broken", []edit{external}, []string{"failed: the pod network is not ready: broken"}},
-		{"own CNI, on", "", []edit{external, mode(nodenet.On), subnet("10.251.0.0/16")}, []string{ready, dataPath}},
-		{"own CNI, on, no capture", "", []edit{external, mode(nodenet.On), noCapture}, []string{ready, "failed: pods cannot reach the cluster: forbidden"}},
+		{"own CNI, on", "", []edit{external, mode(networknode.On), subnet("10.251.0.0/16")}, []string{ready, dataPath}},
+		{"own CNI, on, no capture", "", []edit{external, mode(networknode.On), noCapture}, []string{ready, "failed: pods cannot reach the cluster: forbidden"}},
 		{"missing plugins", "", []edit{external, missing}, []string{"failed: the CNI configuration needs plugins that are missing from /opt/cni/bin: bridge, portmap -> install"}},
 		{"missing built-in plugins", "", []edit{builtIn, missing}, []string{"-> restart tombolo host", dataPath}},
 		{"bare", "no CNI", nil, []string{install, dataPath}},
-		{"bare, off", "no CNI", []edit{mode(nodenet.Off), subnet("10.96.0.0/24")}, []string{install}},
+		{"bare, off", "no CNI", []edit{mode(networknode.Off), subnet("10.96.0.0/24")}, []string{install}},
 		{"bare, no capture", "no CNI", []edit{noCapture}, []string{install, "warning: pods cannot reach the cluster: forbidden"}},
 		{"bare, no pool", "no CNI", []edit{func(n *observedNetwork) { n.settings.Pool = nil }}, []string{"failed: the host has no CNI configuration, and the built-in pod network cannot be installed: --pod-network-pool is empty"}},
 		{"bare, control characters", "no CNI", []edit{func(n *observedNetwork) { n.host.InstallProblem = "a kubelet\x1b[2J" }}, []string{"cannot be installed: a kubelet"}},
@@ -61,14 +61,16 @@ func TestNetworkFindings(t *testing.T) {
 		{"built-in, kernel without a module", "", []edit{builtIn, noCapture, func(n *observedNetwork) { n.host.InstallProblem = "the kernel lacks nft_masq" }},
 			[]string{"failed: the built-in pod network cannot work: the kernel lacks nft_masq"}},
 		{"firewalld", "no CNI", []edit{func(n *observedNetwork) {
-			n.host.DroppingChains = []*netpb.ForwardChain{{Name: "inet firewalld filter_FORWARD"}}
+			n.host.DroppingChains = []*networkpb.ForwardChain{{Name: "inet firewalld filter_FORWARD"}}
 		}},
 			[]string{install, dataPath, "firewall-cmd --permanent --zone=trusted --add-interface=tombolo0 && firewall-cmd --reload"}},
-		{"iptables rule against the pods", "no CNI", []edit{func(n *observedNetwork) { n.host.DroppingChains = []*netpb.ForwardChain{{Name: "ip6 mangle FORWARD"}} }},
+		{"iptables rule against the pods", "no CNI", []edit{func(n *observedNetwork) {
+			n.host.DroppingChains = []*networkpb.ForwardChain{{Name: "ip6 mangle FORWARD"}}
+		}},
 			[]string{install, dataPath, "ip6tables -t mangle -I FORWARD -i tombolo0 -j ACCEPT"}},
 		{"built-in, not ready", "broken", []edit{builtIn}, []string{"failed: the pod network is not ready: broken", dataPath}},
 		{"failed self-test", "no CNI", []edit{func(n *observedNetwork) { n.selfTestErr = errors.New("boom") }}, []string{install, "failed: the data path test failed: boom"}},
-		{"dropping chains", "no CNI", []edit{chains}, []string{install, dataPath, `ok: the host's firewall chain "ip filter FORWARD"`, `failed: forwarding is restricted by "inet fw forward" -> ` + nodenet.ForwardingRemedy("inet fw forward")}},
+		{"dropping chains", "no CNI", []edit{chains}, []string{install, dataPath, `ok: the host's firewall chain "ip filter FORWARD"`, `failed: forwarding is restricted by "inet fw forward" -> ` + networknode.ForwardingRemedy("inet fw forward")}},
 		{"subnet in the pool", "no CNI", []edit{subnet("10.251.7.0/24")}, []string{install, dataPath, "warning: --pod-network-pool 10.251.0.0/16 overlaps the host's subnet 10.251.7.0/24"}},
 		{"pool in a Service CIDR", "no CNI", []edit{func(n *observedNetwork) { n.settings.Pool = cidr("10.96.0.0/16") }}, []string{install, dataPath, "failed: --pod-network-pool 10.96.0.0/16 overlaps Service CIDR 10.96.0.0/12"}},
 		{"pod CIDR instead of the pool", "no CNI", []edit{podCIDR("10.251.7.0/24"), subnet("10.251.0.0/16")}, []string{install, dataPath, "failed: pod CIDR 10.251.7.0/24 overlaps the host's subnet 10.251.0.0/16"}},
@@ -79,7 +81,7 @@ func TestNetworkFindings(t *testing.T) {
 		{"gateway, denied", "no CNI", []edit{gateway}, []string{install, dataPath, "warning: the gateway and --expose cannot reach pods: the host accepts no inbound connections -> set allow.network.inbound"}},
 		{"expose, denied", "no CNI", []edit{func(n *observedNetwork) { n.exposes = true }}, []string{install, dataPath, "failed: the gateway and --expose cannot reach pods"}},
 		{"gateway, own CNI", "", []edit{gateway, inbound, external}, []string{ready, "cannot reach pods: the host has its own CNI"}},
-		{"gateway, off", "no CNI", []edit{gateway, inbound, mode(nodenet.Off)}, []string{install, "cannot reach pods: --cluster-network is off"}},
+		{"gateway, off", "no CNI", []edit{gateway, inbound, mode(networknode.Off)}, []string{install, "cannot reach pods: --cluster-network is off"}},
 		{"gateway, outside the pool", "no CNI", []edit{gateway, inbound, podCIDR("10.250.0.0/24")}, []string{install, dataPath, "--pod-cidr is outside --pod-network-pool"}},
 		{"NetworkPolicy, own CNI", "", []edit{enforce, external}, []string{ready, "warning: the host has its own CNI, so --network-policy"}},
 		{"NetworkPolicy, no capture", "no CNI", []edit{enforce, noCapture}, []string{install, "warning: pods cannot reach the cluster", "failed: containers do not start"}},
@@ -88,8 +90,8 @@ func TestNetworkFindings(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := &observedNetwork{
-				settings:     nodenet.Settings{Mode: nodenet.Auto, Pool: cidr("10.251.0.0/16")},
-				host:         &netpb.InspectResponse{Subnets: []string{"192.0.2.0/24"}, BinDirs: []string{"/opt/cni/bin"}},
+				settings:     networknode.Settings{Mode: networknode.Auto, Pool: cidr("10.251.0.0/16")},
+				host:         &networkpb.InspectResponse{Subnets: []string{"192.0.2.0/24"}, BinDirs: []string{"/opt/cni/bin"}},
 				serviceCIDRs: cidr("10.96.0.0/12"),
 			}
 			for _, edit := range c.edits {

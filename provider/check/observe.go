@@ -19,7 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -113,7 +113,7 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 	if out.RuntimeErr == nil {
 		out.Status, out.StatusErr = runtime.Status(ctx)
 		_, out.ImagesErr = runtime.ListImages(ctx)
-		out.network = o.observeNetwork(ctx, netpb.NewNetworkServiceClient(conn.Extensions))
+		out.network = o.observeNetwork(ctx, networkpb.NewNetworkServiceClient(conn.Extensions))
 	} else if out.Target.Scheme == link.SchemeUnix {
 		out.LinkErr = conn.Err() // with unix://, facts are read in-process and succeed even if the socket is down
 	}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
-	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
+	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -63,9 +63,9 @@ func (o observedOffline) evaluate() (findings []Finding) {
 		return []Finding{failed(checkOffline, fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
 			"check the log of tombolo host (journalctl -u tombolo-host)")}
 	case o.host == nil:
-		return []Finding{mismatchFinding(Failed, nodeoffline.NotOffered())}
+		return []Finding{mismatchFinding(Failed, offlinenode.NotOffered())}
 	}
-	for _, mismatch := range nodeoffline.Mismatches(o.host, o.node.PersistSecrets, o.validity) {
+	for _, mismatch := range offlinenode.Mismatches(o.host, o.node.PersistSecrets, o.validity) {
 		findings = append(findings, mismatchFinding(Warning, mismatch))
 	}
 	message := fmt.Sprintf("the host runs the pods for up to %s without the node", time.Duration(o.host.GetMaxSeconds())*time.Second)
@@ -76,6 +76,6 @@ func (o observedOffline) evaluate() (findings []Finding) {
 }
 
 // mismatchFinding starts the message in lower case, like the other findings.
-func mismatchFinding(status Status, m nodeoffline.Mismatch) Finding {
+func mismatchFinding(status Status, m offlinenode.Mismatch) Finding {
 	return Finding{Check: checkOffline, Status: status, Message: strings.ToLower(m.Effect[:1]) + m.Effect[1:], Remedy: m.Remedy}
 }

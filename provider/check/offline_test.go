@@ -14,9 +14,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -65,8 +65,8 @@ func TestCheckKeepsTheCheckpoint(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer store.Close()
-	supervisor := standby.New(standby.Options{
-		Store: store, Max: time.Hour, Clocks: standby.SystemClocks(clock.RealClock{}), Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	supervisor := offlinehost.New(offlinehost.Options{
+		Store: store, Max: time.Hour, Clocks: offlinehost.SystemClocks(clock.RealClock{}), Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 	})
 	host := serveTLSWith(t, remote.ServerOptions{Gate: supervisor, Extensions: supervisor}, "127.0.0.1")
 	node := host

@@ -9,21 +9,21 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
-	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
 // pluginSupport is the result of DescribePlugins.
 type pluginSupport struct {
-	host *pluginpb.DescribePluginsResponse
+	host *pluginspb.DescribePluginsResponse
 	err  error
 }
 
 func observePlugins(ctx context.Context, conn *hostconn.Connection) *pluginSupport {
-	host, err := pluginpb.NewPluginServiceClient(conn.Extensions).DescribePlugins(ctx, &pluginpb.DescribePluginsRequest{})
+	host, err := pluginspb.NewPluginServiceClient(conn.Extensions).DescribePlugins(ctx, &pluginspb.DescribePluginsRequest{})
 	return &pluginSupport{host, grpcutil.ToNative(ctx, err)}
 }
 

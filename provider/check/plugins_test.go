@@ -9,7 +9,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins/pluginpb"
+	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 )
 
 func TestMountPropagationIsReported(t *testing.T) {
@@ -18,9 +18,9 @@ func TestMountPropagationIsReported(t *testing.T) {
 		status  Status
 		text    string
 	}{
-		{pluginSupport{host: &pluginpb.DescribePluginsResponse{RootDir: "/r", Shared: true}}, OK, "/r, which is on a shared mount"},
-		{pluginSupport{host: &pluginpb.DescribePluginsResponse{RootDir: "/r", ReadOnly: true}}, OK, "creates such a mount when it starts"},
-		{pluginSupport{host: &pluginpb.DescribePluginsResponse{RootDir: "/r", Error: "not permitted"}}, Warning, "mount --make-rshared /r"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Shared: true}}, OK, "/r, which is on a shared mount"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", ReadOnly: true}}, OK, "creates such a mount when it starts"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Error: "not permitted"}}, Warning, "mount --make-rshared /r"},
 		{pluginSupport{err: errdefs.ErrNotImplemented}, Skipped, "--plugins=false"},
 		{pluginSupport{err: errdefs.ErrUnavailable}, Warning, "unavailable"},
 	} {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/resolvconf"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -20,7 +20,7 @@ type resolvConf struct {
 
 // observeResolvConf reads the file on the host. It returns nil for the default file, which is part of the host's facts.
 func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *string) *resolvConf {
-	source := resolvconf.NewSource(conn.Extensions, path)
+	source := resolvconfengine.NewSource(conn.Extensions, path)
 	read := source.Reader()
 	if read == nil {
 		return nil
@@ -31,7 +31,7 @@ func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *str
 
 func evaluateResolvConf(file *resolvConf, facts *host.Facts) []Finding {
 	if file == nil && facts != nil {
-		file = &resolvConf{path: resolvconf.DefaultPath, content: facts.ResolvConf}
+		file = &resolvConf{path: resolvconfengine.DefaultPath, content: facts.ResolvConf}
 	}
 	switch {
 	case file == nil:

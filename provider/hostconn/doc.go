@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package hostconn connects a node to its host: either to a host process over a link, or, with unix://, to a host stack in this
-// process (see internal/hoststack). The resulting Connection has the same interface in both cases.
+// process (see internal/hostd). The resulting Connection has the same interface in both cases.
 //
 // The package must not depend on how the node uses the connection.
 //

@@ -20,8 +20,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/hoststack"
-	"github.com/tombolo-dev/tombolo/internal/imagecreds"
+	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -188,10 +188,10 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 // connectLocal runs the host stack in this process. The connection to containerd is the node's link, so it gets the link's log and
 // metrics. There is no CRIObserver, because the node registers the CRI metrics for its own calls.
 func connectLocal(o Options, target link.Target) (*Connection, error) {
-	stack, err := hoststack.Open(context.Background(), hoststack.Options{
+	stack, err := hostd.Open(context.Background(), hostd.Options{
 		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
 		Program: o.Program, NoPlugins: o.NoPlugins, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
-		ImageCredentials: imagecreds.Options{Config: o.ImageCredentialProviderConfig, BinDir: o.ImageCredentialProviderBinDir, Registerer: o.Registerer},
+		ImageCredentials: imagecredshost.Options{Config: o.ImageCredentialProviderConfig, BinDir: o.ImageCredentialProviderBinDir, Registerer: o.Registerer},
 		LinkLogger:       o.Logger, LinkRegisterer: o.Registerer,
 	})
 	if err != nil {

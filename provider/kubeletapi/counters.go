@@ -15,8 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
 
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // The cAdvisor metrics that come from the host's kernel counters, because CRI lacks them.

@@ -18,15 +18,15 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/nodelogs/logspb"
+	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // serveNodeLogs serves the host's /var/log. Like a kubelet without enableSystemLogQuery, it ignores the query.
 func (s *Server) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
-	client, name := logspb.NewNodeLogsServiceClient(s.o.HostServices), r.PathValue("path")
-	info, err := callHost(r.Context(), &s.o, "reading the host's logs", func(ctx context.Context) (*logspb.StatResponse, error) {
-		info, err := client.Stat(ctx, &logspb.StatRequest{Path: []byte(name)})
+	client, name := nodelogspb.NewNodeLogsServiceClient(s.o.HostServices), r.PathValue("path")
+	info, err := callHost(r.Context(), &s.o, "reading the host's logs", func(ctx context.Context) (*nodelogspb.StatResponse, error) {
+		info, err := client.Stat(ctx, &nodelogspb.StatRequest{Path: []byte(name)})
 		return info, grpcutil.ToNative(ctx, err)
 	})
 	switch {
@@ -77,12 +77,12 @@ func serveHostFile(w http.ResponseWriter, r *http.Request, file *hostFile, modif
 // hostFile is an io.ReadSeeker for a log file on the host. The first Read after a Seek opens a stream.
 type hostFile struct {
 	ctx    context.Context
-	client logspb.NodeLogsServiceClient
+	client nodelogspb.NodeLogsServiceClient
 	name   string
 	size   int64
 
 	offset  int64
-	stream  grpc.ServerStreamingClient[logspb.ReadResponse]
+	stream  grpc.ServerStreamingClient[nodelogspb.ReadResponse]
 	stop    context.CancelFunc // ends stream
 	pending []byte             // received but not yet read
 }
@@ -91,7 +91,7 @@ func (f *hostFile) Read(p []byte) (int, error) {
 	if f.stream == nil {
 		var ctx context.Context
 		ctx, f.stop = context.WithCancel(f.ctx)
-		stream, err := f.client.Read(ctx, &logspb.ReadRequest{Path: []byte(f.name), Offset: f.offset})
+		stream, err := f.client.Read(ctx, &nodelogspb.ReadRequest{Path: []byte(f.name), Offset: f.offset})
 		if err != nil {
 			return 0, err
 		}

@@ -18,7 +18,7 @@ import (
 	plaintext "google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
 
-	"github.com/tombolo-dev/tombolo/internal/nodelogs"
+	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
 )
 
 // hostServices returns a connection to an in-memory host with the services that register adds.
@@ -56,7 +56,7 @@ func TestNodeLogsServeOnlyFilesBelowTheLogDirectory(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	b := newNodeLogsBed(t, (&nodelogs.Service{Dir: filepath.Join(top, "linked"), Allowed: true}).Register)
+	b := newNodeLogsBed(t, (&nodelogshost.Service{Dir: filepath.Join(top, "linked"), Allowed: true}).Register)
 	const outside = "does not exist or leads outside"
 	for _, test := range []struct {
 		path string
@@ -98,7 +98,7 @@ func TestNodeLogsNameWhatTheHostLacks(t *testing.T) {
 		register func(grpc.ServiceRegistrar)
 		code     int
 	}{
-		"allow.nodeLogs":       {(&nodelogs.Service{Dir: t.TempDir()}).Register, http.StatusForbidden},
+		"allow.nodeLogs":       {(&nodelogshost.Service{Dir: t.TempDir()}).Register, http.StatusForbidden},
 		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, http.StatusNotImplemented},
 	} {
 		t.Run(want, func(t *testing.T) {

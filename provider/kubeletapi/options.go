@@ -27,7 +27,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
 )
 
 // The kubelet's storage metrics in /metrics.

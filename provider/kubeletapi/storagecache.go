@@ -17,8 +17,8 @@ import (
 	"k8s.io/component-helpers/storage/ephemeral"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 const (

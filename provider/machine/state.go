@@ -13,7 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
 // State is a snapshot of the host and its container runtime. Each value is kept until a newer response replaces it.

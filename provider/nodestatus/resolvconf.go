@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/resolvconf"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
@@ -23,7 +23,7 @@ func (c *Controller) reportResolvConf(s *machine.State) {
 		return
 	}
 	c.resolvConf = &s.Facts.ResolvConf
-	resolvConf := cmp.Or(c.opts.Config.ResolvConf, resolvconf.DefaultPath)
+	resolvConf := cmp.Or(c.opts.Config.ResolvConf, resolvconfengine.DefaultPath)
 	if problem := cri.ResolvConfProblem(resolvConf, s.Facts.ResolvConf, c.opts.Config.ClusterDomain); problem != "" {
 		c.Event(v1.EventTypeWarning, "CheckLimitsForResolvConf", problem)
 	}

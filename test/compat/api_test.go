@@ -63,12 +63,26 @@ func typeAliases(t *testing.T) map[string]string {
 }
 
 func TestProtocol(t *testing.T) {
-	// buf compares module by module, and the release may have fewer modules than the current tree.
-	modules := mustRun(t, releasedTree(t), "buf", "config", "ls-modules")
-	if len(strings.Fields(modules)) == 0 {
+	// buf compares module by module. The release may have fewer modules than the current tree, and in other directories.
+	released, current := protoModules(t, releasedTree(t)), protoModules(t, currentTree)
+	if len(released) == 0 {
 		t.Fatal("the release has no buf module")
 	}
-	for dir := range strings.FieldsSeq(modules) {
-		mustRun(t, currentTree, "buf", "breaking", dir, "--against", filepath.Join(releasedTree(t), dir))
+	for file, dir := range released {
+		if current[file] == "" {
+			t.Errorf("the released protocol %s is missing", file)
+			continue
+		}
+		mustRun(t, currentTree, "buf", "breaking", current[file], "--against", filepath.Join(releasedTree(t), dir))
 	}
+}
+
+// protoModules maps the name of each .proto file in a tree to the directory of its buf module.
+func protoModules(t *testing.T, tree string) map[string]string {
+	t.Helper()
+	modules := map[string]string{}
+	for file := range strings.FieldsSeq(mustRun(t, tree, "buf", "ls-files")) {
+		modules[path.Base(file)] = path.Dir(file)
+	}
+	return modules
 }

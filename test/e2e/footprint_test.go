@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/internal/connholder"
-	"github.com/tombolo-dev/tombolo/internal/network/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 

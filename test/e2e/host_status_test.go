@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/hoststatus"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
 func TestHostStatusWithoutOfflineOperation(t *testing.T) {

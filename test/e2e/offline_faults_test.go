@@ -18,7 +18,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/hoststatus"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 

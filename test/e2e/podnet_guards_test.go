@@ -17,9 +17,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/peer"
-	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -34,7 +34,7 @@ func (m *mesh) peerNode(name string, record peer.Record) *v1.Node {
 	m.Helper()
 	text, err := json.Marshal(record)
 	must(m.T, err)
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{netpb.AnnotationPeer: string(text)}}}
+	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}}}
 }
 
 // natDirectory returns a directory in which the node nat, at its current address, holds all IPv4 addresses.
@@ -43,7 +43,7 @@ func (m *mesh) natDirectory() *peer.Directory {
 	node, err := m.client().CoreV1().Nodes().Get(m.Context(), m.nat.name, metav1.GetOptions{})
 	must(m.T, err)
 	var record peer.Record
-	must(m.T, json.Unmarshal([]byte(node.Annotations[netpb.AnnotationPeer]), &record))
+	must(m.T, json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &record))
 	record.PodCIDRs = []netip.Prefix{netip.PrefixFrom(netip.IPv4Unspecified(), 0)}
 	return peer.NewDirectory([]*v1.Node{m.peerNode(node.Name, record)}, nil, record.PodCIDRs)
 }
@@ -56,22 +56,22 @@ func (m *mesh) newIdentity() *peer.Identity {
 }
 
 // tokenHello returns the credentials of a gateway with a service account's token for a key.
-func (m *mesh) tokenHello(account string, identity *peer.Identity) *netpb.PeerHello {
+func (m *mesh) tokenHello(account string, identity *peer.Identity) *networkpb.PeerHello {
 	m.Helper()
 	token, err := m.client().CoreV1().ServiceAccounts(m.namespace).CreateToken(m.Context(), account, &authenticationv1.TokenRequest{
 		Spec: authenticationv1.TokenRequestSpec{Audiences: []string{peer.Audience(identity.Key)}},
 	}, metav1.CreateOptions{})
 	must(m.T, err)
-	return &netpb.PeerHello{Token: token.Status.Token}
+	return &networkpb.PeerHello{Token: token.Status.Token}
 }
 
-func (m *mesh) newCaller(identity *peer.Identity, hello *netpb.PeerHello) peerCaller {
+func (m *mesh) newCaller(identity *peer.Identity, hello *networkpb.PeerHello) peerCaller {
 	m.Helper()
 	log, err := os.Create(filepath.Join(m.TempDir(), "caller.log"))
 	must(m.T, err)
 	directory := m.natDirectory()
 	client := peer.NewClient(peer.ClientOptions{
-		Identity: identity, Directory: func() *peer.Directory { return directory }, Hello: func() *netpb.PeerHello { return hello },
+		Identity: identity, Directory: func() *peer.Directory { return directory }, Hello: func() *networkpb.PeerHello { return hello },
 		Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	m.Cleanup(func() {
@@ -91,7 +91,7 @@ func (m *mesh) gatewayCaller() peerCaller {
 // connect opens a TCP flow, and returns nil if the destination accepted it.
 func (c peerCaller) connect(source, destination string) error {
 	flow, err := c.Open(tunnel.Target{
-		Protocol: netpb.Protocol_PROTOCOL_TCP, Source: netip.AddrPortFrom(netip.MustParseAddr(source), 40000), Destination: netip.MustParseAddrPort(destination),
+		Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: netip.AddrPortFrom(netip.MustParseAddr(source), 40000), Destination: netip.MustParseAddrPort(destination),
 	})
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (c peerCaller) connect(source, destination string) error {
 	return flow.AwaitConfirmation()
 }
 
-func (m *mesh) requireAbort(c peerCaller, source, destination string, reason netpb.Reason) {
+func (m *mesh) requireAbort(c peerCaller, source, destination string, reason networkpb.Reason) {
 	m.Helper()
 	if err := c.connect(source, destination); !errors.Is(err, tunnel.AbortError(reason)) {
 		m.Errorf("a flow from %s to %s: %v, want %v", source, destination, err, reason)
@@ -114,17 +114,17 @@ func (m *mesh) testPeerAuthentication() {
 	const wrongToken = "the token is not that of --gateway-service-account"
 	for _, tc := range []struct {
 		name            string
-		hello           *netpb.PeerHello
+		hello           *networkpb.PeerHello
 		source, refusal string
 	}{
-		{"no credentials", &netpb.PeerHello{}, m.remote.ip, "no token"},
+		{"no credentials", &networkpb.PeerHello{}, m.remote.ip, "no token"},
 		{"another service account", m.tokenHello("default", identity), m.remote.ip, wrongToken},
 		{"a token for another key", m.tokenHello(gatewayAccount, m.newIdentity()), m.remote.ip, wrongToken},
-		{"the name of another node", &netpb.PeerHello{Node: m.ssh.name}, m.sshPod.ip, "not in the annotation of its Node"},
+		{"the name of another node", &networkpb.PeerHello{Node: m.ssh.name}, m.sshPod.ip, "not in the annotation of its Node"},
 	} {
 		m.step(tc.name, func(m *mesh) {
 			caller := m.newCaller(identity, tc.hello)
-			m.requireAbort(caller, tc.source, m.natPod.backend(), netpb.Reason_REASON_LINK_DOWN)
+			m.requireAbort(caller, tc.source, m.natPod.backend(), networkpb.Reason_REASON_LINK_DOWN)
 			eventually(m.T, usual, "the node's refusal", func() error {
 				log, err := os.ReadFile(caller.log)
 				if err == nil && !strings.Contains(string(log), tc.refusal) {
@@ -141,10 +141,10 @@ func (m *mesh) testPeerAddresses() {
 	gateway := m.gatewayCaller()
 	must(m.T, gateway.connect(m.remote.ip, m.natPod.backend()))
 	for _, source := range []string{m.sshPod.ip, m.natNeighbor.ip, hostAddress(m.natPod)} {
-		m.requireAbort(gateway, source, m.natPod.backend(), netpb.Reason_REASON_UNKNOWN_SOURCE)
+		m.requireAbort(gateway, source, m.natPod.backend(), networkpb.Reason_REASON_UNKNOWN_SOURCE)
 	}
 	for _, destination := range []string{m.sshPod.backend(), m.remote.backend(), m.frontend("single")} {
-		m.requireAbort(gateway, m.remote.ip, destination, netpb.Reason_REASON_UNKNOWN_DESTINATION)
+		m.requireAbort(gateway, m.remote.ip, destination, networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	}
 
 	// This Node lists a free block, and also the block of another node.
@@ -154,12 +154,12 @@ func (m *mesh) testPeerAddresses() {
 		m.peerNode("impostor", peer.Record{Version: peer.RecordVersion, Key: identity.Key, PodCIDRs: []netip.Prefix{own, stolen}}), metav1.CreateOptions{})
 	must(m.T, err)
 	defer func() { must(m.T, m.client().CoreV1().Nodes().Delete(m.Context(), node.Name, metav1.DeleteOptions{})) }()
-	caller, source := m.newCaller(identity, &netpb.PeerHello{Node: node.Name}), own.Addr().Next().Next().String()
+	caller, source := m.newCaller(identity, &networkpb.PeerHello{Node: node.Name}), own.Addr().Next().Next().String()
 	eventually(m.T, usual, "a flow from the Node's own block", func() error { return caller.connect(source, m.natPod.backend()) })
 	for _, forged := range []string{m.sshPod.ip, m.natNeighbor.ip, m.remote.ip} {
-		m.requireAbort(caller, forged, m.natPod.backend(), netpb.Reason_REASON_UNKNOWN_SOURCE)
+		m.requireAbort(caller, forged, m.natPod.backend(), networkpb.Reason_REASON_UNKNOWN_SOURCE)
 	}
-	m.requireAbort(caller, source, m.sshPod.backend(), netpb.Reason_REASON_UNKNOWN_DESTINATION)
+	m.requireAbort(caller, source, m.sshPod.backend(), networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 }
 
 // freeBlock returns a /24 of the pool that no Lease claims.
@@ -167,7 +167,7 @@ func (m *mesh) freeBlock() netip.Prefix {
 	m.Helper()
 	leases := m.kubectl("get", "leases", "--namespace", v1.NamespaceNodeLease, "--output=name")
 	for address := testbed.TomboloPool().Addr().As4(); ; address[2]++ {
-		if block := netip.PrefixFrom(netip.AddrFrom4(address), 24); !strings.Contains(leases, netpb.LeaseName(block)) {
+		if block := netip.PrefixFrom(netip.AddrFrom4(address), 24); !strings.Contains(leases, networkpb.LeaseName(block)) {
 			return block
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/internal/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/testbed"

@@ -26,10 +26,10 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
-	"github.com/tombolo-dev/tombolo/internal/plugins/hostplugins"
-	"github.com/tombolo-dev/tombolo/internal/plugins/nodeplugins"
-	"github.com/tombolo-dev/tombolo/internal/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
+	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 )
 
 // Rig is a host with a root directory, and the link to it. Set its fields before the call that uses them.
@@ -37,7 +37,7 @@ type Rig struct {
 	RootDir string
 	// BootID, Policy and Volumes apply to the next StartHost.
 	BootID  string
-	Policy  hostplugins.Policy
+	Policy  pluginshost.Policy
 	Volumes plugins.PodVolumes
 	// Clock is used by both ends.
 	Clock clock.Clock
@@ -45,7 +45,7 @@ type Rig struct {
 	Conn *grpc.ClientConn
 
 	t        *testing.T
-	host     *hostplugins.Host
+	host     *pluginshost.Host
 	listener atomic.Pointer[bufconn.Listener]
 	cut      func()
 
@@ -90,7 +90,7 @@ func (r *Rig) StartHost() {
 	r.t.Helper()
 	r.StopHost()
 	var err error
-	r.host, err = hostplugins.Open(hostplugins.Options{RootDir: r.RootDir, BootID: r.BootID, Volumes: r.Volumes, Clock: r.Clock, Logger: r.Logger()})
+	r.host, err = pluginshost.Open(pluginshost.Options{RootDir: r.RootDir, BootID: r.BootID, Volumes: r.Volumes, Clock: r.Clock, Logger: r.Logger()})
 	r.Must(err)
 	r.host.Start(r.Policy)
 	r.RestoreLink()
@@ -110,7 +110,7 @@ func (r *Rig) CutLink() { r.cut() }
 // RestoreLink undoes CutLink.
 func (r *Rig) RestoreLink() {
 	listener, server := bufconn.Listen(1<<16), grpc.NewServer(grpc.WaitForHandlers(true))
-	hostplugins.Service{Host: r.host, Mount: &rootmount.Mount{Dir: r.RootDir}}.Register(server)
+	pluginshost.Service{Host: r.host, Mount: &rootmount.Mount{Dir: r.RootDir}}.Register(server)
 	r.cut = serve(server, listener)
 	r.listener.Store(listener)
 }
@@ -125,8 +125,8 @@ func serve(server *grpc.Server, listener net.Listener) (stop func()) {
 }
 
 // NewClient returns the client of a new node process.
-func (r *Rig) NewClient() *nodeplugins.Client {
-	return nodeplugins.New(nodeplugins.Options{Conn: r.Conn, Clock: r.Clock, Logger: r.Logger(), Warn: func(reason, message string) {
+func (r *Rig) NewClient() *pluginclient.Client {
+	return pluginclient.New(pluginclient.Options{Conn: r.Conn, Clock: r.Clock, Logger: r.Logger(), Warn: func(reason, message string) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.warnings = append(r.warnings, reason+": "+message)

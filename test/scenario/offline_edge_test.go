@@ -31,11 +31,11 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/nodeoffline"
-	"github.com/tombolo-dev/tombolo/internal/offline/offlinepb"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -92,7 +92,7 @@ type process struct {
 type hostProcess struct {
 	*process
 	store      *checkpoint.Store
-	supervisor *standby.Supervisor
+	supervisor *offlinehost.Supervisor
 	service    any // the OfflineService, as gRPC's handlers take it
 }
 
@@ -423,7 +423,7 @@ func (e *edge) startHost() {
 		return
 	}
 	h := &hostProcess{process: newProcess(nil), store: store}
-	h.supervisor = standby.New(standby.Options{
+	h.supervisor = offlinehost.New(offlinehost.Options{
 		Store: store, Max: e.maxOffline, Backend: e.backend(h), Clocks: e.clocks, Clock: clock.RealClock{}, Logger: e.logger.With("process", "host"),
 	})
 	h.supervisor.Register(h)
@@ -435,13 +435,13 @@ func (e *edge) startHost() {
 }
 
 // clocks reads the clocks of a host whose wall clock is never synchronized.
-func (e *edge) clocks() standby.Reading {
+func (e *edge) clocks() offlinehost.Reading {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return standby.Reading{BootID: strconv.Itoa(e.boot), Uptime: time.Since(e.bootedAt)}
+	return offlinehost.Reading{BootID: strconv.Itoa(e.boot), Uptime: time.Since(e.bootedAt)}
 }
 
-func (e *edge) backend(h *hostProcess) standby.Backend {
+func (e *edge) backend(h *hostProcess) offlinehost.Backend {
 	count := func(change int, text string) {
 		e.note(text)
 		e.mu.Lock()
@@ -449,7 +449,7 @@ func (e *edge) backend(h *hostProcess) standby.Backend {
 		e.standbys += change
 		e.handOvers++
 	}
-	return func(_ *standby.Session, o *lifecycle.Options) (func(context.Context), error) {
+	return func(_ *offlinehost.Session, o *lifecycle.Options) (func(context.Context), error) {
 		e.reach("before standby start")
 		count(1, "standby starts")
 		*o = e.engineOptions(h.ctx, *o)
@@ -504,16 +504,16 @@ func (e *edge) startNode() {
 	e.serial++
 	p := newProcess(metadata.Pairs("tombolo-node", e.nodeName, "tombolo-process", strconv.Itoa(e.serial)))
 	e.nodeProc = p
-	var agent *nodeoffline.Agent
+	var agent *offlinenode.Agent
 	if !e.downgraded {
 		p.headers.Set("tombolo-offline", "true")
-		agent = nodeoffline.New(nodeoffline.Options{
+		agent = offlinenode.New(offlinenode.Options{
 			Host: offlinepb.NewOfflineServiceClient(hostConn{e: e}), ListPods: e.listPods, Sink: steppedSink{e.API, e, "replay"},
 			PersistSecrets: e.key != nil, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
 		})
 	}
 	e.pending.Go(func() {
-		for errors.Is(e.runAssembly(p.ctx, agent), nodeoffline.ErrStandby) {
+		for errors.Is(e.runAssembly(p.ctx, agent), offlinenode.ErrStandby) {
 			agent.Resume(p.ctx)
 		}
 	})
@@ -530,7 +530,7 @@ func (e *edge) listPods(ctx context.Context) (pods []v1.Pod, err error) {
 }
 
 // runAssembly runs an engine until the agent returns. agent may be nil.
-func (e *edge) runAssembly(ctx context.Context, agent *nodeoffline.Agent) error {
+func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -551,7 +551,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *nodeoffline.Agent) error 
 		return engine.Run(engineCtx)
 	}
 	running.Go(func() { e.must(engine.Run(engineCtx)) })
-	return agent.Run(ctx, nodeoffline.Sources{
+	return agent.Run(ctx, offlinenode.Sources{
 		Pods: engine.UnfinishedPods, Objects: objects, Recorder: events,
 		Warn: func(reason, message string) { e.note(fmt.Sprintf("event node Warning %s: %s", reason, message)) },
 		Node: func() *checkpoint.Node {
@@ -564,7 +564,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *nodeoffline.Agent) error 
 type notifyingSource struct {
 	*source
 	out   chan lifecycle.PodEvent
-	agent *nodeoffline.Agent
+	agent *offlinenode.Agent
 }
 
 func (s notifyingSource) Events() <-chan lifecycle.PodEvent { return s.out }

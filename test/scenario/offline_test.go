@@ -25,8 +25,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/offline/standby"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -37,7 +37,7 @@ const (
 )
 
 // takeover is enough time for the standby to start and to restart a container.
-const takeover = standby.TakeoverDelay + 15*time.Second
+const takeover = offlinehost.TakeoverDelay + 15*time.Second
 
 func (e *edge) addPod(name string, edits ...func(*v1.Pod)) {
 	p := &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{{Name: "main"}}}}

@@ -25,7 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"

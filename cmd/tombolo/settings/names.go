@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/internal/suggest"
+	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
 const envPrefix = "TOMBOLO_"

@@ -20,7 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 // Directory entries that start with ".." are reserved for the writer.

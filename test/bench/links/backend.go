@@ -17,7 +17,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
 // One Service with one endpoint provides cluster DNS and the TCP ports.

@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/network/hostnet"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -92,10 +92,10 @@ func ends(ctx context.Context, group *sync.WaitGroup, kind string, s shape, dir 
 
 // newServer returns a host. Its network agent changes nothing unless -pod-network configures it.
 func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *remote.Server {
-	agent := hostnet.New(hostnet.Options{RootDir: rootDir, Program: self, Runtime: emptyRuntime{}, Clock: clock.RealClock{}, Logger: slog.Default()})
+	agent := networkhost.New(networkhost.Options{RootDir: rootDir, Program: self, Runtime: emptyRuntime{}, Clock: clock.RealClock{}, Logger: slog.Default()})
 	return remote.NewServer(remote.ServerOptions{
 		Host: endless{group: group}, Runtime: fakecri.New(fakecri.Options{}).Conn(), Credentials: secure, Version: version,
-		Extensions: agent.Service(hostnet.Unrestricted),
+		Extensions: agent.Service(networkhost.Unrestricted),
 	})
 }
 

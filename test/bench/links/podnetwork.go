@@ -21,11 +21,11 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/internal/network/netpb"
-	"github.com/tombolo-dev/tombolo/internal/network/nodenet"
-	"github.com/tombolo-dev/tombolo/internal/network/router"
-	"github.com/tombolo-dev/tombolo/internal/network/services"
-	"github.com/tombolo-dev/tombolo/internal/network/tunnel"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -53,12 +53,12 @@ func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, 
 	}
 	var podIPs atomic.Pointer[[]netip.Addr]
 	podIPs.Store(new([]netip.Addr))
-	client, table := netpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
-	dialer := nodenet.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
+	client, table := networkpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
+	dialer := networknode.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
 	dialer.SetTable(table)
-	tunnels := nodenet.OpenTunnels(ctx, client, tunnel.Options{Accept: dialer.Serve, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	tunnels := networknode.OpenTunnels(ctx, client, tunnel.Options{Accept: dialer.Serve, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
 	defer tunnels.Close()
-	if _, err := client.Configure(ctx, &netpb.ConfigureRequest{PodCidrs: []string{"10.251.7.0/24"}, Cluster: table.Cluster}); err != nil {
+	if _, err := client.Configure(ctx, &networkpb.ConfigureRequest{PodCidrs: []string{"10.251.7.0/24"}, Cluster: table.Cluster}); err != nil {
 		return err
 	}
 	pod, ip, err := addPod(ctx)

@@ -21,7 +21,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 const topologyKey = "topology.hostpath.csi/node"

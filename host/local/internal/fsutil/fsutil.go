@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 // PrivateDirMode is the kubelet's mode for the root directory and the pod directories.

@@ -21,7 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
-	"github.com/tombolo-dev/tombolo/internal/connholder"
+	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 )
 
 const (

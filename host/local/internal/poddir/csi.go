@@ -13,7 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
 // RequireUnpublished fails with plugins.ErrPublished while a CSI volume may be published in a pod's directory. A driver can keep data

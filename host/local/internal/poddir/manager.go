@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
-	"github.com/tombolo-dev/tombolo/internal/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 )
 
 // kubeletFile exists in the root directory of every kubelet, regardless of its configuration.

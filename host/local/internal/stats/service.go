@@ -13,7 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
 )
 
 // Runtime is the part of the CRI that a Service uses.

@@ -22,8 +22,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/stats/statspb"
+	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // walkedKinds are the volume kinds that are measured file by file. emptyDirs come last, because they can use up the timeout.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
 // SetCSIGroup applies an fsGroup to a published CSI volume, or joins the change that is in flight.

@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
 // expectedType maps each hostPath type to the file type that it requires, and to the kubelet's term for it in errors.

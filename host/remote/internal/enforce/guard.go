@@ -13,9 +13,9 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // Policy has the methods and the contract of remote.Policy.

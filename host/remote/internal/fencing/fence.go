@@ -23,9 +23,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/atomicfile"
-	"github.com/tombolo-dev/tombolo/internal/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // IdleTimeout is how long after the owner's last call its ownership expires. A new process of the owning node need not wait.

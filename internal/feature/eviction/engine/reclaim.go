@@ -1,0 +1,23 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+
+	evictionpb "github.com/tombolo-dev/tombolo/internal/feature/eviction/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+)
+
+// ReclaimImages makes the host remove unused images, and waits for it. An older host does that only periodically, which is no error.
+func ReclaimImages(ctx context.Context, conn grpc.ClientConnInterface) error {
+	_, err := evictionpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &evictionpb.ReclaimImagesRequest{})
+	if err = grpcutil.ToNative(ctx, err); errdefs.IsNotImplemented(err) {
+		return nil
+	}
+	return err
+}

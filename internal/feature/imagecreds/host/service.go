@@ -1,0 +1,27 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+
+	"google.golang.org/grpc"
+
+	imagecredspb "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/pb"
+)
+
+// Register adds ImageCredentialService to a server.
+func (p *Providers) Register(server grpc.ServiceRegistrar) {
+	imagecredspb.RegisterImageCredentialServiceServer(server, &service{providers: p})
+}
+
+type service struct {
+	imagecredspb.UnimplementedImageCredentialServiceServer
+	providers *Providers
+}
+
+func (s *service) MatchImage(_ context.Context, request *imagecredspb.MatchImageRequest) (*imagecredspb.MatchImageResponse, error) {
+	_, plugins := s.providers.matching(request.GetImage())
+	return &imagecredspb.MatchImageResponse{Matched: len(plugins) > 0}, nil
+}

@@ -1,0 +1,138 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package capture
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+)
+
+// errorDelay keeps a persistent socket error, such as a lack of file descriptors, from spinning a loop.
+const errorDelay = 100 * time.Millisecond
+
+// Options configure a Proxy. Only Dropping is optional.
+type Options struct {
+	Namespace *router.Namespace
+	// Open starts a flow on the current tunnel, or fails if there is none.
+	Open func(tunnel.Target) (*tunnel.Flow, error)
+	// Dropping is called before the SYN of a flow that was interrupted is dropped.
+	Dropping func(tunnel.Target)
+	Clock    clock.WithDelayedExecution
+	Logger   *slog.Logger
+}
+
+// Proxy serves the diverted traffic of one router.
+type Proxy struct {
+	opts    Options
+	log     *ratelog.Logger
+	ctx     context.Context
+	cancel  context.CancelFunc
+	sockets []io.Closer
+	running sync.WaitGroup
+
+	mu         sync.Mutex
+	handshakes map[tunnel.Target]*handshake
+	datagrams  map[tunnel.Target]*tunnel.Flow
+}
+
+// Start opens the listeners and the queue.
+func Start(o Options) (*Proxy, error) {
+	p := &Proxy{
+		opts: o, log: ratelog.New(o.Logger, o.Clock),
+		handshakes: map[tunnel.Target]*handshake{}, datagrams: map[tunnel.Target]*tunnel.Flow{},
+	}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
+	err := o.Namespace.Do(func() error {
+		err := p.listen("4")
+		if err == nil && router.SupportsIPv6() {
+			err = p.listen("6")
+		}
+		if err != nil {
+			return fmt.Errorf("listening for captured traffic: %w", err)
+		}
+		return p.openQueue()
+	})
+	if err != nil {
+		p.Close()
+		return nil, err
+	}
+	return p, nil
+}
+
+// Close resets all flows and stops the proxy.
+func (p *Proxy) Close() {
+	p.cancel()
+	for _, socket := range p.sockets {
+		socket.Close()
+	}
+	p.running.Wait()
+}
+
+func (p *Proxy) listen(version string) error {
+	config := net.ListenConfig{Control: transparent, KeepAlive: time.Minute}
+	config.SetMultipathTCP(false)
+	address := fmt.Sprintf(":%d", router.ProxyPort)
+	listener, err := config.Listen(p.ctx, "tcp"+version, address)
+	if err != nil {
+		return err
+	}
+	p.sockets = append(p.sockets, listener)
+	packets, err := config.ListenPacket(p.ctx, "udp"+version, address)
+	if err != nil {
+		return err
+	}
+	p.sockets = append(p.sockets, packets)
+	p.running.Go(func() { p.accept(listener.(*net.TCPListener)) }) //nolint:errcheck // the network is TCP
+	p.running.Go(func() { p.receive(packets.(*net.UDPConn)) })     //nolint:errcheck // the network is UDP
+	return nil
+}
+
+// transparent lets a socket use captured addresses as its own, and report each datagram's original destination.
+func transparent(network, _ string, raw syscall.RawConn) (err error) {
+	level, options := unix.SOL_IP, []int{unix.IP_TRANSPARENT, unix.IP_RECVORIGDSTADDR}
+	if network[len(network)-1] == '6' {
+		level, options = unix.SOL_IPV6, []int{unix.IPV6_TRANSPARENT, unix.IPV6_RECVORIGDSTADDR}
+	}
+	controlErr := raw.Control(func(fd uintptr) {
+		err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
+		for _, option := range options {
+			err = errors.Join(err, unix.SetsockoptInt(int(fd), level, option, 1))
+		}
+	})
+	return errors.Join(controlErr, err)
+}
+
+// open starts a flow that is closed with the proxy.
+func (p *Proxy) open(target tunnel.Target) (*tunnel.Flow, error) {
+	flow, err := p.opts.Open(target)
+	if err == nil {
+		stop := context.AfterFunc(p.ctx, flow.Close)
+		context.AfterFunc(flow.Context(), func() { stop() })
+	}
+	return flow, err
+}
+
+// survives logs a socket error and reports whether the loop that got it should continue.
+func (p *Proxy) survives(err error) bool {
+	if p.ctx.Err() != nil {
+		return false
+	}
+	p.log.Warn("Failed to receive captured traffic", "error", err)
+	p.opts.Clock.Sleep(errorDelay)
+	return true
+}

@@ -1,0 +1,221 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package capture
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"github.com/florianl/go-nfqueue/v2"
+	"github.com/mdlayher/netlink"
+	"golang.org/x/sys/unix"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// handshakeTimeout bounds the time from a SYN to its accepted connection. It exceeds the node's dial timeout, so it expires
+	// only on a silent link. The client's next retransmission then starts another handshake.
+	handshakeTimeout = 20 * time.Second
+	// headerBytes covers the longest IPv4 header and the ports.
+	headerBytes  = 64
+	queueBuffer  = 8 << 20
+	bindAttempts = 20
+)
+
+// handshake is a TCP flow whose connection the listener has not accepted yet.
+type handshake struct {
+	confirmed atomic.Bool
+	conn      chan *net.TCPConn // has room for the connection
+}
+
+// openQueue repeats a failed attempt, because the library mistakes a SYN that arrives during the setup for the kernel's response.
+func (p *Proxy) openQueue() (err error) {
+	for range bindAttempts {
+		if err = p.bindQueue(); err == nil {
+			break
+		}
+	}
+	return err
+}
+
+func (p *Proxy) bindQueue() error {
+	// The flow limits bound the held SYNs, so one pod cannot fill the queue.
+	queue, err := nfqueue.Open(&nfqueue.Config{
+		NfQueue: router.Queue, MaxQueueLen: uint32(2 * tunnel.StreamLimits.Flows), //nolint:gosec // a small constant
+		Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: headerBytes,
+	})
+	if err != nil {
+		return fmt.Errorf("opening NFQUEUE: %w", err)
+	}
+	// A SYN that overflows the socket is dropped, and the pod sends it again.
+	_, _ = queue.Con.SetReadBuffer(queueBuffer), queue.SetOption(netlink.NoENOBUFS, true)
+	err = queue.RegisterWithErrorFunc(p.ctx, func(packet nfqueue.Attribute) int {
+		if packet.PacketID != nil && packet.Payload != nil {
+			p.hold(heldSYN{queue, *packet.PacketID}, *packet.Payload)
+		}
+		return 0
+	}, func(err error) int {
+		// ENOENT answers the verdict on a packet whose pod is gone.
+		if errors.Is(err, unix.ENOENT) || p.survives(err) {
+			return 0
+		}
+		return 1
+	})
+	if err != nil {
+		queue.Close()
+		return fmt.Errorf("binding NFQUEUE, which needs the kernel module nfnetlink_queue: %w", err)
+	}
+	p.sockets = append(p.sockets, queue)
+	return nil
+}
+
+// heldSYN is a packet in the queue. A verdict fails only if the queue is closed, which drops the packet.
+type heldSYN struct {
+	queue *nfqueue.Nfqueue
+	id    uint32
+}
+
+func (s heldSYN) approve() {
+	_ = s.queue.SetVerdictWithOption(s.id, nfqueue.NfAccept, nfqueue.WithMark(router.MarkApproved))
+}
+func (s heldSYN) refuse() { _ = s.queue.SetVerdict(s.id, nfqueue.NfAccept) }
+func (s heldSYN) drop()   { _ = s.queue.SetVerdict(s.id, nfqueue.NfDrop) }
+
+// fail refuses a SYN only if the error is the destination's answer. After an interruption, the retransmission may find the link restored,
+// a local backend or another endpoint.
+func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
+	switch reason, _ := errors.AsType[tunnel.AbortError](err); networkpb.Reason(reason) {
+	case networkpb.Reason_REASON_LINK_DOWN, networkpb.Reason_REASON_TIMEOUT, networkpb.Reason_REASON_UNSPECIFIED: // the last is a process that exits
+		if p.opts.Dropping != nil {
+			p.opts.Dropping(target)
+		}
+		s.drop()
+	default:
+		s.refuse()
+	}
+}
+
+// hold opens a flow for a SYN. It does not block.
+func (p *Proxy) hold(syn heldSYN, packet []byte) {
+	target, ok := parseSYN(packet)
+	if !ok {
+		syn.refuse()
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if pending := p.handshakes[target]; pending != nil { // a retransmission
+		if pending.confirmed.Load() {
+			syn.approve()
+		} else {
+			syn.drop()
+		}
+		return
+	}
+	flow, err := p.open(target)
+	if err != nil {
+		p.fail(syn, target, err)
+		return
+	}
+	pending := &handshake{conn: make(chan *net.TCPConn, 1)}
+	p.handshakes[target] = pending
+	p.running.Go(func() {
+		defer flow.Close()
+		if conn := p.complete(syn, flow, pending); conn != nil {
+			flow.RelayTCP(conn)
+		}
+	})
+}
+
+// complete issues the verdict on a SYN once the node has dialed, and returns the pod's connection or nil.
+func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) *net.TCPConn {
+	expired := make(chan struct{})
+	timer := p.opts.Clock.AfterFunc(handshakeTimeout, func() { flow.Abort(networkpb.Reason_REASON_TIMEOUT); close(expired) })
+	defer timer.Stop()
+	err := flow.AwaitConfirmation()
+	if err == nil {
+		pending.confirmed.Store(true)
+		syn.approve()
+		select {
+		case conn := <-pending.conn:
+			return conn
+		case <-expired:
+		case <-p.ctx.Done():
+		}
+	}
+	p.claim(flow.Target, pending, nil)
+	if err != nil {
+		p.fail(syn, flow.Target, err)
+	}
+	select {
+	case conn := <-pending.conn:
+		return conn
+	default:
+		return nil
+	}
+}
+
+// claim ends the handshake of a target and passes conn to it. If only is set, no other handshake is ended.
+func (p *Proxy) claim(target tunnel.Target, only *handshake, conn *net.TCPConn) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pending := p.handshakes[target]
+	if pending == nil || only != nil && pending != only {
+		return false
+	}
+	delete(p.handshakes, target)
+	if conn != nil {
+		pending.conn <- conn
+	}
+	return true
+}
+
+func (p *Proxy) accept(listener *net.TCPListener) {
+	for {
+		conn, err := listener.AcceptTCP()
+		if err != nil {
+			if p.survives(err) {
+				continue
+			}
+			return
+		}
+		source, _ := conn.RemoteAddr().(*net.TCPAddr)
+		destination, _ := conn.LocalAddr().(*net.TCPAddr)
+		if !p.claim(newTarget(networkpb.Protocol_PROTOCOL_TCP, source.AddrPort(), destination.AddrPort()), nil, conn) {
+			_ = conn.SetLinger(0)
+			conn.Close()
+		}
+	}
+}
+
+func newTarget(protocol networkpb.Protocol, source, destination netip.AddrPort) tunnel.Target {
+	unmap := func(a netip.AddrPort) netip.AddrPort { return netip.AddrPortFrom(a.Addr().Unmap(), a.Port()) }
+	return tunnel.Target{Protocol: protocol, Source: unmap(source), Destination: unmap(destination)}
+}
+
+// parseSYN reads the addresses and ports of a TCP packet. It rejects IPv6 extension headers.
+func parseSYN(packet []byte) (tunnel.Target, bool) {
+	var addresses, ports []byte
+	switch {
+	case len(packet) >= 20 && packet[0]>>4 == 4:
+		addresses, ports = packet[12:20], packet[min(int(packet[0]&0xf)*4, len(packet)):]
+	case len(packet) >= 40 && packet[0]>>4 == 6 && packet[6] == router.TCP:
+		addresses, ports = packet[8:40], packet[40:]
+	}
+	if len(ports) < 4 {
+		return tunnel.Target{}, false
+	}
+	source, _ := netip.AddrFromSlice(addresses[:len(addresses)/2])
+	destination, _ := netip.AddrFromSlice(addresses[len(addresses)/2:])
+	return newTarget(networkpb.Protocol_PROTOCOL_TCP,
+		netip.AddrPortFrom(source, binary.BigEndian.Uint16(ports)), netip.AddrPortFrom(destination, binary.BigEndian.Uint16(ports[2:]))), true
+}

@@ -1,0 +1,166 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"github.com/containerd/errdefs"
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// repairPeriod is how often the gateway restores its route and checks its token.
+	repairPeriod = 15 * time.Second
+	apiTimeout   = 10 * time.Second
+)
+
+// Options configure Run. Only Registerer is optional.
+type Options struct {
+	// Pool holds the pod addresses of all Tombolo hosts.
+	Pool []netip.Prefix
+	// Account is the service account that Client authenticates as, and that the nodes accept.
+	Account types.NamespacedName
+	Client  kubernetes.Interface
+	// Ready is called once traffic flows.
+	Ready      func()
+	Clock      clock.WithTickerAndDelayedExecution
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+type gateway struct {
+	Options
+	identity  *peer.Identity
+	directory atomic.Pointer[peer.Directory]
+	hello     atomic.Pointer[networkpb.PeerHello]
+	renewAt   time.Time
+}
+
+// Run serves until ctx is canceled, and then removes everything that it added to the node.
+func Run(ctx context.Context, o Options) (err error) {
+	g := &gateway{Options: o}
+	if g.identity, err = peer.NewIdentity(); err != nil {
+		return err
+	}
+	r, err := router.NewGateway(router.UsableCIDRs(o.Pool))
+	if errors.Is(err, unix.EPERM) {
+		return fmt.Errorf("%w; run the gateway on the host network with the capabilities NET_ADMIN, NET_BIND_SERVICE and SYS_ADMIN", err)
+	} else if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, r.Close()) }()
+	if err := dropSysAdmin(); err != nil {
+		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN", "error", err)
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	changed := make(chan struct{}, 1)
+	watch, err := g.watch(ctx, &running, changed)
+	if err != nil {
+		return err
+	}
+	g.directory.Store(watch.Directory(o.Pool))
+	client := peer.NewClient(peer.ClientOptions{
+		Identity: g.identity, Directory: g.directory.Load, Hello: g.hello.Load, Metrics: tunnel.NewMetrics(o.Registerer), Clock: o.Clock, Logger: o.Logger,
+	})
+	defer client.Close()
+	proxy, err := capture.Start(capture.Options{Namespace: r.Namespace, Open: client.Open, Dropping: g.forgetAttempt, Clock: o.Clock, Logger: o.Logger})
+	if err != nil {
+		return err
+	}
+	defer proxy.Close()
+	if err := r.Attach(); err != nil {
+		return err
+	}
+	o.Logger.Info("Gateway is ready", "pool", networkpb.Strings(o.Pool))
+	o.Ready()
+	ticker := o.Clock.NewTicker(repairPeriod)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+			g.directory.Store(watch.Directory(o.Pool))
+		case <-ticker.C():
+			if err := errors.Join(r.Attach(), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
+				o.Logger.Warn("Failed to maintain the gateway", "error", err)
+			}
+		}
+	}
+}
+
+// forgetAttempt lets kube-proxy select an endpoint again for the client's retransmission. The unanswered conntrack entry would
+// also lead every new connection from the same port to the lost endpoint, for two minutes.
+func (g *gateway) forgetAttempt(t tunnel.Target) {
+	if err := router.ForgetFlow(router.TCP, t.Source, t.Destination); err != nil {
+		g.Logger.Debug("Failed to delete a conntrack entry", "source", t.Source, "destination", t.Destination, "error", err)
+	}
+}
+
+// watch gets the first token and the first list of nodes. It waits for an unreachable API server, but not for missing permissions.
+func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed chan struct{}) (*peer.Watch, error) {
+	for {
+		attempt, cancel := context.WithTimeout(ctx, apiTimeout)
+		watch, err := peer.NewWatch(attempt, g.Client)
+		if cancel(); err == nil {
+			err = g.renewToken(ctx)
+		}
+		switch {
+		case err == nil:
+			watch.Informers().Start(ctx, running, func() {
+				select {
+				case changed <- struct{}{}:
+				default:
+				}
+			})
+			return watch, errors.Join(watch.Informers().AwaitSync(ctx), ctx.Err())
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case errdefs.IsPermissionDenied(err) || errdefs.IsNotFound(err):
+			return nil, fmt.Errorf("%w; the gateway needs list and watch on nodes and on leases in kube-node-lease, and create on the token of its --service-account", err)
+		}
+		g.Logger.Warn("Waiting for the API server", "error", err)
+		g.Clock.Sleep(time.Second)
+	}
+}
+
+// dropSysAdmin removes CAP_SYS_ADMIN from all threads, before the process handles any traffic.
+func dropSysAdmin() error {
+	header, data := &unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, new([2]unix.CapUserData)
+	if err := unix.Capget(header, &data[0]); err != nil {
+		return err
+	}
+	const sysAdmin = 1 << unix.CAP_SYS_ADMIN
+	data[0].Effective &^= sysAdmin
+	data[0].Permitted &^= sysAdmin
+	data[0].Inheritable &^= sysAdmin
+	//nolint:gosec // capset takes pointers
+	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(header)), uintptr(unsafe.Pointer(data)), 0); errno != 0 {
+		return errno
+	}
+	return nil
+}

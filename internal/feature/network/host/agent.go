@@ -1,0 +1,167 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+)
+
+// Runtime is the part of the CRI client that the agent needs.
+type Runtime interface {
+	CNIConfig(ctx context.Context) (cri.CNIConfig, error)
+	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
+	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
+}
+
+// Policy is what the host's owner allows.
+type Policy struct {
+	InstallCNI, Inbound, HostRoutes, HostInbound bool
+	CapturedCIDRs                                []netip.Prefix
+	// NodePort reports whether a NodePort may be served at the host's addresses. If it is nil, none may.
+	NodePort func(port uint16) bool
+}
+
+// Unrestricted is the policy of a host without a policy file.
+var Unrestricted = Policy{
+	InstallCNI: true, Inbound: true, HostRoutes: true, CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
+	HostInbound: true, NodePort: func(uint16) bool { return true },
+}
+
+// Options configure an Agent. Only Program and Registerer are optional.
+type Options struct {
+	RootDir string
+	// Program is the tombolo binary, which becomes the CNI plugin and the DNS standby. Without it, the agent changes nothing.
+	Program string
+	// ReadOnly limits the agent to Inspect and SelfTest.
+	ReadOnly   bool
+	Runtime    Runtime
+	Clock      clock.WithTickerAndDelayedExecution
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Agent manages the host's network on behalf of the node.
+type Agent struct {
+	opts    Options
+	log     *ratelog.Logger
+	metrics *tunnel.Metrics
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	streams, datagrams atomic.Pointer[lane]
+	// inbound is the router while it takes flows from the node.
+	inbound atomic.Pointer[router.Router]
+
+	mu     sync.Mutex
+	config router.Config
+	router *router.Router // nil until Configure needs one
+	plane  *dataPlane     // nil while the cluster network is off
+	// filter is the last one that was applied to router, if filterKnown is set.
+	filter          *networkpb.Filter
+	filterKnown     bool
+	pluginInstalled bool
+	maintaining     bool
+}
+
+// New returns an Agent, which is idle until the node configures it.
+func New(o Options) *Agent {
+	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer)}
+	a.ctx, a.cancel = context.WithCancel(context.Background())
+	return a
+}
+
+// Service returns the agent's NetworkService under the host's policy.
+func (a *Agent) Service(policy Policy) *Service { return &Service{&service{agent: a, policy: policy}} }
+
+// Service is a NetworkService that is ready to be registered.
+type Service struct{ server *service }
+
+// Register adds the service to a gRPC server.
+func (s *Service) Register(server grpc.ServiceRegistrar) {
+	networkpb.RegisterNetworkServiceServer(server, s.server)
+}
+
+// Close resets the flows across the link and leaves the rest of the network running. Stop the gRPC server first.
+func (a *Agent) Close() {
+	a.cancel()
+	a.mu.Lock()
+	if a.plane != nil {
+		a.logFailure(a.plane.setRemote(false))
+	}
+	a.release()
+	a.mu.Unlock()
+	a.running.Wait()
+}
+
+// release stops using the router.
+func (a *Agent) release() {
+	a.stopPlane()
+	if a.router != nil {
+		a.router.Close()
+		a.router, a.filterKnown = nil, false
+	}
+}
+
+func (a *Agent) stopPlane() {
+	if a.plane != nil {
+		a.inbound.Store(nil)
+		a.plane.close()
+		a.plane = nil
+	}
+}
+
+func (a *Agent) logFailure(err error) {
+	if err != nil {
+		a.log.Warn("Failed to maintain the pod network", "error", err)
+	}
+}
+
+// service converts between gRPC and the agent.
+type service struct {
+	networkpb.UnimplementedNetworkServiceServer
+	agent  *Agent
+	policy Policy
+}
+
+func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*networkpb.InspectResponse, error) {
+	resp, err := s.agent.inspect(ctx, s.policy)
+	if err == nil {
+		resp.AcceptsInbound, resp.AcceptsHostInbound, resp.CapturesPorts = s.policy.Inbound, s.policy.Inbound && s.policy.HostInbound, true
+	}
+	return resp, errgrpc.ToGRPC(err)
+}
+
+func (s *service) Configure(ctx context.Context, req *networkpb.ConfigureRequest) (*networkpb.ConfigureResponse, error) {
+	resp, err := s.agent.configure(ctx, req, s.policy)
+	return resp, errgrpc.ToGRPC(explainPermission(err))
+}
+
+func (s *service) StreamTunnel(stream networkpb.NetworkService_StreamTunnelServer) error {
+	return errgrpc.ToGRPC(s.agent.serveTunnel(stream, &s.agent.streams, tunnel.StreamLimits, s.policy))
+}
+
+func (s *service) DatagramTunnel(stream networkpb.NetworkService_DatagramTunnelServer) error {
+	return errgrpc.ToGRPC(s.agent.serveTunnel(stream, &s.agent.datagrams, tunnel.DatagramLimits, s.policy))
+}
+
+func (s *service) SelfTest(stream networkpb.NetworkService_SelfTestServer) error {
+	return errgrpc.ToGRPC(explainPermission(s.agent.selfTest(stream)))
+}

@@ -1,0 +1,231 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+const (
+	// renewPeriod is how often the agent checks the link and renews the remote backends. It is well below router.RemoteTimeout.
+	renewPeriod = time.Second
+	// repairPeriod is how often the agent restores what other software removed from the host.
+	repairPeriod = 15 * time.Second
+)
+
+func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
+	if a.opts.ReadOnly {
+		return nil, fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
+	}
+	podCIDRs, podErr := networkpb.Parse(req.GetPodCidrs(), netip.ParsePrefix)
+	serviceCIDRs, serviceErr := networkpb.Parse(req.GetCluster().GetServiceCidrs(), netip.ParsePrefix)
+	if err := errors.Join(podErr, serviceErr); err != nil {
+		return nil, err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.ctx.Err() != nil {
+		return nil, fmt.Errorf("the host process is shutting down: %w", errdefs.ErrUnavailable)
+	}
+	s, err := a.readSetup(ctx, policy)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case req.GetCluster() != nil && s.captureProblem != "":
+		err = fmt.Errorf("%s: %w", s.captureProblem, errdefs.ErrFailedPrecondition)
+	case s.kind != networkpb.PodNetwork_POD_NETWORK_EXTERNAL:
+		err = a.setUpBuiltIn(s, podCIDRs, serviceCIDRs, policy)
+	case req.GetCluster() != nil:
+		err = a.useRouter(router.Config{RootDir: a.opts.RootDir, Bridge: s.network.Bridge})
+	default:
+		err = a.removeBridgeRouter()
+	}
+	if err != nil || a.router == nil {
+		return &networkpb.ConfigureResponse{}, err
+	}
+	return a.applyRequest(req, policy)
+}
+
+// applyRequest sets the filter and the cluster network of the router.
+func (a *Agent) applyRequest(req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
+	filtered, err := a.applyFilter(req.GetFilter())
+	if err != nil {
+		return nil, err
+	}
+	resp := &networkpb.ConfigureResponse{}
+	if req.GetCluster() == nil {
+		a.stopPlane()
+		err = errors.Join(a.router.ClearCapture(), dnsproxy.StopStandby())
+	} else {
+		resp, err = a.applyCluster(req.GetCluster(), policy)
+	}
+	if err != nil {
+		return nil, err
+	}
+	resp.Filtered = filtered
+	return resp, nil
+}
+
+// setUpBuiltIn installs or updates the built-in pod network. Without podCIDRs, it keeps the installed ones.
+func (a *Agent) setUpBuiltIn(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy) error {
+	if len(podCIDRs) == 0 {
+		podCIDRs = s.network.PodCIDRs
+	}
+	if len(podCIDRs) == 0 {
+		a.release()
+		return nil
+	}
+	changed := !slices.Equal(podCIDRs, s.network.PodCIDRs)
+	if changed {
+		if err := checkInstall(s, podCIDRs, serviceCIDRs, policy); err != nil {
+			return err
+		}
+	}
+	// The configuration is written last: it makes the runtime report NetworkReady.
+	if err := a.useRouter(router.Config{RootDir: a.opts.RootDir, PodCIDRs: podCIDRs}); err != nil {
+		return err
+	}
+	if a.opts.Program != "" && (!a.pluginInstalled || changed || len(s.network.Missing) > 0) {
+		if err := cni.InstallPlugin(s.runtime, a.opts.Program); err != nil {
+			return err
+		}
+		a.pluginInstalled = true
+	}
+	if !changed {
+		return nil
+	}
+	a.opts.Logger.Info("Installing the built-in pod network", "pod_cidrs", networkpb.Strings(podCIDRs), "conf_dir", s.runtime.ConfDir)
+	return cni.InstallConfig(s.runtime, a.opts.RootDir, podCIDRs)
+}
+
+func checkInstall(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy) error {
+	switch {
+	case s.installProblem != "":
+		return fmt.Errorf("%s: %w", s.installProblem, errdefs.ErrFailedPrecondition)
+	case !policy.InstallCNI:
+		return fmt.Errorf("the host policy forbids changing the pod CIDRs: set allow.network.installCNI: %w", errdefs.ErrPermissionDenied)
+	}
+	if err := cni.ValidatePodCIDRs(podCIDRs); err != nil {
+		return fmt.Errorf("%w: %w", err, errdefs.ErrInvalidArgument)
+	}
+	subnets, subnetErr := router.HostSubnets()
+	routes, routeErr := router.HostRoutes()
+	for _, used := range []struct {
+		what     string
+		prefixes []netip.Prefix
+	}{{"the host's subnet", subnets}, {"the host's route to", routes}, {"the Service CIDR", serviceCIDRs}} {
+		for _, cidr := range podCIDRs {
+			if index := slices.IndexFunc(used.prefixes, cidr.Overlaps); index >= 0 && !slices.Contains(s.network.PodCIDRs, cidr) {
+				return fmt.Errorf("pod CIDR %s overlaps %s %s: set another --pod-cidr or --pod-network-pool: %w",
+					cidr, used.what, used.prefixes[index], errdefs.ErrFailedPrecondition)
+			}
+		}
+	}
+	return errors.Join(subnetErr, routeErr)
+}
+
+// useRouter makes config the router's, and starts the periodic maintenance.
+func (a *Agent) useRouter(config router.Config) error {
+	if a.router != nil && a.config.Equal(config) {
+		return nil
+	}
+	r, err := router.Ensure(config)
+	if err != nil {
+		return err
+	}
+	a.release()
+	a.router, a.config = r, config
+	if !a.maintaining {
+		a.maintaining = true
+		a.running.Go(a.maintain)
+	}
+	return nil
+}
+
+// removeBridgeRouter undoes --cluster-network=on. A router of the built-in network stays, because pods may still be attached.
+func (a *Agent) removeBridgeRouter() error {
+	a.release()
+	if current, _ := router.Current(); current.Bridge == "" {
+		return nil
+	}
+	return removeRouter(a.opts.RootDir)
+}
+
+func (a *Agent) maintain() {
+	renew, repair := a.opts.Clock.NewTicker(renewPeriod), a.opts.Clock.NewTicker(repairPeriod)
+	defer renew.Stop()
+	defer repair.Stop()
+	for {
+		select {
+		case <-a.ctx.Done():
+			return
+		case <-renew.C():
+			a.renewRemote()
+		case <-repair.C():
+			a.repair()
+		}
+	}
+}
+
+func (a *Agent) renewRemote() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.plane != nil && a.plane.hasRemoteBackends() {
+		a.logFailure(a.plane.setRemote(a.linkResponds()))
+	}
+}
+
+func (a *Agent) repair() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.router == nil {
+		return
+	}
+	r, err := router.Ensure(a.config)
+	if err == nil {
+		err = errors.Join(r.RepairForwarding(), r.Close())
+	}
+	if err == nil && a.plane != nil {
+		err = errors.Join(a.plane.repair(), dnsproxy.StartStandby(a.opts.Program))
+	}
+	a.logFailure(err)
+}
+
+// RemoveOptions select what Remove removes.
+type RemoveOptions struct {
+	RootDir string
+	// CNI holds containerd's CNI directories. If they are unknown, the usual ones apply.
+	CNI cri.CNIConfig
+}
+
+// Remove deletes the built-in pod network and the cluster network of a root directory. It is idempotent. Pods that still run lose
+// their network, and no host process may be running.
+func Remove(_ context.Context, o RemoveOptions) error {
+	if o.CNI.ConfDir == "" {
+		o.CNI = cri.CNIConfig{ConfDir: "/etc/cni/net.d", BinDirs: []string{"/opt/cni/bin", "/usr/lib/cni"}}
+	}
+	return errors.Join(cni.Uninstall(o.CNI, o.RootDir), explainPermission(removeRouter(o.RootDir)))
+}
+
+func removeRouter(rootDir string) error {
+	if current, err := router.Current(); errors.Is(err, fs.ErrNotExist) || err == nil && current.RootDir != rootDir {
+		return nil
+	}
+	return errors.Join(dnsproxy.StopStandby(), router.ClearRedirects(), router.Remove())
+}

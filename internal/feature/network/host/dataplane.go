@@ -1,0 +1,173 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"errors"
+	"net/netip"
+	"reflect"
+	"slices"
+	"sync/atomic"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// dataPlane is the running cluster network: the proxy, the DNS server and the capture state of the router.
+type dataPlane struct {
+	router   *router.Router
+	proxy    *capture.Proxy
+	resolver *dnsproxy.Resolver
+	dns      *dnsproxy.Server
+	zone     atomic.Pointer[dnsproxy.Zone]
+	// applied is nil before the first update and after a failed one.
+	applied      *router.Capture
+	hostRoutes   []netip.Prefix
+	redirects    router.Redirects
+	redirector   router.Redirector
+	remoteUsable bool
+}
+
+func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networkpb.ConfigureResponse, error) {
+	subnets, err := router.HostSubnets()
+	if err != nil {
+		return nil, err
+	}
+	p, err := makePlan(cluster, surroundings{
+		podCIDRs: a.config.PodCIDRs, subnets: subnets, routes: a.router.Routes,
+		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort,
+	})
+	if err != nil {
+		return nil, err
+	}
+	starting := a.plane == nil
+	if starting {
+		if a.plane, err = a.startPlane(); err != nil {
+			return nil, err
+		}
+	}
+	if err := a.plane.update(p); err != nil {
+		return nil, err
+	}
+	if starting {
+		// The standby may run an older binary. This process already answers the queries.
+		if err := dnsproxy.RestartStandby(a.opts.Program); err != nil {
+			return nil, err
+		}
+	}
+	if policy.Inbound && len(a.config.PodCIDRs) > 0 && a.inbound.Load() == nil {
+		if err := a.router.EnableInbound(); err != nil {
+			p.warn(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
+		} else {
+			a.inbound.Store(a.router)
+		}
+	}
+	if a.plane.hasRemoteBackends() {
+		a.logFailure(a.plane.setRemote(a.linkResponds()))
+	}
+	return &networkpb.ConfigureResponse{DnsServers: networkpb.Strings(p.capture.DNSServers), Warnings: p.warnings, HostRoutes: len(p.hostRoutes) > 0}, nil
+}
+
+func (a *Agent) startPlane() (*dataPlane, error) {
+	proxy, err := capture.Start(capture.Options{Namespace: a.router.Namespace, Open: a.openFlow, Clock: a.opts.Clock, Logger: a.opts.Logger})
+	if err != nil {
+		return nil, err
+	}
+	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}}
+	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
+		Session: func() *tunnel.Session { return a.datagrams.Load().current() },
+		Zone:    d.zone.Load, HostServers: dnsproxy.HostServers, Count: a.metrics.DNSQuery, Clock: a.opts.Clock,
+	})
+	return d, nil
+}
+
+// update applies the parts of a plan that changed. The rules precede the routes, so that newly captured traffic finds them.
+func (d *dataPlane) update(p *plan) (err error) {
+	if previous := d.zone.Load(); !reflect.DeepEqual(previous, &p.zone) {
+		if err := dnsproxy.SaveZone(&p.zone); err != nil {
+			return err
+		}
+		d.zone.Store(&p.zone)
+	}
+	old, next := d.applied, &p.capture
+	all := old == nil
+	if d.applied = nil; all {
+		old = &router.Capture{}
+	}
+	serversChanged := all || !slices.Equal(old.DNSServers, next.DNSServers)
+	if serversChanged {
+		d.closeDNS()
+		if d.dns, err = dnsproxy.Listen(d.router.Namespace, next.DNSServers, d.resolver); err != nil {
+			return err
+		}
+	}
+	if serversChanged || !reflect.DeepEqual(old.Services, next.Services) {
+		if err := d.router.SetCaptureRules(*next); err != nil {
+			return err
+		}
+		if err := d.router.DropStaleUDP(old.Services, next.Services, true); err != nil {
+			return err
+		}
+	}
+	if all || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
+		if err := d.router.SetCaptureRoutes(next.Prefixes, next.Ports...); err != nil {
+			return err
+		}
+	}
+	if all || !slices.Equal(d.hostRoutes, p.hostRoutes) {
+		if err := d.router.SetHostRoutes(p.hostRoutes); err != nil {
+			return err
+		}
+	}
+	if err := d.redirector.Set(p.redirects); err != nil {
+		return err
+	}
+	d.applied, d.hostRoutes, d.redirects = next, p.hostRoutes, p.redirects
+	return nil
+}
+
+// repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
+func (d *dataPlane) repair() error {
+	if d.applied == nil {
+		return nil
+	}
+	err := errors.Join(d.router.SetBridgeRoutes(d.applied.Prefixes, d.applied.Ports), d.redirector.Set(d.redirects))
+	if len(d.hostRoutes) > 0 {
+		err = errors.Join(err, d.router.SetHostRoutes(d.hostRoutes))
+	}
+	return err
+}
+
+func (d *dataPlane) hasRemoteBackends() bool {
+	return d.applied != nil && slices.ContainsFunc(d.applied.Services, func(s router.Service) bool { return s.Remote > 0 })
+}
+
+// setRemote renews the remote backends of Services that also have local ones, or moves their traffic to the local ones.
+func (d *dataPlane) setRemote(usable bool) error {
+	if d.applied == nil || !usable && !d.remoteUsable {
+		return nil
+	}
+	if err := d.router.SetRemote(usable); err != nil {
+		return err
+	}
+	if d.remoteUsable = usable; usable {
+		return nil
+	}
+	return d.router.DropStaleUDP(nil, d.applied.Services, false)
+}
+
+func (d *dataPlane) close() {
+	d.proxy.Close()
+	d.closeDNS()
+}
+
+func (d *dataPlane) closeDNS() {
+	if d.dns != nil {
+		d.dns.Close()
+		d.dns = nil
+	}
+}

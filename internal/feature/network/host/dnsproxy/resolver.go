@@ -1,0 +1,175 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package dnsproxy
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/miekg/dns"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// offlineTTL is the TTL, in seconds, of answers that the cluster DNS did not confirm.
+	offlineTTL = 5
+	// udpSize is the EDNS buffer size that avoids fragmentation.
+	udpSize = 1232
+	// maxQueries bounds the queries that wait for an upstream.
+	maxQueries  = 1024
+	hostTimeout = 2 * time.Second
+)
+
+var errBusy = errors.New("too many queries are waiting")
+
+// Options configure a Resolver. All fields are required.
+type Options struct {
+	// Session returns the current datagram tunnel, or nil.
+	Session func() *tunnel.Session
+	Zone    func() *Zone
+	// HostServers returns the host's nameservers as address:port.
+	HostServers func() []string
+	Count       func(tunnel.DNSResult)
+	Clock       clock.WithTicker
+}
+
+// Resolver is the dns.Handler for the cluster DNS addresses.
+type Resolver struct {
+	opts    Options
+	cache   *cache
+	waiting *shares
+}
+
+// NewResolver returns a Resolver with an empty cache.
+func NewResolver(o Options) *Resolver {
+	return &Resolver{opts: o, cache: newCache(), waiting: newShares(maxQueries)}
+}
+
+// ServeDNS answers one query. The server has already checked that it has exactly one question.
+func (r *Resolver) ServeDNS(w dns.ResponseWriter, query *dns.Msg) {
+	source, _ := netip.ParseAddrPort(w.RemoteAddr().String())
+	server, _ := netip.ParseAddrPort(w.LocalAddr().String())
+	answer, result := r.resolve(query, tunnel.Target{Source: source, Destination: server})
+	r.opts.Count(result)
+	answer.Id, answer.Question, answer.Response, answer.RecursionDesired = query.Id, query.Question, true, query.RecursionDesired
+	size := dns.MinMsgSize
+	if edns := query.IsEdns0(); edns != nil {
+		answer.SetEdns0(udpSize, edns.Do())
+		size = int(edns.UDPSize())
+	}
+	if w.LocalAddr().Network() == "tcp" {
+		size = dns.MaxMsgSize
+	}
+	answer.Truncate(size)
+	_ = w.WriteMsg(answer) // the pod retries
+}
+
+// resolve returns an answer without an OPT record, which the caller may modify.
+func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunnel.DNSResult) {
+	if len(query.Question) != 1 || query.Opcode != dns.OpcodeQuery || query.Question[0].Qtype == dns.TypeAXFR || query.Question[0].Qtype == dns.TypeIXFR {
+		return withCode(dns.RcodeNotImplemented), tunnel.DNSFailed
+	}
+	key := keyOf(query)
+	cached, fresh := r.cache.get(key, r.opts.Clock.Now())
+	if fresh {
+		return cached, tunnel.DNSCached
+	}
+	// Local and stale answers need no upstream, so a query beyond the limit still gets them.
+	err := errBusy
+	if source := target.Source.Addr(); r.waiting.acquire(source) {
+		defer r.waiting.release(source)
+		var answer *dns.Msg
+		answer, err = r.askCluster(key.query(), target)
+		switch {
+		case err != nil:
+		case isFinal(answer):
+			// After an outage, the cluster DNS lacks the host's pods until their EndpointSlices have caught up.
+			if len(answer.Answer) == 0 {
+				if local := r.opts.Zone().answer(key); local != nil && len(local.Answer) > 0 {
+					return local, tunnel.DNSLocal
+				}
+			}
+			r.cache.put(key, answer, r.opts.Clock.Now())
+			return answer, tunnel.DNSForwarded
+		case answer.Rcode == dns.RcodeRefused:
+			return answer, tunnel.DNSForwarded
+		}
+	}
+	return r.fallBack(key, cached, errors.Is(err, errUnreachable))
+}
+
+// fallBack answers a query that the cluster DNS did not answer. stale is the expired answer, or nil. While the cluster DNS is reachable,
+// only its earlier answers and the zone may replace its failure.
+func (r *Resolver) fallBack(k key, stale *dns.Msg, unreachable bool) (*dns.Msg, tunnel.DNSResult) {
+	zone := r.opts.Zone()
+	if answer := zone.answer(k); answer != nil {
+		return answer, tunnel.DNSLocal
+	}
+	var known bool
+	if stale == nil {
+		stale, known = r.cache.related(k, r.opts.Clock.Now())
+	}
+	if stale != nil && !zone.contradicts(k.name, stale) {
+		return stale, tunnel.DNSStale
+	}
+	switch verdict := zone.classify(k); {
+	case !unreachable:
+	case verdict == noName:
+		return withCode(dns.RcodeNameError), tunnel.DNSLocal
+	case verdict == noRecords:
+		return withCode(dns.RcodeSuccess), tunnel.DNSLocal
+	case verdict == external && !known: // a name that the cluster DNS knows may be in a private zone
+		// A cluster can have public addresses, whose names the host's nameservers would deny.
+		if answer := r.askHost(k.query()); answer != nil && (len(answer.Answer) > 0 || !reverseAddress(k.name).IsValid()) {
+			return answer, tunnel.DNSHostResolver
+		}
+	}
+	return withCode(dns.RcodeServerFailure), tunnel.DNSFailed
+}
+
+func withCode(code int) *dns.Msg {
+	return &dns.Msg{MsgHdr: dns.MsgHdr{Rcode: code, RecursionAvailable: true}}
+}
+
+func isFinal(answer *dns.Msg) bool {
+	return answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError
+}
+
+// askHost returns the first final answer of the host's nameservers, or nil.
+func (r *Resolver) askHost(query *dns.Msg) *dns.Msg {
+	for _, server := range r.opts.HostServers() {
+		ctx, cancel := context.WithTimeout(context.Background(), hostTimeout)
+		answer, _, err := (&dns.Client{}).ExchangeContext(ctx, query, server)
+		if err == nil && answer.Truncated {
+			answer, _, err = (&dns.Client{Net: "tcp"}).ExchangeContext(ctx, query, server)
+		}
+		cancel()
+		if err == nil && isFinal(answer) {
+			return withoutOPT(answer)
+		}
+	}
+	return nil
+}
+
+// HostServers returns the nameservers in the host's resolv.conf. Loopback addresses work, because the host sends the queries.
+func HostServers() []string {
+	config, err := dns.ClientConfigFromFile("/etc/resolv.conf")
+	if err != nil {
+		return nil
+	}
+	servers := make([]string, len(config.Servers))
+	for i, server := range config.Servers {
+		servers[i] = net.JoinHostPort(server, config.Port)
+	}
+	return servers
+}
+
+// Canonical returns a name in the form that Zone uses.
+func Canonical(name string) string { return strings.ToLower(dns.Fqdn(name)) }

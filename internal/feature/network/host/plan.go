@@ -1,0 +1,193 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// plan is the cluster state as it applies to this host.
+type plan struct {
+	capture router.Capture
+	// hostRoutes are the captured prefixes that the host's own traffic is routed to.
+	hostRoutes []netip.Prefix
+	redirects  router.Redirects
+	zone       dnsproxy.Zone
+	warnings   []*networkpb.Warning
+}
+
+// surroundings are the host's constraints on a plan.
+type surroundings struct {
+	podCIDRs, subnets, allowed []netip.Prefix
+	hostRoutes                 bool // whether the policy allows them
+	// nodePort is Policy.NodePort.
+	nodePort func(uint16) bool
+	// routes reports whether the router has the IP family of an address.
+	routes func(netip.Addr) bool
+}
+
+// makePlan validates the node's cluster state, and limits it to what the host's policy and networks allow.
+func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
+	cidrs, cidrErr := networkpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
+	endpoints, endpointErr := networkpb.Parse(cluster.GetEndpointAddresses(), netip.ParseAddr)
+	servers, serverErr := networkpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
+	pods, podErr := networkpb.Parse(cluster.GetPodCidrs(), netip.ParsePrefix)
+	if err := errors.Join(cidrErr, endpointErr, serverErr, podErr); err != nil {
+		return nil, err
+	}
+	p := &plan{}
+	for _, cidr := range cidrs {
+		if host.routes(cidr.Addr()) {
+			p.addServiceCIDR(cidr.Masked(), host)
+		}
+	}
+	services := slices.Clone(p.capture.Prefixes)
+	p.addDestinations("pods of other nodes", pods, host)
+	if cluster.GetHostRoutes() {
+		p.addHostRoutes(host)
+	}
+	var singles []netip.Prefix
+	for _, addr := range endpoints {
+		singles = append(singles, router.Single(addr))
+	}
+	p.addDestinations("node addresses or endpoints of headless Services", singles, host)
+	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
+	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
+	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
+	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster)); err != nil {
+		return nil, err
+	}
+	for _, local := range cluster.GetLocalServices() {
+		service, err := parseService(local)
+		switch {
+		case err != nil:
+			return nil, err
+		case service.Frontend.Addr().IsUnspecified():
+			p.addNodePort(service, host)
+		case networkpb.Contains(services, service.Frontend.Addr()),
+			slices.ContainsFunc(p.capture.Ports, func(r router.PortRange) bool { return r.Contains(service.Protocol, service.Frontend) }):
+			p.capture.Services = append(p.capture.Services, service)
+		}
+	}
+	return p, nil
+}
+
+func (p *plan) addZone(cluster *networkpb.Cluster) error {
+	p.zone = dnsproxy.Zone{Domain: dnsproxy.Canonical(cluster.GetDomain()), Names: map[string][]netip.Addr{}, SRV: map[string][]dnsproxy.SRV{}}
+	for _, name := range cluster.GetNames() {
+		addresses, err := networkpb.Parse(name.GetAddresses(), netip.ParseAddr)
+		if err != nil {
+			return err
+		}
+		p.zone.Names[name.GetName()] = addresses
+	}
+	for _, record := range cluster.GetServiceRecords() {
+		if len(p.zone.Names[record.GetTarget()]) > 0 { // a backend that is not ready has no address
+			srv := dnsproxy.SRV{Target: record.GetTarget(), Port: uint16(record.GetPort())} //nolint:gosec // a port
+			p.zone.SRV[record.GetName()] = append(p.zone.SRV[record.GetName()], srv)
+		}
+	}
+	for _, name := range cluster.GetServiceNames() {
+		if p.zone.Services == nil { // it stays nil with an older node
+			p.zone.Services = map[string]bool{}
+		}
+		p.zone.Services[name] = true
+	}
+	return nil
+}
+
+func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {
+	if slices.ContainsFunc(host.podCIDRs, cidr.Overlaps) {
+		p.warn(networkpb.ReasonOverlap, "Service CIDR %s overlaps the host's pod CIDRs %v, so pods cannot reach its Services: set another --pod-cidr or --pod-network-pool", cidr, host.podCIDRs)
+		return
+	}
+	whole := false
+	for _, allowed := range host.allowed {
+		if !allowed.Overlaps(cidr) {
+			continue
+		}
+		if allowed.Bits() <= cidr.Bits() {
+			allowed, whole = cidr, true
+		}
+		p.capture.Prefixes = append(p.capture.Prefixes, allowed)
+	}
+	if !whole {
+		p.warn(networkpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing all of Service CIDR %s: add it to allow.network.capturedCIDRs", cidr)
+	}
+	if index := slices.IndexFunc(host.subnets, cidr.Overlaps); index >= 0 && whole {
+		p.warn(networkpb.ReasonOverlap, "Service CIDR %s overlaps the host's subnet %s: at these addresses, pods reach Services instead of the host's network", cidr, host.subnets[index])
+	}
+}
+
+// addHostRoutes routes the host's own IPv4 traffic to the prefixes that are captured so far. The host's subnets stay reachable.
+func (p *plan) addHostRoutes(host surroundings) {
+	if !host.hostRoutes || len(host.podCIDRs) == 0 {
+		p.warn(networkpb.ReasonClusterNetworkFailed, "Pods with hostNetwork cannot reach the cluster: the host needs the built-in pod network, and allow.network.hostRoutes if it has a policy")
+		return
+	}
+	for _, prefix := range p.capture.Prefixes {
+		if prefix.Addr().Is4() && !slices.ContainsFunc(host.subnets, prefix.Overlaps) && !slices.Contains(p.hostRoutes, prefix) {
+			p.hostRoutes = append(p.hostRoutes, prefix)
+		}
+	}
+}
+
+// addDestinations captures the prefixes that the policy allows and that overlap none of the host's own networks.
+func (p *plan) addDestinations(what string, prefixes []netip.Prefix, host surroundings) {
+	shadowing, denied := map[netip.Prefix]bool{}, false
+	for _, prefix := range prefixes {
+		prefix = prefix.Masked()
+		addr := prefix.Addr()
+		switch index := slices.IndexFunc(host.subnets, prefix.Overlaps); {
+		case !addr.IsGlobalUnicast() || !host.routes(addr) || slices.ContainsFunc(host.podCIDRs, prefix.Overlaps):
+		case index >= 0:
+			shadowing[host.subnets[index]] = true
+		case !networkpb.Covers(host.allowed, prefix):
+			denied = true
+		default:
+			p.capture.Prefixes = append(p.capture.Prefixes, prefix)
+		}
+	}
+	for _, subnet := range slices.SortedFunc(maps.Keys(shadowing), netip.Prefix.Compare) {
+		p.warn(networkpb.ReasonOverlap, "Some %s lie in the host's subnet %s: at these addresses, pods reach the host's network instead of the cluster", what, subnet)
+	}
+	if denied {
+		p.warn(networkpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing some %s: add their CIDRs to allow.network.capturedCIDRs", what)
+	}
+}
+
+func (p *plan) warn(reason, format string, args ...any) {
+	p.warnings = append(p.warnings, &networkpb.Warning{Reason: reason, Message: fmt.Sprintf(format, args...)})
+}
+
+func parseService(local *networkpb.LocalService) (router.Service, error) {
+	addresses, err := networkpb.Parse(append([]string{local.GetFrontend()}, local.GetBackends()...), netip.ParseAddrPort)
+	if err != nil {
+		return router.Service{}, err
+	}
+	s := router.Service{
+		Protocol: router.TCP, Frontend: addresses[0], Backends: addresses[1:], Remote: local.GetRemoteBackends(),
+		Affinity: time.Duration(local.GetAffinitySeconds()) * time.Second,
+	}
+	if local.GetProtocol() == networkpb.Protocol_PROTOCOL_UDP {
+		s.Protocol = router.UDP
+	}
+	if len(s.Backends) == 0 || slices.ContainsFunc(s.Backends, func(b netip.AddrPort) bool {
+		return b.Addr().Is4() != s.Frontend.Addr().Is4() || !b.Addr().IsGlobalUnicast()
+	}) {
+		return s, fmt.Errorf("the backends of %s must be unicast addresses of its IP family: %w", s.Frontend, errdefs.ErrInvalidArgument)
+	}
+	return s, nil
+}

@@ -1,0 +1,85 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/containerd/errdefs"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+func parsePrefixes(text string) (all []netip.Prefix) {
+	for field := range strings.FieldsSeq(text) {
+		all = append(all, netip.MustParsePrefix(field))
+	}
+	return all
+}
+
+func TestPlanFollowsPolicyAndHostNetworks(t *testing.T) {
+	const all, denied, overlap = "0.0.0.0/0 ::/0", networkpb.ReasonClusterNetworkFailed, networkpb.ReasonOverlap
+	cluster := &networkpb.Cluster{
+		ServiceCidrs: []string{"10.96.0.0/12", "fd00:96::/112"}, DnsServers: []string{"10.96.0.10", "192.0.2.53"},
+		EndpointAddresses: []string{"10.244.1.1", "127.0.0.1", "169.254.1.1", "fd00::1"},
+		LocalServices:     []*networkpb.LocalService{{Frontend: "10.96.0.5:80", Backends: []string{"10.251.0.2:80"}}},
+	}
+	for name, tc := range map[string]struct {
+		allowed, subnets, podCIDRs, captured string
+		// served is true if the DNS server and the local Service in 10.96.0.0/24 remain.
+		served   bool
+		warnings []string
+	}{
+		"everything allowed":    {allowed: all, captured: "10.96.0.0/12 10.244.1.1/32", served: true},
+		"silent policy":         {warnings: []string{denied, denied}},
+		"only Services":         {allowed: "10.96.0.0/12", captured: "10.96.0.0/12", served: true, warnings: []string{denied}},
+		"part of the Services":  {allowed: "10.97.0.0/16 10.244.0.0/16", captured: "10.97.0.0/16 10.244.1.1/32", warnings: []string{denied}},
+		"Services over subnet":  {allowed: all, subnets: "10.96.0.0/24", captured: "10.96.0.0/12 10.244.1.1/32", served: true, warnings: []string{overlap}},
+		"subnet over endpoints": {allowed: all, subnets: "10.244.1.0/24", captured: "10.96.0.0/12", served: true, warnings: []string{overlap}},
+		"pods over Services":    {allowed: all, podCIDRs: "10.100.0.0/24", captured: "10.244.1.1/32", warnings: []string{overlap}},
+		"pods over endpoints":   {allowed: all, podCIDRs: "10.244.1.0/24", captured: "10.96.0.0/12", served: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, err := makePlan(cluster, surroundings{
+				allowed: parsePrefixes(tc.allowed), subnets: parsePrefixes(tc.subnets), podCIDRs: parsePrefixes(tc.podCIDRs), routes: netip.Addr.Is4,
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !slices.Equal(slices.SortedFunc(slices.Values(parsePrefixes(tc.captured)), netip.Prefix.Compare), p.capture.Prefixes) {
+				t.Errorf("captured = %v, want %s", p.capture.Prefixes, tc.captured)
+			}
+			want := 0
+			if tc.served {
+				want = 1
+			}
+			if len(p.capture.DNSServers) != want || len(p.capture.Services) != want {
+				t.Errorf("DNS servers = %v, Services = %v, want %d of each", p.capture.DNSServers, p.capture.Services, want)
+			}
+			if !slices.EqualFunc(p.warnings, tc.warnings, func(w *networkpb.Warning, reason string) bool { return w.GetReason() == reason }) {
+				t.Errorf("warnings = %v, want %v", p.warnings, tc.warnings)
+			}
+		})
+	}
+}
+
+func TestPlanRejectsInvalidState(t *testing.T) {
+	backends := func(addresses ...string) *networkpb.Cluster {
+		return &networkpb.Cluster{LocalServices: []*networkpb.LocalService{{Frontend: "10.96.0.5:80", Backends: addresses}}}
+	}
+	for _, cluster := range []*networkpb.Cluster{
+		{ServiceCidrs: []string{"10.96.0.0"}},
+		{EndpointAddresses: []string{"pod"}},
+		{DnsServers: []string{"10.96.0.10:53"}},
+		{Names: []*networkpb.Name{{Addresses: []string{"pod"}}}},
+		backends(), backends("127.0.0.1:80"), backends("169.254.1.1:80"), backends("[fd00::1]:80"),
+	} {
+		if _, err := makePlan(cluster, surroundings{routes: netip.Addr.Is4}); !errdefs.IsInvalidArgument(err) {
+			t.Errorf("makePlan(%v) = %v, want InvalidArgument", cluster, err)
+		}
+	}
+}

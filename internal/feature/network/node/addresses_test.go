@@ -1,0 +1,201 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// reporter is a host that reports what a test sets, and the node that it reports to.
+type reporter struct {
+	networkpb.NetworkServiceClient
+	*Controller
+	t         *testing.T
+	report    *report
+	node      *v1.Node
+	pods      []*v1.Pod
+	hostIPs   []string
+	refreshes int
+	events    []string
+}
+
+func (r *reporter) Inspect(context.Context, *networkpb.InspectRequest, ...grpc.CallOption) (*report, error) {
+	if r.report == nil {
+		return nil, errors.New("unreadable CNI configuration")
+	}
+	return r.report, nil
+}
+
+func (*reporter) Configure(context.Context, *networkpb.ConfigureRequest, ...grpc.CallOption) (*networkpb.ConfigureResponse, error) {
+	return &networkpb.ConfigureResponse{}, nil
+}
+
+func newReporter(t *testing.T, settings Settings, host *report) *reporter {
+	t.Helper()
+	r := &reporter{t: t, report: host, node: node("a", "1")}
+	settings.Mode = Off
+	var err error
+	r.Controller, err = New(Options{
+		Settings: settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r, Client: cluster(),
+		Pods: func() []*v1.Pod { return r.pods }, HostIPs: func() []string { return r.hostIPs }, HostIPsChanged: func() { r.refreshes++ },
+		HostDown: func() (never time.Time) { return never }, Event: func(_, reason, _ string) { r.events = append(r.events, reason) },
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.running.Wait)
+	return r
+}
+
+func (r *reporter) sync() {
+	r.t.Helper()
+	if err := r.reconcile(r.t.Context()); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// expect checks the addresses for the pod with the UID "pod".
+func (r *reporter) expect(accepted, rejected string) {
+	r.t.Helper()
+	for ip := range strings.FieldsSeq(accepted) {
+		if err := r.CheckPodIP("pod", netip.MustParseAddr(ip)); err != nil {
+			r.t.Errorf("%s is rejected: %v", ip, err)
+		}
+	}
+	for ip := range strings.FieldsSeq(rejected) {
+		if err := r.CheckPodIP("pod", netip.MustParseAddr(ip)); err == nil || errdefs.IsUnavailable(err) {
+			r.t.Errorf("%s: got %v, want a rejection", ip, err)
+		}
+	}
+}
+
+func prefixes(texts ...string) []netip.Prefix {
+	parsed, _ := networkpb.Parse(texts, netip.ParsePrefix)
+	return parsed
+}
+
+func builtInHost(cidrs ...string) *report {
+	return &report{PodNetwork: networkpb.PodNetwork_POD_NETWORK_BUILT_IN, PodCidrs: cidrs}
+}
+
+func podAt(ip string) []*v1.Pod {
+	return []*v1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}}
+}
+
+func TestPodIPMustBeInThePodCIDRs(t *testing.T) {
+	r := newReporter(t, Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
+	r.sync()
+	r.pods = podAt("10.251.2.5")
+	const outside = "10.251.3.5 10.244.1.5 127.0.0.1 169.254.169.254 ::ffff:10.251.3.5 fd00::5"
+	r.expect("10.251.2.5 10.251.2.6", outside)
+	r.report = builtInHost("10.0.0.0/8", "fd00::/8")
+	r.sync()
+	r.expect("10.251.2.5", outside)
+}
+
+func TestFailedClaimDoesNotLetTheHostChoose(t *testing.T) {
+	host := builtInHost("10.244.1.0/24")
+	host.Subnets = []string{"10.251.0.0/16"}
+	r := newReporter(t, Settings{Pool: smallPool}, host)
+	r.sync()
+	r.expect("", "10.244.1.5")
+}
+
+func TestPodIPBeforeThePodCIDRsAreKnown(t *testing.T) {
+	r := newReporter(t, Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
+	r.node, r.pods = nil, podAt("10.251.2.5")
+	r.sync()
+	r.expect("10.251.2.5", "")
+	if err := r.CheckPodIP("new", netip.MustParseAddr("10.251.2.6")); !errdefs.IsUnavailable(err) {
+		t.Errorf("got %v, want Unavailable", err)
+	}
+	r.node = node("a", "1")
+	r.sync()
+	if r.expect("10.251.2.6", ""); r.refreshes != 1 {
+		t.Errorf("the pods were refreshed %d times, want once", r.refreshes)
+	}
+}
+
+func TestOldPodCIDRStaysWhileTheHostHasIt(t *testing.T) {
+	r := newReporter(t, Settings{PodCIDRs: prefixes("10.251.9.0/24")}, builtInHost("10.251.2.0/24"))
+	r.sync()
+	r.expect("10.251.9.5", "10.251.2.5")
+	r.pods = podAt("10.251.2.5")
+	r.expect("10.251.2.5", "")
+	r.sync()
+	r.pods = nil
+	r.sync()
+	r.expect("10.251.2.6", "10.251.3.5")
+	r.report = builtInHost("10.251.9.0/24")
+	r.sync()
+	r.expect("10.251.9.5", "10.251.2.6")
+}
+
+func TestPodIPOfTheHostsOwnCNI(t *testing.T) {
+	external := &report{PodNetwork: networkpb.PodNetwork_POD_NETWORK_EXTERNAL}
+	r := newReporter(t, Settings{Pool: smallPool}, external)
+	r.pods = podAt("10.251.1.9")
+	r.sync()
+	r.expect("10.88.0.5 10.244.1.5 fd00::5 10.251.1.9", "10.251.1.5 127.0.0.1 169.254.169.254 224.0.0.1")
+	ordinary, tombolo := node("b", "2"), node("c", "3")
+	ordinary.Spec.PodCIDRs, tombolo.Spec.PodCIDRs = []string{"10.244.1.0/24"}, []string{"10.244.2.0/24"}
+	tombolo.Status.NodeInfo.KubeletVersion = "v1.37.2-tombolo.1"
+	r.setOtherNodes(prefixes("10.251.1.0/24"), []*v1.Node{ordinary, tombolo})
+	r.expect("10.244.2.5", "10.244.1.5 10.251.1.9")
+
+	r = newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.88.0.0/16")}, external)
+	r.sync()
+	r.expect("10.88.0.5", "10.244.1.5")
+}
+
+func TestHostThatCannotBeInspectedKeepsItsCNI(t *testing.T) {
+	r := newReporter(t, Settings{Pool: smallPool}, nil)
+	if err := r.reconcile(t.Context()); err == nil {
+		t.Fatal("the reconciliation succeeded")
+	}
+	r.expect("10.88.0.5", "10.251.2.5")
+	r.report = builtInHost("10.251.2.0/24")
+	r.sync()
+	r.report = nil
+	if err := r.reconcile(t.Context()); err == nil {
+		t.Fatal("the reconciliation succeeded")
+	}
+	r.expect("10.251.2.5", "10.88.0.5")
+}
+
+func TestHostIPsAreBounded(t *testing.T) {
+	r := newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.0.0.0/8")}, builtInHost("10.251.2.0/24"))
+	expect := func(want ...string) {
+		t.Helper()
+		if got := r.HostIPs(); !slices.Equal(got, want) {
+			t.Errorf("HostIPs() = %v, want %v", got, want)
+		}
+	}
+	r.hostIPs = []string{"10.251.1.5", "2001:db8::5"}
+	expect()
+	r.sync()
+	if expect("10.251.1.5"); !slices.Contains(r.events, ReasonInvalidHostIP) {
+		t.Errorf("got the events %v", r.events)
+	}
+	r.setOtherNodes(prefixes("10.251.1.0/24"), nil)
+	expect()
+	r.opts.HostIPsConfigured = true
+	expect(r.hostIPs...)
+}

@@ -1,0 +1,79 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"hash/fnv"
+	"math/big"
+	"net/netip"
+	"slices"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// The default pools. The IPv6 pool applies in a cluster with an IPv6 Service CIDR.
+var (
+	DefaultPool     = netip.MustParsePrefix("10.251.0.0/16")
+	defaultIPv6Pool = netip.MustParsePrefix("fd74:6f6d:626f::/48")
+)
+
+// maxBlockBits limits the search in a huge pool to its first 65,536 blocks.
+const maxBlockBits = 16
+
+// ValidatePool checks the CIDRs of Settings.Pool.
+func ValidatePool(pool []netip.Prefix) error {
+	for _, cidr := range pool {
+		if cidr.Bits() > networkpb.BlockLength(cidr) {
+			return fmt.Errorf("%s is smaller than a node's block: use a prefix length of at most %d", cidr, networkpb.BlockLength(cidr))
+		}
+	}
+	return cni.ValidatePodCIDRs(pool)
+}
+
+// WholePool returns every CIDR from which a node with that pool can claim a block.
+func WholePool(pool []netip.Prefix) []netip.Prefix {
+	if slices.ContainsFunc(pool, func(p netip.Prefix) bool { return p.Addr().Is6() }) {
+		return pool
+	}
+	return append(slices.Clone(pool), defaultIPv6Pool)
+}
+
+// effectivePool adds the default IPv6 pool in a cluster with IPv6 Services, and drops IPv6 on a host without it.
+func effectivePool(pool, serviceCIDRs []netip.Prefix, hostHasIPv6 bool) []netip.Prefix {
+	isIPv6 := func(p netip.Prefix) bool { return p.Addr().Is6() }
+	switch {
+	case !hostHasIPv6 && len(pool) > 1:
+		return slices.DeleteFunc(slices.Clone(pool), isIPv6)
+	case hostHasIPv6 && !slices.ContainsFunc(pool, isIPv6) && slices.ContainsFunc(serviceCIDRs, isIPv6):
+		return append(slices.Clone(pool), defaultIPv6Pool)
+	}
+	return pool
+}
+
+// candidates yields the blocks of a pool in the order in which a node tries them. The host's current block comes first. The search
+// then starts at a position that depends on the node's name, so that nodes that start together rarely compete.
+func candidates(pool netip.Prefix, node string, current, avoid []netip.Prefix) func(func(netip.Prefix) bool) {
+	return func(yield func(netip.Prefix) bool) {
+		length := networkpb.BlockLength(pool)
+		for _, block := range current {
+			if block.Bits() == length && block == block.Masked() && pool.Contains(block.Addr()) && !yield(block) {
+				return
+			}
+		}
+		hash := fnv.New32a()
+		hash.Write([]byte(node))
+		count := int64(1) << min(length-pool.Bits(), maxBlockBits)
+		for i := range count {
+			bytes := pool.Addr().AsSlice()
+			offset := big.NewInt((int64(hash.Sum32()) + i) % count)
+			offset.Lsh(offset, uint(pool.Addr().BitLen()-length))
+			addr, _ := netip.AddrFromSlice(offset.Add(offset, new(big.Int).SetBytes(bytes)).FillBytes(bytes))
+			if block := netip.PrefixFrom(addr, length); !slices.ContainsFunc(avoid, block.Overlaps) && !yield(block) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,133 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"maps"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// sourceMaxAge is how long the list of pod IPs is trusted.
+	sourceMaxAge = time.Second
+	// A node that has just started may not have observed a pod yet, so an unknown source is looked up again for a while.
+	sourceRetries     = 30
+	sourceRetryPeriod = 100 * time.Millisecond
+)
+
+// Dialer authorizes flows and connects them to endpoints.
+type Dialer struct {
+	// ToHost and ToPeer open a flow to a pod on this node's host and on another host. A table with PodCIDRs or Peers needs them.
+	ToHost, ToPeer func(tunnel.Target) (*tunnel.Flow, error)
+
+	podIPs   func() []netip.Addr
+	clock    clock.Clock
+	table    atomic.Pointer[services.Table]
+	policies atomic.Pointer[netpolicy.Evaluator] // nil if NetworkPolicy is not enforced
+
+	mu        sync.Mutex
+	sources   []netip.Addr
+	sourcesAt time.Time
+	sticky    map[client]stickiness
+	endpoints map[*tunnel.Flow]netip.AddrPort // of the open flows
+}
+
+// client is a pod as the client of one Service port.
+type client struct {
+	source      netip.Addr
+	destination services.Destination
+}
+
+type stickiness struct {
+	endpoint netip.AddrPort
+	expires  time.Time
+}
+
+// NewDialer returns a Dialer whose clients must retry until it has a table. podIPs returns the IPs of the node's running pods.
+func NewDialer(podIPs func() []netip.Addr, clk clock.Clock) *Dialer {
+	d := &Dialer{podIPs: podIPs, clock: clk, sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}}
+	d.table.Store(&services.Table{})
+	return d
+}
+
+// SetTable sets the destinations of new flows.
+func (d *Dialer) SetTable(table *services.Table) { d.table.Store(table) }
+
+// SetPolicies sets the NetworkPolicies for new flows.
+func (d *Dialer) SetPolicies(policies *netpolicy.Evaluator) { d.policies.Store(policies) }
+
+func destinationOf(flow *tunnel.Flow) services.Destination {
+	return services.Destination{Protocol: flow.Protocol, Address: flow.Destination}
+}
+
+func (d *Dialer) isPod(source netip.Addr) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	// A miss refreshes the list sooner, because a new pod's first flow must not wait.
+	if age := d.clock.Since(d.sourcesAt); age > sourceMaxAge || age > time.Millisecond && !slices.Contains(d.sources, source) {
+		d.sources, d.sourcesAt = d.podIPs(), d.clock.Now()
+	}
+	return slices.Contains(d.sources, source)
+}
+
+// pick chooses an endpoint at random, or the pod's previous one if the Service has session affinity.
+func (d *Dialer) pick(flow *tunnel.Flow, backends services.Backends) netip.AddrPort {
+	endpoint := backends.Addresses[rand.N(len(backends.Addresses))] //nolint:gosec // load balancing
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if backends.Affinity > 0 {
+		key, now := client{flow.Source.Addr(), destinationOf(flow)}, d.clock.Now()
+		if previous := d.sticky[key]; now.Before(previous.expires) && slices.Contains(backends.Addresses, previous.endpoint) {
+			endpoint = previous.endpoint
+		}
+		d.sticky[key] = stickiness{endpoint, now.Add(backends.Affinity)}
+	}
+	d.endpoints[flow] = endpoint
+	return endpoint
+}
+
+func (d *Dialer) forget(flow *tunnel.Flow) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	delete(d.endpoints, flow)
+}
+
+// Prune ends the flows of pods that are gone, and the UDP flows whose endpoint is gone so that the next datagram gets another.
+// TCP connections outlive their endpoint's removal, as they do with kube-proxy, and so do UDP flows to a pod's own address.
+func (d *Dialer) Prune() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.endpoints) == 0 && len(d.sticky) == 0 {
+		return
+	}
+	now, table, running := d.clock.Now(), d.table.Load(), map[netip.Addr]bool{}
+	for _, ip := range d.podIPs() {
+		running[ip] = true
+	}
+	gone := func(c client) bool {
+		return !isListener(c.destination) && !running[c.source] && !isHost(table, c.source)
+	}
+	maps.DeleteFunc(d.sticky, func(c client, s stickiness) bool { return gone(c) || now.After(s.expires) })
+	for flow, endpoint := range d.endpoints {
+		if gone(client{flow.Source.Addr(), destinationOf(flow)}) {
+			flow.AbortIfIdle(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+		} else if flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && endpoint != flow.Destination {
+			if backends, _ := lookup(table, destinationOf(flow)); !slices.Contains(backends.Addresses, endpoint) {
+				flow.Abort(networkpb.Reason_REASON_UNSPECIFIED)
+			}
+		}
+	}
+}

@@ -1,0 +1,133 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"net"
+	"net/netip"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// Serve handles a flow from the host until it ends.
+func (d *Dialer) Serve(flow *tunnel.Flow) {
+	source := flow.Source.Addr()
+	switch {
+	case !d.await(flow.Context(), func() bool { return isHost(d.table.Load(), source) || d.isPod(source) && d.policyKnows(source) }):
+		flow.Abort(d.unknown(source, networkpb.Reason_REASON_UNKNOWN_SOURCE))
+	case isListener(destinationOf(flow)):
+		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
+	default:
+		d.serveService(flow)
+	}
+}
+
+// ServePeer handles a flow from a gateway or another node, whose source is already verified. It reaches only this node's pods.
+func (d *Dialer) ServePeer(flow *tunnel.Flow) {
+	if !networkpb.Contains(d.table.Load().PodCIDRs, flow.Destination.Addr()) {
+		flow.Abort(d.unknown(flow.Destination.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+		return
+	}
+	d.forward(flow, flow.Destination)
+}
+
+// unknown returns the reason for a flow whose pod is not known to run. A process that has just started may only lack its table or
+// its first observation of the pod, so the client must retry instead of being refused.
+func (d *Dialer) unknown(pod netip.Addr, reason networkpb.Reason) networkpb.Reason {
+	if table := d.table.Load(); table.Cluster == nil || table.Reported(pod) {
+		return networkpb.Reason_REASON_LINK_DOWN
+	}
+	return reason
+}
+
+// isListener reports whether a flow arrived at a port of the node process. Such a destination has no address.
+func isListener(d services.Destination) bool { return d.Address.Addr() == netip.IPv4Unspecified() }
+
+func lookup(table *services.Table, d services.Destination) (services.Backends, bool) {
+	if isListener(d) {
+		backends, ok := table.Listeners[services.Port{Protocol: d.Protocol, Number: d.Address.Port()}]
+		return backends, ok
+	}
+	return table.Lookup(d)
+}
+
+// isHost reports whether addr is the source of the host's own connections, and those may reach the cluster.
+func isHost(table *services.Table, addr netip.Addr) bool {
+	return table.Cluster.GetHostRoutes() && table.IsHost(addr)
+}
+
+// serveService selects an endpoint for the flow's destination.
+func (d *Dialer) serveService(flow *tunnel.Flow) {
+	backends, known := lookup(d.table.Load(), destinationOf(flow))
+	switch {
+	case !known:
+		flow.Abort(d.unknown(netip.Addr{}, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+	case len(backends.Addresses) == 0:
+		flow.Abort(networkpb.Reason_REASON_NO_ENDPOINTS)
+	default:
+		defer d.forget(flow)
+		d.forward(flow, d.pick(flow, backends))
+	}
+}
+
+// forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, through another node, or directly.
+func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
+	table, next := d.table.Load(), tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
+	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
+	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
+	switch {
+	case toHost && !isKubelet && !table.HostPortOpen(services.Port{Protocol: flow.Protocol, Number: endpoint.Port()}):
+		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
+	case local && !toHost && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
+		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+	case !d.allowed(flow.Context(), table, next):
+		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
+	case isKubelet:
+		flow.Connect(net.Dialer{}, kubeletAPI)
+	case local:
+		flow.Forward(d.ToHost, next)
+	case networkpb.Contains(table.Peers, endpoint.Addr()):
+		// A peer accepts only this node's own addresses, so a client of a NodePort is masqueraded, as it is by kube-proxy.
+		for _, cidr := range table.PodCIDRs {
+			if cidr.Addr().Is4() == endpoint.Addr().Is4() && !cidr.Contains(flow.Source.Addr()) {
+				next.Source = netip.AddrPortFrom(router.HostAddress(cidr), flow.Source.Port())
+			}
+		}
+		flow.Forward(d.ToPeer, next)
+	default:
+		flow.Connect(net.Dialer{}, endpoint)
+	}
+}
+
+// policyKnows reports whether the NetworkPolicies of a pod on this node can be evaluated, or need not be.
+func (d *Dialer) policyKnows(pod netip.Addr) bool {
+	policies := d.policies.Load()
+	return policies == nil || policies.Knows(pod)
+}
+
+func (d *Dialer) allowed(ctx context.Context, table *services.Table, t tunnel.Target) (allowed bool) {
+	source := t.Source.Addr()
+	// A new pod on another host can connect before its status has reached this node, so its denial waits for that status.
+	d.await(ctx, func() bool {
+		policies := d.policies.Load()
+		allowed = policies == nil || policies.Allows(t.Protocol, source, t.Destination)
+		return allowed || policies.Knows(source) || !networkpb.Contains(table.Peers, source)
+	})
+	return allowed
+}
+
+// await polls a condition for a few seconds, and reports whether it came true.
+func (d *Dialer) await(ctx context.Context, done func() bool) bool {
+	for attempt := 0; !done(); attempt++ {
+		if attempt == sourceRetries || ctx.Err() != nil {
+			return false
+		}
+		d.clock.Sleep(sourceRetryPeriod)
+	}
+	return true
+}

@@ -1,0 +1,190 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/netip"
+	"strconv"
+	"sync"
+	"time"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// listenErrorDelay keeps a persistent socket error from spinning a loop.
+	listenErrorDelay = 100 * time.Millisecond
+	// The kernel has already accepted a client's connection, so the connection waits for a link that is down, for up to linkWait.
+	linkWait        = time.Minute
+	linkRetryPeriod = 500 * time.Millisecond
+)
+
+// listeners serves the NodePorts and the exposed ports. Their connections enter an in-memory tunnel, so that they have the same limits
+// and take the same paths as all other flows.
+type listeners struct {
+	opts    *Options
+	accept  func(*tunnel.Flow)
+	running *sync.WaitGroup
+
+	// entries holds one tunnel per protocol, so that a flood of datagrams cannot use up the flows of a webhook.
+	entries map[networkpb.Protocol]*tunnel.Session
+	// open holds nil for a port that could not be opened. Each sync tries it again.
+	open map[services.Port]io.Closer
+}
+
+// sync opens and closes ports. Established TCP connections continue.
+func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Backends) {
+	for port, socket := range l.open {
+		if _, wanted := want[port]; !wanted {
+			if delete(l.open, port); socket != nil {
+				socket.Close()
+			}
+		}
+	}
+	for port := range want {
+		previous, tried := l.open[port]
+		if previous != nil {
+			continue
+		}
+		socket, err := l.listen(ctx, port)
+		if l.open[port] = socket; err != nil && !tried {
+			l.opts.Logger.Warn("Failed to listen for a Service", "protocol", port.Protocol.Network(), "port", port.Number, "error", err)
+		}
+	}
+}
+
+func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, error) {
+	if l.entries[port.Protocol] == nil {
+		near, far := tunnel.Pipe(ctx)
+		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.opts.Clock}
+		l.entries[port.Protocol] = tunnel.NewSession(near, o)
+		o.Accept = l.accept
+		for _, session := range []*tunnel.Session{l.entries[port.Protocol], tunnel.NewSession(far, o)} {
+			l.running.Go(func() {
+				_ = session.Run(ctx) // ends only with ctx
+				session.Wait()
+			})
+		}
+	}
+	// A UDP socket on a wildcard address could reply from another address than the client used.
+	address := net.JoinHostPort(l.opts.NodeIP().String(), strconv.Itoa(int(port.Number)))
+	entry := l.entries[port.Protocol]
+	open := func(client netip.AddrPort) (*tunnel.Flow, error) {
+		return entry.Open(tunnel.Target{
+			Protocol: port.Protocol, Source: netip.AddrPortFrom(client.Addr().Unmap().WithZone(""), client.Port()),
+			Destination: netip.AddrPortFrom(netip.IPv4Unspecified(), port.Number),
+		})
+	}
+	config := net.ListenConfig{KeepAlive: time.Minute}
+	if port.Protocol == networkpb.Protocol_PROTOCOL_UDP {
+		conn, err := config.ListenPacket(ctx, "udp", address)
+		if err != nil {
+			return nil, err
+		}
+		l.running.Go(func() { l.serveUDP(conn.(*net.UDPConn), open) }) //nolint:errcheck // the network is UDP
+		return conn, nil
+	}
+	listener, err := config.Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	l.running.Go(func() { l.serveTCP(ctx, listener.(*net.TCPListener), open) }) //nolint:errcheck // the network is TCP
+	return listener, nil
+}
+
+// survives reports whether a socket is still open after an error.
+func (l *listeners) survives(err error) bool {
+	if errors.Is(err, net.ErrClosed) {
+		return false
+	}
+	l.opts.Clock.Sleep(listenErrorDelay)
+	return true
+}
+
+// opener starts the flow of a client.
+type opener func(client netip.AddrPort) (*tunnel.Flow, error)
+
+func (l *listeners) serveTCP(ctx context.Context, listener *net.TCPListener, open opener) {
+	for {
+		conn, err := listener.AcceptTCP()
+		if err != nil {
+			if l.survives(err) {
+				continue
+			}
+			return
+		}
+		l.running.Go(func() {
+			client, _ := conn.RemoteAddr().(*net.TCPAddr)
+			if flow := l.connect(ctx, client.AddrPort(), open); flow != nil {
+				flow.RelayTCP(conn)
+				return
+			}
+			_ = conn.SetLinger(0)
+			conn.Close()
+		})
+	}
+}
+
+// connect returns a TCP flow that an endpoint has accepted, or nil. Each attempt selects an endpoint again.
+func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open opener) *tunnel.Flow {
+	for start := l.opts.Clock.Now(); ; {
+		flow, err := open(client)
+		if err != nil {
+			return nil
+		}
+		if err = flow.AwaitConfirmation(); err == nil {
+			return flow
+		}
+		retry := errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) && ctx.Err() == nil && l.opts.Clock.Since(start) < linkWait
+		if retry {
+			l.opts.Clock.Sleep(linkRetryPeriod) // the flow is not closed yet, so the flow limits bound the waiting connections
+		}
+		if flow.Close(); !retry {
+			return nil
+		}
+	}
+}
+
+func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
+	var mu sync.Mutex
+	flows := map[netip.AddrPort]*tunnel.Flow{}
+	buffer := make([]byte, 64<<10)
+	for {
+		n, client, err := conn.ReadFromUDPAddrPort(buffer)
+		if err != nil {
+			if l.survives(err) {
+				continue
+			}
+			return // the flows end when they are idle
+		}
+		mu.Lock()
+		flow := flows[client]
+		if flow == nil || flow.Context().Err() != nil {
+			if flow, err = open(client); err == nil {
+				flows[client] = flow
+				l.running.Go(func() {
+					defer flow.Close()
+					for reply, err := flow.Receive(); err == nil; reply, err = flow.Receive() {
+						_, _ = conn.WriteToUDPAddrPort(reply, client) // a datagram may be lost
+					}
+					mu.Lock()
+					defer mu.Unlock()
+					if flows[client] == flow {
+						delete(flows, client)
+					}
+				})
+			}
+		}
+		if mu.Unlock(); flow != nil {
+			flow.Offer(bytes.Clone(buffer[:n]))
+		}
+	}
+}

@@ -1,0 +1,56 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"errors"
+	"io"
+	"net"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+func TestListenerWaitsForTheLinkButNotForEndpoints(t *testing.T) {
+	for reason, want := range map[networkpb.Reason]error{networkpb.Reason_REASON_LINK_DOWN: nil, networkpb.Reason_REASON_NO_ENDPOINTS: syscall.ECONNRESET} {
+		var attempts atomic.Int32
+		l := &listeners{
+			opts:    &Options{Clock: clock.RealClock{}, NodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") }},
+			running: &sync.WaitGroup{}, entries: map[networkpb.Protocol]*tunnel.Session{},
+			accept: func(flow *tunnel.Flow) {
+				if attempts.Add(1) == 1 {
+					flow.Abort(reason)
+					return
+				}
+				flow.Confirm()
+				_ = flow.Send([]byte("!")) // the client's read fails too
+				<-flow.Context().Done()
+			},
+		}
+		t.Cleanup(l.running.Wait)
+		socket, err := l.listen(t.Context(), services.Port{Protocol: networkpb.Protocol_PROTOCOL_TCP})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer socket.Close()
+		conn, err := net.Dial("tcp", socket.(net.Listener).Addr().String())
+		if err == nil {
+			defer conn.Close()
+			_ = conn.SetDeadline(time.Now().Add(time.Minute))
+			_, err = io.ReadFull(conn, make([]byte, 1))
+		}
+		if !errors.Is(err, want) {
+			t.Errorf("after %v: got %v, want %v", reason, err, want)
+		}
+	}
+}

@@ -1,0 +1,126 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package netpolicy
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// maxPolicyRules limits the peers times the ports times the exceptions of one policy and direction, so that the filter fits into one
+// message and one nftables transaction.
+const maxPolicyRules = 4096
+
+// Filter returns what the policies allow among the pods at local, and between them and addresses that belong to no pod. A pod may
+// query dnsServers if it may send to one of their endpoints. Equal inputs give equal messages.
+func (e *Evaluator) Filter(local []netip.Addr, dnsServers []string, dnsEndpoints []netip.AddrPort) *networkpb.Filter {
+	local = slices.SortedFunc(slices.Values(local), netip.Addr.Compare)
+	f := &networkpb.Filter{DnsServers: dnsServers}
+	var openIngress, openEgress []netip.Addr
+	f.Ingress, openIngress = e.filterRules(e.ingress, true, local)
+	f.Egress, openEgress = e.filterRules(e.egress, false, local)
+	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
+	f.DnsClients = networkpb.Strings(where(local, func(pod netip.Addr) bool {
+		return slices.Contains(openEgress, pod) || slices.ContainsFunc(dnsEndpoints, func(to netip.AddrPort) bool {
+			return e.allows(e.egress, pod, to.Addr(), networkpb.Protocol_PROTOCOL_UDP, to)
+		})
+	}))
+	return f
+}
+
+func where(addresses []netip.Addr, keep func(netip.Addr) bool) []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(addresses), func(addr netip.Addr) bool { return !keep(addr) })
+}
+
+// filterRules returns the rules of one direction, and the pods that no policy of that direction selects.
+func (e *Evaluator) filterRules(direction map[string][]policy, ingress bool, local []netip.Addr) (rules []*networkpb.FilterRule, open []netip.Addr) {
+	isolated := map[netip.Addr]bool{}
+	for _, namespace := range slices.Sorted(maps.Keys(direction)) {
+		for _, p := range direction[namespace] {
+			subjects := where(local, func(addr netip.Addr) bool { return p.selects(e.pods[addr]) })
+			if len(subjects) == 0 {
+				continue
+			}
+			for _, addr := range subjects {
+				isolated[addr] = true
+			}
+			rules = append(rules, e.policyRules(&p, ingress, group{&networkpb.Addresses{Pods: networkpb.Strings(subjects)}, subjects}, local)...)
+		}
+	}
+	for _, addr := range where(local, func(addr netip.Addr) bool { return isolated[addr] }) { // a pod reaches itself through a Service
+		self := &networkpb.Addresses{Pods: []string{addr.String()}}
+		rules = append(rules, &networkpb.FilterRule{Sources: self, Destinations: self})
+	}
+	return rules, where(local, func(addr netip.Addr) bool { return !isolated[addr] })
+}
+
+// policyRules returns the rules of one policy, up to maxPolicyRules. What it leaves out is rejected.
+func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, local []netip.Addr) (rules []*networkpb.FilterRule) {
+	size := 0
+	for _, r := range p.rules {
+		for _, other := range e.groups(p, r.peers, local) {
+			sources, destinations := subjects, other
+			if ingress {
+				sources, destinations = other, subjects
+			}
+			more := e.rulesBetween(sources, destinations, &r)
+			if size += len(more) * (1 + len(other.addresses.GetExcept())); size > maxPolicyRules {
+				return rules
+			}
+			rules = append(rules, more...)
+		}
+	}
+	return rules
+}
+
+// group is one side of a filter rule, with the local pods that it includes.
+type group struct {
+	addresses *networkpb.Addresses
+	pods      []netip.Addr
+}
+
+// groups returns the peers of a rule that matter on the host.
+func (e *Evaluator) groups(p *policy, peers []peer, local []netip.Addr) (groups []group) {
+	if len(peers) == 0 {
+		return []group{{nil, local}}
+	}
+	for _, peer := range peers {
+		pods := where(local, func(addr netip.Addr) bool { return e.matches(p, peer, addr) })
+		if peer.block != nil && peer.block.cidr.IsValid() {
+			groups = append(groups, group{&networkpb.Addresses{Cidr: peer.block.cidr.String(), Except: networkpb.Strings(peer.block.except)}, pods})
+		} else if len(pods) > 0 {
+			groups = append(groups, group{&networkpb.Addresses{Pods: networkpb.Strings(pods)}, pods})
+		}
+	}
+	return groups
+}
+
+// rulesBetween returns one filter rule per port range. A named port applies only to the destination pods that define it.
+func (e *Evaluator) rulesBetween(sources, destinations group, r *rule) (rules []*networkpb.FilterRule) {
+	add := func(to *networkpb.Addresses, ports portRange) {
+		rules = append(rules, &networkpb.FilterRule{Sources: sources.addresses, Destinations: to, Protocol: ports.protocol, Port: ports.first, EndPort: ports.last})
+	}
+	numeric := r.portRanges(nil)
+	for _, ports := range numeric {
+		add(destinations.addresses, ports)
+	}
+	named := map[portRange][]netip.Addr{}
+	for _, addr := range destinations.pods {
+		for _, ports := range r.portRanges(e.pods[addr]) {
+			if !slices.Contains(numeric, ports) {
+				named[ports] = append(named[ports], addr)
+			}
+		}
+	}
+	for _, ports := range slices.SortedFunc(maps.Keys(named), func(a, b portRange) int {
+		return cmp.Or(cmp.Compare(a.protocol, b.protocol), cmp.Compare(a.first, b.first))
+	}) {
+		add(&networkpb.Addresses{Pods: networkpb.Strings(named[ports])}, ports)
+	}
+	return rules
+}

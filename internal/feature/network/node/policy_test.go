@@ -1,0 +1,57 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"maps"
+	"net/netip"
+	"testing"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *testing.T) {
+	pod := func(uid types.UID, node, ip string) *v1.Pod {
+		return &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}
+	}
+	reused, restarted := netip.MustParseAddr("10.251.1.2"), netip.MustParseAddr("10.251.1.3")
+	pods, local := indexPods(
+		[]*v1.Pod{pod("old", "edge", "10.251.1.2"), pod("status only", "edge", "10.251.1.3"), pod("impostor", "other", "10.251.1.4")},
+		map[netip.Addr]*v1.Pod{reused: pod("new", "edge", "")}, "edge", []netip.Prefix{netip.MustParsePrefix("10.251.1.0/24")},
+	)
+	if want := (map[netip.Addr]types.UID{reused: "new", restarted: "status only"}); !maps.Equal(local, want) || len(pods) != len(want) {
+		t.Errorf("local pods %v of %d, want only %v", local, len(pods), want)
+	}
+}
+
+func TestContainersWaitForThePoliciesOfTheirOwnPod(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c, err := New(Options{Settings: Settings{NetworkPolicy: true}, Clock: clock.RealClock{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ips := []string{"10.251.1.2"}
+		c.localPods = map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}
+		c.openGate()
+		if err := c.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsUnavailable(err) {
+			t.Errorf("with the policies of another pod: %v", err)
+		}
+		c.localPods = map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}
+		c.openGate()
+		if err := c.AwaitPolicies(t.Context(), "new", ips); err != nil {
+			t.Errorf("with its own policies: %v", err)
+		}
+		c.unfiltered = true
+		c.openGate()
+		if err := c.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsFailedPrecondition(err) {
+			t.Errorf("on a host that cannot filter: %v", err)
+		}
+	})
+}

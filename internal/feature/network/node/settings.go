@@ -1,0 +1,110 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+)
+
+// Mode is the value of --cluster-network.
+type Mode string
+
+// Auto turns the cluster network on with the built-in pod network, and off with the owner's CNI.
+const (
+	Auto Mode = "auto"
+	On   Mode = "on"
+	Off  Mode = "off"
+)
+
+// ParseMode also accepts true and false, because YAML 1.1 reads an unquoted on or off as a boolean.
+func ParseMode(text string) (Mode, error) {
+	switch strings.ToLower(text) {
+	case "auto":
+		return Auto, nil
+	case "on", "true":
+		return On, nil
+	case "off", "false":
+		return Off, nil
+	}
+	return "", fmt.Errorf("must be %s, %s or %s", Auto, On, Off)
+}
+
+// Settings are the cluster owner's choices.
+type Settings struct {
+	Mode Mode
+	// Pool holds the CIDRs from which nodes claim their blocks. PodCIDRs, if set, replace the claim. If both are empty, the
+	// built-in pod network is not installed.
+	Pool, PodCIDRs []netip.Prefix
+	// AllowedHostCIDRs, if set, bound the addresses that the host chooses: its own, and those of pods outside the node's pod CIDRs.
+	AllowedHostCIDRs []netip.Prefix
+	// PeerPort is the port for gateways and other nodes. Zero selects a free one, and a negative value turns both off.
+	PeerPort int
+	// Gateway is the service account of the gateways, or zero if there are none.
+	Gateway types.NamespacedName
+	// PodToPod lets pods reach all pods and NodePorts by address, and HostRoutes gives hostNetwork pods the cluster network.
+	PodToPod, HostRoutes bool
+	// NetworkPolicy enforces NetworkPolicies, and NodePorts serves NodePorts at the node's IP.
+	NetworkPolicy, NodePorts bool
+	Expose                   []services.Exposed
+	// Egress holds the destinations outside the cluster that the node dials for pods.
+	Egress []services.Egress
+	// HostInbound makes hostNetwork pods reachable from the cluster, and HostNodePorts serves NodePorts at the host's addresses.
+	HostInbound, HostNodePorts bool
+}
+
+// watched returns the resources that the node must be allowed to list and watch.
+func (s *Settings) watched() []string {
+	resources := []string{"endpointslices", "servicecidrs"}
+	if s.PodToPod || s.NetworkPolicy {
+		resources = append(resources, "pods")
+	}
+	if s.NetworkPolicy {
+		resources = append(resources, "namespaces", "networkpolicies")
+	}
+	return resources
+}
+
+// Decision is what a node does with its host. A reason is empty for a feature that is on.
+type Decision struct {
+	// BuiltIn is true if the node installs or keeps the built-in pod network.
+	BuiltIn bool
+	// NoPodNetwork is why a host without a CNI configuration stays without one.
+	NoPodNetwork string
+	// NoClusterNetwork is why the cluster network is off. Unexpected is true if the settings asked for it.
+	NoClusterNetwork string
+	Unexpected       bool
+}
+
+// Decide applies the settings to the host's report.
+func (s *Settings) Decide(host *networkpb.InspectResponse) (d Decision) {
+	switch kind := host.GetPodNetwork(); {
+	case kind == networkpb.PodNetwork_POD_NETWORK_BUILT_IN:
+		d.BuiltIn = true
+	case kind != networkpb.PodNetwork_POD_NETWORK_UNSPECIFIED:
+	case len(s.Pool) == 0 && len(s.PodCIDRs) == 0:
+		d.NoPodNetwork = "--pod-network-pool is empty: set it, or install a CNI configuration"
+	case host.GetInstallProblem() != "":
+		d.NoPodNetwork = host.GetInstallProblem()
+	default:
+		d.BuiltIn = true
+	}
+	switch {
+	case s.Mode == Off:
+		d.NoClusterNetwork = "--cluster-network is off"
+	case d.NoPodNetwork != "":
+		d.NoClusterNetwork = "the host has no pod network"
+	case s.Mode == Auto && !d.BuiltIn:
+		d.NoClusterNetwork = "the host has its own CNI configuration: set --cluster-network=on to use it with a bridge CNI"
+	case host.GetCaptureProblem() != "":
+		d.NoClusterNetwork, d.Unexpected = host.GetCaptureProblem(), true
+	}
+	return d
+}

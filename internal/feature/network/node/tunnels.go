@@ -1,0 +1,99 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"google.golang.org/grpc"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// Tunnels are a node's two tunnels to its host. They end together.
+type Tunnels struct {
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	running sync.WaitGroup
+	// sessions lacks a tunnel that failed to start.
+	sessions map[networkpb.Protocol]*tunnel.Session
+}
+
+// OpenTunnels starts both tunnels without waiting for the host. o.Limits and o.EvenIDs are ignored.
+func OpenTunnels(ctx context.Context, host networkpb.NetworkServiceClient, o tunnel.Options) *Tunnels {
+	t := &Tunnels{sessions: map[networkpb.Protocol]*tunnel.Session{}}
+	t.ctx, t.cancel = context.WithCancelCause(ctx)
+	t.sessions[networkpb.Protocol_PROTOCOL_TCP] = t.start(host.StreamTunnel, tunnel.StreamLimits, o)
+	t.sessions[networkpb.Protocol_PROTOCOL_UDP] = t.start(host.DatagramTunnel, tunnel.DatagramLimits, o)
+	return t
+}
+
+func (t *Tunnels) start(
+	open func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[networkpb.Batch, networkpb.Batch], error), limits tunnel.Limits, o tunnel.Options,
+) *tunnel.Session {
+	stream, err := open(t.ctx)
+	if err != nil {
+		t.cancel(errgrpc.ToNative(err))
+		return nil
+	}
+	o.Limits, o.EvenIDs = limits, true
+	session := tunnel.NewSession(stream, o)
+	t.running.Go(func() {
+		t.cancel(errgrpc.ToNative(session.Run(t.ctx)))
+		session.Wait()
+	})
+	return session
+}
+
+// Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil. A connection does not wait for a silent
+// host, so that its client's retry can get another endpoint.
+func (t *Tunnels) Open(target tunnel.Target) (*tunnel.Flow, error) {
+	if t == nil || t.sessions[target.Protocol] == nil || target.Protocol == networkpb.Protocol_PROTOCOL_TCP && !t.sessions[target.Protocol].Responsive() {
+		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	}
+	return t.sessions[target.Protocol].Open(target)
+}
+
+// Err returns why the tunnels ended, or nil while they run.
+func (t *Tunnels) Err() error { return context.Cause(t.ctx) }
+
+// Close resets all flows and waits for their handlers.
+func (t *Tunnels) Close() {
+	t.cancel(nil)
+	t.running.Wait()
+}
+
+// SelfTest tests the data path from a temporary pod on the host to this process. It dials nothing in the cluster.
+func SelfTest(ctx context.Context, host networkpb.NetworkServiceClient, clk clock.WithTickerAndDelayedExecution) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := host.SelfTest(ctx)
+	if err != nil {
+		return errgrpc.ToNative(err)
+	}
+	session := tunnel.NewSession(stream, tunnel.Options{Limits: tunnel.DatagramLimits, Accept: echo, Metrics: tunnel.NewMetrics(nil), Clock: clk})
+	err = session.Run(ctx)
+	cancel()
+	session.Wait()
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return errgrpc.ToNative(err)
+}
+
+func echo(flow *tunnel.Flow) {
+	flow.Confirm()
+	for {
+		data, err := flow.Receive()
+		if err != nil || flow.Send(data) != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,103 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/provider/apierr"
+)
+
+// watcher caches the objects of the Service table.
+type watcher struct {
+	services, slices cache.SharedIndexInformer
+	cidrs            cache.SharedIndexInformer // nil if the API is absent or not readable
+	// The remaining informers are nil unless the settings need them.
+	pods, policies, namespaces cache.SharedIndexInformer
+}
+
+// isDenied reports whether the credentials are the problem.
+func isDenied(err error) bool { return errdefs.IsPermissionDenied(err) || errdefs.IsUnauthorized(err) }
+
+// newWatcher reads Services as the node, and the rest with client. It fails if client may not list what the settings need.
+func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Settings) (*watcher, error) {
+	one := metav1.ListOptions{Limit: 1}
+	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
+		return nil, fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
+	}
+	w := &watcher{
+		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
+		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
+	}
+	if s.PodToPod || s.NetworkPolicy {
+		if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
+			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
+		}
+		w.pods = objectcache.NewInformer(client, client.CoreV1().Pods(metav1.NamespaceAll), &v1.Pod{})
+	}
+	if s.NetworkPolicy {
+		if _, err := client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll).List(ctx, one); err != nil {
+			return nil, fmt.Errorf("listing NetworkPolicies: %w", apierr.Classify(err))
+		}
+		if _, err := client.CoreV1().Namespaces().List(ctx, one); err != nil {
+			return nil, fmt.Errorf("listing namespaces: %w", apierr.Classify(err))
+		}
+		w.policies = objectcache.NewInformer(client, client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll), &networkingv1.NetworkPolicy{})
+		w.namespaces = objectcache.NewInformer(client, client.CoreV1().Namespaces(), &v1.Namespace{})
+	}
+	cidrs, err := ListServiceCIDRs(ctx, client)
+	if len(cidrs) > 0 {
+		w.cidrs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
+	}
+	return w, err
+}
+
+// ListServiceCIDRs returns the cluster's Service CIDRs, or none if that API is absent or not readable.
+func ListServiceCIDRs(ctx context.Context, client kubernetes.Interface) (cidrs []netip.Prefix, err error) {
+	list, err := client.NetworkingV1().ServiceCIDRs().List(ctx, metav1.ListOptions{})
+	if err = apierr.Classify(err); isDenied(err) || errdefs.IsNotFound(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("listing ServiceCIDRs: %w", err)
+	}
+	for i := range list.Items {
+		cidrs = appendCIDRs(cidrs, &list.Items[i])
+	}
+	return cidrs, nil
+}
+
+func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip.Prefix {
+	for _, text := range object.Spec.CIDRs {
+		if cidr, err := netip.ParsePrefix(text); err == nil && !slices.Contains(cidrs, cidr) {
+			cidrs = append(cidrs, cidr)
+		}
+	}
+	return cidrs
+}
+
+func (w *watcher) informers() objectcache.Group {
+	return slices.DeleteFunc(objectcache.Group{w.services, w.slices, w.cidrs, w.pods, w.policies, w.namespaces},
+		func(informer cache.SharedIndexInformer) bool { return informer == nil })
+}
+
+// fill adds the cached Services and their addresses to in.
+func (w *watcher) fill(in *services.Input) {
+	in.Services, in.Slices = objectcache.List[*v1.Service](w.services), objectcache.List[*discoveryv1.EndpointSlice](w.slices)
+	for _, object := range objectcache.List[*networkingv1.ServiceCIDR](w.cidrs) {
+		in.ServiceCIDRs = appendCIDRs(in.ServiceCIDRs, object)
+	}
+}

@@ -1,0 +1,118 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objectcache
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/cache"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// Group is a list of informers that start together.
+type Group []cache.SharedIndexInformer
+
+// Start runs the informers in running until ctx is canceled. They call changed after each change of a field that they keep.
+func (g Group) Start(ctx context.Context, running *sync.WaitGroup, changed func()) {
+	for _, informer := range g {
+		// Both calls fail only on an informer that has started.
+		_ = informer.SetTransform(func(object any) (any, error) {
+			strip(object)
+			return object, nil
+		})
+		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
+			AddFunc: func(any) { changed() }, DeleteFunc: func(any) { changed() },
+			UpdateFunc: func(before, after any) {
+				if !same(before, after) {
+					changed()
+				}
+			},
+		})
+		running.Go(func() { informer.RunWithContext(ctx) })
+	}
+}
+
+// AwaitSync waits for the informers' first lists. The error is Unavailable.
+func (g Group) AwaitSync(ctx context.Context) error {
+	for _, informer := range g {
+		select {
+		case <-informer.HasSyncedChecker().Done():
+		case <-ctx.Done():
+			return fmt.Errorf("waiting for the first list of the API objects: %w", errdefs.ErrUnavailable)
+		}
+	}
+	return nil
+}
+
+// List returns an informer's objects, or none for a nil informer. They must not be modified.
+func List[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
+	if informer == nil {
+		return nil
+	}
+	for _, item := range informer.GetStore().List() {
+		if object, ok := item.(T); ok {
+			objects = append(objects, object)
+		}
+	}
+	return objects
+}
+
+// strip removes the fields that the network does not need. It works in place, so that stripping an object again costs little memory.
+func strip(object any) {
+	switch o := object.(type) {
+	case *v1.Pod:
+		meta := identity(&o.ObjectMeta)
+		meta.Labels = o.Labels
+		*o = v1.Pod{
+			ObjectMeta: meta, Status: v1.PodStatus{Phase: o.Status.Phase, PodIPs: o.Status.PodIPs},
+			Spec: v1.PodSpec{NodeName: o.Spec.NodeName, HostNetwork: o.Spec.HostNetwork, Containers: ports(o.Spec.Containers), InitContainers: ports(o.Spec.InitContainers)},
+		}
+	case *v1.Node:
+		meta := identity(&o.ObjectMeta)
+		meta.Annotations = map[string]string{networkpb.AnnotationPeer: o.Annotations[networkpb.AnnotationPeer]}
+		*o = v1.Node{
+			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},
+			Status: v1.NodeStatus{Addresses: o.Status.Addresses, NodeInfo: v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion}},
+		}
+	case metav1.Object:
+		o.SetManagedFields(nil)
+		if o.GetLabels()[networkpb.LabelPodCIDR] == "" {
+			o.SetAnnotations(nil)
+		}
+	}
+}
+
+func identity(m *metav1.ObjectMeta) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name, UID: m.UID, ResourceVersion: m.ResourceVersion, CreationTimestamp: m.CreationTimestamp}
+}
+
+func ports(containers []v1.Container) (out []v1.Container) {
+	for i := range containers {
+		if ports := containers[i].Ports; len(ports) > 0 {
+			out = append(out, v1.Container{Ports: ports})
+		}
+	}
+	return out
+}
+
+// same reports whether a pod or Node changed only in fields that strip removed, as in most status updates.
+func same(before, after any) bool {
+	switch a := before.(type) {
+	case *v1.Pod:
+		b, ok := after.(*v1.Pod)
+		return ok && a.UID == b.UID && a.Spec.NodeName == b.Spec.NodeName && equality.Semantic.DeepEqual(a.Labels, b.Labels) && equality.Semantic.DeepEqual(&a.Status, &b.Status)
+	case *v1.Node:
+		b, ok := after.(*v1.Node)
+		return ok && a.UID == b.UID && equality.Semantic.DeepEqual(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(&a.Spec, &b.Spec) &&
+			equality.Semantic.DeepEqual(a.Status.Addresses, b.Status.Addresses)
+	}
+	return false
+}

@@ -1,0 +1,137 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"bufio"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"fmt"
+	"net"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"google.golang.org/protobuf/encoding/protodelim"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+const (
+	// protocolName is the ALPN name of the protocol.
+	protocolName = "tombolo-peer/1"
+	// handshakeTimeout bounds the dial, the TLS handshake and the authentication.
+	handshakeTimeout = 5 * time.Second
+	// deadTimeout is how long a peer may leave data or keepalive probes unacknowledged.
+	deadTimeout = time.Minute
+	// retryPeriod is the longest time between two keepalive probes, and between two retransmissions if the kernel has TCP_RTO_MAX_MS (Linux 6.15).
+	retryPeriod = 5 * time.Second
+	// The size limits of the first message, which comes from an unauthenticated caller, and of all others.
+	maxHello   = 16 << 10
+	maxMessage = 4 << 20
+)
+
+var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * retryPeriod, Interval: retryPeriod}
+
+// setDeadTimeout is the Control function of all sockets.
+func setDeadTimeout(_, _ string, raw syscall.RawConn) error {
+	return raw.Control(func(fd uintptr) {
+		timeout := deadTimeout
+		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS, int(retryPeriod.Milliseconds())) != nil {
+			timeout *= 2 // with exponential backoff, the next retransmission can follow an outage by the outage's length
+		}
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds())) // the kernel's default is only slower
+	})
+}
+
+// Identity is the TLS key of one process.
+type Identity struct {
+	certificate tls.Certificate
+	// Key is the fingerprint of the public key.
+	Key string
+}
+
+// NewIdentity generates a key. Peers check only its fingerprint, so the certificate has no names and no validity period.
+func NewIdentity() (*Identity, error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, fmt.Errorf("generating the peer key: %w", err)
+	}
+	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, key.Public(), key)
+	if err != nil {
+		return nil, fmt.Errorf("creating the peer certificate: %w", err)
+	}
+	leaf, err := x509.ParseCertificate(der)
+	if err != nil {
+		return nil, fmt.Errorf("parsing the peer certificate: %w", err)
+	}
+	return &Identity{tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, fingerprint(leaf)}, nil
+}
+
+func fingerprint(c *x509.Certificate) string {
+	sum := sha256.Sum256(c.RawSubjectPublicKeyInfo)
+	return base64.RawURLEncoding.EncodeToString(sum[:])
+}
+
+// Audience returns the token audience with which a gateway vouches for its key.
+func Audience(key string) string { return "tombolo.dev/gateway/" + key }
+
+func (id *Identity) tlsConfig() *tls.Config {
+	return &tls.Config{
+		Certificates: []tls.Certificate{id.certificate}, MinVersion: tls.VersionTLS13, NextProtos: []string{protocolName},
+		ClientAuth: tls.RequireAnyClientCert, SessionTicketsDisabled: true,
+		InsecureSkipVerify: true, //nolint:gosec // both ends compare the fingerprint of the key instead
+	}
+}
+
+// conn is a tunnel.Stream on a TLS connection.
+type conn struct {
+	*tls.Conn
+	reader *bufio.Reader
+	// stop detaches the connection from its context.
+	stop func() bool
+}
+
+// newConn wraps a connection that is closed when ctx is done.
+func newConn(ctx context.Context, c *tls.Conn) *conn {
+	// Closing the TLS connection itself could block on its alert.
+	return &conn{c, bufio.NewReader(c), context.AfterFunc(ctx, func() { c.NetConn().Close() })}
+}
+
+// key returns the fingerprint of the key that the peer proved in the handshake.
+func (c *conn) key() string { return fingerprint(c.ConnectionState().PeerCertificates[0]) }
+
+func (c *conn) write(m proto.Message) error {
+	size := proto.Size(m)
+	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(protowire.AppendVarint(make([]byte, 0, size+4), uint64(size)), m) //nolint:gosec // a size
+	if err == nil {
+		_, err = c.Write(data)
+	}
+	return err
+}
+
+func (c *conn) read(m proto.Message, limit int64) error {
+	return protodelim.UnmarshalOptions{MaxSize: limit}.UnmarshalFrom(c.reader, m)
+}
+
+func (c *conn) Send(batch *networkpb.Batch) error {
+	err := c.write(batch)
+	if err != nil {
+		c.NetConn().Close() // a session ends only when Recv fails
+	}
+	return err
+}
+
+func (c *conn) Recv() (*networkpb.Batch, error) {
+	batch := &networkpb.Batch{}
+	return batch, c.read(batch, maxMessage)
+}

@@ -1,0 +1,148 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordinationinformers "k8s.io/client-go/informers/coordination/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/provider/apierr"
+)
+
+// RecordVersion is the format version of Record. A record with another version is ignored.
+const RecordVersion = 1
+
+// Record is what a node publishes about itself, as JSON.
+type Record struct {
+	Version int `json:"version"`
+	// Key is the fingerprint of the node process's TLS key.
+	Key      string         `json:"key"`
+	PodCIDRs []netip.Prefix `json:"podCIDRs"`
+	// Address is that of the peer port. It is missing if the node's pods accept no connections.
+	Address netip.AddrPort `json:"address,omitzero"`
+}
+
+// Member is a node with the pod CIDRs that it rightfully holds.
+type Member struct {
+	Name string
+	Record
+}
+
+// Directory lists the nodes that have published a record.
+type Directory struct {
+	byName map[string]*Member
+	// blocks is sorted by address, and has no overlaps.
+	blocks []ownedBlock
+}
+
+type ownedBlock struct {
+	netip.Prefix
+	owner *Member
+}
+
+// NewDirectory decides which node holds which part of the pool. A node could claim any CIDR in its record, so the holder of a block's
+// Lease comes first. CIDRs without a Lease go to the oldest Node.
+func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip.Prefix) *Directory {
+	holders := map[netip.Prefix]string{}
+	for _, lease := range leases {
+		if block, err := netip.ParsePrefix(lease.Annotations[networkpb.LabelPodCIDR]); err == nil && isBlock(block) && lease.Name == networkpb.LeaseName(block) {
+			holders[block] = ptr.Deref(lease.Spec.HolderIdentity, "")
+		}
+	}
+	d := &Directory{byName: map[string]*Member{}}
+	for _, node := range slices.SortedFunc(slices.Values(nodes), func(a, b *v1.Node) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	}) {
+		member := &Member{Name: node.Name}
+		if json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &member.Record) != nil || member.Version != RecordVersion {
+			continue
+		}
+		claimed := member.PodCIDRs[:min(len(member.PodCIDRs), 2)]
+		member.PodCIDRs, d.byName[node.Name] = nil, member
+		for _, cidr := range claimed {
+			inPool := networkpb.Covers(pool, cidr)
+			if inPool && cidr == cidr.Masked() && (holders[cidr] == node.Name || d.isFree(cidr, node.Name, holders)) && !slices.ContainsFunc(member.PodCIDRs, cidr.Overlaps) {
+				member.PodCIDRs, d.blocks = append(member.PodCIDRs, cidr), append(d.blocks, ownedBlock{cidr, member})
+			}
+		}
+	}
+	slices.SortFunc(d.blocks, func(a, b ownedBlock) int { return a.Addr().Compare(b.Addr()) })
+	return d
+}
+
+// isBlock reports whether a prefix has the size that nodes claim. A Lease's name does not include the size.
+func isBlock(p netip.Prefix) bool { return p == p.Masked() && p.Bits() == networkpb.BlockLength(p) }
+
+func (d *Directory) isFree(cidr netip.Prefix, node string, holders map[netip.Prefix]string) bool {
+	for block, holder := range holders {
+		if holder != node && block.Overlaps(cidr) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(d.blocks, func(b ownedBlock) bool { return b.Overlaps(cidr) })
+}
+
+// Owner returns the node that holds an address, or nil.
+func (d *Directory) Owner(addr netip.Addr) *Member {
+	index, exact := slices.BinarySearchFunc(d.blocks, addr, func(b ownedBlock, addr netip.Addr) int { return b.Addr().Compare(addr) })
+	if !exact {
+		index--
+	}
+	if index < 0 || !d.blocks[index].Contains(addr) {
+		return nil
+	}
+	return d.blocks[index].owner
+}
+
+// Reachable returns the pod CIDRs of the nodes, other than the named one, that accept connections.
+func (d *Directory) Reachable(except string) (cidrs []netip.Prefix) {
+	for _, block := range d.blocks {
+		if block.owner.Name != except && block.owner.Address.IsValid() {
+			cidrs = append(cidrs, block.Prefix)
+		}
+	}
+	return cidrs
+}
+
+// Watch caches the objects of a Directory.
+type Watch struct{ Nodes, Leases cache.SharedIndexInformer }
+
+// NewWatch returns informers that are not started yet. It fails if client may not watch their objects.
+func NewWatch(ctx context.Context, client kubernetes.Interface) (*Watch, error) {
+	if _, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1}); err != nil {
+		return nil, fmt.Errorf("listing Nodes: %w", apierr.Classify(err))
+	}
+	probe, err := client.CoordinationV1().Leases(v1.NamespaceNodeLease).Watch(ctx, metav1.ListOptions{LabelSelector: networkpb.LabelPodCIDR})
+	if err != nil {
+		return nil, fmt.Errorf("watching the Leases of pod CIDRs: %w", apierr.Classify(err))
+	}
+	probe.Stop()
+	return &Watch{
+		Nodes: objectcache.NewInformer(client, client.CoreV1().Nodes(), &v1.Node{}),
+		Leases: coordinationinformers.NewFilteredLeaseInformer(client, v1.NamespaceNodeLease, 0, nil,
+			func(o *metav1.ListOptions) { o.LabelSelector = networkpb.LabelPodCIDR }),
+	}, nil
+}
+
+// Informers returns the informers to start.
+func (w *Watch) Informers() objectcache.Group { return objectcache.Group{w.Nodes, w.Leases} }
+
+// Directory builds a Directory from the cached objects.
+func (w *Watch) Directory(pool []netip.Prefix) *Directory {
+	return NewDirectory(objectcache.List[*v1.Node](w.Nodes), objectcache.List[*coordinationv1.Lease](w.Leases), pool)
+}

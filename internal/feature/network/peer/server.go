@@ -1,0 +1,151 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+)
+
+const (
+	// maxUnauthenticated limits the connections that have not authenticated yet.
+	maxUnauthenticated = 256
+	// A node that has just started can call before its record has reached this node's directory.
+	recordRetries, recordRetryPeriod = 20, 100 * time.Millisecond
+)
+
+// ServerOptions configure Serve. Only Gateway is optional.
+type ServerOptions struct {
+	Identity *Identity
+	// Directory returns the current directory. It must not block.
+	Directory func() *Directory
+	// Gateway is the user name of the gateways' service account. If it is empty, no gateway is accepted.
+	Gateway string
+	Reviews authenticationclient.TokenReviewInterface
+	// Pool holds the addresses that only nodes may use as sources.
+	Pool []netip.Prefix
+	// Accept handles a flow whose source the caller may use.
+	Accept  func(*tunnel.Flow)
+	Metrics *tunnel.Metrics
+	Clock   clock.WithTickerAndDelayedExecution
+	Logger  *slog.Logger
+}
+
+// Listen opens the peer port.
+func Listen(ctx context.Context, address string) (net.Listener, error) {
+	config := net.ListenConfig{KeepAliveConfig: keepAlive, Control: setDeadTimeout}
+	config.SetMultipathTCP(false)
+	return config.Listen(ctx, "tcp", address)
+}
+
+type server struct {
+	ServerOptions
+	log      *ratelog.Logger
+	pending  *connlimit.Limiter
+	gateways *gateways
+}
+
+// Serve accepts connections until ctx is canceled. It closes the listener, and returns when all flows have ended.
+func Serve(ctx context.Context, listener net.Listener, o ServerOptions) {
+	s := &server{ServerOptions: o, log: ratelog.New(o.Logger, o.Clock), pending: connlimit.New(maxUnauthenticated)}
+	s.gateways = newGateways(&s.ServerOptions, s.log)
+	var running sync.WaitGroup
+	defer running.Wait()
+	if o.Gateway != "" {
+		running.Go(func() { s.gateways.recheck(ctx) })
+	}
+	context.AfterFunc(ctx, func() { listener.Close() })
+	for {
+		raw, err := listener.Accept()
+		switch {
+		case err == nil:
+			running.Go(func() { s.serve(ctx, raw) })
+		case errors.Is(err, net.ErrClosed):
+			return
+		default:
+			s.log.Warn("Failed to accept a connection on the peer port", "error", err)
+			o.Clock.Sleep(recordRetryPeriod)
+		}
+	}
+}
+
+func (s *server) serve(ctx context.Context, raw net.Conn) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	c := newConn(ctx, tls.Server(raw, s.Identity.tlsConfig()))
+	release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)
+	mayUse, err := s.welcome(ctx, c)
+	release()
+	if timer.Stop(); err != nil {
+		s.log.Warn("Rejected a connection on the peer port", "from", raw.RemoteAddr().String(), "error", err)
+		return
+	}
+	session := tunnel.NewSession(c, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: s.Metrics, Clock: s.Clock, Accept: func(flow *tunnel.Flow) {
+		if !mayUse(flow.Source.Addr()) {
+			s.log.Warn("Rejected a flow whose source does not belong to the peer", "from", raw.RemoteAddr().String(), "source", flow.Source)
+			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+			return
+		}
+		s.Accept(flow)
+	}})
+	_ = session.Run(ctx) // the caller reports a lost connection
+	cancel()
+	session.Wait()
+}
+
+// welcome authenticates the caller, and returns the test for the source addresses that it may use.
+func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) bool, err error) {
+	hello := &networkpb.PeerHello{}
+	if err := c.HandshakeContext(ctx); err != nil {
+		return nil, fmt.Errorf("TLS handshake: %w", err)
+	}
+	if err := c.read(hello, maxHello); err != nil {
+		return nil, err
+	}
+	key := c.key()
+	if name := hello.GetNode(); name != "" {
+		err = s.authenticateNode(ctx, name, key)
+		mayUse = func(source netip.Addr) bool {
+			owner := s.Directory().Owner(source)
+			return owner != nil && owner.Name == name && owner.Key == key
+		}
+	} else {
+		err = s.gateways.admit(ctx, c, hello.GetToken())
+		mayUse = func(source netip.Addr) bool {
+			return !source.Is4In6() && source.Zone() == "" && !networkpb.Contains(s.Pool, source)
+		}
+	}
+	if err != nil {
+		return nil, errors.Join(err, c.write(&networkpb.PeerWelcome{Refusal: err.Error()}))
+	}
+	return mayUse, c.write(&networkpb.PeerWelcome{})
+}
+
+func (s *server) authenticateNode(ctx context.Context, name, key string) error {
+	for range recordRetries {
+		if member := s.Directory().byName[name]; member != nil && member.Key == key {
+			return nil
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		s.Clock.Sleep(recordRetryPeriod)
+	}
+	return errors.New("the caller's key is not in the annotation of its Node, or this node may not watch Nodes")
+}

@@ -1,0 +1,85 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"fmt"
+	"math"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// Egress is a range of TCP and UDP ports at the addresses of a CIDR.
+type Egress struct {
+	CIDR          netip.Prefix
+	Port, EndPort uint16
+}
+
+// ParseEgress parses a CIDR or an address, optionally followed by :port or :first-last.
+func ParseEgress(text string) (Egress, error) {
+	trimmed := strings.TrimSpace(text)
+	e := Egress{CIDR: parseNetwork(trimmed), Port: 1, EndPort: math.MaxUint16}
+	if colon := strings.LastIndexByte(trimmed, ':'); !e.CIDR.IsValid() && colon > 0 {
+		from, to, isRange := strings.Cut(trimmed[colon+1:], "-")
+		if !isRange {
+			to = from
+		}
+		first, firstErr := strconv.ParseUint(from, 10, 16)
+		last, lastErr := strconv.ParseUint(to, 10, 16)
+		if firstErr == nil && lastErr == nil && first > 0 && first <= last {
+			e = Egress{parseNetwork(trimmed[:colon]), uint16(first), uint16(last)}
+		}
+	}
+	switch addr := e.CIDR.Addr(); {
+	case !e.CIDR.IsValid():
+		return e, fmt.Errorf("%q must be a CIDR or an IP address with an optional port or port range, e.g. 10.20.0.0/16:5432 or [fd00::7]:8000-8100", text)
+	case e.CIDR != e.CIDR.Masked():
+		return e, fmt.Errorf("%q has host bits: replace %s with %s or %s", text, e.CIDR, e.CIDR.Masked(), addr)
+	case !dialable(addr) && (!addr.IsUnspecified() || e.CIDR.IsSingleIP()):
+		return e, fmt.Errorf("%q: the node never dials loopback, link-local, multicast or metadata addresses: omit it", text)
+	}
+	return e, nil
+}
+
+// parseNetwork parses a CIDR or an address, which may be in brackets. The result is invalid for other text.
+func parseNetwork(text string) netip.Prefix {
+	if strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
+		text = text[1 : len(text)-1]
+	}
+	if addr, err := netip.ParseAddr(text); err == nil && addr.Zone() == "" {
+		return router.Single(addr)
+	}
+	cidr, _ := netip.ParsePrefix(text)
+	return cidr
+}
+
+func (b *builder) addEgress() {
+	if len(b.Egress) == 0 {
+		return
+	}
+	b.table.egress, b.table.internal = b.Egress, slices.Concat(b.Pool, b.PodCIDRs, b.ServiceCIDRs)
+	for _, addr := range b.Own {
+		b.table.internal = append(b.table.internal, router.Single(addr))
+	}
+	for addr := range b.virtual {
+		if !networkpb.Contains(b.ServiceCIDRs, addr) {
+			b.table.internal = append(b.table.internal, router.Single(addr))
+		}
+	}
+	for _, e := range b.Egress {
+		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{Cidr: e.CIDR.String(), Port: uint32(e.Port), EndPort: uint32(e.EndPort)})
+	}
+}
+
+func (t *Table) allowsEgress(to netip.AddrPort) bool {
+	listed := func(e Egress) bool {
+		return e.CIDR.Contains(to.Addr()) && e.Port <= to.Port() && to.Port() <= e.EndPort
+	}
+	return slices.ContainsFunc(t.egress, listed) && dialable(to.Addr()) && !networkpb.Contains(t.internal, to.Addr())
+}

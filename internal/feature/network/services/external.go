@@ -1,0 +1,82 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/utils/ptr"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// addExternal captures the ports of the Services' external IPs and load balancer addresses. If Services share one, the oldest has it.
+func (b *builder) addExternal(slicesOf func(*v1.Service) []*discoveryv1.EndpointSlice) {
+	external := slices.DeleteFunc(slices.Clone(b.Services), func(s *v1.Service) bool {
+		return len(s.Spec.ExternalIPs)+len(s.Status.LoadBalancer.Ingress) == 0
+	})
+	slices.SortFunc(external, func(x, y *v1.Service) int {
+		return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp.Time), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
+	})
+	for _, service := range external {
+		for _, text := range service.Spec.ExternalIPs {
+			b.addExternalAddress(service, slicesOf(service), text, false)
+		}
+		for _, ingress := range service.Status.LoadBalancer.Ingress {
+			if addr, valid := parseAddress(ingress.IP); valid && b.admitsPods(service, addr) {
+				b.addExternalAddress(service, slicesOf(service), ingress.IP, ptr.Deref(ingress.IPMode, "") == v1.LoadBalancerIPModeProxy)
+			}
+		}
+	}
+}
+
+// addExternalAddress selects among all endpoints, as kube-proxy does for a pod whatever the traffic policies are. The traffic for a
+// proxy must pass through it: the node dials a private one, and the host's uplink reaches a public one.
+func (b *builder) addExternalAddress(service *v1.Service, own []*discoveryv1.EndpointSlice, text string, proxy bool) {
+	addr, valid := parseAddress(text)
+	served := slices.ContainsFunc(clusterIPs(service), func(ip netip.Addr) bool { return ip.Is4() == addr.Is4() })
+	if !valid || !served || !b.mayCapture(addr) || proxy && (!addr.IsPrivate() || slices.Contains(b.Own, addr)) {
+		return
+	}
+	for _, port := range service.Spec.Ports {
+		protocol, supported := protocols[port.Protocol]
+		frontend := Destination{protocol, addrPort(addr, port.Port)}
+		if !supported || b.taken(frontend) {
+			continue
+		}
+		number := uint32(frontend.Address.Port())
+		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{
+			Cidr: router.Single(addr).String(), Protocol: protocol, Port: number, EndPort: number,
+		})
+		if proxy {
+			b.table.backends[frontend] = Backends{Addresses: []netip.AddrPort{frontend.Address}}
+			continue
+		}
+		all := b.endpoints(service, own, port, addr.Is4())
+		b.addLocal(service, frontend, all, b.addRemote(service, frontend, all, false))
+	}
+}
+
+func (b *builder) taken(d Destination) bool {
+	_, taken := b.table.backends[d]
+	return taken
+}
+
+// admitsPods reports whether loadBalancerSourceRanges admit all pods of this host. Otherwise, the load balancer itself decides.
+func (b *builder) admitsPods(service *v1.Service, addr netip.Addr) bool {
+	var ranges []netip.Prefix
+	for _, text := range service.Spec.LoadBalancerSourceRanges {
+		if cidr, err := netip.ParsePrefix(strings.TrimSpace(text)); err == nil {
+			ranges = append(ranges, cidr)
+		}
+	}
+	return len(service.Spec.LoadBalancerSourceRanges) == 0 ||
+		slices.ContainsFunc(b.PodCIDRs, func(cidr netip.Prefix) bool { return cidr.Addr().Is4() == addr.Is4() && networkpb.Covers(ranges, cidr) })
+}

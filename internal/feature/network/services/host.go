@@ -1,0 +1,82 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"net/netip"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// kubeletPort is the port that monitoring agents assume.
+const kubeletPort = 10250
+
+func (b *builder) indexOwnPods() {
+	b.ready = map[string][]netip.Addr{}
+	for _, pod := range b.OwnPods {
+		if IsReady(pod) {
+			b.ready[pod.Namespace+"/"+pod.Name] = StatusAddresses(pod)
+		}
+		for _, addr := range PodAddresses(pod) {
+			b.table.reported[addr] = true
+		}
+		if !b.HostInbound || !pod.Spec.HostNetwork {
+			continue
+		}
+		for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+			for _, port := range container.Ports {
+				b.table.hostPorts[Port{protocols[port.Protocol], uint16(port.ContainerPort)}] = true //nolint:gosec // the API server validates ports
+			}
+		}
+	}
+}
+
+// IsReady reports whether a pod serves. It ignores the Ready condition, which is also false while the pod's node or host is unreachable.
+func IsReady(pod *v1.Pod) bool {
+	holds := func(kind v1.PodConditionType) bool {
+		return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == kind && c.Status == v1.ConditionTrue })
+	}
+	return holds(v1.ContainersReady) && !slices.ContainsFunc(pod.Spec.ReadinessGates, func(g v1.PodReadinessGate) bool { return !holds(g.ConditionType) })
+}
+
+// Reported reports whether the status of a pod of this node has addr.
+func (t *Table) Reported(addr netip.Addr) bool { return t.reported[addr] }
+
+// IsHost reports whether addr is the host's own address in PodCIDRs.
+func (t *Table) IsHost(addr netip.Addr) bool {
+	return slices.ContainsFunc(t.PodCIDRs, func(cidr netip.Prefix) bool { return router.HostAddress(cidr) == addr })
+}
+
+// HostPortOpen reports whether the cluster may connect to a port of the host.
+func (t *Table) HostPortOpen(port Port) bool { return t.hostPorts[port] }
+
+// addKubelet leads the kubelet API's port at the host's addresses to the node. A node process on the host itself already listens there.
+func (b *builder) addKubelet() {
+	if b.table.kubeletAPI = b.KubeletAPI; !b.KubeletAPI.IsValid() {
+		return
+	}
+	for _, ip := range b.HostIPs {
+		for _, port := range slices.Compact([]uint16{kubeletPort, b.KubeletAPI.Port()}) {
+			address := netip.AddrPortFrom(ip, port)
+			if b.taken(Destination{networkpb.Protocol_PROTOCOL_TCP, address}) || slices.Contains(b.Own, ip) {
+				continue
+			}
+			b.table.Cluster.KubeletAddresses = append(b.table.Cluster.KubeletAddresses, address.String())
+			// The host's own connections arrive with the router's address as their destination.
+			for _, dialed := range []netip.AddrPort{address, netip.AddrPortFrom(router.UplinkAddress(ip), port)} {
+				b.table.backends[Destination{networkpb.Protocol_PROTOCOL_TCP, dialed}] = Backends{Addresses: []netip.AddrPort{address}}
+			}
+			b.table.kubelet[address] = true
+		}
+	}
+}
+
+// KubeletAPI returns the address of the node's kubelet API if an endpoint stands for it.
+func (t *Table) KubeletAPI(endpoint Destination) (netip.AddrPort, bool) {
+	return t.kubeletAPI, endpoint.Protocol == networkpb.Protocol_PROTOCOL_TCP && t.kubelet[endpoint.Address]
+}

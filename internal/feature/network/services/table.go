@@ -1,0 +1,331 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+)
+
+// Input is the cluster state and the node's place in it.
+type Input struct {
+	Services     []*v1.Service
+	Slices       []*discoveryv1.EndpointSlice
+	ServiceCIDRs []netip.Prefix
+	// Node and Zone are the node's name and topology zone.
+	Node, Zone string
+	// Own are the addresses of the node process. Dialing them would bypass the NetworkPolicy that protects it.
+	Own []netip.Addr
+	// Pool holds the pod addresses of all Tombolo hosts, which the node has no route to. It reaches those in Peers through their nodes.
+	Pool, Peers []netip.Prefix
+	// PodCIDRs are those of the built-in pod network on this node's host. Inbound is set if the host accepts flows to them.
+	PodCIDRs []netip.Prefix
+	Inbound  bool
+	// HostRoutes gives the host's own network namespace the cluster network.
+	HostRoutes bool
+	// Pods, and the NodePorts of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
+	Pods  []*v1.Pod
+	Nodes []*v1.Node
+	// Machines are all Nodes, if the node may watch them. They show which endpoints are pods with their own address.
+	Machines []*v1.Node
+	// OwnPods are this node's unfinished pods, with their latest status.
+	OwnPods []*v1.Pod
+	// Egress holds the destinations outside the cluster that the node dials for pods.
+	Egress []Egress
+	// KubeletAPI is the address of the node's kubelet API, which pods reach at HostIPs.
+	KubeletAPI netip.AddrPort
+	HostIPs    []netip.Addr
+	// HostInbound opens the declared ports of the pods on the host network, and HostNodePorts serves NodePorts on the host.
+	HostInbound, HostNodePorts bool
+	// NodeIP, if valid, is the address at which the node serves NodePorts.
+	NodeIP netip.Addr
+	Expose []Exposed
+	// ClusterDNS overrides the discovery of the DNS Service.
+	ClusterDNS []string
+	Domain     string
+}
+
+// Destination is an address and port as a pod dials it.
+type Destination struct {
+	Protocol networkpb.Protocol
+	Address  netip.AddrPort
+}
+
+// Backends are the endpoints that the node may dial for a destination.
+type Backends struct {
+	Addresses []netip.AddrPort
+	// Affinity is the timeout of ClientIP session affinity, or zero.
+	Affinity time.Duration
+}
+
+// Table is the result of Build.
+type Table struct {
+	// Cluster is the state for the host. Equal inputs give equal messages.
+	Cluster *networkpb.Cluster
+	// Local holds the endpoints on this node's host, for offline operation.
+	Local snapshot.Local
+
+	// PodCIDRs and Peers are those of the Input.
+	PodCIDRs, Peers []netip.Prefix
+	// Listeners are the ports on which the node accepts connections for Services, with their backends.
+	Listeners map[Port]Backends
+	// Backing holds the pods on this node's host that a Service selects, with the name of one such Service. Exposed Services are left out.
+	Backing map[v1.ObjectReference]string
+	// HostBacking is like Backing, for the pods on the host network that have no address in PodCIDRs.
+	HostBacking map[v1.ObjectReference]string
+	// Stale is set if Cluster uses a pod that is ready although its EndpointSlice does not show that yet.
+	Stale bool
+	// DNSEndpoints are the UDP backends of the cluster DNS, on any node.
+	DNSEndpoints []netip.AddrPort
+
+	backends map[Destination]Backends
+	// anyPort holds the pods that are reachable on all ports.
+	anyPort map[netip.Addr]bool
+	// nodePorts holds the backends of the NodePorts at the addresses in nodes. The keys have an unspecified address of their IP family.
+	nodePorts map[Destination]Backends
+	nodes     map[netip.Addr]bool
+	// egress is dialed except at the addresses in internal.
+	egress   []Egress
+	internal []netip.Prefix
+	// kubelet holds the destinations that lead to kubeletAPI.
+	kubelet    map[netip.AddrPort]bool
+	kubeletAPI netip.AddrPort
+	// hostPorts holds the open ports at the host's address in PodCIDRs, and reported the addresses in the statuses of OwnPods.
+	hostPorts map[Port]bool
+	reported  map[netip.Addr]bool
+}
+
+// Lookup returns the endpoints for a destination. It returns false if the node must not dial it.
+func (t *Table) Lookup(d Destination) (Backends, bool) {
+	if backends, ok := t.backends[d]; ok {
+		return backends, true
+	}
+	if backends, ok := t.nodePorts[nodePortKey(d)]; ok && t.nodes[d.Address.Addr()] {
+		return backends, true
+	}
+	if t.anyPort[d.Address.Addr()] || networkpb.Contains(t.Peers, d.Address.Addr()) || t.allowsEgress(d.Address) {
+		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
+	}
+	return Backends{}, false
+}
+
+var protocols = map[v1.Protocol]networkpb.Protocol{
+	"": networkpb.Protocol_PROTOCOL_TCP, v1.ProtocolTCP: networkpb.Protocol_PROTOCOL_TCP, v1.ProtocolUDP: networkpb.Protocol_PROTOCOL_UDP,
+}
+
+type builder struct {
+	Input
+	table    *Table
+	captured map[netip.Addr]bool
+	names    map[string][]string
+	// virtual holds the ClusterIPs, because ServiceCIDRs may be unknown.
+	virtual map[netip.Addr]bool
+	// ordinary holds the names of the Machines that run a kubelet, and machines the addresses of all.
+	ordinary map[string]bool
+	machines map[netip.Addr]bool
+	// ready holds the addresses of the OwnPods that are ready, by namespace/name. A static pod's endpoint has another UID.
+	ready map[string][]netip.Addr
+}
+
+// Build computes the table.
+func Build(in Input) *Table {
+	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, virtual: map[netip.Addr]bool{}, table: &Table{
+		backends: map[Destination]Backends{}, anyPort: map[netip.Addr]bool{},
+		nodePorts: map[Destination]Backends{}, nodes: map[netip.Addr]bool{},
+		kubelet: map[netip.AddrPort]bool{}, hostPorts: map[Port]bool{}, reported: map[netip.Addr]bool{}, HostBacking: map[v1.ObjectReference]string{},
+		PodCIDRs: in.PodCIDRs, Peers: in.Peers, Listeners: map[Port]Backends{}, Backing: map[v1.ObjectReference]string{},
+		Local:   snapshot.Local{Names: map[string][]snapshot.Endpoint{}},
+		Cluster: &networkpb.Cluster{ServiceCidrs: networkpb.Strings(in.ServiceCIDRs), Domain: in.Domain, DnsServers: in.ClusterDNS, HostRoutes: in.HostRoutes},
+	}}
+	cluster := b.table.Cluster
+	if len(cluster.DnsServers) == 0 {
+		cluster.DnsServers = DiscoverDNS(in.Services)
+	}
+	b.indexMachines()
+	b.indexOwnPods()
+	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
+	for _, slice := range in.Slices {
+		name := types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
+		byService[name] = append(byService[name], slice)
+	}
+	for _, service := range in.Services {
+		for _, ip := range clusterIPs(service) {
+			b.virtual[ip] = true
+		}
+	}
+	slicesOf := func(service *v1.Service) []*discoveryv1.EndpointSlice {
+		return byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
+	}
+	for _, service := range in.Services {
+		own := slicesOf(service)
+		cluster.ServiceNames = append(cluster.ServiceNames, b.name(service, ""))
+		if service.Spec.ClusterIP == v1.ClusterIPNone {
+			b.addHeadless(service, own)
+		}
+		for _, ip := range clusterIPs(service) {
+			b.addClusterIP(service, ip, own)
+		}
+		b.addInbound(service, own)
+	}
+	b.addPods()
+	b.addExternal(slicesOf)
+	b.addKubelet()
+	b.addEgress()
+	cluster.EndpointAddresses = networkpb.Strings(slices.SortedFunc(maps.Keys(b.captured), netip.Addr.Compare))
+	slices.Sort(cluster.ServiceCidrs)
+	slices.Sort(cluster.ServiceNames)
+	b.sortRecords()
+	slices.SortFunc(cluster.LocalServices, func(a, b *networkpb.LocalService) int {
+		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
+	})
+	for _, name := range slices.Sorted(maps.Keys(b.names)) {
+		cluster.Names = append(cluster.Names, &networkpb.Name{Name: name, Addresses: slices.Compact(slices.Sorted(slices.Values(b.names[name])))})
+	}
+	b.sortLocal()
+	return b.table
+}
+
+// sortLocal makes Table.Local independent of the order of the input.
+func (b *builder) sortLocal() {
+	slices.SortFunc(b.table.Local.Services, func(a, b snapshot.Service) int {
+		return cmp.Or(a.Frontend.Compare(b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
+	})
+	for _, endpoints := range b.table.Local.Names {
+		slices.SortFunc(endpoints, func(a, b snapshot.Endpoint) int {
+			return cmp.Or(a.Address.Compare(b.Address), cmp.Compare(a.Pod, b.Pod))
+		})
+	}
+}
+
+func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discoveryv1.EndpointSlice) {
+	cluster := b.table.Cluster
+	if !networkpb.Contains(b.ServiceCIDRs, ip) { // the ServiceCIDR API is absent or not readable
+		cluster.ServiceCidrs = append(cluster.ServiceCidrs, netip.PrefixFrom(ip, ip.BitLen()).String())
+	}
+	for _, port := range service.Spec.Ports {
+		protocol, supported := protocols[port.Protocol]
+		if !supported {
+			continue
+		}
+		all := b.endpoints(service, own, port, ip.Is4())
+		onlyLocal := ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal
+		frontend := Destination{protocol, addrPort(ip, port.Port)}
+		local := b.addLocal(service, frontend, all, b.addRemote(service, frontend, all, onlyLocal))
+		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(cluster.DnsServers, ip.String()) {
+			b.table.DNSEndpoints = slices.Concat(b.table.DNSEndpoints, local, b.table.backends[frontend].Addresses)
+		}
+		if slices.ContainsFunc(all, func(e endpoint) bool { return e.local }) {
+			b.addServiceName(service, port, len(local) > 0)
+		}
+	}
+}
+
+// addRemote selects the endpoints for the pods on this host, lets the node dial those on other nodes, and returns all of them.
+func (b *builder) addRemote(service *v1.Service, frontend Destination, all []endpoint, onlyLocal bool) []endpoint {
+	selected := b.selectServing(slices.DeleteFunc(b.asOnHost(all), func(e endpoint) bool { return onlyLocal && !e.local }))
+	backends := Backends{Affinity: affinityOf(service)}
+	for _, e := range selected {
+		if !e.local {
+			backends.Addresses = append(backends.Addresses, e.address)
+		}
+	}
+	b.table.backends[frontend] = backends
+	return selected
+}
+
+// addLocal lets the host serve a frontend with the selected endpoints that it has, and returns those. Table.Local gets all endpoints on
+// the host instead, because the topology hints assume that other nodes are reachable.
+func (b *builder) addLocal(service *v1.Service, frontend Destination, all, selected []endpoint) (local []netip.AddrPort) {
+	stored := snapshot.Service{Protocol: frontend.Protocol, Frontend: frontend.Address, AffinitySeconds: uint32(affinityOf(service).Seconds())}
+	for _, e := range b.asOnHost(all) {
+		if e.local {
+			stored.Endpoints = append(stored.Endpoints, e.stored(service))
+		}
+	}
+	if len(stored.Endpoints) > 0 {
+		b.table.Local.Services = append(b.table.Local.Services, stored)
+	}
+	for _, e := range selected {
+		if e.local {
+			local = append(local, e.address)
+		}
+	}
+	if len(local) > 0 {
+		b.table.Cluster.LocalServices = append(b.table.Cluster.LocalServices, &networkpb.LocalService{
+			Protocol: frontend.Protocol, Frontend: frontend.Address.String(), Backends: networkpb.Strings(local),
+			RemoteBackends: uint32(len(selected) - len(local)), AffinitySeconds: stored.AffinitySeconds, //nolint:gosec // a slice length
+		})
+	}
+	return local
+}
+
+// addHeadless allows each endpoint whatever its conditions, as a pod network does: peers of a StatefulSet connect before they are ready.
+func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSlice) {
+	for _, slice := range own {
+		for _, e := range slice.Endpoints {
+			addr, local, usable := b.locate(service, &e)
+			switch {
+			case !usable:
+			case local:
+				b.addMember(service, slice, &e, addr)
+			default:
+				// A slice also lacks ports if its pods lack the Service's named target ports.
+				portless := len(slice.Ports) == 0 && len(service.Spec.Ports) == 0
+				ownAddress := b.ordinary[ptr.Deref(e.NodeName, "")] && !b.machines[addr]
+				b.addHeadlessEndpoint(addr, slice.Ports, isPod(e.TargetRef) && (portless || ownAddress))
+			}
+		}
+	}
+}
+
+func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.EndpointPort, anyPort bool) {
+	if networkpb.Contains(b.ServiceCIDRs, addr) { // must not take over another Service's ClusterIP
+		return
+	}
+	if anyPort {
+		b.captured[addr], b.table.anyPort[addr] = true, true
+		return
+	}
+	for _, port := range ports {
+		if protocol, supported := protocols[ptr.Deref(port.Protocol, "")]; supported && port.Port != nil {
+			address := addrPort(addr, *port.Port)
+			b.captured[addr], b.table.backends[Destination{protocol, address}] = true, Backends{Addresses: []netip.AddrPort{address}}
+		}
+	}
+}
+
+func clusterIPs(service *v1.Service) (ips []netip.Addr) {
+	for _, text := range service.Spec.ClusterIPs {
+		if ip, err := netip.ParseAddr(text); err == nil {
+			ips = append(ips, ip)
+		}
+	}
+	return ips
+}
+
+func affinityOf(service *v1.Service) time.Duration {
+	if service.Spec.SessionAffinity != v1.ServiceAffinityClientIP {
+		return 0
+	}
+	seconds := v1.DefaultClientIPServiceAffinitySeconds
+	if config := service.Spec.SessionAffinityConfig; config != nil && config.ClientIP != nil {
+		seconds = ptr.Deref(config.ClientIP.TimeoutSeconds, seconds)
+	}
+	return time.Duration(seconds) * time.Second
+}
+
+func addrPort(addr netip.Addr, port int32) netip.AddrPort {
+	return netip.AddrPortFrom(addr, uint16(port)) //nolint:gosec // the API server validates ports
+}

@@ -1,0 +1,171 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/containerd/errdefs"
+	"golang.org/x/sys/unix"
+	"google.golang.org/grpc"
+
+	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+)
+
+// Dir is the directory that a kubelet serves, regardless of its pod logs directory.
+const Dir = "/var/log"
+
+const (
+	chunkBytes = 32 << 10
+	// maxEntries keeps the listing of a directory within one gRPC message.
+	maxEntries = 50_000
+)
+
+// Service implements NodeLogsService.
+type Service struct {
+	nodelogspb.UnimplementedNodeLogsServiceServer
+	// Dir is the directory to serve.
+	Dir string
+	// Allowed is the decision of the host policy.
+	Allowed bool
+}
+
+// Register adds the service to a server.
+func (s *Service) Register(server grpc.ServiceRegistrar) {
+	nodelogspb.RegisterNodeLogsServiceServer(server, s)
+}
+
+// Stat describes a regular file or lists a directory.
+func (s *Service) Stat(_ context.Context, req *nodelogspb.StatRequest) (*nodelogspb.StatResponse, error) {
+	file, info, err := s.open(string(req.GetPath()))
+	if err != nil {
+		return nil, grpcutil.ToStatus(err)
+	}
+	defer file.Close()
+	out := &nodelogspb.StatResponse{Directory: info.IsDir(), Size: info.Size(), Modified: info.ModTime().Unix()}
+	if info.IsDir() {
+		out.Entries, err = list(file)
+	}
+	return out, grpcutil.ToStatus(err)
+}
+
+func list(dir *os.File) ([][]byte, error) {
+	entries, err := dir.ReadDir(maxEntries + 1)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, fmt.Errorf("listing the directory: %w", err)
+	}
+	if len(entries) > maxEntries {
+		return nil, fmt.Errorf("the directory has more than %d entries; request a file by name: %w", maxEntries, errdefs.ErrFailedPrecondition)
+	}
+	names := make([][]byte, len(entries))
+	for i, entry := range entries {
+		names[i] = []byte(entry.Name())
+		if entry.IsDir() {
+			names[i] = append(names[i], '/')
+		}
+	}
+	slices.SortFunc(names, bytes.Compare)
+	return names, nil
+}
+
+// Read streams a regular file from an offset to its end.
+func (s *Service) Read(req *nodelogspb.ReadRequest, stream grpc.ServerStreamingServer[nodelogspb.ReadResponse]) error {
+	file, _, err := s.open(string(req.GetPath()))
+	if err != nil {
+		return grpcutil.ToStatus(err)
+	}
+	defer file.Close()
+	for offset := req.GetOffset(); ; offset += chunkBytes {
+		chunk := make([]byte, chunkBytes) // gRPC may still use the previous message
+		n, err := file.ReadAt(chunk, offset)
+		if n > 0 {
+			if err := stream.Send(&nodelogspb.ReadResponse{Data: chunk[:n]}); err != nil {
+				return err
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return grpcutil.ToStatus(fmt.Errorf("reading %q: %w", req.GetPath(), err))
+		}
+	}
+}
+
+// open opens a regular file or directory below Dir.
+func (s *Service) open(path string) (*os.File, fs.FileInfo, error) {
+	if !s.Allowed {
+		return nil, nil, fmt.Errorf("host policy does not allow reading node logs; set allow.nodeLogs on the host: %w", errdefs.ErrPermissionDenied)
+	}
+	dir, rel, ok := s.resolve(path)
+	if !ok { // one error for both cases, so that a symlink cannot probe for files outside Dir
+		return nil, nil, fmt.Errorf("%q does not exist or leads outside %s: %w", path, s.Dir, errdefs.ErrNotFound)
+	}
+	root, err := os.OpenRoot(dir) // confines a symlink that appears after resolve
+	if err != nil {
+		return nil, nil, classify(path, err)
+	}
+	defer root.Close()
+	// Opening a device or FIFO has side effects, so the type is checked first. The flags and the second check cover a swap.
+	if _, err := checkType(root.Stat(rel)); err != nil {
+		return nil, nil, classify(path, err)
+	}
+	file, err := root.OpenFile(rel, os.O_RDONLY|unix.O_NONBLOCK|unix.O_NOCTTY, 0)
+	if err != nil {
+		return nil, nil, classify(path, err)
+	}
+	info, err := checkType(file.Stat())
+	if err != nil {
+		return nil, nil, classify(path, errors.Join(err, file.Close()))
+	}
+	return file, info, nil
+}
+
+// resolve returns Dir and the path relative to it, both without symlinks. os.Root alone would reject the absolute symlinks in
+// /var/log/containers.
+func (s *Service) resolve(path string) (dir, rel string, ok bool) {
+	dir, err := filepath.EvalSymlinks(s.Dir)
+	if err != nil || !filepath.IsLocal(filepath.Clean(path)) {
+		return "", "", false
+	}
+	target, err := filepath.EvalSymlinks(filepath.Join(dir, path))
+	if err != nil {
+		return "", "", false
+	}
+	rel, err = filepath.Rel(dir, target)
+	return dir, rel, err == nil && filepath.IsLocal(rel)
+}
+
+var errFileType = errors.New("neither a regular file nor a directory")
+
+// checkType passes on the result of a stat call, and rejects special files.
+func checkType(info fs.FileInfo, err error) (fs.FileInfo, error) {
+	if err == nil && !info.IsDir() && !info.Mode().IsRegular() {
+		return nil, errFileType
+	}
+	return info, err
+}
+
+func classify(path string, err error) error {
+	if pathErr := new(fs.PathError); errors.As(err, &pathErr) {
+		err = pathErr.Err
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("%q does not exist: %w", path, errdefs.ErrNotFound)
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, errFileType):
+		return fmt.Errorf("opening %q: %w: %w", path, err, errdefs.ErrPermissionDenied)
+	default:
+		return fmt.Errorf("opening %q: %w", path, err)
+	}
+}

@@ -1,0 +1,165 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+
+	"github.com/tombolo-dev/tombolo/host/remote"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+)
+
+// Register adds OfflineService to a server whose Gate is the Supervisor.
+func (s *Supervisor) Register(server grpc.ServiceRegistrar) {
+	offlinepb.RegisterOfflineServiceServer(server, &service{Supervisor: s})
+}
+
+func isOfflineMethod(method string) bool {
+	return strings.HasPrefix(method, "/"+offlinepb.OfflineService_ServiceDesc.ServiceName+"/")
+}
+
+type service struct {
+	offlinepb.UnimplementedOfflineServiceServer
+	*Supervisor
+}
+
+// identify returns the calling node. Only a caller with an identity has passed fencing and Admit.
+func identify(ctx context.Context) (remote.Caller, error) {
+	caller := remote.CallerOf(ctx)
+	if caller.Process == "" || !caller.Offline {
+		return caller, fmt.Errorf("only a node with offline operation may make this call: %w", errdefs.ErrPermissionDenied)
+	}
+	return caller, nil
+}
+
+// Inspect implements offlinepb.OfflineServiceServer.
+func (s *service) Inspect(ctx context.Context, _ *offlinepb.InspectRequest) (*offlinepb.InspectResponse, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.describe(remote.CallerOf(ctx)), nil
+}
+
+// describe requires mu.
+func (s *service) describe(caller remote.Caller) *offlinepb.InspectResponse {
+	return &offlinepb.InspectResponse{MustResume: s.mustResume(caller), MaxSeconds: int64(s.opts.Max.Seconds()), HasKey: s.opts.Store.HasKey()}
+}
+
+// attend records a heartbeat unless the caller has to resume.
+func (s *service) attend(caller remote.Caller) *offlinepb.InspectResponse {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.mustResume(caller) {
+		s.attending, s.lastContact = caller.Process, s.opts.Clock.Now()
+	}
+	return s.describe(caller)
+}
+
+// Checkpoint implements offlinepb.OfflineServiceServer.
+func (s *service) Checkpoint(ctx context.Context, req *offlinepb.CheckpointRequest) (*offlinepb.CheckpointResponse, error) {
+	caller, err := identify(ctx)
+	if err == nil {
+		s.attend(caller) // before any wait for the disk
+		err = s.acquire(ctx)
+	}
+	if err != nil {
+		return nil, grpcutil.ToStatus(err)
+	}
+	defer s.release()
+	resp := &offlinepb.CheckpointResponse{Host: s.attend(caller)}
+	if resp.GetHost().GetMustResume() {
+		return resp, nil
+	}
+	if resp.Based = bytes.Equal(req.GetBase(), s.opts.Store.Index().Digest()); resp.GetBased() {
+		applied, problem := s.apply(req)
+		if err := cmp.Or(problem, s.advance(caller, req)); err != nil {
+			s.warnings.Warn("Failed to update the offline checkpoint", "error", err)
+			resp.Problem = err.Error()
+		}
+		if applied {
+			return resp, nil
+		}
+	}
+	resp.Index = &offlinepb.Index{Digests: s.opts.Store.Index()}
+	return resp, nil
+}
+
+// apply makes the request's changes and reports whether all succeeded. A pod that has no directory yet is no problem.
+func (s *service) apply(req *offlinepb.CheckpointRequest) (applied bool, problem error) {
+	applied = true
+	note := func(err error) {
+		if applied = applied && err == nil; !errdefs.IsNotFound(err) {
+			problem = cmp.Or(problem, err)
+		}
+	}
+	for _, key := range req.GetRemove() {
+		note(s.opts.Store.Remove(key))
+	}
+	for _, entry := range req.GetPut() {
+		note(s.opts.Store.Put(entry))
+	}
+	return applied, problem
+}
+
+// advance restarts the stopwatch. The last request of a checkpoint also closes the epoch: the pods' entries then have the statuses.
+func (s *service) advance(caller remote.Caller, req *offlinepb.CheckpointRequest) (err error) {
+	next := state{Owner: caller.Node, Open: s.state.Open, Stopwatch: startStopwatch(time.Unix(0, req.GetNodeTime()), s.opts.Clocks())}
+	if !req.GetMore() {
+		if next.Open {
+			err = s.journal.drop()
+			next.Open = err != nil
+		}
+		err = cmp.Or(err, s.opts.Store.MarkComplete())
+	}
+	changed := next.Owner != s.state.Owner || next.Open != s.state.Open
+	s.mu.Lock()
+	s.state = next
+	s.mu.Unlock()
+	if changed {
+		s.save()
+	}
+	return err
+}
+
+// Resume implements offlinepb.OfflineServiceServer.
+func (s *service) Resume(ctx context.Context, _ *offlinepb.ResumeRequest) (*offlinepb.ResumeResponse, error) {
+	_, err := identify(ctx)
+	if err == nil {
+		err = s.acquire(ctx)
+	}
+	if err != nil {
+		return nil, grpcutil.ToStatus(err)
+	}
+	defer s.release()
+	s.stop()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.resumeToken, s.admitted, s.attending, s.lastContact = rand.Text(), "", "", s.opts.Clock.Now()
+	return &offlinepb.ResumeResponse{Token: s.resumeToken, Journal: s.journal.all()}, nil
+}
+
+// Confirm implements offlinepb.OfflineServiceServer.
+func (s *service) Confirm(ctx context.Context, req *offlinepb.ConfirmRequest) (*offlinepb.ConfirmResponse, error) {
+	caller, err := identify(ctx)
+	if err != nil {
+		return nil, grpcutil.ToStatus(err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.resumeToken == "" || req.GetToken() != s.resumeToken {
+		return nil, grpcutil.ToStatus(fmt.Errorf("the standby or the host process has started since Resume: %w", errdefs.ErrFailedPrecondition))
+	}
+	s.admitted, s.lastContact = caller.Process, s.opts.Clock.Now()
+	s.opts.Logger.Info("Handed the pods back to the node", "node", caller.Node)
+	return &offlinepb.ConfirmResponse{}, nil
+}

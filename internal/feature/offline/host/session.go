@@ -1,0 +1,130 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+)
+
+// Backend connects an engine to the host: it sets the options' Runtime, Host and Machine, and may change others. The returned
+// function runs beside the engine until its context is canceled, which happens after the engine has exited.
+type Backend func(s *Session, o *lifecycle.Options) (run func(context.Context), err error)
+
+// Session is one run of the standby engine.
+type Session struct {
+	Node    checkpoint.Node
+	Entries checkpoint.Entries
+	// Clock continues the node's clock.
+	Clock  clock.WithTickerAndDelayedExecution
+	Logger *slog.Logger
+	// Engine is set when the Backend has returned.
+	Engine *lifecycle.Engine
+
+	pods *pods
+	stop func()
+}
+
+// startSession starts an engine from the stored checkpoint.
+func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*Session, error) {
+	entries, unreadable := o.Store.Load()
+	all, undecodable := entries.Pods()
+	s := &Session{Entries: entries, Clock: now, Logger: o.Logger.With("engine", "standby")}
+	for _, err := range slices.Concat(unreadable, undecodable) {
+		s.Logger.Warn("Skipped an entry of the offline checkpoint", "error", err)
+	}
+	var err error
+	if s.Node, err = checkpoint.Get[checkpoint.Node](entries, checkpoint.NodeKey, "the node's entry"); err != nil {
+		return nil, fmt.Errorf("reading the checkpoint: %w", err)
+	}
+	rebooted := o.Store.Rebooted()
+	s.pods = newPods(slices.DeleteFunc(all, func(pod *v1.Pod) bool {
+		held := rebooted && !returnsAfterReboot(pod)
+		if held {
+			s.Logger.Warn("Not starting a StatefulSet pod after a reboot, because the cluster may have replaced it",
+				"pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "remedy", "annotate it with "+checkpoint.Annotation+": "+checkpoint.Always)
+		}
+		return held
+	}), j, s.Logger)
+	options := s.engineOptions(objects{entries: entries, rebooted: rebooted})
+	runBackend, err := o.Backend(s, &options)
+	if err != nil {
+		return nil, err
+	}
+	options.Host = journalingHost{options.Host, s}
+	backendCtx, stopBackend := context.WithCancel(context.WithoutCancel(ctx))
+	var backend, engine sync.WaitGroup
+	if s.Engine, err = lifecycle.New(options); err != nil {
+		stopBackend()
+		return nil, err
+	}
+	engineCtx, stopEngine := context.WithCancel(backendCtx)
+	backend.Go(func() { runBackend(backendCtx) })
+	engine.Go(func() { _ = s.Engine.Run(engineCtx) }) // Run returns no error
+	s.stop = func() {
+		stopEngine()
+		engine.Wait()
+		for _, pod := range s.Engine.Pods() {
+			s.flush(pod.UID)
+		}
+		stopBackend()
+		backend.Wait()
+	}
+	return s, nil
+}
+
+// returnsAfterReboot reports whether a pod may start on a host that lost power. Administrators rely on a power cycle to fence a
+// StatefulSet's pod before they force its replacement.
+func returnsAfterReboot(pod *v1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(pod)
+	return owner == nil || owner.Kind != "StatefulSet" || pod.Annotations[checkpoint.Annotation] == checkpoint.Always
+}
+
+func (s *Session) engineOptions(stored objects) lifecycle.Options {
+	n := s.Node
+	node := &v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels},
+		Status:     v1.NodeStatus{Capacity: n.Capacity, Allocatable: n.Allocatable},
+	}
+	return lifecycle.Options{
+		Source: s.pods, Sink: s.pods, Objects: stored, Profiles: stored, RuntimeClasses: stored, Recorder: recorder{s.Logger},
+		Identity: cri.Identity{Cluster: n.Cluster, Node: n.Name}, Node: func() *v1.Node { return node }, ReuseImages: true,
+		ClusterDNS: n.ClusterDNS, ClusterDomain: n.ClusterDomain, MaxPods: n.MaxPods, MaxParallelStarts: n.MaxParallelStarts,
+		NoPodCgroups: n.NoPodCgroups, MaxPIDs: n.MaxPIDs, LimitedSwap: n.LimitedSwap, UnsafeSysctls: n.UnsafeSysctls,
+		Clock: s.Clock, Logger: s.Logger,
+	}
+}
+
+// flush records the status that the engine has generated for a pod but may not have written yet.
+func (s *Session) flush(uid types.UID) {
+	if latest, ok := s.Engine.Status(uid); ok {
+		s.pods.record(uid, &latest, s.Engine.MayRun(uid), s.Clock.Now())
+	}
+}
+
+// journalingHost records a pod's final status before the pod's entry is removed. Otherwise a power loss could leave no trace of an
+// eviction, and the node would run the pod again.
+type journalingHost struct {
+	host.Host
+	session *Session
+}
+
+// RemovePod implements host.Host.
+func (h journalingHost) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
+	h.session.flush(uid)
+	return h.Host.RemovePod(ctx, uid, removeLogs)
+}

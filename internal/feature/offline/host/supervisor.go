@@ -1,0 +1,283 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+)
+
+const (
+	// TakeoverDelay is how long the node must be silent before the standby starts. It also applies after a start of the host
+	// process, so that a reachable node reports deletions first.
+	TakeoverDelay = 30 * time.Second
+	checkPeriod   = time.Second
+	// savePeriod bounds the offline time that a power loss leaves uncounted.
+	savePeriod = time.Minute
+)
+
+// Options configure a Supervisor. All fields are required.
+type Options struct {
+	Store *checkpoint.Store
+	// Max is how long after the node's last checkpoint the standby stops and erases the checkpoint.
+	Max     time.Duration
+	Backend Backend
+	Clocks  func() Reading
+	Clock   clock.WithTickerAndDelayedExecution
+	Logger  *slog.Logger
+}
+
+// state is what the Supervisor stores.
+type state struct {
+	// Owner is the node that wrote the checkpoint.
+	Owner string `json:"owner"`
+	// Open is set from a takeover until the node has the standby's results.
+	Open      bool      `json:"open"`
+	Stopwatch stopwatch `json:"stopwatch"`
+}
+
+// Supervisor starts and stops the standby engine, and serves OfflineService.
+type Supervisor struct {
+	opts     Options
+	warnings *ratelog.Logger
+
+	// work serializes the use of the store and the starts and stops of the engine. It is a channel, so that a caller can give up.
+	work    chan struct{}
+	session *Session // nil unless the engine runs
+	journal *journal
+	savedAt time.Time
+
+	// mu guards the fields below. Changing state also requires work.
+	mu    sync.Mutex
+	state state
+	// resumeToken is valid from Resume until the next takeover. admitted is the process that confirmed it.
+	resumeToken, admitted string
+	// attending is the process that has sent a checkpoint, and so knows its pods. Each of its calls renews lastContact.
+	attending   string
+	lastContact time.Time
+}
+
+// New returns a Supervisor, which starts no engine until Run is called.
+func New(o Options) *Supervisor {
+	s := &Supervisor{opts: o, warnings: ratelog.New(o.Logger, o.Clock), work: make(chan struct{}, 1), lastContact: o.Clock.Now()}
+	s.journal = loadJournal(o.Store, s.warnings)
+	data, err := o.Store.State()
+	if err == nil {
+		s.state, err = checkpoint.Decode[state](data)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		o.Logger.Warn("Failed to read the offline state; the standby stays off until the node's next checkpoint", "error", err)
+	}
+	s.state.Open = s.state.Open || len(s.journal.all()) > 0
+	return s
+}
+
+func (s *Supervisor) acquire(ctx context.Context) error {
+	select {
+	case s.work <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (s *Supervisor) release() { <-s.work }
+
+// Run supervises until ctx is canceled, and then stops the engine. Containers keep running.
+func (s *Supervisor) Run(ctx context.Context) {
+	tick := s.opts.Clock.NewTicker(checkPeriod)
+	defer tick.Stop()
+	for ctx.Err() == nil && s.acquire(ctx) == nil {
+		s.check(ctx)
+		s.release()
+		select {
+		case <-ctx.Done():
+		case <-tick.C():
+		}
+	}
+	s.work <- struct{}{}
+	defer s.release()
+	s.stop()
+	if s.state.Owner != "" {
+		s.save()
+	}
+}
+
+// check advances the stopwatch, and starts the engine or ends offline operation when that is due.
+func (s *Supervisor) check(ctx context.Context) {
+	if s.state.Owner == "" {
+		return
+	}
+	s.mu.Lock()
+	s.state.Stopwatch = s.state.Stopwatch.advance(s.opts.Clocks())
+	silent := s.opts.Clock.Since(s.lastContact) >= TakeoverDelay
+	expired := silent && s.state.Stopwatch.Elapsed >= s.opts.Max
+	takeOver := silent && !expired && s.session == nil && s.opts.Store.Has(checkpoint.NodeKey)
+	if takeOver {
+		s.state.Open, s.resumeToken, s.admitted, s.attending = true, "", "", ""
+	}
+	s.mu.Unlock()
+	if takeOver || s.opts.Clock.Since(s.savedAt) >= savePeriod {
+		s.save()
+	}
+	switch {
+	case expired && (s.session != nil || len(s.opts.Store.Index()) > 0):
+		if err := s.erase("the host has been offline for longer than --offline-max"); err != nil {
+			s.warnings.Warn("Failed to erase the offline checkpoint", "error", err)
+		}
+	case takeOver:
+		s.start(ctx)
+	}
+}
+
+func (s *Supervisor) start(ctx context.Context) {
+	watch := s.state.Stopwatch
+	now := nodeClock{s.opts.Clock, watch.NodeTime.Add(watch.Elapsed), s.opts.Clock.Now()}
+	session, err := startSession(ctx, s.opts, s.journal, now)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err != nil {
+		s.opts.Logger.Error("Failed to start the standby", "error", err)
+		s.lastContact = s.opts.Clock.Now() // delays the next attempt
+		return
+	}
+	s.session = session
+	s.opts.Logger.Warn("Standby took over the pods", "node", s.state.Owner, "offline", watch.Elapsed.Round(time.Second).String())
+}
+
+// stop returns when the engine has exited and its statuses are in the journal.
+func (s *Supervisor) stop() {
+	if s.session == nil {
+		return
+	}
+	s.session.stop()
+	s.session = nil
+	s.opts.Logger.Info("Stopped the standby; pods keep running")
+}
+
+// save stores the state. A failure stops nothing, so that pods are attended on a full disk too.
+func (s *Supervisor) save() {
+	s.savedAt = s.opts.Clock.Now()
+	data, err := checkpoint.Encode(s.state, nil)
+	if err == nil {
+		err = s.opts.Store.PutState(data)
+	}
+	if err != nil {
+		s.warnings.Warn("Failed to save the offline state", "error", err)
+	}
+}
+
+// erase stops the engine and deletes the checkpoint. The journal remains for the node's return.
+func (s *Supervisor) erase(reason string) error {
+	s.stop()
+	if len(s.opts.Store.Index()) > 0 {
+		s.opts.Logger.Warn("Erasing the offline checkpoint; containers keep running but are not restarted", "reason", reason)
+	}
+	return s.opts.Store.Erase()
+}
+
+// Clear stops the standby and erases the checkpoint. Containers keep running, and a connected node writes a new checkpoint.
+func (s *Supervisor) Clear(ctx context.Context, reason string) error {
+	if err := s.acquire(ctx); err != nil {
+		return err
+	}
+	defer s.release()
+	return s.erase(reason)
+}
+
+var errMustResume = fmt.Errorf("the host has run the pods offline, and accepts the node once it has written their statuses to the API server: %w", errdefs.ErrUnavailable)
+
+// Admit implements remote.Gate.
+func (s *Supervisor) Admit(ctx context.Context, caller remote.Caller, method string) error {
+	s.mu.Lock()
+	foreign := s.isForeign(caller)
+	s.mu.Unlock()
+	if foreign {
+		if err := s.disown(ctx, caller); err != nil {
+			return err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.mustResume(caller) && !isOfflineMethod(method):
+		return errMustResume
+	case caller.Process == s.attending:
+		s.lastContact = s.opts.Clock.Now()
+	}
+	return nil
+}
+
+// isForeign reports whether the stored state is of no use to the caller. The caller must hold mu.
+func (s *Supervisor) isForeign(caller remote.Caller) bool {
+	if s.state.Owner == "" {
+		return s.state.Open && !caller.Offline
+	}
+	return !caller.Offline || caller.Node != s.state.Owner
+}
+
+// mustResume reports whether the caller lacks the standby's results. The caller must hold mu.
+func (s *Supervisor) mustResume(caller remote.Caller) bool {
+	return s.state.Open && (s.admitted == "" || caller.Process != s.admitted)
+}
+
+// disown gives the host to another node, or to a process without offline operation. A disk failure does not lock that caller out.
+func (s *Supervisor) disown(ctx context.Context, caller remote.Caller) error {
+	if err := s.acquire(ctx); err != nil {
+		return err
+	}
+	defer s.release()
+	if !s.isForeign(caller) { // a concurrent call was first
+		return nil
+	}
+	reason := "another node took ownership of the host"
+	if !caller.Offline {
+		reason = "the node runs without --offline"
+	}
+	if err := errors.Join(s.erase(reason), s.journal.drop()); err != nil {
+		s.warnings.Warn("Failed to erase the offline checkpoint", "error", err)
+	}
+	s.mu.Lock()
+	s.state, s.attending = state{}, ""
+	s.mu.Unlock()
+	s.save()
+	return nil
+}
+
+// Report describes offline operation for the host's owner.
+type Report struct {
+	// Node is the node that wrote the checkpoint, or empty.
+	Node string
+	// Running reports whether the standby attends the pods.
+	Running bool
+	// SinceCheckpoint is the time since the node's last checkpoint, and Max its limit.
+	SinceCheckpoint, Max time.Duration
+	// Entries is the index of the checkpoint. It is empty if there is none.
+	Entries checkpoint.Index
+}
+
+// Report returns the current state.
+func (s *Supervisor) Report(ctx context.Context) (Report, error) {
+	if err := s.acquire(ctx); err != nil {
+		return Report{}, err
+	}
+	defer s.release()
+	r := Report{Node: s.state.Owner, Running: s.session != nil, Max: s.opts.Max, Entries: s.opts.Store.Index()}
+	if r.Node != "" {
+		r.SinceCheckpoint = s.state.Stopwatch.advance(s.opts.Clocks()).Elapsed
+	}
+	return r, nil
+}

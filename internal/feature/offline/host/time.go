@@ -1,0 +1,79 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"os"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/clock"
+)
+
+// Reading is a reading of the host's clocks.
+type Reading struct {
+	BootID string `json:"bootID"`
+	// Uptime includes the time that the host was suspended.
+	Uptime time.Duration `json:"uptime"`
+	// Wall is zero unless the kernel reports that its clock is synchronized.
+	Wall time.Time `json:"wall,omitzero"`
+}
+
+// SystemClocks returns a function that reads the kernel's clocks.
+func SystemClocks(wall clock.PassiveClock) func() Reading {
+	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // without it, only a lower uptime shows a reboot
+	return func() Reading {
+		r := Reading{BootID: strings.TrimSpace(string(id))}
+		var uptime unix.Timespec
+		if unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) == nil {
+			r.Uptime = time.Duration(uptime.Nano())
+		}
+		if state, err := unix.Adjtimex(&unix.Timex{}); err == nil && state != unix.TIME_ERROR {
+			r.Wall = wall.Now().Round(0)
+		}
+		return r
+	}
+}
+
+// stopwatch measures the time since the node's last checkpoint, across reboots and regardless of a wrong wall clock.
+type stopwatch struct {
+	// NodeTime is the node's clock at the checkpoint, and Wall the host's if it was synchronized.
+	NodeTime time.Time `json:"nodeTime"`
+	Wall     time.Time `json:"wall,omitzero"`
+	// Elapsed is the measurement as of Last.
+	Elapsed time.Duration `json:"elapsed"`
+	Last    Reading       `json:"last"`
+}
+
+func startStopwatch(nodeTime time.Time, now Reading) stopwatch {
+	return stopwatch{NodeTime: nodeTime, Wall: now.Wall, Last: now}
+}
+
+// advance adds the time since the last reading. Time without power counts only if the wall clock is synchronized at both ends.
+func (w stopwatch) advance(now Reading) stopwatch {
+	if now.BootID == w.Last.BootID && now.Uptime >= w.Last.Uptime {
+		w.Elapsed += now.Uptime - w.Last.Uptime
+	} else {
+		w.Elapsed += now.Uptime
+	}
+	if !w.Wall.IsZero() && !now.Wall.IsZero() {
+		w.Elapsed = max(w.Elapsed, now.Wall.Sub(w.Wall))
+	}
+	w.Last = now
+	return w
+}
+
+// nodeClock continues the node's clock, because the engine compares its time with timestamps from the API.
+type nodeClock struct {
+	clock.WithTickerAndDelayedExecution
+	// base is the node's time at started, which is a time of the embedded clock.
+	base, started time.Time
+}
+
+func (c nodeClock) Now() time.Time {
+	return c.base.Add(c.WithTickerAndDelayedExecution.Since(c.started))
+}
+
+func (c nodeClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }

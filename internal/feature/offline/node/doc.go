@@ -1,0 +1,13 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package node is the node's end of offline operation. It keeps the host's checkpoint current, and takes the pods back from
+// the host's standby.
+//
+// An engine that ran before the standby has stale statuses and probe results. So the node stops its engine when Agent.Run returns
+// ErrStandby, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process.
+//
+// # Concurrency
+//
+// Run and Resume must not be called concurrently. Changed may be called at any time.
+package node

@@ -1,0 +1,84 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package deviceplugin
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	v1 "k8s.io/api/core/v1"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+)
+
+func requestsDevices(container *v1.Container) bool {
+	return len(podrules.ExtendedResources(container.Resources.Limits)) > 0
+}
+
+// Configure implements plugins.DeviceManager. It needs the plugin only if that requires PreStartContainer.
+func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Container, config *runtimeapi.ContainerConfig) error {
+	if !requestsDevices(container) {
+		return nil
+	}
+	all, err := m.allocations.List(ctx)
+	if err != nil {
+		return err
+	}
+	own := all[string(pod.UID)]
+	for _, s := range own.For(container.Name) {
+		var response deviceapi.ContainerAllocateResponse
+		if err := proto.Unmarshal(s.Response, &response); err != nil {
+			return fmt.Errorf("decoding the recorded response of the device plugin of %s: %w", s.Resource, err)
+		}
+		v := m.view()
+		supply, err := v.available(s.Resource)
+		if err != nil && s.PreStart {
+			return fmt.Errorf("calling PreStartContainer: %w", err)
+		}
+		if supply.plugin.GetOptions().GetPreStartRequired() {
+			if err := m.preStart(ctx, supply.plugin, s.IDs); err != nil {
+				return err
+			}
+		}
+		apply(config, &response, v.Root)
+	}
+	return nil
+}
+
+// apply adds a plugin's response to a container. What the container has, from its pod or from another plugin, takes precedence.
+func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllocateResponse, root plugins.Root) {
+	for _, name := range slices.Sorted(maps.Keys(response.GetEnvs())) {
+		if !slices.ContainsFunc(config.GetEnvs(), func(e *runtimeapi.KeyValue) bool { return e.GetKey() == name }) {
+			config.Envs = append(config.Envs, &runtimeapi.KeyValue{Key: name, Value: []byte(response.GetEnvs()[name])})
+		}
+	}
+	userns := config.GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions()
+	for _, m := range response.GetMounts() {
+		if !slices.ContainsFunc(config.GetMounts(), func(other *runtimeapi.Mount) bool { return other.GetContainerPath() == m.GetContainerPath() }) {
+			config.Mounts = append(config.Mounts, &runtimeapi.Mount{
+				ContainerPath: m.GetContainerPath(), HostPath: root.Map(m.GetHostPath()), Readonly: m.GetReadOnly(),
+				UidMappings: userns.GetUids(), GidMappings: userns.GetGids(),
+			})
+		}
+	}
+	for _, d := range response.GetDevices() {
+		if !slices.ContainsFunc(config.GetDevices(), func(other *runtimeapi.Device) bool { return other.GetContainerPath() == d.GetContainerPath() }) {
+			config.Devices = append(config.Devices, &runtimeapi.Device{ContainerPath: d.GetContainerPath(), HostPath: root.Map(d.GetHostPath()), Permissions: d.GetPermissions()})
+		}
+	}
+	if len(response.GetAnnotations()) > 0 {
+		annotations := maps.Clone(response.GetAnnotations())
+		maps.Copy(annotations, config.GetAnnotations())
+		config.Annotations = annotations
+	}
+	for _, device := range response.GetCdiDevices() {
+		plugins.AddCDIDevices(config, device.GetName())
+	}
+}

@@ -1,0 +1,97 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package podresources
+
+import (
+	"bytes"
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/protobuf/proto"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/deviceplugin"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/dra"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// coalescePeriod is the least time between two computations of the table.
+	coalescePeriod = 100 * time.Millisecond
+	// retryPeriod is long, because each failed write ends the session.
+	retryPeriod = 30 * time.Second
+)
+
+// Options configure a Publisher. All fields are required.
+type Options struct {
+	Client *pluginclient.Client
+	// Pods returns the pods that may still run, and whether that list is complete.
+	Pods   func() (pods []*v1.Pod, synced bool)
+	Clock  clock.Clock
+	Logger *slog.Logger
+}
+
+// Publisher keeps the host's table up to date.
+type Publisher struct {
+	opts        Options
+	tables      pluginclient.Records[plugins.PodResources]
+	podsChanged chan struct{}
+}
+
+// New returns a Publisher, which is idle until Run is called.
+func New(o Options) *Publisher {
+	return &Publisher{
+		opts: o, tables: pluginclient.Records[plugins.PodResources]{Client: o.Client, Kind: plugins.PodResourcesKind}, podsChanged: make(chan struct{}, 1),
+	}
+}
+
+// PodsChanged reports that the result of Options.Pods may have changed. It does not block.
+func (p *Publisher) PodsChanged() {
+	select {
+	case p.podsChanged <- struct{}{}:
+	default:
+	}
+}
+
+// Run publishes the table after each change of the pods or the records, until ctx is canceled.
+func (p *Publisher) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		state := p.opts.Client.State()
+		var podsChanged <-chan struct{}
+		if stored, exists := p.tables.Cached()[plugins.PodResourcesName]; state.Connected && (exists || state.PodResourcesRequested) {
+			if err := p.publish(ctx, stored, exists); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
+				p.opts.Logger.Warn("Failed to update the pod-resources API on the host, will retry", "error", err)
+				backoff.Sleep(ctx, p.opts.Clock, retryPeriod)
+				continue
+			}
+			backoff.Sleep(ctx, p.opts.Clock, coalescePeriod)
+			podsChanged = p.podsChanged
+		}
+		select {
+		case <-ctx.Done():
+		case <-state.Changed:
+		case <-podsChanged:
+		}
+	}
+}
+
+// publish writes the table unless it equals the stored one. Cached records suffice, because a new session causes another call.
+func (p *Publisher) publish(ctx context.Context, stored plugins.PodResources, exists bool) error {
+	pods, synced := p.opts.Pods()
+	if !synced {
+		return nil
+	}
+	allocations := pluginclient.Records[deviceplugin.Allocation]{Client: p.opts.Client, Kind: deviceplugin.RecordKind}
+	claims := pluginclient.Records[dra.Claim]{Client: p.opts.Client, Kind: dra.RecordKind}
+	list, err := proto.MarshalOptions{Deterministic: true}.Marshal(table(pods, allocations.Cached(), claims.Cached()))
+	if err != nil || exists && bytes.Equal(list, stored.List) {
+		return err
+	}
+	return p.tables.Put(ctx, plugins.PodResourcesName, plugins.PodResources{List: list})
+}

@@ -1,0 +1,93 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link/pki"
+)
+
+var errSlotGone = errors.New("the host no longer holds its slot")
+
+// ServeFunc serves the node until ctx is canceled, and then unlocks the root directory. It calls revoked if the pool reports that the
+// host's certificate was revoked.
+type ServeFunc func(ctx context.Context, revoked func()) error
+
+// Serve calls serve for as long as the host holds its slot. It then removes the pods, whose Node no longer exists, waits for the host
+// to join again, and starts over. It returns when ctx is canceled or serve fails.
+func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeFunc) error {
+	for {
+		pool, claim := m.Claim()
+		if pool == "" {
+			return serve(ctx, func() {})
+		}
+		if err := m.serveClaim(ctx, claim, serve); !errors.Is(err, errSlotGone) {
+			return err
+		}
+		logger.Warn("The host no longer holds its slot in the pool; removing its pods", "pool", pool)
+		if !m.awaitJoin(ctx, claim, logger) {
+			return nil
+		}
+	}
+}
+
+// serveClaim returns errSlotGone after the certificate for claim was revoked, removed or replaced.
+func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFunc) error {
+	serving, stop := context.WithCancelCause(ctx)
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	defer stop(nil)
+	watch.Go(func() {
+		for backoff.Sleep(serving, m.Files.Clock, pollPeriod) {
+			// Any other read error, such as EMFILE, must not cost the pods.
+			if _, err := m.Files.Leaf(); errdefs.IsNotFound(err) || m.joinedAgain(claim) {
+				stop(errSlotGone)
+			}
+		}
+	})
+	err := serve(serving, func() { stop(errSlotGone) })
+	if errors.Is(context.Cause(serving), errSlotGone) && ctx.Err() == nil {
+		return errSlotGone
+	}
+	return err
+}
+
+// joinedAgain reports whether the host has a certificate that is not for claim.
+func (m Membership) joinedAgain(claim string) bool {
+	cert, err := m.Files.Leaf()
+	if err != nil {
+		return false
+	}
+	_, current := pki.PoolOf(cert)
+	return current != claim
+}
+
+// awaitJoin removes the pods and waits for a new certificate. It returns false if ctx is canceled first. A join removes the pods
+// before it stores a certificate, so a new certificate also ends the attempts to remove them.
+func (m Membership) awaitJoin(ctx context.Context, claim string, logger *slog.Logger) bool {
+	removed, lastFailure := false, ""
+	for !m.joinedAgain(claim) {
+		if !removed {
+			err := m.RemoveNode(ctx)
+			if removed = err == nil; removed {
+				logger.Warn("Removed the pods of the former node; waiting for the host to join again",
+					"remedy", "run tombolo host join with a token of the pool, or stop this process")
+			} else if ctx.Err() == nil && err.Error() != lastFailure {
+				lastFailure = err.Error()
+				logger.Warn("Failed to remove the pods of the former node; retrying", "error", err)
+			}
+		}
+		if !backoff.Sleep(ctx, m.Files.Clock, pollPeriod) {
+			return false
+		}
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,56 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"net"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/link"
+)
+
+func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
+	for _, c := range []struct{ hosts, absent int }{{1, 1}, {2, 2}, {3, 2}} {
+		t.Run(fmt.Sprintf("%d of %d", c.absent, c.hosts), func(t *testing.T) {
+			p := newTestPool(t, c.hosts).published()
+			var hosts []*link.Certificates
+			var conns []net.Conn
+			for i := range c.hosts {
+				hosts = append(hosts, p.join(0))
+				conns = append(conns, p.connect(hosts[i], i))
+				<-p.members[i].conns
+			}
+			for i := range c.absent {
+				p.must(conns[i].Close())
+				m := p.members[i]
+				p.eventually("the host is disconnected", func() bool { return !m.connected() })
+				// The fake clock is too fast for the pods to poll in step.
+				m.takeSeen()
+				m.publishPresence(t.Context(), presence{claimID: m.claim().ID, absent: true})
+			}
+			p.advance("each absent host's Node has an event", func() bool {
+				events, err := p.api.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{})
+				return err == nil && len(events.Items) >= c.absent && events.Items[0].Reason == reasonPaused
+			})
+			p.polls(40)
+			for i := range c.absent {
+				if !p.slot(i).Absent || !p.members[i].paused.Load() {
+					t.Errorf("slot %d is not paused: %+v", i, p.slot(i).Claim)
+				}
+			}
+			if p.connect(hosts[0], 0) == nil {
+				t.Fatal("the host was released")
+			}
+			p.advance("the pause has ended", func() bool { return !p.slot(0).Absent && !p.members[0].paused.Load() })
+			if c.absent > 1 {
+				released := p.members[1].metrics.releases.WithLabelValues(ReasonAbsent)
+				p.advance("the host that stays away is released", func() bool { return testutil.ToFloat64(released) == 1 })
+			}
+		})
+	}
+}

@@ -1,0 +1,17 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package node lets interchangeable hosts join a StatefulSet of node processes through one address and with one token.
+//
+// Each pod of the StatefulSet runs a Member, which owns one slot. A Store keeps the pool's state in the API: the CA and the token
+// hashes in a Secret, and each slot in a Lease, so that a claim is a compare-and-swap. Any Member serves a join. It passes every other
+// connection, still encrypted, to the Member of the slot that the host names in ALPN. That Member runs the node while the slot is
+// claimed, and releases the slot when the host leaves, stays away or is revoked.
+//
+// Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the
+// host's certificate. Members watch both kinds of objects, so that unauthenticated peers cause no API request.
+//
+// # Concurrency
+//
+// All types are safe for concurrent use. Only a slot's Member frees the slot, after it has removed the Node and its pods.
+package node

@@ -1,0 +1,58 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "github.com/prometheus/client_golang/prometheus"
+
+// Values of the result label of requests.
+const (
+	resultJoined             = "joined"
+	resultRenewed            = "renewed"
+	resultLeaving            = "leaving"
+	resultRefusedToken       = "refused_token"
+	resultRefusedFull        = "refused_full"
+	resultRefusedCertificate = "refused_certificate"
+	resultRefusedRequest     = "refused_request"
+	resultFailed             = "failed"
+	resultForwarded          = "forwarded"
+)
+
+type metrics struct {
+	requests, releases, forwarded *prometheus.CounterVec
+}
+
+// newMetrics registers the metrics of a Member. registerer may be nil.
+func newMetrics(registerer prometheus.Registerer, pool string, claimed, connected, paused func() bool) *metrics {
+	labels := prometheus.Labels{"pool": pool}
+	counter := func(name, help, label string, values ...string) *prometheus.CounterVec {
+		vec := prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{label})
+		for _, value := range values {
+			vec.WithLabelValues(value)
+		}
+		return vec
+	}
+	gauge := func(name, help string, is func() bool) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, func() float64 {
+			if is() {
+				return 1
+			}
+			return 0
+		})
+	}
+	m := &metrics{
+		requests: counter("tombolo_pool_requests_total", "Number of join, renewal and leave requests from hosts, by result.", "result",
+			resultJoined, resultRenewed, resultLeaving, resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultFailed),
+		releases: counter("tombolo_pool_releases_total", "Number of times that this pod's slot was released, by reason.", "reason",
+			ReasonAbsent, ReasonLeft, ReasonRevoked),
+		forwarded: counter("tombolo_pool_forwarded_connections_total", "Number of connections for the slot of another pod, by result.", "result",
+			resultForwarded, resultFailed),
+	}
+	if registerer != nil {
+		registerer.MustRegister(m.requests, m.releases, m.forwarded,
+			gauge("tombolo_pool_slot_claimed", "1 if a host holds this pod's slot, 0 if the slot is free.", claimed),
+			gauge("tombolo_pool_release_paused", "1 if this pod's slot is due for release, but most hosts of the pool are absent, 0 otherwise.", paused),
+			gauge("tombolo_pool_host_connected", "1 if the host of this pod's slot is connected, 0 otherwise.", connected))
+	}
+	return m
+}

@@ -1,0 +1,216 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/provider/apierr"
+)
+
+const (
+	// LabelPool is the label that names the pool of a Node.
+	LabelPool = "tombolo.dev/pool"
+	// labelPoolID distinguishes pools of the same name. A pool touches only Nodes that have its ID.
+	labelPoolID = "tombolo.dev/pool-id"
+	// annotationLeaving marks a cordon that a leave request set.
+	annotationLeaving = "tombolo.dev/pool-leaving"
+)
+
+// NodeLabels returns the labels that the Nodes of a pool must have. The ID survives a reinstallation with the same Secret name.
+func NodeLabels(pool string, secret types.NamespacedName) map[string]string {
+	id := sha256.Sum256([]byte(secret.String()))
+	return map[string]string{LabelPool: pool, labelPoolID: hex.EncodeToString(id[:8])}
+}
+
+// failedStatus is the status patch for a pod whose host is gone. As in the pod garbage collector, the terminal phase lets a Job
+// replace the pod, and the condition lets its podFailurePolicy ignore the disruption.
+const failedStatus = `{"metadata":{"uid":%q},"status":{"phase":"Failed","conditions":[{"type":"DisruptionTarget","status":"True",` +
+	`"reason":"PoolSlotReleased","message":"The pod's host is no longer part of the pool"}]}}`
+
+// node drains and removes the Node of a slot.
+type node struct {
+	name, poolID string
+	// own acts as the node. account has the pod's credentials, because the Node authorizer lets no node delete itself.
+	own, account kubernetes.Interface
+}
+
+// get returns the Node, or nil if it does not exist. A Node that is not this pool's is an error.
+func (n node) get(ctx context.Context) (*v1.Node, error) {
+	existing, err := n.own.CoreV1().Nodes().Get(ctx, n.name, metav1.GetOptions{})
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("reading Node %s: %w", n.name, apierr.Classify(err))
+	case existing.Labels[labelPoolID] != n.poolID:
+		return nil, fmt.Errorf("the Node %s lacks the label %s=%s, so it is not this pool's: delete it, or rename the pool: %w",
+			n.name, labelPoolID, n.poolID, errdefs.ErrAlreadyExists)
+	}
+	return existing, nil
+}
+
+// checkOwner returns an error if the name belongs to another node.
+func (n node) checkOwner(ctx context.Context) error {
+	_, err := n.get(ctx)
+	return err
+}
+
+// setLeaving cordons the Node, or undoes that. It leaves alone a cordon that an administrator set.
+func (n node) setLeaving(ctx context.Context, leaving bool) error {
+	existing, err := n.get(ctx)
+	if existing == nil || leaving && existing.Spec.Unschedulable || !leaving && !metav1.HasAnnotation(existing.ObjectMeta, annotationLeaving) {
+		return err
+	}
+	value := "null"
+	if leaving {
+		value = `"true"`
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}},"spec":{"unschedulable":%t}}`, annotationLeaving, value, leaving)
+	if _, err = n.own.CoreV1().Nodes().Patch(ctx, n.name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil && !apierrors.IsNotFound(err) {
+		return fmt.Errorf("changing the cordon of Node %s: %w", n.name, apierr.Classify(err))
+	}
+	return nil
+}
+
+func (n node) pods(ctx context.Context) ([]v1.Pod, error) {
+	list, err := n.own.CoreV1().Pods(metav1.NamespaceAll).List(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", n.name).String()})
+	if err != nil {
+		return nil, fmt.Errorf("listing the pods of Node %s: %w", n.name, apierr.Classify(err))
+	}
+	return list.Items, nil
+}
+
+func isTerminal(pod *v1.Pod) bool {
+	return pod.Status.Phase == v1.PodSucceeded || pod.Status.Phase == v1.PodFailed
+}
+
+// staysDuringDrain reports whether pod is a DaemonSet pod or a mirror pod, which would be recreated on a cordoned node.
+func staysDuringDrain(pod *v1.Pod) bool {
+	_, mirror := pod.Annotations[v1.MirrorPodAnnotationKey]
+	owner := metav1.GetControllerOfNoCopy(pod)
+	return mirror || owner != nil && owner.Kind == "DaemonSet"
+}
+
+// needsDrain reports whether a drain waits for pod. The node deletes a terminal pod only after its volumes are unpublished.
+func needsDrain(pod *v1.Pod) bool {
+	return !staysDuringDrain(pod) && (!isTerminal(pod) || pod.DeletionTimestamp != nil && len(pod.Finalizers) == 0)
+}
+
+// keepsClaim reports whether pod may keep a volume in use throughout a drain.
+func keepsClaim(pod v1.Pod) bool {
+	return staysDuringDrain(&pod) && slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
+}
+
+// drain cordons the Node, requests the termination of its pods, and returns those that have not terminated yet. After them, it
+// returns the attached volumes that are not unstaged yet.
+func (n node) drain(ctx context.Context, mode join.LeaveMode) (remaining []string, err error) {
+	if err := n.setLeaving(ctx, true); err != nil {
+		return nil, err
+	}
+	pods, err := n.pods(ctx)
+	var problems []error
+	for i := range pods {
+		pod := &pods[i]
+		if !needsDrain(pod) {
+			continue
+		}
+		remaining = append(remaining, pod.Namespace+"/"+pod.Name)
+		if pod.DeletionTimestamp == nil {
+			problems = append(problems, n.terminate(ctx, pod, mode))
+		}
+	}
+	if err == nil && len(remaining) == 0 && !slices.ContainsFunc(pods, keepsClaim) {
+		return n.volumesInUse(ctx)
+	}
+	return remaining, errors.Join(append(problems, err)...)
+}
+
+func (n node) volumesInUse(ctx context.Context) (names []string, err error) {
+	existing, err := n.get(ctx)
+	if existing == nil {
+		return nil, err
+	}
+	for _, name := range existing.Status.VolumesInUse {
+		names = append(names, "volume "+string(name))
+	}
+	return names, nil
+}
+
+func (n node) terminate(ctx context.Context, pod *v1.Pod, mode join.LeaveMode) (err error) {
+	options := metav1.NewPreconditionDeleteOptions(string(pod.UID))
+	if mode == join.LeaveEvict {
+		err = n.own.CoreV1().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
+			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}, DeleteOptions: options,
+		})
+	} else {
+		err = n.own.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, *options)
+	}
+	if isGone(err) || apierrors.IsTooManyRequests(err) { // a PodDisruptionBudget defers the eviction
+		return nil
+	}
+	return fmt.Errorf("terminating pod %s/%s: %w", pod.Namespace, pod.Name, apierr.Classify(err))
+}
+
+// isGone reports whether a request with a UID precondition succeeded, or found the object deleted or replaced.
+func isGone(err error) bool {
+	return err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
+}
+
+// remove deletes the Node, its heartbeat Lease and its pods, so that the next host inherits nothing. It is idempotent.
+func (n node) remove(ctx context.Context) error {
+	existing, err := n.get(ctx)
+	if err != nil {
+		return err
+	}
+	if existing != nil { // the Node goes first, so that the scheduler binds no more pods
+		err := n.account.CoreV1().Nodes().Delete(ctx, n.name, *metav1.NewPreconditionDeleteOptions(string(existing.UID)))
+		if err != nil && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("deleting Node %s: %w", n.name, apierr.Classify(err))
+		}
+		if len(existing.Finalizers) > 0 {
+			return fmt.Errorf("waiting for the finalizers %v of Node %s: %w", existing.Finalizers, n.name, errdefs.ErrUnavailable)
+		}
+	}
+	if err := n.own.CoordinationV1().Leases(v1.NamespaceNodeLease).Delete(ctx, n.name, metav1.DeleteOptions{}); !isGone(err) {
+		return fmt.Errorf("deleting the Lease of Node %s: %w", n.name, apierr.Classify(err))
+	}
+	pods, err := n.pods(ctx)
+	for i := range pods {
+		err = errors.Join(err, n.removePod(ctx, &pods[i]))
+	}
+	return err
+}
+
+// removePod fails a pod and deletes it without a grace period. A finalizer may keep the object, but no node runs a terminal pod.
+func (n node) removePod(ctx context.Context, pod *v1.Pod) error {
+	client := n.own.CoreV1().Pods(pod.Namespace)
+	if !isTerminal(pod) {
+		_, err := client.Patch(ctx, pod.Name, types.StrategicMergePatchType, fmt.Appendf(nil, failedStatus, pod.UID), metav1.PatchOptions{}, "status")
+		if err != nil && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("marking pod %s/%s as failed: %w", pod.Namespace, pod.Name, apierr.Classify(err))
+		}
+	}
+	options := metav1.NewPreconditionDeleteOptions(string(pod.UID))
+	options.GracePeriodSeconds = new(int64(0))
+	if err := client.Delete(ctx, pod.Name, *options); !isGone(err) {
+		return fmt.Errorf("deleting pod %s/%s: %w", pod.Namespace, pod.Name, apierr.Classify(err))
+	}
+	return nil
+}

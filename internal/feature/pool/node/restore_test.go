@@ -1,0 +1,251 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+// withPod connects a new host to slot 0, and binds a pod to its Node.
+func (p *testPool) withPod() *link.Certificates {
+	host := p.join(0)
+	p.connect(host, 0)
+	<-p.members[0].conns
+	p.must(p.api.Tracker().Add(podOn("burst-0", "db")))
+	return host
+}
+
+func (p *testPool) deleteLease(index int) {
+	p.must(p.api.CoordinationV1().Leases("ns").Delete(p.t.Context(), NodeName("state", index), metav1.DeleteOptions{}))
+}
+
+// replaceLease recreates a slot's Lease with these annotations.
+func (p *testPool) replaceLease(index int, annotations map[string]string) {
+	p.deleteLease(index)
+	p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "ns", Name: NodeName("state", index), ResourceVersion: "1000", Annotations: annotations,
+	}}))
+}
+
+// whileStopped calls do between two pods of a slot.
+func (p *testPool) whileStopped(index int, do func()) {
+	p.members[index].stop()
+	do()
+	p.members[index] = p.start(index)
+	p.published()
+}
+
+func (p *testPool) loseClaimAndPod() { p.whileStopped(0, func() { p.replaceLease(0, nil) }) }
+
+func (p *testPool) revoke(index int) {
+	p.must(p.store.Release(p.t.Context(), index, p.slot(index).Claim.ID, ReasonRevoked))
+	p.must(p.members[index].refresh(p.t.Context()))
+	p.eventually("the slot is free", func() bool { return p.members[index].claim() == nil })
+}
+
+func (p *testPool) secretData() map[string][]byte {
+	secret, err := p.store.readSecret(p.t.Context())
+	p.must(err)
+	return secret.Data
+}
+
+func (p *testPool) setSecretData(data map[string][]byte) {
+	p.must(p.store.updateSecret(p.t.Context(), func(s *v1.Secret) (bool, error) { s.Data = data; return true, nil }))
+}
+
+func (p *testPool) requireBack(host *link.Certificates) {
+	p.t.Helper()
+	if p.connect(host, 0) == nil {
+		p.t.Fatal("the pool reported the host as revoked")
+	}
+	<-p.members[0].conns
+	if claim := p.slot(0).Claim; claim == nil || claim.Lost || claim.Token != p.token.ID || !p.exists("pods", "app", "db") || !p.exists("nodes", "", "burst-0") {
+		p.t.Errorf("the pod or the Node is gone, or the claim is wrong: %+v", claim)
+	}
+}
+
+func (p *testPool) requireRevoked(host *link.Certificates) {
+	p.t.Helper()
+	if _, err := host.Renew(p.t.Context(), p.members[0].address, nil, "burst-0"); !errors.Is(err, join.ErrRevoked) || p.connect(host, 0) != nil {
+		p.t.Errorf("the host is not revoked: %v", err)
+	}
+}
+
+// requireWaiting checks that a host is rejected in a way that leaves its pods alone.
+func (p *testPool) requireWaiting(host *link.Certificates, node, reason string) {
+	p.t.Helper()
+	_, err := host.Renew(p.t.Context(), p.members[0].address, nil, node)
+	if err == nil || errors.Is(err, join.ErrRevoked) || !strings.Contains(err.Error(), reason) {
+		p.t.Errorf("got %v, want a rejection with %q that is no revocation", err, reason)
+	}
+}
+
+func TestRunningPodRestoresALostClaim(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	before := p.slot(0)
+	p.replaceLease(0, nil)
+	p.published().requireBack(host)
+	if after := p.slot(0).Claim; after.ID != before.Claim.ID || after.Hostname != "vm" || p.members[0].runs.Load() != 1 {
+		t.Errorf("claim = %+v after %d runs of the node", after, p.members[0].runs.Load())
+	}
+}
+
+func TestHostThatJoinsInTheGapDoesNotDisplaceTheHolder(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	other, err := json.Marshal(Claim{Version: formatVersion, ID: "other", Joined: p.clock.Now().Add(time.Minute)})
+	p.must(err)
+	p.replaceLease(0, map[string]string{annotationClaim: string(other)})
+	p.published().requireBack(host)
+	p.eventually("the other claim's release is stored", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), "other") })
+}
+
+func TestSlotWithPodsIsReservedForItsHost(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	p.loseClaimAndPod()
+	if _, err := link.Join(t.Context(), p.members[0].address, nil, p.token, p.request()); err == nil || !strings.Contains(err.Error(), "full") {
+		t.Errorf("joining the reserved slot: %v", err)
+	}
+	p.requireBack(host)
+}
+
+func TestReleaseOfAReservedSlotRevokesItsHost(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	p.clock.Step(time.Second)
+	p.loseClaimAndPod()
+	p.revoke(0)
+	if p.requireRevoked(host); p.exists("pods", "app", "db") {
+		t.Error("the pod remains")
+	}
+}
+
+func TestRevocationCoversMissingClaims(t *testing.T) {
+	for _, all := range []bool{false, true} {
+		p := newTestPool(t, 1).published()
+		host, token := p.withPod(), p.token.ID
+		if all {
+			token = ""
+		}
+		p.clock.Step(time.Second)
+		p.loseClaimAndPod()
+		p.must(p.store.RevokeMissing(t.Context(), token))
+		p.requireRevoked(host)
+	}
+}
+
+func TestRevocationCoversAClaimThatIsRestoredLater(t *testing.T) {
+	for _, all := range []bool{false, true} {
+		p := newTestPool(t, 1).published()
+		host, token, lease := p.withPod(), p.token.ID, p.slot(0).lease.Annotations
+		if all {
+			token = ""
+		}
+		p.clock.Step(time.Second)
+		p.whileStopped(0, func() {
+			p.replaceLease(0, nil)
+			p.must(p.store.RevokeMissing(t.Context(), token))
+			p.replaceLease(0, lease)
+		})
+		p.requireRevoked(host)
+	}
+}
+
+func TestRevokedHostStaysRevoked(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	lease, secret := p.slot(0).lease.Annotations, p.secretData()
+	p.revoke(0)
+	for what, data := range map[string]map[string][]byte{"restored": secret, "emptied": nil} {
+		p.setSecretData(data)
+		p.eventually("the "+what+" Secret is repaired", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), ReasonRevoked) })
+	}
+	p.loseClaimAndPod()
+	p.requireRevoked(host)
+	p.whileStopped(0, func() { p.replaceLease(0, lease) })
+	p.requireRevoked(host)
+}
+
+func TestHostOfARemovedSlotIsRevokedOnlyByARecord(t *testing.T) {
+	p := newTestPool(t, 2).published()
+	p.join(0)
+	host := p.join(0)
+	claim := p.slot(1).Claim
+	p.members[1].stop()
+	p.deleteLease(1)
+	p.eventually("the watch has the deletion", func() bool { _, exists, _ := p.members[0].view.route(1); return !exists })
+	p.requireWaiting(host, "burst-1", "the slot has no Lease")
+	p.must(p.store.record(t.Context(), releaseOf(1, claim, ReasonRevoked)))
+	if p.connect(host, 0) != nil {
+		t.Error("the host was accepted")
+	}
+}
+
+func TestHostWaitsForASlotThatAnotherHostHasTaken(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.join(0)
+	p.loseClaimAndPod()
+	p.join(0)
+	p.requireWaiting(host, "burst-0", "another host holds it")
+	p.revoke(0)
+	if p.connect(host, 0) == nil {
+		t.Error("the pool reported the host as revoked")
+	}
+}
+
+// A pod of release da01937 publishes its own address, and frees a slot without a record.
+func TestClaimsOfAnOlderPod(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	released := p.join(0)
+	p.clock.Step(time.Second)
+	p.whileStopped(0, func() { p.replaceLease(0, map[string]string{annotationAddress: "127.0.0.1:1"}) })
+	p.requireWaiting(released, "burst-0", "before the pool was upgraded")
+
+	kept := p.withPod()
+	p.clock.Step(time.Second)
+	p.whileStopped(0, func() {
+		annotations := p.slot(0).lease.Annotations
+		annotations[annotationAddress] = "127.0.0.1:1"
+		p.replaceLease(0, annotations)
+	})
+	p.loseClaimAndPod()
+	p.requireWaiting(released, "burst-0", "before the pool was upgraded")
+	p.requireBack(kept)
+}
+
+func TestRecordOfReleasesIsBounded(t *testing.T) {
+	var slot releases
+	start := time.Now()
+	for i := range 100 {
+		slot = slot.merge(releaseOf(0, &Claim{ID: rand.Text() + "-0123456789ab", Joined: start.Add(time.Duration(i) * time.Hour)}, ReasonRevoked))
+	}
+	if !slot.revokes(0, "dropped", start.Add(time.Minute)) || slot.revokes(0, "next", start.Add(100*time.Hour)) {
+		t.Errorf("the record forgets an old release or covers a new claim: %+v", slot)
+	}
+	full := slot.Slots[0].merge(slotReleases{Since: start, Kept: rand.Text()})
+	for i := range 1000 {
+		slot.Slots[i] = full
+	}
+	secret := &v1.Secret{Data: map[string][]byte{}}
+	if _, err := addReleases(secret, slot); err != nil || len(secret.Data[keyReleases]) > v1.MaxSecretSize/2 {
+		t.Errorf("1,000 slots need %d bytes: %v", len(secret.Data[keyReleases]), err)
+	}
+	if changed, err := addReleases(secret, slot); changed || err != nil {
+		t.Errorf("adding the same record again: changed = %t, %v", changed, err)
+	}
+}

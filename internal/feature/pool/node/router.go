@@ -1,0 +1,240 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
+)
+
+const (
+	// routeTimeout bounds the time from accepting a connection until a pod has taken it.
+	routeTimeout = 10 * time.Second
+	// peerTimeout bounds one attempt to pass a connection to another pod.
+	peerTimeout = 2 * time.Second
+	// maxUnrouted limits the connections that wait for their ClientHello or for the slot's pod.
+	maxUnrouted = 256
+	// maxGuests is below the acceptor's limit of handshakes, so that joins and hellos for unknown slots cannot evict the slot's host,
+	// even if a load balancer gives all peers one address.
+	maxGuests = 48
+
+	// A pod passes a connection on with the line "peerGreeting NODE SOURCE". The slot's pod accepts with an empty line. It closes a
+	// connection for another node, so a stale address causes no loop.
+	peerGreeting    = "tombolo-pool/1"
+	maxPeerGreeting = 256
+)
+
+// router brings each connection to the pod of the slot that it names. As a net.Listener, it yields the connections for this pod.
+type router struct {
+	*Member
+	local   chan net.Conn
+	closed  chan struct{}
+	close   func()
+	limiter *connlimit.Limiter
+	group   sync.WaitGroup
+	// guests tracks the connections that this pod serves although they do not name its slot.
+	guests *connlimit.Limiter
+}
+
+func newRouter(m *Member) *router {
+	closed := make(chan struct{})
+	return &router{
+		Member: m, local: make(chan net.Conn), closed: closed, close: sync.OnceFunc(func() { close(closed) }),
+		limiter: connlimit.New(maxUnrouted), guests: connlimit.New(maxGuests),
+	}
+}
+
+func (r *router) Addr() net.Addr { return r.o.Listener.Addr() }
+
+func (r *router) Close() error {
+	r.close()
+	return nil
+}
+
+func (r *router) Accept() (net.Conn, error) {
+	select {
+	case conn := <-r.local:
+		return conn, nil
+	case <-r.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+// route decides where a connection goes. It returns the connection to use from then on, and the connection to the slot's pod or nil
+// for this pod.
+type route func(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error)
+
+// run serves both listeners until ctx is canceled, and then closes the connections that it passes on.
+func (r *router) run(ctx context.Context) {
+	r.group.Go(func() { r.listen(ctx, r.o.Listener, r.fromHost) })
+	r.group.Go(func() { r.listen(ctx, r.o.PeerListener, r.fromPeer) })
+	r.group.Wait()
+}
+
+func (r *router) listen(ctx context.Context, listener net.Listener, decide route) {
+	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
+	for {
+		conn, err := listener.Accept()
+		if errors.Is(err, net.ErrClosed) {
+			return
+		}
+		if err != nil {
+			r.rejectLog.Warn("Failed to accept connection", "address", listener.Addr().String(), "error", err)
+			backoff.Sleep(ctx, r.o.Clock, time.Second)
+			continue
+		}
+		routing, cancel := context.WithTimeout(ctx, routeTimeout)
+		release := r.limiter.Add(conn.RemoteAddr(), cancel)
+		r.group.Go(func() {
+			stop := context.AfterFunc(routing, func() { _ = conn.Close() })
+			replay, peer, err := decide(routing, conn)
+			stop()
+			release()
+			cancel()
+			switch {
+			case err != nil:
+				r.rejectLog.Warn("Failed to route connection", "peer", conn.RemoteAddr().String(), "error", err)
+				_ = conn.Close()
+			case peer != nil:
+				watch := liveness.Options{Timeout: cmp.Or(r.o.LinkTimeout, liveness.DefaultTimeout)}
+				relay(ctx, liveness.Watch(replay, watch), liveness.Watch(peer, watch))
+			default:
+				r.deliver(replay)
+			}
+		})
+	}
+}
+
+func (r *router) deliver(conn net.Conn) {
+	select {
+	case r.local <- conn:
+	case <-r.closed:
+		_ = conn.Close()
+	}
+}
+
+// fromHost routes a connection to the pool's endpoint. This pod serves joins, and rejects the hosts of slots that do not exist.
+func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
+	name, replay := peekNode(ctx, conn)
+	index, ok := indexOf(r.o.Pool, name)
+	if !ok {
+		return r.asGuest(replay), nil, nil
+	}
+	if index == r.o.Slot {
+		return replay, nil, nil
+	}
+	peer, err = r.dialSlot(ctx, index, conn.RemoteAddr())
+	switch {
+	case errdefs.IsNotFound(err):
+		return r.asGuest(replay), nil, nil
+	case err != nil:
+		r.metrics.forwarded.WithLabelValues(resultFailed).Inc()
+		return nil, nil, fmt.Errorf("connecting to the pod of %s: %w", name, err)
+	}
+	r.metrics.forwarded.WithLabelValues(resultForwarded).Inc()
+	return replay, peer, nil
+}
+
+// guestConn is a connection that counts against maxGuests until it is closed.
+type guestConn struct {
+	net.Conn
+	release func()
+}
+
+func (c guestConn) Close() error {
+	c.release()
+	return c.Conn.Close()
+}
+
+func (r *router) asGuest(conn net.Conn) net.Conn {
+	return guestConn{Conn: conn, release: r.guests.Add(conn.RemoteAddr(), func() { _ = conn.Close() })}
+}
+
+// fromPeer accepts a connection that another pod passes on.
+func (r *router) fromPeer(_ context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
+	line, err := bufio.NewReader(io.LimitReader(conn, maxPeerGreeting)).ReadString('\n') // the peer sends no more until it is accepted
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the greeting of a pool pod: %w", err)
+	}
+	text, ok := strings.CutPrefix(line, peerGreeting+" "+r.node.name+" ")
+	source, err := netip.ParseAddrPort(strings.TrimSpace(text))
+	if !ok || err != nil {
+		return nil, nil, fmt.Errorf("the peer is not a pool pod with a connection for %s", r.node.name)
+	}
+	_, err = io.WriteString(conn, "\n")
+	return replayConn{Conn: conn, reader: conn, source: net.TCPAddrFromAddrPort(source)}, nil, err
+}
+
+// dialSlot connects to the pod of a slot at its last known address. It returns NotFound if the slot does not exist.
+func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.Conn, error) {
+	greeting := greetingFor(NodeName(r.o.Pool, index), source.String())
+	address, exists, state := r.view.route(index)
+	peer, err := dialPeer(ctx, address, greeting)
+	switch {
+	case err == nil:
+		return peer, nil
+	case state != forbidden && !exists:
+		return nil, r.o.Store.errNoLease(index)
+	case state != forbidden:
+		return nil, err
+	}
+	if err := r.anonymous.Wait(ctx); err != nil {
+		return nil, err
+	}
+	slot, err := r.o.Store.slot(ctx, index)
+	if err != nil {
+		return nil, err
+	}
+	r.view.setSlots(false, slot)
+	return dialPeer(ctx, slot.Address, greeting)
+}
+
+func greetingFor(node, source string) string { return peerGreeting + " " + node + " " + source + "\n" }
+
+func dialPeer(ctx context.Context, address, greeting string) (net.Conn, error) {
+	if address == "" {
+		return nil, errors.New("the pod has not started")
+	}
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	peer, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	defer context.AfterFunc(ctx, func() { _ = peer.Close() })()
+	if _, err = io.WriteString(peer, greeting); err == nil {
+		_, err = io.ReadFull(peer, make([]byte, 1))
+	}
+	if err != nil {
+		_ = peer.Close()
+		return nil, fmt.Errorf("%s did not accept the connection: %w", address, err)
+	}
+	return liveness.Expose(peer, nil), nil
+}
+
+// relay copies in both directions until either connection ends or ctx is canceled, and closes both.
+func relay(ctx context.Context, a, b net.Conn) {
+	end := func() { _, _ = a.Close(), b.Close() }
+	defer context.AfterFunc(ctx, end)()
+	var back sync.WaitGroup
+	back.Go(func() { _, _ = io.Copy(a, b); end() })
+	_, _ = io.Copy(b, a)
+	end()
+	back.Wait()
+}

@@ -1,0 +1,272 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/containerd/errdefs"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/client-go/util/retry"
+
+	"github.com/tombolo-dev/tombolo/provider/apierr"
+)
+
+// Annotations of a slot's Lease.
+const (
+	annotationAddress = "tombolo.dev/pool-address"
+	annotationClaim   = "tombolo.dev/pool-claim"
+	// annotationAbsent holds the ID of a claim whose host is disconnected.
+	annotationAbsent = "tombolo.dev/pool-absent"
+	// annotationRecorder repeats the address of a pod that records its releases. A pod of release da01937 changes only the address.
+	annotationRecorder = "tombolo.dev/pool-recorder"
+)
+
+// Reasons for releasing a slot.
+const (
+	ReasonAbsent  = "absent"
+	ReasonLeft    = "left"
+	ReasonRevoked = "revoked"
+)
+
+var (
+	errFull = errors.New("the pool is full")
+	// errStarting means that the pool's only free slots have pods that have never run.
+	errStarting = errors.New("the pods of the pool's free slots have not started yet")
+	// errReleasing means that the pool has no free slot, but will have one when a Node has been removed.
+	errReleasing = errors.New("the pool has no free slot until the one that is being released is free")
+)
+
+// Slot is one node name of a pool.
+type Slot struct {
+	Index int
+	// Address is where the slot's pod accepts connections from the other pods. It is empty until the pod has run.
+	Address string
+	// Claim is nil while the slot is free.
+	Claim *Claim
+	// Absent is true if the slot's pod last found the host of an active claim disconnected.
+	Absent bool
+
+	// recorder is the value of annotationRecorder.
+	recorder string
+	lease    *coordinationv1.Lease
+	// unreadable is set if the claim is damaged or has a newer format. Such a slot is neither claimed nor released.
+	unreadable error
+}
+
+// Claim is a host's hold on a slot.
+type Claim struct {
+	Version string `json:"version"`
+	// ID is random apart from the token's ID at its end, and is part of every certificate that is issued for the claim.
+	ID   string `json:"id"`
+	Node string `json:"node"`
+	// Key is the hash of the public key that joined. The same key gets the same slot again, in case the response was lost.
+	Key []byte `json:"key"`
+	// Hostname is the machine's name as the host reported it. Token is the ID of its token, and Peer the address that it joined from.
+	Hostname string    `json:"hostname,omitempty"`
+	Token    string    `json:"token"`
+	Peer     string    `json:"peer"`
+	Joined   time.Time `json:"joined"`
+	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
+	Released string `json:"released,omitempty"`
+	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of
+	// the placeholder that a restored claim took over.
+	Lost     bool   `json:"lost,omitempty"`
+	Replaces string `json:"replaces,omitempty"`
+}
+
+// tokenOf returns the ID of the token in a claim's ID. It is empty for a claim of release da01937.
+func tokenOf(claimID string) string {
+	_, token, _ := strings.Cut(claimID, "-")
+	return token
+}
+
+// active reports whether c has this ID and has not been released. c may be nil.
+func (c *Claim) active(id string) bool { return c != nil && c.ID == id && c.Released == "" }
+
+// continues reports whether c has this ID, or took over the placeholder that had it. c may be nil.
+func (c *Claim) continues(id string) bool {
+	return c != nil && (c.ID == id || c.Replaces != "" && c.Replaces == id)
+}
+
+// NodeName returns the name of a slot's Node.
+func NodeName(pool string, slot int) string { return pool + "-" + strconv.Itoa(slot) }
+
+// indexOf is the inverse of NodeName. Leases are named in the same way.
+func indexOf(prefix, name string) (index int, ok bool) {
+	index, err := strconv.Atoi(strings.TrimPrefix(name, prefix+"-"))
+	return index, err == nil && index >= 0 && name == NodeName(prefix, index)
+}
+
+func parseSlot(index int, lease *coordinationv1.Lease) Slot {
+	slot := Slot{Index: index, Address: lease.Annotations[annotationAddress], recorder: lease.Annotations[annotationRecorder], lease: lease}
+	text, claimed := lease.Annotations[annotationClaim]
+	if !claimed {
+		return slot
+	}
+	slot.Claim = &Claim{}
+	if err := json.Unmarshal([]byte(text), slot.Claim); err != nil || slot.Claim.Version != formatVersion || slot.Claim.ID == "" {
+		slot.Claim = &Claim{}
+		slot.unreadable = fmt.Errorf("the annotation %s of the Lease %s is damaged or was written by a newer release: upgrade Tombolo, or remove the annotation: %w",
+			annotationClaim, lease.Name, errdefs.ErrFailedPrecondition)
+	}
+	slot.Absent = slot.unreadable == nil && slot.Claim.active(lease.Annotations[annotationAbsent])
+	return slot
+}
+
+// Slots returns all slots in the order of their indexes.
+func (s *Store) Slots(ctx context.Context) ([]Slot, error) { return s.list(ctx, fields.Everything()) }
+
+func (s *Store) list(ctx context.Context, selector fields.Selector) (slots []Slot, err error) {
+	leases, err := s.client.CoordinationV1().Leases(s.secret.Namespace).List(ctx, metav1.ListOptions{FieldSelector: selector.String()})
+	if err != nil {
+		return nil, fmt.Errorf("listing the Leases of the pool %s: %w", s.secret, apierr.Classify(err))
+	}
+	for i := range leases.Items {
+		if index, ok := indexOf(s.secret.Name, leases.Items[i].Name); ok {
+			slots = append(slots, parseSlot(index, &leases.Items[i]))
+		}
+	}
+	slices.SortFunc(slots, func(a, b Slot) int { return cmp.Compare(a.Index, b.Index) })
+	return slots, nil
+}
+
+// slot returns one slot, or NotFound. It lists by name, because RBAC forbids a get of a Lease that is not part of the pool.
+func (s *Store) slot(ctx context.Context, index int) (Slot, error) {
+	name := NodeName(s.secret.Name, index)
+	slots, err := s.list(ctx, fields.OneTermEqualSelector("metadata.name", name))
+	if err != nil {
+		return Slot{}, err
+	}
+	for _, slot := range slots {
+		if slot.Index == index {
+			return slot, slot.unreadable
+		}
+	}
+	return Slot{}, s.errNoLease(index)
+}
+
+func (s *Store) errNoLease(index int) error {
+	return fmt.Errorf("the pool has no slot %d, because the Lease %s does not exist: %w", index, NodeName(s.secret.String(), index), errdefs.ErrNotFound)
+}
+
+// write stores a slot unless its Lease has changed since it was read.
+func (s *Store) write(ctx context.Context, slot Slot) error {
+	lease := slot.lease.DeepCopy()
+	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, annotationAddress, slot.Address)
+	if slot.recorder != "" {
+		lease.Annotations[annotationRecorder] = slot.recorder
+	}
+	delete(lease.Annotations, annotationClaim)
+	delete(lease.Annotations, annotationAbsent)
+	lease.Spec.HolderIdentity = nil
+	if slot.Claim != nil {
+		text, err := json.Marshal(slot.Claim)
+		if err != nil {
+			return fmt.Errorf("encoding a claim: %w", err)
+		}
+		lease.Annotations[annotationClaim] = string(text)
+		if slot.Absent {
+			lease.Annotations[annotationAbsent] = slot.Claim.ID
+		}
+		lease.Spec.HolderIdentity = new(cmp.Or(slot.Claim.Hostname, slot.Claim.Peer)) // for kubectl get leases
+	}
+	if _, err := s.client.CoordinationV1().Leases(lease.Namespace).Update(ctx, lease, metav1.UpdateOptions{}); err != nil {
+		return fmt.Errorf("updating the Lease %s: %w", lease.Name, apierr.Classify(err))
+	}
+	return nil
+}
+
+// updateSlot applies change to a slot, and writes it if change returns true. A conflict repeats the call.
+func (s *Store) updateSlot(ctx context.Context, index int, change func(*Slot) bool) error {
+	return retry.RetryOnConflict(conflictBackoff, func() error {
+		slot, err := s.slot(ctx, index)
+		if err != nil || !change(&slot) {
+			return err
+		}
+		return s.write(ctx, slot)
+	})
+}
+
+// claim gives the lowest free slot to a host and returns the stored claim. If the host's key already holds a slot, it returns that
+// claim instead. After a conflict, it tries the slots in an order that depends on the key: the joins of a burst would otherwise all
+// compete for one slot, and only one per round trip would succeed.
+func (s *Store) claim(ctx context.Context, pool string, claim Claim, down func(Slot) bool) (stored *Claim, err error) {
+	retrying := false
+	err = retry.RetryOnConflict(conflictBackoff, func() error {
+		slots, err := s.Slots(ctx)
+		if err != nil {
+			return err
+		}
+		if retrying {
+			shuffleForKey(slots, claim.Key)
+		}
+		retrying = true
+		slot, err := chooseSlot(slots, claim.Key)
+		if stored = slot.Claim; err != nil || stored != nil {
+			return err
+		}
+		// A slot whose pod is down is the last resort.
+		if i := slices.IndexFunc(slots, func(s Slot) bool { return s.Claim == nil && s.Address != "" && !down(s) }); i >= 0 {
+			slot = slots[i]
+		}
+		claim.Version, claim.Node = formatVersion, NodeName(pool, slot.Index)
+		slot.Claim, stored = &claim, &claim
+		return s.write(ctx, slot)
+	})
+	return stored, err
+}
+
+// shuffleForKey reorders all slots, claimed or not, in the same way for every call with one key. Concurrent retries with that key thus
+// choose the same slot.
+func shuffleForKey(slots []Slot, key []byte) {
+	random := rand.New(rand.NewChaCha8(sha256.Sum256(key))) //nolint:gosec // the order must be repeatable
+	random.Shuffle(len(slots), func(i, j int) { slots[i], slots[j] = slots[j], slots[i] })
+}
+
+// chooseSlot returns the slot that key holds, or else the first one that can be claimed.
+func chooseSlot(slots []Slot, key []byte) (Slot, error) {
+	held := func(slot Slot) bool {
+		return slot.Claim != nil && slot.Claim.Released == "" && bytes.Equal(slot.Claim.Key, key)
+	}
+	if i := slices.IndexFunc(slots, held); i >= 0 {
+		return slots[i], nil
+	}
+	exhausted := fmt.Errorf("%w: all %d slots are claimed; raise the pool's size, or wait until a host leaves", errFull, len(slots))
+	for _, slot := range slots {
+		switch {
+		case slot.Claim == nil && slot.Address != "":
+			return slot, nil
+		case slot.Claim == nil:
+			exhausted = errStarting
+		case slot.Claim.Released != "":
+			exhausted = errReleasing
+		}
+	}
+	return Slot{}, exhausted
+}
+
+// free removes a claim from its slot.
+func (s *Store) free(ctx context.Context, index int, claimID string) error {
+	return s.updateSlot(ctx, index, func(slot *Slot) bool {
+		if slot.Claim == nil || slot.Claim.ID != claimID {
+			return false
+		}
+		slot.Claim = nil
+		return true
+	})
+}

@@ -1,0 +1,58 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"crypto/tls"
+	"errors"
+	"sync"
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/link/reverse"
+)
+
+func TestStrangersCauseNoAPIRequest(t *testing.T) {
+	p := newTestPool(t, 2).published()
+	p.members[1].stop()
+	// A request from the start of a pod may fall into the first round.
+	p.eventually("a round of strangers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
+}
+
+func (p *testPool) requestsForStrangers() int {
+	t, forged := p.t, p.token
+	forged.ID = "0123456789ab"
+	before := len(p.api.Actions())
+	var strangers sync.WaitGroup
+	for i := range 10 {
+		request := p.request()
+		strangers.Go(func() {
+			if _, err := link.Join(t.Context(), p.members[0].address, nil, forged, request); !errors.Is(err, join.ErrRefused) {
+				t.Errorf("a bad join: %v", err)
+			}
+			// The pod of slot 1 is down, and the other slots do not exist.
+			config := &tls.Config{InsecureSkipVerify: true, NextProtos: []string{reverse.Protocol, joinproto.RoutePrefix + NodeName("burst", 1+i)}}
+			if conn, err := tls.Dial("tcp", p.members[0].address, config); err == nil {
+				_ = conn.Close()
+			}
+		})
+	}
+	strangers.Wait()
+	return len(p.api.Actions()) - before
+}
+
+func TestPoolWorksWithoutPermissionToWatch(t *testing.T) {
+	p := newTestPool(t, 2).published()
+	p.noWatch.Store(true)
+	p.whileStopped(1, func() {})
+	p.whileStopped(0, func() {})
+	var err error
+	p.token, err = p.store.CreateToken(t.Context(), testReleaseAfter)
+	p.must(err)
+	if p.connect(p.join(1), 1) == nil {
+		t.Error("the host was rejected")
+	}
+}

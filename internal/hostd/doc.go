@@ -1,0 +1,15 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package hostd assembles the components that run next to containerd. "tombolo host", with or without --stdio, serves a Stack
+// over gRPC, and "tombolo node --host unix://" calls one in-process.
+//
+// Add a host-side component in Stack.start and its shutdown in Stack.Close, so that every link type gets it. Checks that protect
+// the host from a remote node, such as the host policy and fencing, belong in Stack.NewServer.
+//
+// The package must not read flags or know how a node connects.
+//
+// # Concurrency
+//
+// A Stack is safe for concurrent use until Close is called.
+package hostd

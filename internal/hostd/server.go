@@ -1,0 +1,66 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostd
+
+import (
+	"path/filepath"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/host/remote"
+)
+
+// ownerFile, in the root directory, records which node owns the host.
+const ownerFile = "leader"
+
+// ServerOptions configure the gRPC server for a node in another process. All fields are optional.
+type ServerOptions struct {
+	Credentials credentials.TransportCredentials
+	Policy      *policy.Policy
+	// PersistOwner keeps the fencing state across restarts. Set it if more than one node can connect to the host.
+	PersistOwner bool
+	Registerer   prometheus.Registerer
+	// Standby decides whether the node or the host itself runs the pods.
+	Standby Standby
+}
+
+// Standby is the host's end of offline operation.
+type Standby interface {
+	remote.Gate
+	remote.Extensions
+}
+
+// LoadPolicy loads a HostPolicy file for a stack with these options.
+func (o *Options) LoadPolicy(file string) (*policy.Policy, error) {
+	dirs := policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir}
+	if !o.NoPlugins {
+		dirs.Kubelet = filepath.Clean(o.RootDir)
+	}
+	return policy.Load(file, dirs)
+}
+
+// NewServer returns a server for the stack. Stop the server before closing the stack.
+func (s *Stack) NewServer(o ServerOptions) *remote.Server {
+	options := remote.ServerOptions{
+		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Extensions: s.services(o.Policy), Credentials: o.Credentials,
+		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
+		Successor: successor{s.options.RootDir},
+	}
+	if o.Standby != nil {
+		options.Gate, options.Extensions = o.Standby, services{options.Extensions, o.Standby}
+	}
+	if o.Policy != nil {
+		options.Policy = o.Policy
+	}
+	if s.machine != nil {
+		options.Pins = s.machine
+	}
+	if o.PersistOwner {
+		options.LeaderFile = filepath.Join(s.options.RootDir, ownerFile)
+	}
+	return remote.NewServer(options)
+}

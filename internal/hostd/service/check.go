@@ -1,0 +1,72 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package service
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+)
+
+// Check returns the reason why Install would fail, if it is known in advance. It changes nothing.
+func (m System) Check() error {
+	if _, err := exec.LookPath(m.Systemctl); err != nil {
+		return fmt.Errorf("this machine has no systemd (%w): omit the flag, and start tombolo host with its init system", err)
+	}
+	dir := filepath.Join(m.Root, unitDir)
+	if err := unix.Access(dir, unix.W_OK); errors.Is(err, unix.EROFS) {
+		return fmt.Errorf("cannot write to %s (%w): omit the flag, and add the unit to the machine's image", dir, err)
+	} else if err != nil {
+		return fmt.Errorf("cannot write to %s (%w): run the command as root", dir, err)
+	}
+	for _, path := range []string{environmentPath, dropInPath} {
+		if _, err := m.writableDir(path); err != nil {
+			return fmt.Errorf("%w: make it a writable directory, or omit the flag", err)
+		}
+	}
+	_, err := m.chooseBinaryPath()
+	return err
+}
+
+// chooseBinaryPath returns the first location at which the binary can be written and executed.
+func (m System) chooseBinaryPath() (string, error) {
+	var problems []error
+	for _, path := range []string{binaryPath, fallbackBinaryPath} {
+		dir, err := m.writableDir(path)
+		if err == nil && isNoExec(dir) {
+			err = fmt.Errorf("%s is on a noexec mount", dir)
+		}
+		if err == nil {
+			return path, nil
+		}
+		problems = append(problems, err)
+	}
+	return "", fmt.Errorf("the binary cannot be installed: %w; %w: make one of them a writable directory, or omit the flag", problems[0], problems[1])
+}
+
+// writableDir returns the nearest existing directory above a file, or the reason why the file cannot be created.
+func (m System) writableDir(file string) (string, error) {
+	parent := filepath.Dir(filepath.Join(m.Root, file))
+	dir := parent
+	for {
+		if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+			break
+		}
+		dir = filepath.Dir(dir)
+	}
+	if err := unix.Access(dir+"/.", unix.W_OK); err != nil { // the suffix rejects a regular file
+		return "", fmt.Errorf("cannot write to %s (%w)", parent, err)
+	}
+	return dir, nil
+}
+
+func isNoExec(dir string) bool {
+	var stat unix.Statfs_t
+	return unix.Statfs(dir, &stat) == nil && stat.Flags&unix.ST_NOEXEC != 0
+}

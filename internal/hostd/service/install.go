@@ -1,0 +1,135 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package service
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
+)
+
+// systemctlTimeout includes the start of PoolUnit, which calls the pool.
+const systemctlTimeout = 3 * time.Minute
+
+// System is the machine on which the units are installed.
+type System struct {
+	// Root is the root of its filesystem.
+	Root string
+	// Binary is the tombolo binary to install.
+	Binary string
+	// Systemctl is the name or path of systemctl.
+	Systemctl string
+}
+
+// Local returns this machine, with the running binary.
+func Local() System { return System{Root: "/", Binary: "/proc/self/exe", Systemctl: "systemctl"} }
+
+// Install installs the binary and the units, and enables and starts them. It is idempotent, and restarts a running host process only
+// if the binary or its settings have changed. Pods keep running.
+func (m System) Install(ctx context.Context, s Service) error {
+	binary, err := os.ReadFile(m.Binary)
+	if err != nil {
+		return fmt.Errorf("reading the binary: %w", err)
+	}
+	path, err := m.chooseBinaryPath()
+	if err != nil {
+		return err
+	}
+	changed, err := m.writeAll(append([]file{{path, binary, 0o755}}, s.hostFiles(path)...))
+	if err != nil {
+		return err
+	}
+	commands := [][]string{{"daemon-reload"}, {"enable", HostUnit}, {"start", HostUnit}}
+	if changed {
+		commands[2][0] = "restart"
+	}
+	if s.Invitation == "" {
+		err = m.removePoolUnit(ctx)
+	} else {
+		_, err = m.writeAll(s.poolFiles(path))
+		commands = append(commands, []string{"enable", "--now", PoolUnit}) // a restart would drain the node
+	}
+	if err != nil {
+		return err
+	}
+	for _, args := range commands {
+		if err := m.systemctl(ctx, args...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// removePoolUnit removes what an earlier installation with an Invitation left. It does not stop the unit, which would leave the pool.
+func (m System) removePoolUnit(ctx context.Context) error {
+	if _, err := os.Stat(filepath.Join(m.Root, unitDir, PoolUnit)); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err := m.systemctl(ctx, "disable", PoolUnit); err != nil {
+		return err
+	}
+	for _, f := range (Service{}).poolFiles(binaryPath) {
+		if err := os.Remove(filepath.Join(m.Root, f.path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeAll replaces the files that differ, and reports whether there were any.
+func (m System) writeAll(files []file) (changed bool, err error) {
+	for _, f := range files {
+		path := filepath.Join(m.Root, f.path)
+		if isCurrent(path, f) {
+			continue
+		}
+		if err := write(path, f); err != nil {
+			return false, fmt.Errorf("writing %s: %w", path, err)
+		}
+		changed = true
+	}
+	return changed, nil
+}
+
+func isCurrent(path string, f file) bool {
+	info, err := os.Stat(path)
+	if err != nil || info.Mode().Perm()&^f.mode != 0 || info.Mode().Perm()&0o700 != f.mode&0o700 {
+		return false
+	}
+	content, err := os.ReadFile(path)
+	return err == nil && bytes.Equal(content, f.content)
+}
+
+// write replaces the file by renaming, which also works for a binary that is running.
+func write(path string, f file) error {
+	dir, name := filepath.Split(path)
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return atomicfile.Write(root, name, "."+name+".new", f.content, f.mode)
+}
+
+func (m System) systemctl(ctx context.Context, args ...string) error {
+	ctx, cancel := context.WithTimeout(ctx, systemctlTimeout)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, m.Systemctl, args...).CombinedOutput() //nolint:gosec // the arguments are constants
+	if err != nil {
+		return fmt.Errorf("running systemctl %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(out))
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package status
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// Status is the output of "tombolo host status -o json". Its strings have no control characters.
+type Status struct {
+	Link       Link       `json:"link"`
+	Standby    Standby    `json:"standby"`
+	Checkpoint Checkpoint `json:"checkpoint"`
+	Pods       []Pod      `json:"pods"`
+	// Warnings name what is unknown, and why.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// The values of Link.State.
+const (
+	LinkConnected    = "Connected"
+	LinkDisconnected = "Disconnected"
+)
+
+// The values of Standby.State.
+const (
+	StandbyDisabled = "Disabled"
+	StandbyIdle     = "Idle"
+	StandbyRunning  = "Running"
+	StandbyExpired  = "Expired"
+)
+
+// Unknown is the state of the link, the standby or a pod if its source is unavailable.
+const Unknown = "Unknown"
+
+// Link is the state of the connection to the node.
+type Link struct {
+	State string `json:"state"`
+	// Node is the host's owner, such as "node edge-1 of cluster 1234".
+	Node string `json:"node,omitempty"`
+	// LastSeen is the node's last call to the running host process, by the host's clock.
+	LastSeen time.Time `json:"lastSeen,omitzero"`
+	// OfflineSeconds is nil if it is unknown.
+	OfflineSeconds *int64 `json:"offlineSeconds,omitempty"`
+}
+
+// Standby is the state of the engine that runs the pods while the node is unreachable.
+type Standby struct {
+	State string `json:"state"`
+	// MaxSeconds is --offline-max.
+	MaxSeconds int64 `json:"maxSeconds,omitempty"`
+	// RemainingSeconds and Until, by the host's clock, are set while the standby runs.
+	RemainingSeconds int64     `json:"remainingSeconds,omitempty"`
+	Until            time.Time `json:"until,omitzero"`
+}
+
+// Checkpoint describes the stored checkpoint.
+type Checkpoint struct {
+	// Exists reports whether there is a checkpoint from which the standby can start.
+	Exists bool `json:"exists"`
+	Pods   int  `json:"pods"`
+}
+
+// Read returns the status of the host with this root directory. A host process or runtime that is unavailable causes a warning.
+func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error) {
+	lock, err := openLock(rootDir)
+	if err != nil {
+		return nil, err
+	}
+	defer lock.Close()
+	s := &Status{Link: Link{State: Unknown}, Standby: Standby{State: Unknown}}
+	switch resp, err := call(ctx, rootDir, commandStatus); {
+	case errors.Is(err, errNoServer):
+		s.warn("The link and the standby are unknown: tombolo host is not running, is of an older version, or is not used (unix://). " +
+			"With ssh://, it runs only while the node is connected.")
+	case err != nil:
+		s.warn("The link and the standby are unknown: %v", err)
+	default:
+		s.Link, s.Standby = resp.Link, resp.Standby
+		s.Link.Node = safetext.Printable(s.Link.Node)
+	}
+
+	store, err := checkpoint.Open(rootDir, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	entries, _ := store.Load() // without the key, Load also skips the encrypted Secrets
+	stored, skipped := entries.Pods()
+	for _, err := range skipped {
+		s.warn("The checkpoint has an unusable entry: %v", err)
+	}
+	s.Checkpoint = Checkpoint{Exists: store.Has(checkpoint.NodeKey), Pods: len(stored)}
+
+	pods, err := listPods(ctx, rootDir, runtime)
+	if err != nil {
+		s.warn("The state of the pods is unknown: %v: start containerd or correct --containerd", err)
+	}
+	s.Pods = merge(pods, stored, err == nil)
+	return s, ctx.Err()
+}
+
+func (s *Status) warn(format string, args ...any) {
+	s.Warnings = append(s.Warnings, safetext.Excerpt(fmt.Sprintf(format, args...)))
+}

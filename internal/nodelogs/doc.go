@@ -1,8 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-// Package nodelogs is the host's end of the kubelet API's /logs/. It serves the regular files and directories below one
-// directory, and nothing that a symlink or ".." reaches outside it.
-//
-// A Service has no state and is safe for concurrent use.
-package nodelogs

@@ -1,5 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-// Package logspb is the generated protocol of NodeLogsService, which backs the kubelet API's /logs/.
-package logspb

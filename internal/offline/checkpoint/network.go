@@ -1,9 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-package checkpoint
-
-import "github.com/tombolo-dev/tombolo/internal/network/snapshot"
-
-// Network is the entry from which the standby restores the pod network.
-type Network = snapshot.Network

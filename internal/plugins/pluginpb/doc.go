@@ -1,5 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-// Package pluginpb is the generated code of PluginService.
-package pluginpb

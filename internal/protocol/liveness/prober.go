@@ -1,0 +1,50 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package liveness
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// probeAfter is how long a socket must be stalled before its peer is probed.
+	probeAfter = 5 * time.Second
+	// confirmDelay separates two successful probes. The stalled socket retransmits at least once in that time.
+	confirmDelay = fallbackLimit + 2*period
+)
+
+// prober distinguishes an outage from a connection that can never recover, for example because an address has changed or a
+// firewall has lost its state. In the second case, waiting for the timeout would only delay the reconnection.
+type prober struct {
+	// reachable is set once the peer has accepted two connections, confirmDelay apart.
+	reachable atomic.Bool
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
+}
+
+func startProber(probe func(context.Context) error, clk clock.Clock) *prober {
+	ctx, cancel := context.WithCancel(context.Background())
+	p := &prober{cancel: cancel}
+	p.running.Go(func() {
+		for ok := true; ok; ok = backoff.Sleep(ctx, clk, period) {
+			if probe(ctx) == nil && backoff.Sleep(ctx, clk, confirmDelay) && probe(ctx) == nil {
+				p.reachable.Store(true)
+				return
+			}
+		}
+	})
+	return p
+}
+
+func (p *prober) stop() {
+	p.cancel()
+	p.running.Wait()
+}

@@ -1,9 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-// Package nodeshutdown is the node's end of graceful shutdown. It requests the host's inhibitor lock, has the engine terminate the
-// pods when the host starts to shut down, and then releases the lock. The node process outlives the shutdown, so it also returns
-// the node to service after a reboot or a canceled shutdown.
-//
-// Manager.Err is safe for concurrent use. All other state belongs to the goroutine of Manager.Run.
-package nodeshutdown

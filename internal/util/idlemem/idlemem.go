@@ -1,0 +1,66 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package idlemem
+
+import (
+	"context"
+	"log/slog"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/idlemem/unmap"
+)
+
+const (
+	// period is how often memory is released. Idle work, such as relisting, slowly fills the heap and maps pages again.
+	period = 30 * time.Second
+	// idleCPU is the most CPU time that an idle process uses in one period.
+	idleCPU = period / 50
+)
+
+// Start releases memory after every period in which the process was idle. stop waits for a release in progress.
+func Start(clk clock.WithTicker, logger *slog.Logger) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		whenIdle(ctx, clk, cpuTime, func() {
+			debug.FreeOSMemory() // first, because the garbage collector reads the binary's type and stack tables
+			if err := unmap.Binary(); err != nil {
+				logger.Debug("Failed to unmap unused pages of the binary", "error", err)
+			}
+		})
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// whenIdle calls release after every period in which used grew by at most idleCPU, until ctx is canceled.
+func whenIdle(ctx context.Context, clk clock.WithTicker, used func() time.Duration, release func()) {
+	ticker := clk.NewTicker(period)
+	defer ticker.Stop()
+	for {
+		before := used()
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C():
+		}
+		if used()-before <= idleCPU {
+			release()
+		}
+	}
+}
+
+// cpuTime returns the CPU time that the process has used.
+func cpuTime() time.Duration {
+	var usage unix.Rusage
+	_ = unix.Getrusage(unix.RUSAGE_SELF, &usage) // fails only for invalid arguments
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
