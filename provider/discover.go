@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // Retry interval, per-attempt timeout and log interval for the API server lookups at startup.

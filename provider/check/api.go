@@ -16,7 +16,7 @@ import (
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // requestTimeout is the timeout of each API server request.

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // minWatchTimeout is the minimum timeout requested for a watch. As in the kubelet, it is long because there may be many watches.

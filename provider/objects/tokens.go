@@ -22,8 +22,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
 const (

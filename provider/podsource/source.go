@@ -21,8 +21,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
 // Options configures a Source.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
 	"github.com/tombolo-dev/tombolo/provider/podsource"
 )
 

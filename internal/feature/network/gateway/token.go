@@ -14,7 +14,7 @@ import (
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // tokenLifetime is long, so that the token outlasts an API outage. It is useless without this process's key.

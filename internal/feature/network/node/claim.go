@@ -22,7 +22,7 @@ import (
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // maxClaims is the number of blocks that a Node may hold in each CIDR of the pool. The second one replaces a block that overlaps a new

@@ -19,7 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // watcher caches the objects of the Service table.

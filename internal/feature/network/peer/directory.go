@@ -21,7 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // RecordVersion is the format version of Record. A record with another version is ignored.

@@ -18,8 +18,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/provider/apierr"
 )
 
 const (

@@ -23,7 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/util/retry"
 
-	"github.com/tombolo-dev/tombolo/provider/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // Annotations of a slot's Lease.
