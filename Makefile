@@ -1,6 +1,6 @@
 # Every target works from a clean clone with Go, a C compiler, git and make; e2e and demo also need root on Linux.
 # On first use, the pinned components and tools ("parts") are built into $TOMBOLO_CACHE (default ~/.cache/tombolo),
-# and missing system packages are installed.
+# and missing system packages are installed. Servers, such as sshd, are only unpacked into the cache.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -146,7 +146,7 @@ bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs ro
 .PHONY: bench-links
 bench-links: ## Measure RPC latency while logs and a port-forward share the link; needs a quiet machine (ARGS='-rate 20 -kinds ssh', ARGS=-pod-network)
 	@$(PARTS) system openssh-server util-linux
-	go run ./test/bench/links $(ARGS)
+	$(WITH_PARTS) go run ./test/bench/links $(ARGS)
 
 .PHONY: bench-gateway
 bench-gateway: build ## Measure throughput and latency through the gateway against a direct route; needs root and a quiet machine (ARGS='-rounds 1')

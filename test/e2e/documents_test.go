@@ -134,6 +134,7 @@ func behindNAT(g *guide) {
 // sshSetup makes the machine one with an SSH server as it is installed, and a user edge.
 const sshSetup = `set -e
 mkdir -p /run/sshd /etc/sudoers.d
+getent passwd sshd >/dev/null || useradd --system sshd
 rm -f /etc/ssh/ssh_host_*
 ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
 usermod --password '*' root
@@ -144,7 +145,7 @@ echo "127.0.1.1 $(hostname)" >> /etc/hosts
 // startSSHD runs an SSH server on the host until the subtest ends.
 func (g *guide) startSSHD() {
 	g.Helper()
-	server := g.start(g.edge, "sshd", "/usr/sbin/sshd -D -e -f /dev/null -o PidFile=none -o UsePAM=no")
+	server := g.start(g.edge, "sshd", g.cluster.Bin()+"/sshd -D -e -f /dev/null -o PidFile=none -o UsePAM=no")
 	awaitLog(g.T, server, "Server listening")
 }
 

@@ -51,6 +51,7 @@ LogLevel VERBOSE
 // host only: /etc, /var and /run are its own.
 const sshSetup = `set -e
 mkdir -p /run/sshd
+getent passwd sshd >/dev/null || useradd --system sshd
 install -m 600 "$1/host_key" /etc/ssh/testbed_host_key
 install -m 644 "$1/login_key.pub" /etc/ssh/testbed_authorized_keys
 install -m 644 "$1/authority.pub" /etc/ssh/testbed_authority.pub
@@ -104,7 +105,7 @@ func (h *Host) StartSSH(ctx context.Context) (*SSHServer, error) {
 
 // Start starts the server again after it was killed, and waits until it answers.
 func (s *SSHServer) Start(ctx context.Context) (err error) {
-	s.Process, err = s.host.Run("sshd", s.host.Command(context.WithoutCancel(ctx), "/usr/sbin/sshd", "-D", "-e", "-f", "/etc/ssh/testbed_config"))
+	s.Process, err = s.host.Run("sshd", s.host.Command(context.WithoutCancel(ctx), filepath.Join(s.host.cluster.Bin(), "sshd"), "-D", "-e", "-f", "/etc/ssh/testbed_config"))
 	if err != nil {
 		return err
 	}

@@ -84,12 +84,18 @@ func startSSH(ctx context.Context, group *sync.WaitGroup, address, dir string) (
 	} {
 		args = append(args, "-o", option)
 	}
-	const program = "/usr/sbin/sshd" // it must be called by its whole path
-	server := exec.CommandContext(ctx, program, args...)
-	if os.Geteuid() == 0 && !isolated() {
-		// For root it wants a directory that only its service makes.
-		own := []string{"--mount", "sh", "-c", `mount -t tmpfs tmpfs /run && mkdir /run/sshd && exec "$0" "$@"`, program}
-		server = exec.CommandContext(ctx, "unshare", append(own, args...)...)
+	server := exec.CommandContext(ctx, "sshd", args...)
+	if os.Geteuid() == 0 {
+		// As root, sshd needs a directory and a user that only its package creates.
+		script := `getent passwd sshd >/dev/null || {
+			{ cat /etc/passwd; echo sshd:x:65534:65534::/run/sshd:/bin/false; } >/run/passwd && mount --bind /run/passwd /etc/passwd
+		} && exec sshd "$@"`
+		if isolated() {
+			server = exec.CommandContext(ctx, "sh", append([]string{"-c", script, "sh"}, args...)...)
+		} else {
+			script = "mount -t tmpfs tmpfs /run && mkdir /run/sshd || exit\n" + script
+			server = exec.CommandContext(ctx, "unshare", append([]string{"--mount", "sh", "-c", script, "sh"}, args...)...)
+		}
 	}
 	server.Stderr = os.Stderr
 	if err := server.Start(); err != nil {

@@ -25,7 +25,7 @@ const usage = `usage: parts COMMAND
   build NAME...   build parts or sets ("all" for everything) that the cache does not have
   path NAME       print the path of a built part
   bin             print the folder with links to the built parts, to put on a PATH
-  system NAME...  install system packages (Debian names) that are missing
+  system NAME...  install missing system packages (Debian names); servers are only unpacked into the cache
   list            print sets and parts
 
 The cache folder is $TOMBOLO_CACHE, else tombolo in $XDG_CACHE_HOME or ~/.cache.
@@ -46,11 +46,21 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		fmt.Fprint(stderr, usage)
 		return fmt.Errorf("no command given")
 	}
-	b, err := newBuilder(stderr)
+	cache, err := builder.DefaultCache()
 	if err != nil {
 		return err
 	}
-	provide := func(ctx context.Context, packages []string) error { return debian.Ensure(ctx, packages, stderr) }
+	b, err := newBuilder(cache, stderr)
+	if err != nil {
+		return err
+	}
+	bin, err := b.Bin()
+	if err != nil {
+		return err
+	}
+	provide := func(ctx context.Context, packages []string) error {
+		return debian.Provide(ctx, packages, cache, bin, stderr)
+	}
 
 	switch command, names := args[0], args[1:]; {
 	case command == "build" && len(names) > 0:
@@ -70,10 +80,6 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		fmt.Fprintln(stdout, path)
 		return nil
 	case command == "bin" && len(names) == 0:
-		bin, err := b.Bin()
-		if err != nil {
-			return err
-		}
 		fmt.Fprintln(stdout, bin)
 		return nil
 	case command == "system" && len(names) > 0:
@@ -88,17 +94,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 }
 
 // newBuilder expects to be run in the folder tools, where "go run -C tools" puts it.
-func newBuilder(progress io.Writer) (*builder.Builder, error) {
+func newBuilder(cache string, progress io.Writer) (*builder.Builder, error) {
 	pins, err := filepath.Abs("parts")
 	if err != nil {
 		return nil, err
 	}
 	if _, err := os.Stat(filepath.Join(pins, "kubernetes", "go.mod")); err != nil {
 		return nil, fmt.Errorf("no pins in %s: run it as go run -C tools ./cmd/parts", pins)
-	}
-	cache, err := builder.DefaultCache()
-	if err != nil {
-		return nil, err
 	}
 	return builder.New(pins, cache, progress), nil
 }

@@ -48,7 +48,7 @@ func buildOne(ctx context.Context, b *Builder, p Part) (target, error) {
 	return t, b.build(ctx, t, "[1/1]")
 }
 
-func TestBuildStampsTheVersionAndIsNotRepeated(t *testing.T) {
+func TestBuildStampsVersionAndIsCached(t *testing.T) {
 	pins, p := fakePins(t, goodProgram)
 	var out bytes.Buffer
 	b := New(pins, t.TempDir(), &out)
@@ -91,7 +91,7 @@ func TestBuildOfATestBinaryRunsItsTests(t *testing.T) {
 	}
 }
 
-func TestFileOfAModuleIsKeptAsItIs(t *testing.T) {
+func TestFilePartIsCopiedUnchanged(t *testing.T) {
 	const file = "api/openapi-spec/swagger.json"
 	cache := t.TempDir()
 	b := New("../../parts", cache, &bytes.Buffer{})
@@ -113,7 +113,7 @@ func TestFileOfAModuleIsKeptAsItIs(t *testing.T) {
 	}
 }
 
-func TestBuildThatWasInterruptedIsNotTakenForDone(t *testing.T) {
+func TestInterruptedBuildIsNotCached(t *testing.T) {
 	pins, p := fakePins(t, goodProgram)
 	b := New(pins, t.TempDir(), &bytes.Buffer{})
 	wanted, err := b.target(p)
@@ -150,7 +150,7 @@ func TestBuildFailureNamesThePartAndShowsTheLog(t *testing.T) {
 	}
 }
 
-func TestLinkReplacesOneThatPointsElsewhere(t *testing.T) {
+func TestLinkReplacesStaleSymlink(t *testing.T) {
 	cache := t.TempDir()
 	bin := filepath.Join(cache, "bin", "set")
 	for _, version := range []string{"v1", "v2", "v2"} {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestKeyChangesWithEverythingThatGoesIntoTheBinary(t *testing.T) {
+func TestKeyCoversAllBuildInputs(t *testing.T) {
 	base := Part{Name: "x", Package: "example.com/x/cmd/x", Tags: []string{"a"}, Vars: []string{"example.com/x.V={version}"}}
 	basePin := pin{version: "v1.2.3", goMod: []byte("module m"), goSum: []byte("sum")}
 	want := key(base, basePin, "go1.26.0 linux/amd64")

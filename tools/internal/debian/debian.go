@@ -40,14 +40,14 @@ func known() map[string]probe {
 		"iptables":        {command: "iptables"},
 		"libc6-dev":       {files: []string{"/usr/lib/*/libc.a", "/usr/lib*/libc.a"}},
 		"libseccomp-dev":  {files: []string{"/usr/lib/*/libseccomp.a", "/usr/lib*/libseccomp.a"}},
+		"libwrap0":        {files: []string{"/usr/lib/*/libwrap.so.0", "/usr/sbin/sshd"}}, // the machine's own sshd has its libraries
 		"make":            {command: "make"},
 		"mmdebstrap":      {command: "mmdebstrap"},
 		"mount":           {command: "umount"},
 		"netcat-openbsd":  {files: []string{"/bin/nc.openbsd", "/usr/bin/nc.openbsd"}},
 		"nftables":        {command: "nft"},
-		"openssh-server":  {command: "sshd"},
+		"openssh-client":  {command: "ssh-keygen"},
 		"pkg-config":      {command: "pkg-config"},
-		"prometheus":      {command: "prometheus"}, // also installs promtool
 		"qemu-system-x86": {command: "qemu-system-x86_64"},
 		"sudo":            {command: "sudo"},
 		"tinyproxy-bin":   {command: "tinyproxy"},
@@ -96,42 +96,26 @@ func isStatic(name string) bool {
 	return !slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP })
 }
 
-// Ensure installs the packages that are missing. Progress and apt-get's output go to out. The error of a machine where it
-// cannot install names the packages, so that somebody else can.
+// Ensure installs the missing packages, and writes progress and apt-get's output to out. If it cannot install, its error names the
+// packages, so that the user can.
 func Ensure(ctx context.Context, packages []string, out io.Writer) error {
 	missing, err := Missing(packages)
 	if err != nil || len(missing) == 0 {
 		return err
 	}
 	list := strings.Join(missing, " ")
-	aptGet, err := exec.LookPath("apt-get")
-	if err != nil {
-		return fmt.Errorf("system packages are missing and this is no Debian: install what Debian calls %s", list)
+	if _, err := exec.LookPath("apt-get"); err != nil {
+		return fmt.Errorf("system packages are missing and this is not Debian: install what Debian calls %s", list)
 	}
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("system packages are missing: run as root, or first apt-get install %s", list)
 	}
 
 	fmt.Fprintf(out, "installing system packages: %s\n", list)
-	apt := func(args ...string) error {
-		// Another apt-get may be at work on the machine.
-		cmd := exec.CommandContext(ctx, aptGet, append([]string{"-q", "-o", "DPkg::Lock::Timeout=300"}, args...)...)
-		// Without systemd, no server is started in that run level because it was installed.
-		cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1")
-		cmd.Stdout, cmd.Stderr = out, out
-		return cmd.Run()
-	}
-	// A fresh machine has no package lists, or stale ones.
-	if err := errors.Join(awaitLists(ctx), apt("update")); err != nil {
+	if err := update(ctx, out); err != nil {
 		return fmt.Errorf("updating the package lists to install %s: %w", list, err)
 	}
-	install := func() error {
-		return apt(append([]string{"install", "--yes", "--no-install-recommends"}, missing...)...)
-	}
-	if units := serverUnits(missing); len(units) > 0 {
-		install = masked(ctx, install, units...)
-	}
-	if err := install(); err != nil {
+	if err := aptGet(ctx, "", out, append([]string{"install", "--yes", "--no-install-recommends"}, missing...)...); err != nil {
 		return fmt.Errorf("installing system packages %s: %w", list, err)
 	}
 	if still, err := Missing(missing); err != nil || len(still) > 0 {
@@ -140,47 +124,25 @@ func Ensure(ctx context.Context, packages []string, out io.Writer) error {
 	return nil
 }
 
-// serverUnits returns the systemd units that installing the packages would start.
-func serverUnits(packages []string) (units []string) {
-	servers := map[string][]string{"openssh-server": {"ssh.service", "ssh.socket"}, "prometheus": {"prometheus.service"}}
-	for _, name := range packages {
-		units = append(units, servers[name]...)
-	}
-	return units
+// aptGet runs apt-get in dir. It waits for dpkg's lock, which another apt-get may hold.
+func aptGet(ctx context.Context, dir string, out io.Writer, args ...string) error {
+	cmd := exec.CommandContext(ctx, "apt-get", append([]string{"-q", "-o", "DPkg::Lock::Timeout=300"}, args...)...)
+	cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
+	return cmd.Run()
 }
 
-// masked returns an installation of servers that systemd neither starts nor ever will by itself: we want their programs, and a package would
-// start them now and at each boot.
-func masked(ctx context.Context, install func() error, units ...string) func() error {
-	return func() error {
-		if !(probe{command: "systemctl"}).present() {
-			return install()
-		}
-		systemctl := func(verb string) error {
-			// Also after an interrupt: what stays masked can never be started.
-			if out, err := exec.CommandContext(context.WithoutCancel(ctx), "systemctl", append([]string{verb}, units...)...).CombinedOutput(); err != nil {
-				return fmt.Errorf("systemctl %s %s: %w: %s", verb, strings.Join(units, " "), err, out)
-			}
-			return nil
-		}
-		if _, err := os.Stat("/run/systemd/system"); err != nil {
-			// systemd is not running, but the package still enables its units for a later boot.
-			return errors.Join(install(), systemctl("disable"))
-		}
-		if err := systemctl("mask"); err != nil {
-			return err
-		}
-		return errors.Join(install(), systemctl("unmask"), systemctl("disable"))
-	}
+func update(ctx context.Context, out io.Writer) error {
+	return errors.Join(awaitLists(ctx), aptGet(ctx, "", out, "update"))
 }
 
-// listsLock is what apt-get update locks, and it does not wait for others, as the machine itself after its first boot.
+// listsLock is the lock of apt-get update, which does not wait for it. A machine holds it after its first boot.
 const listsLock = "/var/lib/apt/lists/lock"
 
 func awaitLists(ctx context.Context) error {
 	file, err := os.OpenFile(listsLock, os.O_RDWR, 0)
 	if err != nil {
-		return nil // nobody has ever updated them, or apt-get says what is wrong
+		return nil // the lists were never updated, or apt-get will report the cause
 	}
 	defer file.Close()
 	for {

@@ -6,8 +6,8 @@ package debian
 import (
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -39,7 +39,7 @@ func TestPresentFindsCommandsOnThePathAndFilesByPattern(t *testing.T) {
 	}
 }
 
-func TestEnsureRejectsAPackageItCannotLookFor(t *testing.T) {
+func TestEnsureRejectsUnknownPackage(t *testing.T) {
 	err := Ensure(t.Context(), []string{"emacs"}, io.Discard)
 	if err == nil || !strings.Contains(err.Error(), "emacs") {
 		t.Errorf("error %v, want one that names the package", err)
@@ -53,9 +53,21 @@ func TestEnsureDoesNothingWithoutPackages(t *testing.T) {
 	}
 }
 
-func TestOnlyTheUnitsOfServersAreMasked(t *testing.T) {
-	got := serverUnits([]string{"gcc", "openssh-server", "prometheus"})
-	if want := []string{"ssh.service", "ssh.socket", "prometheus.service"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+func TestLauncherRunsUnpackedServerWithItsHelpers(t *testing.T) {
+	root, bin := filepath.Join(t.TempDir(), "user's cache"), t.TempDir()
+	for _, file := range []string{"usr/sbin/sshd", "usr/lib/openssh/sshd-session"} {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(root, file)), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(root, file), []byte("#!/bin/sh\necho \"$0 $*\"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := servers()["openssh-server"].writeLaunchers(root, bin); err != nil {
+		t.Fatal(err)
+	}
+	got, err := exec.Command(filepath.Join(bin, "sshd"), "-D").Output()
+	if want := root + "/usr/sbin/sshd -oSshdSessionPath=" + root + "/usr/lib/openssh/sshd-session -D\n"; err != nil || string(got) != want {
+		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }

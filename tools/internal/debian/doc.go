@@ -1,12 +1,12 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package debian installs system packages that are missing, by their Debian names.
+// Package debian provides system packages by their Debian names, and enables no system service.
 //
-// Whether a package is present is asked of the files it brings and not of dpkg: that costs no process, and it accepts the
-// same program from another source or distribution. Only the installing needs Debian and root.
+// It detects a package by its files instead of through dpkg, which also accepts the same program from another distribution. Only an
+// installation needs Debian and root. Servers are unpacked into the cache instead of installed.
 //
 // # Concurrency
 //
-// Ensure may be called by several processes at once; apt-get itself waits for the lock of another one.
+// Several processes may call Ensure and Provide at once.
 package debian

@@ -23,7 +23,7 @@ func imageOf(t *testing.T, arch, program, version string, created int64) v1.Imag
 	return img
 }
 
-func TestImagesDifferInWhatCounts(t *testing.T) {
+func TestImageComparisonDetectsRelevantDifferences(t *testing.T) {
 	base := imageOf(t, "amd64", "program", "v1", 1)
 	withUser := func() v1.Image {
 		config, err := base.ConfigFile()
@@ -58,7 +58,7 @@ func TestImagesDifferInWhatCounts(t *testing.T) {
 	}
 }
 
-func TestOnlyAStaticProgramOfTheArchitectureWillDo(t *testing.T) {
+func TestImageRequiresStaticBinaryOfItsArchitecture(t *testing.T) {
 	if err := RequireStatic(imageOf(t, "amd64", "no program", "v1", 1)); err == nil {
 		t.Error("a text was taken for a program")
 	}

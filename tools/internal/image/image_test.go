@@ -16,7 +16,7 @@ import (
 
 var programs = map[string][]byte{"amd64": []byte("program"), "arm64": []byte("other program")}
 
-func TestTheSameProgramsMakeTheSameImage(t *testing.T) {
+func TestImageIsReproducible(t *testing.T) {
 	created := time.Unix(1700000000, 0)
 	var archives [2][]byte
 	for i := range archives {
@@ -37,7 +37,7 @@ func TestTheSameProgramsMakeTheSameImage(t *testing.T) {
 	}
 }
 
-func TestWhatTheImagesAre(t *testing.T) {
+func TestImageConfigAndContents(t *testing.T) {
 	index, err := Assemble(programs, "v1.2.3", time.Unix(1700000000, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -80,8 +80,8 @@ func TestWhatTheImagesAre(t *testing.T) {
 	}
 }
 
-// TestTheDockerfileMakesTheSame: two descriptions of one image must not drift apart.
-func TestTheDockerfileMakesTheSame(t *testing.T) {
+// TestDockerfileMatchesAssembledImage: two descriptions of one image must not drift apart.
+func TestDockerfileMatchesAssembledImage(t *testing.T) {
 	data, err := os.ReadFile("../../../Dockerfile")
 	if err != nil {
 		t.Fatal(err)

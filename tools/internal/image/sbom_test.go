@@ -15,7 +15,7 @@ import (
 	cdx "github.com/CycloneDX/cyclonedx-go"
 )
 
-func TestBillOfMaterialsNamesEveryModule(t *testing.T) {
+func TestSBOMListsEveryModule(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "program")
 	if out, err := exec.Command("go", "build", "-o", file, "../../cmd/image").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -54,7 +54,7 @@ func TestBillOfMaterialsNamesEveryModule(t *testing.T) {
 	}
 }
 
-func TestBillOfMaterialsOfWhatIsNoGoProgramIsAnError(t *testing.T) {
+func TestSBOMRejectsNonGoBinary(t *testing.T) {
 	if _, err := SBOM([]byte("program"), "v1.2.3", time.Unix(0, 0)); err == nil {
 		t.Error("it was made")
 	}
