@@ -193,7 +193,7 @@ func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) 
 		return o.serveStdio(ctx, p, stack.NewServer(serverOptions), logger)
 	}
 	p.requireGracefulStop()
-	defer idlemem.Start(p.clock, logger)()
+	defer idlemem.Start(p.clock)()
 	server, supervisor, closeStore, err := o.newServer(stack, serverOptions, key, p.clock, logger)
 	if err != nil {
 		return err

@@ -25,8 +25,8 @@ func main() {
 	case os.Args[0] == connholder.Name:
 		connholder.Main()
 		return
-	case os.Args[0] == dnsproxy.StandbyName:
-		fmt.Fprintln(os.Stderr, dnsproxy.RunStandby())
+	case os.Args[0] == dnsproxy.FallbackName:
+		fmt.Fprintln(os.Stderr, dnsproxy.RunFallback())
 		os.Exit(1)
 	case cni.Invoked():
 		cni.Main()

@@ -41,7 +41,7 @@ type Options struct {
 	Version    string
 	// ImageCredentials configures the image credential providers.
 	ImageCredentials imagecredshost.Options
-	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS standby. Without it, in-flight
+	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS fallback. Without it, in-flight
 	// calls are canceled at exit, and the host's network is left alone.
 	Program string
 	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet.

@@ -21,8 +21,8 @@ import (
 const (
 	// uploadBudget is the most bytes that a new SSH host receives until its node is Ready.
 	uploadBudget = 20_000_000
-	// anonymousBudget is the most anonymous memory of all of Tombolo's processes on an idle host. The rest of their PSS is pages of
-	// the binary, and how many of those one page fault maps depends on the kernel and the filesystem.
+	// anonymousBudget is the most anonymous memory of all of Tombolo's processes on an idle host. The rest of their memory is
+	// pages of the binary, which the kernel can reclaim.
 	anonymousBudget = 18_000_000
 	// memoryWindow spans two of the periods at which an idle process releases memory, so it includes the peaks between them.
 	memoryWindow = 65 * time.Second
@@ -36,7 +36,6 @@ func TestFootprintOnTheHost(t *testing.T) {
 	for _, link := range []string{"ssh", "tls"} {
 		t.Run(link, func(t *testing.T) {
 			t.Parallel()
-			// PSS divides a page among the processes that map it, so the host gets a file that no other process runs.
 			binary := e.buildStripped(t)
 			k := on(t, e.calm).isolatedSite(t, "footprint-"+link, func(s *site) {
 				s.bare = true
@@ -59,10 +58,10 @@ func TestFootprintOnTheHost(t *testing.T) {
 				}
 			}
 			held := k.hold(k.create(k.pod("resident", "exec sleep 1d")))
-			t.Logf("PSS after the pod started: %s", k.memory())
+			t.Logf("anonymous memory after the pod started: %s", k.memory())
 			idle := k.sampleIdleMemory()
 			slices.SortFunc(idle, func(a, b hostMemory) int { return cmp.Compare(a.total(), b.total()) })
-			t.Logf("PSS while idle:\nminimum %s\nmedian %s\nmaximum %s", idle[0], idle[len(idle)/2], idle[len(idle)-1])
+			t.Logf("anonymous memory while idle:\nminimum %s\nmedian %s\nmaximum %s", idle[0], idle[len(idle)/2], idle[len(idle)-1])
 			k.awaitPodReady(k.create(k.pod("next", "exec sleep 1d")))
 			k.requireUnchanged(held)
 		})
@@ -97,15 +96,15 @@ func (k *tester) receivedBytes() (total int64) {
 	return total
 }
 
-// hostMemory is the PSS in bytes of Tombolo's processes on a host, and the part of it that is not backed by files.
-type hostMemory struct{ host, holder, standby, anonymous int64 }
+// hostMemory is the anonymous memory (RssAnon) in bytes of Tombolo's processes on a host.
+type hostMemory struct{ host, holder, fallback int64 }
 
-func (m hostMemory) total() int64 { return m.host + m.holder + m.standby }
+func (m hostMemory) total() int64 { return m.host + m.holder + m.fallback }
 
 // String formats the figures in MB.
 func (m hostMemory) String() string {
-	return fmt.Sprintf("%.1f MB (host process %.1f, connection holder %.1f, DNS standby %.1f; %.1f anonymous)",
-		megabytes(m.total()), megabytes(m.host), megabytes(m.holder), megabytes(m.standby), megabytes(m.anonymous))
+	return fmt.Sprintf("%.1f MB (host process %.1f, connection holder %.1f, DNS fallback %.1f)",
+		megabytes(m.total()), megabytes(m.host), megabytes(m.holder), megabytes(m.fallback))
 }
 
 func megabytes(bytes int64) float64 { return float64(bytes) / 1e6 }
@@ -124,27 +123,24 @@ func (k *tester) memory() (m hostMemory) {
 			continue
 		}
 		line, _ := os.ReadFile(dir + "/cmdline")
-		rollup, _ := os.ReadFile(dir + "/smaps_rollup")
+		status, _ := os.ReadFile(dir + "/status")
 		program, args, _ := strings.Cut(string(line), "\x00")
-		switch pss := rollupBytes(rollup, "Pss"); {
+		switch anonymous := anonymousBytes(status); {
 		case program == connholder.Name:
-			m.holder += pss
-		case program == dnsproxy.StandbyName:
-			m.standby += pss
+			m.holder += anonymous
+		case program == dnsproxy.FallbackName:
+			m.fallback += anonymous
 		case strings.HasPrefix(args, "host\x00"):
-			m.host += pss
-		default:
-			continue
+			m.host += anonymous
 		}
-		m.anonymous += rollupBytes(rollup, "Pss_Anon")
 	}
 	return m
 }
 
-// rollupBytes returns a field of smaps_rollup, or zero if it is missing.
-func rollupBytes(rollup []byte, field string) int64 {
+// anonymousBytes returns RssAnon from a process's status file, or zero if it is missing.
+func anonymousBytes(status []byte) int64 {
 	var kib int64
-	_, value, _ := strings.Cut(string(rollup), "\n"+field+":")
+	_, value, _ := strings.Cut(string(status), "\nRssAnon:")
 	_, _ = fmt.Sscan(value, &kib)
 	return kib << 10
 }
@@ -156,9 +152,9 @@ func (k *tester) sampleIdleMemory() (samples []hostMemory) {
 	var since time.Time
 	eventually(k.T, usual+memoryWindow, "the idle host stays within its memory budget", func() error {
 		m := k.memory()
-		if m.host == 0 || m.standby == 0 || m.holder > 0 || m.anonymous > anonymousBudget {
+		if m.host == 0 || m.fallback == 0 || m.holder > 0 || m.total() > anonymousBudget {
 			samples = nil
-			return fmt.Errorf("PSS is %s", m)
+			return fmt.Errorf("anonymous memory is %s", m)
 		}
 		if samples = append(samples, m); len(samples) == 1 {
 			since = time.Now()

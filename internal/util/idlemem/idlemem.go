@@ -5,36 +5,26 @@ package idlemem
 
 import (
 	"context"
-	"log/slog"
 	"runtime/debug"
 	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/internal/util/idlemem/unmap"
 )
 
 const (
-	// period is how often memory is released. Idle work, such as relisting, slowly fills the heap and maps pages again.
+	// period is how often memory is released. Idle work, such as relisting, slowly fills the heap.
 	period = 30 * time.Second
 	// idleCPU is the most CPU time that an idle process uses in one period.
 	idleCPU = period / 50
 )
 
 // Start releases memory after every period in which the process was idle. stop waits for a release in progress.
-func Start(clk clock.WithTicker, logger *slog.Logger) (stop func()) {
+func Start(clk clock.WithTicker) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() {
-		whenIdle(ctx, clk, cpuTime, func() {
-			debug.FreeOSMemory() // first, because the garbage collector reads the binary's type and stack tables
-			if err := unmap.Binary(); err != nil {
-				logger.Debug("Failed to unmap unused pages of the binary", "error", err)
-			}
-		})
-	})
+	running.Go(func() { whenIdle(ctx, clk, cpuTime, debug.FreeOSMemory) })
 	return func() {
 		cancel()
 		running.Wait()

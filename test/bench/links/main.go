@@ -34,11 +34,11 @@ type options struct {
 	podNetwork bool
 }
 
-// main also stands in for the tombolo binary, which the network agent installs as the CNI plugin and the DNS standby.
+// main also stands in for the tombolo binary, which the network agent installs as the CNI plugin and the DNS fallback.
 func main() {
 	switch {
-	case os.Args[0] == dnsproxy.StandbyName:
-		fmt.Fprintln(os.Stderr, dnsproxy.RunStandby())
+	case os.Args[0] == dnsproxy.FallbackName:
+		fmt.Fprintln(os.Stderr, dnsproxy.RunFallback())
 	case cni.Invoked():
 		cni.Main()
 	default:

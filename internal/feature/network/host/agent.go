@@ -47,7 +47,7 @@ var Unrestricted = Policy{
 // Options configure an Agent. Only Program and Registerer are optional.
 type Options struct {
 	RootDir string
-	// Program is the tombolo binary, which becomes the CNI plugin and the DNS standby. Without it, the agent changes nothing.
+	// Program is the tombolo binary, which becomes the CNI plugin and the DNS fallback. Without it, the agent changes nothing.
 	Program string
 	// ReadOnly limits the agent to Inspect and SelfTest.
 	ReadOnly   bool

@@ -340,24 +340,24 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	m.tunnels.Close()
 	offline("without the link")
 	resolves("without the link", map[string]string{"far.default.svc.cluster.local.": "10.96.0.20"})
-	m.stopAndWake(c, "udp")
+	m.stopAndResolve(c, "udp")
 	offline("without the host process")
 
 	m.start()
 	m.connect(podCIDRs...)
 	m.awaitTunnels(c, "10.96.0.20:80")
 	resolves("after the return", map[string]string{"example.test.": "192.0.2.1"})
-	m.stopAndWake(c, "tcp")
+	m.stopAndResolve(c, "tcp")
 	must(t, networkhost.Remove(t.Context(), networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
 	m.requireUntouched()
-	m.eventually(noStandby)
+	m.eventually(noFallback)
 }
 
-func noStandby() error {
+func noFallback() error {
 	names, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, name := range names {
 		if data, _ := os.ReadFile(name); bytes.HasPrefix(data, []byte("tombolo-dns")) {
-			return errors.New("the DNS standby still runs")
+			return errors.New("the DNS fallback still runs")
 		}
 	}
 	return nil
@@ -440,12 +440,12 @@ func TestInstallationIsRefused(t *testing.T) {
 	}
 }
 
-// stopAndWake stops the host process and checks that the query that wakes the dormant standby is answered without a retry.
-func (m *machine) stopAndWake(client *pod, network string) {
+// stopAndResolve stops the host process and checks that the DNS fallback answers its first query without a retry.
+func (m *machine) stopAndResolve(client *pod, network string) {
 	m.Helper()
 	m.stop()
 	if got := client.resolve(network, "local.default.svc.cluster.local."); got != "10.96.0.30" {
-		m.Errorf("the standby's first query, over %s: got %s", network, got)
+		m.Errorf("the DNS fallback's first query, over %s: got %s", network, got)
 	}
 }
 

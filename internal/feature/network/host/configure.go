@@ -71,7 +71,7 @@ func (a *Agent) applyRequest(req *networkpb.ConfigureRequest, policy Policy) (*n
 	resp := &networkpb.ConfigureResponse{}
 	if req.GetCluster() == nil {
 		a.stopPlane()
-		err = errors.Join(a.router.ClearCapture(), dnsproxy.StopStandby())
+		err = errors.Join(a.router.ClearCapture(), dnsproxy.StopFallback())
 	} else {
 		resp, err = a.applyCluster(req.GetCluster(), policy)
 	}
@@ -202,7 +202,7 @@ func (a *Agent) repair() {
 		err = errors.Join(r.RepairForwarding(), r.Close())
 	}
 	if err == nil && a.plane != nil {
-		err = errors.Join(a.plane.repair(), dnsproxy.StartStandby(a.opts.Program))
+		err = errors.Join(a.plane.repair(), dnsproxy.StartFallback(a.opts.Program))
 	}
 	a.logFailure(err)
 }
@@ -227,5 +227,5 @@ func removeRouter(rootDir string) error {
 	if current, err := router.Current(); errors.Is(err, fs.ErrNotExist) || err == nil && current.RootDir != rootDir {
 		return nil
 	}
-	return errors.Join(dnsproxy.StopStandby(), router.ClearRedirects(), router.Remove())
+	return errors.Join(dnsproxy.StopFallback(), router.ClearRedirects(), router.Remove())
 }

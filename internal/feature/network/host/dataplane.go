@@ -54,8 +54,8 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		return nil, err
 	}
 	if starting {
-		// The standby may run an older binary. This process already answers the queries.
-		if err := dnsproxy.RestartStandby(a.opts.Program); err != nil {
+		// The DNS fallback may run an older binary. This process already answers the queries.
+		if err := dnsproxy.RestartFallback(a.opts.Program); err != nil {
 			return nil, err
 		}
 	}

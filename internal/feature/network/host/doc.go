@@ -4,7 +4,7 @@
 // Package host is the host's end of NetworkService. It installs the built-in pod network, applies the cluster state that the
 // node sends, and connects the captured traffic to the tunnels.
 //
-// The kernel state and the DNS standby outlive the process, so local Services and names keep working without it.
+// The kernel state and the DNS fallback outlive the process, so local Services and names keep working without it.
 //
 // The package must not talk to the Kubernetes API.
 //

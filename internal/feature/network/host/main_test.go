@@ -23,8 +23,8 @@ const isolatedVariable = "TOMBOLO_TEST_ISOLATED"
 // TestMain lets the test binary stand in for the tombolo binary.
 func TestMain(m *testing.M) {
 	switch {
-	case os.Args[0] == dnsproxy.StandbyName:
-		fmt.Fprintln(os.Stderr, dnsproxy.RunStandby())
+	case os.Args[0] == dnsproxy.FallbackName:
+		fmt.Fprintln(os.Stderr, dnsproxy.RunFallback())
 	case cni.Invoked():
 		cni.Main()
 	default:

@@ -61,7 +61,7 @@ func TestRestartsRefuseNoConnectionAndLoseNoQuery(t *testing.T) {
 	clients.Wait()
 }
 
-func TestNewHostProcessLetsTheStandbyAnswer(t *testing.T) {
+func TestNewHostProcessLetsTheDNSFallbackAnswer(t *testing.T) {
 	if !isolate(t) {
 		return
 	}
@@ -72,7 +72,7 @@ func TestNewHostProcessLetsTheStandbyAnswer(t *testing.T) {
 	m.stop()
 	answer := make(chan string)
 	go func() { answer <- a.resolve("udp", "slow.test.") }()
-	_, _, err = slow.ReadFrom(make([]byte, dns.MinMsgSize)) // the standby now holds the query
+	_, _, err = slow.ReadFrom(make([]byte, dns.MinMsgSize)) // the DNS fallback now holds the query
 	must(t, err)
 	m.start()
 	m.connect()

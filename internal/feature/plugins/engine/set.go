@@ -30,7 +30,7 @@ import (
 type Options struct {
 	// Conn is the connection to the host's optional services.
 	Conn grpc.ClientConnInterface
-	// API is nil in the offline standby, which has only the host's records.
+	// API is nil in the offline engine, which has only the host's records.
 	API       kubernetes.Interface
 	NodeName  string
 	CSIPolicy csi.Policy
@@ -56,7 +56,7 @@ type Set struct {
 	csi     *csi.Manager
 	dra     *dra.Manager
 	devices *deviceplugin.Manager
-	// podResources does not run in the offline standby, which may know only some of the pods.
+	// podResources does not run in the offline engine, which may know only some of the pods.
 	podResources *podresources.Publisher
 	offline      bool
 }

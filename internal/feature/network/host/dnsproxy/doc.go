@@ -7,11 +7,11 @@
 // the records of local Services, from expired cache entries, and through the host's resolver, in that order. Any other query for a name
 // that may exist gets SERVFAIL, which clients retry.
 //
-// The host process binds the cluster DNS addresses. A detached standby process holds sockets on the wildcard address, so the kernel
-// passes queries to it whenever the host process is not running. With ssh://, that is the case during every link outage. The
-// standby reads the zone and the cache from files.
+// The host process binds the cluster DNS addresses. The DNS fallback, a detached process, holds sockets on the wildcard address, so the
+// kernel passes queries to it whenever the host process is not running. With ssh://, that is the case during every link outage.
+// The fallback reads the zone and the cache from files.
 //
 // # Concurrency
 //
-// A Resolver is safe for concurrent use. StartStandby and StopStandby must not run concurrently.
+// A Resolver is safe for concurrent use. StartFallback and StopFallback must not run concurrently.
 package dnsproxy

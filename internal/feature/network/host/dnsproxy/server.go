@@ -53,7 +53,7 @@ func (s *Server) serve(server *dns.Server) {
 	s.servers = append(s.servers, server)
 	s.running.Go(func() {
 		defer server.NotifyStartedFunc()
-		_ = server.ActivateAndServe() // if the socket fails, the standby gets the queries
+		_ = server.ActivateAndServe() // if the socket fails, the fallback gets the queries
 	})
 	<-started
 }
@@ -74,7 +74,7 @@ func (s *Server) Close() {
 	s.running.Wait()
 }
 
-// drain passes a socket's further queries to the standby, and waits until the server has read the queued ones. Closing the socket would
+// drain passes a socket's further queries to the fallback, and waits until the server has read the queued ones. Closing the socket would
 // discard them, and a pod's resolver repeats a lost query only after five seconds. Errors only cause that delay.
 func drain(conn *net.UDPConn) {
 	raw, err := conn.SyscallConn()

@@ -29,7 +29,7 @@ type sockets struct {
 // bind opens one UDP and one TCP socket for each address.
 func bind(namespace *router.Namespace, addresses []netip.Addr) (*sockets, error) {
 	s := &sockets{}
-	config := net.ListenConfig{Control: shareWithStandby}
+	config := net.ListenConfig{Control: shareWithFallback}
 	config.SetMultipathTCP(false)
 	err := namespace.Do(func() error {
 		for _, addr := range addresses {
@@ -121,8 +121,8 @@ func inherit(first, n int) (*sockets, error) {
 	return s, nil
 }
 
-// shareWithStandby lets a specific address and the wildcard address be bound to the same port.
-func shareWithStandby(network, _ string, raw syscall.RawConn) (err error) {
+// shareWithFallback lets a specific address and the wildcard address be bound to the same port.
+func shareWithFallback(network, _ string, raw syscall.RawConn) (err error) {
 	option := unix.SO_REUSEADDR
 	if strings.HasPrefix(network, "tcp") {
 		option = unix.SO_REUSEPORT

@@ -17,14 +17,14 @@ import (
 
 const (
 	zoneFile = router.RunDir + "/dns.json"
-	// cacheFile passes the cluster's answers to the standby and to the next host process, also if this one is killed.
+	// cacheFile passes the cluster's answers to the fallback and to the next host process, also if this one is killed.
 	cacheFile = router.RunDir + "/dns-cache.json"
 	// After a write of cacheFile, the next one waits for minSaveDelay, and for saveDelayPerByte of its size.
 	minSaveDelay     = 200 * time.Millisecond
 	saveDelayPerByte = 10 * time.Microsecond
 )
 
-// SaveZone stores the zone for the standby.
+// SaveZone stores the zone for the fallback.
 func SaveZone(zone *Zone) error { return router.WriteState(zoneFile, zone) }
 
 // storedAnswer is an element of cacheFile.
@@ -87,7 +87,7 @@ func (c *cache) keepSaved(ctx context.Context, path string, clk clock.Clock) {
 	}
 }
 
-// fileWatch lets the standby read a file only after it was replaced.
+// fileWatch lets the fallback read a file only after it was replaced.
 type fileWatch struct {
 	path string
 	mu   sync.Mutex

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/publicsuffix"
 )
 
-// Zone holds the cluster names that the host can resolve by itself. It is stored for the standby, which may run another release.
+// Zone holds the cluster names that the host can resolve by itself. It is stored for the fallback, which may run another release.
 type Zone struct {
 	// Domain is the cluster domain. Like the names, it is in lower case and ends with a dot.
 	Domain string                  `json:"domain"`

@@ -42,7 +42,7 @@ var errOffline = errors.New("CSI volumes cannot be set up while the host is offl
 // Options configure a Manager. All fields except API and Policy are required.
 type Options struct {
 	Client *pluginclient.Client
-	// API is nil in the offline standby. Volumes that were published in this boot can then be used and torn down, but no others.
+	// API is nil in the offline engine. Volumes that were published in this boot can then be used and torn down, but no others.
 	API      kubernetes.Interface
 	NodeName string
 	Policy   Policy

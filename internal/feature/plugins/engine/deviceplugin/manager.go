@@ -24,7 +24,7 @@ import (
 // Options configure a Manager. All fields are required, and no function may block.
 type Options struct {
 	Client *pluginclient.Client
-	// Offline is set in the offline standby. Pods then wait for their plugins without a limit, because nothing could replace them.
+	// Offline is set in the offline engine. Pods then wait for their plugins without a limit, because nothing could replace them.
 	Offline bool
 	// Node returns the cached Node, or nil if there is none.
 	Node func() *v1.Node

@@ -24,7 +24,7 @@ import (
 // Options configure a Manager. All fields except API are required.
 type Options struct {
 	Client *pluginclient.Client
-	// API is nil in the offline standby. Only recorded claims can then be prepared, and no ResourceSlice is deleted.
+	// API is nil in the offline engine. Only recorded claims can then be prepared, and no ResourceSlice is deleted.
 	API      kubernetes.Interface
 	NodeName string
 	// Refresh wakes the workers of pods. It must not block.

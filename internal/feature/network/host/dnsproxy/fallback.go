@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -22,42 +21,49 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy/dormant"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
 )
 
-// StandbyName is argv[0] of the standby process.
-const StandbyName = dormant.Name
+// FallbackName is argv[0] of the DNS fallback.
+const FallbackName = "tombolo-dns"
+
+// The file descriptors that the fallback inherits.
+const (
+	lockFD  = 3 + iota // lockFile
+	readyFD            // a pipe, to which the fallback writes one byte once it has the lock
+	firstSocketFD
+)
 
 const (
-	// outdatedFile marks the running standby for replacement.
+	// socketsVariable is the environment variable that holds the number of inherited sockets.
+	socketsVariable = "TOMBOLO_DNS_SOCKETS"
+	// outdatedFile marks the running fallback for replacement.
 	outdatedFile = router.RunDir + "/dns.outdated"
-	// lockFile is locked by the running standby. The lock identifies the process, so a reused PID is never signaled.
+	// lockFile is locked by the running fallback. The lock identifies the process, so a reused PID is never signaled.
 	lockFile = router.RunDir + "/dns.lock"
-	// lockTimeout is how long a new standby may take to lock that file.
+	// lockTimeout is how long a new fallback may take to lock that file.
 	lockTimeout = 30 * time.Second
 )
 
-// StartStandby starts program as the standby unless one is running that RestartStandby has not marked. The standby outlives this
-// process, and is dormant until its first query.
-func StartStandby(program string) error {
+// StartFallback starts program as the fallback unless one is running that RestartFallback has not marked. It outlives this process.
+func StartFallback(program string) error {
 	if _, err := os.Stat(outdatedFile); err == nil {
-		if err := killStandby(); err != nil {
+		if err := killFallback(); err != nil {
 			return err
 		}
 	}
-	if pid, err := standbyPID(); pid != 0 || err != nil {
+	if pid, err := fallbackPID(); pid != 0 || err != nil {
 		return err
 	}
 	sockets, err := bindWildcards()
 	if err == nil {
 		defer sockets.close()
-		err = spawnStandby(program, sockets)
+		err = spawnFallback(program, sockets)
 	}
 	if err != nil {
-		return fmt.Errorf("starting %s: %w", StandbyName, err)
+		return fmt.Errorf("starting %s: %w", FallbackName, err)
 	}
 	return nil
 }
@@ -75,8 +81,8 @@ func bindWildcards() (*sockets, error) {
 	return bind(namespace, addresses)
 }
 
-// spawnStandby returns once the new process holds the lock, so that StopStandby finds it.
-func spawnStandby(program string, sockets *sockets) error {
+// spawnFallback returns once the new process holds the lock, so that StopFallback finds it.
+func spawnFallback(program string, sockets *sockets) error {
 	ready, readyEnd, err := os.Pipe()
 	if err != nil {
 		return err
@@ -85,7 +91,7 @@ func spawnStandby(program string, sockets *sockets) error {
 	files, filesErr := sockets.files()
 	lock, lockErr := os.OpenFile(lockFile, os.O_RDWR|os.O_CREATE, 0o600)
 	cmd := &exec.Cmd{
-		Path: program, Args: []string{StandbyName}, Env: []string{dormant.SocketsVariable + "=" + strconv.Itoa(len(files))}, Dir: "/",
+		Path: program, Args: []string{FallbackName}, Env: []string{socketsVariable + "=" + strconv.Itoa(len(files))}, Dir: "/",
 		ExtraFiles: append([]*os.File{lock, readyEnd}, files...), SysProcAttr: &syscall.SysProcAttr{Setsid: true},
 	}
 	err = errors.Join(filesErr, lockErr)
@@ -108,35 +114,35 @@ func spawnStandby(program string, sockets *sockets) error {
 	return nil
 }
 
-// RestartStandby starts program as the standby, or marks a running standby, which the next StartStandby then replaces. That standby
+// RestartFallback starts program as the fallback, or marks a running fallback, which the next StartFallback then replaces. That fallback
 // may still hold queries, and a pod's resolver repeats a lost query only after five seconds.
-func RestartStandby(program string) error {
-	if pid, _ := standbyPID(); pid != 0 { // StartStandby reports the error
+func RestartFallback(program string) error {
+	if pid, _ := fallbackPID(); pid != 0 { // StartFallback reports the error
 		return os.WriteFile(outdatedFile, nil, 0o600)
 	}
-	return StartStandby(program)
+	return StartFallback(program)
 }
 
-// StopStandby kills the standby, if there is one, and removes its files.
-func StopStandby() error {
-	return errors.Join(os.RemoveAll(zoneFile), os.RemoveAll(cacheFile), killStandby())
+// StopFallback kills the fallback, if there is one, and removes its files.
+func StopFallback() error {
+	return errors.Join(os.RemoveAll(zoneFile), os.RemoveAll(cacheFile), killFallback())
 }
 
-func killStandby() error {
-	pid, err := standbyPID()
+func killFallback() error {
+	pid, err := fallbackPID()
 	if pid > 0 {
 		if err = unix.Kill(pid, unix.SIGKILL); errors.Is(err, unix.ESRCH) {
 			err = nil
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("stopping %s: %w", StandbyName, err)
+		return fmt.Errorf("stopping %s: %w", FallbackName, err)
 	}
-	return errors.Join(os.RemoveAll(outdatedFile), os.RemoveAll(lockFile)) // the next standby need not wait for this one to exit
+	return errors.Join(os.RemoveAll(outdatedFile), os.RemoveAll(lockFile)) // the next fallback need not wait for this one to exit
 }
 
-// standbyPID returns the PID of the running standby, or zero.
-func standbyPID() (int, error) {
+// fallbackPID returns the PID of the running fallback, or zero.
+func fallbackPID() (int, error) {
 	file, err := os.Open(lockFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil
@@ -151,9 +157,18 @@ func standbyPID() (int, error) {
 	return int(lock.Pid), nil
 }
 
-// RunStandby is the standby's main function, which runs once package dormant has seen a query. It returns only if its sockets fail.
-func RunStandby() error {
-	sockets, err := inherit(dormant.FirstSocketFD, dormant.Sockets())
+// RunFallback is the fallback's main function. It returns only after a failure.
+func RunFallback() error {
+	_ = os.WriteFile("/proc/self/comm", []byte(FallbackName), 0) // for ps
+	if err := unix.FcntlFlock(lockFD, unix.F_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}); err != nil {
+		return err
+	}
+	if _, err := unix.Write(readyFD, []byte{0}); err != nil { // the host process has given up, so StopFallback may have missed the lock
+		return err
+	}
+	_ = unix.Close(readyFD)
+	count, _ := strconv.Atoi(os.Getenv(socketsVariable))
+	sockets, err := inherit(firstSocketFD, count)
 	if err != nil {
 		return err
 	}
@@ -172,7 +187,7 @@ func RunStandby() error {
 		answers.ifChanged(resolver.cache.load)
 		resolver.ServeDNS(w, query)
 	}))
-	defer idlemem.Start(clock.RealClock{}, slog.New(slog.DiscardHandler))()
+	defer idlemem.Start(clock.RealClock{})()
 	server.running.Wait()
 	return nil
 }
