@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestMedianOfAnEvenNumberIsBetweenTheMiddleTwo(t *testing.T) {
+func TestMedianOfEvenCountAveragesMiddleValues(t *testing.T) {
 	values := []float64{5, 1, 4, 2, 9}
 	for n, want := range map[int]float64{1: 5, 2: 3, 3: 4, 4: 3, 5: 4} {
 		if got := median(values[:n]); got != want {
@@ -22,7 +22,7 @@ func TestMedianOfAnEvenNumberIsBetweenTheMiddleTwo(t *testing.T) {
 	}
 }
 
-func TestPrintComparesWithTheFirstTargetThatHasTheFigure(t *testing.T) {
+func TestPrintUsesFirstTargetWithMetricAsBaseline(t *testing.T) {
 	f := newFigures([]string{"bare CRI", "kubelet", "tombolo"})
 	f.Samples["bare CRI"].sample("start, ms", 100)
 	for _, v := range []float64{240, 260, 250} {
@@ -83,7 +83,7 @@ func TestCountWritesOfOneUser(t *testing.T) {
 	}
 }
 
-func TestFlagsAreChecked(t *testing.T) {
+func TestFlagValidation(t *testing.T) {
 	for _, args := range [][]string{
 		{"-targets", "cri,cri"}, {"-targets", "podman"}, {"-bursts", "0"}, {"-bursts", "111"}, {"-bursts", "x"}, {"-rounds", "0"},
 	} {

@@ -38,7 +38,7 @@ func TestPlotScalesMediansToTheLargestSample(t *testing.T) {
 	}
 }
 
-func TestRoundTripsDoNotDependOnTheWorkOfTheRuntime(t *testing.T) {
+func TestRoundTripCountIgnoresRuntimeLatency(t *testing.T) {
 	for _, work := range []time.Duration{0, 300 * time.Millisecond} {
 		if got := roundTrips(work+4*wanRoundTrip, work+4*countingRoundTrip); got != 4 {
 			t.Errorf("with %s of work: %v round trips, want 4", work, got)
@@ -46,7 +46,7 @@ func TestRoundTripsDoNotDependOnTheWorkOfTheRuntime(t *testing.T) {
 	}
 }
 
-func TestWANDeliversWhatWasSentBeforeTheClose(t *testing.T) {
+func TestWANDeliversPendingDataOnClose(t *testing.T) {
 	link := &wan{}
 	link.setRoundTrip(time.Millisecond)
 	sender, in := net.Pipe()

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// TestTimersThatAreDueAtOnceDoNotCrashTheRaceDetector fails by ending the process.
-func TestTimersThatAreDueAtOnceDoNotCrashTheRaceDetector(t *testing.T) {
+// TestSimultaneousTimersDoNotCrashRaceDetector fails by ending the process.
+func TestSimultaneousTimersDoNotCrashRaceDetector(t *testing.T) {
 	Test(t, func(*testing.T) {
 		var wg sync.WaitGroup
 		for range 8 {
@@ -25,7 +25,7 @@ func TestTimersThatAreDueAtOnceDoNotCrashTheRaceDetector(t *testing.T) {
 	})
 }
 
-func TestProcessorsComeBackWhenTheLastHolderHasGone(t *testing.T) {
+func TestGOMAXPROCSIsRestoredAfterLastRelease(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	var l limit
 	l.acquire()

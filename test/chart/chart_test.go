@@ -72,7 +72,7 @@ func golden(t *testing.T, path, got string) {
 	}
 }
 
-func TestWhatTheChartRenders(t *testing.T) {
+func TestRenderedManifestsMatchGoldenFiles(t *testing.T) {
 	for _, name := range []string{"one", "full", "pool"} {
 		golden(t, filepath.Join("testdata", name+".golden"), template(t, release(name)))
 	}
@@ -91,13 +91,13 @@ func TestNotes(t *testing.T) {
 	}
 }
 
-func TestPlainManifestsAreThoseOfTheChart(t *testing.T) {
+func TestPlainManifestsMatchChart(t *testing.T) {
 	r := Release{Chart: folder, Name: "tombolo", Namespace: "tombolo", Values: []string{"../../deploy/kubernetes/values.yaml"}, WithoutTests: true}
 	out := template(t, r)
 	golden(t, "../../deploy/kubernetes/tombolo.yaml", "# Generated from charts/tombolo and values.yaml: go test ./test/chart -update\n"+out)
 }
 
-func TestReadmeHasEveryValue(t *testing.T) {
+func TestReadmeDocumentsEveryValue(t *testing.T) {
 	data, err := os.ReadFile(filepath.Join(folder, "values.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +118,7 @@ func TestReadmeHasEveryValue(t *testing.T) {
 	golden(t, path, text)
 }
 
-func TestTheLinterFindsNothing(t *testing.T) {
+func TestHelmLint(t *testing.T) {
 	needHelm(t)
 	for _, values := range []string{"one", "full", "pool"} {
 		out, err := Helm(t.Context(), "lint", "--strict", "--values", filepath.Join("testdata", values+".yaml"), folder)
@@ -128,7 +128,7 @@ func TestTheLinterFindsNothing(t *testing.T) {
 	}
 }
 
-func TestWrongValuesAreRefused(t *testing.T) {
+func TestInvalidValuesAreRejected(t *testing.T) {
 	needHelm(t)
 	expose := func(name, port, target string) []string {
 		return []string{"nodes[0].expose[0].name=" + name, "nodes[0].expose[0].port=" + port, "nodes[0].expose[0].target=" + target}
@@ -207,8 +207,8 @@ func TestWrongValuesAreRefused(t *testing.T) {
 	}
 }
 
-// TestRights lists who may do what, verb by verb.
-func TestRights(t *testing.T) {
+// TestRBACPermissions lists who may do what, verb by verb.
+func TestRBACPermissions(t *testing.T) {
 	for _, tc := range []struct {
 		name, values string
 		set          []string
@@ -241,8 +241,8 @@ func TestRights(t *testing.T) {
 	}
 }
 
-// TestNoNodeMayActAsAnother looks at which account has which role.
-func TestNoNodeMayActAsAnother(t *testing.T) {
+// TestNodeCannotActAsAnotherNode looks at which account has which role.
+func TestNodeCannotActAsAnotherNode(t *testing.T) {
 	users, accounts := map[string]string{}, map[string]string{} // by the name of the role
 	for _, o := range objects(t, release("one", "nodes[1].name=edge-2", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s")) {
 		for _, line := range rights(t, o) {
@@ -260,7 +260,7 @@ func TestNoNodeMayActAsAnother(t *testing.T) {
 			t.Errorf("%s: may be %s, and is for %s", role, users[role], accounts[role])
 		}
 	}
-	delete(accounts, "shore-tombolo-tombolo:cluster-network") // shared by the nodes; TestRights lists its verbs
+	delete(accounts, "shore-tombolo-tombolo:cluster-network") // shared by the nodes; TestRBACPermissions lists its verbs
 	if len(users) != 2 || len(accounts) != 2 {
 		t.Errorf("there are %d roles and %d with accounts", len(users), len(accounts))
 	}

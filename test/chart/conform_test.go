@@ -30,7 +30,7 @@ func conformer(t *testing.T, version string) *Conformer {
 	return c
 }
 
-func TestManifestsAreThoseOfKubernetes(t *testing.T) {
+func TestManifestsMatchKubernetesSchemas(t *testing.T) {
 	plain, err := os.ReadFile("../../deploy/kubernetes/tombolo.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -52,8 +52,8 @@ func TestManifestsAreThoseOfKubernetes(t *testing.T) {
 	}
 }
 
-// TestManifestsOfOthersAreFound breaks what is rendered in the ways that kubeconform is there for.
-func TestManifestsOfOthersAreFound(t *testing.T) {
+// TestKubeconformRejectsInvalidManifests breaks what is rendered in the ways that kubeconform is there for.
+func TestKubeconformRejectsInvalidManifests(t *testing.T) {
 	c := conformer(t, KubernetesVersions()[0])
 	good := template(t, release("full"))
 	for name, tc := range map[string]struct{ from, to, want string }{
@@ -79,8 +79,8 @@ func TestManifestsOfOthersAreFound(t *testing.T) {
 	}
 }
 
-// TestSuites runs those of charts/tombolo/tests.
-func TestSuites(t *testing.T) {
+// TestHelmUnittestSuites runs those of charts/tombolo/tests.
+func TestHelmUnittestSuites(t *testing.T) {
 	program, err := exec.LookPath("helm-unittest")
 	if err != nil {
 		prereq.Missing(t, fmt.Errorf("%w: run make unit", err))

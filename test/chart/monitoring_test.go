@@ -24,9 +24,9 @@ func readMonitoringFile(t *testing.T, name string) string {
 	return string(data)
 }
 
-// TestMonitoringFilesAreThoseOfTheChart checks the copies in deploy/monitoring. The chart has the originals, because it can read no
+// TestMonitoringFilesMatchChart checks the copies in deploy/monitoring. The chart has the originals, because it can read no
 // file outside its directory.
-func TestMonitoringFilesAreThoseOfTheChart(t *testing.T) {
+func TestMonitoringFilesMatchChart(t *testing.T) {
 	const header = "# Copied from charts/tombolo/monitoring: go test ./test/chart -update\n"
 	golden(t, monitoring.AlertsFile, header+readMonitoringFile(t, "alerts.yaml"))
 	golden(t, monitoring.DashboardFile, readMonitoringFile(t, "dashboard.json"))

@@ -67,7 +67,7 @@ func TestPodsOfAPoolAreRestricted(t *testing.T) {
 }
 
 // The values are text that YAML would read as numbers or booleans, and a common label with the key of the pool's selector.
-func TestSelectorsTellPoolsApart(t *testing.T) {
+func TestSelectorsDistinguishPools(t *testing.T) {
 	r := release("text", "pools[0].name=no", "pools[0].size=1", "pools[1].name=1e3", "pools[1].size=1",
 		`commonLabels.tombolo\.dev/pool=common`, "podDisruptionBudget.enabled=true")
 	decoded := decodeStrictly(t, r)

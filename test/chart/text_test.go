@@ -51,7 +51,7 @@ func lookUp[T runtime.Object](t *testing.T, decoded map[string]runtime.Object, k
 	return object
 }
 
-func TestValuesKeepTheirText(t *testing.T) {
+func TestStringValuesAreRenderedVerbatim(t *testing.T) {
 	decodeStrictly(t, Release{Chart: folder, Name: "123", Namespace: "2024", Values: []string{"testdata/full.yaml"}})
 	decoded := decodeStrictly(t, Release{Chart: folder, Name: "123", Namespace: "2024", Values: []string{"testdata/text.yaml"}})
 	first, second := lookUp[*appsv1.Deployment](t, decoded, "Deployment 1e3-123"), lookUp[*appsv1.Deployment](t, decoded, "Deployment 1e3-null")

@@ -129,8 +129,8 @@ func lookup(values any, path string) (any, bool) {
 	return nil, false
 }
 
-// TestEveryValueIsTried sees that the suites set each value to something that is not its default.
-func TestEveryValueIsTried(t *testing.T) {
+// TestSuitesCoverEveryValue sees that the suites set each value to something that is not its default.
+func TestSuitesCoverEveryValue(t *testing.T) {
 	suites, err := filepath.Glob(filepath.Join(folder, "tests", "*_test.yaml"))
 	if err != nil || len(suites) == 0 {
 		t.Fatalf("no suites: %v", err)

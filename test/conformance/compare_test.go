@@ -38,7 +38,7 @@ func TestCompareSortsEveryTestIntoOneList(t *testing.T) {
 	}
 }
 
-func TestRunsAreJoinedByTheWorstResultOfEachTest(t *testing.T) {
+func TestMergedRunsKeepWorstResultPerTest(t *testing.T) {
 	pass, fail := Result{Outcome: Passed}, Result{Outcome: Failed, Why: "timed out (pods.go:1)"}
 	runs := []Results{
 		{"steady": pass, "broken": fail, "late": pass, "once": pass},
@@ -57,7 +57,7 @@ func TestRunsAreJoinedByTheWorstResultOfEachTest(t *testing.T) {
 	}
 }
 
-func TestMissedTellsWhyATestThatMustPassDidNot(t *testing.T) {
+func TestMissedReportsWhyRequiredTestDidNotPass(t *testing.T) {
 	results := Results{
 		"passes": {Outcome: Passed}, "fails": {Outcome: Failed, Why: "timed out (pods.go:1)"},
 		"refused": {Outcome: Failed, Refused: []string{"spec.hostPID"}}, "not listed": {Outcome: Failed},
@@ -95,7 +95,7 @@ func TestParseReport(t *testing.T) {
 	}
 }
 
-func TestParseReportFailsWithTheSuite(t *testing.T) {
+func TestParseReportReturnsSuiteFailure(t *testing.T) {
 	for name, report := range map[string]string{
 		"the set-up failed": `[{"SpecReports": [{"LeafNodeType": "SynchronizedBeforeSuite", "State": "failed", "Failure": {"Message": "no nodes"}}]}]`,
 		"nothing ran":       `[{"SpecReports": [{"LeafNodeType": "It", "State": "skipped"}]}]`,
@@ -120,7 +120,7 @@ func FuzzRefusedFields(f *testing.F) {
 	})
 }
 
-func TestRefusedFields(t *testing.T) {
+func TestRejectedFields(t *testing.T) {
 	for message, want := range map[string][]string{
 		"Pod was rejected: the pod uses fields that this node does not support: spec.hostPID (the host's processes are not shared; remove it); " +
 			"spec.containers[1].livenessProbe (probes are not run (yet)); spec.containers[0].livenessProbe (x); and 3 more fields": {

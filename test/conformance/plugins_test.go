@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/nodes"
 )
 
-func TestCacheOfAGroupKeepsEarlierResultsAndSkips(t *testing.T) {
+func TestGroupCacheKeepsEarlierResultsAndSkips(t *testing.T) {
 	cached := Results{"earlier": {Outcome: Passed}, "unselected": {Outcome: Passed}, "rerun": {Outcome: Failed}, "skips": {Outcome: Failed}}
 	cached.record([]string{"rerun", "skips"}, Results{"rerun": {Outcome: Passed}})
 	if got := cached["skips"].Outcome; got != Skipped {

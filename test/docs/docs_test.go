@@ -33,7 +33,7 @@ func blocks(t *testing.T) []Block {
 	return all
 }
 
-func TestBlocksOfADocument(t *testing.T) {
+func TestParseCodeBlocks(t *testing.T) {
 	got, err := Parse("x.md", "text\n```sh\ntool -f - <<END\na: 1\nEND\n```\n\n```\nlast\n```\n")
 	if err != nil || len(got) != 2 {
 		t.Fatalf("%+v, %v", got, err)
@@ -49,8 +49,8 @@ func TestBlocksOfADocument(t *testing.T) {
 	}
 }
 
-// TestEveryCommandIsRunOrHasAReason: a new block of commands is run by an end-to-end test, or it is said why not.
-func TestEveryCommandIsRunOrHasAReason(t *testing.T) {
+// TestEveryShellBlockIsTestedOrExempt: a new block of commands is run by an end-to-end test, or it is said why not.
+func TestEveryShellBlockIsTestedOrExempt(t *testing.T) {
 	run, reasons := Run(), NotRun()
 	found := map[Key]bool{}
 	for _, b := range blocks(t) {
@@ -74,8 +74,8 @@ func TestEveryCommandIsRunOrHasAReason(t *testing.T) {
 	}
 }
 
-// TestWhoRunsCommandsIsATest: the end-to-end tests that are named exist. Each fails if it has not run all that is named here.
-func TestWhoRunsCommandsIsATest(t *testing.T) {
+// TestRegisteredTestsExist: the end-to-end tests that are named exist. Each fails if it has not run all that is named here.
+func TestRegisteredTestsExist(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(repository, "test/*/*_test.go"))
 	if err != nil {
 		t.Fatal(err)
@@ -95,8 +95,8 @@ func TestWhoRunsCommandsIsATest(t *testing.T) {
 	}
 }
 
-// TestCommandsAreOfTheShell has bash read each block of commands.
-func TestCommandsAreOfTheShell(t *testing.T) {
+// TestShellBlocksHaveValidSyntax has bash read each block of commands.
+func TestShellBlocksHaveValidSyntax(t *testing.T) {
 	for _, b := range blocks(t) {
 		if !b.IsShell() {
 			continue
@@ -109,9 +109,9 @@ func TestCommandsAreOfTheShell(t *testing.T) {
 	}
 }
 
-// TestManifestsAreTaken sorts what is written in YAML: settings go to tombolo's own tests, values to the chart, and the rest must be objects of
+// TestYAMLBlocksAreValid sorts what is written in YAML: settings go to tombolo's own tests, values to the chart, and the rest must be objects of
 // Kubernetes or, if they are pieces, belong into a pod.
-func TestManifestsAreTaken(t *testing.T) {
+func TestYAMLBlocksAreValid(t *testing.T) {
 	conformer, err := chart.NewConformer(chart.KubernetesVersions()[0], t.TempDir())
 	if errors.Is(err, chart.ErrNoKubeconform) {
 		prereq.Missing(t, err)

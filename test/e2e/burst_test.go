@@ -32,9 +32,9 @@ const (
 	hanging = 3600
 )
 
-// TestPodsThatEndAtOnceAreNotDelayedByAHangingProbe: the probe takes an hour, so whoever waits for it is late by far. A pod counts as late
+// TestHangingProbeDoesNotDelayPodCompletion: the probe takes an hour, so whoever waits for it is late by far. A pod counts as late
 // from when containerd says that its sandbox is stopped, since how long that takes is up to containerd: minutes if there are hundreds.
-func TestPodsThatEndAtOnceAreNotDelayedByAHangingProbe(t *testing.T) {
+func TestHangingProbeDoesNotDelayPodCompletion(t *testing.T) {
 	s := require(t).squall
 	t.Run("few", func(t *testing.T) {
 		k := on(t, s)

@@ -44,8 +44,8 @@ func limits(cpu, memory string) v1.ResourceList {
 	return v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu), v1.ResourceMemory: resource.MustParse(memory)}
 }
 
-// TestPodHasAControlGroupThatHoldsItsContainersAndGoesWithIt: of each class.
-func TestPodHasAControlGroupThatHoldsItsContainersAndGoesWithIt(t *testing.T) {
+// TestPodCgroupHoldsContainersAndIsRemovedWithPod: of each class.
+func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for _, tt := range []struct {
@@ -108,8 +108,8 @@ func (k *tester) requireOneOf(want []string, got string) {
 	}
 }
 
-// TestPodAsAWholeIsLimited although none of its containers is, and resized as a whole.
-func TestPodAsAWholeIsLimited(t *testing.T) {
+// TestPodLevelResourceLimits although none of its containers is, and resized as a whole.
+func TestPodLevelResourceLimits(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("whole", `exec sleep 1d`, func(p *v1.Pod) {
@@ -150,8 +150,8 @@ func TestPodAsAWholeIsLimited(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestHugePagesAreCounted: the node tells how many it has, and takes no pod that asks for more.
-func TestHugePagesAreCounted(t *testing.T) {
+// TestHugePagesCapacityAndAdmission: the node tells how many it has, and takes no pod that asks for more.
+func TestHugePagesCapacityAndAdmission(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	node, err := k.client().CoreV1().Nodes().Get(t.Context(), k.name, metav1.GetOptions{})
@@ -180,8 +180,8 @@ func TestHugePagesAreCounted(t *testing.T) {
 	})
 }
 
-// TestWhyAContainerWasKilledIsTold: for want of memory, or by a signal of the same kind.
-func TestWhyAContainerWasKilledIsTold(t *testing.T) {
+// TestOOMKillIsDistinguishedFromSIGKILL: for want of memory, or by a signal of the same kind.
+func TestOOMKillIsDistinguishedFromSIGKILL(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("killed", `exec tail /dev/zero`, restart(v1.RestartPolicyNever), another(`kill -9 $$; exit 137`), func(p *v1.Pod) {

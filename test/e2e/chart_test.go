@@ -44,9 +44,9 @@ func (e *environment) apply(ctx context.Context, o *unstructured.Unstructured, f
 	return nil
 }
 
-// TestTheAPIServerTakesWhatTheChartRenders: strictly, so that an unknown or misplaced field is an error, and with the pods in
+// TestAPIServerAcceptsChartManifests: strictly, so that an unknown or misplaced field is an error, and with the pods in
 // a namespace that takes only restricted ones.
-func TestTheAPIServerTakesWhatTheChartRenders(t *testing.T) {
+func TestAPIServerAcceptsChartManifests(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	for _, values := range []string{"one", "full", "pool"} {

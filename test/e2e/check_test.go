@@ -111,8 +111,8 @@ func (c *checked) mayAll() {
 	}
 }
 
-// TestCheckFindsWhatIsBrokenAndSaysWhatToDo: over TLS, beside a node that runs.
-func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
+// TestCheckReportsFailuresWithRemedies: over TLS, beside a node that runs.
+func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("pilot")
 	s.closeAfter(t)
@@ -194,8 +194,8 @@ func TestCheckFindsWhatIsBrokenAndSaysWhatToDo(t *testing.T) {
 	must(t, s.awaitReady(t.Context()))
 }
 
-// TestCheckDoesNotDisturbANodeThatHasTheDirectories: on the same machine, and over SSH.
-func TestCheckDoesNotDisturbANodeThatHasTheDirectories(t *testing.T) {
+// TestCheckDoesNotDisturbRunningNode: on the same machine, and over SSH.
+func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("mole")
 	s.sshUser = testbed.SSHUser
@@ -272,8 +272,8 @@ type ahead struct{ clock.RealClock }
 // Now is an hour later.
 func (a ahead) Now() time.Time { return a.RealClock.Now().Add(time.Hour) }
 
-// TestCheckFindsAClockThatIsWrong: of a host whose clock goes ahead.
-func TestCheckFindsAClockThatIsWrong(t *testing.T) {
+// TestCheckDetectsClockSkew: of a host whose clock goes ahead.
+func TestCheckDetectsClockSkew(t *testing.T) {
 	t.Parallel()
 	s := require(t).calm
 	s.requireTLS(t)

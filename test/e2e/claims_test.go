@@ -69,8 +69,8 @@ func claim(name string, readOnly bool) v1.VolumeSource {
 // here binds a pod to the test's node without the scheduler, which waits for claims to be bound.
 func (k *tester) here(p *v1.Pod) { p.Spec.NodeName, p.Spec.NodeSelector = k.name, nil }
 
-// TestClaimsBoundToTheHostsDirectoriesAreMounted has claims bound to a local volume, for a group and in part, and to a path.
-func TestClaimsBoundToTheHostsDirectoriesAreMounted(t *testing.T) {
+// TestLocalAndHostPathPVCsAreMounted has claims bound to a local volume, for a group and in part, and to a path.
+func TestLocalAndHostPathPVCsAreMounted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	local, path := filepath.Join(k.dir, "local-dir"), filepath.Join(k.dir, "path-dir")
@@ -113,9 +113,9 @@ func TestClaimsBoundToTheHostsDirectoriesAreMounted(t *testing.T) {
 	}
 }
 
-// TestLocalVolumeForOnePodWithMountOptions has one that a second pod gets only when the first one is gone. Its options are those of the mount
+// TestReadWriteOncePodLocalVolumeWithMountOptions has one that a second pod gets only when the first one is gone. Its options are those of the mount
 // on the host; what runc makes of them in the container is its own business, with a kubelet as well.
-func TestLocalVolumeForOnePodWithMountOptions(t *testing.T) {
+func TestReadWriteOncePodLocalVolumeWithMountOptions(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "sole")
@@ -145,8 +145,8 @@ func TestLocalVolumeForOnePodWithMountOptions(t *testing.T) {
 	}
 }
 
-// TestDiskOfAClaimIsADevice passes a block device into a container. No program serves this one.
-func TestDiskOfAClaimIsADevice(t *testing.T) {
+// TestRawBlockPVC passes a block device into a container. No program serves this one.
+func TestRawBlockPVC(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	disk := filepath.Join(k.dir, "disk")
@@ -160,8 +160,8 @@ func TestDiskOfAClaimIsADevice(t *testing.T) {
 	k.saw("device", "7:fa", usual)
 }
 
-// TestGenericEphemeralVolumeIsMountedAndGoesWithThePod has a claim made from a pod.
-func TestGenericEphemeralVolumeIsMountedAndGoesWithThePod(t *testing.T) {
+// TestGenericEphemeralVolumeLifecycle has a claim made from a pod.
+func TestGenericEphemeralVolumeLifecycle(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "scratch")
@@ -188,9 +188,9 @@ func TestGenericEphemeralVolumeIsMountedAndGoesWithThePod(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestWhatIsWrongWithAClaimIsTold has pods with claims that are missing, not bound, somebody else's, and bound to what the node
+// TestPVCErrorsAreReported has pods with claims that are missing, not bound, somebody else's, and bound to what the node
 // cannot mount. One of them starts when its claim is bound.
-func TestWhatIsWrongWithAClaimIsTold(t *testing.T) {
+func TestPVCErrorsAreReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "late")

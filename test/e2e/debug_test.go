@@ -33,7 +33,7 @@ func (k *tester) awaitDebugged(pod *v1.Pod, code int32) *v1.Pod {
 	})
 }
 
-func TestDebugContainerSeesItsTargetAndRunsOnce(t *testing.T) {
+func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("patient", `exec sleep 12345`)))
@@ -70,8 +70,8 @@ func TestDebugContainerSeesItsTargetAndRunsOnce(t *testing.T) {
 	}
 }
 
-// TestPrivilegedDebugContainerInAnOrdinaryPod: the runtime allows it only if the configuration of the sandbox does, which was made without.
-func TestPrivilegedDebugContainerInAnOrdinaryPod(t *testing.T) {
+// TestPrivilegedEphemeralContainerInUnprivilegedPod: the runtime allows it only if the configuration of the sandbox does, which was made without.
+func TestPrivilegedEphemeralContainerInUnprivilegedPod(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("plain", `exec sleep 1d`)))
@@ -105,8 +105,8 @@ func TestContainerRestartsAfterItsSecretWasDeleted(t *testing.T) {
 	k.saw("kept", "word", usual)
 }
 
-// TestDebugContainerOnATerminal is kubectl debug -it. This side has no terminal, so what it wrote is read from the log.
-func TestDebugContainerOnATerminal(t *testing.T) {
+// TestEphemeralContainerWithTTY is kubectl debug -it. This side has no terminal, so what it wrote is read from the log.
+func TestEphemeralContainerWithTTY(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("patient", `exec sleep 12345`)))

@@ -69,9 +69,9 @@ func (k *tester) requireStopped(d deletion) {
 	}
 }
 
-// TestDeletionKeepsOneBudgetForHookTermAndKill: the main container ignores SIGTERM, so it is killed when the grace period
+// TestGracePeriodCoversPreStopHookAndSIGTERM: the main container ignores SIGTERM, so it is killed when the grace period
 // ends, which began with the hook. Like every test that measures seconds it has the machine to itself.
-func TestDeletionKeepsOneBudgetForHookTermAndKill(t *testing.T) {
+func TestGracePeriodCoversPreStopHookAndSIGTERM(t *testing.T) {
 	k := on(t, require(t).calm)
 	const budget = 10 * time.Second
 	pod := k.awaitPodReady(k.create(k.pod("stubborn", `trap "touch /marks/term" TERM; touch /marks/up; sleep 1d & while :; do wait; done`,
@@ -105,8 +105,8 @@ func TestDeletionKeepsOneBudgetForHookTermAndKill(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestDeletionDuringInitIsAsCareful: an init container that cleans up when it is told to stop.
-func TestDeletionDuringInitIsAsCareful(t *testing.T) {
+// TestDeletionDuringInitIsGraceful: an init container that cleans up when it is told to stop.
+func TestDeletionDuringInitIsGraceful(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("early", `touch /marks/main`, grace(15),
@@ -126,8 +126,8 @@ func TestDeletionDuringInitIsAsCareful(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestShorterGraceOfASecondDeletionCounts: a user loses patience. It has the machine to itself.
-func TestShorterGraceOfASecondDeletionCounts(t *testing.T) {
+// TestSecondDeletionShortensGracePeriod: a user loses patience. It has the machine to itself.
+func TestSecondDeletionShortensGracePeriod(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("patience", `trap "" TERM; touch /marks/up; sleep 1d & while :; do wait; done`, grace(300))))
 	k.awaitMark("up")
@@ -148,8 +148,8 @@ func TestShorterGraceOfASecondDeletionCounts(t *testing.T) {
 	}
 }
 
-// TestNaturalExitRunsNoHook: preStop is for containers that are stopped.
-func TestNaturalExitRunsNoHook(t *testing.T) {
+// TestNaturalExitSkipsPreStopHook: preStop is for containers that are stopped.
+func TestNaturalExitSkipsPreStopHook(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPhase(k.create(k.pod("natural", `sleep 1`, restart(v1.RestartPolicyNever), preStop(`touch /marks/hook`))), v1.PodSucceeded)
@@ -161,9 +161,9 @@ func TestNaturalExitRunsNoHook(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestForceDeletedPodAndItsSuccessorOfTheSameName: the old pod's containers are stopped although its object is gone, and the
+// TestPodRecreatedWithSameNameAfterForceDeletion: the old pod's containers are stopped although its object is gone, and the
 // new pod is not taken for the old one.
-func TestForceDeletedPodAndItsSuccessorOfTheSameName(t *testing.T) {
+func TestPodRecreatedWithSameNameAfterForceDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	old := k.awaitPodReady(k.create(k.pod("same", `trap "sleep 1; exit 0" TERM; sleep 1d & while :; do wait; done`, grace(20))))
@@ -174,8 +174,8 @@ func TestForceDeletedPodAndItsSuccessorOfTheSameName(t *testing.T) {
 	k.requireUntouched(successor)
 }
 
-// TestSuccessorOfTheSameNameAfterADeletion is what a StatefulSet does.
-func TestSuccessorOfTheSameNameAfterADeletion(t *testing.T) {
+// TestPodRecreatedWithSameNameAfterDeletion is what a StatefulSet does.
+func TestPodRecreatedWithSameNameAfterDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	old := k.awaitPodReady(k.create(k.pod("same", `trap "sleep 3; exit 0" TERM; sleep 1d & while :; do wait; done`, grace(20))))

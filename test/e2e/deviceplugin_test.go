@@ -162,7 +162,7 @@ func TestGenericDevicePluginOverSSH(t *testing.T) {
 	k.awaitDevices(fuseResource, "0/2")
 }
 
-func TestHostPolicyDecidesAboutDevicePlugins(t *testing.T) {
+func TestHostPolicyRestrictsDevicePlugins(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	rules, marks := filepath.Join(t.TempDir(), "policy.yaml"), filepath.Join(require(t).cluster.StateDir(), "hosts", "fuse-policy", "marks")

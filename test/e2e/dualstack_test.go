@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// networkProbe needs what the network of TestNetworkIsAsThePodAsks is made of, in a namespace that goes with it.
+// networkProbe needs what the network of TestDualStackPodNetworkSettings is made of, in a namespace that goes with it.
 const networkProbe = `test -e /proc/net/if_inet6 && ip link add probe type ifb && tc qdisc add dev probe root tbf rate 1mbit burst 9k latency 9ms`
 
 // resolved gives a host the files of systemd-resolved, whose own server pods do not reach.
@@ -21,8 +21,8 @@ const resolved = `rm -f /etc/resolv.conf; mkdir -p /run/systemd/resolve
 printf 'search island.test\nnameserver 127.0.0.53\noptions edns0 trust-ad\n' > /etc/resolv.conf
 printf 'search island.test\nnameserver 192.0.2.1\noptions timeout:1\n' > /run/systemd/resolve/resolv.conf`
 
-// TestNetworkIsAsThePodAsks on a host whose pods have addresses of both families.
-func TestNetworkIsAsThePodAsks(t *testing.T) {
+// TestDualStackPodNetworkSettings on a host whose pods have addresses of both families.
+func TestDualStackPodNetworkSettings(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("sound")
 	if out, err := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", networkProbe).CombinedOutput(); err != nil {

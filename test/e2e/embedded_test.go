@@ -295,9 +295,9 @@ func (k *tester) embed(o provider.Options, configure bool, opts ...nodeutil.Node
 	return stop
 }
 
-// TestEmbeddedProviderWithOtherSettings first runs with nodeutil's defaults, under which the PodController replaces the environment
+// TestEmbeddedProviderWithAlternativeSettings first runs with nodeutil's defaults, under which the PodController replaces the environment
 // variables of the pods that it passes. It then restarts the node with Configure and a static pod.
-func TestEmbeddedProviderWithOtherSettings(t *testing.T) {
+func TestEmbeddedProviderWithAlternativeSettings(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	s, listen := require(t).embeddedSite(t, "embedded-stock")

@@ -26,9 +26,9 @@ func fromResource(name, of, divisor string) v1.EnvVar {
 	return v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{ResourceFieldRef: ref}}
 }
 
-// TestContainerHasTheEnvironmentOfItsPod: from objects, which the node may read as its pod refers to them, from the pod, from
+// TestContainerEnvironmentSources: from objects, which the node may read as its pod refers to them, from the pod, from
 // the node and from Services.
-func TestContainerHasTheEnvironmentOfItsPod(t *testing.T) {
+func TestContainerEnvironmentSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	api := k.client().CoreV1()
@@ -87,8 +87,8 @@ func TestContainerHasTheEnvironmentOfItsPod(t *testing.T) {
 	}
 }
 
-// TestPodWaitsForTheObjectsItRefersToAndStartsAsSoonAsTheyAreThere: in the kubelet's words, and without a restart.
-func TestPodWaitsForTheObjectsItRefersToAndStartsAsSoonAsTheyAreThere(t *testing.T) {
+// TestPodWaitsForMissingEnvSources: in the kubelet's words, and without a restart.
+func TestPodWaitsForMissingEnvSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("early", "sleep 1d", func(p *v1.Pod) {
@@ -124,8 +124,8 @@ func TestPodWaitsForTheObjectsItRefersToAndStartsAsSoonAsTheyAreThere(t *testing
 	t.Logf("ready %s after the object was complete", time.Since(began))
 }
 
-// TestVariablesComeFromFilesThatAnInitContainerWrote has one that writes a file, and one that tries to have another file read.
-func TestVariablesComeFromFilesThatAnInitContainerWrote(t *testing.T) {
+// TestEnvFromFileWrittenByInitContainer has one that writes a file, and one that tries to have another file read.
+func TestEnvFromFileWrittenByInitContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	writes := func(script string) func(*v1.Pod) {

@@ -32,8 +32,8 @@ func another(script string) func(*v1.Pod) {
 	return func(p *v1.Pod) { p.Spec.Containers = append(p.Spec.Containers, shell("other", script)) }
 }
 
-// TestPodsThatTakeTooMuchOfTheDiskAreEvicted has pods that exceed each kind of limit, and one that stays below all of them.
-func TestPodsThatTakeTooMuchOfTheDiskAreEvicted(t *testing.T) {
+// TestEphemeralStorageLimitEviction has pods that exceed each kind of limit, and one that stays below all of them.
+func TestEphemeralStorageLimitEviction(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const hog = `dd if=/dev/zero of=%s/hog bs=1M count=8 2>/dev/null; exec sleep 1d`

@@ -44,7 +44,7 @@ func (k *tester) requireCleaned(pod *v1.Pod, hooks int) {
 	}
 }
 
-func TestAnnotatedJobRunsItsCleanupHookOnceAfterItsNaturalExit(t *testing.T) {
+func TestAnnotatedJobRunsExitHookOnce(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	t.Run("annotated", func(t *testing.T) {

@@ -76,8 +76,8 @@ func fetch(ctx context.Context, address, text string) error {
 	return nil
 }
 
-// TestTenForwardedConnectionsAtOnceOneOfThemReset: the reset takes no other connection down.
-func TestTenForwardedConnectionsAtOnceOneOfThemReset(t *testing.T) {
+// TestPortForwardResetAffectsOnlyOneConnection: the reset takes no other connection down.
+func TestPortForwardResetAffectsOnlyOneConnection(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.webServer("web")
@@ -122,8 +122,8 @@ func TestTenForwardedConnectionsAtOnceOneOfThemReset(t *testing.T) {
 	must(t, fetch(ctx, address, "last"))
 }
 
-// TestForwardToAPortThatNobodyListensOn: that connection ends, and others can follow.
-func TestForwardToAPortThatNobodyListensOn(t *testing.T) {
+// TestPortForwardToClosedPort: that connection ends, and others can follow.
+func TestPortForwardToClosedPort(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("silent", "exec sleep 1d")))

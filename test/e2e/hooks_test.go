@@ -91,7 +91,7 @@ func TestPostStartHookRunsOnceBeforeTheContainerIsReady(t *testing.T) {
 	}
 }
 
-func TestContainerWhosePostStartHookFailsIsRestarted(t *testing.T) {
+func TestFailedPostStartHookRestartsContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("second-try", `exec sleep 1d`, postStart(execHook(`echo x >> /marks/hook; echo too early; test $(wc -l < /marks/hook) -ge 2`))))
@@ -104,8 +104,8 @@ func TestContainerWhosePostStartHookFailsIsRestarted(t *testing.T) {
 	}
 }
 
-// TestPreStopHookAsksASiblingThatTakesItsTime: the network is there until all have ended.
-func TestPreStopHookAsksASiblingThatTakesItsTime(t *testing.T) {
+// TestPreStopHookReachesSlowSiblingContainer: the network is there until all have ended.
+func TestPreStopHookReachesSlowSiblingContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	hook := httpHook("/cgi-bin/hook")
@@ -128,7 +128,7 @@ func TestPreStopHookAsksASiblingThatTakesItsTime(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-func TestPreStopHookThatSleepsDelaysTheSignal(t *testing.T) {
+func TestPreStopSleepDelaysStopSignal(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	hook := sleepHook(3)
@@ -144,7 +144,7 @@ func TestPreStopHookThatSleepsDelaysTheSignal(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-func TestContainerThatEndsDuringItsPreStopHookIsNotWaitedFor(t *testing.T) {
+func TestContainerExitDuringPreStopHookCompletesStop(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("hasty", `until [ -e /marks/hook ]; do sleep 0.1; done; sleep 3; exit 0`, grace(100), preStop(`touch /marks/hook; sleep 90`))))
@@ -162,8 +162,8 @@ func TestContainerThatEndsDuringItsPreStopHookIsNotWaitedFor(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestPodThatRanTooLongFailsWhenItsContainersAreGone: one that ignores its stop signal.
-func TestPodThatRanTooLongFailsWhenItsContainersAreGone(t *testing.T) {
+// TestActiveDeadlineFailsPodAfterContainersStop: one that ignores its stop signal.
+func TestActiveDeadlineFailsPodAfterContainersStop(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -67,8 +67,8 @@ func (k *tester) pirate(name, sidecar, hand string, parts ...v1.VolumeMount) *v1
 // grab is what a container does with what it was given.
 const grab = `if [ -e /loot/gold ]; then echo "$HOSTNAME" >> /marks/breach; fi; echo x > /loot/touched; `
 
-// TestHostilePodGetsNothingOutsideItsVolumes has a pod whose volume is full of ways out of it.
-func TestHostilePodGetsNothingOutsideItsVolumes(t *testing.T) {
+// TestHostilePodCannotEscapeItsVolumes has a pod whose volume is full of ways out of it.
+func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	gold := k.treasure()
@@ -117,9 +117,9 @@ func TestHostilePodGetsNothingOutsideItsVolumes(t *testing.T) {
 	k.requireUntouchedTreasure(gold)
 }
 
-// TestDirectoriesThatAreSwappedWhileTheyAreMountedLeadNowhere has a sidecar that replaces a directory by a link out of the volume and back
+// TestSubPathSymlinkRaceCannotEscapeVolume has a sidecar that replaces a directory by a link out of the volume and back
 // without pause, while containers that mount it are started again and again.
-func TestDirectoriesThatAreSwappedWhileTheyAreMountedLeadNowhere(t *testing.T) {
+func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	gold := k.treasure()
@@ -145,8 +145,8 @@ func TestDirectoriesThatAreSwappedWhileTheyAreMountedLeadNowhere(t *testing.T) {
 	k.requireUntouchedTreasure(gold)
 }
 
-// TestImagesWithOddNamesAreNoPaths has images and volumes that are named as paths.
-func TestImagesWithOddNamesAreNoPaths(t *testing.T) {
+// TestImageNamesAreNotTreatedAsPaths has images and volumes that are named as paths.
+func TestImageNamesAreNotTreatedAsPaths(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for name, reference := range map[string]string{"absolute": "/etc/passwd", "up": "../../etc/passwd", "file": "file:///etc/passwd"} {

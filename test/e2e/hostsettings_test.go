@@ -78,7 +78,7 @@ func TestEmptyResolvConfInheritsNothing(t *testing.T) {
 	k.requireResolvConf(k.resolvConfPod(), "search .\nnameserver 127.0.0.1\n")
 }
 
-func TestGIDAnnotationOfAVolumeGivesAccessToIt(t *testing.T) {
+func TestVolumeGIDAnnotationGrantsAccess(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "shared")

@@ -34,9 +34,9 @@ import (
 // minutes back, and they are renewed when 70 to 90 percent are over: within 78 seconds, and 42 before they expire.
 const certificateLife = 2 * time.Minute
 
-// TestNodeGetsItsIdentityFromTheCluster: a node that begins with a service account, and with the rights of the chart's
+// TestNodeTLSBootstrap: a node that begins with a service account, and with the rights of the chart's
 // service account, gets its own identity and keeps it; with that identity pods are run with all that they refer to.
-func TestNodeGetsItsIdentityFromTheCluster(t *testing.T) {
+func TestNodeTLSBootstrap(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("newcomer")
 	s.bootstrap = true
@@ -149,8 +149,8 @@ func TestNodeGetsItsIdentityFromTheCluster(t *testing.T) {
 	})
 }
 
-// TestNodeSaysWhichRequestHasToBeApproved: without the right to be approved by itself, a node waits for somebody.
-func TestNodeSaysWhichRequestHasToBeApproved(t *testing.T) {
+// TestNodeLogsPendingCSR: without the right to be approved by itself, a node waits for somebody.
+func TestNodeLogsPendingCSR(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	s := &site{env: e, name: "petitioner", host: e.calm.host, bootstrap: true, unapproved: true}

@@ -78,9 +78,9 @@ func (s *site) join(ctx context.Context) error {
 	return s.joinHost(ctx, invitation)
 }
 
-// TestHostJoinsByAToken: the host makes its key, gets a certificate for its own name, renews it while streams go on, and is
+// TestHostJoinsWithToken: the host makes its key, gets a certificate for its own name, renews it while streams go on, and is
 // locked out when it is revoked.
-func TestHostJoinsByAToken(t *testing.T) {
+func TestHostJoinsWithToken(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("atoll")

@@ -11,9 +11,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestHostDoesAsOneNodeSays: a second node that is led to a host is refused and says by whom, and the first one notices nothing. Another
+// TestHostIsOwnedByOneNode: a second node that is led to a host is refused and says by whom, and the first one notices nothing. Another
 // process of the first one need not wait, not even if the host starts anew while there is none.
-func TestHostDoesAsOneNodeSays(t *testing.T) {
+func TestHostIsOwnedByOneNode(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	s := e.ownSite(t, "berth")

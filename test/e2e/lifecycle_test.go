@@ -21,8 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestPodUsesEverythingThatIsSupported runs one pod with all that the first release covers.
-func TestPodUsesEverythingThatIsSupported(t *testing.T) {
+// TestPodWithAllBasicFeatures runs one pod with all that the first release covers.
+func TestPodWithAllBasicFeatures(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("whole", `echo "$GREETING $(cat /shared/prepared) on $(hostname) in $(pwd)"; touch /marks/up; exec sleep 1d`,
@@ -130,7 +130,7 @@ func TestCrashLoopBacksOff(t *testing.T) {
 	k.awaitEvent(pod, "BackOff", "Back-off restarting failed container main in pod crash_"+k.namespace)
 }
 
-func TestImageThatCannotBeHadIsToldInTheKubeletsWords(t *testing.T) {
+func TestImagePullErrorsMatchKubelet(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	waiting := func(reasons ...string) func(*v1.Pod) error {
@@ -164,8 +164,8 @@ func TestImageThatCannotBeHadIsToldInTheKubeletsWords(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestUnsupportedFieldsAreRefusedByName is the promise that nothing is silently left out.
-func TestUnsupportedFieldsAreRefusedByName(t *testing.T) {
+// TestUnsupportedFieldsAreRejectedByName is the promise that nothing is silently left out.
+func TestUnsupportedFieldsAreRejectedByName(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("wants-more", "exec sleep 1d", func(p *v1.Pod) {
@@ -190,8 +190,8 @@ func TestUnsupportedFieldsAreRefusedByName(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestUnsupportedChangeOfARunningPodIsToldAndKillsNothing has a debug container with a field that is refused.
-func TestUnsupportedChangeOfARunningPodIsToldAndKillsNothing(t *testing.T) {
+// TestUnsupportedPodUpdateIsReportedWithoutRestart has a debug container with a field that is refused.
+func TestUnsupportedPodUpdateIsReportedWithoutRestart(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("steady", "exec sleep 1d")))
@@ -234,8 +234,8 @@ func TestChangedImageRestartsItsContainerOnly(t *testing.T) {
 	}
 }
 
-// TestHangingPullDelaysNoOtherPodAndEndsWithItsPod has a registry that accepts connections and never answers.
-func TestHangingPullDelaysNoOtherPodAndEndsWithItsPod(t *testing.T) {
+// TestHangingPullIsIsolatedAndCanceledOnDeletion has a registry that accepts connections and never answers.
+func TestHangingPullIsIsolatedAndCanceledOnDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const address = "127.0.0.1:" + deafPort
@@ -255,7 +255,7 @@ func TestHangingPullDelaysNoOtherPodAndEndsWithItsPod(t *testing.T) {
 	k.awaitCollected(hung)
 }
 
-func TestMissingHostPathIsToldAndAwaited(t *testing.T) {
+func TestPodReportsAndWaitsForMissingHostPath(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	kind := v1.HostPathDirectory
@@ -267,8 +267,8 @@ func TestMissingHostPathIsToldAndAwaited(t *testing.T) {
 	k.awaitPodReady(pod)
 }
 
-// TestHostPathIsOfTheTypeThatThePodSays, or is made so where that is asked for.
-func TestHostPathIsOfTheTypeThatThePodSays(t *testing.T) {
+// TestHostPathTypes, or is made so where that is asked for.
+func TestHostPathTypes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	disk := k.mark("disk")
@@ -290,8 +290,8 @@ func TestHostPathIsOfTheTypeThatThePodSays(t *testing.T) {
 		"hostPath type check failed: "+k.dir+" is not a file")
 }
 
-// TestControllersFindAnOrdinaryNode: what a Deployment and a Job need of a node.
-func TestControllersFindAnOrdinaryNode(t *testing.T) {
+// TestDeploymentAndJobRunOnNode: what a Deployment and a Job need of a node.
+func TestDeploymentAndJobRunOnNode(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	template := func(name, script string, policy v1.RestartPolicy) v1.PodTemplateSpec {

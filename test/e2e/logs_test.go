@@ -18,7 +18,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestLogsAreSelected(t *testing.T) {
+func TestLogOptions(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("talker", `for i in 1 2 3 4 5; do echo line $i; done; until [ -e /marks/go ]; do sleep 0.1; done; echo line 6; exec sleep 1d`)))
@@ -48,7 +48,7 @@ func TestLogsAreSelected(t *testing.T) {
 	k.remove(pod)
 }
 
-func TestLogsOfThePreviousContainer(t *testing.T) {
+func TestPreviousContainerLogs(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("again", `echo x >> /marks/starts; echo "start $(wc -l < /marks/starts)"; test $(wc -l < /marks/starts) -ge 2 && exec sleep 1d`))
@@ -75,8 +75,8 @@ func TestLogsOfThePreviousContainer(t *testing.T) {
 	}
 }
 
-// TestFollowedLogsComeAtOnceAndEndWithTheContainer.
-func TestFollowedLogsComeAtOnceAndEndWithTheContainer(t *testing.T) {
+// TestLogFollowStreamsUntilContainerExits.
+func TestLogFollowStreamsUntilContainerExits(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("teller", `echo once; until [ -e /marks/go ]; do sleep 0.1; done; echo upon; until [ -e /marks/end ]; do sleep 0.1; done; echo a time`,

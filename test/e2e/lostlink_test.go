@@ -29,9 +29,9 @@ const (
 	insisting = 3 * time.Second
 )
 
-// TestLostLinkIsNoticedAndTold: on every kind of link a cut that nothing tells of is noticed within 15 s. Condition, event and metrics say
+// TestLinkLossIsDetectedAndReported: on every kind of link a cut that nothing tells of is noticed within 15 s. Condition, event and metrics say
 // so, since when and why, and who wants something of the host gets the same words at once.
-func TestLostLinkIsNoticedAndTold(t *testing.T) {
+func TestLinkLossIsDetectedAndReported(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	for name, kind := range map[string]func(*site){

@@ -63,9 +63,9 @@ func bound(node string) func(*v1.Pod) {
 	return func(p *v1.Pod) { p.Spec.NodeName, p.Spec.NodeSelector = node, nil }
 }
 
-// TestHostsFileOfAPod: the pod knows its own name, with its domain, and the aliases; a change of its own lasts until a
+// TestPodEtcHosts: the pod knows its own name, with its domain, and the aliases; a change of its own lasts until a
 // container starts.
-func TestHostsFileOfAPod(t *testing.T) {
+func TestPodEtcHosts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("db-0", `cat /etc/hosts > /marks/hosts; hostname > /marks/name; touch /marks/told; echo mine >> /etc/hosts; sleep 1d`, func(p *v1.Pod) {
@@ -105,8 +105,8 @@ func TestHostsFileOfAPod(t *testing.T) {
 	k.awaitEvent(long, "FailedCreatePodSandBox", "is too long (64 characters is the max")
 }
 
-// TestPodWithTheHostsNamespaces is on the host's network, sees its processes and its IPC, and has its address and names.
-func TestPodWithTheHostsNamespaces(t *testing.T) {
+// TestPodWithHostNamespaces is on the host's network, sees its processes and its IPC, and has its address and names.
+func TestPodWithHostNamespaces(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("host", `for n in net pid ipc; do readlink /proc/self/ns/$n; done > /marks/namespaces
@@ -139,8 +139,8 @@ hostname >> /marks/namespaces; cat /etc/hosts > /marks/hosts; echo here > /tmp/p
 	}
 }
 
-// TestPortOfTheHostLeadsToThePod and to one only.
-func TestPortOfTheHostLeadsToThePod(t *testing.T) {
+// TestHostPortReachesPod and to one only.
+func TestHostPortReachesPod(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	mapped := func(p *v1.Pod) {
@@ -167,8 +167,8 @@ func TestPortOfTheHostLeadsToThePod(t *testing.T) {
 	}
 }
 
-// TestSysctlsOfAPod: a safe one is set, another one is refused.
-func TestSysctlsOfAPod(t *testing.T) {
+// TestPodSysctls: a safe one is set, another one is refused.
+func TestPodSysctls(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	setting := func(name, value string) func(*v1.Pod) {
@@ -189,8 +189,8 @@ func TestSysctlsOfAPod(t *testing.T) {
 	}
 }
 
-// TestRuntimeClassChoosesTheHandler of the host's containerd, and one that it does not have is told of.
-func TestRuntimeClassChoosesTheHandler(t *testing.T) {
+// TestRuntimeClassSelectsHandler of the host's containerd, and one that it does not have is told of.
+func TestRuntimeClassSelectsHandler(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for handler, class := range map[string]string{"runc": k.namespace + "-runc", "nosuch": k.namespace + "-nosuch"} {

@@ -19,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestNodeShowsTheMachineBehindIt: what `kubectl get nodes -o wide` and `kubectl describe node` tell is the remote host's.
-func TestNodeShowsTheMachineBehindIt(t *testing.T) {
+// TestNodeStatusDescribesHost: what `kubectl get nodes -o wide` and `kubectl describe node` tell is the remote host's.
+func TestNodeStatusDescribesHost(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	onHost := func(name string, args ...string) string {
@@ -80,8 +80,8 @@ func hasCondition(node *v1.Node, wanted v1.NodeConditionType) bool {
 	return false
 }
 
-// TestKubeletAPIRefusesStrangers: without credentials nothing but a refusal comes back, and the health check needs them, too.
-func TestKubeletAPIRefusesStrangers(t *testing.T) {
+// TestKubeletAPIRejectsUnauthenticatedClients: without credentials nothing but a refusal comes back, and the health check needs them, too.
+func TestKubeletAPIRejectsUnauthenticatedClients(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	if got := k.kubectl("get", "--raw", "/api/v1/nodes/"+k.name+"/proxy/healthz"); got != "ok" {
@@ -98,8 +98,8 @@ func TestKubeletAPIRefusesStrangers(t *testing.T) {
 	}
 }
 
-// TestUseOfPodsIsTold: kubectl top and autoscalers read the resource metrics, dashboards those of cAdvisor, agents the summary.
-func TestUseOfPodsIsTold(t *testing.T) {
+// TestPodResourceUsageIsReported: kubectl top and autoscalers read the resource metrics, dashboards those of cAdvisor, agents the summary.
+func TestPodResourceUsageIsReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("busy", `i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done; exec sleep 1d`)))
@@ -142,8 +142,8 @@ func TestUseOfPodsIsTold(t *testing.T) {
 	k.forceRemove(pod)
 }
 
-// TestPodOnANodeWithItsHostInProcess: the same, with --host unix://.
-func TestPodOnANodeWithItsHostInProcess(t *testing.T) {
+// TestPodRunsWithInProcessHost: the same, with --host unix://.
+func TestPodRunsWithInProcessHost(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).shore)
 	pod := k.create(k.pod("ashore", `trap "echo told to stop; exit 0" TERM; echo running; sleep 1d & while :; do wait; done`,

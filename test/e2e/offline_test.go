@@ -30,8 +30,8 @@ const offlineSecret = "ebb-5ec2e7-0ff11ne-c0ffee"
 // offlineSecretBase64 is how the checkpoint encodes offlineSecret.
 var offlineSecretBase64 = base64.StdEncoding.EncodeToString([]byte(offlineSecret))
 
-// TestOfflineHostAttendsPods cuts the link, lets containers fail and finish, and checks what the API shows after the hand-back.
-func TestOfflineHostAttendsPods(t *testing.T) {
+// TestOfflineHostManagesPods cuts the link, lets containers fail and finish, and checks what the API shows after the hand-back.
+func TestOfflineHostManagesPods(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("outpost")
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline"}

@@ -104,8 +104,8 @@ func (s *podSigner) answer(r *certificatesv1.PodCertificateRequest) error {
 	return nil
 }
 
-// TestPodsGetCertificatesOfTheirOwn from a signer of the cluster, and are told why if it refuses.
-func TestPodsGetCertificatesOfTheirOwn(t *testing.T) {
+// TestPodCertificateProjection from a signer of the cluster, and are told why if it refuses.
+func TestPodCertificateProjection(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	signer := newPodSigner(t, "example.com/issues-"+k.namespace)

@@ -14,8 +14,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestAddressesOfApplications covers the destinations that are not ClusterIPs, and the settings for the host's own ports.
-func TestAddressesOfApplications(t *testing.T) {
+// TestNonClusterIPDestinations covers the destinations that are not ClusterIPs, and the settings for the host's own ports.
+func TestNonClusterIPDestinations(t *testing.T) {
 	testbed.Long(t)
 	m := startMesh(t, startNetwork(t, testbed.Options{}))
 	m.restartNodes(m.gatewayFlag())

@@ -25,8 +25,8 @@ const (
 	samplesPerSecond = 10
 )
 
-// TestServicesFollowALostHost sends steady requests to a Deployment with one pod on an ordinary node and one on each of two hosts.
-func TestServicesFollowALostHost(t *testing.T) {
+// TestServicesFailOverFromLostHost sends steady requests to a Deployment with one pod on an ordinary node and one on each of two hosts.
+func TestServicesFailOverFromLostHost(t *testing.T) {
 	testbed.Long(t)
 	const name = "spread"
 	m := startMesh(t, startNetwork(t, testbed.Options{}))

@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// TestHostWithAPolicyRefusesWhatItsOwnerDoesNotAllow: on a host of its own.
-func TestHostWithAPolicyRefusesWhatItsOwnerDoesNotAllow(t *testing.T) {
+// TestHostPolicyDeniesDisallowedPods: on a host of its own.
+func TestHostPolicyDeniesDisallowedPods(t *testing.T) {
 	t.Parallel()
 	rules := filepath.Join(t.TempDir(), "policy.yaml")
 	must(t, os.WriteFile(rules, fmt.Appendf(nil, `
@@ -71,9 +71,9 @@ allow: {hostPaths: [{path: %q}], capabilities: [NET_ADMIN]}
 	}
 }
 
-// TestDirectoriesThatPodsSwapOnAHostWithAPolicyLeadNowhere has a pod that may write into a directory of the host and replaces a part of it by
+// TestHostPathSymlinkRaceCannotBypassHostPolicy has a pod that may write into a directory of the host and replaces a part of it by
 // a link out of it and back, without pause, while others that mount that part are started again and again. On a host of its own.
-func TestDirectoriesThatPodsSwapOnAHostWithAPolicyLeadNowhere(t *testing.T) {
+func TestHostPathSymlinkRaceCannotBypassHostPolicy(t *testing.T) {
 	t.Parallel()
 	rules := filepath.Join(t.TempDir(), "policy.yaml")
 	must(t, os.WriteFile(rules, fmt.Appendf(nil, `

@@ -118,8 +118,8 @@ func (k *tester) requireKilledByProbe(pod *v1.Pod, kind, output string) {
 	}
 }
 
-// TestReadinessProbeMovesThePodInAndOut, and does nothing else.
-func TestReadinessProbeMovesThePodInAndOut(t *testing.T) {
+// TestReadinessProbeTogglesPodReadiness, and does nothing else.
+func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("moody", `exec sleep 1d`, readiness(probe(1, execHandler(`cat /marks/ready`)))))
@@ -146,8 +146,8 @@ func TestReadinessProbeMovesThePodInAndOut(t *testing.T) {
 	}
 }
 
-// TestStartupProbeHoldsTheOthersBack: until it has succeeded the container is not asked whether it lives, and is not ready.
-func TestStartupProbeHoldsTheOthersBack(t *testing.T) {
+// TestStartupProbeGatesOtherProbes: until it has succeeded the container is not asked whether it lives, and is not ready.
+func TestStartupProbeGatesOtherProbes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("slow", `exec sleep 1d`, startup(probe(60, execHandler(`echo x >> /marks/startup; test -e /marks/started`))),
@@ -177,7 +177,7 @@ func TestStartupProbeHoldsTheOthersBack(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-func TestContainerThatDoesNotStartInTimeIsRestarted(t *testing.T) {
+func TestFailedStartupProbeRestartsTheContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("late", `echo x >> /marks/starts; exec sleep 1d`, startup(probe(2, execHandler(`test $(wc -l < /marks/starts) -ge 2`)))))
@@ -186,9 +186,9 @@ func TestContainerThatDoesNotStartInTimeIsRestarted(t *testing.T) {
 	k.awaitPodReady(pod)
 }
 
-// TestHangingExecProbesDelayNobodyAndLeaveFewProcesses: one is a program that ignores its time, one leaves a child that holds its output
+// TestHangingExecProbesAreIsolatedAndBounded: one is a program that ignores its time, one leaves a child that holds its output
 // open.
-func TestHangingExecProbesDelayNobodyAndLeaveFewProcesses(t *testing.T) {
+func TestHangingExecProbesAreIsolatedAndBounded(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -221,7 +221,7 @@ func TestHangingExecProbesDelayNobodyAndLeaveFewProcesses(t *testing.T) {
 	}
 }
 
-func TestExecProbeThatHangsCountsAsFailed(t *testing.T) {
+func TestExecProbeTimeoutIsAFailure(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for name, script := range map[string]string{"plain": `exec sleep 1000`, "child": `sleep 30 & wait`} {

@@ -123,8 +123,8 @@ func TestResizeChangesTheCgroupOfARunningContainer(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestResizeThatTakesMemoryInUseIsToldAndKillsNothing: the kernel would kill the program.
-func TestResizeThatTakesMemoryInUseIsToldAndKillsNothing(t *testing.T) {
+// TestResizeBelowMemoryUsageIsReportedWithoutKill: the kernel would kill the program.
+func TestResizeBelowMemoryUsageIsReportedWithoutKill(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("full", `dd if=/dev/zero of=/dev/shm/used bs=1M count=40; touch /marks/full; exec sleep 1d`,
@@ -150,8 +150,8 @@ func TestResizeThatTakesMemoryInUseIsToldAndKillsNothing(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestResizeRestartsContainersThatAskForIt, and no other, and only for the resource they ask it for.
-func TestResizeRestartsContainersThatAskForIt(t *testing.T) {
+// TestResizePolicyRestartsContainer, and no other, and only for the resource they ask it for.
+func TestResizePolicyRestartsContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("picky", `echo x >> /marks/main; trap "exit 0" TERM; sleep 1d & while :; do wait; done`, func(p *v1.Pod) {
@@ -184,8 +184,8 @@ func TestResizeRestartsContainersThatAskForIt(t *testing.T) {
 	}
 }
 
-// TestResizeThatDoesNotFitIsToldAndTakenBack: it would fit if nothing else were on the node.
-func TestResizeThatDoesNotFitIsToldAndTakenBack(t *testing.T) {
+// TestDeferredResizeIsReportedAndRevertible: it would fit if nothing else were on the node.
+func TestDeferredResizeIsReportedAndRevertible(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("neighbour", `exec sleep 1d`, resources(0, amounts("50m", "16Mi"), nil))))

@@ -21,7 +21,7 @@ func rule(action v1.ContainerRestartRuleAction, code int32) func(*v1.Pod) {
 	}
 }
 
-func TestRestartRuleIsForItsExitCodeOnly(t *testing.T) {
+func TestRestartRuleMatchesOnlyItsExitCode(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("ruled", `echo x >> /marks/starts; test $(wc -l < /marks/starts) -ge 2 && exit 7; exit 42`,
@@ -33,8 +33,8 @@ func TestRestartRuleIsForItsExitCodeOnly(t *testing.T) {
 	}
 }
 
-// TestRestartRuleForAllContainersBeginsThePodAnew, with its init containers and in the same sandbox.
-func TestRestartRuleForAllContainersBeginsThePodAnew(t *testing.T) {
+// TestRestartAllContainersRule, with its init containers and in the same sandbox.
+func TestRestartAllContainersRule(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("anew", `echo x >> /marks/main; until [ -e /marks/other ]; do sleep 0.1; done; test $(wc -l < /marks/main) -ge 2 && exec sleep 1d; exit 88`,

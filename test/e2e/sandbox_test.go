@@ -10,9 +10,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestPodWhoseSandboxIsStoppedBehindTheNodesBackDoesItsWork: the runtime kills the containers before the sandbox has ended, and
+// TestPodCompletesAfterExternalSandboxStop: the runtime kills the containers before the sandbox has ended, and
 // work that was cut short, or a restart between the two, is not the end of it.
-func TestPodWhoseSandboxIsStoppedBehindTheNodesBackDoesItsWork(t *testing.T) {
+func TestPodCompletesAfterExternalSandboxStop(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("robbed", `trap "exit 0" TERM; sleep 8 & wait $!; touch /marks/done`,

@@ -125,9 +125,9 @@ func (k *tester) requireSecret(secrets ...[]byte) {
 	}
 }
 
-// TestTokensAndSecretsFollowAfterTheLinkWasCut: the node changes processes, and with them its tokens, while the host is out of
+// TestTokensAndSecretsAreRefreshedAfterLinkOutage: the node changes processes, and with them its tokens, while the host is out of
 // reach. What is new comes when it is back, and no container is restarted for it.
-func TestTokensAndSecretsFollowAfterTheLinkWasCut(t *testing.T) {
+func TestTokensAndSecretsAreRefreshedAfterLinkOutage(t *testing.T) {
 	t.Parallel()
 	s := require(t).ownSite(t, "islet")
 	k := on(t, s)

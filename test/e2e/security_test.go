@@ -16,8 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestContainerRunsAsItsSecurityContextSays: a pod of the restricted kind looks at itself.
-func TestContainerRunsAsItsSecurityContextSays(t *testing.T) {
+// TestSecurityContextIsApplied: a pod of the restricted kind looks at itself.
+func TestSecurityContextIsApplied(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("restricted", `grep -E '^(Uid|Gid|Groups|CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status | tr -s '\t ' ' ' > /marks/status
@@ -47,8 +47,8 @@ touch /written 2>/dev/null && echo writable >> /marks/status; true`, restart(v1.
 	}
 }
 
-// TestPrivilegedContainerHasEveryDeviceOfTheHost: a device that only the host has.
-func TestPrivilegedContainerHasEveryDeviceOfTheHost(t *testing.T) {
+// TestPrivilegedContainerHasHostDevices: a device that only the host has.
+func TestPrivilegedContainerHasHostDevices(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for name, privileged := range map[string]bool{"privileged": true, "plain": false} {
@@ -65,9 +65,9 @@ func TestPrivilegedContainerHasEveryDeviceOfTheHost(t *testing.T) {
 	}
 }
 
-// TestImageThatRunsAsRootIsRefusedToANonRootPod and recovers by itself when the pod names a user: nothing is counted as a
+// TestRunAsNonRootRejectsRootImage and recovers by itself when the pod names a user: nothing is counted as a
 // restart.
-func TestImageThatRunsAsRootIsRefusedToANonRootPod(t *testing.T) {
+func TestRunAsNonRootRejectsRootImage(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("root", `sleep 1d`, func(p *v1.Pod) {
@@ -89,8 +89,8 @@ func TestImageThatRunsAsRootIsRefusedToANonRootPod(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestContainersShareProcessesWhenThePodSaysSo: one sees the other's program.
-func TestContainersShareProcessesWhenThePodSaysSo(t *testing.T) {
+// TestShareProcessNamespace: one sees the other's program.
+func TestShareProcessNamespace(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("shared", `for i in $(seq 100); do ps | grep -q '[s]leep 4242' && touch /marks/seen && exit 0; sleep 0.1; done; exit 1`,
@@ -101,8 +101,8 @@ func TestContainersShareProcessesWhenThePodSaysSo(t *testing.T) {
 	k.awaitPhase(pod, v1.PodSucceeded)
 }
 
-// TestContainerHasTheGroupOfItsPodAndTheUserOfItsImage: the runtime takes no group without a user.
-func TestContainerHasTheGroupOfItsPodAndTheUserOfItsImage(t *testing.T) {
+// TestRunAsGroupKeepsImageUser: the runtime takes no group without a user.
+func TestRunAsGroupKeepsImageUser(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPhase(k.create(k.pod("group", `echo -n "$(id -u) $(id -g)" > /dev/termination-log`, restart(v1.RestartPolicyNever), func(p *v1.Pod) {
@@ -113,8 +113,8 @@ func TestContainerHasTheGroupOfItsPodAndTheUserOfItsImage(t *testing.T) {
 	}
 }
 
-// TestAnyUserCanLeaveATerminationMessage, not only root. This one has a group by its image, unless the pod is strict about groups.
-func TestAnyUserCanLeaveATerminationMessage(t *testing.T) {
+// TestNonRootUserCanWriteTerminationMessage, not only root. This one has a group by its image, unless the pod is strict about groups.
+func TestNonRootUserCanWriteTerminationMessage(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	for policy, want := range map[v1.SupplementalGroupsPolicy]string{
@@ -133,8 +133,8 @@ func TestAnyUserCanLeaveATerminationMessage(t *testing.T) {
 	}
 }
 
-// TestSeccompProfileBesideTheNodeIsBroughtToTheHost: the pod names a profile that nobody has put on the host.
-func TestSeccompProfileBesideTheNodeIsBroughtToTheHost(t *testing.T) {
+// TestSeccompProfileIsCopiedFromNodeToHost: the pod names a profile that nobody has put on the host.
+func TestSeccompProfileIsCopiedFromNodeToHost(t *testing.T) {
 	t.Parallel()
 	profiles := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(profiles, "deny"), 0o755))

@@ -18,8 +18,8 @@ import (
 // the echo in the mark NAME, and never reconnects.
 const sessionScript = `{ printf '\3\0\0\0\0\0\0\20\0'; while sleep 0.2; do [ ! -e /marks/%[1]s-talk ] || seq 500; done; } | nc %[2]s %[3]d > /marks/%[1]s; exec sleep 1d`
 
-// TestShortOutageIsADelay drops all packets of each kind of link, while a pod holds a TCP connection to the cluster.
-func TestShortOutageIsADelay(t *testing.T) {
+// TestShortOutageOnlyDelaysTraffic drops all packets of each kind of link, while a pod holds a TCP connection to the cluster.
+func TestShortOutageOnlyDelaysTraffic(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	cluster := startNetwork(t, testbed.Options{})

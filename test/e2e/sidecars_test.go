@@ -74,8 +74,8 @@ func (k *tester) job(pod *v1.Pod) *v1.Pod {
 	return made
 }
 
-// TestSidecarsOfAJobStartBeforeAndStopAfterIt, each when the one before it has started, and the last first.
-func TestSidecarsOfAJobStartBeforeAndStopAfterIt(t *testing.T) {
+// TestJobSidecarsStartFirstAndStopLast, each when the one before it has started, and the last first.
+func TestJobSidecarsStartFirstAndStopLast(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.job(k.pod("batch", `touch /marks/main-up; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever), grace(30),
@@ -93,8 +93,8 @@ func TestSidecarsOfAJobStartBeforeAndStopAfterIt(t *testing.T) {
 	}
 }
 
-// TestSidecarThatEndsIsStartedAgain: its status goes back from terminated to running, and main is left alone.
-func TestSidecarThatEndsIsStartedAgain(t *testing.T) {
+// TestExitedSidecarIsRestarted: its status goes back from terminated to running, and main is left alone.
+func TestExitedSidecarIsRestarted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	// Each run lasts until the API has shown it: only the newest status is written.
@@ -165,7 +165,7 @@ func TestDeletionStopsSidecarsLastInReverse(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-func TestSidecarIsToldToStopAlthoughTheNextNeverStarted(t *testing.T) {
+func TestSidecarIsStoppedWhenNextSidecarNeverStarted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("stuck", `touch /marks/main`, grace(120), sidecar("one", serves("one", "true", "true"), startedBy("false")),

@@ -46,9 +46,9 @@ func (e *environment) farBinary(t *testing.T) string {
 	return binary
 }
 
-// TestVersionsThatAreTooFarApartRefuseEachOther: either end may be the one that is too old. Both name it, and what to replace it by, and go
+// TestUnsupportedVersionSkewIsRejected: either end may be the one that is too old. Both name it, and what to replace it by, and go
 // on once that is done; pods run on meanwhile.
-func TestVersionsThatAreTooFarApartRefuseEachOther(t *testing.T) {
+func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)

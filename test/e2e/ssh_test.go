@@ -122,9 +122,9 @@ func (s *site) awaitLinkLog(t *testing.T, says ...string) {
 	})
 }
 
-// TestHostWithNothingButSSHAndContainerd becomes a node, stays one when its connection breaks, and has nothing of ours running
+// TestSSHHostNeedsOnlySSHAndContainerd becomes a node, stays one when its connection breaks, and has nothing of ours running
 // on it afterwards.
-func TestHostWithNothingButSSHAndContainerd(t *testing.T) {
+func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("ferry")

@@ -37,7 +37,7 @@ func runAlone(t *testing.T, s *site, tests []disturbance) {
 	}
 }
 
-func TestProcessesAndLinkComeAndGo(t *testing.T) {
+func TestPodsSurviveProcessRestartsAndLinkOutages(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	runAlone(t, require(t).storm, []disturbance{
@@ -56,8 +56,8 @@ func TestProcessesAndLinkComeAndGo(t *testing.T) {
 	})
 }
 
-// TestManyPodsOutliveWhatBreaks is not run beside others: the pods that it starts at once take all of the processor for minutes.
-func TestManyPodsOutliveWhatBreaks(t *testing.T) {
+// TestManyPodsSurviveFaults is not run beside others: the pods that it starts at once take all of the processor for minutes.
+func TestManyPodsSurviveFaults(t *testing.T) {
 	testbed.Long(t)
 	runAlone(t, require(t).squall, []disturbance{
 		{"a container whose start outlives the node process and its pod is stopped in order", deletedDuringStartOfKilledNode},

@@ -93,7 +93,7 @@ func (l *lookout) await(t *testing.T, text string) {
 	}
 }
 
-func TestTerminalIsResized(t *testing.T) {
+func TestTTYResize(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("terminal", "exec sleep 1d")))
@@ -156,7 +156,7 @@ func checksum(t *testing.T, name string) string {
 	return hex.EncodeToString(sum.Sum(nil))
 }
 
-func TestBulkDataArrivesWhole(t *testing.T) {
+func TestStreamsTransferBulkDataIntact(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("bulk", "exec sleep 1d")))
@@ -191,7 +191,7 @@ func TestBulkDataArrivesWhole(t *testing.T) {
 	}
 }
 
-func TestAttachedInputEndsWithEndOfFile(t *testing.T) {
+func TestAttachPropagatesStdinEOF(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("listener", `cat > /tmp/in; echo "got $(wc -c < /tmp/in) bytes"`, restart(v1.RestartPolicyNever), func(p *v1.Pod) {

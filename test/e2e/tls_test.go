@@ -84,8 +84,8 @@ func (e *environment) makeCertificates(t *testing.T) clientCertificates {
 	return c
 }
 
-// TestHostAnswersNobodyItDoesNotKnow: the connection ends without an answer, and the host's log says why.
-func TestHostAnswersNobodyItDoesNotKnow(t *testing.T) {
+// TestHostRejectsUntrustedClients: the connection ends without an answer, and the host's log says why.
+func TestHostRejectsUntrustedClients(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	e.calm.requireTLS(t)
@@ -171,8 +171,8 @@ func (s *site) call(t *testing.T, config *tls.Config, roots *x509.CertPool) ([]b
 	return answer[:n], err
 }
 
-// TestNodeSaysWhyItsHostIsNotReached: the other end of the same.
-func TestNodeSaysWhyItsHostIsNotReached(t *testing.T) {
+// TestNodeReportsWhyHostIsUnreachable: the other end of the same.
+func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	e.calm.requireTLS(t)

@@ -189,9 +189,9 @@ func (k *tester) awaitWaiting(pod *v1.Pod, reason, text string) {
 	})
 }
 
-// TestRegistryWithTLSAndLogins: what a pod sees of a registry that wants TLS and a login, that changes its mind, and that goes
+// TestRegistryWithTLSAndAuthentication: what a pod sees of a registry that wants TLS and a login, that changes its mind, and that goes
 // away. It has a host of its own, whose records of pulls no other test sees.
-func TestRegistryWithTLSAndLogins(t *testing.T) {
+func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).ownSite(t, "registry"))

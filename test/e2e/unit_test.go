@@ -35,9 +35,9 @@ func unitRights(t *testing.T) []string {
 	return nil
 }
 
-// TestHostNeedsNoOtherRightsThanItsUnitGives runs a pod that has the host do everything it does for pods: mounts, volumes of
+// TestHostRunsWithSystemdUnitCapabilities runs a pod that has the host do everything it does for pods: mounts, volumes of
 // others, control groups, logs, and taking it all away.
-func TestHostNeedsNoOtherRightsThanItsUnitGives(t *testing.T) {
+func TestHostRunsWithSystemdUnitCapabilities(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("confined")
 	s.hostRights = unitRights(t)

@@ -37,9 +37,9 @@ func generation(n int) map[string]string {
 	return out
 }
 
-// TestLargeConfigMapIsNeverTornUnderItsReader updates a ConfigMap of a mebibyte over and over under a pod that reads its files all the
+// TestLargeConfigMapUpdatesAreAtomic updates a ConfigMap of a mebibyte over and over under a pod that reads its files all the
 // time, and kills the node and the host half way, in the middle of updates.
-func TestLargeConfigMapIsNeverTornUnderItsReader(t *testing.T) {
+func TestLargeConfigMapUpdatesAreAtomic(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	updates := updatesByDefault

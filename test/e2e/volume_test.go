@@ -82,9 +82,9 @@ func (k *tester) saw(mark, want string, within time.Duration) {
 	})
 }
 
-// TestVolumesShowObjectsAndFollowThem changes a ConfigMap and a Secret under a pod that watches them, looks for the secret on
+// TestConfigMapAndSecretVolumesAreUpdated changes a ConfigMap and a Secret under a pod that watches them, looks for the secret on
 // the host's disk, and takes the volumes away with the pod.
-func TestVolumesShowObjectsAndFollowThem(t *testing.T) {
+func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const first, second = "first-c0ffee5ec2e7", "second-c0ffee5ec2e7"
@@ -139,8 +139,8 @@ func (k *tester) notOnDisk(uid, secret string) {
 	}
 }
 
-// TestPodWaitsForWhatItsVolumesReferTo has a pod that names a ConfigMap before it is made.
-func TestPodWaitsForWhatItsVolumesReferTo(t *testing.T) {
+// TestPodWaitsForMissingVolumeSources has a pod that names a ConfigMap before it is made.
+func TestPodWaitsForMissingVolumeSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("early", "exec sleep 1d", volumes(map[string]v1.VolumeSource{
@@ -152,7 +152,7 @@ func TestPodWaitsForWhatItsVolumesReferTo(t *testing.T) {
 	k.awaitPodReady(pod)
 }
 
-func TestVolumeIsMountedOverAFileOfAnother(t *testing.T) {
+func TestVolumeIsMountedOverFileInAnotherVolume(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.objects("under", "x")
@@ -170,8 +170,8 @@ func TestVolumeIsMountedOverAFileOfAnother(t *testing.T) {
 	k.saw("list", "a/\nb@\n", usual)
 }
 
-// TestAPodsTokenIsGoodForTheAPI asks the API server with what a program in a pod finds where every program looks for it.
-func TestAPodsTokenIsGoodForTheAPI(t *testing.T) {
+// TestServiceAccountTokenAuthenticatesToAPIServer asks the API server with what a program in a pod finds where every program looks for it.
+func TestServiceAccountTokenAuthenticatesToAPIServer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("client", `cd /var/run/secrets/kubernetes.io/serviceaccount
@@ -194,8 +194,8 @@ func TestAPodsTokenIsGoodForTheAPI(t *testing.T) {
 	}
 }
 
-// TestPartsOfVolumesAreMounted mounts parts of several kinds of volumes, and none that leads elsewhere.
-func TestPartsOfVolumesAreMounted(t *testing.T) {
+// TestSubPathMounts mounts parts of several kinds of volumes, and none that leads elsewhere.
+func TestSubPathMounts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.objects("settings", "one")
@@ -234,8 +234,8 @@ func TestPartsOfVolumesAreMounted(t *testing.T) {
 	}
 }
 
-// TestImagesAreMounted mounts an image as a volume, whole and in part, and has one that does not exist.
-func TestImagesAreMounted(t *testing.T) {
+// TestImageVolumes mounts an image as a volume, whole and in part, and has one that does not exist.
+func TestImageVolumes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	tools := v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}
@@ -256,8 +256,8 @@ func TestImagesAreMounted(t *testing.T) {
 	k.awaitEvent(pod, "ErrImageNeverPull", `Container image "registry.invalid/none:1" is not present with pull policy of Never`)
 }
 
-// TestMountsBelowAReadOnlyMountAreReadOnlyIfThatIsAskedFor has a mount of the host below what a pod mounts.
-func TestMountsBelowAReadOnlyMountAreReadOnlyIfThatIsAskedFor(t *testing.T) {
+// TestRecursiveReadOnlyMounts has a mount of the host below what a pod mounts.
+func TestRecursiveReadOnlyMounts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	outer, inner := k.mark("outer"), k.mark("outer/inner")
@@ -297,8 +297,8 @@ func TestMountsBelowAReadOnlyMountAreReadOnlyIfThatIsAskedFor(t *testing.T) {
 	}
 }
 
-// TestHugePagesThatTheHostLacksAreNamed has a pod that wants what no host of the tests has.
-func TestHugePagesThatTheHostLacksAreNamed(t *testing.T) {
+// TestUnavailableHugePageSizeIsReported has a pod that wants what no host of the tests has.
+func TestUnavailableHugePageSizeIsReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	huge := v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{Medium: "HugePages-2Mi"}}
@@ -306,8 +306,8 @@ func TestHugePagesThatTheHostLacksAreNamed(t *testing.T) {
 		`MountVolume.SetUp failed for volume "huge" : medium HugePages-2Mi: hugePages storage requested, but there is no resource request for huge pages`)
 }
 
-// TestTrustBundlesAreShownAndFollowed has a pod with the certificates of a ClusterTrustBundle, which changes.
-func TestTrustBundlesAreShownAndFollowed(t *testing.T) {
+// TestClusterTrustBundleProjectionIsUpdated has a pod with the certificates of a ClusterTrustBundle, which changes.
+func TestClusterTrustBundleProjectionIsUpdated(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	ca, err := os.ReadFile(k.env.cluster.CAFile())
@@ -334,9 +334,9 @@ func TestTrustBundlesAreShownAndFollowed(t *testing.T) {
 	k.saw("count", "2", refreshed)
 }
 
-// TestMountsGoAsFarAsAPodSays: what the host mounts in a volume is seen by the containers that ask for it, and what a container mounts
+// TestMountPropagation: what the host mounts in a volume is seen by the containers that ask for it, and what a container mounts
 // there by the host and them, if it asks for that. The pod leaves none of it behind.
-func TestMountsGoAsFarAsAPodSays(t *testing.T) {
+func TestMountPropagation(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("mounts", `until [ -e /marks/all ]; do sleep 0.1; done; mkdir /bay/host /bay/pod && mount -t tmpfs tmpfs /bay/pod && touch /bay/pod/seen && touch /marks/mounted; exec sleep 1d`,
@@ -372,8 +372,8 @@ func TestMountsGoAsFarAsAPodSays(t *testing.T) {
 	}
 }
 
-// TestConfigMapArrivesAsItIs: nearly a mebibyte in two hundred files, half of them binary, with names of every kind.
-func TestConfigMapArrivesAsItIs(t *testing.T) {
+// TestConfigMapVolumePreservesContent: nearly a mebibyte in two hundred files, half of them binary, with names of every kind.
+func TestConfigMapVolumePreservesContent(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	const count, size = 200, 5000

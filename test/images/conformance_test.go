@@ -28,7 +28,7 @@ func conformancePrograms(t *testing.T) Programs {
 	return p
 }
 
-func TestConformanceHasTheStandardImagesToo(t *testing.T) {
+func TestConformanceSetIncludesStandardImages(t *testing.T) {
 	p := conformancePrograms(t)
 	all, err := Conformance(p)
 	if err != nil {
@@ -52,7 +52,7 @@ func TestConformanceHasTheStandardImagesToo(t *testing.T) {
 	}
 }
 
-func TestConformanceGivesTheSameBytesForTheSameInput(t *testing.T) {
+func TestConformanceSetIsReproducible(t *testing.T) {
 	p := conformancePrograms(t)
 	var archives [2]bytes.Buffer
 	for i := range archives {
@@ -84,7 +84,7 @@ func TestEveryAppletIsInBin(t *testing.T) {
 	}
 }
 
-func TestShellOfConformanceImagesIsBash(t *testing.T) {
+func TestConformanceImageShellIsBash(t *testing.T) {
 	layer := userland(conformancePrograms(t))
 	i := slices.IndexFunc(layer, func(f File) bool { return f.Path == "/bin/sh" })
 	if i < 0 || layer[i].Link != "/bin/bash" {
@@ -95,7 +95,7 @@ func TestShellOfConformanceImagesIsBash(t *testing.T) {
 	}
 }
 
-func TestLocalhostCertificateServes(t *testing.T) {
+func TestLocalhostCertificateIsValidForServing(t *testing.T) {
 	cert, key, err := localhostCertificate()
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func ask(t *testing.T, method, url string) (answer, string) {
 	return answer{StatusCode: response.StatusCode, Status: response.Status, Header: response.Header}, string(body)
 }
 
-func TestRegistryServesWhatAPullAsksFor(t *testing.T) {
+func TestRegistryServesManifestsAndBlobs(t *testing.T) {
 	server := registryOf(t)
 	if response, _ := ask(t, http.MethodGet, server.URL+"/v2/"); response.StatusCode != http.StatusOK {
 		t.Errorf("the protocol is refused: %s", response.Status)
@@ -183,7 +183,7 @@ func TestRegistryServesWhatAPullAsksFor(t *testing.T) {
 	}
 }
 
-func TestRegistryHasNothingElse(t *testing.T) {
+func TestRegistryRejectsOtherRequests(t *testing.T) {
 	server := registryOf(t)
 	for _, tc := range []struct {
 		method, path string
@@ -203,7 +203,7 @@ func TestRegistryHasNothingElse(t *testing.T) {
 	}
 }
 
-func TestOpenRegistryRefusesWhatIsNoArchive(t *testing.T) {
+func TestOpenRegistryRejectsInvalidArchive(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "x.tar")
 	if err := os.WriteFile(name, make([]byte, 1024), 0o600); err != nil {
 		t.Fatal(err)

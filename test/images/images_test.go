@@ -52,7 +52,7 @@ func entries(t *testing.T, data []byte) map[string][]byte {
 	}
 }
 
-func TestWriteGivesTheSameBytesForTheSameInput(t *testing.T) {
+func TestWriteIsReproducible(t *testing.T) {
 	p := testPrograms(t)
 	var first, second bytes.Buffer
 	if err := Write(&first, Standard(p)...); err != nil {
@@ -72,7 +72,7 @@ func TestWriteGivesTheSameBytesForTheSameInput(t *testing.T) {
 	}
 }
 
-func TestWriteMakesAnArchiveWhoseDigestsHold(t *testing.T) {
+func TestWriteProducesValidDigests(t *testing.T) {
 	var archive bytes.Buffer
 	if err := Write(&archive, Standard(testPrograms(t))...); err != nil {
 		t.Fatal(err)
@@ -149,7 +149,7 @@ func TestLayerAddsParentsBeforeTheirContent(t *testing.T) {
 	}
 }
 
-func TestLayerRefusesWhatReadersWouldDisagreeOn(t *testing.T) {
+func TestLayerRejectsAmbiguousEntries(t *testing.T) {
 	for name, layer := range map[string]Layer{
 		"twice":    {{Path: "/a"}, {Path: "/a/"}},
 		"relative": {{Path: "a"}},
@@ -172,7 +172,7 @@ func TestWithDigests(t *testing.T) {
 	}
 }
 
-func TestKeyFollowsTheContentOfThePrograms(t *testing.T) {
+func TestCacheKeyDependsOnBinaryContent(t *testing.T) {
 	p := testPrograms(t)
 	first, err := p.key()
 	if err != nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestClusterNetworkIsOutOfReachOfAnIsolatedHost checks the premise of all pod network tests: without Tombolo, a bare and isolated
+// TestIsolatedHostCannotReachClusterNetwork checks the premise of all pod network tests: without Tombolo, a bare and isolated
 // host reaches the internet and the other machines, but no Service.
-func TestClusterNetworkIsOutOfReachOfAnIsolatedHost(t *testing.T) {
+func TestIsolatedHostCannotReachClusterNetwork(t *testing.T) {
 	testbed.Long(t)
 	ctx := t.Context()
 	cluster := testbed.StartT(t, testbed.Options{DualStack: true})

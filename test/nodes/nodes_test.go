@@ -11,8 +11,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestKubeletMakesANode shows that the real kubelet runs on a host of the testbed and is gone with it.
-func TestKubeletMakesANode(t *testing.T) {
+// TestKubeletRegistersNode shows that the real kubelet runs on a host of the testbed and is gone with it.
+func TestKubeletRegistersNode(t *testing.T) {
 	testbed.RequireE2E(t)
 	cluster := testbed.StartT(t, testbed.Options{})
 	if _, err := os.Stat(filepath.Join(cluster.Bin(), "kubelet")); err != nil {

@@ -63,7 +63,7 @@ func (r *repository) commit(name, content string) string {
 	return r.git("rev-parse", "HEAD")
 }
 
-func TestBinaryIsThatOfTheCommit(t *testing.T) {
+func TestBinaryIsBuiltFromReleasedCommit(t *testing.T) {
 	r := newRepository(t)
 	r.write("go.mod", "module example.com/tombolo\n\ngo 1.25\n")
 	const program = "package main\n\nvar version string\n\nfunc main() { println(VERSION, version) }\n"

@@ -431,8 +431,8 @@ func traces(t *testing.T, id, dir string) []string {
 	return found
 }
 
-// TestPortLeadsToTheNetworkOfTheHosts and goes with its addresses.
-func TestPortLeadsToTheNetworkOfTheHosts(t *testing.T) {
+// TestPortConnectsToHostNetwork and goes with its addresses.
+func TestPortConnectsToHostNetwork(t *testing.T) {
 	c := StartT(t, Options{})
 	p, err := c.AddPort(t.Context(), "beyond")
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// TestScriptRunsAsSoonAsItIsWritten writes and runs scripts while other goroutines start processes, as hosts that are
+// TestScriptIsExecutableImmediatelyAfterWrite writes and runs scripts while other goroutines start processes, as hosts that are
 // added at once do.
-func TestScriptRunsAsSoonAsItIsWritten(t *testing.T) {
+func TestScriptIsExecutableImmediatelyAfterWrite(t *testing.T) {
 	dir := t.TempDir()
 	var wg sync.WaitGroup
 	for worker := range 8 {

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-func TestChooseBlockAvoidsWhatTheMachineKnows(t *testing.T) {
+func TestChooseBlockAvoidsExistingRoutes(t *testing.T) {
 	free, err := chooseBlock("a1b2c3", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func TestChooseBlockAvoidsWhatTheMachineKnows(t *testing.T) {
 	}
 }
 
-func TestChooseBlockTakesEveryBlockOnceAndThenFails(t *testing.T) {
+func TestChooseBlockFailsWhenExhausted(t *testing.T) {
 	var used []netip.Prefix
 	for {
 		block, err := chooseBlock("ffffff", used)
@@ -71,7 +71,7 @@ func TestChooseBlockTakesEveryBlockOnceAndThenFails(t *testing.T) {
 	}
 }
 
-func TestAddressesOfABlockDoNotMeet(t *testing.T) {
+func TestBlockAddressesDoNotOverlap(t *testing.T) {
 	a := addresses{netip.MustParsePrefix("10.192.64.0/18")}
 	networks := []netip.Prefix{a.machines(), a.services()}
 	for i := uint32(1); i <= maxHosts; i++ {
@@ -92,7 +92,7 @@ func TestAddressesOfABlockDoNotMeet(t *testing.T) {
 	}
 }
 
-func TestExtraAddressesFollowThoseOfTheHosts(t *testing.T) {
+func TestExtraAddressesFollowHostAddresses(t *testing.T) {
 	a := addresses{netip.MustParsePrefix("10.192.64.0/18")}
 	first, _ := a.extra(0)
 	last, ok := a.extra(510)
@@ -155,7 +155,7 @@ func FuzzParseStat(f *testing.F) {
 	})
 }
 
-func TestRecordedProcessIsNotMistakenForALaterOneWithItsID(t *testing.T) {
+func TestRecordedProcessDetectsPIDReuse(t *testing.T) {
 	cmd := exec.Command("sleep", "60")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -178,7 +178,7 @@ func TestRecordedProcessIsNotMistakenForALaterOneWithItsID(t *testing.T) {
 	}
 }
 
-func TestMarkedProcessesFindsChildrenOfTheMarked(t *testing.T) {
+func TestMarkedProcessesIncludesChildren(t *testing.T) {
 	id := newID()
 	// The shell stays the parent of sleep because it has something to do afterwards.
 	cmd := exec.Command("sh", "-c", "sleep 60; true")
@@ -228,7 +228,7 @@ func TestMountsBelow(t *testing.T) {
 	}
 }
 
-func TestStateSurvivesAndIsNotOverwritten(t *testing.T) {
+func TestStateIsPersistedAndNotOverwritten(t *testing.T) {
 	dir := t.TempDir()
 	st, err := createStore(dir, state{ID: "a1b2c3", Bin: "/bin"})
 	if err != nil {
@@ -257,7 +257,7 @@ func TestStateSurvivesAndIsNotOverwritten(t *testing.T) {
 	}
 }
 
-func TestOpenAndCleanOfAFolderWithoutTestbed(t *testing.T) {
+func TestOpenAndCleanWithoutTestbed(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Open(dir); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("Open: %v, want os.ErrNotExist", err)
@@ -273,7 +273,7 @@ func TestOpenAndCleanOfAFolderWithoutTestbed(t *testing.T) {
 	}
 }
 
-func TestMakeStateDirRefusesWhatWouldFailLater(t *testing.T) {
+func TestMakeStateDirRejectsUnusablePaths(t *testing.T) {
 	for name, dir := range map[string]string{
 		"too long":   filepath.Join(t.TempDir(), strings.Repeat("x", maxStateDir)),
 		"with comma": "/tmp/a,b",
@@ -304,7 +304,7 @@ func pkiCluster(t *testing.T) *Cluster {
 	return c
 }
 
-func TestServingCertIsForItsAddressesAndSignedByTheClusterCA(t *testing.T) {
+func TestServingCertHasSANsAndIsSignedByClusterCA(t *testing.T) {
 	c := pkiCluster(t)
 	certFile, keyFile, err := c.ServingCert("edge-1", c.Address())
 	if err != nil {
@@ -331,7 +331,7 @@ func TestServingCertIsForItsAddressesAndSignedByTheClusterCA(t *testing.T) {
 	}
 }
 
-func TestNodeKubeconfigCarriesTheIdentityTheNodeAuthorizerExpects(t *testing.T) {
+func TestNodeKubeconfigHasNodeAuthorizerIdentity(t *testing.T) {
 	c := pkiCluster(t)
 	file, err := c.NodeKubeconfig("edge-1")
 	if err != nil {
@@ -364,7 +364,7 @@ func TestMachineIDsDiffer(t *testing.T) {
 	}
 }
 
-func TestNewGroupBelowTheRootOfCgroupV2NeedsNoCPUs(t *testing.T) {
+func TestNewCgroupBelowV2RootNeedsNoCpuset(t *testing.T) {
 	parent := t.TempDir()
 	child := filepath.Join(parent, "child")
 	if err := os.Mkdir(child, 0o755); err != nil {
@@ -380,7 +380,7 @@ func TestNewGroupBelowTheRootOfCgroupV2NeedsNoCPUs(t *testing.T) {
 	}
 }
 
-func TestFullDiskIsNamed(t *testing.T) {
+func TestFullDiskIsReported(t *testing.T) {
 	if err := checkRoom("/x", 100, 15); err != nil {
 		t.Error(err)
 	}
@@ -389,7 +389,7 @@ func TestFullDiskIsNamed(t *testing.T) {
 	}
 }
 
-func TestLimitIsRaisedAndPutBack(t *testing.T) {
+func TestLimitIsRaisedAndRestored(t *testing.T) {
 	for _, tt := range []struct{ before, meanwhile string }{{"128\n", "500"}, {"500\n", "500\n"}, {"8192\n", "8192\n"}} {
 		file := filepath.Join(t.TempDir(), "limit")
 		if err := os.WriteFile(file, []byte(tt.before), 0o600); err != nil {
@@ -411,7 +411,7 @@ func TestLimitIsRaisedAndPutBack(t *testing.T) {
 	}
 }
 
-func TestStateOfOthersIsNotTaken(t *testing.T) {
+func TestOpenStoreRejectsInvalidID(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, stateFile), []byte(`{"id": "x/../system.slice"}`), 0o600); err != nil {
 		t.Fatal(err)

@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestHostWithAKernelOfItsOwn has all that the machine is booted for, one after the other: its processor is slow.
-func TestHostWithAKernelOfItsOwn(t *testing.T) {
+// TestHostOnVM has all that the machine is booted for, one after the other: its processor is slow.
+func TestHostOnVM(t *testing.T) {
 	e := startEdge(t)
 	for _, tt := range []struct {
 		name string

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestCommandOfAMachine(t *testing.T) {
+func TestQEMUCommandLine(t *testing.T) {
 	h := hardware{
 		name: "edge", image: image{dir: "/cache/vm/1"}, payload: "/state/payload.ext4", tap: "tb-1-2",
 		address: netip.MustParsePrefix("10.192.0.3/22"), gateway: netip.MustParseAddr("10.192.0.1"),
@@ -53,7 +53,7 @@ func TestCommandOfAMachine(t *testing.T) {
 	}
 }
 
-func TestSourcesAreThoseOfTheSuite(t *testing.T) {
+func TestAptSourcesMatchSuite(t *testing.T) {
 	root := t.TempDir()
 	write := func(name, text string) string {
 		file := filepath.Join(root, name)
@@ -85,7 +85,7 @@ func TestSourcesAreThoseOfTheSuite(t *testing.T) {
 	}
 }
 
-func TestFilesArePlacedAsTheyAre(t *testing.T) {
+func TestPayloadFilesKeepContentAndMode(t *testing.T) {
 	dir := t.TempDir()
 	source := filepath.Join(dir, "source")
 	if err := os.WriteFile(source, []byte("four"), 0o600); err != nil {
@@ -120,7 +120,7 @@ func TestFilesArePlacedAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestKeyOfAnImageChangesWithWhatItIsMadeOf(t *testing.T) {
+func TestImageKeyDependsOnInputs(t *testing.T) {
 	key := imageKey("bookworm", "amd64")
 	if key != imageKey("bookworm", "amd64") {
 		t.Error("it changes by itself")
@@ -130,7 +130,7 @@ func TestKeyOfAnImageChangesWithWhatItIsMadeOf(t *testing.T) {
 	}
 }
 
-func TestMachineHasWhatContainerdNeeds(t *testing.T) {
+func TestMachineHasContainerdPrerequisites(t *testing.T) {
 	files, readOnly, err := containerdFiles("/parts", "/cache/images.tar", netip.MustParsePrefix("10.192.4.0/22"))
 	if err != nil {
 		t.Fatal(err)

@@ -43,7 +43,7 @@ func TestAuditLogCountsEachRequestOnce(t *testing.T) {
 	}
 }
 
-func TestRequestsOfOtherNodesAreLeftOut(t *testing.T) {
+func TestRequestsOfOtherNodesAreExcluded(t *testing.T) {
 	counts := map[request]int{{"burst-0", "update leases"}: 4, {"burst-1", "update leases"}: 8, {"burst-2", "update leases"}: 100}
 	if got := perPod(counts, nodeNames([]int{0, 1}), 3)["update leases"]; got != 6 {
 		t.Errorf("got %v, want 6", got)

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-func TestCurlAnswersAsTestsExpect(t *testing.T) {
+func TestCurlOutputMatchesSuiteExpectations(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Seen", r.Header.Get("X-Sent"))
 		if r.URL.Path == "/missing" {
