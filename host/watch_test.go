@@ -5,7 +5,7 @@ package host
 
 import "testing"
 
-func TestPodsDigestKnowsStatesAndIgnoresOrder(t *testing.T) {
+func TestPodsDigestCoversStatesAndIgnoresOrder(t *testing.T) {
 	one := PodsDigest([]ObjectState{{"a", 0}, {"b", 1}})
 	if other := PodsDigest([]ObjectState{{"b", 1}, {"a", 0}}); other != one {
 		t.Errorf("digest depends on the order: %x and %x", one, other)
@@ -22,7 +22,7 @@ func TestPodsDigestKnowsStatesAndIgnoresOrder(t *testing.T) {
 	}
 }
 
-func TestPodsDigestStaysTheSameAcrossVersions(t *testing.T) {
+func TestPodsDigestIsStableAcrossVersions(t *testing.T) {
 	if got, want := PodsDigest([]ObjectState{{"a", 0}, {"b", 1}}), uint64(0x126091f156f6706f); got != want {
 		t.Errorf("digest is %#x, was %#x: nodes and hosts of different versions would relist for ever", got, want)
 	}

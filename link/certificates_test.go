@@ -35,7 +35,7 @@ func TestServerNameOverridesTheAddressInTheCertificate(t *testing.T) {
 	}
 }
 
-func TestZoneOfAnAddressIsNotLookedForInTheCertificate(t *testing.T) {
+func TestIPv6ZoneIsIgnoredInCertificateVerification(t *testing.T) {
 	a := newAuthority(t)
 	target := serve(t, a.files(a.host(valid()))).target()
 	// This form has a zone and can be dialled on a machine without IPv6.
@@ -45,7 +45,7 @@ func TestZoneOfAnAddressIsNotLookedForInTheCertificate(t *testing.T) {
 	}
 }
 
-func TestChangedCertificatesAreReadAgain(t *testing.T) {
+func TestChangedCertificatesAreReloaded(t *testing.T) {
 	a, next := newAuthority(t), newAuthority(t)
 	hostFiles, nodeFiles := a.files(a.host(valid())), a.files(a.node(valid()))
 	s := serve(t, hostFiles)
@@ -70,7 +70,7 @@ func TestChangedCertificatesAreReadAgain(t *testing.T) {
 	}
 }
 
-func TestUnusableCertificatesLeaveTheFormerOnesInUse(t *testing.T) {
+func TestInvalidCertificateReloadKeepsThePreviousOnes(t *testing.T) {
 	a, other := newAuthority(t), newAuthority(t)
 	hostFiles := a.files(a.host(valid()))
 	s := serve(t, hostFiles)

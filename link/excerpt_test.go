@@ -18,7 +18,7 @@ import (
 // maxReason bounds what may get into the status of a node.
 const maxReason = 2 << 10
 
-func TestCertificateOfEndlessNamesDoesNotFillTheStatus(t *testing.T) {
+func TestLongCertificateNamesAreTruncatedInTheStatus(t *testing.T) {
 	a := newAuthority(t)
 	var names []string
 	for i := range 90 {
@@ -56,7 +56,7 @@ type talker struct{ net.Conn }
 func (talker) Read([]byte) (int, error)  { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
 func (talker) Write([]byte) (int, error) { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
 
-func TestEndOfAConnectionThatIsToldAtLengthDoesNotFillTheStatus(t *testing.T) {
+func TestLongDisconnectReasonIsTruncatedInTheStatus(t *testing.T) {
 	for what, use := range map[string]func(*conn) error{
 		"read":  func(c *conn) error { _, err := c.Read(nil); return err },
 		"write": func(c *conn) error { _, err := c.Write(nil); return err },

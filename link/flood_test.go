@@ -34,7 +34,7 @@ func crowd(t *testing.T, address string, n int) (sentAway <-chan struct{}) {
 	return gone
 }
 
-func TestHostGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
+func TestHostConnectsDuringAnIdleConnectionFlood(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	const strangers, sent = 200, 100
@@ -52,7 +52,7 @@ func TestHostGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
 	}
 }
 
-func TestNodeGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
+func TestNodeConnectsDuringAnIdleConnectionFlood(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	const strangers = 3 * maxHandshakes
@@ -70,7 +70,7 @@ func TestNodeGetsThroughACrowdThatOnlyTakesUpRoom(t *testing.T) {
 	}
 }
 
-func TestStrangersDoNotFillTheLog(t *testing.T) {
+func TestUnauthenticatedPeerLogsAreRateLimited(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	served := serve(t, a.files(a.host(valid())))
@@ -100,7 +100,7 @@ func TestStrangersDoNotFillTheLog(t *testing.T) {
 	}
 }
 
-func TestWhatStrangersSayIsShortAndPrintable(t *testing.T) {
+func TestUnauthenticatedPeerTextIsTruncatedAndPrintable(t *testing.T) {
 	err := fmt.Errorf("client requested unsupported application protocols ([%q\x1b[2J\n%s])", "h3", strings.Repeat("x", 60_000))
 	if got := rejectionReason(err); len(got) > 400 || strings.ContainsAny(got, "\n\x1b") {
 		t.Errorf("%d bytes: %q", len(got), got)
@@ -120,7 +120,7 @@ func resets(t *testing.T, address string) {
 	_ = raw.Close()
 }
 
-func TestPeerThatResetsWithoutAWordIsNotCalledRefused(t *testing.T) {
+func TestPeerResetIsNotReportedAsARejection(t *testing.T) {
 	a := newAuthority(t)
 	served := serve(t, a.files(a.host(valid())))
 	resets(t, served.address)

@@ -111,7 +111,7 @@ func wish(t *testing.T, name string) join.Request {
 	return join.Request{Name: name, Key: key}
 }
 
-func TestHostJoinsConnectsRenewsWithoutALossAndIsRevoked(t *testing.T) {
+func TestHostJoinConnectRenewAndRevoke(t *testing.T) {
 	h := newHaven(t, time.Hour)
 	files, kept := joinAt(t, h.address(), h.token(t))
 	b := newBoat(t, h.address(), files)
@@ -163,7 +163,7 @@ func TestHostJoinsConnectsRenewsWithoutALossAndIsRevoked(t *testing.T) {
 	carries(t, dialled(t, h.Link), next.next(t))
 }
 
-func TestJoiningIsRefusedAndBothEndsSayWhy(t *testing.T) {
+func TestRejectedJoinIsExplainedOnBothEnds(t *testing.T) {
 	h, other := newHaven(t, time.Hour), newHaven(t, time.Hour)
 	used := h.token(t)
 	joinAt(t, h.address(), used)
@@ -199,7 +199,7 @@ func TestJoiningIsRefusedAndBothEndsSayWhy(t *testing.T) {
 	}
 }
 
-func TestStrangerWithTheAuthoritysCertificateOfAHostDoesNotPassForTheNode(t *testing.T) {
+func TestHostCertificateCannotImpersonateTheNode(t *testing.T) {
 	h := newHaven(t, time.Hour)
 	token := h.token(t)
 	files, _ := joinAt(t, h.address(), h.token(t))
@@ -238,7 +238,7 @@ func TestStrangerWithTheAuthoritysCertificateOfAHostDoesNotPassForTheNode(t *tes
 	}
 }
 
-func TestHostThatSaysNothingWhileJoiningIsLetGo(t *testing.T) {
+func TestIdleJoinConnectionIsClosed(t *testing.T) {
 	h := newHaven(t, time.Hour)
 	raw, err := net.Dial("tcp", h.address())
 	if err != nil {
@@ -257,7 +257,7 @@ func TestHostThatSaysNothingWhileJoiningIsLetGo(t *testing.T) {
 	}
 }
 
-func TestCertificateForJoiningDoesNotLetAnybodyIn(t *testing.T) {
+func TestJoinCertificateGrantsNoLinkAccess(t *testing.T) {
 	h := newHaven(t, time.Hour)
 	raw, err := net.Dial("tcp", h.address())
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestHostWithARenewedCertificateTakesOverFromItsHalfDeadConnection(t *testing.T) {
+func TestRenewedHostReplacesItsHalfOpenConnection(t *testing.T) {
 	h := newHaven(t, time.Hour)
 	files, kept := joinAt(t, h.address(), h.token(t))
 	before := newBoat(t, h.address(), files)

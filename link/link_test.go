@@ -219,7 +219,7 @@ func greet(t *testing.T, l *Link) (string, error) {
 	return string(text), nil
 }
 
-func TestLinkIsUpOnceTheOtherEndSpoke(t *testing.T) {
+func TestLinkIsUpAfterThePeersFirstBytes(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	log, registry := &lines{}, prometheus.NewRegistry()
@@ -255,7 +255,7 @@ func TestLinkIsUpOnceTheOtherEndSpoke(t *testing.T) {
 	}
 }
 
-func TestEndOfAnOlderConnectionDoesNotBringTheLinkDown(t *testing.T) {
+func TestClosingAnOlderConnectionKeepsTheLinkUp(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	l := newLink(t, s.target(), a.files(a.node(valid())), &lines{})
@@ -280,7 +280,7 @@ func TestEndOfAnOlderConnectionDoesNotBringTheLinkDown(t *testing.T) {
 	}
 }
 
-func TestDialThatFailsIsUnavailableAndLoggedOnce(t *testing.T) {
+func TestFailedDialIsUnavailableAndLoggedOnce(t *testing.T) {
 	log := &lines{}
 	socket := filepath.Join(t.TempDir(), "containerd.sock")
 	l, err := New(Options{Target: Target{Scheme: SchemeUnix, Address: socket}, Clock: clock.RealClock{}, Logger: log.logger()})

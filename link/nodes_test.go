@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-func TestHostServesOnlyNodesThatItIsMeantFor(t *testing.T) {
+func TestHostServesOnlyAllowedNodes(t *testing.T) {
 	a := newAuthority(t)
 	node := a.files(a.node(valid()))
 	for name, nodes := range map[string][]string{"no names": nil, "its name": {"node-1"}, "one of the names": {"other", "node-1"}} {
@@ -46,7 +46,7 @@ func TestHostServesOnlyNodesThatItIsMeantFor(t *testing.T) {
 	}
 }
 
-func TestHostThatConnectsServesOnlyNodesThatItIsMeantFor(t *testing.T) {
+func TestReverseHostServesOnlyAllowedNodes(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	b := newBoat(t, s.address(), a.files(a.host(valid())), "node-2")
@@ -66,7 +66,7 @@ func TestHostThatConnectsServesOnlyNodesThatItIsMeantFor(t *testing.T) {
 	}
 }
 
-func TestServerOfAHostThatConnectsIsToldWhoIsAtTheOtherEnd(t *testing.T) {
+func TestReverseHostServerReceivesThePeerIdentity(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
@@ -90,7 +90,7 @@ func TestServerOfAHostThatConnectsIsToldWhoIsAtTheOtherEnd(t *testing.T) {
 	}
 }
 
-func TestRefusalOfANameIsShortWhateverTheNamesAre(t *testing.T) {
+func TestNodeNameRejectionMessageIsBounded(t *testing.T) {
 	long := strings.Repeat("x\n", 50_000)
 	state := tls.ConnectionState{PeerCertificates: []*x509.Certificate{{Subject: pkix.Name{CommonName: long}}}}
 	err := Nodes{strings.Repeat("a", 50_000), "b"}.check(state)

@@ -47,7 +47,7 @@ func chatter(t *testing.T, says string) (socket string, calls *atomic.Int32) {
 	return socket, calls
 }
 
-func TestWhoIsNotTheOtherEndIsNamedOnceAndCalledEverMoreSeldom(t *testing.T) {
+func TestWrongPeerIsLoggedOnceAndRedialedWithBackoff(t *testing.T) {
 	socket, calls := chatter(t, "HTTP/1.1 400 Bad Request\r\n\r\n")
 	log, clk := &lines{}, clocktesting.NewFakePassiveClock(time.Now())
 	l, err := New(Options{
@@ -95,7 +95,7 @@ func TestWhoIsNotTheOtherEndIsNamedOnceAndCalledEverMoreSeldom(t *testing.T) {
 	}
 }
 
-func TestOtherEndIsRecognizedByItsFirstWordsHoweverTheyArrive(t *testing.T) {
+func TestPeerIsRecognizedFromAFragmentedPreface(t *testing.T) {
 	client, server := net.Pipe()
 	defer server.Close()
 	log := &lines{}
@@ -121,7 +121,7 @@ func TestOtherEndIsRecognizedByItsFirstWordsHoweverTheyArrive(t *testing.T) {
 	}
 }
 
-func TestLinkThatGoesUpAndDownIsLoggedOnceAMinute(t *testing.T) {
+func TestFlappingLinkIsLoggedOnceAMinute(t *testing.T) {
 	log, clk := &lines{}, clocktesting.NewFakePassiveClock(time.Now())
 	tracked := newTracker("unix:///s", clk, log.logger())
 	cycle := func(lasts time.Duration) {
@@ -142,7 +142,7 @@ func TestLinkThatGoesUpAndDownIsLoggedOnceAMinute(t *testing.T) {
 	}
 }
 
-func TestWhoHangsUpIsNamedOnceHoweverThatShows(t *testing.T) {
+func TestPeerDisconnectIsLoggedOnceForAnyErrorKind(t *testing.T) {
 	log := &lines{}
 	l := &Link{}
 	tracked := newTracker("unix:///s", clocktesting.NewFakePassiveClock(time.Now()), log.logger())
@@ -157,7 +157,7 @@ func TestWhoHangsUpIsNamedOnceHoweverThatShows(t *testing.T) {
 	}
 }
 
-func TestPathThatIsNoSocketIsNamed(t *testing.T) {
+func TestNonSocketPathIsNamedInTheError(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	write(t, file, nil)
@@ -178,7 +178,7 @@ type brokenPipe struct{ net.Conn }
 func (brokenPipe) Write([]byte) (int, error)  { return 0, syscall.EPIPE }
 func (brokenPipe) Read(p []byte) (int, error) { return copy(p, "HTTP/1.1 400"), nil }
 
-func TestWhoIsNotTheOtherEndIsNamedAlthoughAWriteFindsOutFirst(t *testing.T) {
+func TestWrongPeerIsReportedWhenAWriteFailsFirst(t *testing.T) {
 	tracked := newTracker("unix:///s", clocktesting.NewFakePassiveClock(time.Now()), (&lines{}).logger())
 	tracked.recognize = func(said []byte) error { return errors.New("it says " + string(said)) }
 	c := &conn{Conn: brokenPipe{}, tracker: tracked}

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-func TestRefusedCertificatesAreNamedOnBothEnds(t *testing.T) {
+func TestRejectedCertificatesAreReportedOnBothEnds(t *testing.T) {
 	a, other := newAuthority(t), newAuthority(t)
 	trustOther := func(pair *pki.Pair, trusted authority) Files {
 		files := a.files(pair)
@@ -94,7 +94,7 @@ func TestRefusedCertificatesAreNamedOnBothEnds(t *testing.T) {
 	}
 }
 
-func TestPeersWithoutTLS13AndACertificateGetNothing(t *testing.T) {
+func TestPeersWithoutTLS13OrACertificateAreRejected(t *testing.T) {
 	a := newAuthority(t)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(a.ca.Pair().CertificatePEM)
@@ -168,7 +168,7 @@ func TestPeersWithoutTLS13AndACertificateGetNothing(t *testing.T) {
 	}
 }
 
-func TestRefusalIsNamedAlthoughAWriteFindsOutFirst(t *testing.T) {
+func TestRejectionIsReportedWhenAWriteFailsFirst(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	l := newLink(t, s.target(), a.files(a.node(expired())), &lines{})
@@ -189,7 +189,7 @@ func TestRefusalIsNamedAlthoughAWriteFindsOutFirst(t *testing.T) {
 	}
 }
 
-func TestPeerThatGoesAwayWithoutAWordIsNotCalledRefused(t *testing.T) {
+func TestPeerCloseIsNotReportedAsARejection(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	conn, err := net.Dial("tcp", s.address)
@@ -205,7 +205,7 @@ func TestPeerThatGoesAwayWithoutAWordIsNotCalledRefused(t *testing.T) {
 	}
 }
 
-func TestHostThatSpeaksPlainHTTPIsNamedOnTheNode(t *testing.T) {
+func TestPlainHTTPHostIsReportedOnTheNode(t *testing.T) {
 	a := newAuthority(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -166,7 +166,7 @@ func carries(t *testing.T, node, host net.Conn) {
 	}
 }
 
-func TestHostConnectsAndBothEndsKnowWhoTheOtherIs(t *testing.T) {
+func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	waiting := make(chan net.Conn, 1)
@@ -204,7 +204,7 @@ func TestHostConnectsAndBothEndsKnowWhoTheOtherIs(t *testing.T) {
 	}
 }
 
-func TestHostConnectsAgainWhenItsConnectionEnds(t *testing.T) {
+func TestHostReconnectsAfterDisconnect(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
@@ -226,7 +226,7 @@ func TestHostConnectsAgainWhenItsConnectionEnds(t *testing.T) {
 	carries(t, dialled(t, s.Link), b.next(t))
 }
 
-func TestNewerConnectionTakesOverFromOneThatIsHalfDead(t *testing.T) {
+func TestNewerConnectionReplacesAHalfOpenOne(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	files := a.files(a.host(valid()))
@@ -252,7 +252,7 @@ func TestNewerConnectionTakesOverFromOneThatIsHalfDead(t *testing.T) {
 	}
 }
 
-func TestConnectionThatNobodyTookYetGivesWayToANewerOne(t *testing.T) {
+func TestNewerConnectionReplacesAnUnclaimedOne(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	files := a.files(a.host(valid()))
@@ -262,7 +262,7 @@ func TestConnectionThatNobodyTookYetGivesWayToANewerOne(t *testing.T) {
 	carries(t, dialled(t, s.Link), later)
 }
 
-func TestSecondHostOfOneNameIsRefusedAndBothEndsSayWhy(t *testing.T) {
+func TestDuplicateHostNameIsRejectedOnBothEnds(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
@@ -280,7 +280,7 @@ func TestSecondHostOfOneNameIsRefusedAndBothEndsSayWhy(t *testing.T) {
 	}
 }
 
-func TestHostsThatAreNotTheNodesAreRefusedAndBothEndsSayWhatToDo(t *testing.T) {
+func TestForeignHostsAreRejectedWithARemedyOnBothEnds(t *testing.T) {
 	a, other := newAuthority(t), newAuthority(t)
 	named := func(name string) *pki.Pair {
 		pair, err := a.ca.IssueHost(name, nil, valid())
@@ -345,7 +345,7 @@ func TestHostsThatAreNotTheNodesAreRefusedAndBothEndsSayWhatToDo(t *testing.T) {
 	}
 }
 
-func TestNodeThatCannotBeVerifiedAsOneForCallingIsRefused(t *testing.T) {
+func TestHostRejectsAnUnverifiedNodeCertificate(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.host(valid()))) // as if another host passed for the node
 	b := newBoat(t, s.address(), a.files(a.host(valid())))
@@ -354,7 +354,7 @@ func TestNodeThatCannotBeVerifiedAsOneForCallingIsRefused(t *testing.T) {
 	}
 }
 
-func TestPeersOfAnotherKindGetNothingFromANode(t *testing.T) {
+func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 	a := newAuthority(t)
 	pair := a.host(valid())
 	certificate, err := tls.X509KeyPair(pair.CertificatePEM, pair.KeyPEM)
@@ -406,7 +406,7 @@ func TestPeersOfAnotherKindGetNothingFromANode(t *testing.T) {
 	}
 }
 
-func TestNodeEndsAtOnceWithOneThatNeverFinishesItsHandshake(t *testing.T) {
+func TestNodeStopsPromptlyDespiteAStalledHandshake(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	raw, err := net.Dial("tcp", s.address())
@@ -423,7 +423,7 @@ func TestNodeEndsAtOnceWithOneThatNeverFinishesItsHandshake(t *testing.T) {
 	}
 }
 
-func TestPortThatIsTakenIsNamed(t *testing.T) {
+func TestPortInUseIsNamedInTheError(t *testing.T) {
 	a := newAuthority(t)
 	s := newShore(t, a.files(a.node(valid())))
 	certificates, err := LoadCertificates(a.files(a.node(valid())), nil)
@@ -436,7 +436,7 @@ func TestPortThatIsTakenIsNamed(t *testing.T) {
 	}
 }
 
-func TestHostTriesAgainWithPausesThatGrowAndDiffer(t *testing.T) {
+func TestHostRetriesWithJitteredBackoff(t *testing.T) {
 	var shortest, longest time.Duration
 	differ := map[time.Duration]bool{}
 	for range 50 {
@@ -461,7 +461,7 @@ func TestHostTriesAgainWithPausesThatGrowAndDiffer(t *testing.T) {
 	}
 }
 
-func TestConnectorWaitsForANodeThatIsNotThereYet(t *testing.T) {
+func TestConnectorWaitsForTheNodeToListen(t *testing.T) {
 	a := newAuthority(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -475,7 +475,7 @@ func TestConnectorWaitsForANodeThatIsNotThereYet(t *testing.T) {
 	}
 }
 
-func TestConnectorRefusesAddressesThatAreNone(t *testing.T) {
+func TestConnectorRejectsInvalidAddresses(t *testing.T) {
 	for _, address := range []string{"", "node", "node:0", "node:x", ":8470", "https://node:1", "a@node:1"} {
 		if _, err := NewConnector(ConnectorOptions{Address: address}); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), fmt.Sprintf("%q", address)) {
 			t.Errorf("%q: %v", address, err)

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestSilentLinkIsDownButNotLost(t *testing.T) {
+func TestUnresponsiveLinkIsDownButNotLost(t *testing.T) {
 	a := newAuthority(t)
 	node := newShore(t, a.files(a.node(valid())))
 	far := newBoat(t, node.address(), a.files(a.host(valid()))).next(t)

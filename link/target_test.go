@@ -10,7 +10,7 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-func TestParseTargetRefusesWhatCannotBeDialled(t *testing.T) {
+func TestParseTargetRejectsUndialableTargets(t *testing.T) {
 	for text, remedy := range map[string]string{
 		"tls://a:0":       "use a port from 1 to 65535, as in tls://a:8470",
 		"tls://[::1]:0":   "use a port from 1 to 65535, as in tls://[::1]:8470",
@@ -42,7 +42,7 @@ func TestParseTargetRefusesWhatCannotBeDialled(t *testing.T) {
 	}
 }
 
-func TestPortOfSSHIsFilledIn(t *testing.T) {
+func TestSSHPortIsDefaulted(t *testing.T) {
 	for text, want := range map[string]string{"ssh://root@edge": "ssh://root@edge:22", "ssh://root@[::1]": "ssh://root@[::1]:22"} {
 		if got, err := ParseTarget(text); err != nil || got.String() != want {
 			t.Errorf("%q: %v, %v", text, got, err)

@@ -56,7 +56,7 @@ func (c tap) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, erro
 	return c.TransportCredentials.ServerHandshake(raw)
 }
 
-func TestKernelGivesConnectionsOfEitherEndUpInTimeAndKeepsLittleToSend(t *testing.T) {
+func TestTCPUserTimeoutAndUnsentLimitAreSetOnBothEnds(t *testing.T) {
 	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-func TestCheckUsageRefusesTheCertificateOfTheOtherEnd(t *testing.T) {
+func TestCheckUsageRejectsTheCertificateOfTheOtherRole(t *testing.T) {
 	a := newAuthority(t)
 	for _, tt := range []struct {
 		name   string

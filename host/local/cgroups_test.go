@@ -70,7 +70,7 @@ func newFakeCgroups() *fakeCgroups { return &fakeCgroups{pods: map[types.UID]hos
 
 func withCgroups(f *fakeCgroups) func(*Options) { return func(o *Options) { o.Cgroups = f.open } }
 
-func TestPodCgroupLivesAsLongAsThePodsDirectory(t *testing.T) {
+func TestPodCgroupIsRemovedWithThePodDirectory(t *testing.T) {
 	groups := newFakeCgroups()
 	h, _ := newTestHost(t, withCgroups(groups))
 	parent, err := h.EnsurePodCgroup(t.Context(), host.PodCgroup{UID: "u", Class: v1.PodQOSBurstable})
@@ -96,8 +96,8 @@ func TestPodCgroupLivesAsLongAsThePodsDirectory(t *testing.T) {
 	}
 }
 
-// TestCgroupThatCameBackIsRemoved: the runtime makes it again for a sandbox that it was still starting when the pod was removed.
-func TestCgroupThatCameBackIsRemoved(t *testing.T) {
+// TestRecreatedPodCgroupIsRemoved: the runtime makes it again for a sandbox that it was still starting when the pod was removed.
+func TestRecreatedPodCgroupIsRemoved(t *testing.T) {
 	groups := newFakeCgroups()
 	h, rt := newTestHost(t, withCgroups(groups))
 	if _, err := groups.Ensure(host.PodCgroup{UID: "u"}); err != nil {
@@ -115,8 +115,8 @@ func TestCgroupThatCameBackIsRemoved(t *testing.T) {
 	}
 }
 
-// TestPodWhoseCgroupCameBackIsListed: the runtime may have failed to start its sandbox, and so has nothing that reminds of it.
-func TestPodWhoseCgroupCameBackIsListed(t *testing.T) {
+// TestPodWithRecreatedCgroupIsListed: the runtime may have failed to start its sandbox, and so has nothing that reminds of it.
+func TestPodWithRecreatedCgroupIsListed(t *testing.T) {
 	groups := newFakeCgroups()
 	h, _ := newTestHost(t, withCgroups(groups))
 	list := func() []types.UID {
@@ -153,7 +153,7 @@ func TestPodWhoseCgroupCameBackIsListed(t *testing.T) {
 	}
 }
 
-func TestBadPodCgroupsAreRefused(t *testing.T) {
+func TestInvalidPodCgroupsAreRejected(t *testing.T) {
 	h, _ := newTestHost(t, withCgroups(newFakeCgroups()))
 	for _, pod := range []host.PodCgroup{{UID: "../x", Class: v1.PodQOSBurstable}, {UID: "", Class: v1.PodQOSBurstable}, {UID: "u"}, {UID: "u", Class: "../x"}} {
 		if _, err := h.EnsurePodCgroup(t.Context(), pod); !errdefs.IsInvalidArgument(err) {
@@ -162,7 +162,7 @@ func TestBadPodCgroupsAreRefused(t *testing.T) {
 	}
 }
 
-func TestRuntimeThatDoesNotTellItsDriverMakesTheCgroupsItself(t *testing.T) {
+func TestUnknownCgroupDriverLeavesCgroupsToTheRuntime(t *testing.T) {
 	groups := newFakeCgroups()
 	h, rt := newTestHost(t, withCgroups(groups))
 	rt.set(func(r *fakeRuntime) { r.err = errdefs.ErrNotImplemented })
@@ -187,7 +187,7 @@ func TestRuntimeThatDoesNotTellItsDriverMakesTheCgroupsItself(t *testing.T) {
 	}
 }
 
-func TestControlGroupsFollowTheDriverOfTheRuntime(t *testing.T) {
+func TestCgroupsFollowTheRuntimeCgroupDriver(t *testing.T) {
 	groups := newFakeCgroups()
 	h, rt := newTestHost(t, withCgroups(groups))
 	for _, driver := range []runtimeapi.CgroupDriver{runtimeapi.CgroupDriver_CGROUPFS, runtimeapi.CgroupDriver_SYSTEMD} {
@@ -199,7 +199,7 @@ func TestControlGroupsFollowTheDriverOfTheRuntime(t *testing.T) {
 	}
 }
 
-func TestWeightsOfClassesFollowTheDriverThatTheFactsTell(t *testing.T) {
+func TestQoSWeightsFollowTheReportedCgroupDriver(t *testing.T) {
 	groups := newFakeCgroups()
 	h, rt := newTestHost(t, withCgroups(groups))
 	for _, driver := range []runtimeapi.CgroupDriver{runtimeapi.CgroupDriver_CGROUPFS, runtimeapi.CgroupDriver_SYSTEMD} {

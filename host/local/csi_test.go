@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
-func TestRemovePodRefusesWhileACSIVolumeMayBePublished(t *testing.T) {
+func TestRemovePodFailsWhileACSIVolumeMayBePublished(t *testing.T) {
 	for _, block := range []bool{false, true} {
 		h, _ := newTestHost(t)
 		data := filepath.Join(h.dirs.Abs(plugins.PublishedPath(testUID, "pv", block)), "data") // nothing is mounted
@@ -43,7 +43,7 @@ func TestRemovePodRefusesWhileACSIVolumeMayBePublished(t *testing.T) {
 	}
 }
 
-func TestCSIVolumeGetsItsGroupAndIsVacatedOnceThePodHasStopped(t *testing.T) {
+func TestCSIVolumeGetsFSGroupAndIsVacatedAfterThePodStops(t *testing.T) {
 	h := newMountingHost(t)
 	runtime, volumes := h.opts.Runtime.(*fakeRuntime), h.PodVolumes()
 	mount := h.dirs.Abs(plugins.PublishedPath(testUID, "pv.1", false))
@@ -94,7 +94,7 @@ func TestOnlyAPodsOwnCSIVolumeIsPinned(t *testing.T) {
 	}
 }
 
-func TestTheDirectoriesThatContainAllPodsAreNotPinned(t *testing.T) {
+func TestPodsRootDirectoriesAreNotPinned(t *testing.T) {
 	h, _ := newTestHost(t)
 	for _, path := range []string{h.dirs.RealRoot, filepath.Join(h.dirs.RealRoot, PodsDir)} {
 		if got, err := h.PinPath(t.Context(), testUID, host.PinnedPath{Path: path, Container: "main"}); got != path || err != nil {

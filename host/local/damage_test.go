@@ -34,7 +34,7 @@ func mountSmall(t *testing.T, dir string) (fill func()) {
 	}
 }
 
-func TestFullDiskKeepsTheProcessFromNothing(t *testing.T) {
+func TestHostStartsAndRunsHooksOnAFullDisk(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "root")
 	fill := mountSmall(t, root)
 	fill()
@@ -50,7 +50,7 @@ func TestFullDiskKeepsTheProcessFromNothing(t *testing.T) {
 	}
 }
 
-func TestDirectoriesInWhichPodsWouldBeRemovedAreRefused(t *testing.T) {
+func TestUnsafeRootAndLogDirectoriesAreRejected(t *testing.T) {
 	for name, tc := range map[string]struct {
 		logs, kubelet, want string
 	}{
@@ -76,7 +76,7 @@ func TestDirectoriesInWhichPodsWouldBeRemovedAreRefused(t *testing.T) {
 	}
 }
 
-func TestLogsGoOnAfterTheirDirectoryWasRemoved(t *testing.T) {
+func TestLoggingResumesAfterLogDirectoryRemoval(t *testing.T) {
 	h, _ := newTestHost(t)
 	if err := os.RemoveAll(h.dirs.LogsDir); err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestLogsGoOnAfterTheirDirectoryWasRemoved(t *testing.T) {
 	}
 }
 
-func TestNoPodStartsWhereADiskHidesItsVolumes(t *testing.T) {
+func TestPodDoesNotStartIfAMountShadowsItsVolumes(t *testing.T) {
 	h, _ := newTestHost(t)
 	mountSmall(t, h.dirs.RootDir)
 	if err := h.EnsurePod(t.Context(), testPod, nil); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "restart the process") {
@@ -100,8 +100,8 @@ func TestNoPodStartsWhereADiskHidesItsVolumes(t *testing.T) {
 	}
 }
 
-// TestDirectoryOfTheHostSurvivesAListOfMountsThatLacksIt, as that of a kernel before 5.8 may.
-func TestDirectoryOfTheHostSurvivesAListOfMountsThatLacksIt(t *testing.T) {
+// TestHostDirectorySurvivesIncompleteMountInfo, as that of a kernel before 5.8 may.
+func TestHostDirectorySurvivesIncompleteMountInfo(t *testing.T) {
 	system := t.TempDir()
 	list := filepath.Join(system, "proc/self/mountinfo")
 	put(t, list, "")

@@ -82,7 +82,7 @@ func roundTrip(t *testing.T, conn net.Conn) string {
 	return string(data)
 }
 
-func TestStreamingServerIsDialedOnlyWhereTheRuntimeSaid(t *testing.T) {
+func TestStreamingDialsOnlyTheRuntimeReportedAddress(t *testing.T) {
 	h, _ := newTestHost(t)
 	address := echo(t)
 	if _, err := h.DialStreaming(t.Context(), address); !errdefs.IsPermissionDenied(err) {
@@ -120,7 +120,7 @@ func TestStreamingServerIsDialedOnlyWhereTheRuntimeSaid(t *testing.T) {
 	}
 }
 
-func TestStreamingAddressThatAFailedCallCarriesIsNotNoted(t *testing.T) {
+func TestStreamingAddressOfAFailedCallIsIgnored(t *testing.T) {
 	h, _ := newTestHost(t)
 	address := echo(t)
 	client := runtimeapi.NewRuntimeServiceClient(h.ObserveStreaming(answers{url: "http://" + address + "/x", err: errdefs.ErrNotFound}))
@@ -132,7 +132,7 @@ func TestStreamingAddressThatAFailedCallCarriesIsNotNoted(t *testing.T) {
 	}
 }
 
-func TestStreamingServerThatIsGoneIsUnavailable(t *testing.T) {
+func TestStoppedStreamingServerIsUnavailable(t *testing.T) {
 	h, _ := newTestHost(t)
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {

@@ -76,7 +76,7 @@ func testSystem(t *testing.T) string {
 	return dir
 }
 
-func TestFactsOfAMachine(t *testing.T) {
+func TestFacts(t *testing.T) {
 	now := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 	h, rt := newTestHost(t, func(o *Options) {
 		o.SystemRoot = testSystem(t)
@@ -138,7 +138,7 @@ func TestFactsOfAMachine(t *testing.T) {
 	}
 }
 
-func TestFactsAreToldWithoutTheRuntimeAndWithoutFiles(t *testing.T) {
+func TestFactsWithoutRuntimeOrFiles(t *testing.T) {
 	h, rt := newTestHost(t, func(o *Options) {
 		o.SystemRoot = t.TempDir()
 		o.Interfaces = func(func(string) bool) ([]Interface, error) { return nil, errors.New("no netlink") }
@@ -170,7 +170,7 @@ func (silentRuntime) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoRe
 }
 
 // Who asks gives up after 4 s, and takes a host for lost from which nothing came.
-func TestFactsAreToldInTimeBesideASilentRuntime(t *testing.T) {
+func TestFactsReturnInTimeWithAHungRuntime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h, _ := newTestHost(t, func(o *Options) { o.Runtime = silentRuntime{newFakeRuntime()} })
 		began := time.Now()
@@ -183,7 +183,7 @@ func TestFactsAreToldInTimeBesideASilentRuntime(t *testing.T) {
 	})
 }
 
-func TestFactsEndWithTheCaller(t *testing.T) {
+func TestFactsHonorContextCancellation(t *testing.T) {
 	h, _ := newTestHost(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -192,7 +192,7 @@ func TestFactsEndWithTheCaller(t *testing.T) {
 	}
 }
 
-func TestMachineWithoutFirmwareTablesUsesItsMachineID(t *testing.T) {
+func TestFactsFallBackToMachineIDWithoutDMI(t *testing.T) {
 	system := t.TempDir()
 	put(t, filepath.Join(system, "var/lib/dbus/machine-id"), "abc\n")
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = system })
@@ -202,7 +202,7 @@ func TestMachineWithoutFirmwareTablesUsesItsMachineID(t *testing.T) {
 	}
 }
 
-func TestFilesThatAreNotTextAreMadeText(t *testing.T) {
+func TestFactsSanitizeBinaryFileContent(t *testing.T) {
 	system := t.TempDir()
 	put(t, filepath.Join(system, "etc/hosts"), "127.0.0.1 caf\xe9\n")
 	put(t, filepath.Join(system, "etc/os-release"), "PRETTY_NAME=\"\xff\"\n")
@@ -214,7 +214,7 @@ func TestFilesThatAreNotTextAreMadeText(t *testing.T) {
 	}
 }
 
-func TestThisMachineHasFacts(t *testing.T) {
+func TestFactsOfTheLocalMachine(t *testing.T) {
 	h, _ := newTestHost(t)
 	got, err := h.Facts(t.Context())
 	if err != nil {
@@ -225,7 +225,7 @@ func TestThisMachineHasFacts(t *testing.T) {
 	}
 }
 
-func TestReaderTellsFactsWithoutTakingPossessionOfAnything(t *testing.T) {
+func TestFactsReaderHasNoSideEffects(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "not", "there")
 	reader, err := NewReader(Options{RootDir: root, PodLogsDir: "/var/log/pods", Runtime: &fakeRuntime{}, SystemRoot: testSystem(t)})
 	if err != nil {

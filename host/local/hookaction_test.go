@@ -49,7 +49,7 @@ func get(t *testing.T, server *httptest.Server) host.HookRequest {
 	return req
 }
 
-func TestPauseTakesItsTimeOnceAndIsJoined(t *testing.T) {
+func TestSleepHookRunsOnceAndIsJoined(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		begin := time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
@@ -72,7 +72,7 @@ func TestPauseTakesItsTimeOnceAndIsJoined(t *testing.T) {
 	})
 }
 
-func TestPauseOfZeroEndsAtOnce(t *testing.T) {
+func TestZeroSleepHookReturnsImmediately(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		begin := time.Now()
 		if got, err := h.RunHook(t.Context(), pause(0, time.Minute)); err != nil || got.ExitCode != 0 || time.Since(begin) != 0 {
@@ -81,7 +81,7 @@ func TestPauseOfZeroEndsAtOnce(t *testing.T) {
 	})
 }
 
-func TestHookWithoutLimitMayTakeForEverUntilOneIsGiven(t *testing.T) {
+func TestHookWithoutTimeoutRunsUntilOneIsSet(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(240*time.Hour, 5, "", "")
 		begin := time.Now()
@@ -107,7 +107,7 @@ func TestHookWithoutLimitMayTakeForEverUntilOneIsGiven(t *testing.T) {
 	})
 }
 
-func TestHookWithALimitKeepsItWhenACallHasNone(t *testing.T) {
+func TestHookKeepsItsTimeoutWhenALaterCallHasNone(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Hour, 0, "", "")
 		begin := time.Now()
@@ -121,8 +121,8 @@ func TestHookWithALimitKeepsItWhenACallHasNone(t *testing.T) {
 	})
 }
 
-// TestHookEndsWithItsContainer is B07: nobody waits for a hook whose container is gone.
-func TestHookEndsWithItsContainer(t *testing.T) {
+// TestHookIsCancelledWhenItsContainerExits is B07: nobody waits for a hook whose container is gone.
+func TestHookIsCancelledWhenItsContainerExits(t *testing.T) {
 	for name, end := range map[string]func(*fakeRuntime){
 		"exited":  func(r *fakeRuntime) { r.state = runtimeapi.ContainerState_CONTAINER_EXITED },
 		"removed": func(r *fakeRuntime) { r.err = errdefs.ErrNotFound },
@@ -150,7 +150,7 @@ func TestHookEndsWithItsContainer(t *testing.T) {
 	}
 }
 
-func TestHookGoesOnWhileTheRuntimeDoesNotSayThatTheContainerEnded(t *testing.T) {
+func TestHookContinuesUntilTheRuntimeReportsContainerExit(t *testing.T) {
 	for name, change := range map[string]func(*fakeRuntime){
 		"unreachable": func(r *fakeRuntime) { r.err = errdefs.ErrUnavailable },
 		"unknown":     func(r *fakeRuntime) { r.state = runtimeapi.ContainerState_CONTAINER_UNKNOWN },
@@ -166,7 +166,7 @@ func TestHookGoesOnWhileTheRuntimeDoesNotSayThatTheContainerEnded(t *testing.T) 
 	}
 }
 
-func TestRequestIsMadeOnceAndRecordedWithoutItsHeaders(t *testing.T) {
+func TestHTTPHookRunsOnceAndIsRecordedWithoutHeaders(t *testing.T) {
 	var calls atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		calls.Add(1)
@@ -190,7 +190,7 @@ func TestRequestIsMadeOnceAndRecordedWithoutItsHeaders(t *testing.T) {
 	}
 }
 
-func TestFallbackToHTTPIsToldAndRecorded(t *testing.T) {
+func TestHTTPHookFallbackIsReportedAndRecorded(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(server.Close)
 	h, rt := newTestHost(t)
@@ -210,7 +210,7 @@ func TestFallbackToHTTPIsToldAndRecorded(t *testing.T) {
 	}
 }
 
-func TestRequestThatIsNotAnsweredEndsWhenItsTimeIsUp(t *testing.T) {
+func TestHTTPHookTimesOutWithoutAResponse(t *testing.T) {
 	release := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
 	t.Cleanup(server.Close)
@@ -224,7 +224,7 @@ func TestRequestThatIsNotAnsweredEndsWhenItsTimeIsUp(t *testing.T) {
 	}
 }
 
-func TestRequestThatCannotBeMadeSaysWhy(t *testing.T) {
+func TestHTTPHookReportsWhyTheRequestFailed(t *testing.T) {
 	server := httptest.NewServer(nil)
 	server.Close()
 	h, _ := newTestHost(t)

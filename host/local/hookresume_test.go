@@ -55,7 +55,7 @@ func leave(t *testing.T, h *Host) *os.File {
 	return response
 }
 
-func TestCommandThatOutlivedTheProcessBeforeIsWaitedFor(t *testing.T) {
+func TestResumeWaitsForAnExecHookOfThePreviousProcess(t *testing.T) {
 	for name, tc := range map[string]struct {
 		answer *runtimeapi.ExecSyncResponse // after three seconds, nil if the lock is given up without one
 		want   *host.HookResult
@@ -96,7 +96,7 @@ func TestCommandThatOutlivedTheProcessBeforeIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestCommandThatNeverReachedTheRuntimeIsBegun(t *testing.T) {
+func TestResumeStartsAnExecHookThatNeverReachedTheRuntime(t *testing.T) {
 	for name, died := range map[string]func(answer *os.File) error{
 		"before there was a file": func(answer *os.File) error { return os.Remove(answer.Name()) },
 		"before the call":         func(answer *os.File) error { return answer.Truncate(0) },
@@ -121,7 +121,7 @@ func TestCommandThatNeverReachedTheRuntimeIsBegun(t *testing.T) {
 	}
 }
 
-func TestCommandThatWasSeenIsWaitedForWhateverBecomesOfItsAnswer(t *testing.T) {
+func TestResumeWaitsForAnObservedExecHookDespiteALostResponse(t *testing.T) {
 	for name, tc := range map[string]struct {
 		answered bool
 		want     *host.HookResult
@@ -155,8 +155,8 @@ func TestCommandThatWasSeenIsWaitedForWhateverBecomesOfItsAnswer(t *testing.T) {
 	}
 }
 
-// TestCommandThatWasKilledIsInterruptedWhateverItLeft has a shell whose child lives on, as it does if the runtime kills the shell.
-func TestCommandThatWasKilledIsInterruptedWhateverItLeft(t *testing.T) {
+// TestResumeReportsAKilledExecHookDespiteOrphans has a shell whose child lives on, as it does if the runtime kills the shell.
+func TestResumeReportsAKilledExecHookDespiteOrphans(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
 		file := leave(t, h)
@@ -169,7 +169,7 @@ func TestCommandThatWasKilledIsInterruptedWhateverItLeft(t *testing.T) {
 	})
 }
 
-func TestCommandThatIsGoneWithoutAnAnswerIsNotWaitedFor(t *testing.T) {
+func TestResumeDoesNotWaitForAVanishedExecHook(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
 		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
@@ -182,7 +182,7 @@ func TestCommandThatIsGoneWithoutAnAnswerIsNotWaitedFor(t *testing.T) {
 	})
 }
 
-func TestTimeAndContainerEndTheWaitForACommandThatWasLeft(t *testing.T) {
+func TestResumeStopsWaitingOnTimeoutOrContainerExit(t *testing.T) {
 	for name, tc := range map[string]struct {
 		timeout time.Duration
 		state   runtimeapi.ContainerState
@@ -205,7 +205,7 @@ func TestTimeAndContainerEndTheWaitForACommandThatWasLeft(t *testing.T) {
 	}
 }
 
-func TestSleepGoesOnWhenTheProcessIsReplaced(t *testing.T) {
+func TestSleepHookContinuesAfterAProcessRestart(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		pause := 10 * time.Second
 		req := hook(time.Minute)

@@ -52,7 +52,7 @@ func hookTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) {
 	})
 }
 
-func TestHookRunsOnceAndItsResultIsRepeated(t *testing.T) {
+func TestHookRunsOnceAndItsResultIsCached(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(3*time.Second, 7, "out", "err")
 		want := &host.HookResult{ExitCode: 7, Output: "outerr"}
@@ -68,7 +68,7 @@ func TestHookRunsOnceAndItsResultIsRepeated(t *testing.T) {
 	})
 }
 
-func TestHookResultOutlivesTheProcess(t *testing.T) {
+func TestHookResultSurvivesAProcessRestart(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Second, 3, "bye", "")
 		want, err := h.RunHook(t.Context(), hook(10*time.Second))
@@ -98,7 +98,7 @@ func reopen(t *testing.T, h *Host, rt *fakeRuntime) *Host {
 	return next
 }
 
-func TestHookThatWasBegunBeforeACrashIsNotBegunAgain(t *testing.T) {
+func TestStartedHookIsNotRerunAfterACrash(t *testing.T) {
 	for name, crash := range map[string]func(t *testing.T, h *Host){
 		"record says begun": func(t *testing.T, h *Host) {
 			put(t, h.dirs.Abs(recordFile), fmt.Sprintf(`{"begunAt":%q}`, time.Now().Format(time.RFC3339Nano)))
@@ -125,7 +125,7 @@ func TestHookThatWasBegunBeforeACrashIsNotBegunAgain(t *testing.T) {
 	}
 }
 
-func TestCrashBetweenRecordAndRenameLeavesTheHookUnbegun(t *testing.T) {
+func TestCrashBeforeRecordRenameLeavesTheHookUnstarted(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		put(t, filepath.Join(h.dirs.RootDir, recordFile+".new"), "{")
 		rt.exec = exits(0, 0, "", "")
@@ -135,7 +135,7 @@ func TestCrashBetweenRecordAndRenameLeavesTheHookUnbegun(t *testing.T) {
 	})
 }
 
-func TestHookIsRecordedBeforeItBegins(t *testing.T) {
+func TestHookIsRecordedBeforeItStarts(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		path := filepath.Join(h.dirs.RootDir, recordFile)
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
@@ -154,7 +154,7 @@ func TestHookIsRecordedBeforeItBegins(t *testing.T) {
 	})
 }
 
-func TestRecordsOfHooksGoWithTheirContainers(t *testing.T) {
+func TestHookRecordsAreRemovedWithTheirContainers(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(0, 0, "", "")
 		rt.set(func(r *fakeRuntime) { r.containers = []*runtimeapi.Container{{Id: testContainer}, {Id: "kept"}} })
@@ -173,7 +173,7 @@ func TestRecordsOfHooksGoWithTheirContainers(t *testing.T) {
 	})
 }
 
-func TestHookWhoseRecordCannotBeReadIsNotBegun(t *testing.T) {
+func TestHookWithAnUnreadableRecordIsNotStarted(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		put(t, filepath.Join(h.dirs.RootDir, poddir.Path(testUID)), "a file where the directory should be")
 		if _, err := h.RunHook(t.Context(), hook(time.Second)); err == nil || rt.ran() != 0 {
@@ -189,7 +189,7 @@ func TestHookWhoseRecordCannotBeReadIsNotBegun(t *testing.T) {
 	})
 }
 
-func TestHookWhoseEndCannotBeRecordedIsRememberedAndNotRunAgain(t *testing.T) {
+func TestHookIsNotRerunIfItsResultCannotBePersisted(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 			// The disk becomes read-only, or full, while the hook runs.
@@ -223,7 +223,7 @@ func TestHookWhoseEndCannotBeRecordedIsRememberedAndNotRunAgain(t *testing.T) {
 	})
 }
 
-func TestCallerThatGoesAwayLeavesTheHookRunning(t *testing.T) {
+func TestHookSurvivesCallerCancellation(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(5*time.Second, 0, "done", "")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -242,7 +242,7 @@ func TestCallerThatGoesAwayLeavesTheHookRunning(t *testing.T) {
 	})
 }
 
-func TestHookIsEndedWhenItsTimeIsUp(t *testing.T) {
+func TestHookTimeout(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Hour, 0, "", "")
 		begin := time.Now()
@@ -260,7 +260,7 @@ func TestHookIsEndedWhenItsTimeIsUp(t *testing.T) {
 	})
 }
 
-func TestSecondCallShortensAndNeverLengthensTheTime(t *testing.T) {
+func TestSecondHookCallOnlyShortensTheTimeout(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Hour, 0, "", "")
 		begin := time.Now()
@@ -289,7 +289,7 @@ func TestSecondCallShortensAndNeverLengthensTheTime(t *testing.T) {
 	})
 }
 
-func TestHooksOfOtherContainersAndKindsAreTheirOwn(t *testing.T) {
+func TestHooksAreIndependentPerContainerAndKind(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Second, 0, "", "")
 		others := []func(*host.HookRequest){
@@ -316,7 +316,7 @@ func TestHooksOfOtherContainersAndKindsAreTheirOwn(t *testing.T) {
 	})
 }
 
-func TestHookOfAContainerThatDoesNotRunIsNotBegun(t *testing.T) {
+func TestHookRequiresARunningContainer(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(0, 0, "", "")
 		rt.set(func(r *fakeRuntime) { r.state = runtimeapi.ContainerState_CONTAINER_EXITED })
@@ -339,7 +339,7 @@ func TestHookOfAContainerThatDoesNotRunIsNotBegun(t *testing.T) {
 	})
 }
 
-func TestHowAnExecEndsIsTold(t *testing.T) {
+func TestExecHookOutcomes(t *testing.T) {
 	for name, test := range map[string]struct {
 		err  error
 		want host.HookResult
@@ -364,7 +364,7 @@ func TestHowAnExecEndsIsTold(t *testing.T) {
 	}
 }
 
-func TestHookIsBegunOnceMoreAfterARestartOfTheRuntime(t *testing.T) {
+func TestHookIsRetriedOnceAfterARuntimeRestart(t *testing.T) {
 	for name, tc := range map[string]struct {
 		kind     string
 		restarts int
@@ -402,8 +402,8 @@ func TestHookIsBegunOnceMoreAfterARestartOfTheRuntime(t *testing.T) {
 	}
 }
 
-// TestHookThatOutlivesTheRuntimeIsWaitedFor has a command that goes on for five seconds after containerd was killed.
-func TestHookThatOutlivesTheRuntimeIsWaitedFor(t *testing.T) {
+// TestHookThatSurvivesARuntimeRestartIsAwaited has a command that goes on for five seconds after containerd was killed.
+func TestHookThatSurvivesARuntimeRestartIsAwaited(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
 		process := filepath.Join(h.hooks.SystemRoot, "proc", "77")
@@ -438,7 +438,7 @@ func fakeProcess(t *testing.T, dir string, parent, session int, group string, st
 	}
 }
 
-func TestHookThatDiesWithItsContainerSaysSo(t *testing.T) {
+func TestHookReportsContainerExit(t *testing.T) {
 	for name, exec := range map[string]func(context.Context) (*runtimeapi.ExecSyncResponse, error){
 		"killed":    exits(0, 137, "", ""),
 		"no answer": func(context.Context) (*runtimeapi.ExecSyncResponse, error) { return nil, errors.New("task is gone") },
@@ -464,7 +464,7 @@ func TestHookThatDiesWithItsContainerSaysSo(t *testing.T) {
 	}
 }
 
-func TestHookOfAnEndedContainerRunsOnceAndNeverLooksAtIt(t *testing.T) {
+func TestHookOfAnExitedContainerRunsOnceWithoutInspection(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.set(func(r *fakeRuntime) { r.err = errdefs.ErrNotFound })
 		req := pause(3*time.Second, 10*time.Second)
@@ -486,7 +486,7 @@ func TestHookOfAnEndedContainerRunsOnceAndNeverLooksAtIt(t *testing.T) {
 	})
 }
 
-func TestJoinOnlyAnswersForARunAndBeginsNone(t *testing.T) {
+func TestJoinOnlyReturnsAnExistingRunAndStartsNone(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(3*time.Second, 7, "", "")
 		question := host.HookRequest{PodUID: testUID, ContainerID: testContainer, Kind: host.HookPreStop, JoinOnly: true}
@@ -510,7 +510,7 @@ func TestJoinOnlyAnswersForARunAndBeginsNone(t *testing.T) {
 	})
 }
 
-func TestHookOutputIsCutAndValid(t *testing.T) {
+func TestHookOutputIsTruncatedAndValidUTF8(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(0, 0, strings.Repeat("ä", hooks.MaxOutput)+"\xff", "err")
 		got, err := h.RunHook(t.Context(), hook(time.Second))
@@ -520,7 +520,7 @@ func TestHookOutputIsCutAndValid(t *testing.T) {
 	})
 }
 
-func TestCloseWaitsForHooksAndThenEndsThem(t *testing.T) {
+func TestCloseWaitsForHooksThenCancelsThem(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(10*time.Second, 0, "", "")
 		var wg sync.WaitGroup
@@ -548,7 +548,7 @@ func TestCloseWaitsForHooksAndThenEndsThem(t *testing.T) {
 	})
 }
 
-func TestCloseLetsAShortHookEnd(t *testing.T) {
+func TestCloseLetsAShortHookFinish(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(time.Second, 5, "", "")
 		var wg sync.WaitGroup
@@ -593,7 +593,7 @@ func TestRemovePodWaitsForItsHooks(t *testing.T) {
 	})
 }
 
-func TestBadHookRequestsAreRefused(t *testing.T) {
+func TestInvalidHookRequestsAreRejected(t *testing.T) {
 	h, _ := newTestHost(t)
 	for name, change := range map[string]func(*host.HookRequest){
 		"kind":    func(r *host.HookRequest) { r.Kind = "../preStop" },

@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestHostsFileChangesInPlace(t *testing.T) {
+func TestHostsFileIsUpdatedInPlace(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
 	ensure := func(content string) string {
@@ -54,7 +54,7 @@ func TestHostsFileChangesInPlace(t *testing.T) {
 	}
 }
 
-func TestHostsFileOfTheSameContentIsNotWritten(t *testing.T) {
+func TestUnchangedHostsFileIsNotRewritten(t *testing.T) {
 	h, _ := newTestHost(t)
 	path, err := h.EnsureHostsFile(t.Context(), testUID, []byte("x\n"))
 	if err != nil {
@@ -72,7 +72,7 @@ func TestHostsFileOfTheSameContentIsNotWritten(t *testing.T) {
 	}
 }
 
-func TestHostsFileHasALargestSize(t *testing.T) {
+func TestHostsFileSizeLimit(t *testing.T) {
 	h, _ := newTestHost(t)
 	if _, err := h.EnsureHostsFile(t.Context(), testUID, make([]byte, host.MaxHostsFile+1)); !errdefs.IsInvalidArgument(err) {
 		t.Errorf("got %v", err)

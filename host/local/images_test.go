@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/imagerecords"
 )
 
-func TestImageRecordsAreKeptReplacedAndRemoved(t *testing.T) {
+func TestImageRecordsAreStoredReplacedAndRemoved(t *testing.T) {
 	h, _ := newTestHost(t)
 	put := func(key, content string) {
 		t.Helper()
@@ -58,7 +58,7 @@ func TestImageRecordsAreKeptReplacedAndRemoved(t *testing.T) {
 	}
 }
 
-func TestBrokenImageRecordsDoNotHideTheOthers(t *testing.T) {
+func TestCorruptImageRecordsDoNotHideOthers(t *testing.T) {
 	h, _ := newTestHost(t)
 	if err := h.PutImageRecord(t.Context(), host.ImageRecord{Key: "k", Content: []byte("1")}); err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestBrokenImageRecordsDoNotHideTheOthers(t *testing.T) {
 	}
 }
 
-func TestImageRecordsHaveLimits(t *testing.T) {
+func TestImageRecordLimits(t *testing.T) {
 	h, _ := newTestHost(t)
 	for _, r := range []host.ImageRecord{
 		{Content: []byte("x")},
@@ -97,7 +97,7 @@ func TestImageRecordsHaveLimits(t *testing.T) {
 	}
 }
 
-func TestThereIsRoomForTheRecordsOfAllImagesThatADiskHolds(t *testing.T) {
+func TestImageRecordLimitFitsADiskFullOfImages(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := filepath.Join(h.dirs.RootDir, "images")
 	if err := os.Mkdir(dir, 0o700); err != nil {

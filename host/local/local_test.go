@@ -186,7 +186,7 @@ func put(t *testing.T, path, text string) {
 	}
 }
 
-func TestSecondHostOnTheSameRootIsRefusedWithItsHolder(t *testing.T) {
+func TestSecondHostOnTheSameRootFailsAndNamesTheLockHolder(t *testing.T) {
 	h, runtime := newTestHost(t)
 	options := Options{RootDir: h.dirs.RootDir, PodLogsDir: h.dirs.LogsDir, Runtime: runtime}
 	_, err := New(options)
@@ -201,7 +201,7 @@ func TestSecondHostOnTheSameRootIsRefusedWithItsHolder(t *testing.T) {
 	closeHost(t, next)
 }
 
-func TestLockOfADeadProcessIsNoHindrance(t *testing.T) {
+func TestStaleLockOfADeadProcessIsIgnored(t *testing.T) {
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, poddir.LockFile), "4194304\n")
 	h, err := New(Options{RootDir: dir, PodLogsDir: t.TempDir(), Runtime: newFakeRuntime()})
@@ -211,7 +211,7 @@ func TestLockOfADeadProcessIsNoHindrance(t *testing.T) {
 	closeHost(t, h)
 }
 
-func TestRelativeDirectoriesAreRefused(t *testing.T) {
+func TestRelativeDirectoriesAreRejected(t *testing.T) {
 	if _, err := New(Options{RootDir: "root", PodLogsDir: "/logs"}); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), `root directory "root"`) {
 		t.Errorf("got %v", err)
 	}

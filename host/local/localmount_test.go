@@ -75,8 +75,8 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 	}
 }
 
-// TestGroupOfAPodGetsNoDiskThatThePodDoesNotSee: one that is mounted below the volume is no part of it.
-func TestGroupOfAPodGetsNoDiskThatThePodDoesNotSee(t *testing.T) {
+// TestFSGroupSkipsSubmountsOfALocalVolume: one that is mounted below the volume is no part of it.
+func TestFSGroupSkipsSubmountsOfALocalVolume(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root may give files away")
 	}
@@ -95,8 +95,8 @@ func TestGroupOfAPodGetsNoDiskThatThePodDoesNotSee(t *testing.T) {
 	}
 }
 
-// TestLocalVolumeStaysTheDiskThatItWas for a container that starts again after the disk was unmounted from its place.
-func TestLocalVolumeStaysTheDiskThatItWas(t *testing.T) {
+// TestLocalVolumeKeepsItsDiskAfterAHostUnmount for a container that starts again after the disk was unmounted from its place.
+func TestLocalVolumeKeepsItsDiskAfterAHostUnmount(t *testing.T) {
 	h := newMountingHost(t)
 	disk := t.TempDir()
 	if err := unix.Mount(tmpfs, disk, tmpfs, 0, ""); err != nil {
@@ -113,8 +113,8 @@ func TestLocalVolumeStaysTheDiskThatItWas(t *testing.T) {
 	}
 }
 
-// TestLocalVolumeHasNoMoreThanTheDirectory that it is of: options take away and give nothing.
-func TestLocalVolumeHasNoMoreThanTheDirectory(t *testing.T) {
+// TestLocalVolumeKeepsRestrictiveMountFlags that it is of: options take away and give nothing.
+func TestLocalVolumeKeepsRestrictiveMountFlags(t *testing.T) {
 	h := newMountingHost(t)
 	first := host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"nosuid", "ro"}}}
 	restricted := ensureVolume(t, h, first)
@@ -127,7 +127,7 @@ func TestLocalVolumeHasNoMoreThanTheDirectory(t *testing.T) {
 	}
 }
 
-func TestUnknownMountOptionIsRefusedByName(t *testing.T) {
+func TestUnknownMountOptionIsRejectedByName(t *testing.T) {
 	h, _ := newTestHost(t)
 	v := host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"noexec", "sync"}}}
 	_, err := h.EnsureVolume(t.Context(), testUID, v)
@@ -139,7 +139,7 @@ func TestUnknownMountOptionIsRefusedByName(t *testing.T) {
 	}
 }
 
-func TestMountOptionsThatExcludeEachOtherDoNotFail(t *testing.T) {
+func TestConflictingMountOptionsDoNotFail(t *testing.T) {
 	h := newMountingHost(t)
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"noatime", "relatime", "strictatime"}}})
 	if got := mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v")); slices.Contains(got, "noatime") || slices.Contains(got, "relatime") {
@@ -147,8 +147,8 @@ func TestMountOptionsThatExcludeEachOtherDoNotFail(t *testing.T) {
 	}
 }
 
-// TestVolumeForOnePodIsRefusedToOthersUntilItsPodIsRemoved, also by another process.
-func TestVolumeForOnePodIsRefusedToOthersUntilItsPodIsRemoved(t *testing.T) {
+// TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved, also by another process.
+func TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved(t *testing.T) {
 	h := newMountingHost(t)
 	dir := t.TempDir()
 	sole := host.Volume{Name: "v", Local: &host.LocalVolume{Path: dir, Sole: true}}

@@ -36,7 +36,7 @@ func owned(t *testing.T, path string) string {
 	return fmt.Sprintf("%v %d", info.Mode(), st.Gid)
 }
 
-func TestLocalVolumeIsGivenToTheGroupOfThePod(t *testing.T) {
+func TestLocalVolumeGetsTheFSGroup(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root may give files away")
 	}
@@ -69,7 +69,7 @@ func TestLocalVolumeIsGivenToTheGroupOfThePod(t *testing.T) {
 	}
 }
 
-func TestFilesThatCannotBeGivenDoNotHoldUpTheirVolume(t *testing.T) {
+func TestFSGroupFailureOnSomeFilesDoesNotBlockTheVolume(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root may give files away")
 	}
@@ -87,7 +87,7 @@ func TestFilesThatCannotBeGivenDoNotHoldUpTheirVolume(t *testing.T) {
 	}
 }
 
-func TestLocalVolumeIsGivenOnceToEachPodAndNotWhileAnotherUsesIt(t *testing.T) {
+func TestFSGroupIsAppliedOncePerPodAndNotWhileInUse(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root may give files away")
 	}
@@ -153,8 +153,8 @@ func TestLocalVolumeIsGivenOnceToEachPodAndNotWhileAnotherUsesIt(t *testing.T) {
 	is("a pod that is alone", "new", "-rw-rw-r-- 8765")
 }
 
-// TestLocalVolumeThatWasNotGivenWholeIsGivenAgain, as after an end of the process in between.
-func TestLocalVolumeThatWasNotGivenWholeIsGivenAgain(t *testing.T) {
+// TestIncompleteFSGroupChangeIsRetried, as after an end of the process in between.
+func TestIncompleteFSGroupChangeIsRetried(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root may give files away")
 	}
@@ -176,8 +176,8 @@ func TestLocalVolumeThatWasNotGivenWholeIsGivenAgain(t *testing.T) {
 	}
 }
 
-// TestPathsThatWereJudgedLeadThroughNoLink, also if somebody puts one there afterwards.
-func TestPathsThatWereJudgedLeadThroughNoLink(t *testing.T) {
+// TestValidatedPathsFollowNoSymlinks, also if somebody puts one there afterwards.
+func TestValidatedPathsFollowNoSymlinks(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir, secret := t.TempDir(), t.TempDir()
 	put(t, filepath.Join(secret, "sub/file"), "x")
@@ -213,7 +213,7 @@ func TestPathsThatWereJudgedLeadThroughNoLink(t *testing.T) {
 	}
 }
 
-func TestLocalVolumeMustBeWhatItIsNamedAs(t *testing.T) {
+func TestLocalVolumeMustMatchItsDeclaredType(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "file"), "x")

@@ -62,7 +62,7 @@ func logPath(h *Host, name string) string {
 	return filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main", name)
 }
 
-func TestReadLogSelects(t *testing.T) {
+func TestReadLogOptions(t *testing.T) {
 	h, _ := newTestHost(t)
 	path := logPath(h, "0.log")
 	put(t, path, testLog)
@@ -108,7 +108,7 @@ func TestReadLogSelects(t *testing.T) {
 	}
 }
 
-func TestFollowedLogEndsAfterTheContainerAndIsComplete(t *testing.T) {
+func TestFollowedLogIsCompleteAfterContainerExit(t *testing.T) {
 	h, rt := newTestHost(t)
 	path := logPath(h, "0.log")
 	put(t, path, testLog)
@@ -141,7 +141,7 @@ func TestFollowedLogEndsAfterTheContainerAndIsComplete(t *testing.T) {
 	}
 }
 
-func TestFollowedLogOfAForgottenContainerIsComplete(t *testing.T) {
+func TestFollowedLogOfARemovedContainerIsComplete(t *testing.T) {
 	h, rt := newTestHost(t)
 	rt.set(func(r *fakeRuntime) { r.err = errdefs.ErrNotFound })
 	path := logPath(h, "0.log")
@@ -153,7 +153,7 @@ func TestFollowedLogOfAForgottenContainerIsComplete(t *testing.T) {
 	}
 }
 
-func TestFollowedLogEndsWithItsReader(t *testing.T) {
+func TestFollowedLogStopsWhenItsReaderCloses(t *testing.T) {
 	h, _ := newTestHost(t)
 	path := logPath(h, "0.log")
 	put(t, path, testLog)
@@ -170,7 +170,7 @@ func TestFollowedLogEndsWithItsReader(t *testing.T) {
 	}
 }
 
-func TestLogPathsThatLeadElsewhereAreRefused(t *testing.T) {
+func TestEscapingLogPathsAreRejected(t *testing.T) {
 	h, _ := newTestHost(t)
 	outside := filepath.Join(t.TempDir(), "secret.log")
 	put(t, outside, testLog)
@@ -249,7 +249,7 @@ func TestReadTailReturnsTheEnd(t *testing.T) {
 	}
 }
 
-func TestReadTailDoesNotWaitOnAPipeOrReadADirectory(t *testing.T) {
+func TestReadTailDoesNotBlockOnAPipeOrReadADirectory(t *testing.T) {
 	h, _ := newTestHost(t)
 	path, err := h.EnsureTerminationLog(t.Context(), testUID, "main", 0)
 	if err != nil {
@@ -268,7 +268,7 @@ func TestReadTailDoesNotWaitOnAPipeOrReadADirectory(t *testing.T) {
 	}
 }
 
-func TestRestartCountIsOneMoreThanTheHighestLog(t *testing.T) {
+func TestRestartCountIsHighestLogNumberPlusOne(t *testing.T) {
 	h, _ := newTestHost(t)
 	for _, name := range []string{"0.log", "2.log.20260501-120000.gz", "11.log.20260501-120000", "99.txt", "x.log", "-5.log", "50.logs", "4294967296.log"} {
 		put(t, logPath(h, name), "")

@@ -19,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// TestMountWhoseServerIsGoneIsReplaced, or its container would never start again.
-func TestMountWhoseServerIsGoneIsReplaced(t *testing.T) {
+// TestStaleNetworkMountIsReplaced, or its container would never start again.
+func TestStaleNetworkMountIsReplaced(t *testing.T) {
 	for name, mount := range map[string]func(h *Host, dir string) (string, error){
 		"part": func(h *Host, dir string) (string, error) {
 			return h.EnsureSubPath(t.Context(), testUID, host.SubPath{Volume: "v", HostPath: dir, Path: "part", Container: "c"})
@@ -76,8 +76,8 @@ func withStaleMounts(t *testing.T, do func() error) error {
 	return <-done
 }
 
-// TestPodEndsThoughItsDirectoryWasRemovedOnItsServer, which can be unmounted and nothing else.
-func TestPodEndsThoughItsDirectoryWasRemovedOnItsServer(t *testing.T) {
+// TestRemovePodAfterItsDirectoryWasDeletedOnTheServer, which can be unmounted and nothing else.
+func TestRemovePodAfterItsDirectoryWasDeletedOnTheServer(t *testing.T) {
 	h := newMountingHost(t)
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir()}})
 	if err := withStaleMounts(t, func() error { return h.RemovePod(t.Context(), testUID, true) }); err != nil {
@@ -88,8 +88,8 @@ func TestPodEndsThoughItsDirectoryWasRemovedOnItsServer(t *testing.T) {
 	}
 }
 
-// TestDiskThatHangsHoldsUpNobodyLongerThanTheyWait, nor what else there is to do for the pod.
-func TestDiskThatHangsHoldsUpNobodyLongerThanTheyWait(t *testing.T) {
+// TestHungDiskRespectsDeadlinesAndBlocksNoOtherCall, nor what else there is to do for the pod.
+func TestHungDiskRespectsDeadlinesAndBlocksNoOtherCall(t *testing.T) {
 	h := newMountingHost(t)
 	dir := t.TempDir()
 	mountSilent(t, dir)

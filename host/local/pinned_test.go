@@ -49,7 +49,7 @@ func swap(t *testing.T, path, target string) {
 	}
 }
 
-func TestPinnedPathStaysWhatItWas(t *testing.T) {
+func TestPinnedPathKeepsItsOriginalTarget(t *testing.T) {
 	h := newMountingHost(t)
 	shared, secret := shore(t)
 	part := filepath.Join(shared, "part")
@@ -78,7 +78,7 @@ func TestPinnedPathStaysWhatItWas(t *testing.T) {
 	}
 }
 
-func TestPathPinnedForReadingCannotBeWrittenToWhereSomethingElseIsMounted(t *testing.T) {
+func TestReadOnlyPinCoversSubmounts(t *testing.T) {
 	h := newMountingHost(t)
 	shared, _ := shore(t)
 	below := filepath.Join(shared, "part")
@@ -100,8 +100,8 @@ func TestPathPinnedForReadingCannotBeWrittenToWhereSomethingElseIsMounted(t *tes
 	}
 }
 
-// TestNothingElseTakesThePlaceOfAPinnedPath: a container that did not start yet finds what was judged for it by that name.
-func TestNothingElseTakesThePlaceOfAPinnedPath(t *testing.T) {
+// TestPinnedPathIsNeverReusedForAnotherTarget: a container that did not start yet finds what was judged for it by that name.
+func TestPinnedPathIsNeverReusedForAnotherTarget(t *testing.T) {
 	h := newMountingHost(t)
 	shared, secret := shore(t)
 	first, err := h.PinPath(t.Context(), testUID, pin(filepath.Join(shared, "part")))
@@ -159,7 +159,7 @@ func TestSwappedDirectoryIsNeverPinned(t *testing.T) {
 	}
 }
 
-func TestPinnedPathHasWhatIsMountedBelowIt(t *testing.T) {
+func TestPinnedPathIncludesSubmounts(t *testing.T) {
 	h := newMountingHost(t)
 	shared, _ := shore(t)
 	mount := func(target, kind string, flags uintptr) {
@@ -203,7 +203,7 @@ func TestPinnedPathHasWhatIsMountedBelowIt(t *testing.T) {
 	}
 }
 
-func TestFilesArePinnedAndMissingDirectoriesMade(t *testing.T) {
+func TestPinAcceptsFilesAndCreatesMissingDirectories(t *testing.T) {
 	h := newMountingHost(t)
 	shared, _ := shore(t)
 	path, err := h.PinPath(t.Context(), testUID, pin(filepath.Join(shared, "part", "mine")))
@@ -232,7 +232,7 @@ func TestFilesArePinnedAndMissingDirectoriesMade(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatTheHostMadeForPodsIsGivenToThem(t *testing.T) {
+func TestPinAllowsOnlyManagedPodPaths(t *testing.T) {
 	h, _ := newTestHost(t)
 	pods := filepath.Join(h.dirs.RootDir, "pods")
 	for rel, made := range map[string]bool{

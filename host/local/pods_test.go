@@ -30,7 +30,7 @@ func withUmask(t *testing.T) {
 	t.Cleanup(func() { unix.Umask(old) })
 }
 
-func TestEnsurePodMakesTheKubeletsDirectoriesWhateverTheUmask(t *testing.T) {
+func TestEnsurePodCreatesKubeletDirectoriesRegardlessOfUmask(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
 	for range 2 { // the same call again is right
@@ -55,7 +55,7 @@ func TestEnsurePodMakesTheKubeletsDirectoriesWhateverTheUmask(t *testing.T) {
 	}
 }
 
-func TestNamesThatCouldLeadElsewhereAreRefused(t *testing.T) {
+func TestPathTraversalNamesAreRejected(t *testing.T) {
 	h, _ := newTestHost(t)
 	ctx := t.Context()
 	bad := []string{"", ".", "..", "../x", "a/b", "/etc", "a\x00b", "a b", strings.Repeat("a", 300)}
@@ -85,7 +85,7 @@ func TestNamesThatCouldLeadElsewhereAreRefused(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-func TestSymbolicLinksDoNotLeadOutOfTheRootDirectory(t *testing.T) {
+func TestSymlinksCannotEscapeTheRootDirectory(t *testing.T) {
 	h, _ := newTestHost(t)
 	outside := t.TempDir()
 	put(t, filepath.Join(outside, "keep"), "x")
@@ -110,7 +110,7 @@ func TestSymbolicLinksDoNotLeadOutOfTheRootDirectory(t *testing.T) {
 	}
 }
 
-func TestEmptyDirIsOpenToEveryoneAndKeptAsThePodLeftIt(t *testing.T) {
+func TestEmptyDirIsWorldWritableAndKeepsPodChanges(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
 	ensure := func() string {
@@ -142,7 +142,7 @@ func TestEmptyDirIsOpenToEveryoneAndKeptAsThePodLeftIt(t *testing.T) {
 	}
 }
 
-func TestEmptyDirLeftHalfMadeIsFinished(t *testing.T) {
+func TestPartiallyCreatedEmptyDirIsCompleted(t *testing.T) {
 	h, _ := newTestHost(t)
 	plugin := filepath.Join(h.dirs.RootDir, "pods", testUID, "volumes/kubernetes.io~empty-dir")
 	if err := os.MkdirAll(filepath.Join(plugin, ".cache"), 0o700); err != nil {
@@ -158,7 +158,7 @@ func TestEmptyDirLeftHalfMadeIsFinished(t *testing.T) {
 	}
 }
 
-func TestVolumeWithoutOrWithTwoSourcesIsRefused(t *testing.T) {
+func TestVolumeRequiresExactlyOneSource(t *testing.T) {
 	h, _ := newTestHost(t)
 	for _, volume := range []host.Volume{{Name: "v"}, {Name: "v", EmptyDir: true, HostPath: "/tmp"}} {
 		if _, err := h.EnsureVolume(t.Context(), testUID, volume); !errdefs.IsInvalidArgument(err) {
@@ -167,7 +167,7 @@ func TestVolumeWithoutOrWithTwoSourcesIsRefused(t *testing.T) {
 	}
 }
 
-func TestTerminationLogIsOnePerRestartAndKeepsWhatIsInIt(t *testing.T) {
+func TestTerminationLogIsPerRestartAndKeepsItsContent(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
 	ensure := func(restart int32) string {
@@ -201,7 +201,7 @@ func TestTerminationLogIsOnePerRestartAndKeepsWhatIsInIt(t *testing.T) {
 }
 
 // A second node of the same host sees none of the first one's sandboxes, but the directories of its pods.
-func TestRemovePodRefusesWhileThePodRuns(t *testing.T) {
+func TestRemovePodFailsWhileThePodRuns(t *testing.T) {
 	h, runtime := newTestHost(t)
 	dir := filepath.Join(h.dirs.RootDir, "pods", testUID)
 	labels := map[string]string{cri.LabelPodUID: testUID, cri.LabelNode: "other"}
@@ -236,7 +236,7 @@ func TestRemovePodRefusesWhileThePodRuns(t *testing.T) {
 	}
 }
 
-func TestRemovePodLeavesOthersAlone(t *testing.T) {
+func TestRemovePodKeepsOtherPods(t *testing.T) {
 	h, _ := newTestHost(t)
 	other := host.Pod{UID: "other", Namespace: "default", Name: "web"}
 	for _, pod := range []host.Pod{testPod, other} {
@@ -277,7 +277,7 @@ func TestRemovePodLeavesOthersAlone(t *testing.T) {
 }
 
 // The runtime knows nothing of a pod that never had a container, so nobody would ask for its logs to be removed later.
-func TestRemovePodLeavesNoLogDirectoryOfAPodThatNeverLogged(t *testing.T) {
+func TestRemovePodRemovesAnEmptyLogDirectory(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod))
 	for _, logged := range []bool{false, true} {
@@ -300,7 +300,7 @@ func TestRemovePodLeavesNoLogDirectoryOfAPodThatNeverLogged(t *testing.T) {
 	}
 }
 
-func TestRemovePodDoesNotFollowLinksOutOfVolumes(t *testing.T) {
+func TestRemovePodDoesNotFollowSymlinksOutOfVolumes(t *testing.T) {
 	h, _ := newTestHost(t)
 	made, err := h.EnsureVolume(t.Context(), testUID, host.Volume{Name: "v", EmptyDir: true})
 	path := made.Path
@@ -320,7 +320,7 @@ func TestRemovePodDoesNotFollowLinksOutOfVolumes(t *testing.T) {
 	}
 }
 
-func TestRemovePodRefusesWhileSomethingStaysMounted(t *testing.T) {
+func TestRemovePodFailsWhileAMountRemains(t *testing.T) {
 	system := t.TempDir()
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = system })
 	if err := h.EnsurePod(t.Context(), testPod, nil); err != nil {
@@ -345,7 +345,7 @@ func TestRemovePodRefusesWhileSomethingStaysMounted(t *testing.T) {
 	}
 }
 
-func TestRemovePodRefusesWhenMountsCannotBeRead(t *testing.T) {
+func TestRemovePodFailsIfMountsAreUnreadable(t *testing.T) {
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
 	if err := h.EnsurePod(t.Context(), testPod, nil); err != nil {
 		t.Fatal(err)
@@ -355,8 +355,8 @@ func TestRemovePodRefusesWhenMountsCannotBeRead(t *testing.T) {
 	}
 }
 
-// TestPodWhoseLogsCannotBeRemovedIsNotForgotten: what is interrupted between its logs and its directory is done again.
-func TestPodWhoseLogsCannotBeRemovedIsNotForgotten(t *testing.T) {
+// TestPodStaysListedIfLogRemovalFails: what is interrupted between its logs and its directory is done again.
+func TestPodStaysListedIfLogRemovalFails(t *testing.T) {
 	h := newMountingHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
 		t.Fatal(err)
@@ -380,8 +380,8 @@ func TestPodWhoseLogsCannotBeRemovedIsNotForgotten(t *testing.T) {
 	}
 }
 
-// TestWhatContainersMountedInVolumesGoesWithThePod, as a file system in user space whose process was killed. It is not emptied.
-func TestWhatContainersMountedInVolumesGoesWithThePod(t *testing.T) {
+// TestRemovePodUnmountsContainerMountsInVolumes, as a file system in user space whose process was killed. It is not emptied.
+func TestRemovePodUnmountsContainerMountsInVolumes(t *testing.T) {
 	h := newMountingHost(t)
 	kept := t.TempDir()
 	put(t, filepath.Join(kept, "data"), "x")
@@ -417,8 +417,8 @@ func TestWhatContainersMountedInVolumesGoesWithThePod(t *testing.T) {
 	}
 }
 
-// TestRemovingAPodUnmountsNothingOfTheHost: a part of a shared file system gets what the host mounts there later.
-func TestRemovingAPodUnmountsNothingOfTheHost(t *testing.T) {
+// TestRemovePodKeepsHostMounts: a part of a shared file system gets what the host mounts there later.
+func TestRemovePodKeepsHostMounts(t *testing.T) {
 	h := newMountingHost(t)
 	shared := t.TempDir()
 	mount := func(at, kind string, flags uintptr) {
@@ -454,7 +454,7 @@ func TestRemovingAPodUnmountsNothingOfTheHost(t *testing.T) {
 
 // The directory of a pod is released before the API knows how the pod ended. A process that starts in between asks for its hooks
 // and its termination message again.
-func TestPodWhoseLogsStayKeepsWhatAnotherProcessAsksFor(t *testing.T) {
+func TestPodWithRetainedLogsKeepsHookAndTerminationRecords(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
 			t.Fatal(err)

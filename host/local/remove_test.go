@@ -40,8 +40,8 @@ func nest(t *testing.T, dir string, levels int) {
 	}
 }
 
-// TestPodIsRemovedHoweverDeepItsDirectoriesAre, also if the process can have fewer files open.
-func TestPodIsRemovedHoweverDeepItsDirectoriesAre(t *testing.T) {
+// TestRemovePodWithDeeplyNestedDirectories, also if the process can have fewer files open.
+func TestRemovePodWithDeeplyNestedDirectories(t *testing.T) {
 	h, _ := newTestHost(t)
 	nest(t, ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true}), 1000)
 	var most unix.Rlimit

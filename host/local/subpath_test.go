@@ -35,7 +35,7 @@ func names(t *testing.T, dir string) []string {
 	return out
 }
 
-func TestSubPathIsMadeWithTheModeOfTheVolume(t *testing.T) {
+func TestSubPathIsCreatedWithTheVolumeMode(t *testing.T) {
 	h := newMountingHost(t)
 	withUmask(t)
 	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true, Memory: true})
@@ -57,7 +57,7 @@ func TestSubPathIsMadeWithTheModeOfTheVolume(t *testing.T) {
 	}
 }
 
-func TestSubPathIsLookedForAnewWhenAskedAgain(t *testing.T) {
+func TestSubPathIsResolvedAgainOnEachCall(t *testing.T) {
 	h := newMountingHost(t)
 	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true})
 	put(t, filepath.Join(volume, "file"), "one")
@@ -98,7 +98,7 @@ func TestSubPathIsLookedForAnewWhenAskedAgain(t *testing.T) {
 	}
 }
 
-func TestSubPathOfAFileSetIsTheFileOfItsVersion(t *testing.T) {
+func TestSubPathOfAFileSetResolvesToTheVersionedFile(t *testing.T) {
 	h := newMountingHost(t)
 	writeFiles(t, h, secretFiles("one"))
 	part := host.SubPath{Volume: "s", Kind: host.SecretVolume, Path: "key", Container: "c"}
@@ -118,7 +118,7 @@ func TestSubPathOfAFileSetIsTheFileOfItsVersion(t *testing.T) {
 	}
 }
 
-func TestSubPathOfAHostPathFollowsLinksThatStayInside(t *testing.T) {
+func TestSubPathOfAHostPathFollowsInternalSymlinks(t *testing.T) {
 	h := newMountingHost(t)
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "real/deep"), 0o755); err != nil {
@@ -137,7 +137,7 @@ func TestSubPathOfAHostPathFollowsLinksThatStayInside(t *testing.T) {
 	}
 }
 
-func TestSubPathNeverLeadsOutOfTheVolume(t *testing.T) {
+func TestSubPathCannotEscapeTheVolume(t *testing.T) {
 	h := newMountingHost(t)
 	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true, Memory: true})
 	other := ensureVolume(t, h, host.Volume{Name: "other", EmptyDir: true})
@@ -180,8 +180,8 @@ func TestSubPathNeverLeadsOutOfTheVolume(t *testing.T) {
 	}
 }
 
-// TestSubPathDoesNotLeadOutWhileNamesAreSwapped exchanges a directory and a link to the outside as fast as it can.
-func TestSubPathDoesNotLeadOutWhileNamesAreSwapped(t *testing.T) {
+// TestSubPathCannotEscapeDuringARenameRace exchanges a directory and a link to the outside as fast as it can.
+func TestSubPathCannotEscapeDuringARenameRace(t *testing.T) {
 	h := newMountingHost(t)
 	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true})
 	outside := t.TempDir()

@@ -45,7 +45,7 @@ func usageOf(t *testing.T, h *Host, layers bool) *host.PodUsage {
 	return usage
 }
 
-func TestPodUsageCountsWhatAPodHasOnDisk(t *testing.T) {
+func TestPodUsageCountsDiskUsage(t *testing.T) {
 	h, runtime := newTestHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main", "side", "setup"}); err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestPodUsageCountsWhatAPodHasOnDisk(t *testing.T) {
 	}
 }
 
-func TestPodUsageLeavesOutMemoryAndUnknownPods(t *testing.T) {
+func TestPodUsageOmitsMemoryVolumesAndUnknownPods(t *testing.T) {
 	h := newMountingHost(t)
 	if diff := cmp.Diff(&host.PodUsage{Volumes: map[string]int64{}, Containers: map[string]host.ContainerUsage{}}, usageOf(t, h, true)); diff != "" {
 		t.Errorf("a pod that is not there: %s", diff)
@@ -133,7 +133,7 @@ func TestPodUsageLeavesOutMemoryAndUnknownPods(t *testing.T) {
 	}
 }
 
-func TestPodUsageEndsWithItsCallerAndTheRuntime(t *testing.T) {
+func TestPodUsageFailsOnCancellationOrRuntimeError(t *testing.T) {
 	h, runtime := newTestHost(t)
 	ensureVolume(t, h, host.Volume{Name: "d", EmptyDir: true})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -150,8 +150,8 @@ func TestPodUsageEndsWithItsCallerAndTheRuntime(t *testing.T) {
 	}
 }
 
-// TestPodWithTooManyFilesToCountTakesAtLeastWhatWasCounted, so that it cannot hide behind their number.
-func TestPodWithTooManyFilesToCountTakesAtLeastWhatWasCounted(t *testing.T) {
+// TestPodUsageIsALowerBoundWithTooManyFiles, so that it cannot hide behind their number.
+func TestPodUsageIsALowerBoundWithTooManyFiles(t *testing.T) {
 	h, _ := newTestHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
 		t.Fatal(err)
@@ -169,8 +169,8 @@ func TestPodWithTooManyFilesToCountTakesAtLeastWhatWasCounted(t *testing.T) {
 	}
 }
 
-// TestVolumeWithTooManyFilesToCountDoesNotHideOthers whenever the pod is measured.
-func TestVolumeWithTooManyFilesToCountDoesNotHideOthers(t *testing.T) {
+// TestVolumeWithTooManyFilesDoesNotHideOthers whenever the pod is measured.
+func TestVolumeWithTooManyFilesDoesNotHideOthers(t *testing.T) {
 	h, _ := newTestHost(t)
 	many := ensureVolume(t, h, host.Volume{Name: "a", EmptyDir: true})
 	for n := range 1000 {
@@ -190,7 +190,7 @@ func TestVolumeWithTooManyFilesToCountDoesNotHideOthers(t *testing.T) {
 	t.Error("the other volume was never measured")
 }
 
-func TestFileWithSeveralNamesCountsOnce(t *testing.T) {
+func TestPodUsageCountsHardLinksOnce(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := ensureVolume(t, h, host.Volume{Name: "d", EmptyDir: true})
 	put(t, filepath.Join(dir, "0"), string(make([]byte, 1<<20)))

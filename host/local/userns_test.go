@@ -31,7 +31,7 @@ func ids(t *testing.T, h *Host, uid types.UID) host.IDRange {
 	return got
 }
 
-func TestIDRangesAreKeptDoNotOverlapAndGoWithThePod(t *testing.T) {
+func TestIDRangesPersistAreDisjointAndAreReleasedWithThePod(t *testing.T) {
 	root, logs, system := t.TempDir(), t.TempDir(), t.TempDir()
 	put(t, filepath.Join(system, "proc/self/mountinfo"), "")
 	open := func() *Host {
@@ -66,8 +66,8 @@ func TestIDRangesAreKeptDoNotOverlapAndGoWithThePod(t *testing.T) {
 	}
 }
 
-// TestIDRangeStaysWithAPodWhoseFilesCouldNotBeRemoved: they belong to those ids.
-func TestIDRangeStaysWithAPodWhoseFilesCouldNotBeRemoved(t *testing.T) {
+// TestIDRangeIsKeptIfPodFileRemovalFails: they belong to those ids.
+func TestIDRangeIsKeptIfPodFileRemovalFails(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can make a file that cannot be removed")
 	}
@@ -109,7 +109,7 @@ func TestIDRangeStaysWithAPodWhoseFilesCouldNotBeRemoved(t *testing.T) {
 	}
 }
 
-func TestIDRangesOfPodsThatComeAtOnceDoNotOverlap(t *testing.T) {
+func TestConcurrentIDRangesDoNotOverlap(t *testing.T) {
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
 	var mu sync.Mutex
 	owners := map[uint32][]string{}
@@ -137,7 +137,7 @@ func TestIDRangesOfPodsThatComeAtOnceDoNotOverlap(t *testing.T) {
 	}
 }
 
-func TestIDRangesAreThoseOfTheUserThatStandsForUs(t *testing.T) {
+func TestIDRangesComeFromSubordinateIDs(t *testing.T) {
 	const three = ":131072:196608\n"
 	for _, tt := range []struct {
 		desc, uids, gids string
@@ -171,7 +171,7 @@ func TestIDRangesAreThoseOfTheUserThatStandsForUs(t *testing.T) {
 	}
 }
 
-func TestIDRangesEnd(t *testing.T) {
+func TestIDRangeExhaustion(t *testing.T) {
 	system := t.TempDir()
 	put(t, filepath.Join(system, "etc/subuid"), "tombolo:4294770688:131072\n")
 	put(t, filepath.Join(system, "etc/subgid"), "tombolo:4294770688:131072\n")
@@ -187,7 +187,7 @@ func TestIDRangesEnd(t *testing.T) {
 	}
 }
 
-func TestRecordOfIDsThatCannotBeReadGivesNothingAway(t *testing.T) {
+func TestUnreadableIDRangeRecordBlocksAllocation(t *testing.T) {
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
 	ids(t, h, "a")
 	kept := ids(t, h, "c")

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-func TestFilesOfVolumesAreReadAndNothingElse(t *testing.T) {
+func TestVolumeFileReadsAreConfinedToVolumes(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true})
 	outside := filepath.Join(t.TempDir(), "secret")

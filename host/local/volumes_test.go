@@ -124,7 +124,7 @@ func secretFiles(text string) host.FileSet {
 	}
 }
 
-func TestVolumesAreWhereAndHowTheyWereAskedFor(t *testing.T) {
+func TestVolumesHaveTheRequestedPathsAndModes(t *testing.T) {
 	h := newMountingHost(t)
 	withUmask(t)
 	group := ptr.To[int64](4321)
@@ -154,7 +154,7 @@ func onDisk(t *testing.T, path string) bool {
 	return strings.HasSuffix(describe(t, path), "on disk")
 }
 
-func TestMemoryIsMountedOnceAndKeepsItsContent(t *testing.T) {
+func TestTmpfsIsMountedOnceAndKeepsItsContent(t *testing.T) {
 	h := newMountingHost(t)
 	memory := host.Volume{Name: "m", EmptyDir: true, Memory: true, SizeBytes: 1 << 16}
 	path := ensureVolume(t, h, memory)
@@ -172,7 +172,7 @@ func TestMemoryIsMountedOnceAndKeepsItsContent(t *testing.T) {
 	}
 }
 
-func TestRemovePodUnmountsItsOwnMountsAlsoBusyOnesAndAfterARestart(t *testing.T) {
+func TestRemovePodUnmountsBusyMountsAndAfterARestart(t *testing.T) {
 	h := newMountingHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, nil); err != nil {
 		t.Fatal(err)
@@ -209,7 +209,7 @@ func TestRemovePodUnmountsItsOwnMountsAlsoBusyOnesAndAfterARestart(t *testing.T)
 	}
 }
 
-func TestWriteFilesReplacesContentAndMakesMountPoints(t *testing.T) {
+func TestWriteFilesReplacesContentAndCreatesMountPoints(t *testing.T) {
 	h := newMountingHost(t)
 	set := secretFiles("one")
 	set.MountPoints = []string{"nested/dir"}
@@ -234,7 +234,7 @@ func TestWriteFilesReplacesContentAndMakesMountPoints(t *testing.T) {
 	}
 }
 
-func TestFileSetsThatAreWrongAreRefused(t *testing.T) {
+func TestInvalidFileSetsAreRejected(t *testing.T) {
 	h, _ := newTestHost(t)
 	for name, change := range map[string]func(*host.FileSet){
 		"kind":            func(s *host.FileSet) { s.Kind = host.EmptyDirVolume },

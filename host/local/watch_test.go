@@ -105,7 +105,7 @@ func watchTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) 
 	hookTest(t, test)
 }
 
-func TestWatchTellsEverythingThenChangesThenDigests(t *testing.T) {
+func TestWatchSendsSnapshotThenChangesThenDigests(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.run("b", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
@@ -132,7 +132,7 @@ func TestWatchTellsEverythingThenChangesThenDigests(t *testing.T) {
 	})
 }
 
-func TestWatchTellsADigestOfEachPod(t *testing.T) {
+func TestWatchSendsADigestPerPod(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		rt.run("b", runtimeapi.ContainerState_CONTAINER_RUNNING)
@@ -156,7 +156,7 @@ func TestWatchTellsADigestOfEachPod(t *testing.T) {
 	})
 }
 
-func TestWatchOfAnEmptyRuntimeSaysSo(t *testing.T) {
+func TestWatchReportsAnEmptyRuntime(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		w := startWatch(t, h)
 		w.expect("nothing there", nil)
@@ -164,7 +164,7 @@ func TestWatchOfAnEmptyRuntimeSaysSo(t *testing.T) {
 	})
 }
 
-func TestEndWakesTheWatchAtOnceAndManyWakeItOnce(t *testing.T) {
+func TestWatchWakesOnExitAndCoalescesEvents(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		events := make(chan *runtimeapi.ContainerEventResponse)
 		rt.events = func(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error {
@@ -214,7 +214,7 @@ func TestEndWakesTheWatchAtOnceAndManyWakeItOnce(t *testing.T) {
 	})
 }
 
-func TestSlowRuntimeIsLookedAtAFifthOfTheTimeHoweverManyEventsThereAre(t *testing.T) {
+func TestWatchLimitsRelistsOfASlowRuntimeToAFifthOfTheTime(t *testing.T) {
 	for name, tt := range map[string]struct {
 		takes time.Duration
 		want  int
@@ -249,7 +249,7 @@ func TestSlowRuntimeIsLookedAtAFifthOfTheTimeHoweverManyEventsThereAre(t *testin
 	}
 }
 
-func TestRuntimeThatTellsOfEndsIsLookedAtLessOftenUntilItsEventsBreakOff(t *testing.T) {
+func TestWatchRelistsLessOftenWhileRuntimeEventsWork(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		events, broken := make(chan *runtimeapi.ContainerEventResponse), make(chan error)
 		rt.events = func(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error {
@@ -296,7 +296,7 @@ func (r *fakeRuntime) listed() int {
 	return r.lists
 }
 
-func TestEventsThatEndForEverAreAskedForLessAndLessOftenAndNotNeeded(t *testing.T) {
+func TestWatchBacksOffAndWorksWithoutRuntimeEvents(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		var mu sync.Mutex
 		opened := 0
@@ -323,7 +323,7 @@ func TestEventsThatEndForEverAreAskedForLessAndLessOftenAndNotNeeded(t *testing.
 	})
 }
 
-func TestWatchEndsWhenTheRuntimeDoesNotAnswerAndBeginsAnewAfterIt(t *testing.T) {
+func TestWatchFailsOnAnUnresponsiveRuntimeAndRestarts(t *testing.T) {
 	for name, class := range map[string]error{"unreachable": errdefs.ErrUnavailable, "silent": context.DeadlineExceeded} {
 		t.Run(name, func(t *testing.T) {
 			watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
@@ -347,7 +347,7 @@ func TestWatchEndsWhenTheRuntimeDoesNotAnswerAndBeginsAnewAfterIt(t *testing.T) 
 	}
 }
 
-func TestSlowReceiverGetsWhatChangedMeanwhileInOneMessage(t *testing.T) {
+func TestWatchCoalescesChangesForASlowReceiver(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		w := startWatch(t, h)
 		w.expect("at first", nil)
@@ -373,7 +373,7 @@ func TestSlowReceiverGetsWhatChangedMeanwhileInOneMessage(t *testing.T) {
 	})
 }
 
-func TestReceiverThatFailsEndsTheWatchWithItsError(t *testing.T) {
+func TestWatchReturnsTheReceiverError(t *testing.T) {
 	watchTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		broken := errors.New("broken")
 		err := h.WatchPods(t.Context(), testWatch, func(host.PodsChanged) error { return broken })
@@ -383,7 +383,7 @@ func TestReceiverThatFailsEndsTheWatchWithItsError(t *testing.T) {
 	})
 }
 
-func TestBadWatchesAreRefused(t *testing.T) {
+func TestInvalidWatchRequestsAreRejected(t *testing.T) {
 	h, _ := newTestHost(t)
 	for _, req := range []host.WatchRequest{{DigestPeriod: time.Second}, {Labels: testWatch.Labels}} {
 		err := h.WatchPods(t.Context(), req, func(host.PodsChanged) error { return nil })

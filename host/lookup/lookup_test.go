@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestQuestionWithoutAnAnswerIsAskedOnce(t *testing.T) {
+func TestHungLookupIsNotRepeated(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var asked atomic.Int32
 		answer := make(chan string)
@@ -45,7 +45,7 @@ func TestQuestionWithoutAnAnswerIsAskedOnce(t *testing.T) {
 	})
 }
 
-func TestErrorsAreThoseOfTheKernel(t *testing.T) {
+func TestLookupReturnsKernelErrors(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	if _, err := Stat(t.Context(), missing); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("stat: %v", err)

@@ -108,7 +108,7 @@ func TestConfinementOfSandboxesAndContainers(t *testing.T) {
 	requireRefused(t, create(m.policy(t, ""), merge(t, plain(), `linux {security_context {apparmor_profile: "unconfined"}}`), nil), "AppArmor")
 }
 
-func TestSandboxConfigOfAContainer(t *testing.T) {
+func TestContainerSandboxConfigIsChecked(t *testing.T) {
 	p := newMachine(t).policy(t, "")
 	requireAllowed(t, create(p, plain(), merge(t, &runtimeapi.PodSandboxConfig{}, `port_mappings {host_port: 22} linux {sysctls {key: "kernel.msgmax"}}`)))
 	const hostNetwork = "linux {security_context {namespace_options {network: NODE}}}"
@@ -118,7 +118,7 @@ func TestSandboxConfigOfAContainer(t *testing.T) {
 	}
 }
 
-func TestReadOnlySubPathCannotBeMountedForWriting(t *testing.T) {
+func TestReadOnlySubPathCannotBeMountedReadWrite(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "")
 	path := filepath.Join(m.pods, "u", "volume-subpaths", "v", "main", "0"+host.ReadOnlySubPathSuffix)

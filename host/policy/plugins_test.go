@@ -24,7 +24,7 @@ func TestPluginsAreAllowedByTypeAndName(t *testing.T) {
 	requireRefused(t, p.Plugin(plugins.TypeCSI, "b"), "allow.plugins.csi")
 }
 
-func TestKubeletPathsAreJudgedAfterMapping(t *testing.T) {
+func TestKubeletPathsAreCheckedAfterMapping(t *testing.T) {
 	m := newMachine(t)
 	const withPlugins, withPrivileged = "plugins: {csi: [a]}", "plugins: {csi: [a]}, privileged: true"
 	for _, c := range []struct{ allow, path, denial string }{
@@ -97,7 +97,7 @@ func TestPublishedBlockDeviceIsAllowedOnlyForItsOwnPod(t *testing.T) {
 	requireRefused(t, check(withCSI, "own", filepath.Join(m.shared, plugins.PublishedPath("own", "pv", true))), "allow.devices")
 }
 
-func TestDirectoryOfAllPodsIsNoManagedMount(t *testing.T) {
+func TestPodsRootDirectoryIsNotAManagedMount(t *testing.T) {
 	m := newMachine(t)
 	_, err := m.policy(t, "").Container(t.Context(), plain(func(cfg *runtimeapi.ContainerConfig) { cfg.Mounts = []*runtimeapi.Mount{{HostPath: m.pods}} }), nil)
 	requireRefused(t, err, "host path "+m.pods)

@@ -81,9 +81,9 @@ func create(p *Policy, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodS
 	return err
 }
 
-// TestContainersAreJudgedAtPathsWithoutLinks: what the runtime is told is what was judged, whatever the links become meanwhile. What the
+// TestContainerMountsAreCheckedAfterSymlinkResolution: what the runtime is told is what was judged, whatever the links become meanwhile. What the
 // host made for pods keeps its name, but only if it is called so.
-func TestContainersAreJudgedAtPathsWithoutLinks(t *testing.T) {
+func TestContainerMountsAreCheckedAfterSymlinkResolution(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "allow: {hostPaths: [{path: "+m.shared+"}], devices: ["+m.shared+"]}")
 	link, toPods := filepath.Join(m.root, "link"), filepath.Join(m.shared, "pods")
@@ -112,8 +112,8 @@ func TestContainersAreJudgedAtPathsWithoutLinks(t *testing.T) {
 	}), nil), toPods)
 }
 
-// TestWhatIsNotAnsweredInTimeIsNotRefused: a disk that hangs does not tell where a path leads, and may do so later.
-func TestWhatIsNotAnsweredInTimeIsNotRefused(t *testing.T) {
+// TestPathResolutionTimeoutIsNotADenial: a disk that hangs does not tell where a path leads, and may do so later.
+func TestPathResolutionTimeoutIsNotADenial(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "allow: {hostPaths: [{path: "+m.shared+"}]}")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -132,7 +132,7 @@ func judge(p *Policy, v host.Volume) error {
 	return err
 }
 
-func TestVolumesAreJudgedAtPathsWithoutLinks(t *testing.T) {
+func TestVolumesAreCheckedAfterSymlinkResolution(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "allow: {hostPaths: [{path: "+m.shared+"}]}")
 	link := filepath.Join(m.root, "link")
@@ -150,7 +150,7 @@ func TestVolumesAreJudgedAtPathsWithoutLinks(t *testing.T) {
 	}
 }
 
-func TestNothingSpecialIsAlwaysAllowed(t *testing.T) {
+func TestUnprivilegedRequestsAreAlwaysAllowed(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "")
 	requireAllowed(t, p.Sandbox(t.Context(), &runtimeapi.PodSandboxConfig{LogDirectory: filepath.Join(m.logs, "ns_p_u")}))
@@ -165,7 +165,7 @@ func TestNothingSpecialIsAlwaysAllowed(t *testing.T) {
 	requireAllowed(t, judge(p, host.Volume{Name: "data", EmptyDir: true}))
 }
 
-func TestSandboxesThatAreRefused(t *testing.T) {
+func TestDeniedSandboxes(t *testing.T) {
 	m := newMachine(t)
 	namespaces := func(o *runtimeapi.NamespaceOption) *runtimeapi.PodSandboxConfig {
 		return &runtimeapi.PodSandboxConfig{Linux: &runtimeapi.LinuxPodSandboxConfig{SecurityContext: &runtimeapi.LinuxSandboxSecurityContext{NamespaceOptions: o}}}
@@ -191,7 +191,7 @@ func TestSandboxesThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestContainersThatAreRefused(t *testing.T) {
+func TestDeniedContainers(t *testing.T) {
 	m := newMachine(t)
 	device := filepath.Join(m.shared, "device")
 	for name, tt := range map[string]struct {
@@ -239,7 +239,7 @@ func TestContainersThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestWhatMayOnlyBeReadKeepsItsLabels(t *testing.T) {
+func TestReadOnlyPathsAreNotRelabeled(t *testing.T) {
 	m := newMachine(t)
 	mount := func(relabel bool) *runtimeapi.ContainerConfig {
 		return plain(func(c *runtimeapi.ContainerConfig) {
@@ -325,7 +325,7 @@ func TestHostPaths(t *testing.T) {
 	}
 }
 
-func TestBadPoliciesAreRefusedWithEveryFieldNamed(t *testing.T) {
+func TestInvalidPolicyErrorNamesEveryField(t *testing.T) {
 	for text, parts := range map[string][]string{
 		"": {"apiVersion", "kind"},
 		"apiVersion: v1\nkind: HostPolicy\nallow: {hostNamespaces: [net], hostPaths: [{path: data}, {path: /a/../b}], capabilities: [net_admin], devices: [null]}": {
@@ -348,7 +348,7 @@ func TestBadPoliciesAreRefusedWithEveryFieldNamed(t *testing.T) {
 	}
 }
 
-func TestLoadNamesTheFile(t *testing.T) {
+func TestLoadErrorNamesTheFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "policy.yaml")
 	if _, err := Load(path, Dirs{}); err == nil || !strings.Contains(err.Error(), path) {
 		t.Errorf("missing: %v", err)
@@ -379,7 +379,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestNodeDoesNotChooseWhatIsHiddenFromAContainer(t *testing.T) {
+func TestNodeCannotChooseMaskedPaths(t *testing.T) {
 	p := newMachine(t).policy(t, "")
 	judged, err := p.Container(t.Context(), plain(func(c *runtimeapi.ContainerConfig) {
 		c.Linux.SecurityContext.MaskedPaths, c.Linux.SecurityContext.ReadonlyPaths = []string{"/x"}, []string{"/x"}

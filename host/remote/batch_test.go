@@ -100,7 +100,7 @@ func startOwn() *runtimeapi.StartContainerRequest {
 	return &runtimeapi.StartContainerRequest{ContainerId: "own"}
 }
 
-func TestBatchReportsItsCallWhateverBecomesOfTheInspection(t *testing.T) {
+func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 	whole := []string{"StartContainer", "ListPodSandbox", "ListContainers", "ContainerStatus"}
 	for name, tc := range map[string]struct {
 		fails, hangs string
@@ -162,7 +162,7 @@ func TestHostPolicyAppliesInsideABatch(t *testing.T) {
 	}
 }
 
-func TestProcessThatIsReplacedDuringABatchMakesNoFurtherCall(t *testing.T) {
+func TestBatchStopsWhenItsProcessIsFencedOff(t *testing.T) {
 	runtime := &onePodRuntime{}
 	connect := serveBatches(t, ServerOptions{Runtime: runtime})
 	older, newer := connect(), connect()

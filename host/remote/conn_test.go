@@ -28,7 +28,7 @@ func (c slow) Read(p []byte) (int, error) {
 }
 
 // What is between the ends takes two megabytes before it lets a writer wait, as an SSH server does.
-func TestAnswersWaitForNoMoreThanTheWindowOfAStream(t *testing.T) {
+func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		listener := bufconn.Listen(2 << 20)
 		endless := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-func TestOneStalledStreamHoldsUpNeitherOthersNorCalls(t *testing.T) {
+func TestStalledStreamBlocksNoOtherStreamOrCall(t *testing.T) {
 	s := newTarget(t)
 	l := connect(t, &fakeHost{dial: s.dial}, nil)
 	stalled, stalledFar := stream(t, l, s)
@@ -95,7 +95,7 @@ func TestLargeStreamsArriveUnchangedBothWays(t *testing.T) {
 	}
 }
 
-func TestManyStreamsAtOnce(t *testing.T) {
+func TestManyConcurrentStreams(t *testing.T) {
 	s := newTarget(t)
 	l := connect(t, &fakeHost{dial: s.dial}, nil)
 	var echoes sync.WaitGroup

@@ -115,7 +115,7 @@ func hearEnd(t *testing.T, r io.Reader) {
 	}
 }
 
-func TestTargetsAreNamedAsTheyWereAsked(t *testing.T) {
+func TestStreamRemoteAddrMatchesTheDialTarget(t *testing.T) {
 	s := newTarget(t)
 	fake := &fakeHost{dial: s.dial}
 	l := connect(t, fake, nil)
@@ -132,7 +132,7 @@ func TestTargetsAreNamedAsTheyWereAsked(t *testing.T) {
 	}
 }
 
-func TestDirectionsOfAStreamEndOnTheirOwn(t *testing.T) {
+func TestStreamHalfClose(t *testing.T) {
 	t.Run("caller first", func(t *testing.T) {
 		_, near, far := newStream(t)
 		say(t, near, "question")
@@ -166,7 +166,7 @@ func TestDirectionsOfAStreamEndOnTheirOwn(t *testing.T) {
 	})
 }
 
-func TestCloseDeliversWhatWasWritten(t *testing.T) {
+func TestCloseFlushesWrittenData(t *testing.T) {
 	_, near, far := newStream(t)
 	text := strings.Repeat("x", 300_000)
 	done := make(chan error, 1)
@@ -192,7 +192,7 @@ func TestCloseDeliversWhatWasWritten(t *testing.T) {
 	}
 }
 
-func TestClosedStreamIsResetWhenTheTargetDoesNotEnd(t *testing.T) {
+func TestClosedStreamIsResetIfTheTargetStaysOpen(t *testing.T) {
 	_, near, far := newStream(t)
 	_ = near.Close()
 	hearEnd(t, far)
@@ -210,7 +210,7 @@ func TestClosedStreamIsResetWhenTheTargetDoesNotEnd(t *testing.T) {
 	}
 }
 
-func TestResetOfTheTargetIsNotTakenForItsEnd(t *testing.T) {
+func TestTargetResetIsNotReportedAsEOF(t *testing.T) {
 	_, near, far := newStream(t)
 	say(t, far, "half an ans")
 	hear(t, near, "half an ans")
@@ -227,9 +227,9 @@ func TestResetOfTheTargetIsNotTakenForItsEnd(t *testing.T) {
 	})
 }
 
-// TestLastWordsOfATargetArriveThoughItReadsNoMore has a target that closes while it is still being written to, as containerd does when a
+// TestFinalDataArrivesAfterTheTargetStopsReading has a target that closes while it is still being written to, as containerd does when a
 // command ends before its input.
-func TestLastWordsOfATargetArriveThoughItReadsNoMore(t *testing.T) {
+func TestFinalDataArrivesAfterTheTargetStopsReading(t *testing.T) {
 	s := newTarget(t)
 	const size = streamWindow + 250<<10 // more than the link takes before anybody reads, by less than the host's end of the connection holds
 	l := connect(t, &fakeHost{dial: func(ctx context.Context) (net.Conn, error) {
@@ -254,7 +254,7 @@ func TestLastWordsOfATargetArriveThoughItReadsNoMore(t *testing.T) {
 	}
 }
 
-func TestTargetThatCannotBeReachedIsTheDialsError(t *testing.T) {
+func TestDialFailsForAnUnreachableTarget(t *testing.T) {
 	l := connect(t, &fakeHost{err: fmt.Errorf("x: %w", errdefs.ErrNotFound)}, nil)
 	if _, err := l.client.DialStreaming(t.Context(), "x:1"); !errdefs.IsNotFound(err) {
 		t.Errorf("got %v", err)
@@ -266,7 +266,7 @@ func TestTargetThatCannotBeReachedIsTheDialsError(t *testing.T) {
 	}
 }
 
-func TestEndOfTheDialsContextLeavesTheStreamAlone(t *testing.T) {
+func TestStreamOutlivesTheDialContext(t *testing.T) {
 	s := newTarget(t)
 	l := connect(t, &fakeHost{dial: s.dial}, nil)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -282,7 +282,7 @@ func TestEndOfTheDialsContextLeavesTheStreamAlone(t *testing.T) {
 	hear(t, far, "hello")
 }
 
-func TestCancelledDialEndsOnTheHost(t *testing.T) {
+func TestDialCancellationPropagatesToTheHost(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	l := connect(t, &fakeHost{dial: func(ctx context.Context) (net.Conn, error) {
@@ -297,7 +297,7 @@ func TestCancelledDialEndsOnTheHost(t *testing.T) {
 	<-ended
 }
 
-func TestStreamEndsOnTheHostWhenTheLinkBreaks(t *testing.T) {
+func TestHostClosesTheStreamOnLinkLoss(t *testing.T) {
 	l, near, far := newStream(t)
 	say(t, near, "hello")
 	hear(t, far, "hello")
@@ -310,7 +310,7 @@ func TestStreamEndsOnTheHostWhenTheLinkBreaks(t *testing.T) {
 	}
 }
 
-func TestReadDeadlineEndsAReadAndNotTheStream(t *testing.T) {
+func TestReadDeadlineKeepsTheStreamOpen(t *testing.T) {
 	s := newTarget(t)
 	l := connect(t, &fakeHost{dial: s.dial}, nil)
 	clk := clocktesting.NewFakeClock(time.Now())
@@ -349,7 +349,7 @@ func TestReadDeadlineEndsAReadAndNotTheStream(t *testing.T) {
 	hear(t, conn, "hello")
 }
 
-func TestWriteDeadlineInThePastRefusesAWrite(t *testing.T) {
+func TestExpiredWriteDeadlineFailsTheWrite(t *testing.T) {
 	_, near, far := newStream(t)
 	if err := near.SetWriteDeadline(time.Now().Add(-time.Second)); err != nil {
 		t.Fatal(err)
@@ -364,7 +364,7 @@ func TestWriteDeadlineInThePastRefusesAWrite(t *testing.T) {
 	hear(t, far, "hello")
 }
 
-func TestCloseEndsReadsAndWritesThatAreHeldUp(t *testing.T) {
+func TestCloseUnblocksReadsAndWrites(t *testing.T) {
 	_, near, far := newStream(t)
 	done := make(chan error, 2)
 	go func() {

@@ -54,7 +54,7 @@ func (s *shared) node(t *testing.T, name string) host.Host {
 	return NewClient(conn, ClientOptions{})
 }
 
-func TestHostDoesAsOneNodeSaysAndTellsOthersWhichOne(t *testing.T) {
+func TestFencingRejectsOtherNodesAndNamesTheOwner(t *testing.T) {
 	s := share(t)
 	first, again, second, looker := s.node(t, "node a of cluster 1"), s.node(t, "node a of cluster 1"), s.node(t, "node a of cluster 2"), s.node(t, "")
 	refused := func(by host.Host) {

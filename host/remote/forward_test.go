@@ -76,7 +76,7 @@ func startBackend(t *testing.T, b *backend) *grpc.ClientConn {
 	return conn
 }
 
-func TestEveryMethodOfTheRuntimeIsForwarded(t *testing.T) {
+func TestEveryCRIMethodIsForwarded(t *testing.T) {
 	b := &backend{}
 	l := connect(t, &fakeHost{}, startBackend(t, b))
 	var want []string
@@ -129,7 +129,7 @@ func drainStream(ctx context.Context, conn *grpc.ClientConn, method string) (int
 	}
 }
 
-func TestContentsAndErrorsOfTheRuntimePassAsTheyAre(t *testing.T) {
+func TestCRIResponsesAndErrorsAreForwardedUnchanged(t *testing.T) {
 	b := &backend{answer: func(method string, stream grpc.ServerStream) error {
 		switch method {
 		case "ListContainers":
@@ -156,7 +156,7 @@ func TestContentsAndErrorsOfTheRuntimePassAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestCallsHaveTheKubeletsDeadlinesUnlessTheCallersAreShorter(t *testing.T) {
+func TestCallsUseKubeletDeadlinesUnlessTheCallerIsShorter(t *testing.T) {
 	b := &backend{}
 	l := connect(t, &fakeHost{}, startBackend(t, b))
 	runtime, images := runtimeapi.NewRuntimeServiceClient(l.conn), runtimeapi.NewImageServiceClient(l.conn)
@@ -203,7 +203,7 @@ func TestCallsHaveTheKubeletsDeadlinesUnlessTheCallersAreShorter(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-func TestDeadlinesOfAbsurdTimeoutsDoNotOverflow(t *testing.T) {
+func TestHugeTimeoutsDoNotOverflowDeadlines(t *testing.T) {
 	for _, n := range []int64{-1, 0, 1, 1 << 40, 1<<63 - 1} {
 		if got := unaryDeadline("", &runtimeapi.StopContainerRequest{Timeout: n}); got < cri.DefaultTimeout {
 			t.Errorf("%d: %s", n, got)
@@ -211,7 +211,7 @@ func TestDeadlinesOfAbsurdTimeoutsDoNotOverflow(t *testing.T) {
 	}
 }
 
-func TestRuntimeThatIsDownIsNamed(t *testing.T) {
+func TestUnreachableRuntimeIsNamedInTheError(t *testing.T) {
 	conn, err := NewConn(ConnOptions{Name: "containerd at /run/test.sock", Local: true, Dial: func(context.Context) (net.Conn, error) {
 		return nil, errors.New("no such file")
 	}})
@@ -227,7 +227,7 @@ func TestRuntimeThatIsDownIsNamed(t *testing.T) {
 	}
 }
 
-func TestUnavailableOfTheRuntimeItselfIsNotCalledUnreachable(t *testing.T) {
+func TestRuntimeUnavailableErrorIsNotReportedAsUnreachable(t *testing.T) {
 	b := &backend{answer: func(string, grpc.ServerStream) error {
 		return status.Error(codes.Unavailable, "server is not initialized yet")
 	}}
@@ -238,7 +238,7 @@ func TestUnavailableOfTheRuntimeItselfIsNotCalledUnreachable(t *testing.T) {
 	}
 }
 
-func TestRecoveryIsQuickOnceTheOtherEndIsBack(t *testing.T) {
+func TestRecoveryIsFastAfterThePeerReturns(t *testing.T) {
 	for name, tc := range map[string]struct {
 		local  bool
 		within time.Duration
@@ -282,7 +282,7 @@ func TestRecoveryIsQuickOnceTheOtherEndIsBack(t *testing.T) {
 	}
 }
 
-func TestSlowSubscriberOfEventsDoesNotHoldUpTheRuntime(t *testing.T) {
+func TestSlowEventSubscriberDoesNotBlockTheRuntime(t *testing.T) {
 	sent := make(chan error, 1)
 	b := &backend{answer: func(_ string, stream grpc.ServerStream) error {
 		var err error
@@ -315,7 +315,7 @@ func TestSlowSubscriberOfEventsDoesNotHoldUpTheRuntime(t *testing.T) {
 	}
 }
 
-func TestEventsPassInOrderUntilTheRuntimeEndsThem(t *testing.T) {
+func TestEventsAreForwardedInOrderUntilTheStreamCloses(t *testing.T) {
 	b := &backend{answer: func(_ string, stream grpc.ServerStream) error {
 		for i := range 10 {
 			if err := stream.SendMsg(&runtimeapi.ContainerEventResponse{ContainerId: fmt.Sprint(i)}); err != nil {
@@ -339,7 +339,7 @@ func TestEventsPassInOrderUntilTheRuntimeEndsThem(t *testing.T) {
 	}
 }
 
-func TestServerEndsInBoundedTimeWithCallsUnderWay(t *testing.T) {
+func TestServerShutdownIsBoundedWithCallsInFlight(t *testing.T) {
 	begun := make(chan struct{}, 1)
 	b := &backend{answer: func(_ string, stream grpc.ServerStream) error {
 		begun <- struct{}{}
@@ -362,7 +362,7 @@ func TestServerEndsInBoundedTimeWithCallsUnderWay(t *testing.T) {
 	}
 }
 
-func TestConnectionWithoutHTTP2IsNoAnswer(t *testing.T) {
+func TestConnectionWithoutHTTP2IsNotAResponse(t *testing.T) {
 	listener := bufconn.Listen(1 << 10)
 	server := NewServer(ServerOptions{Host: &fakeHost{}, Runtime: nil})
 	ctx, cancel := context.WithCancel(t.Context())

@@ -62,7 +62,7 @@ func startServer(t *testing.T, o ServerOptions) (*Server, func(name string, offl
 	}
 }
 
-func TestGateJudgesOnlyTheCallsThatFencingAdmits(t *testing.T) {
+func TestGateChecksOnlyCallsThatFencingAdmits(t *testing.T) {
 	gate := &closedGate{}
 	_, connect := startServer(t, ServerOptions{Host: &fakeHost{facts: &host.Facts{}}, Gate: gate})
 	owner, raw := connect("node a", true)
@@ -128,7 +128,7 @@ func TestLocalBypassesFencingAndTheGateButNotThePolicy(t *testing.T) {
 	}
 }
 
-func TestOwnerIsConnectedWhileItCallsOrHasAStream(t *testing.T) {
+func TestOwnerIsConnectedDuringCallsAndStreams(t *testing.T) {
 	clk, watching := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), make(chan struct{})
 	server, connect := startServer(t, ServerOptions{Clock: clk, Host: &fakeHost{watch: func(ctx context.Context, _ func(host.PodsChanged) error) error {
 		close(watching)

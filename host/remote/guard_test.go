@@ -35,8 +35,8 @@ func (noPolicy) Volume(context.Context, host.Volume) (host.Volume, error) {
 	return host.Volume{}, errRefused
 }
 
-// TestWhatThePolicyRefusesNeverReachesTheMachine: there is nothing behind the guard that could be called.
-func TestWhatThePolicyRefusesNeverReachesTheMachine(t *testing.T) {
+// TestDeniedRequestsNeverReachTheHost: there is nothing behind the guard that could be called.
+func TestDeniedRequestsNeverReachTheHost(t *testing.T) {
 	var log bytes.Buffer
 	g := enforce.Guard{Policy: noPolicy{}, Log: ratelog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
 	runtime, machine := &runtimeForwarder{guard: g}, &service{guard: g}

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestHooksOfEveryKindCrossTheLink(t *testing.T) {
+func TestAllHookKindsRoundTrip(t *testing.T) {
 	base := host.HookRequest{PodUID: "u", ContainerID: "c", Kind: host.HookPostStart, Timeout: 1500 * time.Millisecond}
 	want := filled[host.HookResult](t)
 	fake := &fakeHost{hook: &want}
@@ -43,7 +43,7 @@ func TestHooksOfEveryKindCrossTheLink(t *testing.T) {
 	}
 }
 
-func TestHooksAndProbesHaveTheirTimeAndWhatTheAnswerTakes(t *testing.T) {
+func TestHookAndProbeDeadlinesIncludeAResponseMargin(t *testing.T) {
 	h := &deadlineHost{}
 	l := connect(t, h, nil)
 	for name, test := range map[string]struct {

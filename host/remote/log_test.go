@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestLogRequestsCrossTheLink(t *testing.T) {
+func TestLogRequestsRoundTrip(t *testing.T) {
 	fake := &fakeHost{}
 	l := connect(t, fake, nil)
 	for name, req := range map[string]host.LogRequest{
@@ -74,7 +74,7 @@ func TestLogArrivesCompleteAndInOrder(t *testing.T) {
 	}
 }
 
-func TestLineOfAFollowedLogArrivesAtOnce(t *testing.T) {
+func TestFollowedLogLineArrivesImmediately(t *testing.T) {
 	next := make(chan struct{})
 	fake := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 		for i := range 3 {
@@ -100,7 +100,7 @@ func TestLineOfAFollowedLogArrivesAtOnce(t *testing.T) {
 	}
 }
 
-func TestReaderThatGoesAwayEndsTheLogOnTheHost(t *testing.T) {
+func TestClosedReaderCancelsTheLogStreamOnTheHost(t *testing.T) {
 	ended := make(chan struct{}, 1)
 	fake := &fakeHost{readLog: func(ctx context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 		_, _ = io.WriteString(stdout, "x")
@@ -131,7 +131,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-func TestSlowReaderHoldsUpTheLogAndNothingElse(t *testing.T) {
+func TestSlowReaderBlocksOnlyItsLogStream(t *testing.T) {
 	var wrote int
 	ended := make(chan struct{})
 	fake := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
@@ -171,7 +171,7 @@ func TestSlowReaderHoldsUpTheLogAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestErrorInTheMiddleOfALogKeepsItsClassAndWhatCameBefore(t *testing.T) {
+func TestMidStreamLogErrorKeepsItsClassAndEarlierData(t *testing.T) {
 	fake := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 		_, _ = io.WriteString(stdout, "so far")
 		return fmt.Errorf("reading log file: %w", errdefs.ErrNotFound)

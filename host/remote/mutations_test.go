@@ -103,7 +103,7 @@ func (l *link) running(t *testing.T) float64 {
 	return sum
 }
 
-func TestEffectsOutliveTheirCallersAndAreJoinedByTheNext(t *testing.T) {
+func TestMutationsOutliveTheirCallersAndAreJoined(t *testing.T) {
 	for method := range effectCalls(nil) {
 		t.Run(method, func(t *testing.T) {
 			b := newSlowBackend()
@@ -134,7 +134,7 @@ func TestEffectsOutliveTheirCallersAndAreJoinedByTheNext(t *testing.T) {
 	}
 }
 
-func TestQuestionsEndWithTheirCallers(t *testing.T) {
+func TestReadOnlyCallsAreCancelledWithTheirCallers(t *testing.T) {
 	b := newSlowBackend()
 	l := connect(t, &fakeHost{}, startBackend(t, &b.backend))
 	runtime, images := runtimeapi.NewRuntimeServiceClient(l.conn), runtimeapi.NewImageServiceClient(l.conn)
@@ -156,7 +156,7 @@ func TestQuestionsEndWithTheirCallers(t *testing.T) {
 	}
 }
 
-func TestJoinedCallIsLeftByACallerWhoseTimeIsUp(t *testing.T) {
+func TestJoinedCallerReturnsAtItsDeadline(t *testing.T) {
 	b := newSlowBackend()
 	l := connect(t, &fakeHost{}, startBackend(t, &b.backend))
 	runtime := runtimeapi.NewRuntimeServiceClient(l.conn)
@@ -176,7 +176,7 @@ func TestJoinedCallIsLeftByACallerWhoseTimeIsUp(t *testing.T) {
 	}
 }
 
-func TestDifferentEffectsDoNotJoin(t *testing.T) {
+func TestDifferentMutationsAreNotJoined(t *testing.T) {
 	b := newSlowBackend()
 	l := connect(t, &fakeHost{}, startBackend(t, &b.backend))
 	runtime := runtimeapi.NewRuntimeServiceClient(l.conn)
@@ -206,7 +206,7 @@ func TestDifferentEffectsDoNotJoin(t *testing.T) {
 	wg.Wait()
 }
 
-func TestServerThatStopsEndsItsEffects(t *testing.T) {
+func TestServerStopCancelsMutations(t *testing.T) {
 	b := newSlowBackend()
 	l := connect(t, &fakeHost{}, startBackend(t, &b.backend))
 	runtime := runtimeapi.NewRuntimeServiceClient(l.conn)
@@ -223,7 +223,7 @@ func TestServerThatStopsEndsItsEffects(t *testing.T) {
 	eventually(t, "the call is cancelled", func() bool { _, n := b.counts("StartContainer"); return n == 1 })
 }
 
-func TestNoEffectBeginsAfterTheServerHasStopped(t *testing.T) {
+func TestNoMutationStartsAfterServerStop(t *testing.T) {
 	e := newMutations(clock.RealClock{})
 	e.stop(t.Context())
 	_, err := perform(t.Context(), e, "k", &runtimeapi.StartContainerRequest{},
@@ -235,8 +235,8 @@ func TestNoEffectBeginsAfterTheServerHasStopped(t *testing.T) {
 	}
 }
 
-// TestPullGoesOnForAWhileWithoutCallers: a link that was lost is back soon, and whoever asks again joins the pull.
-func TestPullGoesOnForAWhileWithoutCallers(t *testing.T) {
+// TestPullContinuesForAGracePeriodWithoutCallers: a link that was lost is back soon, and whoever asks again joins the pull.
+func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newMutations(clock.RealClock{})
 		release, begun, asked := make(chan struct{}), 0, 0

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-func TestServersOfGRPCAreRecognizedAndOthersQuoted(t *testing.T) {
+func TestPrefaceRecognizesGRPCServersAndQuotesOthers(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

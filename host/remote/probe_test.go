@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 )
 
-func TestProbesOfEveryKindAndOutcomeCrossTheLink(t *testing.T) {
+func TestAllProbeKindsAndOutcomesRoundTrip(t *testing.T) {
 	http, tcp, rpc := filled[host.HTTPRequest](t), filled[host.TCPRequest](t), filled[host.GRPCRequest](t)
 	plain := rpc
 	plain.TLS = false
@@ -46,7 +46,7 @@ func TestProbesOfEveryKindAndOutcomeCrossTheLink(t *testing.T) {
 	}
 }
 
-func TestLostLinkIsNeverTheResultOfAProbe(t *testing.T) {
+func TestLinkLossIsNeverAProbeResult(t *testing.T) {
 	h := &stuckProbeHost{begun: make(chan struct{})}
 	l := connect(t, h, nil)
 	go func() { <-h.begun; l.cut() }()
@@ -71,7 +71,7 @@ func (h *stuckProbeHost) Probe(ctx context.Context, _ host.ProbeRequest) (*host.
 	return nil, ctx.Err()
 }
 
-func TestOutcomeThatIsNotKnownDoesNotCountAgainstTheProgram(t *testing.T) {
+func TestProbeUnknownResultIsNotAFailure(t *testing.T) {
 	for _, outcome := range []hostpb.ProbeOutcome{hostpb.ProbeOutcome_PROBE_OUTCOME_UNSPECIFIED, 99} {
 		c := &client{host: oddHost{outcome: outcome}}
 		if got, err := c.Probe(t.Context(), host.ProbeRequest{Timeout: time.Second}); got != nil || !errdefs.IsNotImplemented(err) {
@@ -90,7 +90,7 @@ func (h oddHost) Probe(context.Context, *hostpb.ProbeRequest, ...grpc.CallOption
 	return &hostpb.ProbeResponse{Outcome: h.outcome}, nil
 }
 
-func TestOlderHostSaysThatItCannot(t *testing.T) {
+func TestOlderHostReportsProbesAsUnsupported(t *testing.T) {
 	older := &backend{answer: func(method string, _ grpc.ServerStream) error {
 		return status.Errorf(codes.Unimplemented, "unknown method %s", method)
 	}}

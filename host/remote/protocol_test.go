@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 )
 
-func TestHeaderTellsWhatIsSpoken(t *testing.T) {
+func TestProtocolRangeIsReadFromTheHeader(t *testing.T) {
 	for header, want := range map[string]protocolRange{
 		protocolRange{"v1.2.3", 2, 5}.header():                  {"v1.2.3", 2, 5},
 		protocolRange{"v1\r\n\x00é", 1, 1}.header():             {"v1    ", 1, 1},
@@ -115,7 +115,7 @@ func (h *harbour) node(t *testing.T, protocols protocolRange) (host.Host, *told)
 	return NewClient(conn, ClientOptions{}), heard
 }
 
-func TestEndsThatSpeakNothingInCommonRefuseEachOtherWithTheRemedy(t *testing.T) {
+func TestDisjointProtocolRangesAreRejectedWithARemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
 		node, host protocolRange // the zero host is a former one
 		want       []string
@@ -168,7 +168,7 @@ func TestEndsThatSpeakNothingInCommonRefuseEachOtherWithTheRemedy(t *testing.T) 
 }
 
 // A node that does not negotiate is one that is too old to.
-func TestHostRefusesANodeThatIsTooOldToKnowBetter(t *testing.T) {
+func TestHostRejectsANodeWithoutVersionNegotiation(t *testing.T) {
 	h := &harbour{}
 	h.serve(t, protocolRange{"v5", 2, 4})
 	conn, err := NewConn(ConnOptions{Name: "host test", Local: true, Dial: func(ctx context.Context) (net.Conn, error) { return h.listener.Load().DialContext(ctx) }})
@@ -188,7 +188,7 @@ func TestHostRefusesANodeThatIsTooOldToKnowBetter(t *testing.T) {
 	}
 }
 
-func TestReplacedHostIsAskedAnew(t *testing.T) {
+func TestProtocolIsRenegotiatedWithAReplacedHost(t *testing.T) {
 	h := &harbour{}
 	stop := h.serve(t, protocolRange{"v1", 1, 1})
 	node, heard := h.node(t, protocolRange{"v5", 2, 3})

@@ -77,7 +77,7 @@ func filled[T any](t *testing.T) T {
 	return out
 }
 
-func TestEveryFieldOfFactsCrossesTheLink(t *testing.T) {
+func TestAllFactsFieldsRoundTrip(t *testing.T) {
 	want := filled[host.Facts](t)
 	l := connect(t, &fakeHost{facts: &want}, nil)
 	got, err := l.client.Facts(t.Context())
@@ -86,7 +86,7 @@ func TestEveryFieldOfFactsCrossesTheLink(t *testing.T) {
 	}
 }
 
-func TestArgumentsAndAnswersCrossTheLink(t *testing.T) {
+func TestRequestsAndResponsesRoundTrip(t *testing.T) {
 	pod := host.Pod{UID: "u", Namespace: "n", Name: "p"}
 	cgroup := host.PodCgroup{UID: "u", Class: v1.PodQOSBurstable, Resources: filled[host.CgroupResources](t)}
 	hookRequest := host.HookRequest{PodUID: "u", ContainerID: "c", Kind: "preStop", Command: []string{"a", "b c"}, Timeout: 1500 * time.Millisecond}
@@ -159,7 +159,7 @@ func TestArgumentsAndAnswersCrossTheLink(t *testing.T) {
 	}
 }
 
-func TestHelloTellsVersionAndTime(t *testing.T) {
+func TestHelloReportsVersionAndTime(t *testing.T) {
 	l := connect(t, &fakeHost{}, nil)
 	resp, err := hostpb.NewHostServiceClient(l.conn).Hello(t.Context(), &hostpb.HelloRequest{Version: "v1"})
 	if err != nil {
@@ -230,7 +230,7 @@ func TestErrorClassesSurviveTheLink(t *testing.T) {
 	}
 }
 
-func TestCancelledCallIsTheCallersDoingAndACutOneIsNot(t *testing.T) {
+func TestCancellationIsDistinctFromLinkLoss(t *testing.T) {
 	begun := make(chan struct{})
 	h := &blockingHost{begun: begun}
 	l := connect(t, h, nil)
@@ -262,7 +262,7 @@ type panickingHost struct{ fakeHost }
 
 func (*panickingHost) Facts(context.Context) (*host.Facts, error) { panic("oops") }
 
-func TestPanicEndsOnlyItsCall(t *testing.T) {
+func TestPanicFailsOnlyItsCall(t *testing.T) {
 	l := connect(t, &panickingHost{}, nil)
 	if _, err := l.client.Facts(t.Context()); !errdefs.IsInternal(err) {
 		t.Errorf("got %v", err)
@@ -289,7 +289,7 @@ tombolo_host_calls_total{code="NotFound",method="ReadTail",service="tombolo.host
 	}
 }
 
-func TestVolumeOfAnUnknownKindIsNotIgnored(t *testing.T) {
+func TestUnknownVolumeKindIsNotIgnored(t *testing.T) {
 	l := connect(t, &fakeHost{}, nil)
 	_, err := call(t.Context(), callTimeout, hostpb.NewHostServiceClient(l.conn).EnsureVolume, &hostpb.EnsureVolumeRequest{Uid: "u", Name: "v"})
 	if !errdefs.IsNotImplemented(err) || !strings.Contains(err.Error(), `volume "v"`) {

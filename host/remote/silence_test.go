@@ -121,7 +121,7 @@ func requireAbout(t *testing.T, what string, got, want time.Duration) {
 	}
 }
 
-func TestSilenceFailsCallsButKeepsDataStreams(t *testing.T) {
+func TestIdleTimeoutFailsCallsButKeepsDataStreams(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		l, ctx := newCutLink(t, ConnOptions{}), t.Context()
 		list := func() error { _, err := l.client.ListPods(ctx); return err }
@@ -177,7 +177,7 @@ func TestNodeSetsTheTimeoutOfBothEnds(t *testing.T) {
 }
 
 // A local client announces no timeout, like a node of an older version.
-func TestHostClosesASilentConnectionWithoutAnAnnouncedTimeout(t *testing.T) {
+func TestHostClosesAnIdleConnectionWithoutAnAnnouncedTimeout(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Local: true})
 		l.followLog(t.Context())

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestWatchedPodsCrossTheLinkInOrder(t *testing.T) {
+func TestWatchDeliversPodsInOrder(t *testing.T) {
 	want := []host.PodsChanged{
 		{UIDs: []types.UID{"a", "b"}, Digests: []uint64{math.MaxUint64, 0}, Digest: math.MaxUint64}, {Digest: 0},
 		{UIDs: []types.UID{"c"}, Digest: 1}, // of a host that tells no digests of pods
@@ -60,7 +60,7 @@ func endlessWatch(ended chan<- struct{}) *fakeHost {
 	}}
 }
 
-func TestWatchEndsOnBothSides(t *testing.T) {
+func TestWatchTerminatesOnBothSides(t *testing.T) {
 	ended := make(chan struct{}, 1)
 	l := connect(t, endlessWatch(ended), nil)
 	broken := errors.New("broken")

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestAnswerThatWasLostIsGivenAgainForTheSameKeyOnly(t *testing.T) {
+func TestLostJoinResponseIsReplayedOnlyForTheSameKey(t *testing.T) {
 	l, clk := testStore(t)
 	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	token := create(t, l)
@@ -59,7 +59,7 @@ func TestAnswerThatWasLostIsGivenAgainForTheSameKeyOnly(t *testing.T) {
 	}
 }
 
-func TestStrangersLearnNothingAndCostLittle(t *testing.T) {
+func TestUnauthenticatedRequestsLeakNothingAndAreCheap(t *testing.T) {
 	l, _ := testStore(t)
 	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	for name, asked := range map[string]joinproto.Request{
@@ -80,7 +80,7 @@ func TestStrangersLearnNothingAndCostLittle(t *testing.T) {
 	}
 }
 
-func TestRenewalsWithoutEndDoNotMakeTheStoreLarge(t *testing.T) {
+func TestRepeatedRenewalsKeepTheStoreBounded(t *testing.T) {
 	l, _ := testStore(t)
 	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	cert, err := l.join(t, create(t, l), "")
@@ -118,7 +118,7 @@ func TestRenewalsWithoutEndDoNotMakeTheStoreLarge(t *testing.T) {
 	}
 }
 
-func TestClockThatIsWrongForAWhileLocksNobodyOut(t *testing.T) {
+func TestTemporaryClockSkewCausesNoLockout(t *testing.T) {
 	l, clk := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
@@ -136,7 +136,7 @@ func TestClockThatIsWrongForAWhileLocksNobodyOut(t *testing.T) {
 	}
 }
 
-func TestLastCertificatesOfAnAuthorityEndWithIt(t *testing.T) {
+func TestCertificatesDoNotOutliveTheirCA(t *testing.T) {
 	l, clk := testStore(t)
 	clk.Step(caValidity - 10*time.Minute)
 	cert, err := l.join(t, create(t, l), "")
@@ -145,7 +145,7 @@ func TestLastCertificatesOfAnAuthorityEndWithIt(t *testing.T) {
 	}
 }
 
-func TestRenewerRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
+func TestRenewerRenewsPeriodicallyDespiteClockSkew(t *testing.T) {
 	for name, skew := range map[string]time.Duration{"behind": -40 * 24 * time.Hour, "ahead": 25 * 24 * time.Hour, "far ahead": 4000 * 24 * time.Hour} {
 		dir := t.TempDir()
 		bubble.Test(t, func(t *testing.T) {
@@ -175,7 +175,7 @@ func TestRenewerRenewsNowAndThenWhateverTheClockSays(t *testing.T) {
 	}
 }
 
-func TestReasonsForTheHostAreTold(t *testing.T) {
+func TestRejectionReasonsAreReportedToTheHost(t *testing.T) {
 	for err, told := range map[error]bool{
 		fmt.Errorf("%w, long ago", errUsedToken): true, errNameMismatch: true, errRevoked: true, errNoCredential: true, errors.New("disk full"): false, context.Canceled: false,
 	} {

@@ -31,7 +31,7 @@ func testFiles(t *testing.T) (Files, *pki.CA) {
 	return Files{Dir: filepath.Join(t.TempDir(), "link"), Clock: clock.RealClock{}}, ca
 }
 
-func TestKeyIsTheSameUntilItsCertificateIsKept(t *testing.T) {
+func TestKeyIsReusedUntilItsCertificateIsStored(t *testing.T) {
 	files, ca := testFiles(t)
 	wish := func() []byte {
 		t.Helper()
@@ -65,7 +65,7 @@ func TestKeyIsTheSameUntilItsCertificateIsKept(t *testing.T) {
 	}
 }
 
-func TestNoMomentExistsInWhichCertificateAndKeyDoNotFit(t *testing.T) {
+func TestCertificateAndKeyAreReplacedAtomically(t *testing.T) {
 	files, ca := testFiles(t)
 	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
@@ -95,7 +95,7 @@ func TestNoMomentExistsInWhichCertificateAndKeyDoNotFit(t *testing.T) {
 	}
 }
 
-func TestRenewalDoesNotReplaceWhatTheHostJoinedWithMeanwhile(t *testing.T) {
+func TestRenewalDoesNotOverwriteAConcurrentJoin(t *testing.T) {
 	files, ca := testFiles(t)
 	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
@@ -120,7 +120,7 @@ func TestRenewalDoesNotReplaceWhatTheHostJoinedWithMeanwhile(t *testing.T) {
 	}
 }
 
-func TestLockThatIsNotGivenBackIsNamed(t *testing.T) {
+func TestHeldLockIsNamedInTheError(t *testing.T) {
 	l, _ := testStore(t)
 	l.clock = clock.RealClock{}
 	path := filepath.Join(l.dir, lockFile)
@@ -143,7 +143,7 @@ func TestLockThatIsNotGivenBackIsNamed(t *testing.T) {
 	create(t, l)
 }
 
-func TestAnswerIsTakenByAHostWhoseClockIsBehind(t *testing.T) {
+func TestJoinResponseIsAcceptedWithASlowHostClock(t *testing.T) {
 	_, ca := testFiles(t)
 	key := newKey(t)
 	asked, err := pki.ParseRequest(requestFor(t, key, ""))
@@ -171,7 +171,7 @@ func TestAnswerIsTakenByAHostWhoseClockIsBehind(t *testing.T) {
 	}
 }
 
-func TestTokenThatWasUsedIsNotDeleted(t *testing.T) {
+func TestUsedTokenCannotBeDeleted(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	if _, err := l.join(t, token, ""); err != nil {
@@ -182,7 +182,7 @@ func TestTokenThatWasUsedIsNotDeleted(t *testing.T) {
 	}
 }
 
-func TestHostKnowsWhetherItHasJoinedWithAToken(t *testing.T) {
+func TestHostRecordsWhichTokenItJoinedWith(t *testing.T) {
 	files, ca := testFiles(t)
 	token, err := NewToken(ca.Certificate())
 	if err != nil {

@@ -42,7 +42,7 @@ func issuedAt(t *testing.T, ca *pki.CA, from time.Time, validity time.Duration) 
 	return &Identity{Authority: ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Name: "edge-1", NotAfter: cert.NotAfter}
 }
 
-func TestRenewerRenewsWhenAThirdIsLeftAndTriesAgainAfterAFailure(t *testing.T) {
+func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
@@ -107,7 +107,7 @@ type jumping struct {
 
 func (j jumping) Now() time.Time { return j.RealClock.Now().Add(time.Duration(j.by.Load())) }
 
-func TestRenewerNoticesThatTheClockWasPutForward(t *testing.T) {
+func TestRenewerDetectsAForwardClockJump(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
@@ -154,7 +154,7 @@ func TestRenewerNoticesThatTheClockWasPutForward(t *testing.T) {
 	})
 }
 
-func TestHostThatHasNotJoinedIsToldSo(t *testing.T) {
+func TestUnjoinedHostGetsANotJoinedError(t *testing.T) {
 	if _, err := (Files{Dir: t.TempDir()}).Leaf(); !errdefs.IsNotFound(err) || !strings.Contains(err.Error(), "has not joined a node") {
 		t.Errorf("got %v", err)
 	}

@@ -73,7 +73,7 @@ func create(t *testing.T, l *Store) Token {
 	return token
 }
 
-func TestStoreIsMadeOnceAndReadableOnlyByItsOwner(t *testing.T) {
+func TestStoreIsCreatedOnceWithOwnerOnlyPermissions(t *testing.T) {
 	l, clk := testStore(t)
 	ca, cert, key := NodeFiles(l.dir, "edge-1")
 	before, err := os.ReadFile(ca)
@@ -99,7 +99,7 @@ func TestStoreIsMadeOnceAndReadableOnlyByItsOwner(t *testing.T) {
 	}
 }
 
-func TestTokenIsGoodForOneCertificateOfTheNodesOwnHost(t *testing.T) {
+func TestTokenIssuesOneCertificateForTheNodesHost(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	if _, err := l.join(t, token, "edge-2"); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
@@ -122,7 +122,7 @@ func TestTokenIsGoodForOneCertificateOfTheNodesOwnHost(t *testing.T) {
 	}
 }
 
-func TestTokensThatAreWrongExpiredOrDeletedAreRefused(t *testing.T) {
+func TestInvalidExpiredAndDeletedTokensAreRejected(t *testing.T) {
 	l, clk := testStore(t)
 	good, forged := create(t, l), create(t, l)
 	forged.secret[0]++
@@ -151,7 +151,7 @@ func TestTokensThatAreWrongExpiredOrDeletedAreRefused(t *testing.T) {
 	}
 }
 
-func TestTokenThatManyUseAtOnceIsGoodForOne(t *testing.T) {
+func TestConcurrentTokenUseSucceedsOnce(t *testing.T) {
 	l, _ := testStore(t)
 	l.clock = clock.RealClock{} // they wait for each other
 	token := create(t, l)
@@ -225,7 +225,7 @@ func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
 	}
 }
 
-func TestRevocationEndsWhatTheHostHas(t *testing.T) {
+func TestRevocationInvalidatesExistingConnections(t *testing.T) {
 	l, _ := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
@@ -246,7 +246,7 @@ func TestRevocationEndsWhatTheHostHas(t *testing.T) {
 	}
 }
 
-func TestRenewalIsForTheSameNameAndNeedsACertificate(t *testing.T) {
+func TestRenewalRequiresACertificateAndKeepsTheName(t *testing.T) {
 	l, _ := testStore(t)
 	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
 	cert, err := l.join(t, create(t, l), "")
@@ -277,7 +277,7 @@ func TestCertificateOfAnotherHostIsNotRenewed(t *testing.T) {
 	}
 }
 
-func TestRequestsThatProveNothingAreRefused(t *testing.T) {
+func TestInvalidCSRsAreRejectedWithoutConsumingTheToken(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	for _, asked := range [][]byte{nil, []byte("x"), request(t, "")[:200]} {
@@ -291,7 +291,7 @@ func TestRequestsThatProveNothingAreRefused(t *testing.T) {
 	}
 }
 
-func TestStoreThatCannotBeReadRefusesEverybody(t *testing.T) {
+func TestUnreadableStoreRejectsAllRequests(t *testing.T) {
 	l, _ := testStore(t)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
@@ -308,7 +308,7 @@ func TestStoreThatCannotBeReadRefusesEverybody(t *testing.T) {
 	}
 }
 
-func FuzzReceiveQuestion(f *testing.F) {
+func FuzzReceiveRequest(f *testing.F) {
 	seed, err := json.Marshal(joinproto.Request{TokenID: "a", Secret: []byte("b"), Request: []byte("c")})
 	if err != nil {
 		f.Fatal(err)
@@ -323,7 +323,7 @@ func FuzzReceiveQuestion(f *testing.F) {
 	})
 }
 
-func TestMessageThatIsTooLongIsRefused(t *testing.T) {
+func TestOversizedMessageIsRejected(t *testing.T) {
 	var asked joinproto.Request
 	err := joinproto.Receive(strings.NewReader(`{"request":"`+strings.Repeat("A", joinproto.MaxMessage)+`"}`), &asked)
 	if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "more than") {
@@ -331,7 +331,7 @@ func TestMessageThatIsTooLongIsRefused(t *testing.T) {
 	}
 }
 
-func TestDamagedDirectoryIsNamedWithTheRemedy(t *testing.T) {
+func TestCorruptDirectoryErrorIncludesARemedy(t *testing.T) {
 	for _, name := range []string{storeFile, "ca.crt", "ca.key"} {
 		l, _ := testStore(t)
 		if err := os.Truncate(filepath.Join(l.dir, name), 10); err != nil {
@@ -343,7 +343,7 @@ func TestDamagedDirectoryIsNamedWithTheRemedy(t *testing.T) {
 	}
 }
 
-func TestDirectoryWithKeysOfOthersIsLeftAlone(t *testing.T) {
+func TestDirectoryWithForeignKeysIsNotModified(t *testing.T) {
 	dir := t.TempDir()
 	life := pki.Lifetime{From: time.Now(), Validity: time.Hour}
 	if _, err := pki.NewStore(dir, false).Init("company", life); err != nil {

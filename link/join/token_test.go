@@ -30,7 +30,7 @@ func testToken(t testing.TB) Token {
 	return token
 }
 
-func TestTokenIsReadBackAndDoesNotPrintItsSecret(t *testing.T) {
+func TestTokenRoundTripsAndRedactsItsSecret(t *testing.T) {
 	token := testToken(t)
 	again, err := ParseToken(token.Text())
 	if err != nil || again != token {
@@ -49,7 +49,7 @@ func TestTokenIsReadBackAndDoesNotPrintItsSecret(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoTokenIsRefusedWithoutShowingIt(t *testing.T) {
+func TestMalformedTokenIsRejectedWithoutEchoingIt(t *testing.T) {
 	token := testToken(t)
 	text := token.Text()
 	for _, wrong := range []string{"", "x", text[:len(text)-1], text + "A", text + ".more", "tombolo2" + text[8:], strings.ReplaceAll(text, ".", "-"), text + "=", " " + text} {
@@ -76,7 +76,7 @@ func FuzzParseToken(f *testing.F) {
 	})
 }
 
-func TestIDOfATokenIsFoundAndItsSecretIsNotShown(t *testing.T) {
+func TestTokenIDIsExtractedWithoutExposingTheSecret(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	text := token.Text()

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-func TestKeysThatEverybodyMayUseAreFound(t *testing.T) {
+func TestWorldAccessibleKeysAreDetected(t *testing.T) {
 	dir := t.TempDir()
 	key := filepath.Join(dir, "tls.key")
 	if err := os.WriteFile(key, nil, 0o600); err != nil {
@@ -34,8 +34,8 @@ func TestKeysThatEverybodyMayUseAreFound(t *testing.T) {
 	}
 }
 
-// TestKeyOfASecretIsNotExposed: as the kubelet makes the volume, with its default mode.
-func TestKeyOfASecretIsNotExposed(t *testing.T) {
+// TestKeyMountedFromASecretIsNotExposed: as the kubelet makes the volume, with its default mode.
+func TestKeyMountedFromASecretIsNotExposed(t *testing.T) {
 	volume := t.TempDir()
 	dated := filepath.Join(volume, "..2026_01_02_03_04_05.123456789")
 	if err := os.Mkdir(dated, 0o755); err != nil {

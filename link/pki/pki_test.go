@@ -58,7 +58,7 @@ func verify(a *CA, cert *x509.Certificate, usage x509.ExtKeyUsage, name string) 
 	return err
 }
 
-func TestHostCertificateServesAtItsAddressesAndCannotCall(t *testing.T) {
+func TestHostCertificateIsServerOnlyForItsAddresses(t *testing.T) {
 	a := newTestAuthority(t)
 	pair, err := a.IssueHost("edge-1", []string{"10.1.2.3", "edge-1.example.com", "fd00::1"}, testLife)
 	if err != nil {
@@ -81,7 +81,7 @@ func TestHostCertificateServesAtItsAddressesAndCannotCall(t *testing.T) {
 	}
 }
 
-func TestNodeCertificateCallsAndCannotServe(t *testing.T) {
+func TestNodeCertificateIsClientOnly(t *testing.T) {
 	a := newTestAuthority(t)
 	pair, err := a.IssueNode("node-1", testLife)
 	if err != nil {
@@ -99,7 +99,7 @@ func TestNodeCertificateCallsAndCannotServe(t *testing.T) {
 	}
 }
 
-func TestCertificateIsValidOnMachinesWhoseClockIsBehind(t *testing.T) {
+func TestCertificateIsBackdatedForClockSkew(t *testing.T) {
 	pair, err := newTestAuthority(t).IssueNode("n", testLife)
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +124,7 @@ func TestIssuedCertificateCannotSignOthers(t *testing.T) {
 	}
 }
 
-func TestBadRequestsAreRefusedByName(t *testing.T) {
+func TestInvalidRequestsAreRejectedByName(t *testing.T) {
 	a := newTestAuthority(t)
 	other := newTestAuthority(t)
 	for name, test := range map[string]struct {
@@ -156,7 +156,7 @@ func TestBadRequestsAreRefusedByName(t *testing.T) {
 	}
 }
 
-func TestStoreWritesPrivateFilesThatBelongTogether(t *testing.T) {
+func TestStoreWritesMatchingPrivateFiles(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "pki")
 	s := NewStore(dir, false)
 	if _, err := s.Init("test", testLife); err != nil {
@@ -201,7 +201,7 @@ func TestStoreWritesPrivateFilesThatBelongTogether(t *testing.T) {
 	}
 }
 
-func TestStoreRefusesToReplaceFilesUnlessTold(t *testing.T) {
+func TestStoreOverwritesFilesOnlyWhenForced(t *testing.T) {
 	dir := t.TempDir()
 	s := NewStore(dir, false)
 	if _, err := s.Init("test", testLife); err != nil {
@@ -225,7 +225,7 @@ func TestStoreRefusesToReplaceFilesUnlessTold(t *testing.T) {
 	}
 }
 
-func TestAKeyIsReplacedOnlyTogetherWithItsCertificate(t *testing.T) {
+func TestKeyIsReplacedOnlyWithItsCertificate(t *testing.T) {
 	dir := t.TempDir()
 	s := NewStore(dir, true)
 	if _, err := s.Init("test", testLife); err != nil {
@@ -251,7 +251,7 @@ func TestAKeyIsReplacedOnlyTogetherWithItsCertificate(t *testing.T) {
 	}
 }
 
-func TestIssuingWithoutAnAuthorityIsNotFound(t *testing.T) {
+func TestIssueWithoutACAIsNotFound(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := NewStore(dir, false).IssueNode("n", testLife); !errdefs.IsNotFound(err) || !strings.Contains(err.Error(), dir) {
 		t.Errorf("got %v", err)
@@ -273,7 +273,7 @@ func FuzzParseAuthority(f *testing.F) {
 	})
 }
 
-func TestFileThatRootReplacesKeepsItsOwner(t *testing.T) {
+func TestFileReplacedByRootKeepsItsOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can give a file away")
 	}
@@ -296,7 +296,7 @@ func TestFileThatRootReplacesKeepsItsOwner(t *testing.T) {
 	}
 }
 
-func TestKeyThatWouldTakeLongToCheckIsRefusedByItsKind(t *testing.T) {
+func TestExpensiveKeyIsRejectedBeforeSignatureVerification(t *testing.T) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
@@ -312,8 +312,8 @@ func TestKeyThatWouldTakeLongToCheckIsRefusedByItsKind(t *testing.T) {
 	}
 }
 
-// TestWhatAKilledProcessLeftIsRemoved: it may be a key.
-func TestWhatAKilledProcessLeftIsRemoved(t *testing.T) {
+// TestLeftoversOfAKilledProcessAreRemoved: it may be a key.
+func TestLeftoversOfAKilledProcessAreRemoved(t *testing.T) {
 	for name, write := range map[string]func(dir string) error{
 		"store": func(dir string) error {
 			_, err := NewStore(dir, false).Init("test", Lifetime{From: time.Now(), Validity: time.Hour})
@@ -340,8 +340,8 @@ func TestWhatAKilledProcessLeftIsRemoved(t *testing.T) {
 	}
 }
 
-// TestWritersOfOneDirectoryWaitForEachOther: none removes what another one is about to rename.
-func TestWritersOfOneDirectoryWaitForEachOther(t *testing.T) {
+// TestWritersOfOneDirectoryAreSerialized: none removes what another one is about to rename.
+func TestWritersOfOneDirectoryAreSerialized(t *testing.T) {
 	dir := t.TempDir()
 	var wg sync.WaitGroup
 	for i := range 8 {

@@ -14,7 +14,7 @@ import (
 	"github.com/containerd/errdefs"
 )
 
-func TestAuthoritiesAreReadAndWhatIsNoneIsRefusedWithTheRemedy(t *testing.T) {
+func TestReadCAsRejectsInvalidFilesWithARemedy(t *testing.T) {
 	life := Lifetime{From: time.Now(), Validity: time.Hour}
 	authority, err := NewCA("test", life)
 	if err != nil {
@@ -53,7 +53,7 @@ func TestAuthoritiesAreReadAndWhatIsNoneIsRefusedWithTheRemedy(t *testing.T) {
 	}
 }
 
-func TestBothFilesOfAPairAreNamedAtOnce(t *testing.T) {
+func TestKeyPairErrorNamesBothFiles(t *testing.T) {
 	dir := t.TempDir()
 	_, err := ReadPair(NamedFile{"--cert", filepath.Join(dir, "a")}, NamedFile{"--key", dir})
 	if err == nil || !strings.Contains(err.Error(), "reading --cert: ") || !strings.Contains(err.Error(), "reading --key: ") {

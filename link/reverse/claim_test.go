@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestNameIsYieldedToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
+func TestNameYieldsToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
 	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	held := claim{hostID: "a", issued: noon}
 	for name, tc := range map[string]struct {
@@ -35,7 +35,7 @@ func TestNameIsYieldedToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
 	}
 }
 
-func TestNameIsThatOfTheCertificate(t *testing.T) {
+func TestNameComesFromTheCertificate(t *testing.T) {
 	for name, tc := range map[string]struct {
 		cert *x509.Certificate
 		want string

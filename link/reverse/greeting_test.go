@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-func TestGreetingSaysWhetherTheHostIsWelcomeAndNothingBeyondItIsRead(t *testing.T) {
+func TestGreetingReportsAcceptanceAndIsNotOverread(t *testing.T) {
 	var buf bytes.Buffer
 	if err := greet(&buf, nil); err != nil {
 		t.Fatal(err)
@@ -37,7 +37,7 @@ func TestGreetingSaysWhetherTheHostIsWelcomeAndNothingBeyondItIsRead(t *testing.
 	}
 }
 
-func TestGreetingOfSomethingElseIsAnError(t *testing.T) {
+func TestForeignGreetingIsAnError(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "closed the connection without a greeting",
 		"tombolo-node 1 welc":      "closed the connection without a greeting",

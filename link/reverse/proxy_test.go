@@ -68,7 +68,7 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "tcp", address)
 }
 
-func TestProxyIsAskedForATunnel(t *testing.T) {
+func TestProxyReceivesACONNECTRequest(t *testing.T) {
 	proxy := fakeProxy(t, func(r *http.Request, conn net.Conn) {
 		if user, password, ok := parseBasic(r); r.Method != http.MethodConnect || r.RequestURI != "node.example.com:8470" || r.Host != "node.example.com:8470" || !ok || user != "u" || password != "p" {
 			t.Errorf("%+v", r)
@@ -95,7 +95,7 @@ func parseBasic(r *http.Request) (user, password string, ok bool) {
 	return r.BasicAuth()
 }
 
-func TestProxyThatRefusesIsNamedWithARemedyButNotItsPassword(t *testing.T) {
+func TestProxyRejectionHasARemedyAndHidesThePassword(t *testing.T) {
 	for answer, want := range map[string]string{
 		"HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n": `rejected the credentials of user "u" (407)`,
 		"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n":                  `rejected the credentials of user "u" (401)`,
@@ -119,7 +119,7 @@ func TestProxyThatRefusesIsNamedWithARemedyButNotItsPassword(t *testing.T) {
 	}
 }
 
-func TestProxyThatWantsAUserAsksForOne(t *testing.T) {
+func TestProxyAuthRequiredErrorRequestsCredentials(t *testing.T) {
 	proxy := fakeProxy(t, func(_ *http.Request, conn net.Conn) {
 		_, _ = io.WriteString(conn, "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n")
 	})
@@ -129,7 +129,7 @@ func TestProxyThatWantsAUserAsksForOne(t *testing.T) {
 	}
 }
 
-func TestProxyThatDoesNotAnswerEndsWithTheContext(t *testing.T) {
+func TestUnresponsiveProxyHonorsContextCancellation(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	proxy := fakeProxy(t, func(_ *http.Request, conn net.Conn) {
 		cancel()

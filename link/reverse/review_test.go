@@ -95,7 +95,7 @@ func (r *review) after(t *testing.T, pass time.Duration) error {
 	return err
 }
 
-func TestConnectionOutlivesItsCertificateIfThatWasRenewed(t *testing.T) {
+func TestConnectionOutlivesItsCertificateAfterRenewal(t *testing.T) {
 	renewed := time.Now().Add(2 * time.Hour)
 	asked := make(chan string, 10)
 	var unreadable atomic.Bool
@@ -124,7 +124,7 @@ func TestConnectionOutlivesItsCertificateIfThatWasRenewed(t *testing.T) {
 	}
 }
 
-func TestConnectionOfARevokedHostEnds(t *testing.T) {
+func TestRevokedHostConnectionIsClosed(t *testing.T) {
 	r := newReview(t, func(string) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("gone: %w", errdefs.ErrPermissionDenied)
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-func TestPeerIsBelievedByAClockThatIsCertainlyWrong(t *testing.T) {
+func TestPeerIsTrustedWhenTheLocalClockIsClearlyWrong(t *testing.T) {
 	now, year := time.Now(), 365*24*time.Hour
 	for name, tc := range map[string]struct {
 		own, peer time.Time // when the certificates began

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 )
 
-func TestExcerptLeavesTheBeginningAndTheEnd(t *testing.T) {
+func TestExcerptKeepsPrefixAndSuffix(t *testing.T) {
 	got := Excerpt("dialing x: " + strings.Repeat("ü", 100_000) + "\nand not for 192.0.2.1")
 	if !strings.HasPrefix(got, "dialing x: üü") || !strings.HasSuffix(got, "ü and not for 192.0.2.1") || !strings.Contains(got, " … ") ||
 		len(got) > maxExcerpt || !utf8.ValidString(got) {
@@ -23,7 +23,7 @@ func TestExcerptLeavesTheBeginningAndTheEnd(t *testing.T) {
 	}
 }
 
-func TestErrorInOtherWordsIsTheSameError(t *testing.T) {
+func TestSanitizedErrorKeepsItsIdentity(t *testing.T) {
 	long := fmt.Errorf("%s: %w", strings.Repeat("x", 100_000), io.ErrUnexpectedEOF)
 	for clean, got := range map[string]error{"short": ShortError(long), "excerpt": ExcerptError(long)} {
 		if !errors.Is(got, io.ErrUnexpectedEOF) || len(got.Error()) > maxExcerpt {

@@ -8,20 +8,20 @@ import (
 	"testing"
 )
 
-func TestPrintableLeavesNothingThatEndsALineOrMovesACursor(t *testing.T) {
+func TestPrintableRemovesNewlinesAndCursorControls(t *testing.T) {
 	const want = "über [31m red  end "
 	if got := Printable("über\x1b[31m red\r\nend\u2028"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
 
-func TestASCIILeavesWhatAHeaderMayHave(t *testing.T) {
+func TestASCIIKeepsValidHeaderCharacters(t *testing.T) {
 	if got, want := ASCII("v1~ über\x7f\x00\r\n"), "v1~  ber    "; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
 
-func TestShortLeavesTheBeginning(t *testing.T) {
+func TestShortKeepsThePrefix(t *testing.T) {
 	if got := Short("a\nb"); got != "a b" {
 		t.Errorf("%q", got)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
+func TestRejectedLoginsBackOff(t *testing.T) {
 	for name, refusal := range map[string]error{
 		"login": loginError{errors.New("no")}, "host key": hostKeyError{errors.New("no")}, "program": binaryError{errors.New("no"), maxBackoff},
 	} {
@@ -58,7 +58,7 @@ func TestRefusedLoginsComeEverMoreRarely(t *testing.T) {
 	}
 }
 
-func TestUploadsInVainComeMoreRarelyStill(t *testing.T) {
+func TestFailedUploadsBackOffLonger(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := newDialBackoff(clock.RealClock{})
 		p.jitter = func(time.Duration) time.Duration { return 0 }

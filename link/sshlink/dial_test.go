@@ -30,7 +30,7 @@ func (m *machine) cached() []string {
 	return found
 }
 
-func TestProgramIsUploadedOnceAndStartedForEachConnection(t *testing.T) {
+func TestBinaryIsUploadedOnceAndStartedPerConnection(t *testing.T) {
 	m := newMachine(t)
 	d, log := newDialer(t, m.options(serving))
 	for range 3 {
@@ -58,7 +58,7 @@ func TestProgramIsUploadedOnceAndStartedForEachConnection(t *testing.T) {
 	}
 }
 
-func TestProgramEndsWithItsConnection(t *testing.T) {
+func TestRemoteProcessExitsWithItsConnection(t *testing.T) {
 	m := newMachine(t)
 	over := filepath.Join(m.dir, "over")
 	d, _ := newDialer(t, m.options(strings.ReplaceAll(serving, "exec cat", "cat; touch "+over)))
@@ -75,7 +75,7 @@ func TestProgramEndsWithItsConnection(t *testing.T) {
 	}
 }
 
-func TestWhatIsInTheCacheIsNotTrusted(t *testing.T) {
+func TestCachedBinaryIsNotTrusted(t *testing.T) {
 	m := newMachine(t)
 	d, log := newDialer(t, m.options(serving))
 	_ = connect(t, d).Close()
@@ -96,7 +96,7 @@ func TestWhatIsInTheCacheIsNotTrusted(t *testing.T) {
 	refused(t, d, dir, "writable by another user", "--host-ssh-cache-dir")
 }
 
-func TestUploadThatWasCutIsRepaired(t *testing.T) {
+func TestInterruptedUploadIsRepaired(t *testing.T) {
 	m := newMachine(t)
 	program := serving + incompressible(1<<20)
 	d, _ := newDialer(t, m.options(program))
@@ -166,7 +166,7 @@ func (d *Dialer) sum(t *testing.T) string {
 	return program.sum
 }
 
-func TestOldProgramsAreRemovedAndNothingElse(t *testing.T) {
+func TestOnlyOldBinariesAreRemoved(t *testing.T) {
 	m := newMachine(t)
 	other := write(t, filepath.Join(m.home(), ".cache/tombolo", "keep me"), "x", 0o600)
 	if err := os.Chmod(filepath.Dir(other), 0o700); err != nil {
@@ -193,7 +193,7 @@ func TestOldProgramsAreRemovedAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestFailuresOnTheHostAreToldWithARemedy(t *testing.T) {
+func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
 		program string
 		change  func(*machine, *Options)
@@ -266,7 +266,7 @@ func TestFailuresOnTheHostAreToldWithARemedy(t *testing.T) {
 	}
 }
 
-func TestSudoRunsTheProgram(t *testing.T) {
+func TestSudoRunsTheBinary(t *testing.T) {
 	m := newMachine(t)
 	m.command("sudo", `test "$1 $2" = "-n --" || exit 1; shift 2; echo "as root: $1" >&2; exec "$@"`)
 	o := m.options(serving)
@@ -278,7 +278,7 @@ func TestSudoRunsTheProgram(t *testing.T) {
 	}
 }
 
-func TestShellThatTalksIsHeardOver(t *testing.T) {
+func TestShellStartupOutputIsIgnored(t *testing.T) {
 	m := newMachine(t)
 	m.command("uname", "echo Welcome; /bin/uname $@")
 	d, _ := newDialer(t, m.options("printf 'no end of line'; "+serving))
@@ -289,7 +289,7 @@ func TestShellThatTalksIsHeardOver(t *testing.T) {
 	echo(t, connect(t, d), "x")
 }
 
-func TestServerThatHangsIsGivenUp(t *testing.T) {
+func TestHungServerTimesOut(t *testing.T) {
 	for _, step := range []string{"login", "session", "command", "upload", "uname", "start"} {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
@@ -317,8 +317,8 @@ func TestServerThatHangsIsGivenUp(t *testing.T) {
 	}
 }
 
-// TestServerThatOpensNoFurtherSessionIsGivenUp: the program is started in the second one and uploaded in the third.
-func TestServerThatOpensNoFurtherSessionIsGivenUp(t *testing.T) {
+// TestServerThatStallsNewSessionsTimesOut: the program is started in the second one and uploaded in the third.
+func TestServerThatStallsNewSessionsTimesOut(t *testing.T) {
 	for _, sessions := range []int{1, 2} {
 		m := newMachine(t)
 		m.set(func(m *machine) { m.sessions = sessions })
@@ -336,7 +336,7 @@ func TestServerThatOpensNoFurtherSessionIsGivenUp(t *testing.T) {
 	}
 }
 
-func TestDialEndsWithItsContext(t *testing.T) {
+func TestDialHonorsContextCancellation(t *testing.T) {
 	m := newMachine(t)
 	m.set(func(m *machine) { m.hang = "session" })
 	d, _ := newDialer(t, m.options(serving))
@@ -351,7 +351,7 @@ func TestDialEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestConnectionTellsWhyItEnded(t *testing.T) {
+func TestConnectionReportsItsCloseReason(t *testing.T) {
 	m := newMachine(t)
 	d, _ := newDialer(t, m.options(strings.ReplaceAll(serving, "exec cat", "read x; echo \"Error: $x\" >&2; exit 3")))
 	conn := connect(t, d)
@@ -371,7 +371,7 @@ func TestConnectionTellsWhyItEnded(t *testing.T) {
 	}
 }
 
-func TestDeadlineEndsTheConnection(t *testing.T) {
+func TestDeadlineClosesTheConnection(t *testing.T) {
 	m := newMachine(t)
 	d, _ := newDialer(t, m.options(serving))
 	conn := connect(t, d)
@@ -391,8 +391,8 @@ func TestDeadlineEndsTheConnection(t *testing.T) {
 	}
 }
 
-// TestProgramThatFallsSilent: it greets and then says nothing, so it does not serve.
-func TestProgramThatFallsSilent(t *testing.T) {
+// TestRemoteProcessHangsAfterGreeting: it greets and then says nothing, so it does not serve.
+func TestRemoteProcessHangsAfterGreeting(t *testing.T) {
 	m := newMachine(t)
 	d, _ := newDialer(t, m.options(serving))
 	d.timeouts.step = 5 * time.Second
@@ -402,8 +402,8 @@ func TestProgramThatFallsSilent(t *testing.T) {
 	}
 }
 
-// TestHostWithoutRoomIsSentNothing: it tells how much is missing instead.
-func TestHostWithoutRoomIsSentNothing(t *testing.T) {
+// TestUploadIsSkippedWithoutDiskSpace: it tells how much is missing instead.
+func TestUploadIsSkippedWithoutDiskSpace(t *testing.T) {
 	for name, tc := range map[string]struct {
 		df   string
 		want string // "" if the program is sent
@@ -433,7 +433,7 @@ func TestHostWithoutRoomIsSentNothing(t *testing.T) {
 	}
 }
 
-func TestProgramThatIsPutThereOrStartedInVainIsTriedEverMoreRarely(t *testing.T) {
+func TestFailedUploadOrStartBacksOff(t *testing.T) {
 	for name, tc := range map[string]struct {
 		program string
 		change  func(*machine)

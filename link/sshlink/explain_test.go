@@ -49,7 +49,7 @@ func disconnecting(t *testing.T, message string) string {
 	return listener.Addr().String()
 }
 
-func TestWhatAServerSaysAtLengthLeavesRoomForWhatToDo(t *testing.T) {
+func TestLongServerMessageDoesNotDisplaceTheRemedy(t *testing.T) {
 	m := newMachine(t)
 	for name, tc := range map[string]struct {
 		message string

@@ -32,7 +32,7 @@ func (m *machine) line(key ssh.PublicKey) string {
 	return knownhosts.Line([]string{knownhosts.Normalize(m.address)}, key)
 }
 
-func TestRightHostKeyIsAccepted(t *testing.T) {
+func TestMatchingHostKeyIsAccepted(t *testing.T) {
 	m := newMachine(t)
 	key := m.key.PublicKey()
 	host, port, _ := net.SplitHostPort(m.address)
@@ -89,7 +89,7 @@ func TestHostCertificateIsAccepted(t *testing.T) {
 	}
 }
 
-func TestWrongHostKeyIsRefusedToldAndCounted(t *testing.T) {
+func TestWrongHostKeyIsRejectedReportedAndCounted(t *testing.T) {
 	m := newMachine(t)
 	shown := ssh.FingerprintSHA256(m.key.PublicKey())
 	other, _ := newKey(t)
@@ -125,7 +125,7 @@ func TestWrongHostKeyIsRefusedToldAndCounted(t *testing.T) {
 	}
 }
 
-func TestOnlyTheRightKeyLogsIn(t *testing.T) {
+func TestOnlyTheAuthorizedKeyLogsIn(t *testing.T) {
 	m := newMachine(t)
 	wrong, private := newKey(t)
 	o := m.options(serving)
@@ -141,7 +141,7 @@ func TestOnlyTheRightKeyLogsIn(t *testing.T) {
 	echo(t, connect(t, d), "x")
 }
 
-func TestCertificateLogsIn(t *testing.T) {
+func TestCertificateAuthentication(t *testing.T) {
 	m := newMachine(t)
 	authority, _ := newKey(t)
 	key, private := newKey(t)
@@ -204,7 +204,7 @@ func serveAgent(t *testing.T, keys ...ed25519.PrivateKey) string {
 	return socket
 }
 
-func TestAgentLogsIn(t *testing.T) {
+func TestAgentAuthentication(t *testing.T) {
 	m := newMachine(t)
 	_, other := newKey(t)
 	key, private := newKey(t)
@@ -254,7 +254,7 @@ func through(t *testing.T, m *machine, jumps ...*machine) (*Dialer, Options) {
 	return d, o
 }
 
-func TestJumpHostsLeadToTheHost(t *testing.T) {
+func TestDialThroughJumpHosts(t *testing.T) {
 	m, near, far := newMachine(t), newMachine(t), newMachine(t)
 	d, _ := through(t, m, near, far)
 	conn := connect(t, d)
@@ -272,7 +272,7 @@ func TestJumpHostsLeadToTheHost(t *testing.T) {
 	}
 }
 
-func TestJumpHostsAreCheckedAndTheirFailuresNamed(t *testing.T) {
+func TestJumpHostsAreVerifiedAndNamedInErrors(t *testing.T) {
 	t.Run("wrong key of a jump host", func(t *testing.T) {
 		m, jump := newMachine(t), newMachine(t)
 		d, o := through(t, m, jump)
@@ -306,7 +306,7 @@ func TestJumpHostsAreCheckedAndTheirFailuresNamed(t *testing.T) {
 	})
 }
 
-func TestOptionsThatCannotWorkAreNamedTogether(t *testing.T) {
+func TestInvalidOptionsAreReportedTogether(t *testing.T) {
 	m := newMachine(t)
 	_, other := newKey(t)
 	encrypted, err := ssh.MarshalPrivateKeyWithPassphrase(other, "", []byte("secret"))

@@ -60,7 +60,7 @@ func TestParseAddress(t *testing.T) {
 	}
 }
 
-func TestZoneOfAnAddressIsTheNameOfAnInterface(t *testing.T) {
+func TestIPv6ZoneMustBeAnInterfaceName(t *testing.T) {
 	for zone, want := range map[string]bool{
 		"eth0": true, "2": true, "br-lan.10": true, "WG_0": true,
 		"": false, "eth0]:1": false, "[": false, "a%b": false, "a b": false, "a\n": false, "a/b": false, "a@b": false, "\xff": false,
@@ -116,7 +116,7 @@ func FuzzParsePinnedKey(f *testing.F) {
 	})
 }
 
-func TestAnswerOfTheHostIsReadAmongOtherLines(t *testing.T) {
+func TestHostResponseIsParsedAmongOtherLines(t *testing.T) {
 	place1, err := parsePlatform(parseResults([]byte("Welcome!\r\n\ntombolo: machine Linux aarch64\r\ntombolo: cache /home/e d/.cache/tombolo\n")))
 	if want := (platform{arch: "arm64", cache: "/home/e d/.cache/tombolo"}); err != nil || place1 != want {
 		t.Errorf("%+v, %v", place1, err)
@@ -174,7 +174,7 @@ func FuzzReadGreeting(f *testing.F) {
 	})
 }
 
-func TestHostsLogKeepsItsLevelsAndFields(t *testing.T) {
+func TestHostLogKeepsLevelsAndFields(t *testing.T) {
 	var out lines
 	log := newHostLog(ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{}))
 	for _, part := range []string{
@@ -198,7 +198,7 @@ func TestHostsLogKeepsItsLevelsAndFields(t *testing.T) {
 	}
 }
 
-func TestHostThatGoesOnTalkingDoesNotFillTheLog(t *testing.T) {
+func TestHostLogIsRateLimited(t *testing.T) {
 	var out lines
 	says := ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{})
 	const connections, each = 20, 1000

@@ -77,7 +77,7 @@ func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
 	})
 }
 
-func TestStopThatLosesItsCallerDoesNotKill(t *testing.T) {
+func TestCancelledStopDoesNotKill(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
@@ -132,7 +132,7 @@ func TestEarliestOfConcurrentStopsKills(t *testing.T) {
 	})
 }
 
-func TestCutEndsCallsInFlightAndMendRestores(t *testing.T) {
+func TestDisconnectFailsInFlightCallsUntilReconnect(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
@@ -206,7 +206,7 @@ func TestFaults(t *testing.T) {
 	})
 }
 
-func TestViolationsAreSeen(t *testing.T) {
+func TestViolationsAreDetected(t *testing.T) {
 	rt := fakecri.New(fakecri.Options{})
 	c := rt.Client()
 	first, _ := runPod(t, c, "a", "main", 0)
@@ -244,7 +244,7 @@ func TestLostContainerStillCountsAsAlive(t *testing.T) {
 	}
 }
 
-func TestContainerEndsByItselfOnAFakeClock(t *testing.T) {
+func TestContainerExitsOnItsOwnWithAFakeClock(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Unix(1000, 0))
 	rt := fakecri.Start(t, fakecri.Options{Clock: clk, Skew: time.Hour})
 	rt.Behave(fakecri.Selector{Container: "main"},

@@ -24,9 +24,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestManners holds the runtime in memory to what it claims to imitate: the same checks run on it and, as an end-to-end
+// TestContainerdConformance holds the runtime in memory to what it claims to imitate: the same checks run on it and, as an end-to-end
 // test, on a real containerd. What the lifecycle relies on stands here.
-func TestManners(t *testing.T) {
+func TestContainerdConformance(t *testing.T) {
 	t.Run("fake", func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{Tolerate: []fakecri.ViolationKind{fakecri.KilledBySandbox, fakecri.RemovedRunning}})
 		rt.AddImages(images.Busybox)

@@ -5,8 +5,8 @@ package scenario
 
 import "testing"
 
-// TestTroubleOfOnePodDelaysNoOther checks I6.
-func TestTroubleOfOnePodDelaysNoOther(t *testing.T) {
+// TestFaultInOnePodDelaysNoOther checks I6.
+func TestFaultInOnePodDelaysNoOther(t *testing.T) {
 	histories := uint64(40)
 	if testing.Short() || raceDetector {
 		histories = 10

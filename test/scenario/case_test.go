@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestCaseIsRead(t *testing.T) {
+func TestParseCase(t *testing.T) {
 	c, err := ParseCase([]byte("A text.\n\n-- pod a uid=a.1 --\nspec:\n  containers:\n  - name: main\n" +
 		"-- script --\n# a comment\n5s..7s check gone a\n-- trace --\n1s..2s started a/main\nnever ended *\n2 times gone a\n"))
 	if err != nil {
@@ -30,7 +30,7 @@ func TestCaseIsRead(t *testing.T) {
 	}
 }
 
-func TestCaseThatIsWrongIsRefused(t *testing.T) {
+func TestParseCaseRejectsInvalidInput(t *testing.T) {
 	const good = "-- script --\n1s mend\n-- trace --\nstarted\n"
 	for name, text := range map[string]string{
 		"no text":         good,

@@ -24,9 +24,9 @@ const (
 	stopping = 500 * time.Millisecond
 )
 
-// TestPodsThatEndAtOnceAreToldOfInTimeBesideAHangingProbe does it with a clock and a runtime that are the same each time, so that
+// TestHangingProbeDoesNotDelayExitReports does it with a clock and a runtime that are the same each time, so that
 // the probe alone can make a difference.
-func TestPodsThatEndAtOnceAreToldOfInTimeBesideAHangingProbe(t *testing.T) {
+func TestHangingProbeDoesNotDelayExitReports(t *testing.T) {
 	pods := crowded
 	if testing.Short() || raceDetector {
 		pods /= 10

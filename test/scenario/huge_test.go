@@ -53,8 +53,8 @@ func hugePod() *v1.Pod {
 	return p
 }
 
-// TestHugePodRunsWithEveryByteOfItsValues is report B99: kubernetes/kubernetes#39341, #138380.
-func TestHugePodRunsWithEveryByteOfItsValues(t *testing.T) {
+// TestHugePodRunsWithUntruncatedValues is report B99: kubernetes/kubernetes#39341, #138380.
+func TestHugePodRunsWithUntruncatedValues(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		watchers := w.guard()

@@ -11,8 +11,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// TestTrapsAreSetWhileCallsAreMade is for the race detector: a history sets traps while the node works.
-func TestTrapsAreSetWhileCallsAreMade(t *testing.T) {
+// TestTrapsCanBeSetConcurrentlyWithCalls is for the race detector: a history sets traps while the node works.
+func TestTrapsCanBeSetConcurrentlyWithCalls(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.StartNode()

@@ -90,7 +90,7 @@ func own(t *testing.T, path string) []string {
 	return out
 }
 
-func TestWriteMakesTheLayoutThatProgramsKnow(t *testing.T) {
+func TestWriteCreatesTheKubeletLayout(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clocktesting.NewFakeClock(time.Date(2026, 1, 2, 15, 4, 5, 0, time.UTC)))
 	files := filesOf(map[string]string{"a": "1", "deep/er/b": "2", "deep/c": "3", "odd name;$(x)": "4", ".hidden": "5"})
@@ -115,7 +115,7 @@ func TestWriteMakesTheLayoutThatProgramsKnow(t *testing.T) {
 	}
 }
 
-func TestWriteKeepsAVersionThatIsAsWanted(t *testing.T) {
+func TestWriteKeepsAnUnchangedVersion(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
 	version := func(files []File) string {
@@ -149,7 +149,7 @@ func TestWriteKeepsAVersionThatIsAsWanted(t *testing.T) {
 	}
 }
 
-func TestWriteRepairsWhatIsThere(t *testing.T) {
+func TestWriteRepairsExistingContent(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
 	files := filesOf(map[string]string{"a": "1", "b": "2"})
@@ -185,7 +185,7 @@ func TestWriteRepairsWhatIsThere(t *testing.T) {
 
 func relink(name, target string) error { return errors.Join(os.Remove(name), os.Symlink(target, name)) }
 
-func TestWriteLeavesForeignEntriesAlone(t *testing.T) {
+func TestWriteKeepsForeignEntries(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
 	if err := os.MkdirAll(filepath.Join(path, "mountpoint"), 0o755); err != nil {
@@ -216,8 +216,8 @@ func TestWriteLeavesForeignEntriesAlone(t *testing.T) {
 // errCrash ends a write as the end of the process would.
 var errCrash = errors.New("crash")
 
-// TestACrashAtAnyMomentLeavesWholeContentAndIsRepaired stops an update between every two changes of the directory.
-func TestACrashAtAnyMomentLeavesWholeContentAndIsRepaired(t *testing.T) {
+// TestWriteIsAtomicAndRecoversFromACrashAtAnyStep stops an update between every two changes of the directory.
+func TestWriteIsAtomicAndRecoversFromACrashAtAnyStep(t *testing.T) {
 	before := map[string]string{"a": "old", "b": "old", "gone/x": "old"}
 	after := map[string]string{"a": "new", "b": "new", "came/y": "new"}
 	common := []string{"a", "b"}
@@ -265,7 +265,7 @@ func TestACrashAtAnyMomentLeavesWholeContentAndIsRepaired(t *testing.T) {
 	}
 }
 
-func TestWhatAFirstWriteLeavesIsWholeOrNotFound(t *testing.T) {
+func TestInterruptedFirstWriteIsCompleteOrNotFound(t *testing.T) {
 	files := map[string]string{"a": "1", "b": "2", "dir/c": "3"}
 	for stop, missing := 0, 0; ; stop++ {
 		dir, path := testDir(t)
@@ -295,8 +295,8 @@ func TestWhatAFirstWriteLeavesIsWholeOrNotFound(t *testing.T) {
 	}
 }
 
-// TestAReaderNeverSeesATornOrMissingFile reads all files of one opened version while they are updated.
-func TestAReaderNeverSeesATornOrMissingFile(t *testing.T) {
+// TestReaderNeverSeesATornOrMissingFile reads all files of one opened version while they are updated.
+func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
 	const updates = 200
@@ -342,7 +342,7 @@ func TestAReaderNeverSeesATornOrMissingFile(t *testing.T) {
 	readers.Wait()
 }
 
-func TestOwnersAndModesAreAsAsked(t *testing.T) {
+func TestWriteAppliesOwnersAndModes(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can give files away")
 	}
@@ -378,7 +378,7 @@ func TestOwnersAndModesAreAsAsked(t *testing.T) {
 	}
 }
 
-func TestAMebibyteInManyFilesIsByteEqual(t *testing.T) {
+func TestWritePreservesOneMiBInManyFiles(t *testing.T) {
 	dir, path := testDir(t)
 	want := map[string]string{}
 	for i := range 200 {
@@ -392,7 +392,7 @@ func TestAMebibyteInManyFilesIsByteEqual(t *testing.T) {
 	}
 }
 
-func TestHostilePathsAreRefusedAndChangeNothing(t *testing.T) {
+func TestWriteRejectsMaliciousPathsWithoutChanges(t *testing.T) {
 	for _, names := range [][]string{
 		{""}, {"."}, {"./"}, {".."}, {"../x"}, {"a/../../x"}, {"a/../b"}, {"/etc/passwd"}, {"..data"}, {"..2026/x"}, {"./..data"},
 		{"a\x00b"}, {strings.Repeat("x", 256)}, {strings.Repeat("x/", 2049)}, {"a", "a"}, {"a", "./a"}, {"a", "a/b"}, {"a/b/c", "a/b"},

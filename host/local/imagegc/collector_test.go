@@ -103,7 +103,7 @@ func expect(t *testing.T, when string, got []string, want ...string) {
 	}
 }
 
-func TestImagesThatWereNotUsedForLongestGoFirstUntilThereIsRoom(t *testing.T) {
+func TestImageGCRemovesLeastRecentlyUsedFirst(t *testing.T) {
 	d := newDisk(500, "a", "b", "c", "d")
 	d.use("a", "d")
 	expect(t, "at 70 percent", d.collect(t, 0))
@@ -119,7 +119,7 @@ func TestImagesThatWereNotUsedForLongestGoFirstUntilThereIsRoom(t *testing.T) {
 	expect(t, "when there is nothing left to remove", d.collect(t, Period))
 }
 
-func TestImagesThatAreUsedPinnedMountedOrJustCameStay(t *testing.T) {
+func TestImageGCKeepsUsedPinnedMountedAndNewImages(t *testing.T) {
 	d := newDisk(100, "used", "pinned", "mounted", "stuck", "old")
 	d.images[1].Pinned = true
 	d.use("used")
@@ -136,7 +136,7 @@ func TestImagesThatAreUsedPinnedMountedOrJustCameStay(t *testing.T) {
 	expect(t, "later", d.collect(t, Period), "stuck", "came")
 }
 
-func TestImagesGoWhileTheNodeIsUnderDiskPressureWhateverTheThresholds(t *testing.T) {
+func TestImageGCIgnoresThresholdsUnderDiskPressure(t *testing.T) {
 	d := newDisk(0, "a", "b", "c", "d")
 	d.files = 24 // 4 of 100 are free
 	expect(t, "for want of inodes", d.collect(t, 0), "a")
@@ -145,7 +145,7 @@ func TestImagesGoWhileTheNodeIsUnderDiskPressureWhateverTheThresholds(t *testing
 	expect(t, "below the threshold", d.collect(t, Period), "b", "c")
 }
 
-func TestNothingIsRemovedWithoutACompleteView(t *testing.T) {
+func TestImageGCRemovesNothingWithAnIncompleteView(t *testing.T) {
 	for name, broken := range map[string]func(*disk){
 		"the disk cannot be measured": func(d *disk) {
 			d.collector.o.Disk = func(context.Context) (host.Filesystem, error) { return host.Filesystem{}, errdefs.ErrUnavailable }

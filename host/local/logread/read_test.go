@@ -110,7 +110,7 @@ func (c *container) follow(out *slow) {
 	}
 }
 
-func TestFollowedLogGoesOnInTheNextFile(t *testing.T) {
+func TestFollowContinuesAfterRotation(t *testing.T) {
 	for name, held := range map[string]string{"from the beginning": "one", "later": "three"} {
 		t.Run("a reader that is held up "+name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestFollowedLogGoesOnInTheNextFile(t *testing.T) {
 	}
 }
 
-func TestNoLineOfAFollowedLogComesTwice(t *testing.T) {
+func TestFollowNeverDuplicatesLines(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		c.print("one")
@@ -158,7 +158,7 @@ func TestNoLineOfAFollowedLogComesTwice(t *testing.T) {
 	})
 }
 
-func TestLineThatIsWrittenInPartsComesWhole(t *testing.T) {
+func TestPartiallyWrittenLineIsReassembled(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		long := strings.Repeat("x", 100<<10)
@@ -178,7 +178,7 @@ func TestLineThatIsWrittenInPartsComesWhole(t *testing.T) {
 	})
 }
 
-func TestFollowingEndsWithItsContextAndWithItsReader(t *testing.T) {
+func TestFollowStopsOnCancellationOrClosedReader(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		c.print("one")
@@ -203,7 +203,7 @@ type gone struct{}
 
 func (gone) Write([]byte) (int, error) { return 0, os.ErrClosed }
 
-func TestTailBeginsAtTheLastLines(t *testing.T) {
+func TestTailStartsAtTheLastLines(t *testing.T) {
 	c := newContainer(t)
 	var all []string
 	for i := range 3000 { // several blocks
@@ -227,7 +227,7 @@ func TestTailBeginsAtTheLastLines(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoRecordIsLeftOut(t *testing.T) {
+func TestMalformedRecordsAreSkipped(t *testing.T) {
 	c := newContainer(t)
 	c.write("2026-05-01T12:00:00.5Z stdout F\nnonsense\n\nyesterday stdout F x\n2026-05-01T12:00:00.5Z stdlog F x\n")
 	c.print("one")
@@ -237,7 +237,7 @@ func TestWhatIsNoRecordIsLeftOut(t *testing.T) {
 	}
 }
 
-func TestOversizedRecordIsCutWithAnErrorAndTheLogContinues(t *testing.T) {
+func TestOversizedRecordIsTruncatedWithAnError(t *testing.T) {
 	const header = len("2026-05-01T12:00:00.5Z stdout F ")
 	c := newContainer(t)
 	fits := strings.Repeat("x", maxRecordBytes-header-1)

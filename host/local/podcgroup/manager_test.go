@@ -97,7 +97,7 @@ func newFake(t *testing.T, driver string) (*Manager, *fakeGroups) {
 	return m, f
 }
 
-func TestNamesOfGroups(t *testing.T) {
+func TestCgroupNames(t *testing.T) {
 	for _, tt := range []struct {
 		driver        string
 		class         v1.PodQOSClass
@@ -122,7 +122,7 @@ func TestNamesOfGroups(t *testing.T) {
 	}
 }
 
-func TestResourcesOfAGroup(t *testing.T) {
+func TestCgroupResources(t *testing.T) {
 	m, f := newFake(t, "cgroupfs")
 	for _, r := range []host.CgroupResources{{CPUShares: 512, CPUQuota: 50_000, MemoryBytes: 1 << 20}, {}} {
 		if _, err := m.Ensure(host.PodCgroup{UID: uid, Class: v1.PodQOSGuaranteed, Resources: r}); err != nil {
@@ -142,7 +142,7 @@ func TestResourcesOfAGroup(t *testing.T) {
 	}
 }
 
-func TestWeightsAreTheKubelets(t *testing.T) {
+func TestCPUWeightsMatchTheKubelet(t *testing.T) {
 	for shares, want := range map[int64]uint64{0: 1, 2: 1, 102: 4, 1024: 39, 2048: 79, 262144: 10000, 1 << 40: 10000} {
 		if got := cpuWeight(shares); got != want {
 			t.Errorf("%d shares weigh %d, want %d", shares, got, want)
@@ -150,7 +150,7 @@ func TestWeightsAreTheKubelets(t *testing.T) {
 	}
 }
 
-func TestPIDsAndHugePagesOfAGroup(t *testing.T) {
+func TestCgroupPIDAndHugePageLimits(t *testing.T) {
 	sizes := cgroups.HugePageSizes()
 	for _, file := range []string{"limit_in_bytes", "max"} { // of cgroup v1 and v2
 		m, f := newFake(t, "cgroupfs")
@@ -181,7 +181,7 @@ func TestPIDsAndHugePagesOfAGroup(t *testing.T) {
 	}
 }
 
-func TestMachineWithoutAControllerIsNotAskedToLimit(t *testing.T) {
+func TestLimitsOfMissingControllersAreSkipped(t *testing.T) {
 	for _, unified := range []bool{false, true} {
 		m, f := newFake(t, "cgroupfs")
 		f.noHugetlb, f.noPIDs, f.unified = true, true, unified
@@ -194,7 +194,7 @@ func TestMachineWithoutAControllerIsNotAskedToLimit(t *testing.T) {
 	}
 }
 
-func TestTiers(t *testing.T) {
+func TestQoSCgroups(t *testing.T) {
 	m, f := newFake(t, "cgroupfs")
 	if err := m.SetTiers(4, 3000); err != nil {
 		t.Fatal(err)
@@ -213,7 +213,7 @@ func TestTiers(t *testing.T) {
 	}
 }
 
-func TestRemovalKillsWhatIsLeftAndTriesAgain(t *testing.T) {
+func TestRemoveKillsRemainingProcessesAndRetries(t *testing.T) {
 	m, f := newFake(t, "cgroupfs")
 	if _, err := m.Ensure(host.PodCgroup{UID: uid, Class: v1.PodQOSBurstable}); err != nil {
 		t.Fatal(err)
@@ -237,7 +237,7 @@ func TestRemovalKillsWhatIsLeftAndTriesAgain(t *testing.T) {
 	}
 }
 
-func TestRemovalOfAGroupThatStaysBusyFails(t *testing.T) {
+func TestRemoveFailsIfTheCgroupStaysBusy(t *testing.T) {
 	m, f := newFake(t, "cgroupfs")
 	if _, err := m.Ensure(host.PodCgroup{UID: uid, Class: v1.PodQOSBurstable}); err != nil {
 		t.Fatal(err)

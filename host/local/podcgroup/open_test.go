@@ -12,8 +12,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestGroupsAreWhereTheLibraryHasThem on the machine of the test, whichever version of control groups it has.
-func TestGroupsAreWhereTheLibraryHasThem(t *testing.T) {
+// TestCgroupPathsMatchTheLibrary on the machine of the test, whichever version of control groups it has.
+func TestCgroupPathsMatchTheLibrary(t *testing.T) {
 	open := opener("cgroupfs")
 	for _, g := range []group{{root}, podGroup(v1.PodQOSBurstable, "u1"), podGroup(v1.PodQOSGuaranteed, "u2")} {
 		config := g.config("cgroupfs", &cgroups.Resources{SkipDevices: true})

@@ -13,7 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-func TestLinkExistsBeforeTheFirstCheckAndGoesWithTheLog(t *testing.T) {
+func TestSymlinkExistsBeforeTheFirstCheckAndIsRemovedWithTheLog(t *testing.T) {
 	m := newMachine(t, 2)
 	m.run("a", nil)
 	c, links := m.containers[0], m.rotator.o.LinksDir

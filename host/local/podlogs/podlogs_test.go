@@ -187,7 +187,7 @@ func TestLargeLogsAreRotatedAndTheOldestRemoved(t *testing.T) {
 	}
 }
 
-func TestLogStaysWhereItIsWhenTheRuntimeBeginsNoNewOne(t *testing.T) {
+func TestRotationIsRevertedIfTheRuntimeDoesNotReopenTheLog(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("a", nil)
 	m.write("a", strings.Repeat("1", 100))
@@ -202,7 +202,7 @@ func TestLogStaysWhereItIsWhenTheRuntimeBeginsNoNewOne(t *testing.T) {
 	m.expect("a", map[string]string{"0.log": "11"})
 }
 
-func TestRemainsOfACompressionAreRemoved(t *testing.T) {
+func TestCompressionLeftoversAreRemoved(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("a", nil)
 	zipped := filepath.Join(filepath.Dir(m.log("a")), "0.log.20290101-000000")
@@ -224,7 +224,7 @@ func TestRemainsOfACompressionAreRemoved(t *testing.T) {
 	})
 }
 
-func TestLogsThatAreNotOursOrHaveEndedAreLeftAlone(t *testing.T) {
+func TestForeignAndExitedContainerLogsAreNotRotated(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("theirs", map[string]string{cri.LabelNode: ""})
 	m.run("neighbour", map[string]string{cri.LabelPodUID: "elsewhere"}) // of another process on this machine
@@ -239,7 +239,7 @@ func TestLogsThatAreNotOursOrHaveEndedAreLeftAlone(t *testing.T) {
 	}
 }
 
-func TestLogThatSomebodyRemovedIsBegunAnew(t *testing.T) {
+func TestDeletedLogIsRecreated(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("a", nil)
 	if err := os.Remove(m.log("a")); err != nil {
@@ -249,7 +249,7 @@ func TestLogThatSomebodyRemovedIsBegunAnew(t *testing.T) {
 	m.expect("a", map[string]string{"0.log": ""})
 }
 
-func TestLogsAreLinkedUntilTheyAreGone(t *testing.T) {
+func TestLogSymlinksLastUntilTheLogIsRemoved(t *testing.T) {
 	m := newMachine(t, 5)
 	links := func() map[string]string {
 		out := map[string]string{}
@@ -291,7 +291,7 @@ func TestLogsAreLinkedUntilTheyAreGone(t *testing.T) {
 	}
 }
 
-func TestNameOfALinkIsCutToWhatFileSystemsTake(t *testing.T) {
+func TestSymlinkNameIsTruncatedToTheFilenameLimit(t *testing.T) {
 	name := linkName(&runtimeapi.Container{
 		Id: strings.Repeat("0", 64), Metadata: &runtimeapi.ContainerMetadata{Name: strings.Repeat("c", 63)},
 		Labels: map[string]string{cri.LabelPodName: strings.Repeat("p", 253), cri.LabelPodNamespace: "ns"},
@@ -302,7 +302,7 @@ func TestNameOfALinkIsCutToWhatFileSystemsTake(t *testing.T) {
 }
 
 // The names come from a node, which the owner of the host may not trust.
-func TestLinksAreMadeInTheirDirectoryOnly(t *testing.T) {
+func TestSymlinksAreCreatedOnlyInTheirDirectory(t *testing.T) {
 	m := newMachine(t, 5)
 	file := filepath.Join(filepath.Dir(m.dir), "audit.log")
 	if err := os.WriteFile(file, []byte("keep"), 0o600); err != nil {
@@ -319,7 +319,7 @@ func TestLinksAreMadeInTheirDirectoryOnly(t *testing.T) {
 	}
 }
 
-func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
+func TestSymlinkOfAnExistingContainerSurvivesRotation(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("k", map[string]string{cri.LabelNode: ""}) // a kubelet's, which is between renaming and opening
 	m.run("a", nil)
@@ -340,7 +340,7 @@ func TestLinkOfAContainerThatIsThereStaysWhileItsLogIsRotated(t *testing.T) {
 	}
 }
 
-func TestLinksToLogsThatWentAreRemovedAtTheEnd(t *testing.T) {
+func TestDanglingSymlinksAreRemovedOnShutdown(t *testing.T) {
 	m := newMachine(t, 5)
 	m.run("gone", nil)
 	m.run("stays", nil)
@@ -357,7 +357,7 @@ func TestLinksToLogsThatWentAreRemovedAtTheEnd(t *testing.T) {
 	}
 }
 
-func TestNoLinkOfARemovedPodIsLeftAtTheEnd(t *testing.T) {
+func TestSymlinksOfARemovedPodAreRemovedOnShutdown(t *testing.T) {
 	for name, before := range map[string]func(*machine){
 		"a pass came between the container's removal and the log's": func(m *machine) {
 			m.containers = nil

@@ -72,7 +72,7 @@ func serveGRPC(t testing.TB, register func(*grpc.Server), opts ...grpc.ServerOpt
 	return target(t, listener.Addr().String())
 }
 
-func TestOnlyAServiceThatServesIsHealthy(t *testing.T) {
+func TestGRPCProbeSucceedsOnlyIfServing(t *testing.T) {
 	h := health{agent: make(chan string, 1)}
 	name, port := serveGRPC(t, func(s *grpc.Server) { grpc_health_v1.RegisterHealthServer(s, h) })
 	for service, want := range map[string]*host.ProbeResult{
@@ -95,7 +95,7 @@ func TestOnlyAServiceThatServesIsHealthy(t *testing.T) {
 	}
 }
 
-func TestServiceBehindTLSIsAskedWithTLS(t *testing.T) {
+func TestGRPCProbeWithTLS(t *testing.T) {
 	web := httptest.NewTLSServer(nil) // for its certificate, which nobody knows
 	t.Cleanup(web.Close)
 	name, port := serveGRPC(t, func(s *grpc.Server) { grpc_health_v1.RegisterHealthServer(s, health{}) },
@@ -106,7 +106,7 @@ func TestServiceBehindTLSIsAskedWithTLS(t *testing.T) {
 	}
 }
 
-func TestServerWithoutHealthServiceFails(t *testing.T) {
+func TestGRPCProbeFailsWithoutAHealthService(t *testing.T) {
 	name, port := serveGRPC(t, func(*grpc.Server) {})
 	want := failure("error: this server does not implement the grpc health protocol (grpc.health.v1.Health): unknown service grpc.health.v1.Health")
 	if diff := cmp.Diff(want, try(t, host.ProbeRequest{GRPC: &host.GRPCRequest{Host: name, Port: port}})); diff != "" {
@@ -114,7 +114,7 @@ func TestServerWithoutHealthServiceFails(t *testing.T) {
 	}
 }
 
-func TestServerThatDoesNotSpeakGRPCFailsWhenTheTimeIsUp(t *testing.T) {
+func TestGRPCProbeOfANonGRPCServerTimesOut(t *testing.T) {
 	encrypted := httptest.NewTLSServer(nil)
 	t.Cleanup(encrypted.Close)
 	mute, _ := listenMute(t)
@@ -172,7 +172,7 @@ func checkResult(t testing.TB, req host.ProbeRequest) {
 	}
 }
 
-func FuzzAnswerOfAGRPCServer(f *testing.F) {
+func FuzzGRPCResponse(f *testing.F) {
 	settings := "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
 	for _, seed := range []string{"", settings, settings + "\x00\x00\x01\x01\x05\x00\x00\x00\x01\x88", settings + "\x00\x00\x08\x07\x00\x00\x00\x00\x00aaaaaaaa", "HTTP/1.1 200 OK\r\n\r\n"} {
 		f.Add([]byte(seed))

@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestStatusDecidesAndTheBodyOfAFailureIsNotShown(t *testing.T) {
+func TestHTTPProbeUsesTheStatusAndHidesTheFailureBody(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		var code int
 		if _, err := fmt.Sscanf(r.URL.Path, "/%d", &code); err != nil {
@@ -50,7 +50,7 @@ func TestStatusDecidesAndTheBodyOfAFailureIsNotShown(t *testing.T) {
 	}
 }
 
-func TestRedirectsAreFollowedOnTheSameHostName(t *testing.T) {
+func TestHTTPProbeFollowsSameHostRedirects(t *testing.T) {
 	var hops atomic.Int32
 	other := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("the other host was asked") })
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -82,7 +82,7 @@ func TestRedirectsAreFollowedOnTheSameHostName(t *testing.T) {
 	}
 }
 
-func TestHeadersAreSentAsTheyAreGiven(t *testing.T) {
+func TestHTTPProbeSendsHeadersUnchanged(t *testing.T) {
 	t.Setenv("HTTP_PROXY", "http://127.0.0.1:1") // is not used
 	var got *http.Request
 	server := serve(t, func(_ http.ResponseWriter, r *http.Request) { got = r })
@@ -102,7 +102,7 @@ func TestHeadersAreSentAsTheyAreGiven(t *testing.T) {
 	}
 }
 
-func TestPathThatIsNoURLIsPassedOn(t *testing.T) {
+func TestHTTPProbePassesAnUnparsablePathThrough(t *testing.T) {
 	var asked string
 	server := serve(t, func(_ http.ResponseWriter, r *http.Request) { asked = r.URL.Path })
 	if result := try(t, host.ProbeRequest{HTTPGet: request(t, server, "/100%")}); result.Outcome != host.ProbeSuccess || asked != "/100%" {
@@ -110,7 +110,7 @@ func TestPathThatIsNoURLIsPassedOn(t *testing.T) {
 	}
 }
 
-func TestCertificatesAreNotVerified(t *testing.T) {
+func TestHTTPSProbeSkipsCertificateVerification(t *testing.T) {
 	var major int
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { major = r.ProtoMajor }))
 	server.EnableHTTP2 = true
@@ -121,7 +121,7 @@ func TestCertificatesAreNotVerified(t *testing.T) {
 	}
 }
 
-func TestHTTP2IsSpokenWithoutTLS(t *testing.T) {
+func TestHTTPProbeWithH2C(t *testing.T) {
 	var major int
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { major = r.ProtoMajor }))
 	server.Config.Protocols = new(http.Protocols)
@@ -138,14 +138,14 @@ func TestHTTP2IsSpokenWithoutTLS(t *testing.T) {
 	}
 }
 
-func TestServerThatIsTooSlowFails(t *testing.T) {
+func TestHTTPProbeTimeout(t *testing.T) {
 	server := serve(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	tryLonger(t, host.ProbeRequest{HTTPGet: request(t, server, "/")}, func(time.Duration) string {
 		return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
 	})
 }
 
-func TestAnswerThatBreaksOffSaysNothingOfTheProgram(t *testing.T) {
+func TestHTTPProbeTruncatedResponseIsUnknown(t *testing.T) {
 	for name, handle := range map[string]http.HandlerFunc{
 		"too slow": func(w http.ResponseWriter, r *http.Request) {
 			w.(http.Flusher).Flush()
@@ -168,7 +168,7 @@ func TestAnswerThatBreaksOffSaysNothingOfTheProgram(t *testing.T) {
 	}
 }
 
-func TestServerThatIsNotThereFails(t *testing.T) {
+func TestHTTPProbeFailsWithoutAServer(t *testing.T) {
 	address := freePort(t)
 	name, port := target(t, address)
 	want := failure(fmt.Sprintf(`Get "http://%s/x": dial tcp %s: connect: connection refused`, address, address))
@@ -177,7 +177,7 @@ func TestServerThatIsNotThereFails(t *testing.T) {
 	}
 }
 
-func TestEveryAnswerToAHookIsASuccess(t *testing.T) {
+func TestHTTPHookSucceedsOnAnyResponse(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/error":
@@ -197,7 +197,7 @@ func TestEveryAnswerToAHookIsASuccess(t *testing.T) {
 	}
 }
 
-func TestHookWaitsForTheEndOfAnAnswer(t *testing.T) {
+func TestHTTPHookWaitsForTheFullResponse(t *testing.T) {
 	ended := false
 	server := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.(http.Flusher).Flush()
@@ -209,7 +209,7 @@ func TestHookWaitsForTheEndOfAnAnswer(t *testing.T) {
 	}
 }
 
-func TestHookEndsWithItsContext(t *testing.T) {
+func TestHTTPHookHonorsContextCancellation(t *testing.T) {
 	for name, handle := range map[string]http.HandlerFunc{
 		"no answer": func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
 		"half an answer": func(w http.ResponseWriter, r *http.Request) {
@@ -225,7 +225,7 @@ func TestHookEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestHookForHTTPSFallsBackToHTTPWithoutCredentials(t *testing.T) {
+func TestHTTPSHookFallsBackToHTTPWithoutCredentials(t *testing.T) {
 	var asked []http.Header
 	server := serve(t, func(_ http.ResponseWriter, r *http.Request) { asked = append(asked, r.Header) })
 	req := request(t, server, "/", host.Header{Name: "authorization", Value: "secret"}, host.Header{Name: "X-Kept", Value: "1"})
@@ -242,7 +242,7 @@ func TestHookForHTTPSFallsBackToHTTPWithoutCredentials(t *testing.T) {
 	}
 }
 
-func TestHookThatFailsAfterTheFallbackTellsTheFirstError(t *testing.T) {
+func TestFailedHTTPFallbackReturnsTheHTTPSError(t *testing.T) {
 	var calls atomic.Int32
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		calls.Add(1)
@@ -257,7 +257,7 @@ func TestHookThatFailsAfterTheFallbackTellsTheFirstError(t *testing.T) {
 	}
 }
 
-func FuzzAnswerOfAnHTTPServer(f *testing.F) {
+func FuzzHTTPResponse(f *testing.F) {
 	for _, seed := range []string{
 		"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok", "HTTP/1.1 302 Found\r\nLocation: :\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n\xff",
 		"HTTP/1.0 999 ?\r\n\r\n", "SSH-2.0-x\r\n", "", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nfffffff\r\n",

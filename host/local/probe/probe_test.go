@@ -141,7 +141,7 @@ func tryLonger(t testing.TB, req host.ProbeRequest, want func(timeout time.Durat
 	t.Errorf("got %+v, want %q", got, want(req.Timeout/3))
 }
 
-func TestRequestsThatMakeNoSenseAreErrorsThatNameTheFault(t *testing.T) {
+func TestInvalidProbeRequestsReturnDescriptiveErrors(t *testing.T) {
 	good := host.TCPRequest{Host: "127.0.0.1", Port: 1}
 	for name, test := range map[string]struct {
 		req  host.ProbeRequest
@@ -165,7 +165,7 @@ func TestRequestsThatMakeNoSenseAreErrorsThatNameTheFault(t *testing.T) {
 	}
 }
 
-func TestTCPConnectsOrSaysWhyNot(t *testing.T) {
+func TestTCPProbeConnectsOrReportsTheCause(t *testing.T) {
 	address, _ := listenMute(t)
 	name, port := target(t, address)
 	if diff := cmp.Diff(&host.ProbeResult{Outcome: host.ProbeSuccess}, try(t, host.ProbeRequest{TCP: &host.TCPRequest{Host: name, Port: port}})); diff != "" {
@@ -179,7 +179,7 @@ func TestTCPConnectsOrSaysWhyNot(t *testing.T) {
 	}
 }
 
-func TestTCPTriesThatAreNotAcceptedTimeOut(t *testing.T) {
+func TestTCPProbeTimeout(t *testing.T) {
 	address := fullListener(t)
 	name, port := target(t, address)
 	want := failure(fmt.Sprintf("dial tcp %s: i/o timeout", address))
@@ -188,7 +188,7 @@ func TestTCPTriesThatAreNotAcceptedTimeOut(t *testing.T) {
 	}
 }
 
-func TestEndOfTheCallerSaysNothingOfTheProgram(t *testing.T) {
+func TestCancelledProbeIsNotAFailure(t *testing.T) {
 	address, _ := listenMute(t)
 	name, port := target(t, address)
 	fullName, fullPort := target(t, fullListener(t))
@@ -208,8 +208,8 @@ func TestEndOfTheCallerSaysNothingOfTheProgram(t *testing.T) {
 	}
 }
 
-// TestManyTriesThatAreNotAnsweredLeaveNothingBehind also relies on TestMain, which looks for goroutines.
-func TestManyTriesThatAreNotAnsweredLeaveNothingBehind(t *testing.T) {
+// TestTimedOutProbesLeakNothing also relies on TestMain, which looks for goroutines.
+func TestTimedOutProbesLeakNothing(t *testing.T) {
 	const tries, atOnce = 1000, 50
 	address, closed := listenMute(t)
 	name, port := target(t, address)
@@ -254,7 +254,7 @@ func openFiles(t testing.TB) int {
 	return len(entries)
 }
 
-func TestOutputIsCutAndValid(t *testing.T) {
+func TestOutputIsTruncatedAndValidUTF8(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("\xff" + strings.Repeat("ä", maxOutput)))
 	})

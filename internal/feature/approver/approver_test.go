@@ -117,7 +117,7 @@ func TestReview(t *testing.T) {
 	}
 }
 
-func TestNodeOfAPoolGetsOnlyTheAddressOfItsSlot(t *testing.T) {
+func TestPoolNodeGetsOnlyItsSlotAddress(t *testing.T) {
 	const notCovered, address = "not a pending serving CSR", "does not belong to a running pod"
 	for _, tc := range []struct{ node, pod, account, machine, want string }{
 		{"burst-0", "shore-burst-0", "shore-burst", "worker", ""},

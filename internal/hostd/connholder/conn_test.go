@@ -57,7 +57,7 @@ func (r *busyRuntime) Invoke(_ context.Context, _ string, args, reply any, _ ...
 	return errgrpc.ToGRPC(errdefs.ErrNotFound)
 }
 
-func TestNameThatACallBeforeStillHasIsWaitedFor(t *testing.T) {
+func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 	for name, tc := range map[string]struct {
 		busy   time.Duration
 		exists bool
@@ -82,7 +82,7 @@ func TestNameThatACallBeforeStillHasIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestSandboxThatACallBeforeMadeIsTheResult(t *testing.T) {
+func TestSandboxCreatedByAnEarlierCallIsReturned(t *testing.T) {
 	for state, want := range map[runtimeapi.PodSandboxState]string{
 		runtimeapi.PodSandboxState_SANDBOX_READY:    "c0ffee",
 		runtimeapi.PodSandboxState_SANDBOX_NOTREADY: "",
@@ -97,7 +97,7 @@ func TestSandboxThatACallBeforeMadeIsTheResult(t *testing.T) {
 	}
 }
 
-func TestStartThatIsUnderWayIsWaitedFor(t *testing.T) {
+func TestInFlightStartIsAwaited(t *testing.T) {
 	refusal := errors.New("container is already in starting state")
 	for name, tc := range map[string]struct {
 		becomes *runtimeapi.ContainerStatus

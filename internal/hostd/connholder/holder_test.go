@@ -176,7 +176,7 @@ func killCaller(t *testing.T, r *slowRuntime, answer string) {
 	time.Sleep(50 * time.Millisecond) // in which a runtime would notice
 }
 
-func TestStartOfAContainerOutlivesItsCaller(t *testing.T) {
+func TestContainerStartOutlivesItsCaller(t *testing.T) {
 	r := startRuntime(t)
 	killCaller(t, r, "")
 	r.answers <- nil
@@ -186,7 +186,7 @@ func TestStartOfAContainerOutlivesItsCaller(t *testing.T) {
 	eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
 }
 
-func TestAnswerToACommandIsKeptForWhoFollows(t *testing.T) {
+func TestExecResponseIsKeptForTheNextProcess(t *testing.T) {
 	for name, want := range map[string]*runtimeapi.ExecSyncResponse{
 		"nothing to say": {},
 		"exit code":      {ExitCode: 7, Stdout: []byte("out"), Stderr: []byte("err")},
@@ -217,7 +217,7 @@ func TestAnswerToACommandIsKeptForWhoFollows(t *testing.T) {
 	}
 }
 
-func TestCommandEndsWhenNobodyWantsItsAnswer(t *testing.T) {
+func TestExecIsCancelledWhenItsResponseIsAbandoned(t *testing.T) {
 	r := startRuntime(t)
 	answer := filepath.Join(t.TempDir(), "answer")
 	killCaller(t, r, answer)
@@ -230,7 +230,7 @@ func TestCommandEndsWhenNobodyWantsItsAnswer(t *testing.T) {
 	eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
 }
 
-func TestNothingIsLeftOfCallsThatWereCalledOff(t *testing.T) {
+func TestCancelledCallsLeaveNoState(t *testing.T) {
 	r := startRuntime(t)
 	h := New(Options{Socket: r.socket, Program: Self})
 	defer h.Close()
@@ -244,7 +244,7 @@ func TestNothingIsLeftOfCallsThatWereCalledOff(t *testing.T) {
 	eventually(t, "no connection is open", func() bool { return r.peers.Load() == 0 })
 }
 
-func TestAnswerIsLostWithTheRuntime(t *testing.T) {
+func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
 	r := startRuntime(t)
 	answer := filepath.Join(t.TempDir(), "answer")
 	killCaller(t, r, answer)
@@ -271,7 +271,7 @@ func execute(ctx context.Context, t *testing.T, h *Holder) <-chan error {
 	return ended
 }
 
-func TestCallIsCalledOffByItsCallerAndNotByTheEndOfTheProcess(t *testing.T) {
+func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 	for name, tc := range map[string]struct {
 		end    func(h *Holder, cancel context.CancelCauseFunc)
 		goesOn bool
@@ -307,7 +307,7 @@ func TestCallIsCalledOffByItsCallerAndNotByTheEndOfTheProcess(t *testing.T) {
 	}
 }
 
-func TestDeadlineIsThatOfTheCaller(t *testing.T) {
+func TestCallUsesTheCallerDeadline(t *testing.T) {
 	r := startRuntime(t)
 	h := New(Options{Socket: r.socket, Program: Self})
 	defer h.Close()
@@ -321,7 +321,7 @@ func TestDeadlineIsThatOfTheCaller(t *testing.T) {
 	}
 }
 
-func TestHeirThatWasKilledIsReplaced(t *testing.T) {
+func TestKilledHolderIsReplaced(t *testing.T) {
 	r := startRuntime(t)
 	h := New(Options{Socket: r.socket, Program: Self})
 	for range 3 {
@@ -396,7 +396,7 @@ func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 	eventually(t, "the holder process has exited", func() bool { return r.peers.Load() == 0 })
 }
 
-func TestCallsAreMadeWithoutAnHeir(t *testing.T) {
+func TestCallsWorkWithoutAHolder(t *testing.T) {
 	for name, program := range map[string]string{"none is wanted": "", "it cannot be started": "/missing"} {
 		t.Run(name, func(t *testing.T) {
 			r := startRuntime(t)

@@ -170,7 +170,7 @@ func TestResetRemovesEverythingAndIsIdempotent(t *testing.T) {
 	}
 }
 
-func TestRefusalChangesNothing(t *testing.T) {
+func TestRejectedResetChangesNothing(t *testing.T) {
 	for name, tc := range map[string]struct {
 		prepare func(*fixture)
 		want    string
@@ -238,7 +238,7 @@ func TestForeignPodsAndOtherRootsStay(t *testing.T) {
 	}
 }
 
-func TestFilesOfTheOwnerStay(t *testing.T) {
+func TestUserFilesAreKept(t *testing.T) {
 	f := newFixture(t)
 	f.Force = true
 	f.write("root/notes", "cache/notes", "log/pods/default_foreign_uid/0.log")

@@ -160,7 +160,7 @@ shop        web          Running (log  exited with 137)   5          yes
 	}
 }
 
-func TestStatusNamesWhatIsUnknown(t *testing.T) {
+func TestStatusReportsUnknownFields(t *testing.T) {
 	root := newRoot(t)
 	must(t, os.WriteFile(filepath.Join(root, "pods/secret/plugins/checkpoint"), []byte("torn"), 0o600))
 	got := strings.Join(strings.Fields(readText(t, root, &fakeRuntime{err: errors.New("no containerd")})), " ")

@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestSilenceAndTimeout(t *testing.T) {
+func TestIdleDetectionAndTimeout(t *testing.T) {
 	const s = time.Second
 	for name, tc := range map[string]struct {
 		options Options

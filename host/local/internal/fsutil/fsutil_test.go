@@ -27,7 +27,7 @@ func names(t *testing.T, dir string) []string {
 	return out
 }
 
-func TestEverythingIsRemovedAndNothingElse(t *testing.T) {
+func TestRemoveAllRemovesOnlyItsTree(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	put(t, filepath.Join(outside, "keep"), "x")
 	for n := range 3000 { // more than are read at once

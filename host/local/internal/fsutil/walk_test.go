@@ -86,7 +86,7 @@ func deep(t *testing.T, levels int) string {
 	return dir
 }
 
-func TestTreeIsWalkedHoweverDeepItIs(t *testing.T) {
+func TestWalkDeepTree(t *testing.T) {
 	const levels = 3000 // the path of the deepest is longer than the kernel takes
 	dir := deep(t, levels)
 	seen := walked(t, dir, func(string) {})
@@ -107,7 +107,7 @@ func count(seen []string, what string) int {
 	return len(slices.DeleteFunc(slices.Clone(seen), func(s string) bool { return s != what }))
 }
 
-func TestTreeWithManyEntriesIsWalkedWhole(t *testing.T) {
+func TestWalkVisitsAllEntriesOfALargeTree(t *testing.T) {
 	dir := t.TempDir()
 	want := map[string]int{"/": 51}
 	for n := range 5000 { // more than are read at once
@@ -128,8 +128,8 @@ func TestTreeWithManyEntriesIsWalkedWhole(t *testing.T) {
 	}
 }
 
-// TestTreeIsNotLeftByTheWayUp: a directory that is moved while it is looked at takes what is above it along.
-func TestTreeIsNotLeftByTheWayUp(t *testing.T) {
+// TestWalkDoesNotEscapeThroughAMovedDirectory: a directory that is moved while it is looked at takes what is above it along.
+func TestWalkDoesNotEscapeThroughAMovedDirectory(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	for _, path := range []string{"a/b/c/moves", "a/b/stays", "a/stays-too"} {
 		put(t, filepath.Join(dir, path), "")
@@ -149,7 +149,7 @@ func TestTreeIsNotLeftByTheWayUp(t *testing.T) {
 	}
 }
 
-func TestWalkEndsWithItsContext(t *testing.T) {
+func TestWalkHonorsContextCancellation(t *testing.T) {
 	top, err := os.Open(deep(t, 3))
 	if err != nil {
 		t.Fatal(err)

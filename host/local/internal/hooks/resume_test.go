@@ -29,7 +29,7 @@ func fakeProcess(t *testing.T, dir string, parent, session int, group string, st
 	}
 }
 
-func TestOnlyWhatCameFromOutsideIsAnExec(t *testing.T) {
+func TestOnlyExternallyStartedProcessesCountAsExecs(t *testing.T) {
 	r := &Runner{Options: Options{SystemRoot: t.TempDir()}}
 	proc := filepath.Join(r.SystemRoot, "proc")
 	group, begun := "/system.slice/cri-containerd-"+testContainer+".scope", time.Hour

@@ -46,8 +46,8 @@ func parseProcFile[T any](t *testing.T, name, text string, parse func(procfs.FS)
 	return readProc(&Reader{SystemRoot: dir, Logger: slog.New(slog.DiscardHandler)}, parse)
 }
 
-// TestAddressesOfBridgesAreNotTheHosts: the gateway of its pods is no address at which anybody finds the host.
-func TestAddressesOfBridgesAreNotTheHosts(t *testing.T) {
+// TestHostAddressesExcludeBridges: the gateway of its pods is no address at which anybody finds the host.
+func TestHostAddressesExcludeBridges(t *testing.T) {
 	interfaces := []Interface{
 		{Name: "cni0", Addresses: []netip.Addr{netip.MustParseAddr("10.88.0.1"), netip.MustParseAddr("fd00:88::1")}},
 		{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.5")}},
@@ -78,7 +78,7 @@ func TestAddressesOfBridgesAreNotTheHosts(t *testing.T) {
 	}
 }
 
-func TestPodsAreToldOfNameServersThatTheyReach(t *testing.T) {
+func TestPodsGetReachableNameservers(t *testing.T) {
 	const stub, wg = "search lan\nnameserver\t127.0.0.53\noptions edns0\n", "nameserver 192.0.2.53\n"
 	for _, tt := range []struct{ own, resolved, want string }{
 		{stub, wg, wg}, {stub, "", stub}, {"nameserver 192.0.2.1\n", wg, "nameserver 192.0.2.1\n"},
@@ -145,7 +145,7 @@ func FuzzParsers(f *testing.F) {
 	})
 }
 
-func TestControllersOfTheOldHierarchyAreThoseThatAreEnabled(t *testing.T) {
+func TestCgroupV1ListsOnlyEnabledControllers(t *testing.T) {
 	got := parseCgroups([]byte("#subsys_name\thierarchy\tnum_cgroups\tenabled\npids\t5\t80\t1\nmemory\t0\t80\t0\ncpu\t3\t9\t1\nbroken\n"))
 	if diff := cmp.Diff([]string{"cpu", "pids"}, got); diff != "" {
 		t.Error(diff)

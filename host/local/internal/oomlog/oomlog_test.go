@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestOnlyGlobalKillsAreReportedAsTheLogGrows(t *testing.T) {
+func TestOnlyNewGlobalOOMKillsAreReported(t *testing.T) {
 	log, err := os.Create(filepath.Join(t.TempDir(), "kmsg"))
 	if err != nil {
 		t.Fatal(err)

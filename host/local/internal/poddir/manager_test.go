@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func TestAPodThatIsHeldUpHoldsUpNoOther(t *testing.T) {
+func TestBlockedPodDoesNotBlockOthers(t *testing.T) {
 	var m Manager
 	defer m.Lock("slow")()
 	done := make(chan struct{})
@@ -32,7 +32,7 @@ func TestAPodThatIsHeldUpHoldsUpNoOther(t *testing.T) {
 	}
 }
 
-func TestWhatChangesOnePodIsDoneOneAfterTheOther(t *testing.T) {
+func TestOperationsOnOnePodAreSerialized(t *testing.T) {
 	var locks podLocks
 	var all sync.WaitGroup
 	changes := 0 // the race detector sees two at once

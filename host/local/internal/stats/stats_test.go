@@ -57,7 +57,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-func TestCountersComeFromEitherCgroupVersion(t *testing.T) {
+func TestCountersFromCgroupV1AndV2(t *testing.T) {
 	cgroups.TestMode = true // allows files outside a cgroup filesystem
 	const scope = "a.slice/a-b.slice/cri-containerd-c.scope/"
 	for name, test := range map[string]struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/machine"
 )
 
-func TestStreamingAddressMustBeOnThisMachine(t *testing.T) {
+func TestStreamingAddressMustBeLocal(t *testing.T) {
 	info := &machine.Reader{Interfaces: func(func(string) bool) ([]machine.Interface, error) {
 		return []machine.Interface{{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.7")}}}, nil
 	}}

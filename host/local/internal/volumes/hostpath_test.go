@@ -88,7 +88,7 @@ func TestHostPathTypes(t *testing.T) {
 	}
 }
 
-func TestHostPathIsMadeWhereTheTypeSaysSo(t *testing.T) {
+func TestHostPathIsCreatedForOrCreateTypes(t *testing.T) {
 	dir := t.TempDir()
 	deep := filepath.Join(dir, "a/b/c")
 	if err := ensureHostPath(t.Context(), deep, "DirectoryOrCreate", false); err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestGivingAVolumeGoesOnWithoutItsCallerAndIsJoined(t *testing.T) {
+func TestOwnershipChangeOutlivesItsCallerAndIsJoined(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var g ownershipChanges
 		runs, key := 0, changeKey{"u", "v"}

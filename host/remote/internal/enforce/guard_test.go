@@ -82,8 +82,8 @@ func (f *fakePins) PinPath(_ context.Context, uid types.UID, p host.PinnedPath) 
 	return "/pinned/" + string(uid) + p.Path, nil
 }
 
-// TestRuntimeIsToldOfPinsOfWhatWasJudged: between the judgement and the runtime no name counts that a pod can change.
-func TestRuntimeIsToldOfPinsOfWhatWasJudged(t *testing.T) {
+// TestRuntimeReceivesPinnedPaths: between the judgement and the runtime no name counts that a pod can change.
+func TestRuntimeReceivesPinnedPaths(t *testing.T) {
 	pins := &fakePins{}
 	g := Guard{Policy: linkPolicy{}, Pins: pins, Log: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
 	create := func(mounts ...*runtimeapi.Mount) (*runtimeapi.CreateContainerRequest, error) {
@@ -122,7 +122,7 @@ func TestRuntimeIsToldOfPinsOfWhatWasJudged(t *testing.T) {
 	}
 }
 
-func TestRefusalsOfANodeThatGoesOnAskingDoNotFillTheLog(t *testing.T) {
+func TestRepeatedDenialLogsAreRateLimited(t *testing.T) {
 	var log bytes.Buffer
 	g := Guard{Policy: noPolicy{}, Log: ratelog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
 	const asked = 1000
@@ -151,8 +151,8 @@ func (r *fakeRuntime) PodSandboxStatus(context.Context, *runtimeapi.PodSandboxSt
 	return &runtimeapi.PodSandboxStatusResponse{Status: &runtimeapi.PodSandboxStatus{Labels: r.labels}}, r.err
 }
 
-// TestNodeOfAHostWithAPolicyGetsOnlyAtWhatNodesMade: a kubelet may use the same runtime, and no policy judged its pods.
-func TestNodeOfAHostWithAPolicyGetsOnlyAtWhatNodesMade(t *testing.T) {
+// TestPolicyRestrictsTheNodeToNodeCreatedObjects: a kubelet may use the same runtime, and no policy judged its pods.
+func TestPolicyRestrictsTheNodeToNodeCreatedObjects(t *testing.T) {
 	runtime := &fakeRuntime{labels: map[string]string{cri.LabelCluster: "c", cri.LabelNode: "n"}}
 	calm := ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})
 	passes := func(g Guard, req any) bool {
@@ -196,7 +196,7 @@ func TestNodeOfAHostWithAPolicyGetsOnlyAtWhatNodesMade(t *testing.T) {
 	}
 }
 
-func TestWhatTheHostDoesNotKnowIsRefusedUnderAPolicy(t *testing.T) {
+func TestPolicyDeniesUnknownFields(t *testing.T) {
 	security := &runtimeapi.LinuxContainerSecurityContext{}
 	security.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 1000, protowire.VarintType), 1))
 	req := &runtimeapi.CreateContainerRequest{Config: &runtimeapi.ContainerConfig{Linux: &runtimeapi.LinuxContainerConfig{SecurityContext: security}}}

@@ -37,7 +37,7 @@ func certified(ctx context.Context, name, says string) context.Context {
 	})
 }
 
-func TestNodeCannotPassForTheLeaderWithACertificateOfAnotherName(t *testing.T) {
+func TestOwnerCannotBeImpersonatedWithAnotherCertificate(t *testing.T) {
 	l := New("", clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), slog.New(slog.DiscardHandler))
 	const method = "/x/Y"
 	const edge1 = "node edge-1 of cluster 1"
@@ -62,7 +62,7 @@ func TestNodeCannotPassForTheLeaderWithACertificateOfAnotherName(t *testing.T) {
 	}
 }
 
-func TestLeaderIsKnownWhenTheHostStartsAnew(t *testing.T) {
+func TestOwnerPersistsAcrossHostRestarts(t *testing.T) {
 	const method, edge1 = "/x/Y", "node edge-1 of cluster 1"
 	file := filepath.Join(t.TempDir(), "leader")
 	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
@@ -103,8 +103,8 @@ func fromProcess(ctx context.Context, id string) context.Context {
 	return metadata.NewIncomingContext(ctx, says)
 }
 
-// TestReplacedProcessIsRefused: the cluster replaces a process that it does not hear of, which may still reach the host.
-func TestReplacedProcessIsRefused(t *testing.T) {
+// TestReplacedProcessIsRejected: the cluster replaces a process that it does not hear of, which may still reach the host.
+func TestReplacedProcessIsRejected(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "leader")
 	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
 	start := func() *Fence { return New(file, clk, slog.New(slog.DiscardHandler)) }
@@ -143,7 +143,7 @@ func TestReplacedProcessIsRefused(t *testing.T) {
 	}
 }
 
-func TestReplacedProcessThatCallsIsNotForgottenForOthers(t *testing.T) {
+func TestActiveReplacedProcessIsNotEvictedByOthers(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
 	l := New("", clk, slog.New(slog.DiscardHandler))
 	if err := l.Admit(fromProcess(t.Context(), "cut-off"), "/x/Y"); err != nil {
@@ -163,7 +163,7 @@ func TestReplacedProcessThatCallsIsNotForgottenForOthers(t *testing.T) {
 	}
 }
 
-func TestNewestProcessIsKnownAfterARestartOfTheHost(t *testing.T) {
+func TestNewestProcessPersistsAcrossHostRestarts(t *testing.T) {
 	file, clk := filepath.Join(t.TempDir(), "leader"), clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
 	l := New(file, clk, slog.New(slog.DiscardHandler))
 	for n := range maxProcesses {
@@ -181,7 +181,7 @@ func TestNewestProcessIsKnownAfterARestartOfTheHost(t *testing.T) {
 	}
 }
 
-func TestNodesThatAreRefusedInTurnDoNotFillTheLog(t *testing.T) {
+func TestAlternatingNodeRejectionLogsAreRateLimited(t *testing.T) {
 	var log strings.Builder
 	l := New("", clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0)), slog.New(slog.NewTextHandler(&log, nil)))
 	if err := l.Admit(certified(t.Context(), "a", "node a"), "/x/Y"); err != nil {

@@ -218,7 +218,7 @@ func TestStaleSignalsEvictNothing(t *testing.T) {
 	}
 }
 
-func TestAHostWithRoomIsNotAskedForStats(t *testing.T) {
+func TestStatsAreNotRequestedWithoutPressure(t *testing.T) {
 	policy := evict.DefaultPolicy()
 	policy.KubeReserved = v1.ResourceList{v1.ResourceMemory: resource.MustParse("200Mi")}
 	m := &machine{loads: []load{{name: "a", memory: 600}}}

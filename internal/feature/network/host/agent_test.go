@@ -363,7 +363,7 @@ func noFallback() error {
 	return nil
 }
 
-func TestBridgeOfTheOwner(t *testing.T) {
+func TestUserManagedBridge(t *testing.T) {
 	if !isolate(t) {
 		return
 	}
@@ -417,7 +417,7 @@ func TestPodCIDRMustNotShadowARouteOrServices(t *testing.T) {
 	m.requireUntouched()
 }
 
-func TestInstallationIsRefused(t *testing.T) {
+func TestInstallationIsRejected(t *testing.T) {
 	if !isolate(t) {
 		return
 	}

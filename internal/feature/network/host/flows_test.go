@@ -46,7 +46,7 @@ func startWithRemoteBackends(t *testing.T) (m *machine, a, b *pod, sink netip.Ad
 	return m, a, b, netip.AddrPortFrom(remote, 81)
 }
 
-func TestOneWayDatagramsMakeRoomAndSpareDNS(t *testing.T) {
+func TestOneWayUDPFlowsAreEvictedBeforeDNSFlows(t *testing.T) {
 	if !isolate(t) {
 		return
 	}

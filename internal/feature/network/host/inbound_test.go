@@ -91,7 +91,7 @@ func TestInboundFlowsKeepTheirSourceAndReachOnlyPods(t *testing.T) {
 	}
 }
 
-func TestHostRoutesNeedBothOwners(t *testing.T) {
+func TestHostRoutesRequireHostAndClusterOptIn(t *testing.T) {
 	if !isolate(t) {
 		return
 	}

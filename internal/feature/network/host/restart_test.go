@@ -111,7 +111,7 @@ func (s muteStream) Send(batch *networkpb.Batch) error {
 	return s.batchStream.Send(batch)
 }
 
-func TestSYNOnASilentLinkGetsALocalBackend(t *testing.T) {
+func TestSYNOnAnUnresponsiveLinkGetsALocalBackend(t *testing.T) {
 	if !isolate(t) {
 		return
 	}

@@ -110,7 +110,7 @@ func TestPodIPMustBeInThePodCIDRs(t *testing.T) {
 	r.expect("10.251.2.5", outside)
 }
 
-func TestFailedClaimDoesNotLetTheHostChoose(t *testing.T) {
+func TestFailedPodCIDRClaimDoesNotLetTheHostChoose(t *testing.T) {
 	host := builtInHost("10.244.1.0/24")
 	host.Subnets = []string{"10.251.0.0/16"}
 	r := newReporter(t, Settings{Pool: smallPool}, host)

@@ -14,7 +14,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
-func TestClaimsOfOneNodeAreBounded(t *testing.T) {
+func TestPodCIDRClaimsPerNodeAreBounded(t *testing.T) {
 	for name, next := range map[string]func(host *report, claimed string, round int){
 		"overlapping subnets": func(host *report, claimed string, _ int) { host.Subnets = append(host.Subnets, claimed) },
 		"changing pod CIDRs": func(host *report, _ string, round int) {
@@ -40,7 +40,7 @@ func TestClaimsOfOneNodeAreBounded(t *testing.T) {
 	}
 }
 
-func TestClaimAvoidsTheCIDRsOfOthers(t *testing.T) {
+func TestPodCIDRClaimAvoidsOtherNodesCIDRs(t *testing.T) {
 	for _, reported := range []string{"", "10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.7/24"} {
 		client, fixed := cluster("10.251.2.0/24"), node("fixed", "2")
 		fixed.Annotations = map[string]string{networkpb.AnnotationPeer: `{"version":1,"podCIDRs":["10.251.0.0/23"]}`}

@@ -73,7 +73,7 @@ func mustClaim(t *testing.T, client *fake.Clientset, n *v1.Node, host *report) *
 	return c
 }
 
-func TestClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
+func TestPodCIDRClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
 	for _, racing := range []bool{false, true} {
 		client := cluster()
 		client.PrependReactor("list", "leases", func(clienttesting.Action) (bool, runtime.Object, error) {
@@ -93,7 +93,7 @@ func TestClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
 	}
 }
 
-func TestClaimKeepsTheBlock(t *testing.T) {
+func TestPodCIDRClaimKeepsItsBlock(t *testing.T) {
 	for _, block := range []string{"10.251.0.0/24", "10.251.3.0/24"} {
 		client := cluster()
 		for _, step := range []struct {
@@ -113,7 +113,7 @@ func TestClaimKeepsTheBlock(t *testing.T) {
 	}
 }
 
-func TestClaimAvoidsOverlaps(t *testing.T) {
+func TestPodCIDRClaimAvoidsOverlaps(t *testing.T) {
 	for _, name := range []string{"a", "b", "c", "d"} {
 		host := &report{Subnets: []string{"10.251.3.128/25"}, PodCidrs: []string{"10.9.0.0/24"}}
 		if c := mustClaim(t, cluster("10.251.0.0/23"), node(name, "1"), host); !slices.Equal(networkpb.Strings(c.blocks), []string{"10.251.2.0/24"}) {
@@ -122,7 +122,7 @@ func TestClaimAvoidsOverlaps(t *testing.T) {
 	}
 }
 
-func TestClaimAddsIPv6(t *testing.T) {
+func TestPodCIDRClaimAddsIPv6(t *testing.T) {
 	client := cluster("10.96.0.0/12", "fd00:96::/112")
 	if c := mustClaim(t, client, node("a", "1"), &report{Ipv6: true}); len(c.blocks) != 2 || c.blocks[1].Bits() != 64 || !defaultIPv6Pool.Overlaps(c.blocks[1]) {
 		t.Errorf("blocks = %v, want a second one in %s", c.blocks, defaultIPv6Pool)

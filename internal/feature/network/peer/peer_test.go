@@ -55,7 +55,7 @@ func leaseOf(named, block, holder string) *coordinationv1.Lease {
 	}
 }
 
-func TestANodeCannotTakeAnotherNodesAddresses(t *testing.T) {
+func TestNodeCannotTakeAnotherNodesAddresses(t *testing.T) {
 	d := NewDirectory([]*v1.Node{
 		nodeOf(t, "holder", 5, Record{}, "10.251.1.0/24"), nodeOf(t, "thief", 1, Record{}, "10.251.1.0/24", "10.251.1.128/25"),
 		nodeOf(t, "greedy", 2, Record{}, "10.251.0.0/16", "10.96.0.0/24"),

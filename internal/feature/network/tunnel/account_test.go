@@ -67,7 +67,7 @@ func TestSharedAccountLimitsMemoryAndStalledFlows(t *testing.T) {
 	})
 }
 
-func TestSilentPeerLeavesRoomInASharedAccount(t *testing.T) {
+func TestUnresponsivePeerDoesNotExhaustASharedAccount(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		account := NewAccount(Limits{Flows: 160, PodFlows: 100})
 		silent, healthy := share(t, account, 1, nil)[0], share(t, account, 1, hold)[0]

@@ -29,7 +29,7 @@ func TestForwardCarriesDataAndHalfCloses(t *testing.T) {
 	})
 }
 
-func TestForwardPassesTheRefusalBack(t *testing.T) {
+func TestForwardPropagatesConnectionRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client, _ := chain(t, func(f *Flow) { f.Abort(networkpb.Reason_REASON_REFUSED) })
 		if err := client.open(t, 1, echoPort).AwaitConfirmation(); !errors.Is(err, AbortError(networkpb.Reason_REASON_REFUSED)) {
@@ -38,7 +38,7 @@ func TestForwardPassesTheRefusalBack(t *testing.T) {
 	})
 }
 
-func TestForwardEndsWhenTheClientLeaves(t *testing.T) {
+func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 	for name, tc := range map[string]struct {
 		backend func(*Flow)
 		before  func(*Flow)

@@ -67,7 +67,7 @@ func TestSourcesAndDirectionsCannotBlockEachOther(t *testing.T) {
 	}
 }
 
-func TestOldestUnansweredUDPFlowMakesRoom(t *testing.T) {
+func TestOldestUnansweredUDPFlowIsEvicted(t *testing.T) {
 	small := Limits{Flows: 32, PodFlows: 16, DNSFlows: 8, Budget: 1 << 20}
 	for name, limits := range map[string][2]Limits{"at the opener": {small, DatagramLimits}, "at the peer": {DatagramLimits, small}} {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestOldestUnansweredUDPFlowMakesRoom(t *testing.T) {
 	}
 }
 
-func TestAnsweredUDPFlowsMakeRoomForRequestsInFlight(t *testing.T) {
+func TestAnsweredUDPFlowsAreEvictedForRequestsInFlight(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		host, _ := connect(t, Limits{Flows: 64, PodFlows: 32, Budget: 1 << 20}, DatagramLimits, serve)
 		first := host.ping(t, 1, echoPort)
@@ -110,7 +110,7 @@ func TestAnsweredUDPFlowsMakeRoomForRequestsInFlight(t *testing.T) {
 	})
 }
 
-func TestUnansweredUDPFlowEndsSooner(t *testing.T) {
+func TestUnansweredUDPFlowExpiresSooner(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		host, _ := connect(t, DatagramLimits, DatagramLimits, serve)
 		f := host.ping(t, 1, holdPort)
@@ -120,7 +120,7 @@ func TestUnansweredUDPFlowEndsSooner(t *testing.T) {
 	})
 }
 
-func TestSilentPeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
+func TestUnresponsivePeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := start(t, make(chan *networkpb.Batch), make(chan *networkpb.Batch), Limits{Flows: 8, PodFlows: 2}, nil)
 		elapse(time.Second)
@@ -143,7 +143,7 @@ func TestSilentPeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
 	})
 }
 
-func TestForwardPassesKeepAliveOn(t *testing.T) {
+func TestForwardPropagatesKeepAlive(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		accepted := make(chan *Flow, 1)
 		client, _ := chain(t, func(f *Flow) { accepted <- f; hold(f) })

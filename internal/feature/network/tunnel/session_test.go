@@ -278,7 +278,7 @@ func TestIdleFlowReturnsItsBudget(t *testing.T) {
 	})
 }
 
-func TestIdleUDPFlowEnds(t *testing.T) {
+func TestIdleUDPFlowExpires(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		host, node := connect(t, DatagramLimits, DatagramLimits, serve)
 		udp := target(1, echoPort)
@@ -301,7 +301,7 @@ func TestIdleUDPFlowEnds(t *testing.T) {
 	})
 }
 
-func TestProtocolViolationEndsSession(t *testing.T) {
+func TestProtocolViolationClosesTheSession(t *testing.T) {
 	open := func(id uint64, source string) *networkpb.Frame {
 		return &networkpb.Frame{Flow: id, Kind: &networkpb.Frame_Open{Open: &networkpb.Open{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: source, Destination: "10.96.0.1:80"}}}
 	}

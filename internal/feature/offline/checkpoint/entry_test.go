@@ -44,7 +44,7 @@ func TestNodeEntryKeepsTheEvictionPolicy(t *testing.T) {
 	}
 }
 
-func TestPodsSkipsWhatItCannotFullyRead(t *testing.T) {
+func TestPodsSkipsPartiallyReadableEntries(t *testing.T) {
 	want := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "a"}, Spec: v1.PodSpec{Hostname: "h"}, Status: v1.PodStatus{Phase: v1.PodRunning}}
 	stored := want.DeepCopy()
 	stored.ResourceVersion, stored.ManagedFields = "7", []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}

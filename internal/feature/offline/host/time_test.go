@@ -35,7 +35,7 @@ func TestStopwatch(t *testing.T) {
 	}
 }
 
-func TestNodeClockIgnoresTheDateOfTheHost(t *testing.T) {
+func TestNodeClockIgnoresTheHostWallClock(t *testing.T) {
 	host, base := clocktesting.NewFakeClock(time.Unix(0, 0)), time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 	c := nodeClock{host, base, host.Now()}
 	host.Step(time.Minute)

@@ -79,7 +79,7 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-func TestRetrierRepeatsOnlyWhatIsNotFinal(t *testing.T) {
+func TestRetrierRetriesOnlyTransientErrors(t *testing.T) {
 	for name, tc := range map[string]struct {
 		timeout time.Duration
 		results []error

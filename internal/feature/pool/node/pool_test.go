@@ -99,7 +99,7 @@ func TestRejectedJoinsClaimNothing(t *testing.T) {
 	}
 }
 
-func TestReleasedHostVersionIsToldToUpgrade(t *testing.T) {
+func TestReleasedHostVersionGetsAnUpgradeError(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	secret := []byte("secret")
 	p.must(p.store.updateSecret(t.Context(), func(s *v1.Secret) (bool, error) {
@@ -300,7 +300,7 @@ func TestLeftoverNodes(t *testing.T) {
 	}
 }
 
-func TestNewerFormatsAreLeftAlone(t *testing.T) {
+func TestNewerFormatsAreNotModified(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	lease := p.slot(0).lease
 	lease.Annotations[annotationClaim] = `{"version":"2","id":"x"}`

@@ -93,7 +93,7 @@ func (p *testPool) requireWaiting(host *link.Certificates, node, reason string) 
 	}
 }
 
-func TestRunningPodRestoresALostClaim(t *testing.T) {
+func TestRunningPodRestoresALostSlotClaim(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()
 	before := p.slot(0)
@@ -104,7 +104,7 @@ func TestRunningPodRestoresALostClaim(t *testing.T) {
 	}
 }
 
-func TestHostThatJoinsInTheGapDoesNotDisplaceTheHolder(t *testing.T) {
+func TestJoinBeforeClaimRestoreDoesNotDisplaceTheHolder(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()
 	other, err := json.Marshal(Claim{Version: formatVersion, ID: "other", Joined: p.clock.Now().Add(time.Minute)})
@@ -135,7 +135,7 @@ func TestReleaseOfAReservedSlotRevokesItsHost(t *testing.T) {
 	}
 }
 
-func TestRevocationCoversMissingClaims(t *testing.T) {
+func TestRevocationCoversMissingSlotClaims(t *testing.T) {
 	for _, all := range []bool{false, true} {
 		p := newTestPool(t, 1).published()
 		host, token := p.withPod(), p.token.ID
@@ -149,7 +149,7 @@ func TestRevocationCoversMissingClaims(t *testing.T) {
 	}
 }
 
-func TestRevocationCoversAClaimThatIsRestoredLater(t *testing.T) {
+func TestRevocationCoversASlotClaimRestoredLater(t *testing.T) {
 	for _, all := range []bool{false, true} {
 		p := newTestPool(t, 1).published()
 		host, token, lease := p.withPod(), p.token.ID, p.slot(0).lease.Annotations
@@ -209,7 +209,7 @@ func TestHostWaitsForASlotThatAnotherHostHasTaken(t *testing.T) {
 }
 
 // A pod of release da01937 publishes its own address, and frees a slot without a record.
-func TestClaimsOfAnOlderPod(t *testing.T) {
+func TestSlotClaimsOfAnOlderPod(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	released := p.join(0)
 	p.clock.Step(time.Second)

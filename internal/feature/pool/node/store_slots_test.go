@@ -47,7 +47,7 @@ func (l slowLeases) Update(ctx context.Context, lease *coordinationv1.Lease, opt
 }
 
 // A join that is repeated while the first one is in flight must get the same slot, so each key claims twice.
-func TestBurstOfClaimsNeedsFewRequestsEach(t *testing.T) {
+func TestSlotClaimBurstNeedsFewRequestsPerClaim(t *testing.T) {
 	const size, maxRequestsPerClaim = 50, 10
 	bubble.Test(t, func(t *testing.T) {
 		var leases []runtime.Object

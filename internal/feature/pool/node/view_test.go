@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
-func TestStrangersCauseNoAPIRequest(t *testing.T) {
+func TestUnauthenticatedPeersCauseNoAPIRequests(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[1].stop()
 	// A request from the start of a pod may fall into the first round.

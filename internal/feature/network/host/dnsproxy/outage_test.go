@@ -115,7 +115,7 @@ func TestStaleAnswersFollowTheServices(t *testing.T) {
 	})
 }
 
-func TestNextProcessKeepsTheClustersAnswers(t *testing.T) {
+func TestCachedClusterAnswersSurviveAProcessRestart(t *testing.T) {
 	clk, path := clocktesting.NewFakeClock(time.Unix(1e9, 0)), filepath.Join(t.TempDir(), "cache")
 	first, next := newFixture(t, clk), newFixture(t, clk)
 	for _, name := range []string{"private.example.", "empty.example.", "huge.example."} {

@@ -190,7 +190,7 @@ func TestTruncatedAnswerIsRepeatedOverTCP(t *testing.T) {
 	})
 }
 
-func TestSilentServerAndCutLinkFail(t *testing.T) {
+func TestUnresponsiveServerAndLinkLossFail(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(slowName, "failed SERVFAIL")

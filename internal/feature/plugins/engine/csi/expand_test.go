@@ -73,7 +73,7 @@ func TestOnlineExpansionReportsFailuresAndRecovers(t *testing.T) {
 	}
 }
 
-func TestExpansionThatIsRefusedInUseWaitsForTheNextMount(t *testing.T) {
+func TestExpansionRejectedWhileInUseWaitsForTheNextMount(t *testing.T) {
 	w := newWorld(t)
 	pv := w.putVolume("pv")
 	w.Must(w.publish("a", pv))

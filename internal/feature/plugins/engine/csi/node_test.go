@@ -121,7 +121,7 @@ func (w *world) inUse() bool {
 	return slices.Equal(w.node().Status.VolumesInUse, []v1.UniqueVolumeName{"kubernetes.io/csi/" + driverName + "^h-pv"})
 }
 
-func TestVolumeIsInUseFromBeforeItsAttachmentUntilItIsUnstaged(t *testing.T) {
+func TestVolumeIsInUseFromBeforeAttachUntilUnstage(t *testing.T) {
 	w := newWorld(t, requireAttachment)
 	pv := w.putVolume("pv")
 	result := make(chan error, 1)
@@ -160,7 +160,7 @@ func TestVolumesStayInUseWhileARecordIsDamaged(t *testing.T) {
 	}
 }
 
-func TestWaitForAnAttachmentEndsWhenTheDriverNoLongerNeedsOne(t *testing.T) {
+func TestAttachWaitStopsWhenAttachIsNoLongerRequired(t *testing.T) {
 	w := newWorld(t, requireAttachment)
 	pv := w.putVolume("pv")
 	result := make(chan error, 1)
@@ -193,7 +193,7 @@ func TestVolumeLimitIsUpdatedAndFailsAPodThatExceedsIt(t *testing.T) {
 	w.wantCalls()
 }
 
-func TestConflictingWriteOfTheNodeIsRepeated(t *testing.T) {
+func TestNodeUpdateConflictIsRetried(t *testing.T) {
 	w := newWorld(t, func(w *world) {
 		conflicts := 2
 		w.api.PrependReactor("patch", "nodes", func(action clienttesting.Action) (bool, runtime.Object, error) {

@@ -96,7 +96,7 @@ func TestPolicyRejectsNewDriversAndKeepsExistingLabels(t *testing.T) {
 	}
 }
 
-func TestDeniedDriverGetsNoVolumeAlthoughTheHostReportsItRegistered(t *testing.T) {
+func TestDeniedDriverGetsNoVolumeEvenIfRegistered(t *testing.T) {
 	w := newWorld(t)
 	pv := w.putVolume("pv")
 	w.Must(w.publish("a", pv))

@@ -125,7 +125,7 @@ func TestOnlyCallsThatMayHaveHadAnEffectAreUndone(t *testing.T) {
 	}
 }
 
-func TestDataThatADriverLeavesIsKept(t *testing.T) {
+func TestDataLeftByADriverIsKept(t *testing.T) {
 	w := newWorld(t)
 	pv := w.putVolume("pv")
 	w.write(mountOfA+"/data", "precious")
@@ -185,7 +185,7 @@ func TestHangingVolumeDelaysNoOtherAndIsUndoneAfterALostLink(t *testing.T) {
 	w.wantCalls("unstage")
 }
 
-func TestCanceledFirstStageStillLearnsItsFinalError(t *testing.T) {
+func TestCanceledFirstStageStillRecordsItsFinalError(t *testing.T) {
 	w := newWorld(t)
 	pv := w.putVolume("pv")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -292,7 +292,7 @@ func TestUnusableVolumesAreNotRecorded(t *testing.T) {
 	}
 }
 
-func TestHostIgnoresThePathsOfARequestAndRejectsNamesThatEscape(t *testing.T) {
+func TestHostIgnoresRequestPathsAndRejectsEscapingNames(t *testing.T) {
 	w := newWorld(t)
 	d, err := w.manager.awaitDriver(t.Context(), driverName)
 	w.Must(err)

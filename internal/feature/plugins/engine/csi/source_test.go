@@ -42,7 +42,7 @@ func TestAccessModes(t *testing.T) {
 	}
 }
 
-func TestWhoAppliesTheFSGroup(t *testing.T) {
+func TestFSGroupIsAppliedByHostOrDriver(t *testing.T) {
 	const standard = storagev1.ReadWriteOnceWithFSTypeFSGroupPolicy
 	for _, c := range []struct {
 		policy                        storagev1.FSGroupPolicy

@@ -16,7 +16,7 @@ import (
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 )
 
-func TestChoice(t *testing.T) {
+func TestDeviceSelection(t *testing.T) {
 	all := map[string]Allocation{
 		"staying": {Assignments: []Assignment{{Resource: gpu, IDs: []string{"s"}}, {Resource: "example.com/other", IDs: []string{"a"}}}},
 		"leaving": {Assignments: []Assignment{{Resource: gpu, IDs: []string{"l"}}}},
@@ -49,7 +49,7 @@ func TestChoice(t *testing.T) {
 	}
 }
 
-func TestOnlyOrdinaryInitContainersPassDevicesOn(t *testing.T) {
+func TestOnlyRegularInitContainerDevicesAreReused(t *testing.T) {
 	sidecar := container("sidecar", 1)
 	sidecar.RestartPolicy = new(v1.ContainerRestartPolicyAlways)
 	requests := requestsOf(&v1.Pod{Spec: v1.PodSpec{

@@ -145,7 +145,7 @@ func TestSocketsAreFoundAtAnyDepthAndReplaced(t *testing.T) {
 	}
 }
 
-func TestRejectedPluginLearnsWhyAndIsRetried(t *testing.T) {
+func TestRejectedPluginIsNotifiedAndRetried(t *testing.T) {
 	var attempts atomic.Int32
 	w := newWorld(t, func(w *world) {
 		w.registrar = func(context.Context, *pluginspb.Plugin) error {
@@ -215,7 +215,7 @@ func TestPolicyLimitsNamesAndEndpoints(t *testing.T) {
 	}
 }
 
-func TestPluginsNoticeNeitherALostLinkNorANewNode(t *testing.T) {
+func TestPluginsAreUnaffectedByLinkLossOrNodeRestart(t *testing.T) {
 	w := newWorld(t)
 	registration := w.Offer("a.sock", info("a", ""))
 	before := w.awaitRegistered("a", 1)[0]
@@ -280,7 +280,7 @@ func TestCallOutlivesTheLinkAndOrdersLaterCalls(t *testing.T) {
 	}
 }
 
-func TestRequestsOfAnEndedSessionAreRejected(t *testing.T) {
+func TestRequestsOfAClosedSessionAreRejected(t *testing.T) {
 	w := newWorld(t)
 	w.stopNode()
 	host := pluginspb.NewPluginServiceClient(w.Conn)

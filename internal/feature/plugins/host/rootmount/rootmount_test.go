@@ -80,7 +80,7 @@ func TestUndoKeepsTheMountOfAPlugin(t *testing.T) {
 	wantMounts(t, m, true, 1)
 }
 
-func TestAFilesystemAtTheRootIsSharedAndNeverUnmounted(t *testing.T) {
+func TestFilesystemAtTheRootIsSharedAndNeverUnmounted(t *testing.T) {
 	m := privateRoot(t)
 	must(t, unix.Mount("tmpfs", m.Dir, "tmpfs", 0, ""))
 	must(t, m.Share())
