@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-func TestCommandThatTheRuntimeStoppedIsToldFromACallWithoutAnswer(t *testing.T) {
+func TestExecTimeoutIsDistinctFromUnknownOutcome(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		err     error

@@ -135,7 +135,7 @@ func TestErrorClasses(t *testing.T) {
 	}
 }
 
-func TestPullThatTheRuntimeCallsOffIsItsAnswer(t *testing.T) {
+func TestPullCanceledByRuntimeIsARuntimeError(t *testing.T) {
 	for text, is := range map[string]func(error) bool{
 		`failed to pull and unpack image "a:1": failed to copy: context canceled`: errdefs.IsAborted,
 		"context canceled":                                        errdefs.IsAborted,
@@ -156,7 +156,7 @@ func TestPullThatTheRuntimeCallsOffIsItsAnswer(t *testing.T) {
 	}
 }
 
-func TestErrorTextIsTheRuntimesOwn(t *testing.T) {
+func TestRuntimeErrorTextIsPreserved(t *testing.T) {
 	const text = "SignatureValidationFailed: image rejected"
 	c := cri.NewClient(&scripted{answer: fails(status.Error(codes.Unknown, text))}, cri.ClientOptions{})
 	_, err := c.PullImage(t.Context(), &runtimeapi.PullImageRequest{})
@@ -165,7 +165,7 @@ func TestErrorTextIsTheRuntimesOwn(t *testing.T) {
 	}
 }
 
-func TestSilentRuntimeEndsWithTheOwnDeadline(t *testing.T) {
+func TestUnresponsiveRuntimeHitsClientDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Inject(fakecri.Fault{Hang: true})
@@ -186,7 +186,7 @@ func TestSilentRuntimeEndsWithTheOwnDeadline(t *testing.T) {
 }
 
 // A deadline crosses the wire as a duration, and the other side's timer may be the first to end. One that ends much earlier is its own.
-func TestDeadlineThatTheOtherSideTellsIsNotTakenForTheCallsOwn(t *testing.T) {
+func TestRemoteDeadlineIsDistinctFromCallerDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		for delay, callers := range map[time.Duration]bool{995 * time.Millisecond: true, 500 * time.Millisecond: false} {
@@ -222,7 +222,7 @@ func TestMissingObjectsAreSuccessfullyRemoved(t *testing.T) {
 	}
 }
 
-func TestEmptyAnswersAreErrors(t *testing.T) {
+func TestEmptyResponsesAreErrors(t *testing.T) {
 	c := cri.NewClient(&scripted{}, cri.ClientOptions{})
 	for name, do := range map[string]func() error{
 		"SandboxStatus":   func() error { _, err := c.SandboxStatus(t.Context(), "x"); return err },

@@ -130,7 +130,7 @@ func TestSandboxTakesOnlyShortAnnotations(t *testing.T) {
 	}
 }
 
-func TestRuntimeOfItsOwnHasTheAnnotationsWhole(t *testing.T) {
+func TestNonDefaultRuntimeHandlerGetsAllAnnotations(t *testing.T) {
 	pod := somePod(v1.PodSpec{RuntimeClassName: ptr.To("kata")})
 	policy := strings.Repeat("x", 200<<10) // as of Kata Containers
 	pod.Annotations = map[string]string{v1.LastAppliedConfigAnnotation: "{}", "short": "s", "io.katacontainers.config.agent.policy": policy}
@@ -172,8 +172,8 @@ func TestOOMScoreAdj(t *testing.T) {
 	}
 }
 
-// TestOOMScoreAdjOfAPodWithItsOwnRequest: 4 GiB of the pod's 8 GiB are nobody's, and shared by the two containers and two init containers.
-func TestOOMScoreAdjOfAPodWithItsOwnRequest(t *testing.T) {
+// TestOOMScoreAdjWithPodLevelRequest: 4 GiB of the pod's 8 GiB are nobody's, and shared by the two containers and two init containers.
+func TestOOMScoreAdjWithPodLevelRequest(t *testing.T) {
 	requests := func(q string) v1.ResourceList { return v1.ResourceList{v1.ResourceMemory: resource.MustParse(q)} }
 	always := v1.ContainerRestartPolicyAlways
 	pod := somePod(v1.PodSpec{
@@ -219,7 +219,7 @@ func TestAnnotatedAppArmor(t *testing.T) {
 	}
 }
 
-func TestContainerOfAHookIsToldFromTheOneItServes(t *testing.T) {
+func TestHookContainerIsDistinctFromItsTarget(t *testing.T) {
 	in := ContainerInput{Pod: somePod(v1.PodSpec{}), Container: &v1.Container{Name: "c"}, ImageRef: "sha256:1", Command: []string{"bye"}}
 	ordinary, err := ContainerConfig(in)
 	if err != nil {
@@ -241,8 +241,8 @@ func TestContainerOfAHookIsToldFromTheOneItServes(t *testing.T) {
 	}
 }
 
-// TestGroupNeverStandsAlone: a runtime refuses a group without a user.
-func TestGroupNeverStandsAlone(t *testing.T) {
+// TestRunAsGroupIsNeverSetWithoutUser: a runtime refuses a group without a user.
+func TestRunAsGroupIsNeverSetWithoutUser(t *testing.T) {
 	pod := somePod(v1.PodSpec{SecurityContext: &v1.PodSecurityContext{RunAsGroup: new(int64(3000))}})
 	sandbox, err := sandboxSecurity(pod, nil)
 	if err != nil {
@@ -271,7 +271,7 @@ func TestGroupNeverStandsAlone(t *testing.T) {
 	}
 }
 
-func TestCountersOfEachProcessorAreMaskedUnlessNothingIs(t *testing.T) {
+func TestThermalThrottlePathsAreMaskedUnlessUnmasked(t *testing.T) {
 	c := &v1.Container{Name: "main"}
 	in := ContainerInput{Pod: &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{*c}}}, Container: c, NodeCPUIDs: 2}
 	sc, err := containerSecurity(in)

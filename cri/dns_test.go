@@ -115,7 +115,7 @@ func TestDNSConfigByPolicy(t *testing.T) {
 	}
 }
 
-func TestDNSConfigIsCutToItsLimits(t *testing.T) {
+func TestDNSConfigIsTruncatedToLimits(t *testing.T) {
 	pod := func(c v1.PodDNSConfig) DNSInput {
 		return DNSInput{Pod: &v1.Pod{Spec: v1.PodSpec{DNSPolicy: v1.DNSNone, DNSConfig: &c}}}
 	}
@@ -184,7 +184,7 @@ func FuzzDNSConfig(f *testing.F) {
 	})
 }
 
-func TestResolvConfOfWhichPodsGetOnlyAPart(t *testing.T) {
+func TestResolvConfExceedingLimits(t *testing.T) {
 	domains := func(n, length int) string {
 		out := make([]string, n)
 		for i := range out {
@@ -208,7 +208,7 @@ func TestResolvConfOfWhichPodsGetOnlyAPart(t *testing.T) {
 	}
 }
 
-func TestNameServersThatPodsDoNotReach(t *testing.T) {
+func TestNameserversUnreachableFromPods(t *testing.T) {
 	for content, want := range map[string]bool{
 		"nameserver 127.0.0.1\n": true, "nameserver ::1\nnameserver 127.0.0.53": true, "nameserver ::1\nnameserver 192.0.2.1": false, "": false,
 	} {

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-func TestWhatTheRuntimeTriedInVainIsItsAnswer(t *testing.T) {
+func TestRuntimeFailureIsNotAnUnknownOutcome(t *testing.T) {
 	for text, unknown := range map[string]bool{
 		`connection error: desc = "transport: Error while dialing: dial unix /run/containerd/containerd.sock: connect: connection refused"`: true,
 		"error reading from server: EOF":                           true,

@@ -58,7 +58,7 @@ fe00::2	ip6-allrouters
 	}
 }
 
-func TestWhoGetsTheHostsFile(t *testing.T) {
+func TestHostsFileMountConditions(t *testing.T) {
 	mounting := func(path string) *v1.Container {
 		return &v1.Container{Name: "c", VolumeMounts: []v1.VolumeMount{{Name: "v", MountPath: path}}}
 	}

@@ -5,7 +5,7 @@ package cri
 
 import "testing"
 
-func TestLogRecordIsTakenApart(t *testing.T) {
+func TestParseLogRecord(t *testing.T) {
 	const at = "2026-05-01T12:00:00.5+02:00 "
 	for line, want := range map[string]string{
 		at + "stdout F one two\n":    "stdout one two\n",

@@ -11,7 +11,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-func TestEverySignalOfTheAPIIsOneOfTheRuntime(t *testing.T) {
+func TestEveryAPISignalMapsToCRI(t *testing.T) {
 	for _, s := range []v1.Signal{
 		v1.SIGABRT, v1.SIGALRM, v1.SIGBUS, v1.SIGCHLD, v1.SIGCLD, v1.SIGCONT, v1.SIGFPE, v1.SIGHUP, v1.SIGILL, v1.SIGINT,
 		v1.SIGIO, v1.SIGIOT, v1.SIGKILL, v1.SIGPIPE, v1.SIGPOLL, v1.SIGPROF, v1.SIGPWR, v1.SIGQUIT, v1.SIGSEGV, v1.SIGSTKFLT,
@@ -30,7 +30,7 @@ func TestEverySignalOfTheAPIIsOneOfTheRuntime(t *testing.T) {
 	}
 }
 
-func TestSignalThatIsNoneIsRefused(t *testing.T) {
+func TestInvalidSignalIsRejected(t *testing.T) {
 	for _, s := range []v1.Signal{"", "TERM", "RUNTIME_DEFAULT", "SIGNONE"} {
 		if n, err := stopSignal(&v1.Container{Name: "c", Lifecycle: &v1.Lifecycle{StopSignal: &s}}); err == nil || !strings.Contains(err.Error(), "lifecycle.stopSignal") {
 			t.Errorf("%q: %v, %v", s, n, err)

@@ -75,7 +75,7 @@ func TestResourcesInEffect(t *testing.T) {
 	}
 }
 
-func TestEveryAmountOfCPUIsReadBack(t *testing.T) {
+func TestCPUQuantitiesRoundTrip(t *testing.T) {
 	for milli := int64(10); milli < 70_000; milli += 7 {
 		asked := v1.ResourceRequirements{}
 		q := v1.ResourceList{v1.ResourceCPU: *resource.NewMilliQuantity(milli, resource.DecimalSI)}

@@ -102,7 +102,7 @@ func TestContainerFacts(t *testing.T) {
 	}
 }
 
-func TestContainerFactsOfLittle(t *testing.T) {
+func TestContainerFactsFromMinimalStatus(t *testing.T) {
 	for _, tt := range []struct {
 		desc string
 		in   *runtimeapi.ContainerStatus
@@ -168,7 +168,7 @@ func TestAssembleTakesNoIPsFromAnOlderSandbox(t *testing.T) {
 	}
 }
 
-func TestNewestContainerIsTheOneWithTheHighestCountWhateverTheClockSaid(t *testing.T) {
+func TestNewestContainerIsChosenByRestartCount(t *testing.T) {
 	got := AssemblePodStatus("u", "", "", nil, []ContainerStatus{
 		{ID: "c0", Name: "x", RestartCount: 0, CreatedAt: at(100)},
 		{ID: "c1", Name: "x", RestartCount: 1, CreatedAt: at(10)}, // the clock jumped back
@@ -202,7 +202,7 @@ func TestContainerWithoutCreationTimeKeepsItsPlace(t *testing.T) {
 	}
 }
 
-func TestContainersOfHooksArePutAside(t *testing.T) {
+func TestHookContainersAreListedSeparately(t *testing.T) {
 	hook := ContainerFacts(&runtimeapi.ContainerStatus{
 		Id: "h", Metadata: &runtimeapi.ContainerMetadata{Name: ExitHookName("x")}, CreatedAt: 9,
 		Labels: map[string]string{LabelContainerKind: KindExitHook}, Annotations: map[string]string{AnnotationHookOf: "x"},
@@ -220,7 +220,7 @@ func TestContainersOfHooksArePutAside(t *testing.T) {
 	}
 }
 
-func TestOnlyAnEndThatWasSeenRulesOutThatAContainerRuns(t *testing.T) {
+func TestContainerMayRunUnlessExitWasObserved(t *testing.T) {
 	for state, want := range map[ContainerState]bool{
 		ContainerUnknown: true, ContainerCreated: false, ContainerRunning: true, ContainerExited: false,
 	} {

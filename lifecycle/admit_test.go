@@ -21,7 +21,7 @@ func withCPUAndPriority(cpu string, priority int32) func(*v1.Pod) {
 	}
 }
 
-func TestCriticalPodStartsAfterItsVictimAndKeepsTheFreedResources(t *testing.T) {
+func TestCriticalPodStartsAfterPreemptionAndKeepsResources(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.node = func() *v1.Node {
 			return &v1.Node{

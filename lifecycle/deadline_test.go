@@ -25,7 +25,7 @@ func (w *world) deadlineOf(p *v1.Pod) time.Time {
 	return p.Status.StartTime.Add(time.Duration(*p.Spec.ActiveDeadlineSeconds) * time.Second)
 }
 
-func TestPodPastItsActiveDeadlineFailsOnlyWhenItsContainersAreGone(t *testing.T) {
+func TestActiveDeadlineFailsPodOnlyAfterContainersStop(t *testing.T) {
 	for name, restart := range map[string]bool{"same process": false, "process restarted before the deadline": true} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -55,7 +55,7 @@ func TestPodPastItsActiveDeadlineFailsOnlyWhenItsContainersAreGone(t *testing.T)
 	}
 }
 
-func TestDeadlineIsToldInOneEventWhereverTheProcessRestarts(t *testing.T) {
+func TestActiveDeadlineEmitsOneEventAcrossRestarts(t *testing.T) {
 	for name, restartAt := range map[string]time.Duration{
 		"before the deadline": -5 * time.Second, "between the deadline and the end": 15 * time.Second, "after the end": 45 * time.Second,
 	} {
@@ -83,7 +83,7 @@ func TestDeadlineIsToldInOneEventWhereverTheProcessRestarts(t *testing.T) {
 	}
 }
 
-func TestActiveDeadlineAbandonsAPull(t *testing.T) {
+func TestActiveDeadlineCancelsImagePull(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Inject(fakecri.Fault{Method: "PullImage", Hang: true})
 		w.api.create(testPod("a", withActiveDeadline(20)))
@@ -94,7 +94,7 @@ func TestActiveDeadlineAbandonsAPull(t *testing.T) {
 	})
 }
 
-func TestPodDeletedDuringALongLinkLossStillHasTimeForItsHookAndItsEnd(t *testing.T) {
+func TestPodDeletedDuringLongLinkLossKeepsGraceTime(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})

@@ -19,7 +19,7 @@ import (
 )
 
 // An object with finalizers outlives its deletion, and what it tells then is final.
-func TestEndOfAContainerIsInTheAPIBeforeItsObjectIsDeleted(t *testing.T) {
+func TestContainerExitIsPublishedBeforePodDeletion(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var deleted atomic.Bool
 		w.api.onDelete = func(uid types.UID) {
@@ -38,7 +38,7 @@ func TestEndOfAContainerIsInTheAPIBeforeItsObjectIsDeleted(t *testing.T) {
 	})
 }
 
-func TestPodWhoseVolumesCannotBeRemovedSaysSo(t *testing.T) {
+func TestVolumeCleanupFailureIsReported(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -68,7 +68,7 @@ func (w *world) succeeds() {
 	time.Sleep(10 * time.Second)
 }
 
-func TestWhatTheRuntimeStartedAfterThePodsEndIsStopped(t *testing.T) {
+func TestContainerStartedAfterPodTerminationIsStopped(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.succeeds()
 		w.cri.Seed(fakecri.Pod{UID: "a", Name: "a", Containers: []string{"main"}})
@@ -81,7 +81,7 @@ func TestWhatTheRuntimeStartedAfterThePodsEndIsStopped(t *testing.T) {
 	})
 }
 
-func TestWhatCannotBeStoppedAfterThePodsEndIsTriedNowAndThen(t *testing.T) {
+func TestFailedStopAfterPodTerminationIsRetriedPeriodically(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.succeeds()
 		before := len(w.cri.Calls("StopPodSandbox"))

@@ -186,7 +186,7 @@ func TestPodRunsAndIsDeletedOnlyAfterItsContainersStopped(t *testing.T) {
 	})
 }
 
-func TestNothingIsTouchedByARestart(t *testing.T) {
+func TestProcessRestartLeavesPodsUnchanged(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.cri.Behave(fakecri.Selector{Container: "init"}, fakecri.Behaviour{Exits: true, ExitAfter: time.Second})
@@ -210,7 +210,7 @@ func TestNothingIsTouchedByARestart(t *testing.T) {
 	})
 }
 
-func TestPodDeletedWhileNoProcessRanEndsWithItsHook(t *testing.T) {
+func TestPodDeletedDuringDowntimeRunsPreStopHook(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.api.create(testPod("a", withPreStop))
@@ -238,7 +238,7 @@ func TestOrphanOfAForceDeletionIsStoppedAfterARestart(t *testing.T) {
 	})
 }
 
-func TestQuestionWhetherAPodIsGoneIsNotRepeatedWithoutAPause(t *testing.T) {
+func TestOrphanDeletionCheckBacksOff(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -260,7 +260,7 @@ func TestQuestionWhetherAPodIsGoneIsNotRepeatedWithoutAPause(t *testing.T) {
 	})
 }
 
-func TestWhatNobodyWantsAnyMoreIsObservedWhileItRuns(t *testing.T) {
+func TestUndesiredPodIsObservedWhileRunning(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		w.api.create(testPod("a"))
@@ -293,7 +293,7 @@ func TestForceDeletionInterruptsALongHook(t *testing.T) {
 	})
 }
 
-func TestLinkLossDuringATerminationEndsAsIfItHadNotHappened(t *testing.T) {
+func TestTerminationResumesAfterLinkLoss(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
@@ -314,7 +314,7 @@ func TestLinkLossDuringATerminationEndsAsIfItHadNotHappened(t *testing.T) {
 	})
 }
 
-func TestLongLinkLossLeavesPodsAlone(t *testing.T) {
+func TestLongLinkLossLeavesPodsUnchanged(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -345,7 +345,7 @@ func TestDeletionDuringInitWaitsForTheInitContainer(t *testing.T) {
 	})
 }
 
-func TestSameNameRecreationLeavesTheNewPodAlone(t *testing.T) {
+func TestSameNameRecreationDoesNotAffectNewPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.cri.Behave(fakecri.Selector{UID: "a"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 15 * time.Second}})
@@ -365,7 +365,7 @@ func TestSameNameRecreationLeavesTheNewPodAlone(t *testing.T) {
 	})
 }
 
-func TestUnsupportedPodIsRefusedAndNothingOfItIsMade(t *testing.T) {
+func TestUnsupportedPodIsRejectedWithoutSideEffects(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a", func(p *v1.Pod) {
 			p.Spec.ResourceClaims = []v1.PodResourceClaim{{Name: "device"}}

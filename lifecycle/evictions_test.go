@@ -30,7 +30,7 @@ func (w *world) evicted(uid types.UID) func() bool {
 	return func() bool { return w.api.get(uid).Status.Reason == "Evicted" }
 }
 
-func TestPodAboveItsSizeLimitIsEvictedWithTheKubeletsGrace(t *testing.T) {
+func TestPodAboveSizeLimitIsEvictedWithKubeletGracePeriod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.guardI1()
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
@@ -68,7 +68,7 @@ func TestPodAboveItsSizeLimitIsEvictedWithTheKubeletsGrace(t *testing.T) {
 	})
 }
 
-func TestFullDiskTakesTheContainersOfPodsThatHaveEnded(t *testing.T) {
+func TestDiskPressureRemovesContainersOfTerminatedPods(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{UID: "done"}, fakecri.Behaviour{Exits: true, ExitAfter: time.Second})
 		w.api.create(testPod("done", func(p *v1.Pod) { p.Spec.RestartPolicy = v1.RestartPolicyNever }))
@@ -90,7 +90,7 @@ func TestFullDiskTakesTheContainersOfPodsThatHaveEnded(t *testing.T) {
 	})
 }
 
-func TestRemainsThatCannotBeRemovedAreTriedAboutOnceAMinute(t *testing.T) {
+func TestFailedContainerRemovalIsRetriedEveryMinute(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))

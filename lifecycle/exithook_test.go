@@ -129,7 +129,7 @@ func TestOrdinaryJobRunsNoHook(t *testing.T) {
 	}
 }
 
-func TestAnnotatedPodThatIsDeletedWhileItRunsGetsItsOrdinaryHookOnly(t *testing.T) {
+func TestDeletedRunningPodRunsOnlyRegularPreStopHook(t *testing.T) {
 	for name, restart := range map[string]bool{"same process": false, "process restarted while it stops": true} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -156,7 +156,7 @@ func TestAnnotatedPodThatIsDeletedWhileItRunsGetsItsOrdinaryHookOnly(t *testing.
 	}
 }
 
-func TestDeletionAfterTheNaturalEndLeavesTheHookItsTurn(t *testing.T) {
+func TestDeletionAfterNaturalExitStillRunsExitHook(t *testing.T) {
 	for name, restart := range map[string]bool{"same process": false, "process restarted": true} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -182,7 +182,7 @@ func TestDeletionAfterTheNaturalEndLeavesTheHookItsTurn(t *testing.T) {
 	}
 }
 
-func TestHookAfterExitIsEndedWithTheGracePeriod(t *testing.T) {
+func TestExitHookIsBoundedByGracePeriod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.jobEnds(0, 0)
 		w.cri.Behave(fakecri.Selector{Container: "main.exit-hook"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
@@ -203,7 +203,7 @@ func TestHookAfterExitIsEndedWithTheGracePeriod(t *testing.T) {
 	})
 }
 
-func TestFailureOfAHookAfterExitIsToldAndChangesNothing(t *testing.T) {
+func TestExitHookFailureIsOnlyReported(t *testing.T) {
 	for name, tc := range map[string]struct {
 		spoil func(w *world)
 		want  string
@@ -231,7 +231,7 @@ func TestFailureOfAHookAfterExitIsToldAndChangesNothing(t *testing.T) {
 	}
 }
 
-func TestHookAfterExitWithoutASandboxIsTold(t *testing.T) {
+func TestExitHookWithoutSandboxIsReported(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.jobEnds(0, 0)
 		w.api.create(job(onExit))
@@ -248,7 +248,7 @@ func TestHookAfterExitWithoutASandboxIsTold(t *testing.T) {
 	})
 }
 
-func TestEveryFinishedContainerRunsItsHookWhileSidecarsServe(t *testing.T) {
+func TestExitHooksRunWhileSidecarsAreRunning(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.jobEnds(0, 0)
 		w.cri.Behave(fakecri.Selector{Container: "proxy"}, fakecri.Behaviour{})
@@ -275,7 +275,7 @@ func TestEveryFinishedContainerRunsItsHookWhileSidecarsServe(t *testing.T) {
 	})
 }
 
-func TestPauseAfterExitIsMadeByTheHost(t *testing.T) {
+func TestSleepExitHookRunsOnHost(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.jobEnds(0, 0)
 		w.api.create(job(onExit, func(p *v1.Pod) {
@@ -292,7 +292,7 @@ func TestPauseAfterExitIsMadeByTheHost(t *testing.T) {
 	})
 }
 
-func TestContainerWhoseHookRanWhenItWasStoppedGetsNoSecondOne(t *testing.T) {
+func TestExitHookIsSkippedAfterPreStopHook(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.jobEnds(0, 0)
 		w.api.create(job(onExit))
@@ -308,9 +308,9 @@ func TestContainerWhoseHookRanWhenItWasStoppedGetsNoSecondOne(t *testing.T) {
 	})
 }
 
-// TestHookAfterExitRunsOnceWhereverTheProcessDies kills the process at each call to the runtime from the end of the
+// TestExitHookRunsOnceAcrossProcessCrashes kills the process at each call to the runtime from the end of the
 // container to that of the pod: before the call had its effect, and after it.
-func TestHookAfterExitRunsOnceWhereverTheProcessDies(t *testing.T) {
+func TestExitHookRunsOnceAcrossProcessCrashes(t *testing.T) {
 	for name, lost := range map[string]bool{"before the effect": false, "after the effect": true} {
 		t.Run(name, func(t *testing.T) {
 			calls := 0
@@ -347,7 +347,7 @@ func TestHookAfterExitRunsOnceWhereverTheProcessDies(t *testing.T) {
 	}
 }
 
-func TestLinkLossDuringAHookAfterExitEndsAsIfItHadNotHappened(t *testing.T) {
+func TestExitHookResumesAfterLinkLoss(t *testing.T) {
 	for _, after := range []time.Duration{-time.Second, 100 * time.Millisecond, time.Second, 2 * time.Second} {
 		t.Run(after.String(), func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -372,7 +372,7 @@ func TestLinkLossDuringAHookAfterExitEndsAsIfItHadNotHappened(t *testing.T) {
 	}
 }
 
-func TestStatusOfAnAnnotatedJobIsThatOfAnyOther(t *testing.T) {
+func TestExitHookDoesNotChangeJobPodStatus(t *testing.T) {
 	statusOf := func(edit func(*v1.Pod)) (s v1.PodStatus) {
 		inWorld(t, func(w *world) {
 			w.jobEnds(3, 7)

@@ -44,7 +44,7 @@ func podCondition(p *v1.Pod, t v1.PodConditionType) *v1.PodCondition {
 	return nil
 }
 
-func TestReadinessGateOfAnotherWriterDecidesAtOnceWhetherThePodIsReady(t *testing.T) {
+func TestReadinessGateChangeUpdatesReadyImmediately(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a", withGate))
 		isReady := func(status v1.ConditionStatus, reason, message string) func() bool {
@@ -85,7 +85,7 @@ func TestReadinessGateOfAnotherWriterDecidesAtOnceWhetherThePodIsReady(t *testin
 	})
 }
 
-func TestReadinessGateIsHeededAfterARestartOfTheProcess(t *testing.T) {
+func TestReadinessGateIsHonoredAfterProcessRestart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a", withGate))
 		w.eventually("runs", 10*time.Second, func() bool { return w.main("a").State.Running != nil })
@@ -130,7 +130,7 @@ func sandboxStaysReady(t *testing.T, pull fakecri.Fault) {
 	})
 }
 
-func TestSandboxIsShownReadyWhileAPullHangs(t *testing.T) {
+func TestSandboxIsReportedReadyWhileAPullHangs(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Inject(fakecri.Fault{Method: "PullImage", Hang: true})
 		w.api.create(testPod("a"))

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestCountersOfEveryProcessorThatThereMayBeAreMasked(t *testing.T) {
+func TestThermalThrottlePathsOfAllPossibleCPUsAreMasked(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 30*time.Second, w.running("a"))

@@ -36,7 +36,7 @@ func endedContainer(id string) cri.ContainerStatus {
 	return cri.ContainerStatus{ID: id, Name: id, State: cri.ContainerExited, ExitCode: 1, TerminationMessageHostPath: id}
 }
 
-func TestMessageThatNeverComesIsGivenUp(t *testing.T) {
+func TestTerminationMessageReadTimesOut(t *testing.T) {
 	pod := &v1.Pod{}
 	pod.UID = "u"
 	rs := &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("bad"), endedContainer("good")}}
@@ -65,7 +65,7 @@ func TestMessageThatNeverComesIsGivenUp(t *testing.T) {
 	}
 }
 
-func TestGuessedEndIsNoMessageOfTheContainer(t *testing.T) {
+func TestInferredExitDoesNotReplaceTerminationMessage(t *testing.T) {
 	pod := &v1.Pod{}
 	pod.UID = "u"
 	pod.Status.ContainerStatuses = []v1.ContainerStatus{{State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{
@@ -80,7 +80,7 @@ func TestGuessedEndIsNoMessageOfTheContainer(t *testing.T) {
 	}
 }
 
-func TestCancelledReadOfAMessageIsNoLateOne(t *testing.T) {
+func TestCanceledMessageReadIsNotATimeout(t *testing.T) {
 	pod := &v1.Pod{}
 	rs := &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("bad")}}
 	m := newMessages(&slowLogs{late: "bad", err: context.DeadlineExceeded})
@@ -140,7 +140,7 @@ func (f *logFile) read(t *testing.T) string {
 	return got
 }
 
-func TestLogAsMessageTakesLittleOfTheLink(t *testing.T) {
+func TestFallbackToLogsBoundsLinkTraffic(t *testing.T) {
 	for _, tt := range []struct {
 		desc        string
 		lines, size int
@@ -174,7 +174,7 @@ func TestLogAsMessageTakesLittleOfTheLink(t *testing.T) {
 	}
 }
 
-func TestLogAsMessageHasItsLastLineThoughThatWasNotCompleted(t *testing.T) {
+func TestFallbackToLogsIncludesPartialLastLine(t *testing.T) {
 	f := &logFile{}
 	for range 100 {
 		f.print("x")

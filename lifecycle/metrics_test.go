@@ -44,7 +44,7 @@ func (w *world) expectMetrics(text string, names ...string) {
 	}
 }
 
-func TestPodsAreCountedAsTheKubeletCountsThem(t *testing.T) {
+func TestPodCountMetricsMatchKubelet(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{UID: "b"}, fakecri.Behaviour{Exits: true, ExitAfter: time.Second})
 		w.cri.Behave(fakecri.Selector{UID: "s"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 10 * time.Second}})
@@ -88,7 +88,7 @@ kubelet_restarted_pods_total{static="true"} 1
 	})
 }
 
-func TestTimesOfStartsAreMeasuredOnceForEachPod(t *testing.T) {
+func TestStartDurationsAreObservedOncePerPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{Container: "init"}, fakecri.Behaviour{Exits: true, ExitAfter: 20 * time.Second})
 		w.api.create(testPod("a", withInit, func(p *v1.Pod) { p.Spec.Containers = append(p.Spec.Containers, testContainer("second")) }))

@@ -28,7 +28,7 @@ func (w *world) waits(uid types.UID, reason, message string) func() bool {
 	}
 }
 
-func TestPodStartsAsSoonAsTheObjectIsThereThatItRefersTo(t *testing.T) {
+func TestPodStartsOnceReferencedObjectExists(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a", withSecretEnv))
 		w.eventually("waiting for the secret", 10*time.Second, w.waits("a", "CreateContainerConfigError", `secret "s" not found`))
@@ -41,7 +41,7 @@ func TestPodStartsAsSoonAsTheObjectIsThereThatItRefersTo(t *testing.T) {
 	})
 }
 
-func TestChangedObjectRestartsNothingAndIsForgottenWithThePod(t *testing.T) {
+func TestObjectChangeRestartsNothingAndIsReleasedWithPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.objects.secrets["ns/s"] = &v1.Secret{Data: map[string][]byte{"K": []byte("v")}}
 		w.api.create(testPod("a", withSecretEnv))

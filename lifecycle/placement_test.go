@@ -12,7 +12,7 @@ import (
 )
 
 // A node is given a label, and the scheduler binds a pod that waited for it. The watch of the node may be behind that of the pods.
-func TestPodThatWaitedForALabelIsNotRefusedForAnOldCopyOfTheNode(t *testing.T) {
+func TestNodeSelectorIsNotRejectedOnStaleNode(t *testing.T) {
 	for name, tc := range map[string]struct {
 		late  time.Duration
 		phase v1.PodPhase

@@ -90,7 +90,7 @@ func (w *world) recorded(text string) func() bool {
 	}
 }
 
-func TestPodWaitsForItsDevicesAndReleasesThemBeforeItsTerminalPhase(t *testing.T) {
+func TestDevicesAreAwaitedAndReleasedBeforeTerminalPhase(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.withDevices()
 		d.fail(&plugins.PodError{Reason: "NotYet", Message: "no driver"}, errors.New("driver is busy"))
@@ -132,7 +132,7 @@ func TestFatalDeviceErrorFailsThePod(t *testing.T) {
 	})
 }
 
-func TestDevicesOfPodsThatVanishedDuringARestartAreReleased(t *testing.T) {
+func TestDevicesOfPodsDeletedDuringRestartAreReleased(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.withDevices()
 		w.api.create(testPod("a"))

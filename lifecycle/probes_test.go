@@ -74,7 +74,7 @@ func (w *world) main(uid types.UID) v1.ContainerStatus {
 	return v1.ContainerStatus{}
 }
 
-func TestContainerThatFailsItsLivenessProbeIsRestarted(t *testing.T) {
+func TestLivenessFailureRestartsContainer(t *testing.T) {
 	inWorld(t, func(w *world) {
 		p := w.programs()
 		w.api.create(testPod("a", withLiveness))
@@ -89,7 +89,7 @@ func TestContainerThatFailsItsLivenessProbeIsRestarted(t *testing.T) {
 	})
 }
 
-func TestReadinessProbeTakesThePodOutAndIn(t *testing.T) {
+func TestReadinessProbeTogglesPodReady(t *testing.T) {
 	inWorld(t, func(w *world) {
 		p := w.programs()
 		p.set("ready", true)
@@ -109,7 +109,7 @@ func TestReadinessProbeTakesThePodOutAndIn(t *testing.T) {
 	})
 }
 
-func TestReadinessIsShownWhileThePodsWorkerIsBusy(t *testing.T) {
+func TestReadinessIsPublishedWhilePodWorkerIsBusy(t *testing.T) {
 	inWorld(t, func(w *world) {
 		p := w.programs()
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 60 * time.Second}})
@@ -144,7 +144,7 @@ func TestTerminatingContainerIsNotKilledByItsLivenessProbe(t *testing.T) {
 	})
 }
 
-func TestStartupProbeHoldsTheOthersBack(t *testing.T) {
+func TestStartupProbeDefersOtherProbes(t *testing.T) {
 	inWorld(t, func(w *world) {
 		p := w.programs()
 		p.set("start", true)
@@ -161,7 +161,7 @@ func TestStartupProbeHoldsTheOthersBack(t *testing.T) {
 	})
 }
 
-func TestContainerThatDoesNotStartInTimeIsRestarted(t *testing.T) {
+func TestStartupProbeFailureRestartsContainer(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.programs().set("start", true)
 		w.api.create(testPod("a", withStartup))
@@ -169,7 +169,7 @@ func TestContainerThatDoesNotStartInTimeIsRestarted(t *testing.T) {
 	})
 }
 
-func TestRestartOfTheProcessChangesNothingOfProbedContainers(t *testing.T) {
+func TestProcessRestartDoesNotAffectProbedContainers(t *testing.T) {
 	inWorld(t, func(w *world) {
 		p := w.programs()
 		w.api.create(testPod("a", withStartup, withLiveness, withReadiness))
@@ -191,7 +191,7 @@ func TestRestartOfTheProcessChangesNothingOfProbedContainers(t *testing.T) {
 	})
 }
 
-func TestCutLinkRestartsNothingThatIsProbed(t *testing.T) {
+func TestLinkLossRestartsNoProbedContainer(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.programs()
 		for i := range 5 {

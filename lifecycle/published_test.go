@@ -17,8 +17,8 @@ func withContainer(name string) func(*v1.Pod) {
 	return func(p *v1.Pod) { p.Spec.Containers = append(p.Spec.Containers, testContainer(name)) }
 }
 
-// TestContainerThatHasEndedGetsNoRequestsWhileTheRestOfThePodEnds: services go by what the status says is ready.
-func TestContainerThatHasEndedGetsNoRequestsWhileTheRestOfThePodEnds(t *testing.T) {
+// TestExitedContainerIsNotReadyDuringPodTermination: services go by what the status says is ready.
+func TestExitedContainerIsNotReadyDuringPodTermination(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{Container: "slow"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 2 * time.Minute}})
 		w.api.create(testPod("a", withContainer("slow")))
@@ -29,7 +29,7 @@ func TestContainerThatHasEndedGetsNoRequestsWhileTheRestOfThePodEnds(t *testing.
 	})
 }
 
-func TestContainerThatWasStoppedForAnotherImageIsNotReadyWhileThatIsPulled(t *testing.T) {
+func TestContainerIsNotReadyWhileNewImageIsPulled(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("ready", 10*time.Second, func() bool { return ready(w.api.get("a")) })
@@ -42,7 +42,7 @@ func TestContainerThatWasStoppedForAnotherImageIsNotReadyWhileThatIsPulled(t *te
 	})
 }
 
-func TestGracePeriodOfAProbeCountsAlsoWhenThePodEndsWithItsContainer(t *testing.T) {
+func TestProbeGracePeriodAppliesWhenKillTerminatesPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.programs().set("live", true)
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})

@@ -23,7 +23,7 @@ func requesting(class v1.PodQOSClass, cpus ...string) *v1.Pod {
 	return pod
 }
 
-func TestBurstablePodsWeighWhatTheyRequest(t *testing.T) {
+func TestBurstableCgroupWeightFollowsRequests(t *testing.T) {
 	for _, tt := range []struct {
 		pods []*v1.Pod
 		want int64
@@ -38,7 +38,7 @@ func TestBurstablePodsWeighWhatTheyRequest(t *testing.T) {
 	}
 }
 
-func TestTiersAreToldWhenTheyChangeAndEachMinute(t *testing.T) {
+func TestQOSCgroupsAreUpdatedOnChangeAndEveryMinute(t *testing.T) {
 	var qos qosCgroups
 	now := time.Now()
 	step := func(what string, after time.Duration, shares int64, want bool, err error) {

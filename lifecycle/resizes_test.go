@@ -129,7 +129,7 @@ func (w *world) onlyOne(uid types.UID) {
 	}
 }
 
-func TestResizeChangesTheContainerWhileItRuns(t *testing.T) {
+func TestResizeUpdatesRunningContainer(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		w.api.create(testPod("a", sized("1 1Gi")))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -141,7 +141,7 @@ func TestResizeChangesTheContainerWhileItRuns(t *testing.T) {
 	})
 }
 
-func TestResizeWaitsUntilAnotherPodMakesRoom(t *testing.T) {
+func TestDeferredResizeProceedsWhenResourcesAreFreed(t *testing.T) {
 	for name, makeRoom := range map[string]func(w *world){
 		"goes":    func(w *world) { w.api.delete("b", 30) },
 		"is gone": func(w *world) { w.api.delete("b", 0) },
@@ -173,7 +173,7 @@ func TestResizeWaitsUntilAnotherPodMakesRoom(t *testing.T) {
 	}
 }
 
-func TestResizeBeyondTheNodeWaitsUntilTheNodeHasGrown(t *testing.T) {
+func TestOversizedResizeProceedsWhenNodeGrows(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		var size atomic.Value
 		size.Store("4 4Gi")
@@ -216,7 +216,7 @@ func TestResizePolicyRestartsTheContainerOnce(t *testing.T) {
 	})
 }
 
-func TestMemoryInUseIsTakenAwayWhenItIsFree(t *testing.T) {
+func TestMemoryLimitIsLoweredOnceUsageDrops(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		w.api.create(testPod("a", sized("1 2Gi")))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -237,8 +237,8 @@ func TestMemoryInUseIsTakenAwayWhenItIsFree(t *testing.T) {
 	})
 }
 
-// TestNodeThatDiesDuringAResize kills the process at many moments of a resize, whose calls take some time.
-func TestNodeThatDiesDuringAResize(t *testing.T) {
+// TestResizeSurvivesProcessCrash kills the process at many moments of a resize, whose calls take some time.
+func TestResizeSurvivesProcessCrash(t *testing.T) {
 	for name, policy := range map[string]func(*v1.Pod){
 		"in place": func(*v1.Pod) {}, "restarts for memory": restartsFor(v1.ResourceMemory),
 	} {
@@ -264,7 +264,7 @@ func TestNodeThatDiesDuringAResize(t *testing.T) {
 	}
 }
 
-func TestChangesMadeWhileTheNodeIsAwayAreDecidedWhenAllPodsAreKnown(t *testing.T) {
+func TestResizesDuringDowntimeWaitUntilAllPodsAreKnown(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		w.api.create(testPod("a", sized("1 1Gi")))
 		w.api.create(testPod("b", sized("2 2Gi")))
@@ -290,7 +290,7 @@ func TestChangesMadeWhileTheNodeIsAwayAreDecidedWhenAllPodsAreKnown(t *testing.T
 	})
 }
 
-func TestRestartOfAContainerKeepsWhatItsPodWasAllocated(t *testing.T) {
+func TestContainerRestartKeepsAllocatedResources(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		w.api.create(testPod("a", sized("1 1Gi")))
 		w.api.create(testPod("b", sized("2 2Gi")))
@@ -324,7 +324,7 @@ func TestLostLinkDuringAResizeIsRetried(t *testing.T) {
 	})
 }
 
-func TestUpdateThatTheRuntimeRefusesIsToldAndRetried(t *testing.T) {
+func TestUpdateRejectedByRuntimeIsReportedAndRetried(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		w.api.create(testPod("a", sized("1 1Gi")))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -342,7 +342,7 @@ func TestUpdateThatTheRuntimeRefusesIsToldAndRetried(t *testing.T) {
 	})
 }
 
-func TestSidecarIsResizedAndDebugContainerIsNot(t *testing.T) {
+func TestSidecarIsResizedAndEphemeralContainerIsNot(t *testing.T) {
 	inWorldOf(t, "4 4Gi", func(w *world) {
 		always := v1.ContainerRestartPolicyAlways
 		w.api.create(testPod("a", sized("1 1Gi"), withInit, func(p *v1.Pod) {

@@ -127,7 +127,7 @@ func TestShutdownIsDoneAtTheDeadlineIfPodsCannotBeStopped(t *testing.T) {
 	})
 }
 
-func TestCanceledShutdownSparesLaterGroupsAndAdmitsPodsAgain(t *testing.T) {
+func TestCanceledShutdownSparesLaterGroupsAndAdmitsPods(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.runWithPriority("first", 0, fakecri.TERM{After: 10 * time.Second})
 		w.runWithPriority("spared", 1000, fakecri.TERM{})
@@ -172,7 +172,7 @@ func TestStaticPodsRunOnlyAfterTheShutdown(t *testing.T) {
 	})
 }
 
-func TestEngineThatStartsDuringAShutdownTerminatesTheRunningPods(t *testing.T) {
+func TestEngineStartedDuringShutdownTerminatesRunningPods(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.runWithPriority("a", 0, fakecri.TERM{})
 		w.restart()

@@ -23,7 +23,7 @@ func static(uid string) *v1.Pod {
 	})
 }
 
-func TestChangedStaticPodStartsAfterTheOldOneOfItsNameHasStopped(t *testing.T) {
+func TestChangedStaticPodStartsAfterPredecessorStops(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{UID: "v1"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		w.api.create(static("v1"))
@@ -38,7 +38,7 @@ func TestChangedStaticPodStartsAfterTheOldOneOfItsNameHasStopped(t *testing.T) {
 	})
 }
 
-func TestStaticPodWhoseManifestChangedWhileNoProcessRanStopsInAnOrderlyWay(t *testing.T) {
+func TestStaticPodChangedDuringDowntimeStopsGracefully(t *testing.T) {
 	for desc, tc := range map[string]struct{ replaced, away bool }{
 		"replaced": {replaced: true}, "replaced while the API is away": {replaced: true, away: true}, "gone": {},
 	} {
@@ -75,7 +75,7 @@ func TestStaticPodWhoseManifestChangedWhileNoProcessRanStopsInAnOrderlyWay(t *te
 	}
 }
 
-func TestStaticPodThatComesBackWhileItStopsIsStartedAgain(t *testing.T) {
+func TestStaticPodReaddedWhileTerminatingIsRestarted(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(static("v1"))
 		w.eventually("it runs", 30*time.Second, w.running("v1"))
@@ -89,7 +89,7 @@ func TestStaticPodThatComesBackWhileItStopsIsStartedAgain(t *testing.T) {
 	})
 }
 
-func TestStaticPodsFollowTheirManifestsBeforeTheAPIHasTold(t *testing.T) {
+func TestStaticPodsFollowManifestsBeforeAPISync(t *testing.T) {
 	for desc, again := range map[string]string{"another version": "v2", "the same": "v1"} {
 		t.Run(desc, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -110,7 +110,7 @@ func TestStaticPodsFollowTheirManifestsBeforeTheAPIHasTold(t *testing.T) {
 	}
 }
 
-func TestSyncedMeansThatTheSourceHasToldOfEveryPod(t *testing.T) {
+func TestSyncedRequiresEveryPodFromSource(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.eventually("synced", time.Minute, w.engine.Synced)
 		w.stop()
@@ -124,7 +124,7 @@ func TestSyncedMeansThatTheSourceHasToldOfEveryPod(t *testing.T) {
 	})
 }
 
-func TestStaticPodComesBackWhileTheOneThatReplacedItEnds(t *testing.T) {
+func TestStaticPodReaddedWhileReplacementTerminates(t *testing.T) {
 	for desc, away := range map[string]bool{"before the API has told": true, "after it": false} {
 		t.Run(desc, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -144,7 +144,7 @@ func TestStaticPodComesBackWhileTheOneThatReplacedItEnds(t *testing.T) {
 	}
 }
 
-func TestStaticPodComesBackAfterWhatItsLastLifeLeftIsStopped(t *testing.T) {
+func TestReaddedStaticPodWaitsForLeftoverContainers(t *testing.T) {
 	inWorld(t, func(w *world) {
 		short := func() *v1.Pod {
 			p := static("v1")
@@ -168,7 +168,7 @@ func TestStaticPodComesBackAfterWhatItsLastLifeLeftIsStopped(t *testing.T) {
 	})
 }
 
-func TestStaticPodThatWasRefusedIsJudgedAnewWhenItComesBack(t *testing.T) {
+func TestRejectedStaticPodIsReevaluatedWhenReadded(t *testing.T) {
 	atPort := func(uid, name string) *v1.Pod {
 		p := static(uid)
 		p.Name = name
@@ -189,7 +189,7 @@ func TestStaticPodThatWasRefusedIsJudgedAnewWhenItComesBack(t *testing.T) {
 	})
 }
 
-func TestStatusOfAMirrorPodIsNoWish(t *testing.T) {
+func TestMirrorPodStatusIsNotDesiredState(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(static("v1"))
 		w.eventually("it runs", 30*time.Second, w.running("v1"))
@@ -204,7 +204,7 @@ func TestStatusOfAMirrorPodIsNoWish(t *testing.T) {
 	})
 }
 
-func TestStatusOfAStaticPodThatWentAwayIsKeptUntilItHasEnded(t *testing.T) {
+func TestRemovedStaticPodKeepsStatusUntilTerminated(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{UID: "v1"}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		w.api.create(static("v1"))

@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-func TestChangeOfMemoryThatWouldChangeSwapIsNotMade(t *testing.T) {
+func TestMemoryResizeAffectingSwapIsRejected(t *testing.T) {
 	pod := func(request, limit string, policy ...v1.ContainerResizePolicy) *v1.Pod {
 		c := v1.Container{Name: "c", ResizePolicy: policy, Resources: v1.ResourceRequirements{Requests: v1.ResourceList{}, Limits: v1.ResourceList{}}}
 		for list, q := range map[string]string{"request": request, "limit": limit} {
@@ -47,7 +47,7 @@ func TestChangeOfMemoryThatWouldChangeSwapIsNotMade(t *testing.T) {
 	}
 }
 
-func TestResourcesOfThePodAsAWholeChangeOnlyWithAnotherAmount(t *testing.T) {
+func TestPodLevelResourcesAreComparedByQuantity(t *testing.T) {
 	with := func(cpu string) *v1.Pod {
 		if cpu == "" {
 			return &v1.Pod{}

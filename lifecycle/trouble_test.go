@@ -36,7 +36,7 @@ func TestUnreadableTerminationMessageDoesNotKeepAPodRunning(t *testing.T) {
 	})
 }
 
-func TestRunningPodIsNotRefusedThoughItsStatusWasNeverWritten(t *testing.T) {
+func TestRunningPodWithoutStatusIsNotRejected(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))
@@ -53,7 +53,7 @@ func TestRunningPodIsNotRefusedThoughItsStatusWasNeverWritten(t *testing.T) {
 	})
 }
 
-func TestPodsAreShownButNotDecidedAboutBeforeTheHostAnswers(t *testing.T) {
+func TestPodsAreListedButNotAdmittedBeforeHostResponds(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.stop()
 		w.cri.Cut()
@@ -83,7 +83,7 @@ func TestPodsAreShownButNotDecidedAboutBeforeTheHostAnswers(t *testing.T) {
 	})
 }
 
-func TestPodThatAnotherWriterFailedIsStopped(t *testing.T) {
+func TestPodFailedByAnotherWriterIsStopped(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("a"))
 		w.eventually("running", 10*time.Second, w.running("a"))

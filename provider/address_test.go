@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestRouteToIsTheLocalAddressOfTheWayToTheAPIServer(t *testing.T) {
+func TestRouteToReturnsSourceAddressForAPIServer(t *testing.T) {
 	for name, tc := range map[string]struct{ server, want string }{
 		"with a port":    {"https://127.0.0.1:6443", "127.0.0.1"},
 		"without a port": {"https://127.0.0.1", "127.0.0.1"},
@@ -38,7 +38,7 @@ func TestRouteToIsTheLocalAddressOfTheWayToTheAPIServer(t *testing.T) {
 	}
 }
 
-func TestAddressThatTheUserGaveStays(t *testing.T) {
+func TestConfiguredAddressIsKept(t *testing.T) {
 	given := netip.MustParseAddr("192.0.2.1")
 	for name, tc := range map[string]struct {
 		nodeIP netip.Addr
@@ -65,7 +65,7 @@ func TestAddressThatTheUserGaveStays(t *testing.T) {
 	}
 }
 
-func TestAddressFollowsThatOfTheMachine(t *testing.T) {
+func TestAddressFollowsMachineAddress(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		answers := []string{"192.0.2.1", "", "127.0.0.1", "192.0.2.2"}
 		a := &address{find: func(context.Context) (netip.Addr, error) {

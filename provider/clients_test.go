@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-func TestReviewsOfTokensUseUpNobodyElsesRate(t *testing.T) {
+func TestTokenReviewsHaveSeparateRateLimit(t *testing.T) {
 	c, err := newClients(&rest.Config{Host: "https://192.0.2.1"}, "v0")
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
+func TestUntilRetriesAndLogsWhatItWaitsFor(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		began, asked := time.Now(), 0
@@ -41,7 +41,7 @@ func TestUntilAsksUntilAnAnswerComesAndSaysWhatItWaitsFor(t *testing.T) {
 	})
 }
 
-func TestUntilGivesEachAttemptADeadlineAndEndsWithItsContext(t *testing.T) {
+func TestUntilBoundsEachAttemptAndHonorsContext(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 		defer cancel()
@@ -57,7 +57,7 @@ func TestUntilGivesEachAttemptADeadlineAndEndsWithItsContext(t *testing.T) {
 	})
 }
 
-func TestClusterIDIsTheFirstUIDOfTheServiceKubernetes(t *testing.T) {
+func TestClusterIDIsFirstUIDOfKubernetesService(t *testing.T) {
 	client := fake.NewClientset()
 	if _, err := clusterID(t.Context(), client, "edge-1"); !errdefs.IsNotFound(err) {
 		t.Errorf("in a cluster that is not complete yet: %v", err)

@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestHealthSaysWhatTheNodeWaitsFor(t *testing.T) {
+func TestHealthReportsWhatNodeWaitsFor(t *testing.T) {
 	var h Health
 	if err := h.Live(); err != nil {
 		t.Errorf("before it begins, it is to be started again: %v", err)
@@ -30,7 +30,7 @@ func TestHealthSaysWhatTheNodeWaitsFor(t *testing.T) {
 	}
 }
 
-func TestReadyIsWhatTheAPISays(t *testing.T) {
+func TestReadyFollowsNodeConditionInAPI(t *testing.T) {
 	node := func(status v1.ConditionStatus) *v1.Node {
 		return &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{
 			{Type: v1.NodeMemoryPressure, Status: v1.ConditionFalse},

@@ -36,7 +36,7 @@ func deleted(pod *v1.Pod) *v1.Pod {
 	return pod
 }
 
-func TestProviderPassesOnWhatTheSourceSaysInOrder(t *testing.T) {
+func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := New(source)
@@ -62,7 +62,7 @@ func TestProviderPassesOnWhatTheSourceSaysInOrder(t *testing.T) {
 	})
 }
 
-func TestProviderStopsWhileTheEngineTakesNothing(t *testing.T) {
+func TestProviderStopsWhileEngineIsBlocked(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := New(source)
@@ -76,7 +76,7 @@ func TestProviderStopsWhileTheEngineTakesNothing(t *testing.T) {
 	})
 }
 
-func TestDeletePodTellsADeletionAskedForFromAnObjectThatIsGone(t *testing.T) {
+func TestDeletePodDistinguishesDeletionFromRemoval(t *testing.T) {
 	for name, tc := range map[string]struct {
 		pod  *v1.Pod
 		want lifecycle.PodEventType
@@ -113,7 +113,7 @@ func (engineView) Status(uid types.UID) (v1.PodStatus, bool) {
 	return v1.PodStatus{Phase: v1.PodRunning, Message: string(uid)}, uid != "new"
 }
 
-func TestGetPodAnswersForTheUIDThatHasTheName(t *testing.T) {
+func TestGetPodReturnsCurrentUIDForName(t *testing.T) {
 	p := New(&scriptedSource{})
 	if _, err := p.GetPod(t.Context(), "shop", "web-0"); !vkerrdefs.IsNotFound(err) {
 		t.Errorf("before the engine is known: %v", err)

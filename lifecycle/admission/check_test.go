@@ -84,7 +84,7 @@ spec:
 		- {name: etc, mountPath: /host/etc, readOnly: true, mountPropagation: HostToContainer}
 `
 
-func TestCheckAcceptsWhatIsSupportedAsTheAPIServerStoresIt(t *testing.T) {
+func TestCheckAcceptsSupportedPodWithAPIDefaults(t *testing.T) {
 	if r := Check(parse(t, asStored), Facts{MaxPods: 110}); r != nil {
 		t.Errorf("refused: %s: %s", r.Reason, r.Message)
 	}
@@ -114,7 +114,7 @@ func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 	}
 }
 
-func TestCheckListsEveryFieldInTheWay(t *testing.T) {
+func TestCheckListsEveryUnsupportedField(t *testing.T) {
 	pod := parse(t, `
 metadata: {annotations: {tombolo.dev/prestop-on-exit: "yes"}}
 spec:
@@ -136,7 +136,7 @@ spec:
 	}
 }
 
-func TestMessageFitsIntoAnEventAndTellsHowMuchIsLeftOut(t *testing.T) {
+func TestMessageIsTruncatedToFitAnEvent(t *testing.T) {
 	pod := &v1.Pod{}
 	for i := range 60 {
 		pod.Spec.Containers = append(pod.Spec.Containers, v1.Container{
@@ -212,7 +212,7 @@ status: {allocatable: {cpu: "2", memory: 1Gi, ephemeral-storage: 10Gi, pods: "3"
 	}
 }
 
-func TestCheckRefusesForNothingThatIsNotKnownOfTheNode(t *testing.T) {
+func TestCheckIgnoresUnknownNodeProperties(t *testing.T) {
 	pod := parse(t, `spec: {nodeSelector: {zone: land}, containers: [{name: a, resources: {requests: {cpu: 600m}}}]}`)
 	if r := Check(pod, Facts{}); r != nil {
 		t.Errorf("without a node object: %+v", *r)

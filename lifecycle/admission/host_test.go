@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-func TestAppArmorNeedsAHostThatHasIt(t *testing.T) {
+func TestAppArmorRequiresHostSupport(t *testing.T) {
 	const none = "Cannot enforce AppArmor: AppArmor is not enabled on the host"
 	for _, tc := range []struct {
 		name, pod    string
@@ -47,7 +47,7 @@ func TestAppArmorNeedsAHostThatHasIt(t *testing.T) {
 	}
 }
 
-func TestTwoPodsCannotHaveOnePortOfTheHost(t *testing.T) {
+func TestHostPortConflictIsRejected(t *testing.T) {
 	pod := func(uid, ports string) *v1.Pod {
 		p := parse(t, "spec: "+ports)
 		p.UID = types.UID(uid)
@@ -83,7 +83,7 @@ func TestTwoPodsCannotHaveOnePortOfTheHost(t *testing.T) {
 	}
 }
 
-func TestStrictGroupsNeedARuntimeThatKnowsThem(t *testing.T) {
+func TestStrictSupplementalGroupsRequireRuntimeSupport(t *testing.T) {
 	strict := parse(t, `spec: {securityContext: {supplementalGroupsPolicy: Strict}, containers: [{name: a}]}`)
 	knows := &v1.Node{Status: v1.NodeStatus{Features: &v1.NodeFeatures{SupplementalGroupsPolicy: new(true)}}}
 	if r := Check(strict, Facts{Node: knows}); r != nil {

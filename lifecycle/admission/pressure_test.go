@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestPodsThatWouldMakePressureWorseAreRefused(t *testing.T) {
+func TestNodePressureRejectsPods(t *testing.T) {
 	const (
 		memory, disk = v1.NodeMemoryPressure, v1.NodeDiskPressure
 		asks         = `containers: [{name: a, resources: {requests: {memory: 1Mi}}}]`

@@ -84,8 +84,8 @@ func TestRulesAreComplete(t *testing.T) {
 	}
 }
 
-// TestEveryRuleIsCarriedOut sets each field alone and looks whether the pod is refused as its rule says.
-func TestEveryRuleIsCarriedOut(t *testing.T) {
+// TestEveryRuleIsEnforced sets each field alone and looks whether the pod is refused as its rule says.
+func TestEveryRuleIsEnforced(t *testing.T) {
 	for _, r := range allRules() {
 		if r.verdict == nested {
 			continue
@@ -177,8 +177,8 @@ func setAnything(v reflect.Value, flag bool) {
 	}
 }
 
-// TestFieldsWithoutARuleAreRefused stands for an API that has grown.
-func TestFieldsWithoutARuleAreRefused(t *testing.T) {
+// TestFieldsWithoutARuleAreRejected stands for an API that has grown.
+func TestFieldsWithoutARuleAreRejected(t *testing.T) {
 	type grownContainer struct {
 		Name  string            `json:"name"`
 		Turbo *bool             `json:"turbo,omitempty"`

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-func TestCheckUpdateTellsOnlyOfChangesWithoutEffect(t *testing.T) {
+func TestCheckUpdateReportsOnlyIneffectiveChanges(t *testing.T) {
 	debug := v1.EphemeralContainer{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}
 	second := v1.EphemeralContainer{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "second", Resources: v1.ResourceRequirements{Claims: []v1.ResourceClaim{{}}}}}
 	for _, tc := range []struct {

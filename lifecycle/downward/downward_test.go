@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestFieldTellsThePodOfItsMetadata(t *testing.T) {
+func TestFieldReturnsPodMetadata(t *testing.T) {
 	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Name: "p", Namespace: "ns", UID: "u",
 		Labels:      map[string]string{"b": "2", "a": "1"},
@@ -52,7 +52,7 @@ func quantities(pairs ...string) v1.ResourceList {
 	return out
 }
 
-func TestResourceIsRoundedUpAndDefaultsToWhatThereIs(t *testing.T) {
+func TestResourceRoundsUpAndDefaultsToAllocatable(t *testing.T) {
 	own := v1.Container{Name: "own", Resources: v1.ResourceRequirements{
 		Requests: quantities("cpu", "250m", "memory", "1000Mi", "hugepages-2Mi", "4Mi"),
 		Limits:   quantities("memory", "1Gi", "hugepages-2Mi", "4Mi"),
@@ -100,7 +100,7 @@ func TestResourceIsRoundedUpAndDefaultsToWhatThereIs(t *testing.T) {
 	}
 }
 
-func TestResourceNamesWhatItCannotTell(t *testing.T) {
+func TestResourceErrorNamesUnresolvableValue(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{{Name: "c"}}}}
 	for _, tc := range []struct{ container, name, want string }{
 		{"none", "limits.cpu", "container none not found"},

@@ -83,7 +83,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-func TestOnlyPodsWithLimitsThatMayBeEvictedAreMeasured(t *testing.T) {
+func TestOnlyEvictablePodsWithLimitsAreMeasured(t *testing.T) {
 	critical, high := int32(2_000_000_000), int32(1_999_999_999)
 	with := func(edit func(*v1.Pod)) *v1.Pod {
 		p := podWith("1Mi", "1Mi", "")

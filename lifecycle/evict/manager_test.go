@@ -47,7 +47,7 @@ func limitedPod(uid types.UID) *v1.Pod {
 	return p
 }
 
-func TestPodThatTakesTooMuchIsEvictedBesideOneThatIsMeasuredForEver(t *testing.T) {
+func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		over := &host.PodUsage{Volumes: map[string]int64{"cache": 2 << 20}}
 		m := &meter{asked: map[types.UID]int{}, usage: map[types.UID]*host.PodUsage{"good": {}, "free": over, "bad": over}, err: errdefs.ErrUnavailable}
@@ -99,7 +99,7 @@ func (m *slowMeter) PodUsage(context.Context, host.Pod, bool) (*host.PodUsage, e
 	return &host.PodUsage{}, nil
 }
 
-func TestPodWhoseFilesTakeLongToCountIsLeftAloneForAWhile(t *testing.T) {
+func TestSlowMeasurementIsRepeatedLessOften(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		m, pods := &slowMeter{}, []*v1.Pod{limitedPod("big")}
 		manager := New(Options{Usage: m, Clock: clock.RealClock{}, Registerer: prometheus.NewRegistry(), Pods: func() []*v1.Pod { return pods }})

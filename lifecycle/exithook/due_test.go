@@ -47,7 +47,7 @@ func deleted(asked time.Time) func(*Input) {
 	}
 }
 
-func TestHooksAreDueOnlyOfWhatEndedByItself(t *testing.T) {
+func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
 		change []func(*Input)
@@ -126,7 +126,7 @@ func TestHooksAreDueOnlyOfWhatEndedByItself(t *testing.T) {
 	}
 }
 
-func TestOnlyAPodThatEndedForGoodIsComplete(t *testing.T) {
+func TestOnlyPermanentlyTerminatedPodIsComplete(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*v1.Pod, *cri.PodStatus)
 		want   bool

@@ -162,7 +162,7 @@ func (m *machine) sortedCalls() []string {
 	return out
 }
 
-func TestSweepRemovesOnlyWhatMayGo(t *testing.T) {
+func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 	for _, tc := range []struct {
 		name    string
 		dirs    string
@@ -272,7 +272,7 @@ func TestSweepRemovesOnlyWhatMayGo(t *testing.T) {
 }
 
 // The runtime has no creation time for a container that it could not load, and the host's clock may step.
-func TestTheNewestRecordIsTheOneWithTheHighestRestartNumber(t *testing.T) {
+func TestNewestRecordHasHighestRestartCount(t *testing.T) {
 	m := newMachine("", "k/0/ready", "k/web/0/exited", "k/web/1/exited", "k/web/2/unknown")
 	m.containers[0].CreatedAt = 1000
 	m.containers[2].CreatedAt = 0
@@ -285,7 +285,7 @@ func TestTheNewestRecordIsTheOneWithTheHighestRestartNumber(t *testing.T) {
 	}
 }
 
-func TestCollectLeavesOtherPodsAlone(t *testing.T) {
+func TestCollectIgnoresOtherPods(t *testing.T) {
 	m := newMachine("g1 g2", "g1/0/notready", "g2/0/notready", "g2/web/0/exited")
 	if err := m.collector(Options{}).Collect(t.Context(), "g1"); err != nil {
 		t.Fatal(err)
@@ -344,7 +344,7 @@ func TestFailedRemovalKeepsWhatDependsOnIt(t *testing.T) {
 	}
 }
 
-func TestLogsOfARecordThatIsGoneAreNotLookedFor(t *testing.T) {
+func TestLogsOfMissingRecordAreSkipped(t *testing.T) {
 	m := newMachine("", "k/0/ready", "k/web/0/exited", "k/web/1/exited")
 	m.fail["status k-web-0"] = errdefs.ErrNotFound
 	if err := m.collector(Options{}).pass(t.Context()); err != nil {
@@ -356,7 +356,7 @@ func TestLogsOfARecordThatIsGoneAreNotLookedFor(t *testing.T) {
 }
 
 // A pod may come to exist for us between the listing and its turn to be swept.
-func TestSweepAsksAgainBeforeItRemoves(t *testing.T) {
+func TestSweepRechecksBeforeRemoval(t *testing.T) {
 	m := newMachine("x", "x/0/notready", "x/web/0/exited")
 	asked := 0
 	c := m.collector(Options{Pods: func(types.UID) (removable, known bool) {
@@ -397,7 +397,7 @@ func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
 	})
 }
 
-func TestAPassThatIsAskedForIsMadeAtOnce(t *testing.T) {
+func TestRequestedSweepRunsImmediately(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		c := m.collector(Options{})
@@ -413,7 +413,7 @@ func TestAPassThatIsAskedForIsMadeAtOnce(t *testing.T) {
 	})
 }
 
-func TestRunMakesAPassEachMinuteAndTellsOfFailures(t *testing.T) {
+func TestRunSweepsEveryMinuteAndReportsFailures(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		recorder := record.NewFakeRecorder(10)
@@ -462,7 +462,7 @@ func TestRunMakesAPassEachMinuteAndTellsOfFailures(t *testing.T) {
 	})
 }
 
-func TestNoDeadContainerOfASpentPodStays(t *testing.T) {
+func TestAllDeadContainersOfFinishedPodAreRemoved(t *testing.T) {
 	m := newMachine("", "k/0/notready", "k/web/0/exited", "k/web/1/exited", "k/log/0/running")
 	if err := m.collector(Options{Spent: func(uid types.UID) bool { return uid == "k" }}).Collect(t.Context(), "k"); err != nil {
 		t.Fatal(err)

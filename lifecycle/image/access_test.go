@@ -190,7 +190,7 @@ func (i *island) want(t *testing.T, got, want string, tried ...string) {
 	}
 }
 
-func TestCredentialsOfThePodAreTriedInTurn(t *testing.T) {
+func TestPodCredentialsAreTriedInOrder(t *testing.T) {
 	i := newIsland("me:new")
 	i.secrets.put("old", "1", "r.example.com", "me:old")
 	i.secrets.put("new", "2", "https://r.example.com/v1/", "me:new")
@@ -203,7 +203,7 @@ func TestCredentialsOfThePodAreTriedInTurn(t *testing.T) {
 	i.want(t, i.use(t, privateImage, v1.PullAlways, "elsewhere"), "ErrImagePull: 401 Unauthorized for nobody", "")
 }
 
-func TestMissingPullSecretsAreToldOfWhenThePullFailsAndTheOthersUsed(t *testing.T) {
+func TestMissingPullSecretsAreSkippedAndReportedOnFailure(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("good", "1", "r.example.com", "me:good")
 	i.secrets["broken"] = &v1.Secret{
@@ -221,7 +221,7 @@ func TestMissingPullSecretsAreToldOfWhenThePullFailsAndTheOthersUsed(t *testing.
 	}
 }
 
-func TestPrivateImageIsForThoseWhoHaveItsCredentials(t *testing.T) {
+func TestPrivateImageRequiresItsCredentials(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.secrets.put("same", "2", "r.example.com", "me:good")
@@ -257,7 +257,7 @@ func TestPrivateImageIsForThoseWhoHaveItsCredentials(t *testing.T) {
 	}
 }
 
-func TestSecretsByNameGiveAccessWithoutReadingThem(t *testing.T) {
+func TestKnownSecretNameGrantsAccessWithoutRead(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
@@ -269,7 +269,7 @@ func TestSecretsByNameGiveAccessWithoutReadingThem(t *testing.T) {
 	i.want(t, i.use(t, privateImage, v1.PullNever), never)
 }
 
-func TestSameCredentialsInAnotherSecretAreKnownWithoutTheRegistry(t *testing.T) {
+func TestSameCredentialsInAnotherSecretNeedNoPull(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
@@ -279,7 +279,7 @@ func TestSameCredentialsInAnotherSecretAreKnownWithoutTheRegistry(t *testing.T) 
 	i.want(t, i.use(t, privateImage, v1.PullNever, "mine"), "")
 }
 
-func TestImageThatWasThereOrPulledByNobodyIsForEveryone(t *testing.T) {
+func TestPreloadedOrAnonymouslyPulledImageIsPublic(t *testing.T) {
 	i := newIsland("", "me:good")
 	i.here["docker.io/library/preloaded:v1"] = "sha256:pre"
 	i.want(t, i.use(t, "preloaded:v1", v1.PullNever), "")
@@ -296,7 +296,7 @@ func TestImageThatWasThereOrPulledByNobodyIsForEveryone(t *testing.T) {
 	i.want(t, i.use(t, privateImage, v1.PullNever), "")
 }
 
-func TestNameOfAnotherRegistryGivesNoAccessToTheSameImage(t *testing.T) {
+func TestOtherRegistryNameGrantsNoAccessToSameImage(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
@@ -308,7 +308,7 @@ func TestNameOfAnotherRegistryGivesNoAccessToTheSameImage(t *testing.T) {
 	}
 }
 
-func TestImageThatWasLoadedStaysForEveryoneWhenItsContentIsPulledPrivately(t *testing.T) {
+func TestPreloadedImageStaysPublicAfterPrivatePull(t *testing.T) {
 	const loaded = "docker.io/library/app:v1"
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
@@ -332,7 +332,7 @@ func TestImageThatWasLoadedStaysForEveryoneWhenItsContentIsPulledPrivately(t *te
 	}
 }
 
-func TestPullThatDiedHidesEveryNameThatItMayHaveBrought(t *testing.T) {
+func TestCrashedPullHidesAllCandidateNames(t *testing.T) {
 	i := newIsland("me:good")
 	i.here["r.example.com/team/app:v1"], i.here["r.example.com/team/app"+appDigest] = "sha256:app", "sha256:app"
 	i.here["r.example.com/team/other:v1"] = "sha256:other"
@@ -348,7 +348,7 @@ func TestPullThatDiedHidesEveryNameThatItMayHaveBrought(t *testing.T) {
 	i.want(t, i.use(t, "app:v1", v1.PullNever), "")
 }
 
-func TestPullThatEndsBetweenTheQuestionsIsSeen(t *testing.T) {
+func TestPullCompletingBetweenLookupsIsDetected(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	status := i.images.status
@@ -370,7 +370,7 @@ func TestPullThatEndsBetweenTheQuestionsIsSeen(t *testing.T) {
 	}
 }
 
-func TestPullThatWasCutShortDoesNotMakeAnImagePublic(t *testing.T) {
+func TestInterruptedPullDoesNotMakeImagePublic(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	pull := i.images.pull
@@ -407,15 +407,15 @@ func islandWithACalledOffPull(t *testing.T) *island {
 	return i
 }
 
-// TestRefusedPullDoesNotMakePublicWhatStillArrives: the host goes on for a while with a pull that nobody waits for.
-func TestRefusedPullDoesNotMakePublicWhatStillArrives(t *testing.T) {
+// TestDeniedPullKeepsLateArrivingImagePrivate: the host goes on for a while with a pull that nobody waits for.
+func TestDeniedPullKeepsLateArrivingImagePrivate(t *testing.T) {
 	i := islandWithACalledOffPull(t)
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "wrong"), "ErrImagePull: 401 Unauthorized for you", "you:bad")
 	i.here[privateImage] = "sha256:app"
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), "ErrImagePull: 401 Unauthorized for nobody", "")
 }
 
-func TestImageThatIsLoadedAfterItsPullWasCalledOffIsForEveryone(t *testing.T) {
+func TestImageLoadedAfterCanceledPullIsPublic(t *testing.T) {
 	for _, process := range []string{"the same process", "another process"} {
 		t.Run(process, func(t *testing.T) {
 			i := islandWithACalledOffPull(t)
@@ -434,8 +434,8 @@ func TestImageThatIsLoadedAfterItsPullWasCalledOffIsForEveryone(t *testing.T) {
 	}
 }
 
-// TestRefusalDoesNotMakePublicWhatALostPullHasBrought: who has wrong credentials is no proof that an image is for everyone.
-func TestRefusalDoesNotMakePublicWhatALostPullHasBrought(t *testing.T) {
+// TestDeniedPullKeepsImageOfLostPullPrivate: who has wrong credentials is no proof that an image is for everyone.
+func TestDeniedPullKeepsImageOfLostPullPrivate(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("wrong", "1", "r.example.com", "you:bad")
 	i.here[privateImage] = "sha256:app"
@@ -450,7 +450,7 @@ func TestRefusalDoesNotMakePublicWhatALostPullHasBrought(t *testing.T) {
 	}
 }
 
-func TestPublicImageIsForEveryoneAlsoAfterAPullWithCredentialsWasCalledOff(t *testing.T) {
+func TestPublicImageStaysPublicAfterCanceledPrivatePull(t *testing.T) {
 	i := newIsland("")
 	i.records.records["pulling "+privateImage] = "{}"
 	i.pruneIntents(t.Context())
@@ -458,7 +458,7 @@ func TestPublicImageIsForEveryoneAlsoAfterAPullWithCredentialsWasCalledOff(t *te
 	i.want(t, i.use(t, privateImage, v1.PullNever), "")
 }
 
-func TestRecordThatCannotBeWrittenKeepsTheImagePrivate(t *testing.T) {
+func TestRecordWriteFailureKeepsImagePrivate(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	pull := i.images.pull
@@ -476,14 +476,14 @@ func TestRecordThatCannotBeWrittenKeepsTheImagePrivate(t *testing.T) {
 	i.want(t, got, `ErrImagePull: recording pull intent for image "r.example.com/team/app:v1": there are 1000 image records`)
 }
 
-func TestWhoMayUseAnImageIsNotGuessedWhileTheHostDoesNotAnswer(t *testing.T) {
+func TestImageAccessIsUndecidedWhileHostIsUnreachable(t *testing.T) {
 	i := newIsland()
 	i.here[privateImage] = "sha256:app"
 	i.records.list = errdefs.ErrUnavailable
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), `listing pull records for image "r.example.com/team/app:v1": unavailable`)
 }
 
-func TestRecordsOfImagesThatAreGoneGoWithTheNextOne(t *testing.T) {
+func TestRecordsOfRemovedImagesArePrunedOnNextWrite(t *testing.T) {
 	i := newIsland("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.records.records["pulled sha256:removed"] = `{"r.example.com/x":{}}`
@@ -500,7 +500,7 @@ func TestRecordsOfImagesThatAreGoneGoWithTheNextOne(t *testing.T) {
 	}
 }
 
-func TestCredentialsForImagesThatAreGoneAreForgotten(t *testing.T) {
+func TestCredentialsOfRemovedImagesAreForgotten(t *testing.T) {
 	a := newAccessTracker()
 	a.addHash("sha256:gone", "r/x", keyring.Credential{})
 	a.addHash("sha256:here", "r/x", keyring.Credential{})
@@ -510,7 +510,7 @@ func TestCredentialsForImagesThatAreGoneAreForgotten(t *testing.T) {
 	}
 }
 
-func TestPullThatWasCalledOffDoesNotHideOtherImagesOfItsRepositoryForLong(t *testing.T) {
+func TestCanceledPullHidesRepositoryOnlyTemporarily(t *testing.T) {
 	i := newIsland("")
 	const pinned = "r.example.com/team/app" + appDigest
 	i.records.records["pulling r.example.com/team/app:v9"] = `{}` // its pod was deleted meanwhile
@@ -541,7 +541,7 @@ func TestImageIsPrivateWhileItIsBeingPulled(t *testing.T) {
 	}
 }
 
-func TestRecordThatCannotBeReadLetsNobodyIn(t *testing.T) {
+func TestUnreadableRecordDeniesAccess(t *testing.T) {
 	i := newIsland()
 	i.here[privateImage] = "sha256:app"
 	for _, content := range []string{"", "{", "[]", `{"r.example.com/team/app":{"anyone":"yes"}}`, `null`, `{"r.example.com/team/app":{}}`} {

@@ -128,7 +128,7 @@ func present(id string, size uint64) func(string) (*runtimeapi.Image, error) {
 	return func(string) (*runtimeapi.Image, error) { return &runtimeapi.Image{Id: id, Size: size}, nil }
 }
 
-func TestEnsureImageTellsWhatItDoesInTheKubeletsWords(t *testing.T) {
+func TestEnsureImageEmitsKubeletEvents(t *testing.T) {
 	broken := func(string) (*runtimeapi.Image, error) { return nil, errors.New("metadata is corrupt") }
 	fail := func(text string) func(context.Context, *runtimeapi.PullImageRequest) (string, error) {
 		return func(context.Context, *runtimeapi.PullImageRequest) (string, error) { return "", errors.New(text) }
@@ -271,7 +271,7 @@ func wantReason(t *testing.T, err error, reason, text string) {
 	}
 }
 
-func TestPullHandsTheSandboxAndTheAnnotationsToTheRuntime(t *testing.T) {
+func TestPullPassesSandboxAndAnnotationsToRuntime(t *testing.T) {
 	b := newBench(&fakeImages{}, 0)
 	pod := testPod("u", "app:v1", v1.PullAlways)
 	if _, err := b.EnsureImage(t.Context(), pod, &pod.Spec.InitContainers[0], &runtimeapi.PodSandboxConfig{Hostname: "h"}); err != nil {
@@ -308,7 +308,7 @@ func TestBackOffDoublesAndKeepsTheLastRealError(t *testing.T) {
 	}
 }
 
-func TestBackOffBelongsToOneImageOfOnePod(t *testing.T) {
+func TestBackOffIsPerPodAndImage(t *testing.T) {
 	b := newBench(&fakeImages{pull: func(context.Context, *runtimeapi.PullImageRequest) (string, error) { return "", errors.New("no") }}, 0)
 	for _, pod := range []*v1.Pod{
 		testPod("u", "app:v1", v1.PullAlways), testPod("u", "app:v2", v1.PullAlways), testPod("other", "app:v1", v1.PullAlways),
@@ -364,7 +364,7 @@ func TestPullIsTriedAtLeastEveryFiveMinutesAndRecovers(t *testing.T) {
 	}
 }
 
-func TestLostConnectionIsNoFaultOfTheImage(t *testing.T) {
+func TestLostConnectionIsNotAPullFailure(t *testing.T) {
 	lost := fmt.Errorf("%w: connection refused", errdefs.ErrUnavailable)
 	for _, tc := range []struct {
 		name       string

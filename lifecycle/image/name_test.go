@@ -31,7 +31,7 @@ func TestWithDefaultTagAddsOnlyAMissingTag(t *testing.T) {
 	}
 }
 
-func TestWithDefaultTagRefusesWhatIsNoName(t *testing.T) {
+func TestWithDefaultTagRejectsInvalidNames(t *testing.T) {
 	for _, in := range []string{"", "Busybox", "busybox:", ":latest", "busybox:a b", "busybox@sha256:short", "a//b", "http://x/y"} {
 		if got, err := withDefaultTag(in); err == nil || !strings.Contains(err.Error(), `couldn't parse image name "`+in+`"`) {
 			t.Errorf("withDefaultTag(%q) = %q, %v, want an error that quotes the name", in, got, err)

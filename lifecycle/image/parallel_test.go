@@ -77,7 +77,7 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 	})
 }
 
-func TestSerialPullsWaitForTheirTurnAndTellHowLong(t *testing.T) {
+func TestSerialPullsQueueAndReportWaitTime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		recorder := &events{}
 		registry := prometheus.NewRegistry()
@@ -124,7 +124,7 @@ func TestSerialPullsWaitForTheirTurnAndTellHowLong(t *testing.T) {
 	})
 }
 
-func TestSizeBucketsAreTheKubelets(t *testing.T) {
+func TestSizeBucketsMatchKubelet(t *testing.T) {
 	for _, tc := range []struct {
 		bytes uint64
 		want  string

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestPullThatTakesMinutesIsToldOfWhileItDoes(t *testing.T) {
+func TestLongPullReportsProgress(t *testing.T) {
 	for _, tc := range []struct {
 		takes time.Duration
 		want  []string

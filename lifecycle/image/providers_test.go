@@ -49,7 +49,7 @@ func TestProvidersFollowPullSecrets(t *testing.T) {
 	}
 }
 
-func TestProviderPullOpensAnImagePulledWithASecret(t *testing.T) {
+func TestProviderPullGrantsAccessToPrivateImage(t *testing.T) {
 	i := newIsland("", "u:right")
 	i.providers = fakeProviders{matched: true}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
@@ -60,7 +60,7 @@ func TestProviderPullOpensAnImagePulledWithASecret(t *testing.T) {
 	}
 }
 
-func TestUnreachableProvidersAreNoPullFailure(t *testing.T) {
+func TestUnreachableProvidersAreNotAPullFailure(t *testing.T) {
 	i := newIsland()
 	i.providers = fakeProviders{err: errdefs.ErrUnavailable}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")

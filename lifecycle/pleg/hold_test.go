@@ -18,7 +18,7 @@ import (
 // lists counts the looks at single pods and everything.
 func lists(rt *fakecri.Runtime) int { return len(rt.Calls("ListPodSandbox")) }
 
-func TestWhatIsKnownIsNotLookedAtAgain(t *testing.T) {
+func TestCachedDigestSkipsInspection(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
@@ -49,7 +49,7 @@ func TestWhatIsKnownIsNotLookedAtAgain(t *testing.T) {
 	})
 }
 
-func TestWhatTheHostTellsDuringALookIsComparedWithItsOutcome(t *testing.T) {
+func TestChangeDuringInspectionIsComparedWithResult(t *testing.T) {
 	for name, changes := range map[string]bool{"the same": false, "another change": true} {
 		t.Run(name, func(t *testing.T) {
 			watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
@@ -77,8 +77,8 @@ func TestWhatTheHostTellsDuringALookIsComparedWithItsOutcome(t *testing.T) {
 	}
 }
 
-// TestToldDigestSatisfiesNobodyWhoActed: what the host told before an action says nothing of its effect.
-func TestToldDigestSatisfiesNobodyWhoActed(t *testing.T) {
+// TestReportedDigestDoesNotSatisfyGetNewerThan: what the host told before an action says nothing of its effect.
+func TestReportedDigestDoesNotSatisfyGetNewerThan(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		w.tells("a")
@@ -95,7 +95,7 @@ func TestToldDigestSatisfiesNobodyWhoActed(t *testing.T) {
 	})
 }
 
-func TestPodThatCouldNotBeInspectedIsLookedAtWhateverIsTold(t *testing.T) {
+func TestFailedInspectionIsRetriedRegardlessOfDigest(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrUnknown, Times: 1})
@@ -109,7 +109,7 @@ func TestPodThatCouldNotBeInspectedIsLookedAtWhateverIsTold(t *testing.T) {
 	})
 }
 
-func TestHeldPodIsLookedAtOnceByWhoeverHoldsIt(t *testing.T) {
+func TestHeldPodIsInspectedOnceByHolder(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		before := lists(rt)
 		release := p.Hold("a")
@@ -131,7 +131,7 @@ func TestHeldPodIsLookedAtOnceByWhoeverHoldsIt(t *testing.T) {
 	})
 }
 
-func TestHeldPodIsLookedAtWhenItIsReleasedOrHeldTooLong(t *testing.T) {
+func TestHeldPodIsInspectedOnReleaseOrTimeout(t *testing.T) {
 	for name, held := range map[string]time.Duration{"released": time.Second, "held": time.Hour} {
 		t.Run(name, func(t *testing.T) {
 			watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
@@ -152,7 +152,7 @@ func TestHeldPodIsLookedAtWhenItIsReleasedOrHeldTooLong(t *testing.T) {
 	}
 }
 
-func TestPodThatWasStoppedForGoodIsLookedAtWhenAsked(t *testing.T) {
+func TestTerminatedPodIsInspectedOnRequest(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
@@ -188,7 +188,7 @@ func TestPodThatWasStoppedForGoodIsLookedAtWhenAsked(t *testing.T) {
 	})
 }
 
-func TestPodThatRunsAgainAfterItsEndIsLookedAtWhenTheHostTells(t *testing.T) {
+func TestTerminatedPodRunningAgainIsInspectedOnChange(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)

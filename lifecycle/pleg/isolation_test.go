@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestHungContainerDelaysNobodyElse(t *testing.T) {
+func TestHungContainerDelaysNoOtherPod(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		slow := rt.Seed(fakecri.Pod{UID: "slow", Name: "slow", Containers: []string{"main"}})
 		for i := range 20 {
@@ -56,7 +56,7 @@ func TestHungContainerDelaysNobodyElse(t *testing.T) {
 	})
 }
 
-func TestManyHungPodsDoNotUseUpTheInspections(t *testing.T) {
+func TestHungPodsDoNotExhaustInspectionSlots(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Hang: true, Selector: fakecri.Selector{Container: "hung"}})
 		for i := range 3 * inspectParallel {
@@ -71,7 +71,7 @@ func TestManyHungPodsDoNotUseUpTheInspections(t *testing.T) {
 	})
 }
 
-func TestPodWaitsForSlowInspectionsOnlyUntilTheyAreSlow(t *testing.T) {
+func TestSlowInspectionsReleaseTheirSlots(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Hang: true, Selector: fakecri.Selector{Container: "hung"}})
 		for i := range inspectParallel {

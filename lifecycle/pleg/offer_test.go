@@ -13,8 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// TestOfferIsAcceptedUnlessAnotherObservationOverlapsItsCall lets something happen between the request and the effect of a call.
-func TestOfferIsAcceptedUnlessAnotherObservationOverlapsItsCall(t *testing.T) {
+// TestOfferIsAcceptedUnlessObservationsOverlap lets something happen between the request and the effect of a call.
+func TestOfferIsAcceptedUnlessObservationsOverlap(t *testing.T) {
 	slowList := fakecri.Fault{Method: "ListPodSandbox", Delay: time.Second, Times: 1}
 	for name, tc := range map[string]struct {
 		meanwhile func(*PLEG, *fakecri.Runtime)

@@ -130,7 +130,7 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestLifeOfAPodIsToldAndCached(t *testing.T) {
+func TestPodLifecycleIsReportedAndCached(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "web", Namespace: "shop", Containers: []string{"main"}})
 		main := pod.Containers["main"]
@@ -177,7 +177,7 @@ func TestLifeOfAPodIsToldAndCached(t *testing.T) {
 	})
 }
 
-func TestForeignPodsAreNotSeen(t *testing.T) {
+func TestForeignPodsAreIgnored(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Identity: cri.Identity{Cluster: "test-cluster", Node: "other"}})
 		relists(1)
@@ -209,7 +209,7 @@ func TestStoppedPodKeepsItsIPs(t *testing.T) {
 	})
 }
 
-func TestFailedInspectionIsRepeatedAndTellsTheChangeOnce(t *testing.T) {
+func TestFailedInspectionIsRetriedAndReportsChangeOnce(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		relists(1)
@@ -240,7 +240,7 @@ func TestFailedInspectionIsRepeatedAndTellsTheChangeOnce(t *testing.T) {
 	})
 }
 
-func TestFailedFirstInspectionOfAVanishingChangeYieldsPodSync(t *testing.T) {
+func TestFailedInspectionOfTransientChangeYieldsPodSync(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p"})
 		relists(1)
@@ -258,7 +258,7 @@ func TestFailedFirstInspectionOfAVanishingChangeYieldsPodSync(t *testing.T) {
 	})
 }
 
-func TestObjectsThatVanishBeforeInspectionAreLeftOut(t *testing.T) {
+func TestObjectsRemovedBeforeInspectionAreOmitted(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main", "gone"}})
 		rt.Inject(fakecri.Fault{
@@ -287,7 +287,7 @@ func TestLostContainerWakesThePod(t *testing.T) {
 	})
 }
 
-func TestFailingListsAreNeverAbsence(t *testing.T) {
+func TestFailedListDoesNotImplyAbsence(t *testing.T) {
 	for _, method := range []string{"ListPodSandbox", "ListContainers"} {
 		t.Run(method, func(t *testing.T) {
 			observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
@@ -347,7 +347,7 @@ func TestHealthy(t *testing.T) {
 	}
 }
 
-func TestObservationTellsWhatMayRun(t *testing.T) {
+func TestObservationReportsWhatMayRun(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		stopped := rt.Seed(fakecri.Pod{UID: "stopped", Name: "s", Containers: []string{"main"}})
 		rt.KillSandbox(stopped.Sandbox)

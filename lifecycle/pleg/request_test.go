@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestRequestReleasesAWaiterAtOnce(t *testing.T) {
+func TestRequestReleasesWaiterImmediately(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		relists(1)
@@ -40,7 +40,7 @@ func TestRequestReleasesAWaiterAtOnce(t *testing.T) {
 	})
 }
 
-func TestWaiterForAnotherObservationIsWokenByAChangeOnly(t *testing.T) {
+func TestGetOtherWakesOnlyOnChange(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		relists(1)
@@ -85,7 +85,7 @@ func TestRequestReleasesAWaiterAlsoWithoutAChange(t *testing.T) {
 	})
 }
 
-func TestRequestedInspectionSeesWhatNoListTells(t *testing.T) {
+func TestRequestedInspectionDetectsUnlistedChanges(t *testing.T) {
 	for name, during := range map[string]bool{"at rest": false, "during another inspection": true} {
 		t.Run(name, func(t *testing.T) {
 			observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
@@ -119,7 +119,7 @@ func TestRequestedInspectionSeesWhatNoListTells(t *testing.T) {
 	}
 }
 
-func TestReasonThatTheRuntimeLearnsLateIsSeen(t *testing.T) {
+func TestLateExitReasonIsObserved(t *testing.T) {
 	for name, tc := range map[string]struct {
 		code int32
 		more int
@@ -150,7 +150,7 @@ func TestReasonThatTheRuntimeLearnsLateIsSeen(t *testing.T) {
 	}
 }
 
-func TestReasonOfAKillBeforeThePodsFirstLookIsSeen(t *testing.T) {
+func TestKillReasonBeforeFirstInspectionIsObserved(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		rt.Exit(pod.Containers["main"], cri.ExitKilled)
@@ -164,7 +164,7 @@ func TestReasonOfAKillBeforeThePodsFirstLookIsSeen(t *testing.T) {
 	})
 }
 
-func TestReasonThatIsSeenTogetherWithARemovalIsTold(t *testing.T) {
+func TestReasonObservedWithRemovalIsReported(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main", "old"}})
 		rt.Exit(pod.Containers["old"], 0)
@@ -183,7 +183,7 @@ func TestReasonThatIsSeenTogetherWithARemovalIsTold(t *testing.T) {
 	})
 }
 
-func TestWaiterForAnotherObservationOfWhatIsNotThereSleeps(t *testing.T) {
+func TestGetOtherBlocksForAbsentPod(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, _ *fakecri.Runtime, _ *fakeWatcher) {
 		nothing, err := p.Get("a")
 		if err != nil {
@@ -197,7 +197,7 @@ func TestWaiterForAnotherObservationOfWhatIsNotThereSleeps(t *testing.T) {
 	})
 }
 
-func TestWhoAsksForTheReasonOfAKillWaitsForIt(t *testing.T) {
+func TestKillReasonRequestWaitsForReason(t *testing.T) {
 	for name, tc := range map[string]struct {
 		code int32
 		wait time.Duration
@@ -223,7 +223,7 @@ func TestWhoAsksForTheReasonOfAKillWaitsForIt(t *testing.T) {
 	}
 }
 
-func TestRequestDuringAnInspectionIsDoneAfterIt(t *testing.T) {
+func TestRequestDuringInspectionRunsAfterIt(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		hang := rt.Inject(fakecri.Fault{Method: "ContainerStatus", Hang: true, Times: 1})
@@ -244,7 +244,7 @@ func TestRequestDuringAnInspectionIsDoneAfterIt(t *testing.T) {
 	})
 }
 
-func TestRequestForAnUnknownPodDoesNoHarm(t *testing.T) {
+func TestRequestForUnknownPodIsHarmless(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, _ *fakecri.Runtime) {
 		asked := time.Now()
 		p.RequestRelist("a")

@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestRetryThatCameDueMeanwhileIsNotPutOff(t *testing.T) {
+func TestOverdueRetryIsNotPostponed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := New(Options{Runtime: fakecri.Start(t, fakecri.Options{}).Client()})
 		l := newLoop(p)

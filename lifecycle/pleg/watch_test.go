@@ -146,7 +146,7 @@ func seed(rt *fakecri.Runtime, n int) {
 	}
 }
 
-func TestIdlePodsCauseNoCallsWhileTheHostTells(t *testing.T) {
+func TestIdlePodsCauseNoCallsWhileWatching(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		seed(rt, 100)
@@ -172,7 +172,7 @@ func TestIdlePodsCauseNoCallsWhileTheHostTells(t *testing.T) {
 	})
 }
 
-func TestNamedPodsAreLookedAtOneByOne(t *testing.T) {
+func TestReportedPodsAreInspectedIndividually(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
@@ -204,7 +204,7 @@ func TestNamedPodsAreLookedAtOneByOne(t *testing.T) {
 	})
 }
 
-func TestPodsAreRelistedWhenTheWatchComesBack(t *testing.T) {
+func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		w.names("a")
@@ -234,7 +234,7 @@ func TestPodsAreRelistedWhenTheWatchComesBack(t *testing.T) {
 	})
 }
 
-func TestHostThatCannotWatchIsRelistedEverySecondAndAskedAgain(t *testing.T) {
+func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
@@ -259,7 +259,7 @@ func TestHostThatCannotWatchIsRelistedEverySecondAndAskedAgain(t *testing.T) {
 	})
 }
 
-func TestForeignDigestLeadsToARelistButNotToALoop(t *testing.T) {
+func TestDigestMismatchRelistsWithoutLooping(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		w.names("a")
@@ -290,7 +290,7 @@ func TestForeignDigestLeadsToARelistButNotToALoop(t *testing.T) {
 	})
 }
 
-func TestDigestIsComparedBesideAPodThatCannotBeInspected(t *testing.T) {
+func TestDigestIsComparedDespiteFailingInspection(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrUnknown})
 		seed(rt, 1)
@@ -307,7 +307,7 @@ func TestDigestIsComparedBesideAPodThatCannotBeInspected(t *testing.T) {
 	})
 }
 
-func TestDigestDuringAChangeSaysNothing(t *testing.T) {
+func TestDigestDuringChangeIsIgnored(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		w.names("a")
@@ -340,7 +340,7 @@ func TestDigestDuringAChangeSaysNothing(t *testing.T) {
 	})
 }
 
-func TestWaiterDoesNotWaitForTheSafetyNet(t *testing.T) {
+func TestWaiterDoesNotWaitForPeriodicRelist(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		w.names("a")
@@ -360,7 +360,7 @@ func TestWaiterDoesNotWaitForTheSafetyNet(t *testing.T) {
 	})
 }
 
-func TestPodThatKeepsFailingIsInspectedEverMoreRarely(t *testing.T) {
+func TestFailingInspectionBacksOff(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		fault := rt.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrUnknown, Selector: fakecri.Selector{UID: "bad"}})
 		bad := rt.Seed(fakecri.Pod{UID: "bad", Name: "bad", Containers: []string{"main"}})

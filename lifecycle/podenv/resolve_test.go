@@ -244,7 +244,7 @@ args: [$$(A), $(NONE), ""]
 	}
 }
 
-func TestResolveSaysWhatIsMissingInTheKubeletsWords(t *testing.T) {
+func TestResolveReportsMissingObjectsLikeKubelet(t *testing.T) {
 	away := fmt.Errorf("failed to sync secret cache: %w", errdefs.ErrUnavailable)
 	for _, tc := range []struct {
 		name, container string
@@ -274,7 +274,7 @@ func TestResolveSaysWhatIsMissingInTheKubeletsWords(t *testing.T) {
 	}
 }
 
-func TestAnOptionalObjectThatCannotBeReadIsNotTakenForMissing(t *testing.T) {
+func TestUnreadableOptionalObjectIsNotTreatedAsMissing(t *testing.T) {
 	f := objects()
 	f.err = fmt.Errorf("failed to sync configmap cache: %w", errdefs.ErrPermissionDenied)
 	pod := testPod()
@@ -284,7 +284,7 @@ func TestAnOptionalObjectThatCannotBeReadIsNotTakenForMissing(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotKnownOfTheNodeYetIsAnError(t *testing.T) {
+func TestUnknownNodePropertyIsAnError(t *testing.T) {
 	for _, v := range []v1.EnvVarSource{
 		{FieldRef: &v1.ObjectFieldSelector{FieldPath: "status.hostIP"}}, {FieldRef: &v1.ObjectFieldSelector{FieldPath: "status.hostIPs"}},
 		{ResourceFieldRef: &v1.ResourceFieldSelector{Resource: "limits.cpu"}},
@@ -300,7 +300,7 @@ func service(name, ip string, ports ...v1.ServicePort) *v1.Service {
 	return &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{ClusterIP: ip, Ports: ports}}
 }
 
-func TestServicesAreAnnouncedAsLinks(t *testing.T) {
+func TestServiceLinkVariables(t *testing.T) {
 	https := v1.ServicePort{Name: "https", Port: 443, Protocol: v1.ProtocolTCP}
 	services := map[string][]*v1.Service{
 		"default": {service("kubernetes", "10.0.0.1", https), service("hidden", "10.0.0.9", v1.ServicePort{Port: 1})},

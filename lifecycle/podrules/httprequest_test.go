@@ -106,7 +106,7 @@ func TestTCPAndGRPCRequestsOfAProbe(t *testing.T) {
 	}
 }
 
-func TestActionThatLeadsNowhereNamesItsField(t *testing.T) {
+func TestInvalidActionErrorNamesField(t *testing.T) {
 	for _, test := range []struct {
 		port intstr.IntOrString
 		ip   string

@@ -175,7 +175,7 @@ func TestSandboxNeedOf(t *testing.T) {
 	}
 }
 
-func TestPastInitLooksOnlyAtTheReadySandbox(t *testing.T) {
+func TestPastInitConsidersOnlyReadySandbox(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{
 		InitContainers: []v1.Container{{Name: "init"}},
 		Containers:     []v1.Container{{Name: "main"}},

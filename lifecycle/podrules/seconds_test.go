@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestSecondsNeverComeOutNegative(t *testing.T) {
+func TestSecondsAreNeverNegative(t *testing.T) {
 	for n, want := range map[int64]time.Duration{0: 0, 30: 30 * time.Second, 9_999_999_999: maxDuration, math.MaxInt64: maxDuration} {
 		if got := Seconds(n); got != want {
 			t.Errorf("%d: %s, want %s", n, got, want)
@@ -17,7 +17,7 @@ func TestSecondsNeverComeOutNegative(t *testing.T) {
 	}
 }
 
-func TestLossIsAsOldAsTheLastSign(t *testing.T) {
+func TestLinkLossStartsAtLastActivity(t *testing.T) {
 	begun := time.Unix(1000, 0)
 	now := begun.Add(20 * time.Second)
 	at := func(after time.Duration) func() time.Time { return func() time.Time { return begun.Add(after) } }

@@ -16,7 +16,7 @@ import (
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-func TestRestartCountIsTheHighestThatWasTold(t *testing.T) {
+func TestRestartCountIsHighestPublished(t *testing.T) {
 	is := func(n int32) v1.PodStatus {
 		return v1.PodStatus{ContainerStatuses: []v1.ContainerStatus{{Name: "web", RestartCount: n}}}
 	}
@@ -32,7 +32,7 @@ func ended(id string, started, finished time.Time) *cri.ContainerStatus {
 	return &cri.ContainerStatus{ID: id, State: cri.ContainerExited, StartedAt: started, FinishedAt: finished}
 }
 
-func TestEndedAtIsMeasuredByOurClock(t *testing.T) {
+func TestEndedAtUsesNodeClock(t *testing.T) {
 	host := noon.Add(-time.Hour) // the host's clock is an hour behind
 	for _, tc := range []struct {
 		name    string
@@ -106,7 +106,7 @@ func (l *loopTest) wait(t *testing.T) time.Duration {
 	return l.clock.Since(begin)
 }
 
-func TestBackoffDoublesToItsCapWhateverTheHostsClock(t *testing.T) {
+func TestBackoffDoublesToCapRegardlessOfHostClock(t *testing.T) {
 	for _, skew := range []time.Duration{0, time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
 			l := newLoopTest(skew)
@@ -120,7 +120,7 @@ func TestBackoffDoublesToItsCapWhateverTheHostsClock(t *testing.T) {
 	}
 }
 
-func TestBackoffCountsFromTheEnd(t *testing.T) {
+func TestBackoffCountsFromContainerExit(t *testing.T) {
 	l := newLoopTest(0)
 	l.run(time.Second)
 	l.wait(t)
@@ -131,7 +131,7 @@ func TestBackoffCountsFromTheEnd(t *testing.T) {
 	}
 }
 
-func TestBackoffStartsAnewAfterALongRun(t *testing.T) {
+func TestBackoffResetsAfterLongRun(t *testing.T) {
 	for _, tc := range []struct {
 		lasts time.Duration
 		want  []time.Duration
@@ -155,7 +155,7 @@ func TestBackoffStartsAnewAfterALongRun(t *testing.T) {
 	}
 }
 
-func TestBackoffIsResetByWhatMayMendTheContainer(t *testing.T) {
+func TestBackoffResetsOnContainerChange(t *testing.T) {
 	for name, mend := range map[string]func(c *v1.Container){
 		"image": func(c *v1.Container) { c.Image += "-fixed" },
 		"resources": func(c *v1.Container) {
@@ -177,7 +177,7 @@ func TestBackoffIsResetByWhatMayMendTheContainer(t *testing.T) {
 	}
 }
 
-func TestBackoffDoesNotMoveWithAClockThatIsAhead(t *testing.T) {
+func TestBackoffIsStableWhenHostClockIsAhead(t *testing.T) {
 	l := newLoopTest(time.Hour)
 	// A process before us started it, so only the host's word is known, which lies in the future.
 	l.last = ended("old", noon.Add(time.Hour), noon.Add(time.Hour+time.Second))
@@ -191,7 +191,7 @@ func TestBackoffDoesNotMoveWithAClockThatIsAhead(t *testing.T) {
 	}
 }
 
-func TestContainersAndPodsHaveBackoffsOfTheirOwn(t *testing.T) {
+func TestBackoffIsPerPodAndContainer(t *testing.T) {
 	l := newLoopTest(0)
 	l.run(time.Second)
 	l.wait(t)
@@ -214,7 +214,7 @@ func TestContainersAndPodsHaveBackoffsOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestRestartNumberNeverFalls(t *testing.T) {
+func TestRestartCountNeverDecreases(t *testing.T) {
 	record := func(state cri.ContainerState, n int32) *cri.ContainerStatus {
 		return &cri.ContainerStatus{State: state, RestartCount: n}
 	}

@@ -105,7 +105,7 @@ func TestCgroupOfAPodLimitsProcessesAndHugePages(t *testing.T) {
 	}
 }
 
-func TestWidestHasRoomForBoth(t *testing.T) {
+func TestWidestCoversBothLimits(t *testing.T) {
 	small, large := host.CgroupResources{CPUShares: 2, CPUQuota: 1000, MemoryBytes: 1 << 30}, host.CgroupResources{CPUShares: 9, CPUQuota: 3000, MemoryBytes: 1 << 20}
 	want := host.CgroupResources{CPUShares: 9, CPUQuota: 3000, MemoryBytes: 1 << 30}
 	if got := widest(small, large); !got.Equal(want) {
@@ -155,7 +155,7 @@ func wantMade(t *testing.T, f *fakeCgroups, want ...host.CgroupResources) {
 	}
 }
 
-func TestPodCgroupIsMadeOnceBeforeTheSandboxThatGoesIntoIt(t *testing.T) {
+func TestPodCgroupIsCreatedOnceBeforeSandbox(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		want := host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30}
@@ -197,8 +197,8 @@ func TestPodCgroupStaysWideWhileItsContainersCannotShrink(t *testing.T) {
 	})
 }
 
-// TestPodCgroupOfAnEarlierProcessKeepsItsLimitsWhileAResizeFails: it has room for what is in effect, and is never without limits.
-func TestPodCgroupOfAnEarlierProcessKeepsItsLimitsWhileAResizeFails(t *testing.T) {
+// TestExistingPodCgroupKeepsLimitsWhileResizeFails: it has room for what is in effect, and is never without limits.
+func TestExistingPodCgroupKeepsLimitsWhileResizeFails(t *testing.T) {
 	small, large := amounts("1/512Mi", "1/512Mi"), amounts("1/1Gi", "1/1Gi")
 	for name, shrink := range map[string]func(*v1.Pod){
 		"of a container": func(pod *v1.Pod) {
@@ -234,7 +234,7 @@ func TestPodCgroupOfAnEarlierProcessKeepsItsLimitsWhileAResizeFails(t *testing.T
 	}
 }
 
-func TestPodCgroupOfAnEarlierProcessIsMadeOnceIfNothingChanged(t *testing.T) {
+func TestUnchangedExistingPodCgroupIsEnsuredOnce(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		f.take()
@@ -246,7 +246,7 @@ func TestPodCgroupOfAnEarlierProcessIsMadeOnceIfNothingChanged(t *testing.T) {
 	})
 }
 
-func TestPodWhoseCgroupCannotBeMadeIsNotStarted(t *testing.T) {
+func TestPodCgroupCreationFailureBlocksStart(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		f.err = errors.New("read-only file system")
 		if r := b.sync(t); !errors.Is(r.Err, f.err) {
@@ -278,7 +278,7 @@ func wantTold(t *testing.T, b *bench, want ...string) {
 	}
 }
 
-func TestRuntimeIsToldOfEachStepOfAResize(t *testing.T) {
+func TestRuntimeIsNotifiedOfEachResizeStep(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, _ *fakeCgroups) {
 		b.pod.Spec.Overhead = v1.ResourceList{v1.ResourceCPU: resource.MustParse("500m"), v1.ResourceMemory: resource.MustParse("64Mi")}
 		b.mustSync(t)
@@ -292,7 +292,7 @@ func TestRuntimeIsToldOfEachStepOfAResize(t *testing.T) {
 	})
 }
 
-func TestResizeThatTheRuntimeRefusesIsNotDoneAndTold(t *testing.T) {
+func TestResizeRejectedByRuntimeIsReported(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		f.take()
@@ -311,7 +311,7 @@ func TestResizeThatTheRuntimeRefusesIsNotDoneAndTold(t *testing.T) {
 	})
 }
 
-func TestRuntimeThatHasNoUseForResourcesOfSandboxesIsNoFailure(t *testing.T) {
+func TestUnimplementedSandboxResizeIsNotAFailure(t *testing.T) {
 	for _, err := range []error{errdefs.ErrNotImplemented, errors.New("not implemented yet")} {
 		grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 			b.mustSync(t)
@@ -324,7 +324,7 @@ func TestRuntimeThatHasNoUseForResourcesOfSandboxesIsNoFailure(t *testing.T) {
 	}
 }
 
-func TestRuntimeIsToldOfAStepThatCouldNotBeDone(t *testing.T) {
+func TestRuntimeIsNotifiedOfFailedResizeStep(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		f.err, f.limit = errors.New("read-only file system"), 2<<30
@@ -336,7 +336,7 @@ func TestRuntimeIsToldOfAStepThatCouldNotBeDone(t *testing.T) {
 	})
 }
 
-func TestRuntimeIsToldOnceByTheNextProcess(t *testing.T) {
+func TestRuntimeIsNotifiedOnceAfterProcessRestart(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		resizer := b.syncer.opts.Resizer

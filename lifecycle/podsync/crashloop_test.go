@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestCrashLoopWaitsAndSaysUntilWhen(t *testing.T) {
+func TestCrashLoopBackOffReportsRetryTime(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web,side")
 		b.mustSync(t)
@@ -36,7 +36,7 @@ func TestCrashLoopWaitsAndSaysUntilWhen(t *testing.T) {
 	})
 }
 
-func TestCrashLoopDoesNotMindTheHostsClock(t *testing.T) {
+func TestCrashLoopBackOffIgnoresHostClock(t *testing.T) {
 	for _, skew := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -56,7 +56,7 @@ func TestCrashLoopDoesNotMindTheHostsClock(t *testing.T) {
 	}
 }
 
-func TestEarliestBackoffCounts(t *testing.T) {
+func TestEarliestBackoffIsReturned(t *testing.T) {
 	for _, order := range [][]string{{"web", "side"}, {"side", "web"}} {
 		t.Run(order[0]+" ended first", func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {

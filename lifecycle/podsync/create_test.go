@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestLostAnswersStartNothingTwice(t *testing.T) {
+func TestLostResponsesStartNothingTwice(t *testing.T) {
 	for _, method := range []string{"RunPodSandbox", "PodSandboxStatus", "PullImage", "CreateContainer", "StartContainer"} {
 		for name, fault := range map[string]fakecri.Fault{
 			"lost answer":  {Method: method, Lost: true, Times: 1},
@@ -51,7 +51,7 @@ func TestLostAnswersStartNothingTwice(t *testing.T) {
 	}
 }
 
-func TestCreatedContainerThatStartedMeanwhileIsNotToldOf(t *testing.T) {
+func TestConcurrentlyStartedContainerIsNotReported(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		injected := rt.Inject(fakecri.Fault{Method: "StartContainer", Err: errdefs.ErrUnavailable, Times: 1})
@@ -72,7 +72,7 @@ func TestCreatedContainerThatStartedMeanwhileIsNotToldOf(t *testing.T) {
 	})
 }
 
-func TestCreatedContainerOfAnotherDefinitionIsReplacedUnderItsNumber(t *testing.T) {
+func TestOutdatedCreatedContainerIsReplacedWithSameAttempt(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		injected := rt.Inject(fakecri.Fault{Method: "StartContainer", Err: errdefs.ErrUnavailable, Times: 1})
@@ -111,7 +111,7 @@ func TestRestartCountSurvivesTheLossOfRecords(t *testing.T) {
 	}
 }
 
-func TestLogFilesAreNotAskedForWhenRecordsTell(t *testing.T) {
+func TestLogFilesAreNotListedWhenRecordsExist(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.mustSync(t)

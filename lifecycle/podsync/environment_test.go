@@ -31,7 +31,7 @@ func (w *watchedRuntime) CreateContainer(
 	return w.Runtime.CreateContainer(ctx, sandboxID, cfg, sandbox)
 }
 
-func TestContainerIsToldTheAddressesOfItsNewSandboxAndOfItsNode(t *testing.T) {
+func TestContainerEnvHasNewSandboxIPsAndHostIPs(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		field := func(name, path string) v1.EnvVar {
@@ -55,7 +55,7 @@ func TestContainerIsToldTheAddressesOfItsNewSandboxAndOfItsNode(t *testing.T) {
 	})
 }
 
-func TestPodThatWaitsForAnObjectTakesNobodysTurn(t *testing.T) {
+func TestPodWaitingForObjectHoldsNoStartSlot(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{{SecretRef: &v1.SecretEnvSource{}}}

@@ -31,7 +31,7 @@ func TestImageErrorsBecomeWaitingReasons(t *testing.T) {
 	})
 }
 
-func TestOneContainerThatCannotStartDoesNotStopTheOthers(t *testing.T) {
+func TestContainerStartFailureDoesNotBlockOthers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web,side")
 		rt.Inject(fakecri.Fault{Method: "CreateContainer", Selector: fakecri.Selector{Container: "web"}, Err: errors.New("no device")})
@@ -43,7 +43,7 @@ func TestOneContainerThatCannotStartDoesNotStopTheOthers(t *testing.T) {
 	})
 }
 
-func TestInitContainerThatCannotStartEndsTheSync(t *testing.T) {
+func TestInitContainerStartFailureAbortsSync(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one|web")
 		rt.Inject(fakecri.Fault{Method: "CreateContainer", Err: errors.New("no device"), Times: 1})
@@ -55,7 +55,7 @@ func TestInitContainerThatCannotStartEndsTheSync(t *testing.T) {
 	})
 }
 
-func TestFailuresOfAStart(t *testing.T) {
+func TestContainerStartFailures(t *testing.T) {
 	const web = " spec.containers{web}: "
 	for _, tc := range []struct {
 		name     string
@@ -160,7 +160,7 @@ func TestMessagesNameTheContainerInsteadOfItsID(t *testing.T) {
 	})
 }
 
-func TestHostThatDoesNotAnswerInTimeIsNoFailureOfTheContainer(t *testing.T) {
+func TestHostTimeoutIsNotAContainerFailure(t *testing.T) {
 	late := fmt.Errorf("no answer: %w", context.DeadlineExceeded)
 	for name, part := range map[string]func(*bench) *error{
 		"hosts file": func(b *bench) *error { return &b.files.err },

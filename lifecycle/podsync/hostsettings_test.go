@@ -25,7 +25,7 @@ func syncedSandbox(t *testing.T, b *bench) *runtimeapi.PodSandboxConfig {
 	return sandboxes[0].Config
 }
 
-func TestSandboxWithoutAPodCgroupGetsASliceFromTheSystemdDriver(t *testing.T) {
+func TestSandboxWithoutPodCgroupGetsSystemdSlice(t *testing.T) {
 	for driver, want := range map[string]string{"systemd": "tombolo-kubepods.slice", "cgroupfs": "", "": ""} {
 		resizing(t, "web", func(t *testing.T, b *bench, _ *fakeResizer) {
 			b.facts.CgroupDriver = driver
@@ -36,7 +36,7 @@ func TestSandboxWithoutAPodCgroupGetsASliceFromTheSystemdDriver(t *testing.T) {
 	}
 }
 
-func TestResolvConfReplacesTheHostsFile(t *testing.T) {
+func TestConfiguredResolvConfOverridesHostResolvConf(t *testing.T) {
 	custom := ResolvConf{Read: func(context.Context) (string, error) { return "nameserver 192.0.2.7\nsearch custom.test\n", nil }}
 	for _, tc := range []struct {
 		setting             ResolvConf

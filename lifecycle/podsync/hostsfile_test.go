@@ -29,7 +29,7 @@ func (b *bench) hostsMount(t *testing.T, container string) string {
 	return ""
 }
 
-func TestContainersShareAHostsFileWithTheAddressOfTheirSandbox(t *testing.T) {
+func TestContainersShareHostsFileWithSandboxIP(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web,own")
 		b.pod.Spec.Hostname, b.pod.Spec.Subdomain = "h", "s"
@@ -55,7 +55,7 @@ func TestContainersShareAHostsFileWithTheAddressOfTheirSandbox(t *testing.T) {
 	})
 }
 
-func TestPodOnTheHostsNetworkHasTheHostsFileAndAddress(t *testing.T) {
+func TestHostNetworkPodUsesHostsFileAndIPOfHost(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.HostNetwork = true
@@ -73,7 +73,7 @@ func TestPodOnTheHostsNetworkHasTheHostsFileAndAddress(t *testing.T) {
 	})
 }
 
-func TestHostsFileThatCannotBeWrittenIsToldOfTheContainer(t *testing.T) {
+func TestHostsFileWriteFailureIsReportedOnContainer(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.files.err = errors.New("disk full")

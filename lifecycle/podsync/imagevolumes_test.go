@@ -21,7 +21,7 @@ func withImageVolume(pod *v1.Pod) {
 	}
 }
 
-func TestImagesThatAreMountedArePulledOnceForAllContainers(t *testing.T) {
+func TestImageVolumesArePulledOnceForAllContainers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web,log")
 		withImageVolume(b.pod)
@@ -35,7 +35,7 @@ func TestImagesThatAreMountedArePulledOnceForAllContainers(t *testing.T) {
 	})
 }
 
-func TestContainerWaitsForTheImageThatItMounts(t *testing.T) {
+func TestContainerWaitsForImageVolume(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		withImageVolume(b.pod)
@@ -48,7 +48,7 @@ func TestContainerWaitsForTheImageThatItMounts(t *testing.T) {
 	})
 }
 
-func TestRecursiveReadOnlyIsWhatTheHandlerOfThePodCanDo(t *testing.T) {
+func TestRecursiveReadOnlyDependsOnRuntimeHandler(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		p := &pass{Syncer: b.syncer, pod: b.pod}
@@ -69,7 +69,7 @@ func TestRecursiveReadOnlyIsWhatTheHandlerOfThePodCanDo(t *testing.T) {
 	})
 }
 
-func TestContainerdThatWouldMountAllOfAnImageIsKnownByItsVersion(t *testing.T) {
+func TestImageVolumeSubPathSupportByContainerdVersion(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		p := &pass{Syncer: b.syncer, pod: b.pod}

@@ -56,7 +56,7 @@ func TestSidecarsStartInOrderAndKeepRunning(t *testing.T) {
 	})
 }
 
-func TestSidecarThatCannotStartDoesNotStopTheRest(t *testing.T) {
+func TestSidecarStartFailureDoesNotBlockOthers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "proxy|web")
 		mark(t, b.pod, "proxy:sidecar")
@@ -91,7 +91,7 @@ func TestFailedProbeRestartsTheContainer(t *testing.T) {
 	})
 }
 
-func TestRestartAllBeginsAgainWithTheInitContainers(t *testing.T) {
+func TestRestartAllRerunsInitContainers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{Container: "side"}, fakecri.Behaviour{})
 		b := newBench(rt, v1.RestartPolicyNever, "setup|web,side")
@@ -124,7 +124,7 @@ func TestRestartAllBeginsAgainWithTheInitContainers(t *testing.T) {
 	})
 }
 
-func TestRestartAllGoesOnAfterItWasCutShort(t *testing.T) {
+func TestRestartAllResumesAfterInterruption(t *testing.T) {
 	for n := range 4 {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
@@ -188,7 +188,7 @@ func TestEphemeralContainerJoinsItsTarget(t *testing.T) {
 	}
 }
 
-func TestEphemeralContainerWithoutItsTargetSaysSo(t *testing.T) {
+func TestEphemeralContainerReportsMissingTarget(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "setup|web")
 		b.mustSync(t)
@@ -208,7 +208,7 @@ func TestEphemeralContainerWithoutItsTargetSaysSo(t *testing.T) {
 	})
 }
 
-func TestRemovedEphemeralContainerIsNotMadeAgain(t *testing.T) {
+func TestRemovedEphemeralContainerIsNotRecreated(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		t.Run(fmt.Sprintf("restart %t", restart), func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
@@ -234,7 +234,7 @@ func TestRemovedEphemeralContainerIsNotMadeAgain(t *testing.T) {
 	}
 }
 
-func TestSandboxReadyIsToldBeforeThePull(t *testing.T) {
+func TestSandboxReadyIsReportedBeforePull(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.images.err = &imageError{"ErrImagePull", "no such image"}

@@ -156,7 +156,7 @@ func TestProbesKillRegularContainers(t *testing.T) {
 	}
 }
 
-func TestContainersHavePoliciesOfTheirOwn(t *testing.T) {
+func TestContainerLevelRestartPolicies(t *testing.T) {
 	for _, tc := range []planCase{
 		{"Never in an Always pod", always, "web,side", "web:never", []string{"web@0 exit1", "side@0 running"}, "", ""},
 		{"Always in a Never pod", never, "web,side", "web:always", []string{"web@0 exit0", "side@0 exit0"}, "", "start web"},
@@ -235,7 +235,7 @@ func TestEphemeralContainersStartOnce(t *testing.T) {
 	}
 }
 
-func TestContainerThatTheAPISaysIsDoneIsNotRunAgain(t *testing.T) {
+func TestContainerCompletedInAPIStatusIsNotRerun(t *testing.T) {
 	done := func(code int32) []v1.ContainerStatus {
 		return []v1.ContainerStatus{{Name: "web", State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{ExitCode: code}}}}
 	}
@@ -268,8 +268,8 @@ func TestContainerThatTheAPISaysIsDoneIsNotRunAgain(t *testing.T) {
 	}
 }
 
-// TestWorkThatWasDoneIsNotDoneAgainForTheRecordOfAFailureBefore: somebody removed the record of the run that succeeded.
-func TestWorkThatWasDoneIsNotDoneAgainForTheRecordOfAFailureBefore(t *testing.T) {
+// TestSucceededContainerIsNotRerunForOlderFailedRecord: somebody removed the record of the run that succeeded.
+func TestSucceededContainerIsNotRerunForOlderFailedRecord(t *testing.T) {
 	pod := testPod(onFailure, "web,log")
 	known := []v1.ContainerStatus{{
 		Name: "web", ContainerID: "containerd://later", RestartCount: 1, State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{ExitCode: 0}},

@@ -75,7 +75,7 @@ func TestPostStartRunsOnceBeforeTheNextContainerStarts(t *testing.T) {
 	})
 }
 
-func TestPostStartIsMadeUpForAfterTheProcessDied(t *testing.T) {
+func TestPostStartRunsAfterProcessCrash(t *testing.T) {
 	for name, tc := range map[string]struct {
 		before func(b *bench)
 		begun  int // before the process died
@@ -117,7 +117,7 @@ func TestPostStartIsMadeUpForAfterTheProcessDied(t *testing.T) {
 	}
 }
 
-func TestPostStartOfAPublishedContainerIsNotAskedForAgain(t *testing.T) {
+func TestPostStartOfPublishedContainerIsNotRepeated(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := withHook(t, rt, "web")
 		b.mustSync(t)
@@ -186,7 +186,7 @@ func TestFailedPostStartKillsTheContainer(t *testing.T) {
 	}
 }
 
-func TestFailedPostStartIsToldOnceWhenTheKillIsRepeated(t *testing.T) {
+func TestFailedPostStartIsReportedOnceAcrossKillRetries(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := withHook(t, rt, "web")
 		b.hooks.plan["web"] = hookPlan{result: host.HookResult{ExitCode: 1}}
@@ -206,7 +206,7 @@ func TestFailedPostStartIsToldOnceWhenTheKillIsRepeated(t *testing.T) {
 	})
 }
 
-func TestDeletionAbandonsTheWaitForPostStart(t *testing.T) {
+func TestDeletionCancelsWaitForPostStart(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := withHook(t, rt, "web,side")
 		b.hooks.plan["web"] = hookPlan{takes: time.Hour}

@@ -15,8 +15,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// TestComputeActionsKeepsItsPromises looks at very many pods in states that may or may not come about.
-func TestComputeActionsKeepsItsPromises(t *testing.T) {
+// TestComputeActionsInvariants looks at very many pods in states that may or may not come about.
+func TestComputeActionsInvariants(t *testing.T) {
 	for seed := range uint64(5000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		pod, status := randomPod(t, r)

@@ -10,7 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestPrunableAreOldEndedInitContainersOnly(t *testing.T) {
+func TestOnlyOldExitedInitContainersArePrunable(t *testing.T) {
 	for _, tc := range []struct {
 		name    string
 		records []string

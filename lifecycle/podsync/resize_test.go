@@ -59,7 +59,7 @@ func resizing(t *testing.T, containers string, body func(t *testing.T, b *bench,
 	})
 }
 
-func TestContainerWhoseResizeNeedsARestartIsRestartedInOneSync(t *testing.T) {
+func TestResizeRestartsContainerInOneSync(t *testing.T) {
 	resizing(t, "web,log", func(t *testing.T, b *bench, f *fakeResizer) {
 		b.mustSync(t)
 		f.restarts[b.newest(t, "web").ID] = true
@@ -77,7 +77,7 @@ func TestContainerWhoseResizeNeedsARestartIsRestartedInOneSync(t *testing.T) {
 	})
 }
 
-func TestInitContainersAreRestartedForTheirResources(t *testing.T) {
+func TestInitContainersAreRestartedForResize(t *testing.T) {
 	for name, containerFlags := range map[string]string{"sidecar": "first:sidecar", "init container": ""} {
 		t.Run(name, func(t *testing.T) {
 			resizing(t, "first|web", func(t *testing.T, b *bench, f *fakeResizer) {
@@ -93,7 +93,7 @@ func TestInitContainersAreRestartedForTheirResources(t *testing.T) {
 	}
 }
 
-func TestResizeThatFailsDoesNotHoldUpStarts(t *testing.T) {
+func TestFailedResizeDoesNotBlockStarts(t *testing.T) {
 	resizing(t, "web,log", func(t *testing.T, b *bench, f *fakeResizer) {
 		b.mustSync(t)
 		b.exit(t, "log", 1)
@@ -110,7 +110,7 @@ func TestResizeThatFailsDoesNotHoldUpStarts(t *testing.T) {
 	})
 }
 
-func TestNothingIsResizedOfAPodThatGoesOrIsMadeAnew(t *testing.T) {
+func TestResizeIsSkippedForTerminatingOrRecreatedPod(t *testing.T) {
 	resizing(t, "web", func(t *testing.T, b *bench, f *fakeResizer) {
 		b.mustSync(t) // makes the sandbox
 		b.rt.KillSandbox(b.rt.Sandboxes(b.pod.UID)[0].ID)

@@ -58,7 +58,7 @@ func TestSandboxHasTheHandlerOfItsRuntimeClass(t *testing.T) {
 	})
 }
 
-func TestPodWithoutARuntimeClassLeavesTheHandlerToTheRuntime(t *testing.T) {
+func TestPodWithoutRuntimeClassUsesDefaultHandler(t *testing.T) {
 	for _, class := range []*string{nil, new("")} {
 		scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 			b := newBench(rt, v1.RestartPolicyAlways, "web")

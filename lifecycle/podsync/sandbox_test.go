@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestSandboxThatCannotBeMadeIsToldAndTriedAgain(t *testing.T) {
+func TestSandboxCreationFailureIsReportedAndRetried(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyNever, "web")
 		rt.Inject(fakecri.Fault{Method: "RunPodSandbox", Err: errors.New("cni plugin not initialized"), Times: 1})
@@ -28,7 +28,7 @@ func TestSandboxThatCannotBeMadeIsToldAndTriedAgain(t *testing.T) {
 	})
 }
 
-func TestRunOncePodWhoseFirstSandboxDiedBeforeItRanTriesAgain(t *testing.T) {
+func TestRunOncePodRetriesIfSandboxDiesBeforeFirstRun(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyNever, "web")
 		b.images.err = &imageError{"ErrImagePull", "no such image"}
@@ -70,7 +70,7 @@ func TestFinishedPodGetsNoSecondSandbox(t *testing.T) {
 	}
 }
 
-func TestSandboxThatDiesAtOnceIsToldOf(t *testing.T) {
+func TestSandboxThatDiesImmediatelyIsReported(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		rt.Inject(fakecri.Fault{Method: "PodSandboxStatus", Err: errors.New("broken"), Times: 1})
@@ -98,7 +98,7 @@ func TestNewSandboxRunsInitContainersAgainWithoutDelay(t *testing.T) {
 	})
 }
 
-func TestDNSProblemsAreToldOncePerSandbox(t *testing.T) {
+func TestDNSProblemsAreReportedOncePerSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.syncer.opts.ClusterDNS = nil
@@ -121,7 +121,7 @@ func TestDNSProblemsAreToldOncePerSandbox(t *testing.T) {
 	})
 }
 
-func TestSyncWithoutAnObservationMakesTheSandbox(t *testing.T) {
+func TestSyncWithoutObservationCreatesSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		if r := b.syncer.Sync(t.Context(), b.pod, nil); r.Err != nil {

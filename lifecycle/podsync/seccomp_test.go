@@ -38,7 +38,7 @@ func (f *fakeSets) WriteFiles(_ context.Context, uid types.UID, set host.FileSet
 	return "/brought/" + string(uid), nil
 }
 
-func TestProfilesBesideTheNodeAreBroughtToTheHost(t *testing.T) {
+func TestNodeLocalSeccompProfilesAreCopiedToHost(t *testing.T) {
 	localhost := func(name string) *v1.SeccompProfile {
 		return &v1.SeccompProfile{Type: v1.SeccompProfileTypeLocalhost, LocalhostProfile: &name}
 	}

@@ -67,7 +67,7 @@ func (g *gateTest) want(t *testing.T, want ...string) {
 	}
 }
 
-func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
+func TestStartLimiterAdmitsUpToCapacityInOrder(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
@@ -80,7 +80,7 @@ func TestGateLetsInAsManyAsItsSizeInOrder(t *testing.T) {
 	})
 }
 
-func TestGatePrefersWhoHasBegun(t *testing.T) {
+func TestStartLimiterPrefersPodsAlreadyStarting(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		old := g.startLimiter.newTicket()
@@ -92,7 +92,7 @@ func TestGatePrefersWhoHasBegun(t *testing.T) {
 	})
 }
 
-func TestGateDoesNotWaitForAStartThatHangs(t *testing.T) {
+func TestStartLimiterBypassesHungStart(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		g.start(t.Context(), g.startLimiter.newTicket(), "hangs", time.Hour)
@@ -102,7 +102,7 @@ func TestGateDoesNotWaitForAStartThatHangs(t *testing.T) {
 	})
 }
 
-func TestGateLetsNotEverybodyInWhereAllStartsTakeLong(t *testing.T) {
+func TestStartLimiterStaysBoundedWhenAllStartsAreSlow(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
@@ -114,7 +114,7 @@ func TestGateLetsNotEverybodyInWhereAllStartsTakeLong(t *testing.T) {
 	})
 }
 
-func TestGateForgetsWhoGivesUp(t *testing.T) {
+func TestStartLimiterDropsCanceledWaiters(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -126,7 +126,7 @@ func TestGateForgetsWhoGivesUp(t *testing.T) {
 	})
 }
 
-func TestGateHasADefaultSizeAndLetsOldPodsPass(t *testing.T) {
+func TestStartLimiterHasDefaultSizeAndExemptsExistingPods(t *testing.T) {
 	if g := newStartLimiter(clock.RealClock{}, 0); g.size != DefaultParallelStarts {
 		t.Errorf("size %d", g.size)
 	}
@@ -182,7 +182,7 @@ func TestRestartOfAllContainersNeverQueuesBehindNewPods(t *testing.T) {
 	})
 }
 
-func TestNewPodsQueueAndGiveUpWhenTheyAreDeleted(t *testing.T) {
+func TestQueuedNewPodsAreCanceledOnDeletion(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.fill(t)
@@ -202,7 +202,7 @@ func TestNewPodsQueueAndGiveUpWhenTheyAreDeleted(t *testing.T) {
 	})
 }
 
-func TestGateIsFreeDuringPullsAndHooks(t *testing.T) {
+func TestStartSlotIsReleasedDuringPullsAndHooks(t *testing.T) {
 	for name, hang := range map[string]func(b *bench){
 		"pull": func(b *bench) { b.images.hang = true },
 		"hook": func(b *bench) { b.hooks.plan["web"] = hookPlan{takes: time.Hour} },

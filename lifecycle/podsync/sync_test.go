@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestPodStartsInitContainersOneByOneAndThenTheRest(t *testing.T) {
+func TestInitContainersStartSequentiallyBeforeOthers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one,two|web,side")
 		if r := b.mustSync(t); !r.Acted {
@@ -50,7 +50,7 @@ func TestPodStartsInitContainersOneByOneAndThenTheRest(t *testing.T) {
 	})
 }
 
-func TestConfigurationsCarryWhatTheNodeKnows(t *testing.T) {
+func TestCRIConfigsIncludeNodeSettings(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.Containers[0].Env = []v1.EnvVar{{Name: "A", Value: "1"}}
@@ -76,8 +76,8 @@ func TestConfigurationsCarryWhatTheNodeKnows(t *testing.T) {
 	})
 }
 
-// TestUserOfTheImageIsNamedUnlessThePodHasOne, so that the image's group is not the container's.
-func TestUserOfTheImageIsNamedUnlessThePodHasOne(t *testing.T) {
+// TestImageUserAppliesUnlessPodSetsOne, so that the image's group is not the container's.
+func TestImageUserAppliesUnlessPodSetsOne(t *testing.T) {
 	for name, tt := range map[string]struct {
 		pod, own *int64
 		want     int64
@@ -106,7 +106,7 @@ func TestUserOfTheImageIsNamedUnlessThePodHasOne(t *testing.T) {
 	}
 }
 
-func TestOldRecordsOfInitContainersAreRemovedWithTheirLogs(t *testing.T) {
+func TestOldInitContainerRecordsAreRemovedWithLogs(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one|web")
 		for range 3 {
@@ -123,7 +123,7 @@ func TestOldRecordsOfInitContainersAreRemovedWithTheirLogs(t *testing.T) {
 	})
 }
 
-func TestRemovalOfOldRecordsIsNotInTheWay(t *testing.T) {
+func TestOldRecordRemovalDoesNotBlockStart(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one|web")
 		rt.Inject(fakecri.Fault{Method: "RemoveContainer", Err: errors.New("busy")})
@@ -156,7 +156,7 @@ func TestInitContainersDoNotRunAgainWhenTheirRecordsVanish(t *testing.T) {
 	})
 }
 
-func TestChangedDefinitionRestartsTheContainerAtOnce(t *testing.T) {
+func TestChangedSpecRestartsContainerImmediately(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyNever, "web,side")
 		b.mustSync(t)
@@ -211,7 +211,7 @@ func TestNothingStartsWhenAKillFailed(t *testing.T) {
 	}
 }
 
-func TestFactsThatAreNotKnownYetAreWaitedFor(t *testing.T) {
+func TestSyncWaitsForUnknownFacts(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.facts = nil
@@ -222,7 +222,7 @@ func TestFactsThatAreNotKnownYetAreWaitedFor(t *testing.T) {
 	})
 }
 
-func TestCancelledSyncSaysNothingAndStartsNothing(t *testing.T) {
+func TestCanceledSyncReportsAndStartsNothing(t *testing.T) {
 	for name, hang := range map[string]func(b *bench){
 		"while a sandbox is made":  func(b *bench) { b.rt.Inject(fakecri.Fault{Method: "RunPodSandbox", Hang: true}) },
 		"while an image is pulled": func(b *bench) { b.images.hang = true },
@@ -248,7 +248,7 @@ func TestCancelledSyncSaysNothingAndStartsNothing(t *testing.T) {
 	}
 }
 
-func TestCancelDoesNotAbandonAContainerHalfWay(t *testing.T) {
+func TestCancelDoesNotInterruptContainerStart(t *testing.T) {
 	for _, tc := range []struct {
 		method string
 		want   []string
@@ -278,7 +278,7 @@ func TestCancelDoesNotAbandonAContainerHalfWay(t *testing.T) {
 	}
 }
 
-func TestDeletedPodIsLeftToItsTermination(t *testing.T) {
+func TestSyncSkipsDeletedPod(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web,side")
 		b.mustSync(t)
@@ -307,7 +307,7 @@ func TestForgetDropsReasonsAndBackoff(t *testing.T) {
 	})
 }
 
-func TestMetricsUseTheKubeletsNames(t *testing.T) {
+func TestMetricsUseKubeletNames(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one|web")
 		registry := prometheus.NewPedanticRegistry()

@@ -20,10 +20,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// TestPodsSurviveAnyOrderOfTrouble syncs pods while containers end, sandboxes die, records vanish, answers get lost, the
+// TestPodsSurviveRandomFaults syncs pods while containers end, sandboxes die, records vanish, answers get lost, the
 // image changes and the process restarts, in an order made of a seed. The runtime watches that no name runs twice and
 // that nothing is killed without its grace period; when the trouble is over, each pod must do what it is for.
-func TestPodsSurviveAnyOrderOfTrouble(t *testing.T) {
+func TestPodsSurviveRandomFaults(t *testing.T) {
 	for seed := range uint64(60) {
 		if ok := t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { newTrouble(t, seed).run(t) })

@@ -61,7 +61,7 @@ func nodeWith(able ...string) *v1.Node {
 	return node
 }
 
-func TestPodWithUsersOfItsOwnHasOneMappingEverywhere(t *testing.T) {
+func TestUserNamespacePodUsesOneIDMapping(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.HostUsers = new(false)
@@ -85,7 +85,7 @@ func TestPodWithUsersOfItsOwnHasOneMappingEverywhere(t *testing.T) {
 	})
 }
 
-func TestPodWithUsersOfItsOwnWaitsForARuntimeThatCan(t *testing.T) {
+func TestUserNamespacePodWaitsForRuntimeSupport(t *testing.T) {
 	for _, tt := range []struct {
 		desc, class string
 		node        *v1.Node
@@ -118,7 +118,7 @@ func TestPodWithUsersOfItsOwnWaitsForARuntimeThatCan(t *testing.T) {
 	}
 }
 
-func TestPodWithTheUsersOfTheHostNeedsNoIDs(t *testing.T) {
+func TestHostUsersPodNeedsNoIDMapping(t *testing.T) {
 	for _, users := range []*bool{nil, new(true)} {
 		scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 			b := newBench(rt, v1.RestartPolicyAlways, "web")

@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestVolumesThatAreNotReadyKeepWhatRuns(t *testing.T) {
+func TestUnreadyVolumesKeepRunningContainers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.mustSync(t)
@@ -32,7 +32,7 @@ func TestVolumesThatAreNotReadyKeepWhatRuns(t *testing.T) {
 	})
 }
 
-func TestEachBrokenVolumeIsTold(t *testing.T) {
+func TestEachFailedVolumeIsReported(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		missing := &volume.SetUpError{Volume: "v", Err: errors.New(`secret "x" not found`)}
@@ -42,7 +42,7 @@ func TestEachBrokenVolumeIsTold(t *testing.T) {
 	})
 }
 
-func TestVolumesAreMadeAnewForANewSandboxAndRefreshedOtherwise(t *testing.T) {
+func TestVolumesAreRecreatedOnlyForNewSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.mustSync(t)
@@ -85,7 +85,7 @@ func TestFirstContainerGetsTheNewestFiles(t *testing.T) {
 	})
 }
 
-func TestHostIsNotBotheredWhenNothingStarts(t *testing.T) {
+func TestVolumesAreNotPreparedWhenNothingStarts(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.mustSync(t)

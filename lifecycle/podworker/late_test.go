@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-func TestDeadlineThatPassedWhileTheHostWasOutOfReach(t *testing.T) {
+func TestDeadlineExpiredWhileHostWasUnreachable(t *testing.T) {
 	second := time.Second
 	for _, tc := range []struct {
 		name          string
@@ -42,9 +42,9 @@ func TestDeadlineThatPassedWhileTheHostWasOutOfReach(t *testing.T) {
 	}
 }
 
-// TestLostTimeEndsWithTheFirstDeadline: a pod that was asked to end sooner, and whose host did not hear of it, never ends later than it would
+// TestDeadlineExtensionIsCappedByFirstDeadline: a pod that was asked to end sooner, and whose host did not hear of it, never ends later than it would
 // have without that.
-func TestLostTimeEndsWithTheFirstDeadline(t *testing.T) {
+func TestDeadlineExtensionIsCappedByFirstDeadline(t *testing.T) {
 	var s state
 	for _, u := range []struct {
 		after time.Duration
@@ -59,8 +59,8 @@ func TestLostTimeEndsWithTheFirstDeadline(t *testing.T) {
 	}
 }
 
-// TestDeadlineRecedesAtMostOnceAndOnlyForALostHost drives a state with random updates and outages.
-func TestDeadlineRecedesAtMostOnceAndOnlyForALostHost(t *testing.T) {
+// TestDeadlineIsExtendedAtMostOnceAndOnlyForLostHost drives a state with random updates and outages.
+func TestDeadlineIsExtendedAtMostOnceAndOnlyForLostHost(t *testing.T) {
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 2))
@@ -102,7 +102,7 @@ func TestDeadlineRecedesAtMostOnceAndOnlyForALostHost(t *testing.T) {
 	}
 }
 
-func TestBudgetOfAPodThatEndsByItselfBeginsOnce(t *testing.T) {
+func TestGracePeriodOfSelfTerminatingPodStartsOnce(t *testing.T) {
 	second := time.Second
 	for _, tc := range []struct {
 		name             string

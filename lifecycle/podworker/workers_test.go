@@ -171,7 +171,7 @@ func TestDeletedPodGoesThroughEveryPhaseOnce(t *testing.T) {
 	})
 }
 
-func TestPodThatEndsByItselfIsTerminated(t *testing.T) {
+func TestSelfTerminatingPodIsTerminated(t *testing.T) {
 	steps := &fakeSteps{sync: func(context.Context) (Outcome, error) { return Outcome{Terminal: true}, nil }}
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
 		w.Update(Update{Type: Create, Pod: pod(30)})
@@ -213,7 +213,7 @@ func TestShorterGraceInterruptsTheTerminatingStep(t *testing.T) {
 	})
 }
 
-func TestDeadlineThatPassesWhileNothingCanBeObservedIsMovedOnce(t *testing.T) {
+func TestDeadlineExpiredWhileUnobservableIsExtendedOnce(t *testing.T) {
 	steps := &fakeSteps{}
 	steps.terminating = func(context.Context, time.Time) error { return errors.New("runtime says no") }
 	harness(t, steps, func(w *Workers, cache *fakeCache) {
@@ -254,7 +254,7 @@ func TestFailedTerminationIsRetriedUntilItSucceeds(t *testing.T) {
 	})
 }
 
-func TestStepNeverActsOnAViewOlderThanTheStepBefore(t *testing.T) {
+func TestStepNeverUsesObservationOlderThanPreviousStep(t *testing.T) {
 	steps := &fakeSteps{sync: func(context.Context) (Outcome, error) {
 		time.Sleep(3 * time.Second)
 		return Outcome{Acted: time.Now().Add(-time.Second)}, nil
@@ -285,7 +285,7 @@ func TestUpdatesDuringAStepAreCoalesced(t *testing.T) {
 	})
 }
 
-func TestUnobservablePodIsWarnedAboutAndRetried(t *testing.T) {
+func TestUnobservablePodIsReportedAndRetried(t *testing.T) {
 	var warned []string
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -303,7 +303,7 @@ func TestUnobservablePodIsWarnedAboutAndRetried(t *testing.T) {
 	}
 }
 
-func TestLostLinkWarnsOfNoPod(t *testing.T) {
+func TestLostLinkEmitsNoPodWarnings(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{err: fmt.Errorf("inspecting: %w", errdefs.ErrUnavailable)}
@@ -332,7 +332,7 @@ func TestOrphanIsStoppedAndForgotten(t *testing.T) {
 	})
 }
 
-func TestPodThatIsWantedWhileItStopsAsAnOrphanStartsAfterIt(t *testing.T) {
+func TestPodDesiredDuringOrphanStopStartsAfterwards(t *testing.T) {
 	steps := &fakeSteps{}
 	tries := 0
 	steps.terminatingRuntime = func() error {
@@ -353,7 +353,7 @@ func TestPodThatIsWantedWhileItStopsAsAnOrphanStartsAfterIt(t *testing.T) {
 	})
 }
 
-func TestSameNameWithANewUIDRunsBesideTheOld(t *testing.T) {
+func TestSameNameWithNewUIDRunsConcurrently(t *testing.T) {
 	steps := &fakeSteps{terminating: func(ctx context.Context, _ time.Time) error {
 		<-ctx.Done()
 		return ctx.Err()
@@ -368,7 +368,7 @@ func TestSameNameWithANewUIDRunsBesideTheOld(t *testing.T) {
 	})
 }
 
-func TestAnswersBeforeAndAfterTheDesiredSetIsComplete(t *testing.T) {
+func TestQueriesBeforeAndAfterDesiredSetIsComplete(t *testing.T) {
 	harness(t, &fakeSteps{}, func(w *Workers, _ *fakeCache) {
 		if !w.CouldHaveRunningContainers("x") || w.ContentRemovable("x", false) {
 			t.Error("before the first complete list an unknown pod may run and must be left alone")
@@ -383,7 +383,7 @@ func TestAnswersBeforeAndAfterTheDesiredSetIsComplete(t *testing.T) {
 	})
 }
 
-func TestStoppingTheProcessLeavesPodsWhereTheyAre(t *testing.T) {
+func TestProcessShutdownLeavesPodsUnchanged(t *testing.T) {
 	steps := &fakeSteps{sync: func(ctx context.Context) (Outcome, error) { <-ctx.Done(); return Outcome{}, ctx.Err() }}
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
 		w.Update(Update{Type: Create, Pod: pod(30)})
@@ -394,7 +394,7 @@ func TestStoppingTheProcessLeavesPodsWhereTheyAre(t *testing.T) {
 	}
 }
 
-func TestStepThatDidNothingNeedsNoNewerView(t *testing.T) {
+func TestNoOpStepNeedsNoNewerObservation(t *testing.T) {
 	harness(t, &fakeSteps{}, func(w *Workers, cache *fakeCache) {
 		w.Update(Update{Type: Create, Pod: pod(30)})
 		time.Sleep(resyncInterval + time.Second)
@@ -405,7 +405,7 @@ func TestStepThatDidNothingNeedsNoNewerView(t *testing.T) {
 	})
 }
 
-func TestPodThatHadEndedBeforeWeStartedIsOnlyCleanedUp(t *testing.T) {
+func TestPodTerminatedBeforeStartupIsOnlyCleanedUp(t *testing.T) {
 	for _, runs := range []bool{false, true} {
 		t.Run(fmt.Sprintf("runs %t", runs), func(t *testing.T) {
 			steps := &fakeSteps{}
@@ -424,7 +424,7 @@ func TestPodThatHadEndedBeforeWeStartedIsOnlyCleanedUp(t *testing.T) {
 	}
 }
 
-func TestPodWantedAgainUnderItsUIDStartsAfterItFinished(t *testing.T) {
+func TestPodReaddedWithSameUIDStartsAfterFinishing(t *testing.T) {
 	steps := &fakeSteps{}
 	steps.terminating = func(context.Context, time.Time) error { time.Sleep(5 * time.Second); return nil }
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
@@ -448,7 +448,7 @@ func TestPodWantedAgainUnderItsUIDStartsAfterItFinished(t *testing.T) {
 	})
 }
 
-func TestWhatATerminationHasSeenIsNotLookedAtAgain(t *testing.T) {
+func TestTerminationObservationIsReused(t *testing.T) {
 	failures := 1
 	steps := &fakeSteps{terminating: func(context.Context, time.Time) error {
 		time.Sleep(3 * time.Second)

@@ -212,7 +212,7 @@ func readiness(edit ...func(*v1.Probe)) func(*v1.Container) {
 	return func(c *v1.Container) { c.ReadinessProbe = execProbe(edit...) }
 }
 
-func TestLivenessFailsAfterItsThresholdAndHoldsUntilTheNextContainer(t *testing.T) {
+func TestLivenessFailsAtThresholdUntilContainerIsReplaced(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 7, out: "broken"})
@@ -241,7 +241,7 @@ func TestLivenessFailsAfterItsThresholdAndHoldsUntilTheNextContainer(t *testing.
 	})
 }
 
-func TestFailuresOfOneContainerDoNotCountAgainstTheNext(t *testing.T) { // B45
+func TestFailureCountIsPerContainerInstance(t *testing.T) { // B45
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 1})
@@ -257,7 +257,7 @@ func TestFailuresOfOneContainerDoNotCountAgainstTheNext(t *testing.T) { // B45
 	})
 }
 
-func TestSuccessBetweenFailuresStartsTheCountAnew(t *testing.T) {
+func TestSuccessResetsFailureCount(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 1})
@@ -272,7 +272,7 @@ func TestSuccessBetweenFailuresStartsTheCountAnew(t *testing.T) {
 	})
 }
 
-func TestLostLinkIsNoFailureAndNoEvent(t *testing.T) {
+func TestLostLinkCausesNoFailureOrEvent(t *testing.T) {
 	for _, lost := range []answer{
 		{err: errdefs.ErrUnavailable}, {err: fmt.Errorf("no answer: %w", context.DeadlineExceeded)}, {err: context.Canceled}, {hang: true},
 	} {
@@ -304,7 +304,7 @@ func TestLostLinkIsNoFailureAndNoEvent(t *testing.T) {
 	}
 }
 
-func TestCommandThatTheRuntimeStoppedIsAFailure(t *testing.T) { // B85
+func TestExecTimeoutIsAFailure(t *testing.T) { // B85
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{err: fmt.Errorf("%w after 1s", cri.ErrCommandTimedOut)})
@@ -318,7 +318,7 @@ func TestCommandThatTheRuntimeStoppedIsAFailure(t *testing.T) { // B85
 	})
 }
 
-func TestCommandThatIsNeverAnsweredIsAFailureIfTheRuntimeAnswers(t *testing.T) { // B85, `sh -c 'sleep 30 & wait'`
+func TestHungExecIsAFailureIfRuntimeResponds(t *testing.T) { // B85, `sh -c 'sleep 30 & wait'`
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{hang: true})
@@ -332,7 +332,7 @@ func TestCommandThatIsNeverAnsweredIsAFailureIfTheRuntimeAnswers(t *testing.T) {
 	})
 }
 
-func TestErrorOfTheProbeIsTriedThreeTimesAndNotCounted(t *testing.T) {
+func TestProbeErrorIsTriedThreeTimesAndNotCounted(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{err: errors.New("no such file")})
@@ -349,7 +349,7 @@ func TestErrorOfTheProbeIsTriedThreeTimesAndNotCounted(t *testing.T) {
 	})
 }
 
-func TestWarningIsASuccessAndIsTold(t *testing.T) {
+func TestWarningIsASuccessAndIsReported(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("net", answer{code: int32(host.ProbeWarning), out: "Probe terminated redirects, Response body: x"})
@@ -368,7 +368,7 @@ func TestWarningIsASuccessAndIsTold(t *testing.T) {
 	})
 }
 
-func TestNothingElseIsAskedBeforeTheStartupProbeSucceeded(t *testing.T) {
+func TestOtherProbesWaitForStartupProbe(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 1})
@@ -394,7 +394,7 @@ func TestNothingElseIsAskedBeforeTheStartupProbeSucceeded(t *testing.T) {
 	})
 }
 
-func TestWhatHappensToThePodBringsNoFailuresCloserTogether(t *testing.T) {
+func TestPodUpdatesDoNotShortenPeriodAfterFailure(t *testing.T) {
 	for name, edit := range map[string]func(*v1.Container){
 		"liveness": liveness(),
 		"startup":  func(c *v1.Container) { c.StartupProbe = execProbe() },
@@ -421,7 +421,7 @@ func TestWhatHappensToThePodBringsNoFailuresCloserTogether(t *testing.T) {
 	}
 }
 
-func TestStartedContainerIsNotStartedAgainAfterARestartOfTheProcess(t *testing.T) {
+func TestStartedStateSurvivesProcessRestart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 1})
@@ -442,7 +442,7 @@ func TestStartedContainerIsNotStartedAgainAfterARestartOfTheProcess(t *testing.T
 	})
 }
 
-func TestInitialDelayCountsFromWhenTheContainerWasSeenToRun(t *testing.T) {
+func TestInitialDelayCountsFromObservedStart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerCreated)
 		pod := testPod("a", readiness(func(p *v1.Probe) { p.InitialDelaySeconds = 25 }))
@@ -457,7 +457,7 @@ func TestInitialDelayCountsFromWhenTheContainerWasSeenToRun(t *testing.T) {
 	})
 }
 
-func TestContainerIsNotAskedDuringItsPostStartHook(t *testing.T) {
+func TestContainerIsNotProbedDuringPostStartHook(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.starting = true
 		w.shows("a", "1", cri.ContainerRunning)
@@ -474,7 +474,7 @@ func TestContainerIsNotAskedDuringItsPostStartHook(t *testing.T) {
 	})
 }
 
-func TestTriesAreSpreadOnlyAfterAStartOfTheProcess(t *testing.T) {
+func TestProbesAreJitteredOnlyAfterProcessStart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		first := map[time.Duration]bool{}
 		for i := range 20 {
@@ -505,7 +505,7 @@ func TestTriesAreSpreadOnlyAfterAStartOfTheProcess(t *testing.T) {
 	})
 }
 
-func TestOnlyReadinessIsAskedWhileThePodTerminates(t *testing.T) {
+func TestOnlyReadinessIsProbedDuringTermination(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.pass(time.Minute)
@@ -530,7 +530,7 @@ func TestOnlyReadinessIsAskedWhileThePodTerminates(t *testing.T) {
 	})
 }
 
-func TestSidecarThatHasNotStartedIsNotSaidToHaveWhenItsPodTerminates(t *testing.T) {
+func TestUnstartedSidecarStaysUnstartedDuringTermination(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.answer("1", answer{code: 1})
@@ -552,7 +552,7 @@ func TestSidecarThatHasNotStartedIsNotSaidToHaveWhenItsPodTerminates(t *testing.
 	})
 }
 
-func TestContainerWhoseStateTheRuntimeLostIsNotHeldToHaveFailed(t *testing.T) {
+func TestUnknownContainerStateIsNotAProbeFailure(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.pass(time.Minute)
@@ -591,7 +591,7 @@ func TestHangingProbesDelayNoOther(t *testing.T) {
 	})
 }
 
-func TestTriesAreCountedUntilThePodIsRemoved(t *testing.T) {
+func TestProbeMetricsAreKeptUntilPodIsRemoved(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.pass(time.Minute)
@@ -613,7 +613,7 @@ prober_probe_total{container="main",namespace="ns",pod="pod-a",pod_uid="a",probe
 }
 
 // The command is not run before the link goes on after twelve seconds, which says nothing of the container.
-func TestLinkThatStandsStillForAWhileFailsNoProbe(t *testing.T) {
+func TestStalledLinkFailsNoProbe(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.m.opts.Runtime = stalled{w, 72 * time.Second}
 		w.shows("a", "1", cri.ContainerRunning)
@@ -656,7 +656,7 @@ func (s stalled) ContainerStatus(ctx context.Context, id string) (*runtimeapi.Co
 	return s.world.ContainerStatus(ctx, id)
 }
 
-func TestProbeGoesToTheAddressThatTheStatusShows(t *testing.T) {
+func TestProbeUsesPodIPFromStatus(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
 		w.pods["a"].IPs = []string{"fd00::7", "10.0.0.7"} // in the order of the runtime

@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestNoLimitIsTheLargest(t *testing.T) {
+func TestUnlimitedComparesAsLargest(t *testing.T) {
 	for _, tt := range []struct {
 		from, to amounts
 		grows    bool

@@ -22,7 +22,7 @@ func wholePodOf(generation int64, whole string) *v1.Pod {
 	return pod
 }
 
-func TestResizeOfAPodChangesItsOpenContainersAndWaitsForItsControlGroup(t *testing.T) {
+func TestPodResizeUpdatesUnlimitedContainersAndAwaitsCgroup(t *testing.T) {
 	b := newBed()
 	old := wholePodOf(1, "1 2 100Mi 200Mi")
 	b.Add(old)
@@ -66,8 +66,8 @@ func TestResizeOfAPodChangesItsOpenContainersAndWaitsForItsControlGroup(t *testi
 	}
 }
 
-// TestRestartedProcessKnowsTheLimitsThatContainersHaveFromTheirPod, of which their status says nothing.
-func TestRestartedProcessKnowsTheLimitsThatContainersHaveFromTheirPod(t *testing.T) {
+// TestInheritedPodLimitsSurviveProcessRestart, of which their status says nothing.
+func TestInheritedPodLimitsSurviveProcessRestart(t *testing.T) {
 	pod := wholePodOf(1, "1 2 100Mi 200Mi")
 	pod.Spec.Overhead = v1.ResourceList{v1.ResourceCPU: resource.MustParse("250m")}
 	c := &pod.Spec.Containers[0]
@@ -88,7 +88,7 @@ func TestRestartedProcessKnowsTheLimitsThatContainersHaveFromTheirPod(t *testing
 	}
 }
 
-func TestPodIsNotGivenLessMemoryThanItsContainersUseTogether(t *testing.T) {
+func TestPodMemoryLimitIsNotLoweredBelowUsage(t *testing.T) {
 	b := newBed()
 	old := wholePodOf(1, "- - 100Mi 200Mi")
 	b.Add(old)
@@ -108,7 +108,7 @@ func TestPodIsNotGivenLessMemoryThanItsContainersUseTogether(t *testing.T) {
 	}
 }
 
-func TestResizeOfAPodThatDoesNotFitWaits(t *testing.T) {
+func TestPodResizeThatDoesNotFitIsDeferred(t *testing.T) {
 	b := newBed()
 	b.Add(wholePodOf(1, "1 2 100Mi 200Mi"))
 	got := b.Desire(wholePodOf(2, "9 9 100Mi 200Mi"), never)
@@ -123,8 +123,8 @@ func TestResizeOfAPodThatDoesNotFitWaits(t *testing.T) {
 	}
 }
 
-// TestResizeOfAPodIsRecoveredFromItsStatus: the process died while a change waited, or was allocated and not done.
-func TestResizeOfAPodIsRecoveredFromItsStatus(t *testing.T) {
+// TestPodResizeIsRecoveredFromStatus: the process died while a change waited, or was allocated and not done.
+func TestPodResizeIsRecoveredFromStatus(t *testing.T) {
 	told := func(pod *v1.Pod, has string) *v1.Pod {
 		r := res(has)
 		view := pod.DeepCopy()
@@ -159,7 +159,7 @@ func TestResizeOfAPodIsRecoveredFromItsStatus(t *testing.T) {
 	})
 }
 
-func TestPodThatAsksForNothingByItselfHasNothingToSettle(t *testing.T) {
+func TestPodWithoutPodLevelResourcesHasNoResizeCondition(t *testing.T) {
 	b := newBed()
 	pod := podOf(1, "100m 200m 10Mi 20Mi")
 	b.Add(pod)

@@ -125,7 +125,7 @@ type view = func(*v1.Pod) *v1.Pod
 func always(*v1.Pod, view) (reason, message string) { return "", "" }
 func never(*v1.Pod, view) (reason, message string)  { return v1.PodReasonDeferred, "no room" }
 
-func TestResizeThatFitsIsAllocatedActuatedAndTold(t *testing.T) {
+func TestResizeThatFitsIsAllocatedActuatedAndReported(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "100m 200m 10Mi 20Mi")
 	b.Add(old)
@@ -158,7 +158,7 @@ func TestResizeThatFitsIsAllocatedActuatedAndTold(t *testing.T) {
 	}
 }
 
-func TestResizeThatDoesNotFitWaitsAndIsToldOnce(t *testing.T) {
+func TestResizeThatDoesNotFitIsDeferredAndReportedOnce(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "100m - - -")
 	b.Add(old)
@@ -183,7 +183,7 @@ func TestResizeThatDoesNotFitWaitsAndIsToldOnce(t *testing.T) {
 	}
 }
 
-func TestWithdrawnResizeWaitsNoLonger(t *testing.T) {
+func TestRevertedResizeIsNoLongerPending(t *testing.T) {
 	b := newBed()
 	b.Add(podOf(1, "100m - - -"))
 	b.Desire(podOf(2, "9 - - -"), never)
@@ -212,7 +212,7 @@ func TestShrinkingComesBeforeGrowingAndMemoryBeforeCPU(t *testing.T) {
 	}
 }
 
-func TestMemoryInUseIsNotTakenAway(t *testing.T) {
+func TestMemoryLimitIsNotLoweredBelowUsage(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "- - - 40Mi")
 	b.Add(old)
@@ -237,7 +237,7 @@ func TestMemoryInUseIsNotTakenAway(t *testing.T) {
 	}
 }
 
-func TestContainerThatIsGoneIsNoResizeError(t *testing.T) {
+func TestMissingContainerIsNotAResizeError(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "- - - 40Mi")
 	b.Add(old)
@@ -251,7 +251,7 @@ func TestContainerThatIsGoneIsNoResizeError(t *testing.T) {
 	}
 }
 
-func TestLostLinkIsNoResizeError(t *testing.T) {
+func TestLostLinkIsNotAResizeError(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "100m - - -")
 	b.Add(old)
@@ -270,7 +270,7 @@ func TestLostLinkIsNoResizeError(t *testing.T) {
 	}
 }
 
-func TestRestartIsAskedForByPolicyOfTheChangedResourceOnly(t *testing.T) {
+func TestRestartFollowsResizePolicyOfChangedResource(t *testing.T) {
 	for name, tc := range map[string]struct {
 		policy []v1.ContainerResizePolicy
 		to     string
@@ -303,7 +303,7 @@ func TestRestartIsAskedForByPolicyOfTheChangedResourceOnly(t *testing.T) {
 	}
 }
 
-func TestContainerMadeBeforeTheChangeIsUpdated(t *testing.T) {
+func TestContainerCreatedBeforeResizeIsUpdated(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "100m - - -")
 	b.Add(old)
@@ -321,7 +321,7 @@ func statusOf(allocated, actuated string) v1.ContainerStatus {
 	}
 }
 
-func TestRestartedProcessKeepsWhatWasAllocated(t *testing.T) {
+func TestAllocationSurvivesProcessRestart(t *testing.T) {
 	pod := podOf(2, "9 9 - -")
 	pod.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Status: v1.ConditionTrue, Reason: v1.PodReasonDeferred, ObservedGeneration: 2}}
 	pod.Status.ContainerStatuses = []v1.ContainerStatus{statusOf("100m - - -", "100m 200m - -")}
@@ -338,7 +338,7 @@ func TestRestartedProcessKeepsWhatWasAllocated(t *testing.T) {
 	}
 }
 
-func TestRestartedProcessFinishesAnActuation(t *testing.T) {
+func TestActuationResumesAfterProcessRestart(t *testing.T) {
 	pod := podOf(2, "200m - - -")
 	pod.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizeInProgress, Status: v1.ConditionTrue, ObservedGeneration: 2}}
 	pod.Status.ContainerStatuses = []v1.ContainerStatus{statusOf("200m - - -", "100m - - -")}
@@ -354,7 +354,7 @@ func TestRestartedProcessFinishesAnActuation(t *testing.T) {
 	}
 }
 
-func TestChangeThatCanNeverBeIsNotTriedAgain(t *testing.T) {
+func TestInfeasibleResizeIsNotRetried(t *testing.T) {
 	infeasible := func(*v1.Pod, view) (string, string) { return v1.PodReasonInfeasible, "too small" }
 	b := newBed()
 	b.Add(podOf(1, "100m - - -"))
@@ -373,7 +373,7 @@ func TestChangeThatCanNeverBeIsNotTriedAgain(t *testing.T) {
 	}
 }
 
-func TestPodThatIsDeletedGetsNothingNew(t *testing.T) {
+func TestDeletedPodGetsNoNewAllocation(t *testing.T) {
 	b := newBed()
 	b.Add(podOf(1, "100m - - -"))
 	b.Desire(podOf(2, "9 - - -"), never)
@@ -386,7 +386,7 @@ func TestPodThatIsDeletedGetsNothingNew(t *testing.T) {
 }
 
 // What is asked of a process about a pod that changed while none ran.
-func TestChangeMadeWithoutAProcessIsTriedBeforeAnythingIsMadeOfIt(t *testing.T) {
+func TestResizeDuringDowntimeIsAdmittedBeforeActuation(t *testing.T) {
 	made := func(told *v1.ContainerStatus, restart bool) (*bed, *v1.Pod, *cri.PodStatus) {
 		pod := podOf(2, "200m - - -")
 		pod.Status.ObservedGeneration = 1
@@ -439,7 +439,7 @@ func TestChangeMadeWithoutAProcessIsTriedBeforeAnythingIsMadeOfIt(t *testing.T) 
 	}
 }
 
-func TestContainersWithoutAChangeAreLeftAlone(t *testing.T) {
+func TestUnchangedContainersAreNotUpdated(t *testing.T) {
 	b := newBed()
 	pod := podOf(1, "100m 200m 10Mi 20Mi", "- - - -")
 	pod.Status.ContainerStatuses = []v1.ContainerStatus{statusOf("100m - 10Mi -", "100m 200m 10Mi 20Mi")}
@@ -453,7 +453,7 @@ func TestContainersWithoutAChangeAreLeftAlone(t *testing.T) {
 	}
 }
 
-func TestWaitingChangesAreTriedInOrder(t *testing.T) {
+func TestDeferredResizesAreRetriedInOrder(t *testing.T) {
 	b := newBed()
 	add := func(uid types.UID, from, to string, change func(*v1.Pod)) {
 		old, next := podOf(1, from), podOf(2, to)
@@ -482,7 +482,7 @@ func TestWaitingChangesAreTriedInOrder(t *testing.T) {
 	}
 }
 
-func TestStepThatBeganBeforeAResizeDoesNotCompleteIt(t *testing.T) {
+func TestStepStartedBeforeResizeDoesNotCompleteIt(t *testing.T) {
 	b := newBed()
 	old := podOf(1, "100m 200m 10Mi 20Mi")
 	b.Add(old)

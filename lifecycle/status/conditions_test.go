@@ -107,7 +107,7 @@ func TestConditionsOfContainers(t *testing.T) {
 	}
 }
 
-func TestReadinessGatesHoldReadyBack(t *testing.T) {
+func TestReadinessGatesBlockReady(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{ReadinessGates: []v1.PodReadinessGate{{ConditionType: "x/one"}, {ConditionType: "x/two"}}}}
 	g := generator{in: Input{Pod: pod}}
 	ready := v1.PodCondition{Type: v1.ContainersReady, Status: v1.ConditionTrue}

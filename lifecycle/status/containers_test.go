@@ -249,7 +249,7 @@ func TestContainerHistory(t *testing.T) {
 	}
 }
 
-func TestInitContainerThatSucceededIsNotHeldBack(t *testing.T) {
+func TestSucceededInitContainerIsReportedImmediately(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{InitContainers: []v1.Container{{Name: "a"}}, Containers: []v1.Container{{Name: "main"}}}}
 	for _, tt := range []struct {
 		desc   string
@@ -275,7 +275,7 @@ func TestInitContainerThatSucceededIsNotHeldBack(t *testing.T) {
 	}
 }
 
-func TestRestartCountIsNeverLowerThanTheAPIs(t *testing.T) {
+func TestRestartCountNeverDropsBelowAPIStatus(t *testing.T) {
 	pod := &v1.Pod{
 		Spec:   v1.PodSpec{Containers: []v1.Container{{Name: "a"}}},
 		Status: v1.PodStatus{ContainerStatuses: list(*told(5, ran(1), v1.ContainerState{}))},
@@ -298,8 +298,8 @@ func TestEphemeralContainersAreNeverReady(t *testing.T) {
 	}
 }
 
-// TestContainerThatNeverBeganHasTheKubeletsTime: the API shows no time as the year one otherwise.
-func TestContainerThatNeverBeganHasTheKubeletsTime(t *testing.T) {
+// TestNeverStartedContainerHasKubeletTimestamp: the API shows no time as the year one otherwise.
+func TestNeverStartedContainerHasKubeletTimestamp(t *testing.T) {
 	g := &generator{}
 	got := g.terminated(&cri.ContainerStatus{ID: "c", State: cri.ContainerExited, ExitCode: 128, Reason: "StartError", FinishedAt: at(5)}, nil)
 	if got.StartedAt.Unix() != 0 {

@@ -46,7 +46,7 @@ func TestObjectIsDeletedLast(t *testing.T) {
 	})
 }
 
-func TestObjectThatIsMadeWhileTheAPISaysThatItIsNotThereGetsItsStatus(t *testing.T) {
+func TestPodCreatedDuringNotFoundResponseGetsStatus(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(), func(t *testing.T, b *bench) {
 		held := make(chan struct{})
@@ -60,7 +60,7 @@ func TestObjectThatIsMadeWhileTheAPISaysThatItIsNotThereGetsItsStatus(t *testing
 	})
 }
 
-func TestFinishWritesAndDeletesInOneGo(t *testing.T) {
+func TestFinishWritesStatusAndDeletesPod(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.Set(pod, inPhase(v1.PodPending))
@@ -154,7 +154,7 @@ func TestDeletionSeenDuringAWriteIsNotForgotten(t *testing.T) {
 	})
 }
 
-func TestStatusThatTheAPIRefusesDoesNotKeepADeletedPod(t *testing.T) {
+func TestRejectedStatusDoesNotBlockDeletion(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	api := newFakeAPI(pod)
 	api.refuse = func(patch []byte) bool { return bytes.Contains(patch, []byte("containerStatuses")) }
@@ -168,7 +168,7 @@ func TestStatusThatTheAPIRefusesDoesNotKeepADeletedPod(t *testing.T) {
 	})
 }
 
-func TestNothingIsDeletedIfTheServerDoesNotTakeThePhase(t *testing.T) {
+func TestNothingIsDeletedIfServerDropsPhase(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	api := newFakeAPI(pod)
 	api.forget = func(s *v1.PodStatus) { s.Phase = v1.PodRunning }
@@ -208,7 +208,7 @@ func TestEverySetDuringDeletionIsWritten(t *testing.T) {
 	})
 }
 
-func TestStatusSetAnewAfterRetainIsNotLostWithTheOldWrite(t *testing.T) {
+func TestStatusSetAfterRetainSurvivesInFlightWrite(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		held := make(chan struct{})
@@ -225,7 +225,7 @@ func TestStatusSetAnewAfterRetainIsNotLostWithTheOldWrite(t *testing.T) {
 	})
 }
 
-func TestLostAnswerOfADeleteIsNoTrouble(t *testing.T) {
+func TestLostDeleteResponseIsTolerated(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.api.failNext("delete web", fail{after: true})
@@ -247,7 +247,7 @@ func TestObjectWithFinalizersIsDeletedOnce(t *testing.T) {
 	})
 }
 
-func TestPodMadeAgainUnderTheSameNameIsNotTouched(t *testing.T) {
+func TestRecreatedPodWithSameNameIsNotModified(t *testing.T) {
 	old, again := deleting(podNamed("web")), podNamed("web")
 	again.UID = "uid-new"
 	run(t, newFakeAPI(again), func(t *testing.T, b *bench) {
@@ -284,7 +284,7 @@ func (s *swapAPI) DeletePod(ctx context.Context, name types.NamespacedName, uid 
 	return s.fakeAPI.DeletePod(ctx, name, uid)
 }
 
-func TestPodMadeAgainDuringAWriteIsNotTouched(t *testing.T) {
+func TestPodRecreatedDuringWriteIsNotModified(t *testing.T) {
 	for _, verb := range []string{"patch", "delete"} {
 		t.Run(verb, func(t *testing.T) {
 			old, again := deleting(podNamed("web")), podNamed("web")

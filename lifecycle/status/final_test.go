@@ -30,7 +30,7 @@ func words(statuses []v1.ContainerStatus) []string {
 	return out
 }
 
-func TestFinalClosesWhatMayHaveRun(t *testing.T) {
+func TestFinalMarksRemainingContainersTerminated(t *testing.T) {
 	own := again("a", 6)
 	own.ContainerID, own.LastTerminationState.Terminated.ContainerID = "c1", "c1"
 	for _, tt := range []struct {

@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestWhatIsKnownIsNotRead(t *testing.T) {
+func TestCachedPodIsNotRead(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		known := b.api.read("web")
@@ -29,7 +29,7 @@ func TestWhatIsKnownIsNotRead(t *testing.T) {
 	})
 }
 
-func TestWriteFromAnOutdatedCopyIsMadeAnewFromTheNewest(t *testing.T) {
+func TestStaleWriteIsRebuiltFromLatestPod(t *testing.T) {
 	for desc, tt := range map[string]struct {
 		interfere func(*v1.Pod)
 		phase     v1.PodPhase
@@ -62,7 +62,7 @@ func TestWriteFromAnOutdatedCopyIsMadeAnewFromTheNewest(t *testing.T) {
 	}
 }
 
-func TestNextWriteIsMadeFromTheAnswerOfTheLast(t *testing.T) {
+func TestNextWriteIsBasedOnLastResponse(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		known := b.api.read("web")
 		b.api.change(t, "web", func(p *v1.Pod) { p.Labels = map[string]string{"a": "b"} })
@@ -76,7 +76,7 @@ func TestNextWriteIsMadeFromTheAnswerOfTheLast(t *testing.T) {
 	})
 }
 
-func TestKnownPodThatIsGoneOrAnotherIsNotTouched(t *testing.T) {
+func TestDeletedOrReplacedCachedPodIsNotModified(t *testing.T) {
 	again := podNamed("web")
 	again.UID = "uid-new"
 	for desc, tt := range map[string]struct {
@@ -104,7 +104,7 @@ func TestKnownPodThatIsGoneOrAnotherIsNotTouched(t *testing.T) {
 	}
 }
 
-func TestChangeOfAnotherWriterBetweenOurReadAndOurWriteIsNotTakenForOurs(t *testing.T) {
+func TestConcurrentChangeIsNotMistakenForOwnWrite(t *testing.T) {
 	pod := podNamed("web") // without a version, so that it is read first
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.api.change(t, "web", func(p *v1.Pod) { p.Status.Phase = v1.PodRunning })
@@ -119,7 +119,7 @@ func TestChangeOfAnotherWriterBetweenOurReadAndOurWriteIsNotTakenForOurs(t *test
 	})
 }
 
-func TestAfterAFailureThePodIsRead(t *testing.T) {
+func TestPodIsRereadAfterFailure(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		b.api.failNext("patch web", fail{after: true})
 		b.Set(b.api.read("web"), inPhase(v1.PodRunning))
@@ -136,7 +136,7 @@ func (f *fakeAPI) restored(pod *v1.Pod) *v1.Pod {
 	return f.put(pod)
 }
 
-func TestVersionsThatBeginAnewAreFollowed(t *testing.T) {
+func TestResourceVersionResetIsFollowed(t *testing.T) {
 	api := newFakeAPI()
 	api.version = 1000
 	backup := api.put(podNamed("job"))
@@ -157,7 +157,7 @@ func TestVersionsThatBeginAnewAreFollowed(t *testing.T) {
 	})
 }
 
-func TestDeletionAfterVersionsBeganAnewIsSeen(t *testing.T) {
+func TestDeletionAfterResourceVersionResetIsDetected(t *testing.T) {
 	api := newFakeAPI()
 	api.version = 1000
 	pod := api.put(podNamed("job"))
@@ -173,7 +173,7 @@ func TestDeletionAfterVersionsBeganAnewIsSeen(t *testing.T) {
 	})
 }
 
-func TestWatchThatCatchesUpCostsNoRead(t *testing.T) {
+func TestLaggingWatchCausesNoRead(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		first := b.api.read("web")
 		b.Set(first, inPhase(v1.PodRunning))

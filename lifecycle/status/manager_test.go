@@ -87,7 +87,7 @@ func expectPhase(t *testing.T, b *bench, name string, want v1.PodPhase) {
 	}
 }
 
-func TestSetIsWrittenAtOnce(t *testing.T) {
+func TestSetIsWrittenImmediately(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.Set(pod, inPhase(v1.PodRunning))
@@ -100,7 +100,7 @@ func TestSetIsWrittenAtOnce(t *testing.T) {
 	})
 }
 
-func TestNothingToSayIsNotSent(t *testing.T) {
+func TestUnchangedStatusIsNotSent(t *testing.T) {
 	pod := podNamed("web")
 	pod.Status = inPhase(v1.PodRunning)
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
@@ -113,7 +113,7 @@ func TestNothingToSayIsNotSent(t *testing.T) {
 	})
 }
 
-func TestManySetsDuringOneWriteMakeOneMore(t *testing.T) {
+func TestSetsDuringWriteAreCoalesced(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.api.failNext("get web", fail{hang: true})
@@ -149,7 +149,7 @@ func TestHangingCallDelaysNoOtherPod(t *testing.T) {
 	})
 }
 
-func TestNoMoreThanParallelWritesAreUnderWay(t *testing.T) {
+func TestConcurrentWritesAreBounded(t *testing.T) {
 	var pods []*v1.Pod
 	for i := range 10 {
 		pods = append(pods, podNamed(fmt.Sprintf("p%d", i)))
@@ -170,7 +170,7 @@ func TestNoMoreThanParallelWritesAreUnderWay(t *testing.T) {
 	})
 }
 
-func TestFailuresAreRepeatedForEverWithGrowingPauses(t *testing.T) {
+func TestFailedWritesAreRetriedIndefinitelyWithBackoff(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		for range 9 {
@@ -201,7 +201,7 @@ func TestFailuresAreRepeatedForEverWithGrowingPauses(t *testing.T) {
 	})
 }
 
-func TestSetDuringAPauseWaitsForItsEnd(t *testing.T) {
+func TestSetDuringBackoffWaitsForBackoff(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.api.failNext("get web", fail{})
@@ -215,7 +215,7 @@ func TestSetDuringAPauseWaitsForItsEnd(t *testing.T) {
 	})
 }
 
-func TestLostAnswerOfAPatchIsNoSecondPatch(t *testing.T) {
+func TestLostPatchResponseCausesNoSecondPatch(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.api.failNext("patch web", fail{after: true})
@@ -241,7 +241,7 @@ func TestTerminalPhaseWaitsForTheLastContainer(t *testing.T) {
 	})
 }
 
-func TestTerminalPhaseIsToldByThePassIfNothingElseHappens(t *testing.T) {
+func TestTerminalPhaseIsPublishedByPeriodicSync(t *testing.T) {
 	pod := podNamed("job")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.runs.Store(true)
@@ -253,7 +253,7 @@ func TestTerminalPhaseIsToldByThePassIfNothingElseHappens(t *testing.T) {
 	})
 }
 
-func TestGonePodIsLeftAloneAndRemembered(t *testing.T) {
+func TestDeletedPodIsSkippedAndRemembered(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(), func(t *testing.T, b *bench) {
 		b.Set(pod, inPhase(v1.PodRunning))
@@ -271,7 +271,7 @@ func TestGonePodIsLeftAloneAndRemembered(t *testing.T) {
 	})
 }
 
-func TestRetainKeepsWhatIsDesired(t *testing.T) {
+func TestRetainKeepsDesiredPods(t *testing.T) {
 	keep, drop := podNamed("keep"), podNamed("drop")
 	run(t, newFakeAPI(keep, drop), func(t *testing.T, b *bench) {
 		b.api.failNext("get drop", fail{}, fail{}, fail{})
@@ -324,7 +324,7 @@ func TestStatusIsSentAgainAfterAnotherWriter(t *testing.T) {
 	})
 }
 
-func TestAnotherWriterDuringOurWriteIsSeen(t *testing.T) {
+func TestConcurrentWriterIsDetected(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		held := make(chan struct{})
@@ -338,7 +338,7 @@ func TestAnotherWriterDuringOurWriteIsSeen(t *testing.T) {
 	})
 }
 
-func TestChangesOfOthersAreNotOurs(t *testing.T) {
+func TestForeignStatusChangesAreIgnored(t *testing.T) {
 	pod := podNamed("web")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.Set(pod, inPhase(v1.PodRunning))
@@ -354,7 +354,7 @@ func TestChangesOfOthersAreNotOurs(t *testing.T) {
 	})
 }
 
-func TestOlderServerThatDropsAFieldIsNotAskedAgain(t *testing.T) {
+func TestFieldDroppedByOlderServerIsNotResent(t *testing.T) {
 	pod := podNamed("web")
 	pod.Generation = 3
 	api := newFakeAPI(pod)
@@ -368,7 +368,7 @@ func TestOlderServerThatDropsAFieldIsNotAskedAgain(t *testing.T) {
 	})
 }
 
-func TestWhatMustNotChangeIsKept(t *testing.T) {
+func TestImmutableStatusFieldsArePreserved(t *testing.T) {
 	pod := podNamed("job")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.Set(pod, v1.PodStatus{Phase: v1.PodFailed, Reason: "Evicted", StartTime: &then, ObservedGeneration: 5})
@@ -380,8 +380,8 @@ func TestWhatMustNotChangeIsKept(t *testing.T) {
 	})
 }
 
-// TestSetTakesAStatusThatWasChangedByHand is for callers that copy a status, change it and leave the rest to the Manager.
-func TestSetTakesAStatusThatWasChangedByHand(t *testing.T) {
+// TestSetNormalizesCallerModifiedStatus is for callers that copy a status, change it and leave the rest to the Manager.
+func TestSetNormalizesCallerModifiedStatus(t *testing.T) {
 	pod := podNamed("web")
 	pod.Spec.RestartPolicy = v1.RestartPolicyAlways
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
@@ -410,7 +410,7 @@ func TestSetTakesAStatusThatWasChangedByHand(t *testing.T) {
 	})
 }
 
-func TestImpossibleStatusIsDropped(t *testing.T) {
+func TestIllegalTransitionIsDropped(t *testing.T) {
 	pod := podNamed("job")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		b.Set(pod, v1.PodStatus{Phase: v1.PodRunning, ContainerStatuses: list(ended("a", 0))})
@@ -424,7 +424,7 @@ func TestImpossibleStatusIsDropped(t *testing.T) {
 	})
 }
 
-func TestImpossibleStatusThatDoesNotGoAwayIsTaken(t *testing.T) {
+func TestPersistentIllegalTransitionIsAccepted(t *testing.T) {
 	pod := podNamed("job")
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
 		done := v1.PodStatus{Phase: v1.PodRunning, ContainerStatuses: list(ended("a", 0))}
@@ -525,7 +525,7 @@ kubelet_pod_status_sync_duration_seconds_count 2
 	})
 }
 
-func TestRunReturnsWhenItsCallsHaveEnded(t *testing.T) {
+func TestRunWaitsForInFlightCalls(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		pod := podNamed("web")
 		api := newFakeAPI(pod)

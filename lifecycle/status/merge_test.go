@@ -122,7 +122,7 @@ func TestMerge(t *testing.T) {
 	}
 }
 
-func TestEndThatAnAPIServerTakesForFinalIsTold(t *testing.T) {
+func TestMergeReportsExitThatAPIServerTreatsAsFinal(t *testing.T) {
 	ended := func(code int32) v1.ContainerStatus {
 		return v1.ContainerStatus{Name: "a", RestartCount: 1, State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{ExitCode: code}}}
 	}
@@ -156,8 +156,8 @@ func TestPatchIsEmptyWhenNothingDiffers(t *testing.T) {
 	}
 }
 
-// TestPatchLeavesWhatWasWrittenMeanwhile applies a patch to an object that another writer changed after it was read.
-func TestPatchLeavesWhatWasWrittenMeanwhile(t *testing.T) {
+// TestPatchPreservesConcurrentWrites applies a patch to an object that another writer changed after it was read.
+func TestPatchPreservesConcurrentWrites(t *testing.T) {
 	read := &v1.PodStatus{
 		Phase: v1.PodPending, PodIPs: []v1.PodIP{{IP: "10.0.0.1"}},
 		Conditions: []v1.PodCondition{cond(v1.PodReady, v1.ConditionFalse, "", then), cond(v1.PodScheduled, v1.ConditionTrue, "", then)},

@@ -83,7 +83,7 @@ func FuzzValidMessage(f *testing.F) {
 	})
 }
 
-func TestMessageOfTheRuntimeComesFirst(t *testing.T) {
+func TestRuntimeMessageComesFirst(t *testing.T) {
 	record := &cri.ContainerStatus{ID: "a1", State: cri.ContainerExited, Message: "runtime"}
 	told := func(message string) *v1.ContainerStateTerminated {
 		return &v1.ContainerStateTerminated{ContainerID: "containerd://a1", Message: message}
@@ -110,7 +110,7 @@ func TestMessageOfTheRuntimeComesFirst(t *testing.T) {
 	}
 }
 
-func TestEqualLooksAtOurPartOnly(t *testing.T) {
+func TestEqualComparesOnlyNodeOwnedFields(t *testing.T) {
 	base := func() *v1.PodStatus {
 		return &v1.PodStatus{
 			Phase: v1.PodRunning, StartTime: &then, ContainerStatuses: list(running("a")),
@@ -151,7 +151,7 @@ func TestEqualLooksAtOurPartOnly(t *testing.T) {
 	}
 }
 
-func TestNormalizePutsStatusesInOrder(t *testing.T) {
+func TestNormalizeSortsStatuses(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{InitContainers: []v1.Container{{Name: "z"}, {Name: "y"}}}}
 	st := &v1.PodStatus{InitContainerStatuses: list(waiting("y"), waiting("z")), ContainerStatuses: list(waiting("b"), waiting("a"))}
 	normalize(pod, st)

@@ -30,7 +30,7 @@ func resizedPod() *v1.Pod {
 	}
 }
 
-func TestResourcesAreThoseInEffectWhileTheContainerRuns(t *testing.T) {
+func TestRunningContainerReportsActualResources(t *testing.T) {
 	old := both("1", "1Gi")
 	inEffect := &cri.LinuxResources{CPUShares: 1024, CPUPeriod: 100000, CPUQuota: 100000, MemoryLimitBytes: 1 << 30}
 	runs, reports, ended := rec(1, cri.ContainerRunning, 1), rec(1, cri.ContainerRunning, 1), exited(1, 0, 1)
@@ -66,7 +66,7 @@ func TestResourcesAreThoseInEffectWhileTheContainerRuns(t *testing.T) {
 	}
 }
 
-func TestLimitsThatAContainerHasFromItsPodAreNotItsOwn(t *testing.T) {
+func TestInheritedPodLimitsAreNotReportedOnContainer(t *testing.T) {
 	whole := both("1", "1Gi")
 	pod := &v1.Pod{Spec: v1.PodSpec{Resources: &whole, Containers: []v1.Container{{Name: "a"}}}}
 	record := rec(1, cri.ContainerRunning, 1)
@@ -77,7 +77,7 @@ func TestLimitsThatAContainerHasFromItsPodAreNotItsOwn(t *testing.T) {
 	}
 }
 
-func TestAllocationIsToldOfEveryContainerWhileAChangeWaits(t *testing.T) {
+func TestAllocatedResourcesAreReportedWhileResizeIsPending(t *testing.T) {
 	in := Input{Pod: resizedPod(), Runtime: &cri.PodStatus{}, Now: at(9)}
 	if st := Generate(in).ContainerStatuses[0]; st.Resources != nil {
 		t.Errorf("resources %+v of a container that was never made", st.Resources)
@@ -88,7 +88,7 @@ func TestAllocationIsToldOfEveryContainerWhileAChangeWaits(t *testing.T) {
 	}
 }
 
-func TestConditionsAboutResizesAreShownAsTheyAre(t *testing.T) {
+func TestResizeConditionsArePassedThrough(t *testing.T) {
 	condition := func(t v1.PodConditionType, second int) v1.PodCondition {
 		return v1.PodCondition{
 			Type: t, Status: v1.ConditionTrue, Reason: "R", ObservedGeneration: 5,
@@ -121,7 +121,7 @@ func TestConditionsAboutResizesAreShownAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestResourcesOfAPodAreToldIfItAsksForSomethingAsAWhole(t *testing.T) {
+func TestPodLevelResourcesAreReportedIfSpecified(t *testing.T) {
 	list := func(cpu, memory string) v1.ResourceList {
 		return v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu), v1.ResourceMemory: resource.MustParse(memory)}
 	}

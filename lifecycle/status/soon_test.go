@@ -10,7 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestWhatIsSetSoonIsWrittenWithTheNextStatus(t *testing.T) {
+func TestSetSoonIsWrittenWithNextStatus(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		pod := b.api.read("web")
 		b.SetSoon(pod, v1.PodStatus{Phase: v1.PodPending, PodIP: "10.0.0.1"})
@@ -24,7 +24,7 @@ func TestWhatIsSetSoonIsWrittenWithTheNextStatus(t *testing.T) {
 	})
 }
 
-func TestWhatIsSetSoonIsWrittenAfterAWhileIfNothingFollows(t *testing.T) {
+func TestSetSoonIsWrittenAfterDelay(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		b.SetSoon(b.api.read("web"), inPhase(v1.PodRunning))
 		pass(batchDelay)
@@ -32,7 +32,7 @@ func TestWhatIsSetSoonIsWrittenAfterAWhileIfNothingFollows(t *testing.T) {
 	})
 }
 
-func TestWhatIsSetSoonDuringAWriteIsWrittenAfterAWhile(t *testing.T) {
+func TestSetSoonDuringWriteIsWrittenAfterDelay(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		pod, held := b.api.read("web"), make(chan struct{})
 		b.api.failNext("patch web", fail{held: held})
@@ -48,7 +48,7 @@ func TestWhatIsSetSoonDuringAWriteIsWrittenAfterAWhile(t *testing.T) {
 	})
 }
 
-func TestWhatIsSetSoonOutlivesAFailure(t *testing.T) {
+func TestSetSoonSurvivesWriteFailure(t *testing.T) {
 	run(t, newFakeAPI(podNamed("web")), func(t *testing.T, b *bench) {
 		b.api.failNext("patch web", fail{}, fail{}, fail{})
 		b.SetSoon(b.api.read("web"), inPhase(v1.PodRunning))

@@ -87,7 +87,7 @@ func TestStartedAndReadyFollowTheProbes(t *testing.T) {
 	}
 }
 
-func TestSandboxIsToldBeforeImagesArePulled(t *testing.T) {
+func TestSandboxIsReportedBeforeImagesArePulled(t *testing.T) {
 	pod := &v1.Pod{}
 	pod.Generation = 3
 	before := Generate(Input{Pod: pod, Runtime: &cri.PodStatus{}, Now: at(1)})

@@ -61,7 +61,7 @@ func TestPodGrace(t *testing.T) {
 	}
 }
 
-func TestDeadlineOnlyMovesCloser(t *testing.T) {
+func TestDeadlineOnlyMovesEarlier(t *testing.T) {
 	m := newTracker()
 	for i, step := range []struct {
 		ask, want time.Duration

@@ -87,7 +87,7 @@ func TestHooksOfEveryKind(t *testing.T) {
 	}
 }
 
-func TestHookOfASingleContainerGoesToThePod(t *testing.T) {
+func TestSingleContainerHookTargetsPodIP(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 10, nil, "main")
 		handler := &v1.LifecycleHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(80)}}

@@ -98,7 +98,7 @@ func TestSidecarsStopInReverseOrderAfterRegularContainers(t *testing.T) {
 	}
 }
 
-func TestHookOfASidecarRunsAtOnce(t *testing.T) {
+func TestSidecarHookRunsImmediately(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{Container: "main"}, endsAfter(5*time.Second))
 		b := sidecarBench(rt, 30, map[string]bool{"s1": true}, []string{"s1"}, "s1", "main")
@@ -137,7 +137,7 @@ func TestOrderHoldsAcrossErrorsAndRestarts(t *testing.T) {
 	}
 }
 
-func TestSidecarIsNotHeldUpForEverByAContainerThatCannotBeStopped(t *testing.T) {
+func TestUnstoppableContainerDoesNotBlockSidecarForever(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := sidecarBench(rt, 5, nil, []string{"s1"}, "s1", "main")
 		broken := rt.Inject(fakecri.Fault{
@@ -161,7 +161,7 @@ func TestSidecarIsNotHeldUpForEverByAContainerThatCannotBeStopped(t *testing.T) 
 	})
 }
 
-func TestCancelledWaitForATurnSignalsNothing(t *testing.T) {
+func TestCanceledOrderingWaitSendsNoSignal(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{Container: "main"}, ignoresTERM)
 		b := sidecarBench(rt, 600, nil, []string{"s1"}, "s1", "main")

@@ -114,7 +114,7 @@ func TestHookGetsTheContainersIdentityAndTheWholeBudget(t *testing.T) {
 	})
 }
 
-func TestContainersStopAtOnceAndTheSandboxLast(t *testing.T) {
+func TestContainersStopConcurrentlyAndSandboxLast(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{Container: "slow"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 4 * time.Second}})
 		b := newBench(rt, 30, nil, "quick", "slow", "other")
@@ -132,7 +132,7 @@ func TestContainersStopAtOnceAndTheSandboxLast(t *testing.T) {
 	})
 }
 
-func TestSandboxIsLeftAloneWhileAContainerMayRun(t *testing.T) {
+func TestSandboxIsKeptWhileContainerMayRun(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, nil, "main", "stuck")
 		broken := rt.Inject(fakecri.Fault{
@@ -152,7 +152,7 @@ func TestSandboxIsLeftAloneWhileAContainerMayRun(t *testing.T) {
 	})
 }
 
-func TestOnlyWhatRunsGetsAHookAndASignal(t *testing.T) {
+func TestOnlyRunningContainersGetHookAndSignal(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		all := map[string]bool{"ended": true, "lost": true, "main": true}
 		b := newBench(rt, 5, all, "ended", "lost", "main")
@@ -173,7 +173,7 @@ func TestOnlyWhatRunsGetsAHookAndASignal(t *testing.T) {
 	})
 }
 
-func TestNothingLeftIsASuccess(t *testing.T) {
+func TestKillPodSucceedsWithNothingToStop(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, nil)
 		rt.Forget(podUID)
@@ -211,7 +211,7 @@ func TestHookOutcomes(t *testing.T) {
 	}
 }
 
-func TestHookThatFailsBecauseItsContainerEndedIsNoFailure(t *testing.T) {
+func TestHookErrorAfterContainerExitIsNotAFailure(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, map[string]bool{"main": true}, "main")
 		id := b.seeded.Containers["main"]
@@ -226,7 +226,7 @@ func TestHookThatFailsBecauseItsContainerEndedIsNoFailure(t *testing.T) {
 	})
 }
 
-func TestMainThatExitsDuringItsHookEndsTheWait(t *testing.T) {
+func TestContainerExitDuringHookStopsWaiting(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 60, map[string]bool{"main": true}, "main")
 		id := b.seeded.Containers["main"]
@@ -246,7 +246,7 @@ func TestMainThatExitsDuringItsHookEndsTheWait(t *testing.T) {
 	})
 }
 
-func TestShorterDeadlineCutsTheHookShort(t *testing.T) {
+func TestShorterDeadlineInterruptsHook(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{}, ignoresTERM)
 		b := newBench(rt, 600, map[string]bool{"main": true}, "main")
@@ -274,7 +274,7 @@ func TestShorterDeadlineCutsTheHookShort(t *testing.T) {
 	})
 }
 
-func TestHookThatOutlivesACancelledCallIsNoFailure(t *testing.T) {
+func TestHookOutlivingCanceledCallIsNotAFailure(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 60, map[string]bool{"main": true}, "main")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{takes: 10 * time.Second}
@@ -295,7 +295,7 @@ func TestHookThatOutlivesACancelledCallIsNoFailure(t *testing.T) {
 	})
 }
 
-func TestHookIsCountedOnceHoweverOftenItsContainerIsStopped(t *testing.T) {
+func TestHookIsCountedOnceAcrossStopRetries(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 60, map[string]bool{"main": true}, "main")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{code: 1}
@@ -375,7 +375,7 @@ func TestStopIssuesRemainingGraceAfterLostConnection(t *testing.T) {
 	})
 }
 
-func TestContainerIsAskedToStopAgainWhileTheHookOfAnotherRuns(t *testing.T) {
+func TestStopIsRetriedWhileAnotherHookRuns(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 30, map[string]bool{"main": true}, "main", "other")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{takes: 20 * time.Second}
@@ -389,7 +389,7 @@ func TestContainerIsAskedToStopAgainWhileTheHookOfAnotherRuns(t *testing.T) {
 	})
 }
 
-func TestContainerIsAskedToStopAgainWhileOneThatWasAskedTwiceTakesItsTime(t *testing.T) {
+func TestStopIsRetriedWhileAnotherRetryIsInFlight(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{Container: "slow"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 20 * time.Second}})
 		rt.Behave(fakecri.Selector{Container: "quick"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 3 * time.Second}})
@@ -407,7 +407,7 @@ func TestContainerIsAskedToStopAgainWhileOneThatWasAskedTwiceTakesItsTime(t *tes
 	})
 }
 
-func TestLossIsToldFromItsBeginningThoughOthersTookLonger(t *testing.T) {
+func TestKillPodReportsEarliestLinkLoss(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 10, map[string]bool{"main": true}, "main", "other")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{takes: 8 * time.Second}
@@ -434,7 +434,7 @@ func TestContainerWithoutAGracePeriodHasNoHook(t *testing.T) {
 	})
 }
 
-func TestContainerWithoutAnAnswerEndsTheCallWithTheOthers(t *testing.T) {
+func TestUnavailableStopReturnsWithOtherContainers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 60, map[string]bool{"main": true}, "main", "other")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{takes: 20 * time.Second}
@@ -449,7 +449,7 @@ func TestContainerWithoutAnAnswerEndsTheCallWithTheOthers(t *testing.T) {
 	})
 }
 
-func TestRuntimeThatLosesSightOfAnEndIsAskedAgain(t *testing.T) {
+func TestStopIsRetriedWhenRuntimeMissesExit(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 10, nil, "main")
 		rt.Inject(fakecri.Fault{Method: "StopContainer", Hang: true, Times: 2})
@@ -499,7 +499,7 @@ func TestLostConnectionNeverRepeatsAHook(t *testing.T) {
 	}
 }
 
-func TestHookStillRunsWhenTheLinkCameBackTooLate(t *testing.T) {
+func TestHookStillRunsAfterLateReconnect(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 10, map[string]bool{"main": true}, "main")
 		id := b.seeded.Containers["main"]
@@ -517,7 +517,7 @@ func TestHookStillRunsWhenTheLinkCameBackTooLate(t *testing.T) {
 	})
 }
 
-func TestHostThatDidNotAnswerIsAskedAgainWhenTheStopFails(t *testing.T) {
+func TestUnconfirmedHookIsResentWhenStopFails(t *testing.T) {
 	for name, plan := range map[string]hookPlan{
 		"silent": {silent: true}, "out of time": {err: context.DeadlineExceeded},
 	} {
@@ -545,7 +545,7 @@ func TestHostThatDidNotAnswerIsAskedAgainWhenTheStopFails(t *testing.T) {
 	}
 }
 
-func TestContainerThatTheRuntimeCannotSignalIsKilledWhenItsTimeIsUp(t *testing.T) {
+func TestUnsignalableContainerIsKilledAtDeadline(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Refused: true}})
 		b := newBench(rt, 10, nil, "main")
@@ -563,7 +563,7 @@ func TestContainerThatTheRuntimeCannotSignalIsKilledWhenItsTimeIsUp(t *testing.T
 	})
 }
 
-func TestStopOfWhatIsGoneOrEndedIsASuccess(t *testing.T) {
+func TestStopOfMissingOrExitedContainerSucceeds(t *testing.T) {
 	for _, tc := range []struct {
 		name string
 		err  error
@@ -588,7 +588,7 @@ func TestStopOfWhatIsGoneOrEndedIsASuccess(t *testing.T) {
 	}
 }
 
-func TestKillContainerUsesThePodsOwnGraceAcrossAttempts(t *testing.T) {
+func TestKillContainerUsesPodGracePeriodAcrossAttempts(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		rt.Behave(fakecri.Selector{}, ignoresTERM)
 		b := newBench(rt, 6, map[string]bool{"main": true}, "main", "other")
@@ -661,7 +661,7 @@ func TestOrphanIsStoppedFromItsAnnotations(t *testing.T) {
 	}
 }
 
-func TestZeroDeadlineMeansThePodsOwnGrace(t *testing.T) {
+func TestZeroDeadlineUsesPodGracePeriod(t *testing.T) {
 	for _, orphan := range []bool{false, true} {
 		t.Run(map[bool]string{false: "known pod", true: "orphan"}[orphan], func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) { zeroDeadline(t, rt, orphan) })
@@ -686,7 +686,7 @@ func zeroDeadline(t *testing.T, rt *fakecri.Runtime, orphan bool) {
 	}
 }
 
-func TestForgetDropsEverythingOfThePod(t *testing.T) {
+func TestForgetDropsAllPodState(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, map[string]bool{"main": true}, "main", "other")
 		mustStop(t, b, time.Now().Add(5*time.Second))

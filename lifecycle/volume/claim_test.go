@@ -57,7 +57,7 @@ func claimed(edit ...func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolu
 	return pod, &fakeObjects{claims: map[string]*v1.PersistentVolumeClaim{claim.Name: claim}, persistent: map[string]*v1.PersistentVolume{pv.Name: pv}}
 }
 
-func TestPodKeepsTheVolumeOfItsClaimWhileTheAPIIsAway(t *testing.T) {
+func TestPodKeepsPVCVolumeWhileAPIIsUnavailable(t *testing.T) {
 	pod, objects := claimed()
 	m := newManager(&fakeDirs{}, objects)
 	if err := m.Prepare(t.Context(), pod, true); err != nil {
@@ -107,7 +107,7 @@ func asBlock(pod *v1.Pod, _ *v1.PersistentVolumeClaim, pv *v1.PersistentVolume) 
 	pod.Spec.Containers[0].VolumeDevices = []v1.VolumeDevice{{Name: "data", DevicePath: "/dev/disk"}}
 }
 
-func TestClaimsBecomeWhatTheyAreBoundTo(t *testing.T) {
+func TestPVCsResolveToBoundVolumes(t *testing.T) {
 	type edits []func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolume)
 	for name, tt := range map[string]struct {
 		edits    edits
@@ -190,7 +190,7 @@ func TestLocalVolumesAreMountedWithTheirOptions(t *testing.T) {
 	}
 }
 
-func TestDisksBecomeDevices(t *testing.T) {
+func TestBlockVolumesBecomeDevices(t *testing.T) {
 	pod, objects := claimed(asBlock, withGroup, readOnly, withOptions("noexec"), withModes(v1.ReadWriteOncePod))
 	dirs := &fakeDirs{}
 	m := newManager(dirs, objects)
@@ -216,7 +216,7 @@ func TestDisksBecomeDevices(t *testing.T) {
 	}
 }
 
-func TestDiskThatOnlyAnEphemeralContainerHas(t *testing.T) {
+func TestBlockVolumeUsedOnlyByEphemeralContainer(t *testing.T) {
 	pod, objects := claimed(asBlock)
 	devices := pod.Spec.Containers[0].VolumeDevices
 	pod.Spec.Containers[0].VolumeDevices = nil
@@ -232,7 +232,7 @@ func TestDiskThatOnlyAnEphemeralContainerHas(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithAClaimIsTold(t *testing.T) {
+func TestPVCErrorsAreReported(t *testing.T) {
 	processing := func(text string) string {
 		return "FailedMount Unable to attach or mount volumes: unmounted volumes=[data], unattached volumes=[], failed to process volumes=[data]: " + text
 	}
@@ -289,7 +289,7 @@ func TestWhatIsWrongWithAClaimIsTold(t *testing.T) {
 	}
 }
 
-func TestClaimThatCannotBeReadIsNotALostHost(t *testing.T) {
+func TestPVCReadErrorIsNotALostHost(t *testing.T) {
 	pod, objects := claimed()
 	objects.err = fmt.Errorf("the API is away: %w", errdefs.ErrUnavailable)
 	var unmounted *UnmountedError
@@ -303,7 +303,7 @@ func TestClaimThatCannotBeReadIsNotALostHost(t *testing.T) {
 	}
 }
 
-func TestClaimThatIsDeletedStaysWithAPodThatHasBegun(t *testing.T) {
+func TestDeletedPVCStaysWithStartedPod(t *testing.T) {
 	going := func(_ *v1.Pod, c *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) {
 		c.DeletionTimestamp = ptr.To(metav1.NewTime(time.Now()))
 	}

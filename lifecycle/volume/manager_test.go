@@ -143,7 +143,7 @@ func testPod() *v1.Pod {
 	}
 }
 
-func TestPrepareMakesWhatContainersMountAndThenNothing(t *testing.T) {
+func TestPrepareCreatesMountedVolumesOnce(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, nil)
 	for range 2 {
@@ -162,7 +162,7 @@ func TestPrepareMakesWhatContainersMountAndThenNothing(t *testing.T) {
 	}
 }
 
-func TestPrepareFollowsAnEphemeralContainerThatIsAdded(t *testing.T) {
+func TestPrepareHandlesAddedEphemeralContainer(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, nil)
 	pod := testPod()
@@ -190,7 +190,7 @@ func TestPrepareFollowsAnEphemeralContainerThatIsAdded(t *testing.T) {
 	}
 }
 
-func TestPrepareTellsOfEveryBrokenVolumeAndTriesAgain(t *testing.T) {
+func TestPrepareReportsEveryFailedVolumeAndRetries(t *testing.T) {
 	dirs := &fakeDirs{fail: map[string]error{
 		`volume etc /etc/app type=""`:           fmt.Errorf("hostPath type check failed: /etc/app is not a directory: %w", errdefs.ErrFailedPrecondition),
 		`volume sock /run/x.sock type="Socket"`: errors.New("hostPath type check failed: /run/x.sock is not a socket file"),
@@ -213,7 +213,7 @@ func TestPrepareTellsOfEveryBrokenVolumeAndTriesAgain(t *testing.T) {
 	}
 }
 
-func TestPrepareDoesNotBlameVolumesForALostConnection(t *testing.T) {
+func TestPrepareLostConnectionIsNotAVolumeError(t *testing.T) {
 	for _, call := range []string{`pod u/ns/p [init web]`, `volume etc /etc/app type=""`} {
 		m := newManager(&fakeDirs{fail: map[string]error{call: fmt.Errorf("%w: link is down", errdefs.ErrUnavailable)}}, nil)
 		err := m.Prepare(t.Context(), testPod(), false)
@@ -224,7 +224,7 @@ func TestPrepareDoesNotBlameVolumesForALostConnection(t *testing.T) {
 	}
 }
 
-func TestPrepareRefusesVolumesItCannotMake(t *testing.T) {
+func TestPrepareRejectsUnsupportedVolumes(t *testing.T) {
 	pod := testPod()
 	pod.Spec.Volumes[0] = v1.Volume{Name: "cache", VolumeSource: v1.VolumeSource{NFS: &v1.NFSVolumeSource{}}}
 	if err := newManager(&fakeDirs{}, nil).Prepare(t.Context(), pod, false); !errdefs.IsNotImplemented(err) {
@@ -268,7 +268,7 @@ func TestMountsKeepTheirOrderAndEndWithTheTerminationLog(t *testing.T) {
 	}
 }
 
-func TestMountsWithoutTerminationMessagePathAsksForNoFile(t *testing.T) {
+func TestMountsWithoutTerminationMessagePathCreatesNoFile(t *testing.T) {
 	dirs := &fakeDirs{}
 	mounts, err := newManager(dirs, nil).Mounts(t.Context(), MountInput{Pod: testPod(), Container: &v1.Container{Name: "web"}, RestartCount: 0, Env: nil})
 	if err != nil || len(mounts) > 0 || len(dirs.calls) > 0 {
@@ -276,7 +276,7 @@ func TestMountsWithoutTerminationMessagePathAsksForNoFile(t *testing.T) {
 	}
 }
 
-func TestMountsNamesWhatItCannotMount(t *testing.T) {
+func TestMountsErrorNamesFailedMount(t *testing.T) {
 	m := newManager(&fakeDirs{}, nil)
 	pod := testPod()
 	if err := m.Prepare(t.Context(), pod, false); err != nil {
@@ -318,7 +318,7 @@ func TestCleanupRemovesTheDirectoryButNotTheLogs(t *testing.T) {
 	}
 }
 
-func TestCleanupReportsWhatIsStillMounted(t *testing.T) {
+func TestCleanupReportsRemainingMounts(t *testing.T) {
 	m := newManager(&fakeDirs{fail: map[string]error{"remove u logs=false": errdefs.ErrFailedPrecondition}}, nil)
 	if err := m.Cleanup(t.Context(), "u"); !errdefs.IsFailedPrecondition(err) {
 		t.Errorf("got %v, want FailedPrecondition", err)

@@ -35,7 +35,7 @@ func (h heldDirs) EnsureVolume(_ context.Context, _ types.UID, v host.Volume) (h
 	return host.ReadyVolume{Path: "/" + v.Name}, nil
 }
 
-func TestOnlyVolumesOutsideThePodDirectoryWaitForEachOther(t *testing.T) {
+func TestOnlyVolumesOutsidePodDirectoryAreSerialized(t *testing.T) {
 	for name, tc := range map[string]struct {
 		podErr error
 		want   []string

@@ -105,7 +105,7 @@ func projected(sources ...v1.VolumeProjection) v1.Volume {
 	return source(v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{Sources: sources, DefaultMode: ptr.To[int32](0o444)}})
 }
 
-func TestFileSetsHaveWhatTheAPISays(t *testing.T) {
+func TestFileSetsMatchAPIObjects(t *testing.T) {
 	yes := ptr.To(true)
 	configMap := func(name string, optional *bool, items ...v1.KeyToPath) v1.Volume {
 		return source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{
@@ -227,7 +227,7 @@ func TestOwnersFollowThePodsIdentity(t *testing.T) {
 	}
 }
 
-func TestMemoryIsLimitedByTheLeastLimit(t *testing.T) {
+func TestMemoryVolumeUsesSmallestLimit(t *testing.T) {
 	limited := func(q string) v1.ResourceRequirements {
 		return v1.ResourceRequirements{Limits: v1.ResourceList{v1.ResourceMemory: resource.MustParse(q)}}
 	}
@@ -278,7 +278,7 @@ func TestEmptyDirHasItsGroupAndMode(t *testing.T) {
 	}
 }
 
-func TestRefreshWritesWhatChangedAndNothingElse(t *testing.T) {
+func TestRefreshWritesOnlyChanges(t *testing.T) {
 	dirs, objects := &fakeDirs{}, someObjects()
 	m := newManager(dirs, objects)
 	secret := v1.Volume{Name: "s", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}}
@@ -306,7 +306,7 @@ func TestRefreshWritesWhatChangedAndNothingElse(t *testing.T) {
 	refresh()
 }
 
-func TestALostAnswerIsWrittenAgain(t *testing.T) {
+func TestWriteIsRepeatedAfterLostResponse(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, someObjects())
 	pod := podWith(source(v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}))
@@ -340,7 +340,7 @@ func withoutSecret(t *testing.T) (*fakeDirs, *Manager, *v1.Pod) {
 	return dirs, m, pod
 }
 
-func TestRefreshKeepsWhatItCannotBringUpToDate(t *testing.T) {
+func TestRefreshKeepsContentOnUpdateFailure(t *testing.T) {
 	_, m, pod := withoutSecret(t)
 	if err := m.Refresh(t.Context(), pod); err == nil || err.Error() != `MountVolume.SetUp failed for volume "v" : secret "sec" not found` {
 		t.Errorf("got %v", err)
@@ -353,8 +353,8 @@ func TestRefreshKeepsWhatItCannotBringUpToDate(t *testing.T) {
 	}
 }
 
-// TestContainersStartAgainWhenTheirVolumesCannotBeMadeAnew since what they were made of is gone.
-func TestContainersStartAgainWhenTheirVolumesCannotBeMadeAnew(t *testing.T) {
+// TestContainersRestartWhenVolumeRecreationFails since what they were made of is gone.
+func TestContainersRestartWhenVolumeRecreationFails(t *testing.T) {
 	for name, change := range map[string]func(*Manager, *v1.Pod) (next *Manager, anew bool){
 		"a debugger joins": func(m *Manager, pod *v1.Pod) (*Manager, bool) {
 			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "dbg"}}}
@@ -379,7 +379,7 @@ func TestContainersStartAgainWhenTheirVolumesCannotBeMadeAnew(t *testing.T) {
 	}
 }
 
-func TestPathOfTheHostStaysMountedWhenSomethingElseIsThere(t *testing.T) {
+func TestHostPathIsRecheckedOnlyForNewSandbox(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, nil)
 	pod := podWith(hostPath("h", "/f", ptr.To(v1.HostPathFile)))
@@ -396,7 +396,7 @@ func TestPathOfTheHostStaysMountedWhenSomethingElseIsThere(t *testing.T) {
 	}
 }
 
-func TestPrepareAnewMakesEverythingAgain(t *testing.T) {
+func TestPrepareRecreatesAllVolumesOnRequest(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, someObjects())
 	pod := podWith(source(v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}), emptyDir("e"))
@@ -412,7 +412,7 @@ func TestPrepareAnewMakesEverythingAgain(t *testing.T) {
 	}
 }
 
-func TestAnObjectThatCannotBeReadIsNotALostHost(t *testing.T) {
+func TestObjectReadErrorIsNotALostHost(t *testing.T) {
 	objects := &fakeObjects{err: fmt.Errorf("failed to sync secret cache: %w", errdefs.ErrUnavailable)}
 	pod := podWith(source(v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}))
 	err := newManager(&fakeDirs{}, objects).Prepare(t.Context(), pod, false)
@@ -422,8 +422,8 @@ func TestAnObjectThatCannotBeReadIsNotALostHost(t *testing.T) {
 	}
 }
 
-// TestTokenThatExpiredWhileTheHostWasAwayIsReplaced by the newest one, and without anybody asking for the volume anew.
-func TestTokenThatExpiredWhileTheHostWasAwayIsReplaced(t *testing.T) {
+// TestTokenExpiredDuringHostOutageIsReplaced by the newest one, and without anybody asking for the volume anew.
+func TestTokenExpiredDuringHostOutageIsReplaced(t *testing.T) {
 	dirs, objects := &fakeDirs{}, someObjects()
 	m := newManager(dirs, objects)
 	pod := podWith(projected(v1.VolumeProjection{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "t", ExpirationSeconds: ptr.To[int64](600)}}))

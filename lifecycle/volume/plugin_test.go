@@ -14,8 +14,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// TestWhatBecomesOfAVolumeForAGroupIsTold with the kubelet's events.
-func TestWhatBecomesOfAVolumeForAGroupIsTold(t *testing.T) {
+// TestFSGroupOutcomeIsReported with the kubelet's events.
+func TestFSGroupOutcomeIsReported(t *testing.T) {
 	const slow = "Warning VolumePermissionChangeInProgress Setting volume ownership for u/volumes/kubernetes.io~local-volume/disk-1 " +
 		"is taking longer than expected, consider using OnRootMismatch - " +
 		"https://kubernetes.io/docs/tasks/configure-pod-container/security-context/#configure-volume-permission-and-ownership-change-policy-for-pods"

@@ -10,8 +10,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestVolumesOfThePodAreLabelled, each once and each part of one, and nothing that is the host's.
-func TestVolumesOfThePodAreLabelled(t *testing.T) {
+// TestPodVolumesGetSELinuxLabel, each once and each part of one, and nothing that is the host's.
+func TestPodVolumesGetSELinuxLabel(t *testing.T) {
 	m := newManager(&fakeDirs{}, nil)
 	pod := testPod()
 	c := pod.Spec.Containers[0].DeepCopy()
@@ -39,8 +39,8 @@ func TestVolumesOfThePodAreLabelled(t *testing.T) {
 	}
 }
 
-// TestClaimsAreLabelledAsFarAsTheyAreThePods: what is local to the node and may be written.
-func TestClaimsAreLabelledAsFarAsTheyAreThePods(t *testing.T) {
+// TestOnlyWritableLocalPVCsGetSELinuxLabel: what is local to the node and may be written.
+func TestOnlyWritableLocalPVCsGetSELinuxLabel(t *testing.T) {
 	for name, tt := range map[string]struct {
 		edit func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolume)
 		want bool

@@ -39,7 +39,7 @@ func TestSubPathsAreExpandedAndChecked(t *testing.T) {
 	}
 }
 
-func TestMountsAskTheHostForParts(t *testing.T) {
+func TestMountsRequestSubPathsFromHost(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, someObjects())
 	pod := podWith(emptyDir("e"), hostPath("h", "/data", nil),
@@ -87,7 +87,7 @@ func TestMountsAskTheHostForParts(t *testing.T) {
 	}
 }
 
-func TestMountPointsAreMadeForWhatIsMountedBelow(t *testing.T) {
+func TestMountPointsAreCreatedForNestedMounts(t *testing.T) {
 	spec := &v1.PodSpec{
 		InitContainers: []v1.Container{{VolumeMounts: []v1.VolumeMount{
 			{Name: "v", MountPath: "/etc/app/"}, {Name: "x", MountPath: "/etc/app/init"}}}},

@@ -95,8 +95,8 @@ func TestTrustBundlesAreProjected(t *testing.T) {
 	}
 }
 
-// TestTrustBundlesAreForTheUserOfThePod as other projected files of the pod are, with the kubelet's order of precedence.
-func TestTrustBundlesAreForTheUserOfThePod(t *testing.T) {
+// TestTrustBundlesAreOwnedByPodUser as other projected files of the pod are, with the kubelet's order of precedence.
+func TestTrustBundlesAreOwnedByPodUser(t *testing.T) {
 	objects := &fakeObjects{bundles: []*certificatesv1.ClusterTrustBundle{bundle("one", "", certificate("a"))}}
 	for name, tt := range map[string]struct {
 		runAs, usual, own *int64

@@ -78,7 +78,7 @@ func problems(o *Observed) (out []Finding) {
 	return out
 }
 
-func TestMachineWithoutProblemsHasNone(t *testing.T) {
+func TestHealthyMachineHasNoFindings(t *testing.T) {
 	var got []string
 	for _, f := range Evaluate(fine()) {
 		if f.Status != OK || f.Remedy != "" {
@@ -167,8 +167,8 @@ func unready(kind string) *runtimeapi.RuntimeCondition {
 	return &runtimeapi.RuntimeCondition{Type: kind, Reason: "Why", Message: "because"}
 }
 
-// TestSlowAnswerIsNoSkew: the clock may have been read at any moment between question and answer.
-func TestSlowAnswerIsNoSkew(t *testing.T) {
+// TestSlowResponseIsNotClockSkew: the clock may have been read at any moment between question and answer.
+func TestSlowResponseIsNotClockSkew(t *testing.T) {
 	o := fine()
 	o.RoundTrip, o.Machine.Clock = 10*time.Second, now.Add(5*time.Second)
 	if got := problems(o); len(got) > 0 {
@@ -176,7 +176,7 @@ func TestSlowAnswerIsNoSkew(t *testing.T) {
 	}
 }
 
-func TestShortLivedCertificatesAreNotWarnedOfAllTheirLife(t *testing.T) {
+func TestShortLivedCertificatesDoNotAlwaysWarn(t *testing.T) {
 	o := fine()
 	leaf := o.Certificates[0].Leaf
 	leaf.NotBefore, leaf.NotAfter = now.Add(-30*time.Minute), now.Add(30*time.Minute)
@@ -189,8 +189,8 @@ func TestShortLivedCertificatesAreNotWarnedOfAllTheirLife(t *testing.T) {
 	}
 }
 
-// TestUnreachedHostSaysWhatToDo: for what is in the way on each kind of link.
-func TestUnreachedHostSaysWhatToDo(t *testing.T) {
+// TestUnreachableHostFindingHasRemedy: for what is in the way on each kind of link.
+func TestUnreachableHostFindingHasRemedy(t *testing.T) {
 	unix, ssh := link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}, link.Target{Scheme: link.SchemeSSH, Address: "root@edge:22"}
 	for name, tc := range map[string]struct {
 		target link.Target
@@ -239,7 +239,7 @@ func (timeout) Error() string   { return "i/o timeout" }
 func (timeout) Timeout() bool   { return true }
 func (timeout) Temporary() bool { return true }
 
-func TestSocketOfThisMachineIsOneFindingAndTheMachineIsLookedAtAllTheSame(t *testing.T) {
+func TestLocalSocketFailureIsOneFindingAndChecksContinue(t *testing.T) {
 	o := fine()
 	o.Target = link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}
 	o.LinkErr, o.RuntimeErr = syscall.ECONNREFUSED, errdefs.ErrUnavailable
@@ -252,7 +252,7 @@ func TestSocketOfThisMachineIsOneFindingAndTheMachineIsLookedAtAllTheSame(t *tes
 	}
 }
 
-func TestWhatIsNoTomboloHostIsSaidToBeNone(t *testing.T) {
+func TestNonTomboloEndpointIsReported(t *testing.T) {
 	o := fine()
 	o.Machine, o.MachineErr = nil, errdefs.ErrNotImplemented
 	got := problems(o)
@@ -261,7 +261,7 @@ func TestWhatIsNoTomboloHostIsSaidToBeNone(t *testing.T) {
 	}
 }
 
-func TestNothingToReachTheAPIWithIsNoFailure(t *testing.T) {
+func TestMissingKubeconfigIsNotAFailure(t *testing.T) {
 	o := fine()
 	o.Identities = nil
 	if r := NewReport(o); r.Summary.Failed > 0 || r.Summary.Skipped != 2 {
@@ -269,7 +269,7 @@ func TestNothingToReachTheAPIWithIsNoFailure(t *testing.T) {
 	}
 }
 
-func TestReportInJSONHasAStableForm(t *testing.T) {
+func TestJSONReportFormatIsStable(t *testing.T) {
 	o := fine()
 	o.LinkErr, o.Machine, o.Certificates, o.Identities = errors.New("oops"), nil, nil, nil
 	r := NewReport(o)

@@ -91,7 +91,7 @@ func find(o *Observed, check string) (out []Finding) {
 	return out
 }
 
-func TestHostBehindTLSIsLookedAt(t *testing.T) {
+func TestTLSHostIsInspected(t *testing.T) {
 	got := observe(t, Options{Host: serveTLS(t, "127.0.0.1")})
 	if got.LinkErr != nil || got.Machine == nil || got.Runtime == nil || got.Status == nil || got.ImagesErr != nil || got.RoundTrip <= 0 {
 		t.Fatalf("%+v", got)
@@ -112,7 +112,7 @@ func TestHostBehindTLSIsLookedAt(t *testing.T) {
 	}
 }
 
-func TestCertificateOfAnotherNameIsShownAndItsNameToldAsTheReason(t *testing.T) {
+func TestCertificateNameMismatchIsReported(t *testing.T) {
 	got := observe(t, Options{Host: serveTLS(t, "edge-1.example.com")})
 	if got.LinkErr == nil || got.Machine != nil {
 		t.Fatalf("%+v", got)
@@ -126,7 +126,7 @@ func TestCertificateOfAnotherNameIsShownAndItsNameToldAsTheReason(t *testing.T) 
 	}
 }
 
-func TestHostThatIsAwayIsNotWaitedFor(t *testing.T) {
+func TestUnreachableHostFailsFast(t *testing.T) {
 	o := serveTLS(t, "127.0.0.1")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -141,7 +141,7 @@ func TestHostThatIsAwayIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-func TestFilesThatAreMissingAreFindings(t *testing.T) {
+func TestMissingFilesAreFindings(t *testing.T) {
 	o := serveTLS(t, "127.0.0.1")
 	o.Files.CertFile += "-missing"
 	got := observe(t, Options{Host: o, Files: []CertificateFile{{Flag: "--tls-cert-file", Path: o.Files.KeyFile}}})
@@ -156,7 +156,7 @@ func TestFilesThatAreMissingAreFindings(t *testing.T) {
 	}
 }
 
-func TestThisMachineIsLookedAtBesideTheProcessThatHasItsDirectories(t *testing.T) {
+func TestLocalHostIsInspectedWhileDirectoriesAreLocked(t *testing.T) {
 	dir := t.TempDir()
 	runtime := fakecri.New(fakecri.Options{})
 	owner, err := local.New(local.Options{RootDir: filepath.Join(dir, "root"), PodLogsDir: filepath.Join(dir, "logs"), Runtime: runtime.Client()})
@@ -184,7 +184,7 @@ func TestThisMachineIsLookedAtBesideTheProcessThatHasItsDirectories(t *testing.T
 	}
 }
 
-func TestTargetThatIsNoneIsAFinding(t *testing.T) {
+func TestInvalidTargetIsAFinding(t *testing.T) {
 	if f := find(observe(t, Options{Host: hostconn.Options{Target: "http://x"}}), checkLink); len(f) != 1 || f[0].Status != Failed {
 		t.Errorf("%+v", f)
 	}
@@ -215,7 +215,7 @@ func api(t *testing.T) *rest.Config {
 	return &rest.Config{Host: server.URL, BearerToken: "right", ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
 }
 
-func TestRightsAreAskedForVerbByVerb(t *testing.T) {
+func TestPermissionsAreReviewedPerVerb(t *testing.T) {
 	config := api(t)
 	stranger := rest.CopyConfig(config)
 	stranger.BearerToken = "wrong"
@@ -241,7 +241,7 @@ func TestRightsAreAskedForVerbByVerb(t *testing.T) {
 	}
 }
 
-func TestOpenSSHCertificateHasAnEnd(t *testing.T) {
+func TestOpenSSHCertificateExpiryIsReported(t *testing.T) {
 	// A certificate of the key id "edge" that was valid for an hour in 2020, made with ssh-keygen.
 	file := filepath.Join("testdata", "expired-cert.pub")
 	c := sshCertificate(file)

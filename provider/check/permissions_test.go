@@ -27,8 +27,8 @@ func chartRights(t *testing.T, role string) (rights []string) {
 	return rights
 }
 
-// TestEveryVerbOfTheChartIsLookedAt: what the chart grants is what the check asks for.
-func TestEveryVerbOfTheChartIsLookedAt(t *testing.T) {
+// TestEveryChartVerbIsChecked: what the chart grants is what the check asks for.
+func TestEveryChartVerbIsChecked(t *testing.T) {
 	texts := func(rights []Permission) (out []string) {
 		for _, r := range rights {
 			out = append(out, r.String())
@@ -56,7 +56,7 @@ func TestEveryVerbOfTheChartIsLookedAt(t *testing.T) {
 	}
 }
 
-func TestEveryRightSaysWhatItIsForAndWhatToDo(t *testing.T) {
+func TestEveryPermissionHasPurposeAndRemedy(t *testing.T) {
 	for _, node := range []bool{true, false} {
 		rights := BootstrapPermissions()
 		if node {

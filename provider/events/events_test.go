@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestRecorderWritesTheKubeletsEvents(t *testing.T) {
+func TestRecorderWritesKubeletEvents(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))

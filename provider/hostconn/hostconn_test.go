@@ -126,7 +126,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-func TestHostIsReachedOverMutualTLSAndFoundAgain(t *testing.T) {
+func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	hostFiles, nodeFiles := certificates(t, 9*time.Hour)
 	address, stop := serve(t, hostFiles, "127.0.0.1:0")
 	c := open(t, Options{Target: "tls://" + address, Files: nodeFiles})
@@ -179,7 +179,7 @@ func connectTo(t *testing.T, files link.Files, address string) (stop func()) {
 	return serveOn(t, connector, nil)
 }
 
-func TestHostThatConnectsIsUsedAndFoundAgain(t *testing.T) {
+func TestDialInHostConnectsAndReconnects(t *testing.T) {
 	hostFiles, nodeFiles := certificates(t, 9*time.Hour)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -206,7 +206,7 @@ func TestHostThatConnectsIsUsedAndFoundAgain(t *testing.T) {
 	}
 }
 
-func TestHostThatIsNotUnderstoodIsDownWithTheReasonUntilItIs(t *testing.T) {
+func TestIncompatibleHostIsDownUntilCompatible(t *testing.T) {
 	hostFiles, nodeFiles := certificates(t, 9*time.Hour)
 	address, _ := serve(t, hostFiles, "127.0.0.1:0")
 	log := &strings.Builder{}
@@ -232,7 +232,7 @@ func TestHostThatIsNotUnderstoodIsDownWithTheReasonUntilItIs(t *testing.T) {
 	}
 }
 
-func TestNodeSaysThatItsCertificateWasRefused(t *testing.T) {
+func TestNodeReportsRejectedCertificate(t *testing.T) {
 	hostFiles, nodeFiles := certificates(t, time.Minute) // expired an hour ago, less that minute
 	address, _ := serve(t, hostFiles, "127.0.0.1:0")
 	c := open(t, Options{Target: "tls://" + address, Files: nodeFiles})
@@ -247,7 +247,7 @@ func TestNodeSaysThatItsCertificateWasRefused(t *testing.T) {
 	}
 }
 
-func TestConnectionThatWasNotTriedYetIsNotUp(t *testing.T) {
+func TestConnectionIsDownBeforeFirstAttempt(t *testing.T) {
 	_, nodeFiles := certificates(t, 9*time.Hour)
 	// The listener never accepts, so the first handshake does not complete.
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -273,7 +273,7 @@ func localOptions(t *testing.T) Options {
 	}
 }
 
-func TestHostPartRunsInProcessAndWaitsForTheRuntime(t *testing.T) {
+func TestInProcessHostWaitsForRuntime(t *testing.T) {
 	o := localOptions(t)
 	c := open(t, o)
 	if facts, err := c.Host.Facts(t.Context()); err != nil || facts.Version != "v9" || facts.RootDir != o.RootDir {
@@ -343,7 +343,7 @@ func TestBadOptionsAreNamed(t *testing.T) {
 	}
 }
 
-func TestRuntimeIsFoundWhereSomethingElseAnsweredBefore(t *testing.T) {
+func TestRuntimeIsDetectedAfterWrongServerOnSocket(t *testing.T) {
 	o := localOptions(t)
 	socket := strings.TrimPrefix(o.Target, "unix://")
 	listener, err := net.Listen("unix", socket)

@@ -50,7 +50,7 @@ func sshOptions(t *testing.T, address string) Options {
 	}
 }
 
-func TestArgumentsOfTheHostProcess(t *testing.T) {
+func TestHostProcessArguments(t *testing.T) {
 	o := sshOptions(t, "192.0.2.1")
 	want := []string{
 		"host", "--stdio", "--log-format=json", "--v=4", "--containerd=/c.sock", "--root=/root dir", "--pod-logs-dir=/logs", "--policy=/policy",
@@ -68,8 +68,8 @@ func TestArgumentsOfTheHostProcess(t *testing.T) {
 	}
 }
 
-// TestWhatIsNoSSHServerIsToldAsALinkThatIsDown: in the words of any other link.
-func TestWhatIsNoSSHServerIsToldAsALinkThatIsDown(t *testing.T) {
+// TestNonSSHServerIsReportedAsLinkDown: in the words of any other link.
+func TestNonSSHServerIsReportedAsLinkDown(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestWhatIsNoSSHServerIsToldAsALinkThatIsDown(t *testing.T) {
 	}
 }
 
-func TestSSHOptionsThatCannotWorkAreNamed(t *testing.T) {
+func TestInvalidSSHOptionsAreNamed(t *testing.T) {
 	o := sshOptions(t, "192.0.2.1")
 	o.SSH.HostKeys = sshlink.HostKeys{}
 	o.SSH.Identity.KeyFile += "-missing"
@@ -116,8 +116,8 @@ func TestSSHOptionsThatCannotWorkAreNamed(t *testing.T) {
 	}
 }
 
-// TestCallsDoNotWaitForALoginThatHangs: they fail with what it waits for.
-func TestCallsDoNotWaitForALoginThatHangs(t *testing.T) {
+// TestCallsDoNotWaitForHungLogin: they fail with what it waits for.
+func TestCallsDoNotWaitForHungLogin(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0") // the kernel takes the connection, and nobody answers
 	if err != nil {
 		t.Fatal(err)

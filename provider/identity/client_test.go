@@ -44,7 +44,7 @@ func caller(r *http.Request) string {
 	return r.TLS.PeerCertificates[0].SerialNumber.String()
 }
 
-func TestANewCertificateIsUsedAtOnceAndOpenRequestsGoOn(t *testing.T) {
+func TestCertificateRotationKeepsInFlightRequests(t *testing.T) {
 	a := newAuthority(t)
 	proceed := make(chan struct{})
 	s, config := server(t, a, func(w http.ResponseWriter, r *http.Request) {
@@ -128,7 +128,7 @@ func (c *Client) used() bool {
 	}
 }
 
-func TestACertificateThatWasKeptIsUsedIfItIsTheNodesOwn(t *testing.T) {
+func TestStoredCertificateIsUsedIfItMatchesNode(t *testing.T) {
 	for name, tc := range map[string]struct {
 		user     string
 		validity time.Duration
@@ -165,7 +165,7 @@ func whoAreYou(w http.ResponseWriter, code int) {
 	fmt.Fprint(w, `{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}`)
 }
 
-func TestACertificateThatIsNotBelievedIsTriedAgain(t *testing.T) {
+func TestRejectedCertificateIsRetried(t *testing.T) {
 	a := newAuthority(t)
 	answer := http.StatusUnauthorized
 	var asked []string
@@ -187,7 +187,7 @@ func TestACertificateThatIsNotBelievedIsTriedAgain(t *testing.T) {
 	}
 }
 
-func TestANodeWithACertificateBeginsWithoutTheAPIServer(t *testing.T) {
+func TestNodeWithCertificateStartsWithoutAPIServer(t *testing.T) {
 	a := newAuthority(t)
 	s, config := server(t, a, nil)
 	s.Close()
@@ -207,7 +207,7 @@ func TestANodeWithACertificateBeginsWithoutTheAPIServer(t *testing.T) {
 	}
 }
 
-func TestWhoAsksIsTheNodeOnceItHasACertificate(t *testing.T) {
+func TestCSRUsesNodeIdentityOnceCertificateIsIssued(t *testing.T) {
 	a := newAuthority(t)
 	var asked []string
 	_, config := server(t, a, func(w http.ResponseWriter, r *http.Request) {

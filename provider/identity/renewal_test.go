@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestHowACertificateIsFollowsFromTheTime(t *testing.T) {
+func TestCertificateStateFollowsTime(t *testing.T) {
 	begin := time.Unix(1_800_000_000, 0)
 	pair := &tls.Certificate{Leaf: &x509.Certificate{NotBefore: begin, NotAfter: begin.Add(100 * time.Hour)}}
 	for name, tc := range map[string]struct {
@@ -48,7 +48,7 @@ func TestHowACertificateIsFollowsFromTheTime(t *testing.T) {
 	}
 }
 
-func TestACertificateThatExpiresWhileTheMachineSleepsIsReplacedWhenItWakes(t *testing.T) {
+func TestCertificateExpiredDuringSuspendIsRenewedOnResume(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		store := openStore("", "client", slog.New(slog.DiscardHandler), func() {})

@@ -96,7 +96,7 @@ func (a *asker) answer(name string, condition certificatesv1.RequestConditionTyp
 	}
 }
 
-func TestARequestStaysTheSameUntilItIsAnswered(t *testing.T) {
+func TestPendingCSRIsReused(t *testing.T) {
 	a := newAsker(t)
 	first, key := a.mustAsk()
 	again, sameKey := a.mustAsk()
@@ -112,7 +112,7 @@ func TestARequestStaysTheSameUntilItIsAnswered(t *testing.T) {
 	}
 }
 
-func TestARequestForAnotherAddressIsAnotherOne(t *testing.T) {
+func TestAddressChangeCreatesNewCSR(t *testing.T) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestARequestForAnotherAddressIsAnotherOne(t *testing.T) {
 	}
 }
 
-func TestARequestThatIsGoneIsMadeAnew(t *testing.T) {
+func TestDeletedCSRIsRecreated(t *testing.T) {
 	a := newAsker(t)
 	first, _ := a.mustAsk()
 	if err := a.api.CertificatesV1().CertificateSigningRequests().Delete(t.Context(), first, metav1.DeleteOptions{}); err != nil {
@@ -152,7 +152,7 @@ func (a *asker) wantKept(name string, key crypto.Signer) {
 	}
 }
 
-func TestARequestThatWaitsIsToldWithItsRemedyFromTimeToTime(t *testing.T) {
+func TestPendingCSRIsReportedPeriodicallyWithRemedy(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		name, _ := a.mustAsk()
@@ -175,7 +175,7 @@ func TestARequestThatWaitsIsToldWithItsRemedyFromTimeToTime(t *testing.T) {
 	})
 }
 
-func TestAnApprovedRequestThatNobodySignsIsTold(t *testing.T) {
+func TestApprovedUnsignedCSRIsReported(t *testing.T) {
 	a := newAsker(t)
 	name, _ := a.mustAsk()
 	a.answer(name, certificatesv1.CertificateApproved)
@@ -185,7 +185,7 @@ func TestAnApprovedRequestThatNobodySignsIsTold(t *testing.T) {
 	}
 }
 
-func TestAfterADenialNothingIsAskedForAWhile(t *testing.T) {
+func TestDeniedCSRBacksOff(t *testing.T) {
 	for _, condition := range []certificatesv1.RequestConditionType{certificatesv1.CertificateDenied, certificatesv1.CertificateFailed} {
 		bubble.Test(t, func(t *testing.T) {
 			a := newAsker(t)
@@ -208,7 +208,7 @@ func TestAfterADenialNothingIsAskedForAWhile(t *testing.T) {
 	}
 }
 
-func TestTheEndIsNotHeldUpByADenial(t *testing.T) {
+func TestCSRDenialBackoffDoesNotBlockShutdown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := newAsker(t)
 		first, _ := a.mustAsk()

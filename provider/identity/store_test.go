@@ -128,7 +128,7 @@ func TestStoreKeepsThePairInMemoryIfItCannotWrite(t *testing.T) {
 	}
 }
 
-func TestStoreUsesThePairInADirectoryThatIsReadOnlyByNow(t *testing.T) {
+func TestStoreUsesPairInReadOnlyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
 	if _, err := open(dir, &log, func() {}).Update(newAuthority(t).issue("a", time.Hour)); err != nil {
@@ -149,7 +149,7 @@ func TestStoreUsesThePairInADirectoryThatIsReadOnlyByNow(t *testing.T) {
 	}
 }
 
-func TestStoreReplacesWhatCannotBeRead(t *testing.T) {
+func TestStoreReplacesUnreadablePair(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
 	s := open(dir, &log, func() {})
@@ -209,7 +209,7 @@ func TestStoreKeepsNoFormerKeys(t *testing.T) {
 	}
 }
 
-func TestStoreUsesAPairThatItCannotKeep(t *testing.T) {
+func TestStoreUsesPairItCannotPersist(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
 	s := open(dir, &log, func() {})
@@ -232,7 +232,7 @@ func TestStoreUsesAPairThatItCannotKeep(t *testing.T) {
 	}
 }
 
-func TestStoreRefusesAKeyOfAnotherCertificate(t *testing.T) {
+func TestStoreRejectsMismatchedKey(t *testing.T) {
 	var log bytes.Buffer
 	s := open(t.TempDir(), &log, func() { t.Error("told of a change") })
 	a := newAuthority(t)

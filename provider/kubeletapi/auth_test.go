@@ -19,7 +19,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-func TestRequestsAreAuthorisedByTheirRoute(t *testing.T) {
+func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 	b := newBed(t, withZPages)
 	// Everything is denied, so that all alternatives are asked for.
 	b.reviews.allow = func(authorizationv1.ResourceAttributes) bool { return false }
@@ -96,7 +96,7 @@ func freshAuthorizer(t *testing.T, b *bed) auth {
 	return a
 }
 
-func TestTheFineGrainedRightIsEnough(t *testing.T) {
+func TestFineGrainedPermissionIsSufficient(t *testing.T) {
 	b := newBed(t, nil)
 	b.reviews.allow = func(a authorizationv1.ResourceAttributes) bool { return a.Subresource == "pods" }
 	if code, body := b.get(t, "/pods"); code != http.StatusOK {
@@ -107,7 +107,7 @@ func TestTheFineGrainedRightIsEnough(t *testing.T) {
 	}
 }
 
-func TestTheRightToReadIsNotEnoughToExec(t *testing.T) {
+func TestReadPermissionDoesNotAllowExec(t *testing.T) {
 	b := newBed(t, nil)
 	b.reviews.allow = func(a authorizationv1.ResourceAttributes) bool { return a.Verb == "get" }
 	for _, path := range []string{"/exec/ns/web/app?command=id&output=1", "/attach/ns/web/app?output=1", "/portForward/ns/web"} {
@@ -117,7 +117,7 @@ func TestTheRightToReadIsNotEnoughToExec(t *testing.T) {
 	}
 }
 
-func TestOnlyKnownCallersAreServed(t *testing.T) {
+func TestOnlyAuthenticatedCallersAreServed(t *testing.T) {
 	b := newBed(t, nil)
 	tests := []struct {
 		desc  string
@@ -148,7 +148,7 @@ func TestOnlyKnownCallersAreServed(t *testing.T) {
 	}
 }
 
-func TestAFailingReviewIsNoPermission(t *testing.T) {
+func TestFailedReviewDeniesAccess(t *testing.T) {
 	b := newBed(t, nil)
 	b.reviews.broken = true
 	code, body := b.get(t, "/pods")
@@ -157,7 +157,7 @@ func TestAFailingReviewIsNoPermission(t *testing.T) {
 	}
 }
 
-func TestAMethodTheRouteDoesNotHaveIsRefused(t *testing.T) {
+func TestUnsupportedMethodIsRejected(t *testing.T) {
 	b := newBed(t, nil)
 	client := b.client(t, "admin", nil)
 	for _, path := range []string{"/pods", "/containerLogs/ns/web/app", "/exec/ns/web/app"} {
@@ -188,7 +188,7 @@ func (l *lines) String() string {
 	return l.text.String()
 }
 
-func TestStrangersCannotFillTheLog(t *testing.T) {
+func TestUnauthenticatedRequestsCannotFloodLog(t *testing.T) {
 	var out lines
 	b := newBed(t, func(_ *bed, o *Options) { o.Logger = slog.New(slog.NewTextHandler(&out, nil)) })
 	klog.SetOutput(&out) // what libraries say

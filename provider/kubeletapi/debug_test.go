@@ -23,7 +23,7 @@ func withZPages(_ *bed, o *Options) {
 	o.Debug.Profiling = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, "profile "+r.URL.Path) })
 }
 
-func TestConfigzHasTheKubeletsFormat(t *testing.T) {
+func TestConfigzMatchesKubeletFormat(t *testing.T) {
 	code, body := newBed(t, withZPages).get(t, "/configz")
 	var got struct {
 		Config kubeletconfig.KubeletConfiguration `json:"kubeletconfig"`

@@ -65,7 +65,7 @@ func TestLogOptionsBecomeARequest(t *testing.T) {
 	}
 }
 
-func TestWrongLogOptionsAreNamed(t *testing.T) {
+func TestInvalidLogOptionsAreNamed(t *testing.T) {
 	tests := []struct {
 		query string
 		code  int

@@ -46,7 +46,7 @@ func TestLogsOfEveryKindOfContainer(t *testing.T) {
 	}
 }
 
-func TestTheComputedStatusIsNewerThanTheAPIs(t *testing.T) {
+func TestLogsPreferComputedStatusOverAPIStatus(t *testing.T) {
 	b := newBed(t, func(b *bed, _ *Options) {
 		b.view.statuses["uid-web"] = v1.PodStatus{ContainerStatuses: []v1.ContainerStatus{{
 			Name: "app", State: v1.ContainerState{Waiting: &v1.ContainerStateWaiting{Reason: "ErrImagePull"}},
@@ -58,7 +58,7 @@ func TestTheComputedStatusIsNewerThanTheAPIs(t *testing.T) {
 	}
 }
 
-func TestLogsThatCannotBeShown(t *testing.T) {
+func TestUnavailableLogs(t *testing.T) {
 	down := fmt.Errorf("%w: the link to the host is down since 12:00", errdefs.ErrUnavailable)
 	tests := []struct {
 		desc, path string
@@ -130,7 +130,7 @@ func TestLogsThatCannotBeShown(t *testing.T) {
 	}
 }
 
-func TestRequestsWaitUntilAProcessThatWasJustStartedKnowsItsPods(t *testing.T) {
+func TestRequestsWaitForInitialPodSync(t *testing.T) {
 	b := newBed(t, func(b *bed, o *Options) {
 		pods, asked := b.view.pods, 0
 		b.view.pods = nil
@@ -147,7 +147,7 @@ func TestRequestsWaitUntilAProcessThatWasJustStartedKnowsItsPods(t *testing.T) {
 	}
 }
 
-func TestAFollowedLogArrivesChunkByChunk(t *testing.T) {
+func TestFollowedLogIsStreamedInChunks(t *testing.T) {
 	lines := make(chan string)
 	b := newBed(t, func(b *bed, _ *Options) {
 		b.logs.log = func(_ context.Context, req host.LogRequest, stdout, _ io.Writer) error {
@@ -181,7 +181,7 @@ func TestAFollowedLogArrivesChunkByChunk(t *testing.T) {
 	}
 }
 
-func TestAnEmptyLogIsNoError(t *testing.T) {
+func TestEmptyLogIsNotAnError(t *testing.T) {
 	b := newBed(t, func(b *bed, _ *Options) {
 		b.logs.log = func(context.Context, host.LogRequest, io.Writer, io.Writer) error { return nil }
 	})
@@ -190,7 +190,7 @@ func TestAnEmptyLogIsNoError(t *testing.T) {
 	}
 }
 
-func TestALogThatIsCutOffDoesNotLookComplete(t *testing.T) {
+func TestInterruptedLogIsNotReportedComplete(t *testing.T) {
 	b := newBed(t, func(b *bed, _ *Options) {
 		b.logs.log = func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 			_, _ = io.WriteString(stdout, "half")
@@ -211,7 +211,7 @@ func TestALogThatIsCutOffDoesNotLookComplete(t *testing.T) {
 	}
 }
 
-func TestALogEndsWithItsClient(t *testing.T) {
+func TestLogStreamClosesOnClientDisconnect(t *testing.T) {
 	for _, test := range []struct {
 		desc string
 		end  func(b *bed, client context.CancelFunc)

@@ -93,7 +93,7 @@ func TestNodeLogsServeOnlyFilesBelowTheLogDirectory(t *testing.T) {
 	}
 }
 
-func TestNodeLogsNameWhatTheHostLacks(t *testing.T) {
+func TestNodeLogsErrorNamesMissingHostSupport(t *testing.T) {
 	for want, test := range map[string]struct {
 		register func(grpc.ServiceRegistrar)
 		code     int

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-func TestPodsAreWhatTheAPIHas(t *testing.T) {
+func TestPodsEndpointReturnsAPIPods(t *testing.T) {
 	b := newBed(t, nil)
 	code, body := b.get(t, "/pods")
 	var list v1.PodList
@@ -33,7 +33,7 @@ func TestPodsAreWhatTheAPIHas(t *testing.T) {
 	}
 }
 
-func TestStaticPodsHaveTheStatusThatWasComputedLast(t *testing.T) {
+func TestStaticPodsHaveLatestComputedStatus(t *testing.T) {
 	b := newBed(t, nil)
 	static := b.view.pods[0].DeepCopy()
 	static.Annotations = map[string]string{"kubernetes.io/config.source": "file", "kubernetes.io/config.hash": "1"}
@@ -48,7 +48,7 @@ func TestStaticPodsHaveTheStatusThatWasComputedLast(t *testing.T) {
 	}
 }
 
-func TestRunningPodsAreWhatTheRuntimeHas(t *testing.T) {
+func TestRunningPodsEndpointReturnsRuntimePods(t *testing.T) {
 	uids := []types.UID{"uid-web", "uid-done", "uid-orphan", "uid-new"}
 	b := newBed(t, func(b *bed, o *Options) {
 		o.Observed = func() []types.UID { return uids }

@@ -98,7 +98,7 @@ func (b *bed) metricsAt(t *testing.T, path string) map[string]string {
 	return out
 }
 
-func TestResourceMetricsTellWhatRunningContainersUse(t *testing.T) {
+func TestResourceMetricsReportRunningContainerUsage(t *testing.T) {
 	b, broken := newUsageBed(t)
 	want := map[string]string{
 		"resource_scrape_error": "0", "node_cpu_usage_seconds_total": "90", "node_memory_working_set_bytes": "600",
@@ -131,7 +131,7 @@ func TestResourceMetricsTellWhatRunningContainersUse(t *testing.T) {
 	}
 }
 
-func TestMetricsOfCAdvisorHaveItsNamesAndLabels(t *testing.T) {
+func TestCadvisorMetricsMatchUpstreamNamesAndLabels(t *testing.T) {
 	b, broken := newUsageBed(t)
 	app := `{container="app",id="/1",image="img",name="1",namespace="ns",pod="used"}`
 	side := `{container="side",id="/2",image="img",name="2",namespace="ns",pod="used"}`

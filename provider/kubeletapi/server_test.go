@@ -41,7 +41,7 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-func TestHowHealthChecksWentNeedsNoMoreThanMetrics(t *testing.T) {
+func TestSLIMetricsRequireOnlyMetricsPermission(t *testing.T) {
 	b := newBed(t, nil)
 	b.get(t, "/healthz")
 	if code, body := b.get(t, "/metrics/slis"); code != http.StatusOK || !strings.Contains(body, `kubernetes_healthcheck{name="ping",type="healthz"} 1`) {
@@ -86,7 +86,7 @@ kubelet_http_requests_total{long_running="true",method="GET",path="exec",server_
 	}
 }
 
-func TestOptionsThatAreMissingAreNamed(t *testing.T) {
+func TestMissingOptionsAreNamed(t *testing.T) {
 	checkLeaks(t)
 	b := newReviews(t)
 	good := Options{
@@ -119,7 +119,7 @@ func TestOptionsThatAreMissingAreNamed(t *testing.T) {
 	}
 }
 
-func TestANewCertificateIsServedWithoutARestart(t *testing.T) {
+func TestNewCertificateIsServedWithoutRestart(t *testing.T) {
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")
 	ca := newAuthority("ca")
@@ -155,7 +155,7 @@ func (b *bed) servedName(t *testing.T) string {
 	return conn.ConnectionState().PeerCertificates[0].Subject.CommonName
 }
 
-func TestASelfSignedCertificateNamesTheNode(t *testing.T) {
+func TestSelfSignedCertificateNamesNode(t *testing.T) {
 	b := newBed(t, func(_ *bed, o *Options) {
 		o.TLS.CertFile, o.TLS.KeyFile = "", ""
 		o.TLS.Addresses = []string{"10.1.2.3", "island.example", nodeName, ""}
@@ -176,7 +176,7 @@ func TestASelfSignedCertificateNamesTheNode(t *testing.T) {
 	}
 }
 
-func TestOldTLSAndPlainHTTPAreRefused(t *testing.T) {
+func TestOldTLSAndPlainHTTPAreRejected(t *testing.T) {
 	b := newBed(t, nil)
 	old := insecure()
 	old.MaxVersion = tls.VersionTLS11

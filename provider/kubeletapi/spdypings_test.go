@@ -28,7 +28,7 @@ func frames(t testing.TB, list ...spdy.Frame) []byte {
 	return b.Bytes()
 }
 
-func TestPingsAreTakenOutOfAStream(t *testing.T) {
+func TestPingsAreFilteredFromStream(t *testing.T) {
 	open := &spdy.SynStreamFrame{StreamId: 1, Headers: map[string][]string{"streamtype": {"stdin"}}}
 	// The numbers of these streams look like the type of a PING.
 	data := func(text string) spdy.Frame { return &spdy.DataFrame{StreamId: 6, Data: []byte(text)} }
@@ -56,7 +56,7 @@ func TestPingsAreTakenOutOfAStream(t *testing.T) {
 }
 
 // A streaming server that reads GOAWAY does not see the connection end, and the client's command goes on.
-func TestGoAwayIsNotPassedOn(t *testing.T) {
+func TestGoAwayIsNotForwarded(t *testing.T) {
 	data := func(text string) spdy.Frame { return &spdy.DataFrame{StreamId: 7, Data: []byte(text)} }
 	goAway := &spdy.GoAwayFrame{LastGoodStreamId: 7}
 	all := frames(t, data("abcd"), goAway, &spdy.PingFrame{Id: 1}, data("end"), goAway)
@@ -76,7 +76,7 @@ func TestGoAwayIsNotPassedOn(t *testing.T) {
 	}
 }
 
-func TestPingsGoBackInOnlyBetweenFrames(t *testing.T) {
+func TestPingsAreInjectedOnlyBetweenFrames(t *testing.T) {
 	data := func(text string) spdy.Frame { return &spdy.DataFrame{StreamId: 1, Data: []byte(text)} }
 	ping := &spdy.PingFrame{Id: 1}
 	first, second := frames(t, data("a long frame")), frames(t, data("next"))
@@ -120,7 +120,7 @@ func checkFrames(t *testing.T, b []byte, want int) {
 	}
 }
 
-func TestAFloodOfPingsIsNotKept(t *testing.T) {
+func TestPingFloodIsNotBuffered(t *testing.T) {
 	const flood = 1000
 	one := frames(t, &spdy.PingFrame{Id: 1})
 	var s spdyPings

@@ -144,7 +144,7 @@ func TestMetricsHaveClaimsAndLogs(t *testing.T) {
 	})
 }
 
-func TestStorageIsMeasuredOnlyOnDemandAndNeverBlocksAScrape(t *testing.T) {
+func TestStorageIsMeasuredOnDemandWithoutBlockingScrapes(t *testing.T) {
 	host := &fakeStats{}
 	b := newStorageBed(t, host.register)
 	clock := b.server.o.Clock.(*testingclock.FakeClock)
@@ -179,7 +179,7 @@ func TestStorageIsMeasuredOnlyOnDemandAndNeverBlocksAScrape(t *testing.T) {
 	}
 }
 
-func TestCadvisorMetricsHaveThrottlingAndTheSandboxsLabels(t *testing.T) {
+func TestCadvisorMetricsHaveThrottlingAndSandboxLabels(t *testing.T) {
 	const (
 		app     = `{container="app",id="/1",image="img",name="1",namespace="ns",pod="used"}`
 		side    = `{container="side",id="/2",image="img",name="2",namespace="ns",pod="used"}`
@@ -196,7 +196,7 @@ func TestCadvisorMetricsHaveThrottlingAndTheSandboxsLabels(t *testing.T) {
 	})
 }
 
-func TestStatsOfAnOlderHostLackOnlyTheNewParts(t *testing.T) {
+func TestOlderHostStatsLackOnlyNewFields(t *testing.T) {
 	b := newStorageBed(t, func(grpc.ServiceRegistrar) {})
 	if pod := b.summary(t, "").Pods[0]; pod.EphemeralStorage != nil || pod.VolumeStats != nil || *pod.Network.RxBytes != 11 {
 		t.Errorf("got %+v", pod)

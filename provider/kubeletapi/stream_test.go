@@ -181,7 +181,7 @@ func (b *bed) run(ctx context.Context, path string, o remotecommand.StreamOption
 	return executor.StreamWithContext(ctx, o)
 }
 
-func TestExecEndsWithItsInput(t *testing.T) {
+func TestExecExitsOnStdinEOF(t *testing.T) {
 	b, m := newStreamBed(t, nil)
 	var out bytes.Buffer
 	err := b.run(t.Context(), "/exec/ns/web/app?command=cat&input=1&output=1", remotecommand.StreamOptions{
@@ -196,7 +196,7 @@ func TestExecEndsWithItsInput(t *testing.T) {
 	}
 }
 
-func TestExecPassesTheExitCodeOn(t *testing.T) {
+func TestExecForwardsExitCode(t *testing.T) {
 	b, _ := newStreamBed(t, nil)
 	for _, code := range []int{3, 137} {
 		var stderr bytes.Buffer
@@ -220,7 +220,7 @@ func (s sizes) Next() *remotecommand.TerminalSize {
 	return &size
 }
 
-func TestExecPassesTerminalSizesOn(t *testing.T) {
+func TestExecForwardsTerminalSizes(t *testing.T) {
 	b, _ := newStreamBed(t, nil)
 	queue := make(sizes, 2)
 	queue <- remotecommand.TerminalSize{Width: 80, Height: 24}
@@ -260,7 +260,7 @@ func TestFiftyMegabytesArriveUnchangedBothWays(t *testing.T) {
 	})
 }
 
-func TestAttachKeepsToTheContainersOwnTerminal(t *testing.T) {
+func TestAttachUsesContainerTTYSetting(t *testing.T) {
 	b, m := newStreamBed(t, nil)
 	var out bytes.Buffer
 	err := b.run(t.Context(), "/attach/ns/web/app?input=1&output=1&error=1",
@@ -286,7 +286,7 @@ func TestAttachKeepsToTheContainersOwnTerminal(t *testing.T) {
 	}
 }
 
-func TestStreamsThatAreRefused(t *testing.T) {
+func TestRejectedStreams(t *testing.T) {
 	upgrade := http.Header{"Connection": {"Upgrade"}, "Upgrade": {"SPDY/3.1"}}
 	down := fmt.Errorf("%w: the link to the host is down since 12:00", errdefs.ErrUnavailable)
 	ended := func(b *bed, _ *Options) {
@@ -459,7 +459,7 @@ func answering(text string) net.Conn {
 	return near
 }
 
-func TestRequestsFailAtOnceWithTheReasonWhileTheLinkIsDown(t *testing.T) {
+func TestRequestsFailFastWithReasonWhileLinkIsDown(t *testing.T) {
 	const why = "link to host tls://192.0.2.7:8470 is down since 12:00"
 	for path, code := range map[string]int{
 		"/containerLogs/ns/web/app": 500, "/containerLogs/ns/web/app?follow=true": 500,
@@ -485,7 +485,7 @@ func TestRequestsFailAtOnceWithTheReasonWhileTheLinkIsDown(t *testing.T) {
 	}
 }
 
-func TestTheStatusOfTheAPIServesUntilTheFirstObservation(t *testing.T) {
+func TestAPIStatusIsUsedUntilFirstObservation(t *testing.T) {
 	b, m := newStreamBed(t, func(b *bed, _ *Options) { delete(b.view.observed, "uid-web") })
 	var out bytes.Buffer
 	err := b.run(t.Context(), "/exec/ns/web/app?command=where&output=1", remotecommand.StreamOptions{Stdout: &out})
@@ -494,7 +494,7 @@ func TestTheStatusOfTheAPIServesUntilTheFirstObservation(t *testing.T) {
 	}
 }
 
-func TestCredentialsStayInTheCluster(t *testing.T) {
+func TestCredentialsAreNotForwardedToHost(t *testing.T) {
 	b, m := newStreamBed(t, nil)
 	header := http.Header{
 		"Authorization": {"Bearer admin"}, "Cookie": {"session=1"}, "Impersonate-User": {"root"}, "X-Remote-User": {"root"},
@@ -548,7 +548,7 @@ func TestExecOverAWebSocket(t *testing.T) {
 	}
 }
 
-func TestAStreamEndsWithItsClient(t *testing.T) {
+func TestStreamClosesOnClientDisconnect(t *testing.T) {
 	for _, test := range []struct {
 		desc string
 		end  func(b *bed, client context.CancelFunc)

@@ -29,7 +29,7 @@ func (b *bed) summary(t *testing.T, query string) (out stats.Summary) {
 	return out
 }
 
-func TestSummaryTellsWhatTheNodeAndItsPodsUse(t *testing.T) {
+func TestSummaryReportsNodeAndPodUsage(t *testing.T) {
 	b, broken := newUsageBed(t)
 	at := metav1.NewTime(noon)
 	cpu := func(nanoSeconds, nanoCores uint64) *stats.CPUStats {
@@ -88,7 +88,7 @@ func TestSummaryTellsWhatTheNodeAndItsPodsUse(t *testing.T) {
 	}
 }
 
-func TestUseOfTheMachineNowComesFromTwoLooksAtIt(t *testing.T) {
+func TestNodeCPURateIsComputedFromTwoSamples(t *testing.T) {
 	var rate nodeRate
 	for _, step := range []struct {
 		name    string

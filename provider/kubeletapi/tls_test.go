@@ -34,7 +34,7 @@ func (i *issuing) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
 
 func (i *issuing) AddListener(l dynamiccertificates.Listener) { i.listeners = append(i.listeners, l) }
 
-func TestAnIssuedCertificateTakesOverFromTheSelfSignedOne(t *testing.T) {
+func TestIssuedCertificateReplacesSelfSigned(t *testing.T) {
 	issued := &issuing{}
 	b := newBed(t, func(_ *bed, o *Options) {
 		o.TLS.CertFile, o.TLS.KeyFile, o.TLS.Issued = "", "", issued
@@ -95,7 +95,7 @@ func (l *lateAuthority) VerifyOptions() (x509.VerifyOptions, bool) {
 	return l.CAContentProvider.VerifyOptions()
 }
 
-func TestTheFirstCallersWaitForTheAuthoritiesOfTheirCertificates(t *testing.T) {
+func TestFirstCallersWaitForClientCAs(t *testing.T) {
 	authority := newLateAuthority(t)
 	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA = "", authority })
 	time.AfterFunc(100*time.Millisecond, func() {
@@ -109,7 +109,7 @@ func TestTheFirstCallersWaitForTheAuthoritiesOfTheirCertificates(t *testing.T) {
 	}
 }
 
-func TestCallersWithATokenDoNotWaitForAuthoritiesThatNeverCome(t *testing.T) {
+func TestTokenCallersDoNotWaitForMissingClientCAs(t *testing.T) {
 	clk := clocktesting.NewFakeClock(noon)
 	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA, o.Clock = "", newLateAuthority(t), clk })
 	for !clk.HasWaiters() {

@@ -82,7 +82,7 @@ func (b *bed) upgrade(t *testing.T) (*tls.Conn, *bufio.Reader) {
 
 // The runtime closes its end when a command is done. A slow client is still to receive the last output then, and goes on
 // sending its pings. Neither may cut the output short.
-func TestOutputIsCompleteForASlowClientThatKeepsTalking(t *testing.T) {
+func TestOutputIsCompleteForSlowClientThatKeepsSending(t *testing.T) {
 	const size = 12 << 20
 	b := newRawBed(t, nil, func(conn net.Conn) {
 		heard := make(chan struct{})
@@ -146,7 +146,7 @@ func TestOutputIsCompleteForASlowClientThatPings(t *testing.T) {
 	}
 }
 
-func TestPingsReachASilentBackend(t *testing.T) {
+func TestPingsReachIdleBackend(t *testing.T) {
 	clk := clocktesting.NewFakeClock(now)
 	near, client := net.Pipe()
 	far, server := net.Pipe()
@@ -187,7 +187,7 @@ func (s slowly) Read(p []byte) (int, error) {
 	return s.Reader.Read(p)
 }
 
-func TestAStreamingServerWithTLSIsReached(t *testing.T) {
+func TestTLSStreamingServerIsReached(t *testing.T) {
 	b := newBed(t, func(b *bed, _ *Options) {
 		b.useRaw(t, httptest.NewTLSServer, "https", func(conn net.Conn) { _, _ = io.WriteString(conn, "hello") })
 	})
@@ -197,7 +197,7 @@ func TestAStreamingServerWithTLSIsReached(t *testing.T) {
 	}
 }
 
-func TestAnIdleStreamIsEnded(t *testing.T) {
+func TestIdleStreamIsClosed(t *testing.T) {
 	clk := clocktesting.NewFakeClock(now)
 	b := newRawBed(t, func(_ *bed, o *Options) { o.Clock, o.StreamIdleTimeout = clk, time.Hour }, func(conn net.Conn) { _, _ = io.Copy(conn, conn) })
 	conn, read := b.upgrade(t)
@@ -243,7 +243,7 @@ func waitForTimer(t *testing.T, clk *clocktesting.FakeClock) {
 	t.Fatal("nobody waits for the clock")
 }
 
-func TestAStreamWhoseInputNobodyTakesEndsWithTheServer(t *testing.T) {
+func TestStreamWithBlockedStdinClosesOnShutdown(t *testing.T) {
 	ended := make(chan struct{})
 	b := newRawBed(t, nil, func(net.Conn) { <-ended })
 	conn, _ := b.upgrade(t)
@@ -260,7 +260,7 @@ func TestAStreamWhoseInputNobodyTakesEndsWithTheServer(t *testing.T) {
 	close(ended)
 }
 
-func TestAClientThatDoesNotCloseIsNotWaitedForForEver(t *testing.T) {
+func TestWaitForClientCloseIsBounded(t *testing.T) {
 	clk := clocktesting.NewFakeClock(now)
 	b := newRawBed(t, func(_ *bed, o *Options) { o.Clock = clk }, func(net.Conn) {})
 	conn, read := b.upgrade(t)
@@ -278,7 +278,7 @@ func TestAClientThatDoesNotCloseIsNotWaitedForForEver(t *testing.T) {
 	t.Error("the connection is still open")
 }
 
-func TestCommandWhoseConnectionIsLostHasFailed(t *testing.T) {
+func TestLostConnectionFailsCommand(t *testing.T) {
 	link := make(chan net.Conn, 1)
 	b, m := newStreamBed(t, func(_ *bed, o *Options) {
 		o.Streams = fakeDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -306,8 +306,8 @@ func TestCommandWhoseConnectionIsLostHasFailed(t *testing.T) {
 	m.running.Wait()
 }
 
-// TestVerdictFollowsWholeFrames whenever the connection is lost, and however its bytes arrive.
-func TestVerdictFollowsWholeFrames(t *testing.T) {
+// TestErrorStatusIsInjectedAtFrameBoundary whenever the connection is lost, and however its bytes arrive.
+func TestErrorStatusIsInjectedAtFrameBoundary(t *testing.T) {
 	frames := []string{
 		"\x80\x03\x00\x02\x00\x00\x00\x04\x00\x00\x00\x01", // SYN_REPLY
 		"\x00\x00\x00\x03\x00\x00\x00\x06output",

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestHealthIsDownAfterPatienceAndTwoFailures(t *testing.T) {
+func TestHealthIsDownAfterGracePeriodAndTwoFailures(t *testing.T) {
 	t0 := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	type request struct {
 		sent, took time.Duration

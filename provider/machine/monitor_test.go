@@ -154,7 +154,7 @@ func refused() error {
 	return fmt.Errorf("host tls://192.0.2.7:8470 is not reachable: connection refused: %w", errdefs.ErrUnavailable)
 }
 
-func TestMonitorKnowsNothingBeforeTheFirstAnswer(t *testing.T) {
+func TestMonitorHasNoStateBeforeFirstResponse(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{factsErr: refused(), runtimeErr: refused(), conditions: allWell()}
 		m := watch(t, r, nil)
@@ -180,7 +180,7 @@ func TestMonitorKnowsNothingBeforeTheFirstAnswer(t *testing.T) {
 	})
 }
 
-func TestMonitorSaysLinkDownWithinFifteenSecondsOfAKilledHost(t *testing.T) {
+func TestMonitorReportsKilledHostWithinFifteenSeconds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		r := &remote{conditions: allWell()}
@@ -217,7 +217,7 @@ func TestMonitorSaysLinkDownWithinFifteenSecondsOfAKilledHost(t *testing.T) {
 	})
 }
 
-func TestMonitorLetsTheLinkSayWhatIsWrongSinceTheEarlierTime(t *testing.T) {
+func TestMonitorReportsLinkErrorWithEarliestTime(t *testing.T) {
 	for name, tc := range map[string]struct {
 		since time.Duration
 		want  string
@@ -252,7 +252,7 @@ func TestMonitorLetsTheLinkSayWhatIsWrongSinceTheEarlierTime(t *testing.T) {
 	}
 }
 
-func TestMonitorTellsOfASilentCutWithinFourteenSeconds(t *testing.T) {
+func TestMonitorReportsBlackholedLinkWithinFourteenSeconds(t *testing.T) {
 	for _, busy := range []bool{false, true} {
 		for _, cut := range []time.Duration{time.Millisecond, time.Second, 2500 * time.Millisecond, 4999 * time.Millisecond} { // after a poll began
 			bubble.Test(t, func(t *testing.T) {
@@ -272,8 +272,8 @@ func TestMonitorTellsOfASilentCutWithinFourteenSeconds(t *testing.T) {
 	}
 }
 
-// TestMonitorDoesNotTakeAFullLinkForALostOne: a log is before every answer.
-func TestMonitorDoesNotTakeAFullLinkForALostOne(t *testing.T) {
+// TestMonitorToleratesSaturatedLink: a log is before every answer.
+func TestMonitorToleratesSaturatedLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
 		r := &remote{conditions: allWell(), factsTake: late, versionTakes: late, statusTakes: late}
@@ -292,7 +292,7 @@ func TestMonitorDoesNotTakeAFullLinkForALostOne(t *testing.T) {
 	})
 }
 
-func TestMonitorDoesNotTakeABusyHostForLost(t *testing.T) {
+func TestMonitorToleratesBusyHost(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -325,7 +325,7 @@ func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 	}
 }
 
-func TestMonitorBlamesTheRuntimeAndNotTheLinkForWhatTheRuntimeTakes(t *testing.T) {
+func TestMonitorAttributesRuntimeLatencyToRuntime(t *testing.T) {
 	for takes, up := range map[time.Duration]bool{5 * time.Second: true, time.Hour: false} {
 		bubble.Test(t, func(t *testing.T) {
 			r := &remote{conditions: allWell()}
@@ -345,7 +345,7 @@ func TestMonitorBlamesTheRuntimeAndNotTheLinkForWhatTheRuntimeTakes(t *testing.T
 	}
 }
 
-func TestMonitorTakesNoEarlierAnswerForASignOfLife(t *testing.T) {
+func TestMonitorIgnoresEarlierResponseForLiveness(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -360,7 +360,7 @@ func TestMonitorTakesNoEarlierAnswerForASignOfLife(t *testing.T) {
 	})
 }
 
-func TestMonitorSaysThatAHostTellsNothingAboutItself(t *testing.T) {
+func TestMonitorReportsMissingHostInfo(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -386,7 +386,7 @@ func TestMonitorSaysThatAHostTellsNothingAboutItself(t *testing.T) {
 	})
 }
 
-func TestMonitorSaysThatThereIsNoConnectionBeforeItCountsAsAnOutage(t *testing.T) {
+func TestMonitorReportsDisconnectBeforeOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var lost error
 		since := time.Now()
@@ -408,7 +408,7 @@ func TestMonitorSaysThatThereIsNoConnectionBeforeItCountsAsAnOutage(t *testing.T
 	})
 }
 
-func TestMonitorSeesTheHostAgainWithinTwoSeconds(t *testing.T) {
+func TestMonitorDetectsRecoveryWithinTwoSeconds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -427,7 +427,7 @@ func TestMonitorSeesTheHostAgainWithinTwoSeconds(t *testing.T) {
 	})
 }
 
-func TestMonitorShortRestartOfTheHostIsNoOutage(t *testing.T) {
+func TestMonitorShortHostRestartIsNotAnOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -446,7 +446,7 @@ func TestMonitorShortRestartOfTheHostIsNoOutage(t *testing.T) {
 	})
 }
 
-func TestMonitorSaysRuntimeDownAfterThirtySecondsOnly(t *testing.T) {
+func TestMonitorReportsRuntimeDownOnlyAfterThirtySeconds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
@@ -471,7 +471,7 @@ func TestMonitorSaysRuntimeDownAfterThirtySecondsOnly(t *testing.T) {
 	})
 }
 
-func TestMonitorQuotesTheRuntimesConditions(t *testing.T) {
+func TestMonitorReportsRuntimeConditions(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: []*runtimeapi.RuntimeCondition{
 			{Type: runtimeapi.RuntimeReady, Status: true},
@@ -508,7 +508,7 @@ func TestMonitorPollsAnIdleMachineSparingly(t *testing.T) {
 	})
 }
 
-func TestMonitorTellsTheHostsTimeAndAddresses(t *testing.T) {
+func TestMonitorReportsHostTimeAndAddresses(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell(), skew: -time.Hour}
 		m := watch(t, r, nil)

@@ -42,7 +42,7 @@ func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
 	})
 }
 
-func TestControllerSaysWhatItWaitsForOnceAMinute(t *testing.T) {
+func TestControllerLogsWaitReasonOnceAMinute(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.start()
@@ -59,7 +59,7 @@ func TestControllerSaysWhatItWaitsForOnceAMinute(t *testing.T) {
 	})
 }
 
-func TestControllerRegistersAMachineWhoseRuntimeIsDownWithTheReason(t *testing.T) {
+func TestControllerRegistersNodeWithRuntimeDownReason(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		known := testState()
 		state := machine.State{Target: known.Target, Facts: known.Facts, LastError: errRefused}
@@ -86,7 +86,7 @@ func TestControllerRegistersAMachineWhoseRuntimeIsDownWithTheReason(t *testing.T
 	})
 }
 
-func TestControllerStaysAwayFromANodeUntilItKnowsMore(t *testing.T) {
+func TestControllerLeavesNodeUnchangedWhileHostIsUnknown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
@@ -99,7 +99,7 @@ func TestControllerStaysAwayFromANodeUntilItKnowsMore(t *testing.T) {
 	})
 }
 
-func TestControllerMarksAnOldNodeNotReadyWhenTheHostIsAwayAtStart(t *testing.T) {
+func TestControllerMarksExistingNodeNotReadyIfHostIsDown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
@@ -134,7 +134,7 @@ func TestControllerMarksAnOldNodeNotReadyWhenTheHostIsAwayAtStart(t *testing.T) 
 	})
 }
 
-func TestControllerSaysLinkDownAndBackAtOnceAndGoesOnRenewingTheLease(t *testing.T) {
+func TestControllerReportsLinkChangesAndKeepsRenewingLease(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -167,7 +167,7 @@ func TestControllerSaysLinkDownAndBackAtOnceAndGoesOnRenewingTheLease(t *testing
 	})
 }
 
-func TestControllerRenewsTheLeaseSoonAfterTheAPIComesBack(t *testing.T) {
+func TestControllerRenewsLeaseSoonAfterAPIRecovers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
@@ -208,7 +208,7 @@ func TestControllerRenewsTheLeaseSoonAfterTheAPIComesBack(t *testing.T) {
 	})
 }
 
-func TestControllerWritesAnUnchangedStatusEveryFiveMinutesOnly(t *testing.T) {
+func TestControllerWritesUnchangedStatusEveryFiveMinutes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -220,7 +220,7 @@ func TestControllerWritesAnUnchangedStatusEveryFiveMinutesOnly(t *testing.T) {
 	})
 }
 
-func TestControllerDoesNotWriteForADiskWhoseSizeChangesALittleAllTheTime(t *testing.T) {
+func TestControllerIgnoresSmallDiskSizeFluctuations(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -246,7 +246,7 @@ func TestControllerDoesNotWriteForADiskWhoseSizeChangesALittleAllTheTime(t *test
 	})
 }
 
-func TestControllerWritesChangingMessagesEveryTenSecondsAtMost(t *testing.T) {
+func TestControllerRateLimitsMessageChanges(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -266,7 +266,7 @@ func TestControllerWritesChangingMessagesEveryTenSecondsAtMost(t *testing.T) {
 	})
 }
 
-func TestControllerWritesAgainWhatSomebodyElseChanged(t *testing.T) {
+func TestControllerRevertsForeignChanges(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -310,7 +310,7 @@ func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
 	})
 }
 
-func TestControllerRegistersANodeAgainThatWasDeletedWhileTheHostIsAway(t *testing.T) {
+func TestControllerReregistersNodeDeletedDuringHostOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		config := testConfig()
 		old := config.describe(new(testState()))
@@ -325,7 +325,7 @@ func TestControllerRegistersANodeAgainThatWasDeletedWhileTheHostIsAway(t *testin
 	})
 }
 
-func TestControllerSurvivesAnAPIThatIsAway(t *testing.T) {
+func TestControllerSurvivesAPIOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
@@ -360,7 +360,7 @@ func TestControllerSurvivesAnAPIThatIsAway(t *testing.T) {
 	})
 }
 
-func TestControllerKeepsImagesOutOfTheCopyInTheAnnotation(t *testing.T) {
+func TestControllerOmitsImagesFromAnnotation(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		state := testState()
 		state.Images = []*runtimeapi.Image{{Id: "i", Size: 7, RepoTags: []string{"docker.io/library/busybox:1.37"}}}
@@ -384,7 +384,7 @@ func TestControllerKeepsImagesOutOfTheCopyInTheAnnotation(t *testing.T) {
 	})
 }
 
-func TestControllerStopsInTimeAndLeavesTheNode(t *testing.T) {
+func TestControllerStopsPromptlyAndKeepsNode(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		c.start()
@@ -398,7 +398,7 @@ func TestControllerStopsInTimeAndLeavesTheNode(t *testing.T) {
 	})
 }
 
-func TestRuntimeIsToldTheRangesOfTheNodesPodsWhenTheyChangeAndWhileThereIsNoNetwork(t *testing.T) {
+func TestPodCIDRsAreSentOnChangeAndWhileNetworkIsNotReady(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)

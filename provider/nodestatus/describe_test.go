@@ -90,7 +90,7 @@ func golden(t *testing.T, name string, node *v1.Node) {
 	}
 }
 
-func TestDescribeTellsTheTruthOfTheRemoteMachine(t *testing.T) {
+func TestDescribeReportsRemoteMachine(t *testing.T) {
 	for name, change := range map[string]func(*machine.State){
 		"ready":     func(*machine.State) {},
 		"link-down": func(s *machine.State) { s.Link = &machine.Outage{Since: epoch, Err: errRefused} },
@@ -119,7 +119,7 @@ func TestDescribeTellsTheTruthOfTheRemoteMachine(t *testing.T) {
 	}
 }
 
-func TestCapacityIsWhatTheUserSaysWhereTheUserSaysSo(t *testing.T) {
+func TestConfiguredCapacityOverridesDetected(t *testing.T) {
 	s, c := testState(), testConfig()
 	c.Capacity = v1.ResourceList{v1.ResourceCPU: resource.MustParse("1500m"), v1.ResourceMemory: resource.MustParse("2Gi")}
 	status := c.describe(&s).Status
@@ -133,7 +133,7 @@ func TestCapacityIsWhatTheUserSaysWhereTheUserSaysSo(t *testing.T) {
 	}
 }
 
-func TestInheritTakesOverOnlyWhatIsOurs(t *testing.T) {
+func TestInheritCopiesOnlyOwnedFields(t *testing.T) {
 	c, s := testConfig(), testState()
 	remembered := c.describe(&s)
 	remembered.UID, remembered.ResourceVersion = "node-uid", "7"
@@ -162,7 +162,7 @@ func TestInheritWithoutKnownArchitectureSetsNoEmptyLabels(t *testing.T) {
 	}
 }
 
-func TestKubeletVersionIsASemanticVersionOfTheReleaseItBehavesLike(t *testing.T) {
+func TestKubeletVersionIsSemverOfEmulatedRelease(t *testing.T) {
 	for in, want := range map[string]string{
 		"v0.1.0":               KubernetesVersion + "-tombolo.v0.1.0",
 		"v0.1.0-3-gabc1234":    KubernetesVersion + "-tombolo.v0.1.0-3-gabc1234",
@@ -186,7 +186,7 @@ func TestKubeletVersionIsASemanticVersionOfTheReleaseItBehavesLike(t *testing.T)
 	}
 }
 
-func TestKubernetesVersionIsTheOneOfTheAPITypes(t *testing.T) {
+func TestKubernetesVersionMatchesAPITypes(t *testing.T) {
 	mod, err := os.ReadFile("../../go.mod")
 	if err != nil {
 		t.Fatal(err)
@@ -215,7 +215,7 @@ func TestImagesAreTheLargestFiftyWithFiveNames(t *testing.T) {
 	}
 }
 
-func TestPressureFollowsTheKubeletsThresholds(t *testing.T) {
+func TestPressureFollowsKubeletThresholds(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*host.Facts)
 		want   []v1.NodeConditionType
@@ -266,7 +266,7 @@ func TestPressureIsHeldFiveMinutesAfterItWasLastSeen(t *testing.T) {
 	}
 }
 
-func TestConditionsKeepTheTimeOfTransition(t *testing.T) {
+func TestConditionsKeepLastTransitionTime(t *testing.T) {
 	s := testState()
 	old := metav1.NewTime(epoch.Add(-time.Hour))
 	prior := []v1.NodeCondition{
@@ -283,7 +283,7 @@ func TestConditionsKeepTheTimeOfTransition(t *testing.T) {
 	}
 }
 
-func TestConditionsKeepPressureWhileNothingIsKnown(t *testing.T) {
+func TestConditionsKeepPressureWithoutStats(t *testing.T) {
 	s := machine.State{Link: &machine.Outage{Since: epoch, Err: errRefused}}
 	prior := []v1.NodeCondition{{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue}}
 	got := conditions(&s, nil, nil, &pressures{}, prior, epoch)

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestDevicePluginsAndAdministratorsShareTheExtendedResources(t *testing.T) {
+func TestExtendedResourcesFromPluginsAndAdminsCoexist(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const gpu, seats = "example.com/gpu", "example.com/seats"
 		var current atomic.Pointer[devices]

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestControllerTellsOncePerOutageWhatWasDownSinceWhenAndWhy(t *testing.T) {
+func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
 	runtimeDown := testState()
 	runtimeDown.RuntimeDown = &machine.Outage{Since: epoch, Err: errors.New("no answer")}
 	for name, tc := range map[string]struct {
@@ -59,7 +59,7 @@ func TestControllerTellsOncePerOutageWhatWasDownSinceWhenAndWhy(t *testing.T) {
 	}
 }
 
-func TestControllerReportsARebootAndAnEngineThatStands(t *testing.T) {
+func TestControllerReportsRebootAndStalledEngine(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
@@ -81,7 +81,7 @@ func TestControllerReportsARebootAndAnEngineThatStands(t *testing.T) {
 	})
 }
 
-func TestControllerReportsAResolvConfThatPodsCannotHaveWhole(t *testing.T) {
+func TestControllerReportsResolvConfExceedingLimits(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		with := func(content string) machine.State {
 			state := testState()
@@ -129,7 +129,7 @@ func TestControllerReportsThatTheNodeIsCordoned(t *testing.T) {
 	})
 }
 
-func TestControllerReportsClocksThatAreApartOnce(t *testing.T) {
+func TestControllerReportsClockSkewOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)

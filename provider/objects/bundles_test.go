@@ -20,7 +20,7 @@ func trustBundle(name, signer string) *certificatesv1.ClusterTrustBundle {
 		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: "v1"}}
 }
 
-func TestTrustBundlesAreWatchedFromTheFirstReadAndTellWhoReadThem(t *testing.T) {
+func TestTrustBundlesAreWatchedOnReadAndNotifyReaders(t *testing.T) {
 	inBubble(t, []runtime.Object{trustBundle("x:1", "x"), trustBundle("x:2", "x"), trustBundle("plain", "")}, func(t *testing.T, a *api, o *Objects) {
 		if n := a.watched("clustertrustbundles"); n != 0 {
 			t.Errorf("%d watches before the first read", n)
@@ -63,7 +63,7 @@ func TestTrustBundlesAreWatchedFromTheFirstReadAndTellWhoReadThem(t *testing.T) 
 	})
 }
 
-func TestTrustBundlesThatWereNeverReadAreAnErrorInTheKubeletsWords(t *testing.T) {
+func TestUnsyncedTrustBundlesReturnKubeletError(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		a.fail(errdefs.ErrUnavailable)
 		begin := time.Now()

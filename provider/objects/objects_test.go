@@ -51,7 +51,7 @@ func TestPodsShareOneWatchUntilTheLastIsForgotten(t *testing.T) {
 	})
 }
 
-func TestAChangeNamesThePodsThatReadTheObject(t *testing.T) {
+func TestObjectChangeNotifiesReadingPods(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1"), configMap("other", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
 		value(o, podOf("b"), "m")
@@ -79,7 +79,7 @@ func TestAChangeNamesThePodsThatReadTheObject(t *testing.T) {
 	})
 }
 
-func TestMissingObjectIsToldInTheKubeletsWordsAndAnnouncedWhenItComes(t *testing.T) {
+func TestMissingObjectReturnsKubeletErrorAndNotifiesOnCreate(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		begin := time.Now()
 		if _, err := o.ConfigMap(t.Context(), podOf("a"), "m"); !errdefs.IsNotFound(err) || err.Error() != `configmap "m" not found` {
@@ -100,7 +100,7 @@ func TestMissingObjectIsToldInTheKubeletsWordsAndAnnouncedWhenItComes(t *testing
 	})
 }
 
-func TestFailedReadIsNeverTakenForAnAbsence(t *testing.T) {
+func TestFailedReadIsNotTreatedAsNotFound(t *testing.T) {
 	for _, tc := range []struct {
 		name    string
 		failure error
@@ -134,7 +134,7 @@ func TestFailedReadIsNeverTakenForAnAbsence(t *testing.T) {
 	}
 }
 
-func TestReadRidesOverAnAuthorizerThatLags(t *testing.T) {
+func TestReadToleratesAuthorizerLag(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
 		a.fail(apierrors.NewForbidden(v1.Resource("configmaps"), "m", errors.New("no relationship")))
 		time.AfterFunc(time.Second, func() { a.fail(nil) })
@@ -144,7 +144,7 @@ func TestReadRidesOverAnAuthorizerThatLags(t *testing.T) {
 	})
 }
 
-func TestReadEndsWithItsContext(t *testing.T) {
+func TestReadHonorsContextCancellation(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		a.fail(errAway)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -156,7 +156,7 @@ func TestReadEndsWithItsContext(t *testing.T) {
 	})
 }
 
-func TestLastKnownContentIsServedWhileTheAPIIsAway(t *testing.T) {
+func TestCachedContentIsServedDuringAPIOutage(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
 		a.fail(errAway)
@@ -173,8 +173,8 @@ func TestLastKnownContentIsServedWhileTheAPIIsAway(t *testing.T) {
 	})
 }
 
-// TestContentThatWasNotWatchedIsWaitedForWhileTheAPIIsSlow: it may have changed, and a container would go on with what it started with.
-func TestContentThatWasNotWatchedIsWaitedForWhileTheAPIIsSlow(t *testing.T) {
+// TestUnwatchedContentWaitsForSlowAPI: it may have changed, and a container would go on with what it started with.
+func TestUnwatchedContentWaitsForSlowAPI(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
 		time.Sleep(10 * time.Minute) // it is not watched any more
@@ -196,7 +196,7 @@ func TestContentThatWasNotWatchedIsWaitedForWhileTheAPIIsSlow(t *testing.T) {
 	})
 }
 
-func TestImmutableObjectIsNotWatchedOn(t *testing.T) {
+func TestWatchOfImmutableObjectIsStopped(t *testing.T) {
 	immutable := func(m *v1.ConfigMap) { m.Immutable = ptr.To(true) }
 	inBubble(t, []runtime.Object{configMap("m", "1", immutable), configMap("later", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
@@ -217,7 +217,7 @@ func TestImmutableObjectIsNotWatchedOn(t *testing.T) {
 	})
 }
 
-func TestObjectThatNoVolumeShowsIsWatchedAsLongAsItIsRead(t *testing.T) {
+func TestUnmountedObjectIsWatchedOnlyWhileRead(t *testing.T) {
 	shown := podOf("v", func(p *v1.Pod) {
 		p.Spec.Volumes = []v1.Volume{
 			{VolumeSource: v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "volume"}}}},
@@ -251,7 +251,7 @@ func TestObjectThatNoVolumeShowsIsWatchedAsLongAsItIsRead(t *testing.T) {
 	})
 }
 
-func TestSecretsThatVolumesShowAreKnown(t *testing.T) {
+func TestMountedSecretsAreTracked(t *testing.T) {
 	pod := podOf("a", func(p *v1.Pod) {
 		p.Spec.Volumes = []v1.Volume{
 			{VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "s"}}},
@@ -276,7 +276,7 @@ func TestReferenceWithoutANameIsNotRead(t *testing.T) {
 	})
 }
 
-func TestServicesAreThoseOfTheNamespace(t *testing.T) {
+func TestServicesAreFilteredByNamespace(t *testing.T) {
 	service := func(ns, name string) *v1.Service {
 		return &v1.Service{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: map[string]string{"long": "text"}},
@@ -310,7 +310,7 @@ func TestServicesAreThoseOfTheNamespace(t *testing.T) {
 	})
 }
 
-func TestServicesThatWereNeverReadAreAnErrorInTheKubeletsWords(t *testing.T) {
+func TestUnsyncedServicesReturnKubeletError(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		o := New(Options{Client: fake.NewClientset(), Clock: clock.RealClock{}}) // and does not run
 		begin := time.Now()

@@ -115,7 +115,7 @@ func certified(t *testing.T, body func(t *testing.T, a *api, s *signer, get func
 	})
 }
 
-func TestPodCertificateIsAskedForOnceAndAgainBeforeItExpires(t *testing.T) {
+func TestPodCertificateIsRequestedOnceAndRenewed(t *testing.T) {
 	certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 		if n := a.watched("podcertificaterequests"); n != 0 {
 			t.Errorf("%d watches before the first read", n)
@@ -154,7 +154,7 @@ func TestPodCertificateIsAskedForOnceAndAgainBeforeItExpires(t *testing.T) {
 	})
 }
 
-func TestPodCertificateRequestSaysWhoseItIs(t *testing.T) {
+func TestPodCertificateRequestIdentifiesPod(t *testing.T) {
 	certified(t, func(t *testing.T, _ *api, s *signer, get func() string) {
 		get()
 		asked := s.asked[0]
@@ -178,7 +178,7 @@ func TestPodCertificateRequestSaysWhoseItIs(t *testing.T) {
 	})
 }
 
-func TestPodCertificateThatIsRefusedIsNotAskedForAgain(t *testing.T) {
+func TestDeniedPodCertificateIsNotRequestedAgain(t *testing.T) {
 	for condition, want := range map[string]string{
 		"Denied": `PodCertificateRequest ns/req-1 was permanently denied: reason="Why" message="because"`,
 		"Failed": `PodCertificateRequest ns/req-1 was permanently failed: reason="Why" message="because"`,
@@ -205,7 +205,7 @@ func TestPodCertificateThatIsRefusedIsNotAskedForAgain(t *testing.T) {
 	}
 }
 
-func TestPodCertificateRequestThatIsDeletedIsMadeAgain(t *testing.T) {
+func TestDeletedPodCertificateRequestIsRecreated(t *testing.T) {
 	certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 		get()
 		api := a.client.CertificatesV1().PodCertificateRequests("ns")
@@ -230,7 +230,7 @@ func TestPodCertificateRequestThatIsDeletedIsMadeAgain(t *testing.T) {
 	})
 }
 
-func TestPodCertificateIsAskedForAgainAfterFailures(t *testing.T) {
+func TestPodCertificateIsRetriedAfterFailures(t *testing.T) {
 	certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 		var mu sync.Mutex
 		failing, tries := true, 0
@@ -260,7 +260,7 @@ func TestPodCertificateIsAskedForAgainAfterFailures(t *testing.T) {
 	})
 }
 
-func TestPodCertificateOfASignerWhoseClockIsFarBehindIsNotAskedForAllTheTime(t *testing.T) {
+func TestPodCertificateRenewalToleratesSignerClockSkew(t *testing.T) {
 	certified(t, func(t *testing.T, _ *api, s *signer, get func() string) {
 		get()
 		for n := range 3 {
@@ -276,7 +276,7 @@ func TestPodCertificateOfASignerWhoseClockIsFarBehindIsNotAskedForAllTheTime(t *
 	})
 }
 
-func TestPodCertificateThatIsLateIsTold(t *testing.T) {
+func TestOverduePodCertificateIsReported(t *testing.T) {
 	certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 		get()
 		s.answer(issued, "", time.Hour, 2*time.Hour)
@@ -296,7 +296,7 @@ func TestPodCertificateThatIsLateIsTold(t *testing.T) {
 	})
 }
 
-func TestKeysAreOfTheTypesOfTheAPI(t *testing.T) {
+func TestKeyTypesMatchAPI(t *testing.T) {
 	for kind, want := range map[string]string{
 		"RSA3072": "rsa 3072", "RSA4096": "rsa 4096", "ECDSAP256": "P-256", "ECDSAP384": "P-384", "ECDSAP521": "P-521", "ED25519": "ed25519",
 	} {

@@ -43,7 +43,7 @@ func TestTokenIsBoundToItsPod(t *testing.T) {
 	})
 }
 
-func TestTokenIsAskedForOnceForEachUse(t *testing.T) {
+func TestTokenIsRequestedOncePerUse(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		for range 2 {
 			for _, use := range []struct {
@@ -61,7 +61,7 @@ func TestTokenIsAskedForOnceForEachUse(t *testing.T) {
 	})
 }
 
-func TestTokenIsRenewedInTimeAndItsPodTold(t *testing.T) {
+func TestTokenIsRenewedInTimeAndPodIsNotified(t *testing.T) {
 	for _, tc := range []struct {
 		name         string
 		seconds      int64
@@ -104,7 +104,7 @@ func TestTokenIsRenewedInTimeAndItsPodTold(t *testing.T) {
 	}
 }
 
-func TestTokenOfAnyLifeIsRenewedNoSoonerThanNeeded(t *testing.T) {
+func TestTokenOfAnyLifetimeIsNotRenewedEarly(t *testing.T) {
 	for _, tc := range []struct {
 		seconds   int64
 		life, age time.Duration
@@ -144,7 +144,7 @@ func TestOldTokenIsUsedUntilItExpiresWhenRenewingFails(t *testing.T) {
 	})
 }
 
-func TestNobodyWaitsForARenewalOfWhatHasExpired(t *testing.T) {
+func TestPodSyncDoesNotWaitForExpiredTokenRenewal(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		token1h(t, o, "a")
 		a.dropped.Store(true)
@@ -162,7 +162,7 @@ func TestNobodyWaitsForARenewalOfWhatHasExpired(t *testing.T) {
 	})
 }
 
-func TestRefusedTokenKeepsTheClassOfTheAnswer(t *testing.T) {
+func TestDeniedTokenKeepsErrorClass(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		a.fail(apierrors.NewForbidden(v1.Resource("serviceaccounts"), "sa", errors.New("no relationship")))
 		if _, err := o.Token(t.Context(), podOf("a"), "", 0); !errdefs.IsPermissionDenied(err) {
@@ -171,7 +171,7 @@ func TestRefusedTokenKeepsTheClassOfTheAnswer(t *testing.T) {
 	})
 }
 
-func TestTokenIsRefusedOnlyWhenTheAPIServerMustKnowThePod(t *testing.T) {
+func TestTokenDenialToleratesAPIServerLag(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		a.fail(apierrors.NewForbidden(v1.Resource("serviceaccounts"), "sa", errors.New("no relationship")))
 		time.AfterFunc(time.Second, func() { a.fail(nil) })

@@ -64,7 +64,7 @@ func names(events []lifecycle.PodEvent) []string {
 	return out
 }
 
-func TestDiffTellsWhatAChangeMeans(t *testing.T) {
+func TestDiffClassifiesChanges(t *testing.T) {
 	base := func(change ...func(*v1.Pod)) *v1.Pod { return newPod("a", "u1", 0, change...) }
 	deleted := metav1.NewTime(epoch)
 	for name, tc := range map[string]struct {
@@ -99,7 +99,7 @@ func TestDiffTellsWhatAChangeMeans(t *testing.T) {
 	}
 }
 
-func TestDiffOrdersRemovalsAdditionsUpdatesReconcilesOldestFirst(t *testing.T) {
+func TestDiffOrdersByOperationThenAge(t *testing.T) {
 	relabel := func(p *v1.Pod) { p.Labels = nil }
 	run := func(p *v1.Pod) { p.Status.Phase = v1.PodRunning }
 	before := snapshotOf(
@@ -120,7 +120,7 @@ func TestDiffOrdersRemovalsAdditionsUpdatesReconcilesOldestFirst(t *testing.T) {
 	}
 }
 
-func TestDiffTakesOneNameWithTwoUIDsForTwoPods(t *testing.T) {
+func TestDiffTreatsSameNameWithTwoUIDsAsTwoPods(t *testing.T) {
 	got := diff(snapshotOf(newPod("web-0", "old", time.Hour)), snapshotOf(newPod("web-0", "new", 0)))
 	if d := cmp.Diff([]string{"removed old", "added new"}, names(got)); d != "" {
 		t.Errorf("events (-want +got):\n%s", d)

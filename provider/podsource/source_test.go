@@ -174,7 +174,7 @@ func TestSourceFailedRelistRemovesNothing(t *testing.T) {
 	})
 }
 
-func TestSourceAsksForEachPodBeforeAListRemovesSeveral(t *testing.T) {
+func TestSourceConfirmsEachPodBeforeBulkRemoval(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour), newPod("b", "u2", time.Hour), newPod("c", "u3", 0))
@@ -201,7 +201,7 @@ func TestSourceAsksForEachPodBeforeAListRemovesSeveral(t *testing.T) {
 	})
 }
 
-func TestSourceKeepsDoubtfulPodsWhileTheAPIIsAway(t *testing.T) {
+func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		var answers atomic.Bool
@@ -275,7 +275,7 @@ func TestSourceFollowsTheWatch(t *testing.T) {
 	})
 }
 
-func TestSourceLateDeletionOfTheOldPodKeepsTheNewOneOfItsName(t *testing.T) {
+func TestSourceLateDeletionKeepsNewPodWithSameName(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("web-0", "old", time.Hour))
@@ -297,7 +297,7 @@ func TestSourceLateDeletionOfTheOldPodKeepsTheNewOneOfItsName(t *testing.T) {
 	})
 }
 
-func TestSourceCoalescesForASlowConsumerWithoutLosingTheLastState(t *testing.T) {
+func TestSourceCoalescesForSlowConsumerAndKeepsLastState(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		s := start(t, a)
@@ -326,7 +326,7 @@ func TestSourceCoalescesForASlowConsumerWithoutLosingTheLastState(t *testing.T) 
 	})
 }
 
-func TestStoreTakesTombstonesAndRefusesWhatIsNoPod(t *testing.T) {
+func TestStoreAcceptsTombstonesAndRejectsNonPods(t *testing.T) {
 	s := newStore()
 	if err := s.Add(newPod("a", "u1", 0)); err != nil {
 		t.Fatal(err)
@@ -348,7 +348,7 @@ func TestStoreTakesTombstonesAndRefusesWhatIsNoPod(t *testing.T) {
 	}
 }
 
-func TestLiveTellsAbsenceFromFailure(t *testing.T) {
+func TestLiveDistinguishesAbsenceFromFailure(t *testing.T) {
 	bound := newPod("a", "u1", 0)
 	elsewhere := newPod("b", "u2", 0, func(p *v1.Pod) { p.Spec.NodeName = "other" })
 	pods := schema.GroupResource{Resource: "pods"}
@@ -384,7 +384,7 @@ func TestLiveTellsAbsenceFromFailure(t *testing.T) {
 }
 
 // What a new pod needs is free only when the pods before it are known to be gone.
-func TestPodsOfAListComeAfterTheRemovalOfThoseTheyReplace(t *testing.T) {
+func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 	list := func(uids ...string) (out []any) {
 		for _, uid := range uids {
 			out = append(out, &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Name: uid, Namespace: "ns"}})
@@ -421,8 +421,8 @@ func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
 	})
 }
 
-// TestPodsAreNotHeldForOnesThatAreKnownToBeGone: the watch told of the end of the old pod before anybody asked for it.
-func TestPodsAreNotHeldForOnesThatAreKnownToBeGone(t *testing.T) {
+// TestPodsDoNotWaitForKnownDeletedPredecessors: the watch told of the end of the old pod before anybody asked for it.
+func TestPodsDoNotWaitForKnownDeletedPredecessors(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := &Source{store: newStore(), clock: clock.RealClock{}, logger: slog.New(slog.DiscardHandler)}
 		former, next := newPod("a", "u1", 0), newPod("a", "u2", 0)

@@ -53,7 +53,7 @@ func podList(n int) string {
 	return `{"apiVersion":"v1","kind":"PodList","items":[` + strings.Join(items, ",") + "]}"
 }
 
-func TestUIDsAreThoseOfReleasedVersions(t *testing.T) {
+func TestUIDsMatchReleasedVersions(t *testing.T) {
 	scalars := strings.Replace(web, "{app: web}", `&l {1: a, 1.5: b, yes: c, d: 2001-01-01}, annotations: {<<: *l, e: "<é>"}`, 1) +
 		"  hostNetwork: on\n  activeDeadlineSeconds: 9007199254740993\n  priority: 0x10\n"
 	for _, d := range []document{
@@ -72,7 +72,7 @@ func TestUIDsAreThoseOfReleasedVersions(t *testing.T) {
 	}
 }
 
-func TestEveryDocumentOfAManifestCounts(t *testing.T) {
+func TestEveryManifestDocumentIsLoaded(t *testing.T) {
 	for name, tc := range map[string]struct {
 		text, wantErr string
 		want          []string
@@ -198,7 +198,7 @@ func TestManifestPathMayBeAFile(t *testing.T) {
 	expectEvents(t, f, "removed web-n")
 }
 
-func TestCredentialsOfTheManifestURLAreSentButNeverShown(t *testing.T) {
+func TestManifestURLCredentialsAreSentButRedacted(t *testing.T) {
 	closed := httptest.NewServer(nil)
 	closed.Close()
 	body := func(text string) http.HandlerFunc {

@@ -125,7 +125,7 @@ func TestOriginalWinsIfNoPodExists(t *testing.T) {
 	s.expect("web.yaml", 2)
 }
 
-func TestPodFromABackupKeepsItsUIDUntilTheOriginalIsEdited(t *testing.T) {
+func TestPodFromBackupKeepsUIDUntilOriginalIsEdited(t *testing.T) {
 	s := newSite(t)
 	s.write("web.bak", version(1))
 	s.write("web.yaml", version(2))

@@ -60,7 +60,7 @@ func (d document) pods(node string) (pods []*v1.Pod, err error) {
 	return pods, err
 }
 
-func TestManifestBecomesAPodOfTheNodeWithTheDefaultsOfTheAPIServer(t *testing.T) {
+func TestManifestBecomesNodePodWithAPIDefaults(t *testing.T) {
 	pods, err := doc(web).pods("Edge-1")
 	if err != nil || len(pods) != 1 {
 		t.Fatalf("pods = %v, %v", pods, err)
@@ -102,7 +102,7 @@ func TestPullPolicyFollowsTheTag(t *testing.T) {
 	}
 }
 
-func TestUIDChangesWithContentNodeAndOriginButNotWithForm(t *testing.T) {
+func TestUIDDependsOnContentNodeAndSourceButNotFormat(t *testing.T) {
 	uid := func(d document, node string) types.UID {
 		pods, err := d.pods(node)
 		if err != nil {
@@ -186,7 +186,7 @@ func polled(f *feed) (out []string) {
 	return out
 }
 
-func TestDirectoryIsFollowed(t *testing.T) {
+func TestDirectoryIsWatched(t *testing.T) {
 	dir := t.TempDir()
 	f, complaints := newFeed(t, dir)
 	path := filepath.Join(dir, "web.yaml")
@@ -231,14 +231,14 @@ func TestDirectoryIsFollowed(t *testing.T) {
 	expect("removed", "removed web-n")
 }
 
-func TestDirectoryThatNeverWasIsEmpty(t *testing.T) {
+func TestMissingDirectoryIsEmpty(t *testing.T) {
 	f, complaints := newFeed(t, filepath.Join(t.TempDir(), "none"))
 	if got := polled(f); !slices.Equal(got, []string{"synced"}) || len(*complaints) != 1 {
 		t.Errorf("events %v with complaints %q, want synced and one complaint", got, *complaints)
 	}
 }
 
-func TestDirectoryChangeIsSeenAtOnce(t *testing.T) {
+func TestDirectoryChangeIsDetectedImmediately(t *testing.T) {
 	dir := t.TempDir()
 	f, _ := newFeed(t, dir)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -377,7 +377,7 @@ func (w *world) expect(what string, got []string, want ...string) {
 	}
 }
 
-func TestStaticPodRunsWithoutTheAPIAndTheGateWaitsForEverySource(t *testing.T) {
+func TestStaticPodRunsWithoutAPIAndGateAwaitsAllSources(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.expect("before the API", w.events(), "added web-n")
 		w.api.events <- lifecycle.PodEvent{Type: lifecycle.SourceSynced}
@@ -385,7 +385,7 @@ func TestStaticPodRunsWithoutTheAPIAndTheGateWaitsForEverySource(t *testing.T) {
 	})
 }
 
-func TestMirrorPodIsMadeAndMadeAgain(t *testing.T) {
+func TestMirrorPodIsCreatedAndRecreated(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
 		m := w.mirror()
@@ -411,7 +411,7 @@ func TestMirrorPodIsMadeAndMadeAgain(t *testing.T) {
 	})
 }
 
-func TestMirrorPodThatIsRefusedIsAskedForEverMoreRarely(t *testing.T) {
+func TestRejectedMirrorPodIsRetriedWithBackoff(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var asked, refusing atomic.Int32
 		refusing.Store(1)
@@ -471,7 +471,7 @@ func TestMirrorPodStaysUntilTheStaticPodHasStopped(t *testing.T) {
 	})
 }
 
-func TestMirrorPodGoesSoonIfNobodyTellsHowItsStaticPodEnded(t *testing.T) {
+func TestMirrorPodIsDeletedSoonWithoutFinalStatus(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
 		w.show(lifecycle.PodAdded, w.mirror())
@@ -486,7 +486,7 @@ func TestMirrorPodGoesSoonIfNobodyTellsHowItsStaticPodEnded(t *testing.T) {
 	})
 }
 
-func TestStaticPodThatComesBackGetsANewMirrorPodInPlaceOfTheOneThatShowsItsEnd(t *testing.T) {
+func TestReaddedStaticPodReplacesTerminalMirrorPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.runs.Store(true)
 		w.events()
@@ -534,7 +534,7 @@ func TestStaticPodThatComesBackGetsANewMirrorPodInPlaceOfTheOneThatShowsItsEnd(t
 	})
 }
 
-func TestMirrorPodThatShowsAnEndOfBeforeThisProcessGivesWayToOneOfAPodThatRuns(t *testing.T) {
+func TestStaleTerminalMirrorPodIsReplacedForRunningPod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
 		m := w.mirror()
@@ -554,7 +554,7 @@ func TestMirrorPodThatShowsAnEndOfBeforeThisProcessGivesWayToOneOfAPodThatRuns(t
 	})
 }
 
-func TestMirrorPodOfAStaticPodThatEndedByItselfStays(t *testing.T) {
+func TestMirrorPodOfCompletedStaticPodIsKept(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.runs.Store(true) // nothing is known yet after a restart of the process
 		w.events()
@@ -571,7 +571,7 @@ func TestMirrorPodOfAStaticPodThatEndedByItselfStays(t *testing.T) {
 	})
 }
 
-func TestForeignMirrorPodIsDeletedAndAPodOfTheAPICannotClaimToBeStatic(t *testing.T) {
+func TestForeignMirrorPodIsDeletedAndAPIPodIsNeverStatic(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
 		left := &v1.Pod{ObjectMeta: metav1.ObjectMeta{

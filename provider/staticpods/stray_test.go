@@ -11,7 +11,7 @@ import (
 )
 
 // The pod web-n came from site.yaml, which is gone unless it is the invalid file.
-func TestOnlyAFileThatMayDefineAPodKeepsItAfterARestart(t *testing.T) {
+func TestOnlyPossibleManifestKeepsPodAfterRestart(t *testing.T) {
 	pods, err := document{kind: "file", origin: "/manifests/site.yaml", data: []byte(web)}.pods("n")
 	if err != nil {
 		t.Fatal(err)

@@ -36,7 +36,7 @@ func testPod() *v1.Pod {
 	}
 }
 
-func TestPatchChangesOnlyWhatItNames(t *testing.T) {
+func TestPatchChangesOnlyListedFields(t *testing.T) {
 	client := fake.NewClientset(testPod())
 	got, err := New(client, "n1").PatchPodStatus(t.Context(), name, "u1", "",
 		[]byte(`{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}`))
@@ -82,7 +82,7 @@ func serve(t *testing.T, code int, body string) (*Sink, *[]request) {
 	return New(client, "n1"), &seen
 }
 
-func TestPatchOnTheWireNamesTheUID(t *testing.T) {
+func TestPatchRequestIncludesUID(t *testing.T) {
 	sink, seen := serve(t, http.StatusOK, `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","uid":"u1","resourceVersion":"7"}}`)
 	pod, err := sink.PatchPodStatus(t.Context(), name, "u1", "", []byte(`{"phase":"Running"}`))
 	if err != nil {
@@ -100,7 +100,7 @@ func TestPatchOnTheWireNamesTheUID(t *testing.T) {
 	}
 }
 
-func TestPatchOnTheWireNamesTheVersionItWasMadeFrom(t *testing.T) {
+func TestPatchRequestIncludesResourceVersion(t *testing.T) {
 	sink, seen := serve(t, http.StatusOK, `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","uid":"u1","resourceVersion":"7"}}`)
 	if _, err := sink.PatchPodStatus(t.Context(), name, "u1", "6", []byte(`{"phase":"Running"}`)); err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func TestPatchOnTheWireNamesTheVersionItWasMadeFrom(t *testing.T) {
 	}
 }
 
-func TestDeleteOnTheWireHasNoGraceAndNamesTheUID(t *testing.T) {
+func TestDeleteRequestHasZeroGraceAndUIDPrecondition(t *testing.T) {
 	sink, seen := serve(t, http.StatusOK, `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","uid":"u1"}}`)
 	if err := sink.DeletePod(t.Context(), name, "u1"); err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func TestConflictOfTheAPIServerIsAConflict(t *testing.T) {
 	}
 }
 
-func TestMalformedPatchIsRefused(t *testing.T) {
+func TestMalformedPatchIsRejected(t *testing.T) {
 	sink, seen := serve(t, http.StatusOK, `{}`)
 	if _, err := sink.PatchPodStatus(t.Context(), name, "u1", "", []byte(`{"phase"`)); err == nil || len(*seen) > 0 {
 		t.Errorf("PatchPodStatus() = %v after %d requests, want an error and no request", err, len(*seen))
@@ -177,7 +177,7 @@ func TestGetReturnsThePod(t *testing.T) {
 	}
 }
 
-func TestGetOfAHiddenPodAsksInTheWayThatProvesAbsence(t *testing.T) {
+func TestGetOfForbiddenPodConfirmsAbsence(t *testing.T) {
 	// This is what the Node authorizer answers for a pod that is gone.
 	refusal := apierrors.NewForbidden(pods, "web", errors.New("no relationship found between node 'n1' and this object"))
 	bound := testPod()

@@ -39,7 +39,7 @@ func users(ring *Keyring, image string) string {
 	return strings.Join(out, " ")
 }
 
-func TestLookupComparesAsTheKubelet(t *testing.T) {
+func TestLookupMatchesLikeKubelet(t *testing.T) {
 	for _, tc := range []struct{ registry, image, want string }{
 		{"registry.example.com", "registry.example.com/a/b", "yes"},
 		{"https://registry.example.com", "registry.example.com/a", "yes"},
@@ -74,7 +74,7 @@ func TestLookupComparesAsTheKubelet(t *testing.T) {
 	}
 }
 
-func TestSeveralCredentialsAreTriedFromTheMostExactOneInTheOrderOfTheSecrets(t *testing.T) {
+func TestCredentialsAreOrderedBySpecificityThenSecret(t *testing.T) {
 	ring, unreadable := New([]*v1.Secret{
 		configJSON("old", `{"auths":{"r.example.com":{"username":"old"},"r.example.com/team":{"username":"team"}}}`),
 		dockercfg("older", `{"r.example.com":{"username":"older"},"https://r.example.com/v1/":{"username":"again"}}`),
@@ -95,7 +95,7 @@ func TestSeveralCredentialsAreTriedFromTheMostExactOneInTheOrderOfTheSecrets(t *
 	}
 }
 
-func TestEntriesOfADockerConfiguration(t *testing.T) {
+func TestDockerConfigEntries(t *testing.T) {
 	padded := base64.StdEncoding.EncodeToString([]byte("user:pa:ss"))
 	for _, tc := range []struct {
 		desc, entry        string
@@ -121,7 +121,7 @@ func TestEntriesOfADockerConfiguration(t *testing.T) {
 	}
 }
 
-func TestSecretsThatHoldNoConfiguration(t *testing.T) {
+func TestSecretsWithoutDockerConfig(t *testing.T) {
 	opaque := configJSON("opaque", `{"auths":{"r.example.com":{"username":"u"}}}`)
 	opaque.Type = v1.SecretTypeOpaque
 	ring, unreadable := New([]*v1.Secret{
@@ -150,7 +150,7 @@ func TestCredentialNeverPrintsItsPassword(t *testing.T) {
 	}
 }
 
-func TestHashIsOfWhatTheRegistryIsTold(t *testing.T) {
+func TestHashCoversOnlyRegistryCredentials(t *testing.T) {
 	a := Credential{Username: "u", Password: "p", Source: Source{Name: "a"}}
 	b := Credential{Username: "u", Password: "p", Source: Source{Name: "b"}}
 	if a.Hash() != b.Hash() {
