@@ -25,9 +25,9 @@ type Disk struct {
 	ImageHigh, ImageLow int
 }
 
-// TendDisk starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
+// StartDiskMaintenance starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
 // "pods", it also maintains the symlinks for log collectors: /var/log/containers for /var/log/pods. Call it at most once.
-func (h *Host) TendDisk() {
+func (h *Host) StartDiskMaintenance() {
 	o := h.opts
 	owned := func(uid types.UID) bool { return validate.UID(uid) == nil && h.dirs.Exists(uid) }
 	logs := podlogs.New(podlogs.Options{
@@ -65,12 +65,12 @@ func (h *Host) linksDir() string {
 	return filepath.Join(filepath.Dir(h.opts.PodLogsDir), "containers")
 }
 
-// RemoveLogLinks removes the symlinks to the logs of removed pods. It is for a Host that does not run TendDisk, which does this itself.
+// RemoveLogLinks removes the symlinks to the logs of removed pods. It is for a Host that does not run StartDiskMaintenance, which does this itself.
 func (h *Host) RemoveLogLinks() error {
 	return podlogs.New(podlogs.Options{Dir: h.opts.PodLogsDir, LinksDir: h.linksDir()}).RemoveDangling()
 }
 
-// stopDiskMaintenance stops the goroutines of TendDisk. It waits only until ctx is done, so a hung disk cannot block shutdown.
+// stopDiskMaintenance stops the goroutines of StartDiskMaintenance. It waits only until ctx is done, so a hung disk cannot block shutdown.
 func (h *Host) stopDiskMaintenance(ctx context.Context) {
 	if h.stopMaintenance == nil {
 		return

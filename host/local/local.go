@@ -84,7 +84,7 @@ type Options struct {
 	SharedRoot *rootmount.Mount
 	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
 	MapKubeletDir bool
-	// Disk configures TendDisk.
+	// Disk configures StartDiskMaintenance.
 	Disk    Disk
 	Runtime Runtime
 	// Commands runs exec hooks. If nil, Runtime runs them, and they are killed when this process exits.
@@ -125,9 +125,9 @@ type Host struct {
 	images    *imagerecords.Store
 	streaming *streaming.Dialer
 
-	maintenance     sync.WaitGroup // the goroutines of TendDisk
+	maintenance     sync.WaitGroup // the goroutines of StartDiskMaintenance
 	stopMaintenance context.CancelFunc
-	imageGC         *imagegc.Collector // nil unless TendDisk started it
+	imageGC         *imagegc.Collector // nil unless StartDiskMaintenance started it
 }
 
 var _ host.Host = (*Host)(nil)

@@ -18,7 +18,7 @@ import (
 const linkTimeout = 2 * time.Second
 
 // LinkLogs wraps a CRI connection so that StartContainer creates the symlink for log collectors before it returns. A short-lived
-// container could otherwise be gone before the next periodic check of TendDisk.
+// container could otherwise be gone before the next periodic check of StartDiskMaintenance.
 func (h *Host) LinkLogs(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
 	if h.linksDir() == "" {
 		return conn

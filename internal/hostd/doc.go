@@ -4,7 +4,7 @@
 // Package hostd assembles the components that run next to containerd. "tombolo host", with or without --stdio, serves a Stack
 // over gRPC, and "tombolo node --host unix://" calls one in-process.
 //
-// Add a host-side component in Stack.start and its shutdown in Stack.Close, so that every link type gets it. Checks that protect
+// Add the host side of a feature as one entry of builtins, in components.go, so that every link type gets it. Checks that protect
 // the host from a remote node, such as the host policy and fencing, belong in Stack.NewServer.
 //
 // The package must not read flags or know how a node connects.

@@ -6,14 +6,11 @@ package hostd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
@@ -22,15 +19,10 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
-	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
-	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/link"
 )
-
-const lockPollPeriod = 200 * time.Millisecond
 
 // Options configure a Stack. Socket, RootDir, PodLogsDir, Clock, Logger and LinkLogger are required.
 type Options struct {
@@ -74,17 +66,15 @@ type Stack struct {
 	// Link reports the state of the connection to containerd.
 	Link *link.Link
 
-	options Options
-	conn    *grpc.ClientConn
-	holder  *connholder.Holder
-	machine *local.Host
-	network *networkhost.Agent
-	// credentials is nil if start failed to load it.
-	credentials *imagecredshost.Providers
-	// inhibitor is nil with Options.Inspect.
-	inhibitor *shutdownhost.Inhibitor
-	// plugins has no Mount with Options.NoPlugins, and no Host with that or Options.Inspect.
-	plugins pluginshost.Service
+	// The environment that the components share.
+	options   Options
+	conn      *grpc.ClientConn
+	runtime   *cri.Client
+	holder    *connholder.Holder
+	rootMount *rootmount.Mount // nil with Options.NoPlugins
+	machine   *local.Host      // nil with Options.Inspect
+
+	components []component
 	// closeExtensions is set by Extensions.
 	closeExtensions func()
 }
@@ -106,74 +96,39 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 	}
 	holder := connholder.New(connholder.Options{Socket: o.Socket, Program: o.Program, Observer: o.CRIObserver, Clock: o.Clock, Logger: o.Logger})
 	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder}
+	s.runtime = cri.NewClient(conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
+	if !o.NoPlugins {
+		s.rootMount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}
+	}
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
 	return s, nil
 }
 
-// start creates the components that use the connection to containerd.
-func (s *Stack) start(ctx context.Context) (err error) {
-	o := s.options
-	runtime := cri.NewClient(s.conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
-	s.network = networkhost.New(networkhost.Options{
-		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: runtime,
-		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer,
-	})
-	if s.credentials, err = imagecredshost.Load(ctx, o.ImageCredentials, o.Clock, o.Logger); err != nil {
-		return err
+// start opens the built-in components and, unless the stack is read-only, applies their CRI interceptors.
+func (s *Stack) start(ctx context.Context) error {
+	for _, builtin := range builtins {
+		if s.options.Inspect && !builtin.inspect {
+			continue
+		}
+		c, err := builtin.open(ctx, s)
+		if err != nil {
+			return err
+		}
+		s.components = append(s.components, c)
 	}
-	options := local.Options{
-		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
-		Runtime: runtime, Commands: s.holder,
+	if s.options.Inspect {
+		return nil
 	}
-	if !o.NoPlugins {
-		s.plugins.Mount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}
-		options.SharedRoot, options.MapKubeletDir = s.plugins.Mount, true
-	}
-	if o.Inspect {
-		s.Facts, err = local.NewReader(options)
-		return err
-	}
-	if s.machine, err = openHost(ctx, options, o.LockTimeout); err != nil {
-		return err
-	}
-	if o.CheckSocketAccess {
-		if err := unix.Access(o.Socket, unix.W_OK); errors.Is(err, unix.EACCES) {
-			return fmt.Errorf("--containerd %s: %w", o.Socket, err)
+	s.CRI = s.holder.Conn(s.conn)
+	for _, c := range s.components {
+		if c.interceptCRI != nil {
+			s.CRI = c.interceptCRI(s.CRI)
 		}
 	}
-	if err := s.openPlugins(); err != nil {
-		return err
-	}
-	s.Host, s.Facts, s.CRI = s.machine, s.machine, s.machine.ObserveStreaming(s.machine.LinkLogs(s.credentials.Conn(s.holder.Conn(s.conn))))
-	s.inhibitor = shutdownhost.New(shutdownhost.Options{Connect: shutdownhost.ConnectSystemBus, Clock: o.Clock, Logger: o.Logger})
-	s.machine.TendDisk()
+	s.machine.StartDiskMaintenance()
 	return nil
-}
-
-// openHost calls local.New and retries for up to timeout while another process holds the root directory.
-func openHost(ctx context.Context, o local.Options, timeout time.Duration) (*local.Host, error) {
-	if timeout > 0 {
-		defer announceWaiting(o.RootDir)()
-	}
-	start := o.Clock.Now()
-	for first := true; ; first = false {
-		machine, err := local.New(o)
-		if !errdefs.IsFailedPrecondition(err) || o.Clock.Since(start) >= timeout {
-			return machine, err
-		}
-		if first {
-			o.Logger.Info("Waiting for the previous host process to exit", "error", err)
-		}
-		timer := o.Clock.NewTimer(lockPollPeriod)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
-			return nil, ctx.Err()
-		}
-	}
 }
 
 // Close shuts the stack down; pods keep running. Lifecycle hooks get until ctx is done to finish. They need the connection holder
@@ -182,18 +137,12 @@ func (s *Stack) Close(ctx context.Context) (err error) {
 	if s.closeExtensions != nil {
 		s.closeExtensions()
 	}
-	if s.credentials != nil {
-		s.credentials.Close()
-	}
-	if s.plugins.Host != nil {
-		err = s.plugins.Host.Close()
-	}
-	s.network.Close() // before the root directory is unlocked, so that the next process finds the router's sockets free
-	if s.machine != nil {
-		err = errors.Join(err, s.machine.Close(ctx))
-	}
-	if s.inhibitor != nil {
-		s.inhibitor.Close()
+	for phase := closeFirst; phase <= closeAfterUnlock; phase++ {
+		for _, c := range s.components {
+			if c.close != nil && c.closePhase == phase {
+				err = errors.Join(err, c.close(ctx))
+			}
+		}
 	}
 	s.holder.Close()
 	s.Link.Close()

@@ -8,15 +8,26 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/tombolo-dev/tombolo/host/policy"
 	evictionpb "github.com/tombolo-dev/tombolo/internal/feature/eviction/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
+// Images removes unused images. If all is set, it ignores the host's thresholds. local.Host implements it.
+type Images interface {
+	ReclaimImages(ctx context.Context, all bool) error
+}
+
 // Service serves ImageReclaimService.
 type Service struct {
 	evictionpb.UnimplementedImageReclaimServiceServer
-	// Reclaim removes the unused images that the host's owner allows it to.
-	Reclaim func(ctx context.Context) error
+	images Images
+	all    bool
+}
+
+// NewService returns the service. If the host has a policy, a node cannot make it remove images that its own thresholds would keep.
+func NewService(images Images, p *policy.Policy) *Service {
+	return &Service{images: images, all: p == nil}
 }
 
 // Register adds the service to a gRPC server.
@@ -26,5 +37,5 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 
 // ReclaimImages implements ImageReclaimServiceServer.
 func (s *Service) ReclaimImages(ctx context.Context, _ *evictionpb.ReclaimImagesRequest) (*evictionpb.ReclaimImagesResponse, error) {
-	return &evictionpb.ReclaimImagesResponse{}, grpcutil.ToStatus(s.Reclaim(ctx))
+	return &evictionpb.ReclaimImagesResponse{}, grpcutil.ToStatus(s.images.ReclaimImages(ctx, s.all))
 }

@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	hostpolicy "github.com/tombolo-dev/tombolo/host/policy"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
@@ -42,6 +43,17 @@ type Policy struct {
 var Unrestricted = Policy{
 	InstallCNI: true, Inbound: true, HostRoutes: true, CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
 	HostInbound: true, NodePort: func(uint16) bool { return true },
+}
+
+// PolicyFrom returns the network's part of a host policy, or Unrestricted if p is nil.
+func PolicyFrom(p *hostpolicy.Policy) Policy {
+	if p == nil {
+		return Unrestricted
+	}
+	return Policy{
+		InstallCNI: p.AllowsCNIInstall(), CapturedCIDRs: p.CapturedCIDRs(), Inbound: p.AllowsInbound(),
+		HostRoutes: p.AllowsHostRoutes(), HostInbound: p.AllowsHostInbound(), NodePort: p.AllowsNodePort,
+	}
 }
 
 // Options configure an Agent. Only Program and Registerer are optional.

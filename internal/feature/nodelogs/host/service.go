@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 
+	"github.com/tombolo-dev/tombolo/host/policy"
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
@@ -38,6 +39,11 @@ type Service struct {
 	Dir string
 	// Allowed is the decision of the host policy.
 	Allowed bool
+}
+
+// NewService returns the service for Dir. p is nil if the host has no policy.
+func NewService(p *policy.Policy) *Service {
+	return &Service{Dir: Dir, Allowed: p == nil || p.AllowsNodeLogs()}
 }
 
 // Register adds the service to a server.

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
+	hostpolicy "github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
@@ -33,6 +34,14 @@ const (
 type Policy interface {
 	// Plugin returns PermissionDenied unless a plugin of this type may register under the name.
 	Plugin(pluginType, name string) error
+}
+
+// PolicyFrom returns p as a Policy, which is nil if p is.
+func PolicyFrom(p *hostpolicy.Policy) Policy {
+	if p == nil {
+		return nil
+	}
+	return p
 }
 
 // Options configure a Host. All fields except BootID and KubeletDir are required.

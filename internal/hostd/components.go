@@ -1,0 +1,155 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+	"google.golang.org/grpc"
+
+	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/host/remote"
+	evictionhost "github.com/tombolo-dev/tombolo/internal/feature/eviction/host"
+	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
+	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
+	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
+)
+
+// builtins lists the components of a Stack in the order in which they open. Those after openMachine may use Stack.machine.
+var builtins = []struct {
+	open func(context.Context, *Stack) (component, error)
+	// inspect marks a component that also opens with Options.Inspect. Stack.machine is nil in that case.
+	inspect bool
+}{
+	{open: openNetwork, inspect: true},
+	{open: openImageCredentials, inspect: true},
+	{open: openMachine, inspect: true},
+	{open: checkSocketAccess},
+	{open: openPlugins, inspect: true},
+	{open: openResolvConf, inspect: true},
+	{open: openEviction},
+	{open: openStats},
+	{open: openNodeLogs},
+	{open: openShutdown},
+}
+
+// component is the open host side of a feature. All fields are optional.
+type component struct {
+	// service returns the component's gRPC service under the host policy, which is nil if the host has none.
+	service func(*policy.Policy) remote.Extensions
+	// interceptCRI wraps the node's CRI connection. A later component sees each call first.
+	interceptCRI func(grpc.ClientConnInterface) grpc.ClientConnInterface
+	close        func(context.Context) error
+	closePhase   closePhase
+}
+
+// closePhase orders the close steps. Within a phase, components close in the order in which they opened.
+type closePhase int
+
+const (
+	closeFirst closePhase = iota
+	closeBeforeUnlock
+	closeUnlock // releases the root directory
+	closeAfterUnlock
+)
+
+// infallible adapts a Close method that returns no error.
+func infallible(stop func()) func(context.Context) error {
+	return func(context.Context) error {
+		stop()
+		return nil
+	}
+}
+
+func openNetwork(_ context.Context, s *Stack) (component, error) {
+	o := s.options
+	agent := networkhost.New(networkhost.Options{
+		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: s.runtime,
+		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer,
+	})
+	return component{
+		service:    func(p *policy.Policy) remote.Extensions { return agent.Service(networkhost.PolicyFrom(p)) },
+		close:      infallible(agent.Close),
+		closePhase: closeBeforeUnlock, // the next process must find the router's sockets free
+	}, nil
+}
+
+func openImageCredentials(ctx context.Context, s *Stack) (component, error) {
+	providers, err := imagecredshost.Load(ctx, s.options.ImageCredentials, s.options.Clock, s.options.Logger)
+	if err != nil {
+		return component{}, err
+	}
+	return component{
+		service:      func(*policy.Policy) remote.Extensions { return providers },
+		interceptCRI: providers.Conn,
+		close:        infallible(providers.Close),
+	}, nil
+}
+
+func checkSocketAccess(_ context.Context, s *Stack) (component, error) {
+	if o := s.options; o.CheckSocketAccess {
+		if err := unix.Access(o.Socket, unix.W_OK); errors.Is(err, unix.EACCES) {
+			return component{}, fmt.Errorf("--containerd %s: %w", o.Socket, err)
+		}
+	}
+	return component{}, nil
+}
+
+func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
+	o, service := s.options, pluginshost.Service{Mount: s.rootMount}
+	if o.NoPlugins {
+		return component{}, nil
+	}
+	if o.Inspect {
+		return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
+	}
+	if shared, err := s.rootMount.Shared(); !shared {
+		o.Logger.Warn("The root directory is not on a shared mount, so pods with Bidirectional mount propagation, such as CSI drivers, cannot start",
+			"root", o.RootDir, "error", err)
+	}
+	service.Host, err = pluginshost.Open(pluginshost.Options{
+		RootDir: o.RootDir, KubeletDir: plugins.KubeletDir, Volumes: s.machine.PodVolumes(),
+		Clock: o.Clock, Logger: o.Logger.With("part", "plugins"),
+	})
+	return component{
+		service: func(p *policy.Policy) remote.Extensions {
+			service.Host.Start(pluginshost.PolicyFrom(p)) // plugins cannot register until the policy is known
+			return service
+		},
+		close: func(context.Context) error { return service.Host.Close() },
+	}, err
+}
+
+func openResolvConf(context.Context, *Stack) (component, error) {
+	return component{service: func(*policy.Policy) remote.Extensions { return &resolvconfhost.Service{} }}, nil
+}
+
+func openEviction(_ context.Context, s *Stack) (component, error) {
+	return component{service: func(p *policy.Policy) remote.Extensions { return evictionhost.NewService(s.machine, p) }}, nil
+}
+
+func openStats(_ context.Context, s *Stack) (component, error) {
+	return component{service: func(*policy.Policy) remote.Extensions { return s.machine.StatsService(s.runtime) }}, nil
+}
+
+func openNodeLogs(context.Context, *Stack) (component, error) {
+	return component{service: func(p *policy.Policy) remote.Extensions { return nodelogshost.NewService(p) }}, nil
+}
+
+func openShutdown(_ context.Context, s *Stack) (component, error) {
+	inhibitor := shutdownhost.New(shutdownhost.Options{Connect: shutdownhost.ConnectSystemBus, Clock: s.options.Clock, Logger: s.options.Logger})
+	return component{
+		service:    func(*policy.Policy) remote.Extensions { return inhibitor },
+		close:      infallible(inhibitor.Close),
+		closePhase: closeAfterUnlock, // the machine's shutdown stays delayed while hooks finish
+	}, nil
+}

@@ -1,0 +1,65 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hostd
+
+import (
+	"context"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+
+	"github.com/tombolo-dev/tombolo/host/local"
+)
+
+const lockPollPeriod = 200 * time.Millisecond
+
+// openMachine locks the root directory and sets Stack.machine, Host and Facts. With Options.Inspect, it sets only Facts.
+func openMachine(ctx context.Context, s *Stack) (_ component, err error) {
+	o := s.options
+	options := local.Options{
+		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
+		Runtime: s.runtime, Commands: s.holder, SharedRoot: s.rootMount, MapKubeletDir: !o.NoPlugins,
+	}
+	if o.Inspect {
+		s.Facts, err = local.NewReader(options)
+		return component{}, err
+	}
+	machine, err := openHost(ctx, options, o.LockTimeout)
+	if err != nil {
+		return component{}, err
+	}
+	s.machine, s.Host, s.Facts = machine, machine, machine
+	return component{
+		interceptCRI: func(next grpc.ClientConnInterface) grpc.ClientConnInterface {
+			return machine.ObserveStreaming(machine.LinkLogs(next))
+		},
+		close:      machine.Close,
+		closePhase: closeUnlock,
+	}, nil
+}
+
+// openHost calls local.New and retries for up to timeout while another process holds the root directory.
+func openHost(ctx context.Context, o local.Options, timeout time.Duration) (*local.Host, error) {
+	if timeout > 0 {
+		defer announceWaiting(o.RootDir)()
+	}
+	start := o.Clock.Now()
+	for first := true; ; first = false {
+		machine, err := local.New(o)
+		if !errdefs.IsFailedPrecondition(err) || o.Clock.Since(start) >= timeout {
+			return machine, err
+		}
+		if first {
+			o.Logger.Info("Waiting for the previous host process to exit", "error", err)
+		}
+		timer := o.Clock.NewTimer(lockPollPeriod)
+		select {
+		case <-timer.C():
+		case <-ctx.Done():
+			timer.Stop()
+			return nil, ctx.Err()
+		}
+	}
+}
