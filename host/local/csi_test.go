@@ -18,12 +18,13 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 func TestRemovePodFailsWhileACSIVolumeMayBePublished(t *testing.T) {
 	for _, block := range []bool{false, true} {
 		h, _ := newTestHost(t)
-		data := filepath.Join(h.dirs.Abs(plugins.PublishedPath(testUID, "pv", block)), "data") // nothing is mounted
+		data := filepath.Join(h.dirs.Abs(csipath.PublishedPath(testUID, "pv", block)), "data") // nothing is mounted
 		put(t, data, "precious")
 		scratch := h.dirs.Abs(poddir.VolumePath(testUID, host.EmptyDirVolume, "scratch"))
 		put(t, filepath.Join(scratch, "large"), "")
@@ -36,7 +37,7 @@ func TestRemovePodFailsWhileACSIVolumeMayBePublished(t *testing.T) {
 		if _, err := os.Stat(scratch); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("block %t: the emptyDir volume was not removed: %v", block, err)
 		}
-		err := os.RemoveAll(filepath.Join(h.dirs.Abs(plugins.PublishedDir(testUID, block)), "pv"))
+		err := os.RemoveAll(filepath.Join(h.dirs.Abs(csipath.PublishedDir(testUID, block)), "pv"))
 		if err := errors.Join(err, h.RemovePod(t.Context(), testUID, true)); err != nil || h.dirs.Exists(testUID) {
 			t.Errorf("block %t, after unpublishing: %v", block, err)
 		}
@@ -46,7 +47,7 @@ func TestRemovePodFailsWhileACSIVolumeMayBePublished(t *testing.T) {
 func TestCSIVolumeGetsFSGroupAndIsVacatedAfterThePodStops(t *testing.T) {
 	h := newMountingHost(t)
 	runtime, volumes := h.opts.Runtime.(*fakeRuntime), h.PodVolumes()
-	mount := h.dirs.Abs(plugins.PublishedPath(testUID, "pv.1", false))
+	mount := h.dirs.Abs(csipath.PublishedPath(testUID, "pv.1", false))
 	put(t, filepath.Join(mount, "hidden"), "")
 	t.Cleanup(func() { _ = os.RemoveAll(filepath.Dir(mount)) })
 	mountUntilEnd(t, mount, 0)
@@ -54,7 +55,7 @@ func TestCSIVolumeGetsFSGroupAndIsVacatedAfterThePodStops(t *testing.T) {
 	if err := volumes.SetGroup(t.Context(), testUID, "pv.1", 42, false); err != nil {
 		t.Fatal(err)
 	}
-	part := host.SubPath{Volume: "data", Kind: plugins.CSIVolume, HostPath: "/anywhere/" + plugins.PublishedPath(testUID, "pv.1", false), Path: "part", Container: "main"}
+	part := host.SubPath{Volume: "data", Kind: csipath.VolumeKind, HostPath: "/anywhere/" + csipath.PublishedPath(testUID, "pv.1", false), Path: "part", Container: "main"}
 	at, err := h.EnsureSubPath(t.Context(), testUID, part)
 	if err != nil {
 		t.Fatal(err)
@@ -84,9 +85,9 @@ func TestCSIVolumeGetsFSGroupAndIsVacatedAfterThePodStops(t *testing.T) {
 
 func TestOnlyAPodsOwnCSIVolumeIsPinned(t *testing.T) {
 	h, _ := newTestHost(t)
-	own := h.dirs.Abs(plugins.PublishedPath(testUID, "pv", false))
+	own := h.dirs.Abs(csipath.PublishedPath(testUID, "pv", false))
 	for path, allowed := range map[string]bool{
-		own: true, filepath.Dir(own): false, own + "/dir": false, h.dirs.Abs(plugins.PublishedPath("other", "pv", false)): false,
+		own: true, filepath.Dir(own): false, own + "/dir": false, h.dirs.Abs(csipath.PublishedPath("other", "pv", false)): false,
 	} {
 		if _, err := h.PinPath(t.Context(), testUID, host.PinnedPath{Path: path, Container: "main"}); allowed && err != nil || !allowed && !errdefs.IsPermissionDenied(err) {
 			t.Errorf("%s: %v", path, err)

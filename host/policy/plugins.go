@@ -15,6 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // cdiAnnotationPrefix marks annotations that make the runtime inject CDI devices into a container.
@@ -69,8 +70,8 @@ func (p *Policy) pluginPath(ctx context.Context, target string) (keys string, al
 
 // publishedDevice reports whether path is the symlink that the host created for a CSI block volume of the pod.
 func (p *Policy) publishedDevice(uid, path string) bool {
-	name, ok := plugins.PublishedName(types.UID(uid), path, true)
-	return ok && len(p.allow.Plugins.CSI) > 0 && path == filepath.Join(p.dirs.Kubelet, plugins.PublishedPath(types.UID(uid), name, true)) && exists(path)
+	name, ok := csipath.PublishedName(types.UID(uid), path, true)
+	return ok && len(p.allow.Plugins.CSI) > 0 && path == filepath.Join(p.dirs.Kubelet, csipath.PublishedPath(types.UID(uid), name, true)) && exists(path)
 }
 
 // cdiDevices checks the CDI devices that a container requests by field or by annotation. Their names have the form KIND=DEVICE.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 func TestPluginsAreAllowedByTypeAndName(t *testing.T) {
@@ -79,7 +80,7 @@ func TestInvalidPluginNamesAreReported(t *testing.T) {
 
 func TestPublishedBlockDeviceIsAllowedOnlyForItsOwnPod(t *testing.T) {
 	m := newMachine(t)
-	link := filepath.Join(m.root, plugins.PublishedPath("own", "pv", true))
+	link := filepath.Join(m.root, csipath.PublishedPath("own", "pv", true))
 	requireAllowed(t, os.MkdirAll(filepath.Dir(link), 0o750))
 	requireAllowed(t, os.Symlink(m.secret, link))
 	check := func(allow, uid, path string) error {
@@ -94,7 +95,7 @@ func TestPublishedBlockDeviceIsAllowedOnlyForItsOwnPod(t *testing.T) {
 	requireRefused(t, check(withCSI, "other", link), "allow.devices")
 	requireRefused(t, check("plugins: {dra: [a]}", "own", link), "allow.devices")
 	requireRefused(t, check(withCSI, "own", link+"-missing"), "allow.devices")
-	requireRefused(t, check(withCSI, "own", filepath.Join(m.shared, plugins.PublishedPath("own", "pv", true))), "allow.devices")
+	requireRefused(t, check(withCSI, "own", filepath.Join(m.shared, csipath.PublishedPath("own", "pv", true))), "allow.devices")
 }
 
 func TestPodsRootDirectoryIsNotAManagedMount(t *testing.T) {

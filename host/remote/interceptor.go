@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -57,9 +58,10 @@ func (i *interceptor) unary(ctx context.Context, req any, info *grpc.UnaryServer
 	if err := i.admit(ctx, info.FullMethod); err != nil {
 		return nil, err
 	}
-	if limit := unaryDeadline(info.FullMethod, req); limit > 0 {
+	limit := declaredLimit(info.Server, info.FullMethod, calllimit.Limit{Timeout: unaryDeadline(info.FullMethod, req)})
+	if limit.Timeout > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, limit)
+		ctx, cancel = context.WithTimeout(ctx, limit.Timeout)
 		defer cancel()
 	}
 	resp, err = handle(ctx, req)
@@ -78,12 +80,13 @@ func (i *interceptor) stream(server any, stream grpc.ServerStream, info *grpc.St
 		i.nodeStreams.Add(1)
 		context.AfterFunc(ctx, func() { i.nodeStreams.Add(-1) })
 	}
-	if survivesSilence(info.FullMethod) {
+	limit := declaredLimit(server, info.FullMethod, streamLimit(info.FullMethod))
+	if limit.SurvivesSilence {
 		return handle(server, stream)
 	}
-	if limit := streamDeadline(info.FullMethod); limit > 0 {
+	if limit.Timeout > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, limit)
+		ctx, cancel = context.WithTimeout(ctx, limit.Timeout)
 		defer cancel()
 	}
 	return silenced(ctx, handle(server, boundedStream{ServerStream: stream, ctx: ctx}))

@@ -55,7 +55,8 @@ type Pins interface {
 	PinPath(ctx context.Context, uid types.UID, path host.PinnedPath) (string, error)
 }
 
-// Extensions registers further gRPC services, which share the Server's version gate, fencing and metrics.
+// Extensions registers further gRPC services, which share the Server's version gate, fencing and metrics. Their unary
+// calls time out after cri.DefaultTimeout, and their streams have no deadline.
 type Extensions interface {
 	Register(grpc.ServiceRegistrar)
 }

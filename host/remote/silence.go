@@ -11,9 +11,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/tombolo-dev/tombolo/host/hostpb"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
-	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
@@ -22,22 +19,6 @@ const timeoutHeader = "tombolo-link-timeout"
 
 // errSilent is the status of a call on a silent connection.
 var errSilent = status.Error(codes.Unavailable, liveness.ErrSilent.Error())
-
-// survivesSilence reports whether a call lasts as long as its connection. Such calls carry the data of pods and users, for whom
-// a delay is better than an error. All other calls fail once the connection is silent, because their callers must notice an outage:
-// they stop counting grace periods, and retry.
-func survivesSilence(method string) bool {
-	switch method {
-	case networkpb.NetworkService_StreamTunnel_FullMethodName,
-		networkpb.NetworkService_DatagramTunnel_FullMethodName,
-		hostpb.HostService_Dial_FullMethodName,
-		hostpb.HostService_ReadLog_FullMethodName,
-		nodelogspb.NodeLogsService_Read_FullMethodName:
-		return true
-	default:
-		return false
-	}
-}
 
 // silence tracks whether a connection is silent, and cancels calls when it becomes so.
 type silence struct {

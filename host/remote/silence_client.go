@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
@@ -58,7 +59,7 @@ func (w *clientWatch) unary(ctx context.Context, method string, req, reply any, 
 }
 
 func (w *clientWatch) stream(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-	if survivesSilence(method) {
+	if streamLimit(method).SurvivesSilence || slices.Contains(opts, grpc.CallOption(calllimit.SurviveSilence{})) {
 		return open(ctx, desc, cc, method, opts...)
 	}
 	ctx, release := w.silence.bind(ctx)

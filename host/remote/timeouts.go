@@ -11,11 +11,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
-	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
-	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 )
 
 // Timeouts of HostService calls, applied by both client and server.
@@ -44,8 +41,6 @@ func unaryDeadline(method string, req any) time.Duration {
 		return noDeadline // the duration depends on the amount of data
 	case *batchpb.CallAndInspectRequest:
 		return noDeadline // each call of the batch has its own
-	case *pluginspb.CallPluginRequest:
-		return noDeadline // the call may wait for another one, and each has its own
 	case *hostpb.RunHookRequest:
 		return hookDeadline(r.GetTimeout().AsDuration())
 	case *hostpb.ProbeRequest:
@@ -67,22 +62,27 @@ func unaryDeadline(method string, req any) time.Duration {
 	return cri.DefaultTimeout
 }
 
-// streamDeadline returns the server's timeout for a streaming call. Streamed lists have one; watches, logs, Dial and tunnels do not.
-func streamDeadline(method string) time.Duration {
-	switch method {
-	case runtimeapi.RuntimeService_GetContainerEvents_FullMethodName,
-		hostpb.HostService_ReadLog_FullMethodName,
-		nodelogspb.NodeLogsService_Read_FullMethodName,
-		hostpb.HostService_WatchPods_FullMethodName,
-		hostpb.HostService_Dial_FullMethodName,
-		pluginspb.PluginService_WatchPlugins_FullMethodName,
-		shutdownpb.ShutdownService_Inhibit_FullMethodName,
-		networkpb.NetworkService_StreamTunnel_FullMethodName,
-		networkpb.NetworkService_DatagramTunnel_FullMethodName:
-		return noDeadline
-	default:
-		return cri.DefaultTimeout
+// streamLimit returns the limit of a stream whose service declares none. Only the streamed lists of CRI have a deadline.
+//
+// Logs and Dial survive silence, because they carry the data of pods and users, for whom a delay is better than an error. Other calls
+// fail once the connection is silent, because their callers must notice an outage: they stop counting grace periods, and retry.
+func streamLimit(method string) calllimit.Limit {
+	service, _ := splitMethod(method)
+	isCRI := service == runtimeapi.RuntimeService_ServiceDesc.ServiceName || service == runtimeapi.ImageService_ServiceDesc.ServiceName
+	if isCRI && method != runtimeapi.RuntimeService_GetContainerEvents_FullMethodName {
+		return calllimit.Limit{Timeout: cri.DefaultTimeout}
 	}
+	return calllimit.Limit{SurvivesSilence: method == hostpb.HostService_ReadLog_FullMethodName || method == hostpb.HostService_Dial_FullMethodName}
+}
+
+// declaredLimit returns the limit that a service's implementation declares for a method, or fallback.
+func declaredLimit(service any, method string, fallback calllimit.Limit) calllimit.Limit {
+	if declarer, ok := service.(calllimit.Declarer); ok {
+		if limit, ok := declarer.CallLimits()[method]; ok {
+			return limit
+		}
+	}
+	return fallback
 }
 
 // optionalTimeout returns the timeout for a CRI call whose request has its own timeout in seconds, or zero for none.

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -91,7 +92,7 @@ func (f *hostFile) Read(p []byte) (int, error) {
 	if f.stream == nil {
 		var ctx context.Context
 		ctx, f.stop = context.WithCancel(f.ctx)
-		stream, err := f.client.Read(ctx, &nodelogspb.ReadRequest{Path: []byte(f.name), Offset: f.offset})
+		stream, err := f.client.Read(ctx, &nodelogspb.ReadRequest{Path: []byte(f.name), Offset: f.offset}, calllimit.SurviveSilence{})
 		if err != nil {
 			return 0, err
 		}

@@ -15,13 +15,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 func TestPublishedVolumeStopsAResetBeforeAnyChange(t *testing.T) {
 	for _, block := range []bool{false, true} {
 		f := newFixture(t)
 		f.Force = true
-		volume := filepath.Join("root", plugins.PublishedDir("user-uid", block), "pv")
+		volume := filepath.Join("root", csipath.PublishedDir("user-uid", block), "pv")
 		f.write(volume + "/data")
 		before := f.files()
 		if _, err := Run(t.Context(), f.Options); !errors.Is(err, plugins.ErrPublished) || !strings.Contains(err.Error(), f.path(volume)) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // requireUnpublished fails with plugins.ErrPublished if a CSI volume may be published in any pod's directory. Only the driver can
@@ -35,7 +36,7 @@ func (r *reset) requireUnpublished() error {
 	var published []string
 	for _, pod := range pods {
 		for _, block := range []bool{false, true} {
-			dir := plugins.PublishedDir(types.UID(pod.Name()), block)
+			dir := csipath.PublishedDir(types.UID(pod.Name()), block)
 			volumes, err := listDir(root, dir)
 			if err != nil {
 				return fmt.Errorf("listing the CSI volumes of pod %s: %w", pod.Name(), err)

@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // RequireUnpublished fails with plugins.ErrPublished while a CSI volume may be published in a pod's directory. A driver can keep data
@@ -24,7 +25,7 @@ func (m *Manager) RequireUnpublished(uid types.UID) error {
 		return nil
 	}
 	for _, block := range []bool{false, true} {
-		dir := plugins.PublishedDir(uid, block)
+		dir := csipath.PublishedDir(uid, block)
 		entries, err := fsutil.ReadDir(m.Root, dir)
 		if err != nil {
 			return fmt.Errorf("listing the CSI volumes of pod %s: %w", uid, err)

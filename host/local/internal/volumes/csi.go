@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // SetCSIGroup applies an fsGroup to a published CSI volume, or joins the change that is in flight.
@@ -18,7 +18,7 @@ func (m *Manager) SetCSIGroup(ctx context.Context, uid types.UID, name string, g
 	if err := checkID("group", &group); err != nil {
 		return err
 	}
-	rel := plugins.PublishedPath(uid, name, false)
+	rel := csipath.PublishedPath(uid, name, false)
 	change := func(ctx context.Context) error {
 		file, err := openHost(ctx, filepath.Join(m.Dirs.RealRoot, rel), true)
 		if err != nil {

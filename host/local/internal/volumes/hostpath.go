@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // expectedType maps each hostPath type to the file type that it requires, and to the kubelet's term for it in errors.
@@ -187,8 +187,8 @@ func pinName(p host.PinnedPath) string {
 func checkManagedPath(uid types.UID, rel string) error {
 	elements := strings.Split(rel, "/")
 	switch {
-	case len(elements) > 2 && elements[2] == poddir.PluginPrefix+string(plugins.CSIVolume):
-		if len(elements) == 5 && filepath.Join(poddir.PodsDir, rel) == plugins.PublishedPath(uid, elements[3], false) {
+	case len(elements) > 2 && elements[2] == poddir.PluginPrefix+string(csipath.VolumeKind):
+		if len(elements) == 5 && filepath.Join(poddir.PodsDir, rel) == csipath.PublishedPath(uid, elements[3], false) {
 			return nil
 		}
 	case len(elements) == 2 && elements[1] == poddir.HostsFile,

@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 // maxMounts is an upper bound for the index of a container's mount.
@@ -36,9 +36,9 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	}
 	defer m.Dirs.Lock(uid)()
 	base, noLinks := part.HostPath, part.NoLinks
-	if part.Kind == plugins.CSIVolume {
-		name, _ := plugins.PublishedName(uid, part.HostPath, false)
-		base, noLinks = filepath.Join(m.Dirs.RealRoot, plugins.PublishedPath(uid, name, false)), true
+	if part.Kind == csipath.VolumeKind {
+		name, _ := csipath.PublishedName(uid, part.HostPath, false)
+		base, noLinks = filepath.Join(m.Dirs.RealRoot, csipath.PublishedPath(uid, name, false)), true
 	} else if part.Kind != "" {
 		base, noLinks = filepath.Join(m.Dirs.RealRoot, poddir.VolumePath(uid, part.Kind, part.Volume)), true
 	}
@@ -65,8 +65,8 @@ func checkSubPath(uid types.UID, part host.SubPath) error {
 	if err := errors.Join(validate.UID(uid), validate.Label("volume", part.Volume), validate.Label("container", part.Container)); err != nil {
 		return err
 	}
-	if part.Kind == plugins.CSIVolume {
-		if _, ok := plugins.PublishedName(uid, part.HostPath, false); !ok {
+	if part.Kind == csipath.VolumeKind {
+		if _, ok := csipath.PublishedName(uid, part.HostPath, false); !ok {
 			return fmt.Errorf("%s is not a CSI volume of pod %s: %w", part.HostPath, uid, errdefs.ErrInvalidArgument)
 		}
 	} else if part.Kind != "" && part.Kind != host.LocalVolumeMount {

@@ -13,7 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -95,8 +95,8 @@ func (g Guard) SubPath(ctx context.Context, uid string, sub host.SubPath) (host.
 	if g.Policy != nil && strings.HasSuffix(sub.HostPath, "/"+uid+"/volumes/kubernetes.io~local-volume/"+sub.Volume) {
 		sub.Kind, sub.HostPath = host.LocalVolumeMount, "" // checked when it was mounted; the host finds it by volume name
 	}
-	if _, own := plugins.PublishedName(types.UID(uid), sub.HostPath, false); own && g.Policy != nil {
-		sub.Kind = plugins.CSIVolume // the host takes only the volume's name from the path
+	if _, own := csipath.PublishedName(types.UID(uid), sub.HostPath, false); own && g.Policy != nil {
+		sub.Kind = csipath.VolumeKind // the host takes only the volume's name from the path
 	}
 	if g.Policy == nil || sub.Kind != "" {
 		return sub, nil

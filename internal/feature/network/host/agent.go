@@ -21,6 +21,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -151,6 +152,15 @@ type service struct {
 	networkpb.UnimplementedNetworkServiceServer
 	agent  *Agent
 	policy Policy
+}
+
+// CallLimits implements calllimit.Declarer.
+func (*service) CallLimits() calllimit.Limits {
+	return calllimit.Limits{
+		networkpb.NetworkService_StreamTunnel_FullMethodName:   {SurvivesSilence: true},
+		networkpb.NetworkService_DatagramTunnel_FullMethodName: {SurvivesSilence: true},
+		networkpb.NetworkService_SelfTest_FullMethodName:       {Timeout: cri.DefaultTimeout},
+	}
 }
 
 func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*networkpb.InspectResponse, error) {

@@ -15,6 +15,7 @@ import (
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 )
 
 // Tunnels are a node's two tunnels to its host. They end together.
@@ -38,7 +39,7 @@ func OpenTunnels(ctx context.Context, host networkpb.NetworkServiceClient, o tun
 func (t *Tunnels) start(
 	open func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[networkpb.Batch, networkpb.Batch], error), limits tunnel.Limits, o tunnel.Options,
 ) *tunnel.Session {
-	stream, err := open(t.ctx)
+	stream, err := open(t.ctx, calllimit.SurviveSilence{})
 	if err != nil {
 		t.cancel(errgrpc.ToNative(err))
 		return nil

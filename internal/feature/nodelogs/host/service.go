@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/policy"
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -49,6 +50,11 @@ func NewService(p *policy.Policy) *Service {
 // Register adds the service to a server.
 func (s *Service) Register(server grpc.ServiceRegistrar) {
 	nodelogspb.RegisterNodeLogsServiceServer(server, s)
+}
+
+// CallLimits implements calllimit.Declarer.
+func (*Service) CallLimits() calllimit.Limits {
+	return calllimit.Limits{nodelogspb.NodeLogsService_Read_FullMethodName: {SurvivesSilence: true}}
 }
 
 // Stat describes a regular file or lists a directory.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
@@ -56,7 +57,7 @@ func (f volumeFiles) check(forPod bool) error {
 		names = append(names, v.GetPodUid(), v.GetName())
 	}
 	for _, name := range names {
-		if !plugins.IsPathElement(name) {
+		if !csipath.IsPathElement(name) {
 			return fmt.Errorf("%q is not valid as the name of a CSI driver, a pod or a volume", name)
 		}
 	}
@@ -90,7 +91,7 @@ func (f volumeFiles) targetPath() string {
 	if f.volume.GetBlock() {
 		return filepath.Join(csiBlockDir, "publish", f.volume.GetName(), f.volume.GetPodUid())
 	}
-	return plugins.PublishedPath(f.pod(), f.volume.GetName(), false)
+	return csipath.PublishedPath(f.pod(), f.volume.GetName(), false)
 }
 
 func (f volumeFiles) blockDataDir() string {
@@ -119,7 +120,7 @@ func (f volumeFiles) removeStaging() error {
 }
 
 // createTarget creates the parent of the target path, which itself is the driver's to create. It also creates the entry in
-// plugins.PublishedDir that keeps the pod's directory from being removed.
+// csipath.PublishedDir that keeps the pod's directory from being removed.
 func (f volumeFiles) createTarget() error {
 	v := f.volume
 	defer f.host.opts.Volumes.Lock(f.pod())()
@@ -133,12 +134,12 @@ func (f volumeFiles) createTarget() error {
 	if !v.GetBlock() {
 		return f.writeData(filepath.Dir(f.targetPath()), data)
 	}
-	for _, dir := range []string{filepath.Dir(f.targetPath()), plugins.PublishedDir(f.pod(), true)} {
+	for _, dir := range []string{filepath.Dir(f.targetPath()), csipath.PublishedDir(f.pod(), true)} {
 		if err := f.host.dir.MkdirAll(dir, dirMode); err != nil {
 			return err
 		}
 	}
-	err := f.host.dir.Symlink(f.host.path(f.targetPath()), plugins.PublishedPath(f.pod(), v.GetName(), true))
+	err := f.host.dir.Symlink(f.host.path(f.targetPath()), csipath.PublishedPath(f.pod(), v.GetName(), true))
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
@@ -159,7 +160,7 @@ func (f volumeFiles) removeTarget() error {
 			return err
 		}
 	}
-	return f.removeEmpty(plugins.PublishedPath(f.pod(), f.volume.GetName(), true))
+	return f.removeEmpty(csipath.PublishedPath(f.pod(), f.volume.GetName(), true))
 }
 
 // writeData creates a directory with vol_data.json. An unchanged file is kept, so that republishing works on a full disk.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -124,6 +125,11 @@ func (s service) NotifyRegistration(ctx context.Context, r *pluginspb.NotifyRegi
 		}
 	}
 	return &pluginspb.NotifyRegistrationResponse{}, nil
+}
+
+// CallLimits implements calllimit.Declarer. CallPlugin has no timeout, because it may wait for another call, and each has its own.
+func (service) CallLimits() calllimit.Limits {
+	return calllimit.Limits{pluginspb.PluginService_CallPlugin_FullMethodName: {}}
 }
 
 func (s service) CallPlugin(ctx context.Context, r *pluginspb.CallPluginRequest) (*pluginspb.CallPluginResponse, error) {

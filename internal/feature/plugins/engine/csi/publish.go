@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
+	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -53,7 +54,7 @@ func (m *Manager) Publish(ctx context.Context, pod *v1.Pod, volume *v1.Volume, p
 		return published, o.failed(stepPublish, err)
 	}
 	return plugins.PublishedVolume{
-		Path:    filepath.Join(string(o.state.Root), plugins.PublishedPath(pod.UID, o.name, o.block)),
+		Path:    filepath.Join(string(o.state.Root), csipath.PublishedPath(pod.UID, o.name, o.block)),
 		Relabel: !o.block && !o.readOnly && record.SELinuxContext == "",
 	}, nil
 }

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package plugins
+package csipath
 
 import (
 	"path/filepath"
@@ -12,8 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// CSIVolume is the kind of a published CSI volume. It is used only for subPaths.
-const CSIVolume host.VolumeKind = "csi"
+// VolumeKind is the kind of a published CSI volume. It is used only for subPaths.
+const VolumeKind host.VolumeKind = "csi"
 
 // PublishedDir returns the directory that has an entry for each CSI volume that may be published to a pod, relative to the root
 // directory. Block volumes have their own. An entry exists from before NodePublishVolume until NodeUnpublishVolume has succeeded.

@@ -1,0 +1,65 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package remote
+
+import (
+	"context"
+	"net"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/test/bufconn"
+	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+// idleStreams is an extension whose streams last until their context is done.
+type idleStreams struct{}
+
+func (idleStreams) CallLimits() calllimit.Limits {
+	return calllimit.Limits{"/test.Idle/Declared": {Timeout: time.Minute}}
+}
+
+func (s idleStreams) Register(server grpc.ServiceRegistrar) {
+	wait := func(_ any, stream grpc.ServerStream) error {
+		<-stream.Context().Done()
+		return stream.Context().Err()
+	}
+	server.RegisterService(&grpc.ServiceDesc{ServiceName: "test.Idle", HandlerType: (*any)(nil), Streams: []grpc.StreamDesc{
+		{StreamName: "Declared", Handler: wait, ServerStreams: true, ClientStreams: true},
+		{StreamName: "Undeclared", Handler: wait, ServerStreams: true, ClientStreams: true},
+	}}, s)
+}
+
+func TestExtensionStreamHasOnlyItsDeclaredDeadline(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		server, listener := NewServer(ServerOptions{Host: &fakeHost{}, Extensions: idleStreams{}}), bufconn.Listen(1<<20)
+		served := inBackground(func() error { return server.Serve(t.Context(), listener) })
+		t.Cleanup(func() { <-served })
+		conn, err := NewConn(ConnOptions{Dial: func(ctx context.Context) (net.Conn, error) { return listener.DialContext(ctx) }})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		const callerTimeout = 10 * time.Minute
+		for method, want := range map[string]time.Duration{"/test.Idle/Declared": time.Minute, "/test.Idle/Undeclared": callerTimeout} {
+			ctx, cancel := context.WithTimeout(t.Context(), callerTimeout)
+			start := time.Now()
+			stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, method)
+			if err == nil {
+				err = stream.RecvMsg(&emptypb.Empty{})
+			}
+			cancel()
+			if status.Code(err) != codes.DeadlineExceeded {
+				t.Errorf("%s: got %v, want DeadlineExceeded", method, err)
+			}
+			requireAbout(t, method+" ended", time.Since(start), want)
+		}
+	})
+}
