@@ -56,7 +56,11 @@ type Options struct {
 	Runtime Runtime
 	Host    host.Host
 	Machine Machine
-	// Heard, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
+	// LastSeen, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
+	LastSeen func() time.Time
+	// Heard is used if LastSeen is nil.
+	//
+	// Deprecated: Use LastSeen.
 	Heard    func() time.Time
 	Objects  Objects
 	Sink     status.Sink
@@ -181,6 +185,9 @@ func New(o Options) (*Engine, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	if o.LastSeen == nil {
+		o.LastSeen = o.Heard
+	}
 	e := &Engine{
 		opts: o, log: o.Logger, clock: o.Clock, pods: podstore.New(), admitHandlers: admission.DefaultHandlers(),
 		messages: newMessages(o.Host), refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
@@ -211,7 +218,7 @@ func (e *Engine) assemble() {
 		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
 	})
 	e.term = termination.New(termination.Options{
-		Runtime: o.Runtime, Hooks: o.Host, PodIP: e.podIP, Clock: o.Clock, Heard: o.Heard, Recorder: o.Recorder,
+		Runtime: o.Runtime, Hooks: o.Host, PodIP: e.podIP, Clock: o.Clock, LastSeen: o.LastSeen, Recorder: o.Recorder,
 		Logger: part(o.Logger, "termination"), Registerer: o.Registerer,
 	})
 	e.volumes = volume.New(volume.Options{
@@ -247,7 +254,7 @@ func (e *Engine) assemble() {
 		ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
 	})
 	e.gc = gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{e}, Spent: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
+		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{e}, Reclaimable: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
 		Pods: func(uid types.UID) (removable, known bool) { return e.orphans.Removable(uid) },
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
 	})
@@ -268,7 +275,7 @@ func part(l *slog.Logger, name string) *slog.Logger { return l.With("part", name
 // Run runs the engine until ctx is canceled and returns after all its goroutines have exited. Containers keep running.
 func (e *Engine) Run(ctx context.Context) error {
 	e.workers = podworker.New(ctx, podworker.Options{
-		Steps: e, Cache: e.pleg, Clock: e.clock, Heard: e.opts.Heard, Warn: e.warn,
+		Steps: e, Cache: e.pleg, Clock: e.clock, LastSeen: e.opts.LastSeen, Warn: e.warn,
 		Logger: part(e.log, "podworker"), Registerer: e.opts.Registerer,
 	})
 	e.orphans = orphan.New(orphan.Options{

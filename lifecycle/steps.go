@@ -170,9 +170,9 @@ func (e *Engine) publishBy(
 func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) status.Input {
 	in := status.Input{
 		Probes: e.probes, Starting: func(cs *cri.ContainerStatus) bool { return e.sync.AwaitsPostStart(pod, cs) },
-		Pod: pod, Runtime: rs, SandboxMade: e.published.newSandbox[pod.UID], Terminal: terminal, HostIPs: e.opts.Machine.HostIPs(), Now: e.clock.Now(),
+		Pod: pod, Runtime: rs, SandboxCreated: e.published.newSandbox[pod.UID], Terminal: terminal, HostIPs: e.opts.Machine.HostIPs(), Now: e.clock.Now(),
 		AcceptIP: func(ip netip.Addr) bool { return e.acceptPodIP(pod, ip) },
-		Ended:    func(cs *cri.ContainerStatus) bool { return e.hasExited(pod.UID, cs.ID) },
+		Exited:   func(cs *cri.ContainerStatus) bool { return e.hasExited(pod.UID, cs.ID) },
 		WaitingReason: func(container string) (string, string, bool) {
 			return e.sync.WaitingReason(pod.UID, container)
 		},
@@ -193,8 +193,8 @@ func (e *Engine) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) stat
 		view.Status = newest.Status
 		in.Pod = &view
 	}
-	if whole, ok := e.resizes.ActuatedPodResources(pod); ok {
-		in.Whole = &whole
+	if actuated, ok := e.resizes.ActuatedPodResources(pod); ok {
+		in.ActuatedPodResources = &actuated
 	}
 	return in
 }
@@ -304,7 +304,7 @@ func (e *Engine) observe(ctx context.Context, uid types.UID) (*cri.PodStatus, er
 // observeStopped returns the pod's status from the inspection that followed its stop, or else from a relist. It returns an error
 // if any container may still be running.
 func (e *Engine) observeStopped(ctx context.Context, inspection *batch.Request) (after *cri.PodStatus, err error) {
-	e.pleg.Ended(inspection.UID)
+	e.pleg.MarkStopped(inspection.UID)
 	if after = e.pleg.Offer(ctx, inspection); after == nil {
 		if after, err = e.observe(ctx, inspection.UID); err != nil {
 			return nil, err

@@ -201,7 +201,7 @@ func (o *Options) assemble(n *assembly, clients *clients, conn *hostconn.Connect
 	}
 	n.plugins = o.pluginSet(n, clients, conn)
 	engine := lifecycle.Options{
-		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, Heard: conn.LastSeen, Objects: n.objects,
+		Source: provider, Runtime: runtime, Host: conn.Host, Machine: n.monitor, LastSeen: conn.LastSeen, Objects: n.objects,
 		Sink:     &staticpods.Sink{Base: o.frontend.statusSink(o, clients), Mux: sources},
 		Recorder: n.recorder, Identity: identity, ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, MaxPods: o.MaxPods,
 		MaxParallelStarts: o.MaxParallelStarts, MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls), Profiles: profiles, NoPodCgroups: o.NoPodCgroups, UnsafeSysctls: o.UnsafeSysctls,

@@ -84,7 +84,7 @@ func completedOnItsOwn(in Input) bool {
 // exitedBeforeDeletion compares host timestamps with the API server's, which are truncated to seconds. In a tie the deletion wins.
 func exitedBeforeDeletion(in Input) bool {
 	pod := in.Pod
-	if pod.DeletionTimestamp == nil || podrules.Terminal(pod.Status.Phase) || !podrules.WorkEnded(pod, in.Status) {
+	if pod.DeletionTimestamp == nil || podrules.Terminal(pod.Status.Phase) || !podrules.RegularFinished(pod, in.Status) {
 		return false
 	}
 	requested := pod.DeletionTimestamp.Add(-podrules.GracePeriod(pod, 0))

@@ -91,7 +91,7 @@ func New(o Options) *Runner {
 // Complete reports whether an opted-in pod that is not terminating has completed on its own and must be terminated with its exit
 // hooks. The Runner remembers a true result, so a later deletion or failure of the pod does not cancel the hooks.
 func (r *Runner) Complete(pod *v1.Pod, status *cri.PodStatus) bool {
-	if !optedIn(pod) || podrules.Terminal(pod.Status.Phase) || !podrules.WorkEnded(pod, status) {
+	if !optedIn(pod) || podrules.Terminal(pod.Status.Phase) || !podrules.RegularFinished(pod, status) {
 		return false
 	}
 	r.tracker.complete(pod.UID)

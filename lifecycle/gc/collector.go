@@ -70,7 +70,11 @@ type Options struct {
 	Logs    Logs
 	Dirs    Dirs
 	Pods    PodState
-	// Spent, if set, reports whether all dead containers of an existing pod may be removed to reclaim disk space.
+	// Reclaimable, if set, reports whether all dead containers of an existing pod may be removed to reclaim disk space.
+	Reclaimable func(uid types.UID) bool
+	// Spent is used if Reclaimable is nil.
+	//
+	// Deprecated: Use Reclaimable.
 	Spent  func(uid types.UID) bool
 	Clock  clock.WithTicker
 	Logger *slog.Logger
@@ -92,6 +96,9 @@ type Collector struct {
 func New(o Options) *Collector {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Reclaimable == nil {
+		o.Reclaimable = o.Spent
 	}
 	return &Collector{opts: o, trigger: make(chan struct{}, 1), busy: map[types.UID]bool{}}
 }

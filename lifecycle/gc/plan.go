@@ -62,7 +62,7 @@ func (c *Collector) planAll(sandboxes []*runtimeapi.PodSandbox, containers []*ru
 
 func (c *Collector) planPod(uid types.UID, sandboxes []*runtimeapi.PodSandbox, containers []*runtimeapi.Container) *plan {
 	removable, known := c.opts.Pods(uid)
-	p := &plan{uid: uid, deleted: removable, reclaim: c.opts.Spent != nil && c.opts.Spent(uid)}
+	p := &plan{uid: uid, deleted: removable, reclaim: c.opts.Reclaimable != nil && c.opts.Reclaimable(uid)}
 	if !removable && !known {
 		p.remains = true
 		return p

@@ -17,3 +17,8 @@ import (
 func (p *PLEG) GetExplained(ctx context.Context, uid types.UID) (*cri.PodStatus, error) {
 	return p.GetWithExitReasons(ctx, uid)
 }
+
+// Ended marks a pod as stopped and awaiting removal.
+//
+// Deprecated: Use MarkStopped.
+func (p *PLEG) Ended(uid types.UID) { p.MarkStopped(uid) }

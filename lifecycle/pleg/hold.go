@@ -40,9 +40,9 @@ func (p *PLEG) Hold(uid types.UID) (release func()) {
 	}
 }
 
-// Ended marks a pod as stopped and awaiting removal. Its watch events are expected, so they are deferred as with Hold until the pod
+// MarkStopped marks a pod as stopped and awaiting removal. Its watch events are expected, so they are deferred as with Hold until the pod
 // runs again or disappears.
-func (p *PLEG) Ended(uid types.UID) {
+func (p *PLEG) MarkStopped(uid types.UID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, known := p.pods[uid]; known {
@@ -50,7 +50,7 @@ func (p *PLEG) Ended(uid types.UID) {
 	}
 }
 
-func (p *PLEG) hasEnded(uid types.UID) bool {
+func (p *PLEG) isStopped(uid types.UID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.ended.Has(uid)

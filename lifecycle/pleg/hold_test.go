@@ -164,7 +164,7 @@ func TestTerminatedPodIsInspectedOnRequest(t *testing.T) {
 		half := w.message("a")
 		rt.KillSandbox(pod.Sandbox)
 		time.Sleep(time.Millisecond)
-		p.Ended("a")
+		p.MarkStopped("a")
 		p.RequestRelist("a")
 		synctest.Wait()
 		release()
@@ -193,7 +193,7 @@ func TestTerminatedPodRunningAgainIsInspectedOnChange(t *testing.T) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
 		w.tells("a")
-		p.Ended("a")
+		p.MarkStopped("a")
 		time.Sleep(time.Millisecond)
 		p.RequestRelist("a") // sees that it runs
 		synctest.Wait()

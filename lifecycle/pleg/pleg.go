@@ -121,7 +121,7 @@ type PLEG struct {
 	mu          sync.Mutex
 	requests    map[types.UID]time.Time          // pods to relist, with the time that the list must be newer than
 	forced      sets.Set[types.UID]              // requested pods to inspect even if the list shows no change
-	held, ended sets.Set[types.UID]              // see Hold and Ended
+	held, ended sets.Set[types.UID]              // see Hold and MarkStopped
 	delayed     map[types.UID]*delayedInspection // pods with a killed container
 	pods        map[types.UID]PodRecord          // each pod as last listed
 	listedAt    time.Time                        // start of the last complete list; zero before the first

@@ -186,7 +186,7 @@ func (l *loop) inspected(ctx context.Context, f *inspection, s *snapshot, status
 	if r.reinspect && !slices.ContainsFunc(events, func(e Event) bool { return e.Type != ContainerRemoved }) {
 		events = append(events, Event{UID: f.uid, Type: PodSync}) // ContainerRemoved alone does not trigger a sync
 	}
-	if killedSince(r.states, status) && !l.p.hasEnded(f.uid) {
+	if killedSince(r.states, status) && !l.p.isStopped(f.uid) {
 		l.inspectLater(ctx, f.uid)
 	}
 	r.states, r.at, r.reinspect = now, s.at, false

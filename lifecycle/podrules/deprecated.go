@@ -3,7 +3,11 @@
 
 package podrules
 
-import v1 "k8s.io/api/core/v1"
+import (
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+)
 
 // HookAnswer is an alias of HookResponseTimeout.
 //
@@ -14,3 +18,8 @@ const HookAnswer = HookResponseTimeout
 //
 // Deprecated: Use InstanceTermination.
 func OwnEnd(st *v1.ContainerStatus) *v1.ContainerStateTerminated { return InstanceTermination(st) }
+
+// WorkEnded calls RegularFinished.
+//
+// Deprecated: Use RegularFinished.
+func WorkEnded(pod *v1.Pod, status *cri.PodStatus) bool { return RegularFinished(pod, status) }

@@ -42,8 +42,8 @@ func Restartable(pod *v1.Pod, container *v1.Container, exitCode int32) bool {
 	}
 }
 
-// WorkEnded reports whether every regular container has exited and will not restart.
-func WorkEnded(pod *v1.Pod, status *cri.PodStatus) bool {
+// RegularFinished reports whether every regular container has exited and will not restart.
+func RegularFinished(pod *v1.Pod, status *cri.PodStatus) bool {
 	for i := range pod.Spec.Containers {
 		c := &pod.Spec.Containers[i]
 		newest := status.Newest(c.Name)

@@ -48,7 +48,7 @@ func RestartAllTriggered(pod *v1.Pod, status *cri.PodStatus) bool {
 
 // finishedBy reports whether every regular container finished by the given time or succeeded later. Completed work is never rerun.
 func finishedBy(pod *v1.Pod, status *cri.PodStatus, then time.Time) bool {
-	return WorkEnded(pod, status) && !slices.ContainsFunc(pod.Spec.Containers, func(c v1.Container) bool {
+	return RegularFinished(pod, status) && !slices.ContainsFunc(pod.Spec.Containers, func(c v1.Container) bool {
 		newest := status.Newest(c.Name)
 		return newest.FinishedAt.After(then) && newest.ExitCode != 0
 	})

@@ -177,7 +177,7 @@ func (w *Workers) lostSince(j job, err error, now time.Time) time.Time {
 	if loss, ok := errors.AsType[*podrules.LossError](err); ok {
 		return loss.Since
 	}
-	return podrules.LostSince(j.begun, now, w.opts.Heard)
+	return podrules.LostSince(j.begun, now, w.opts.LastSeen)
 }
 
 // advance updates the state after a step. It returns the delay until the next step, and whether the worker is done.

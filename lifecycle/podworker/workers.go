@@ -21,7 +21,11 @@ type Options struct {
 	Steps Steps
 	Cache Cache
 	Clock clock.WithTicker
-	// Heard returns when data last arrived from the host. If it is nil, a link outage is dated from the first failed call.
+	// LastSeen returns when data last arrived from the host. If it is nil, a link outage is dated from the first failed call.
+	LastSeen func() time.Time
+	// Heard is used if LastSeen is nil.
+	//
+	// Deprecated: Use LastSeen.
 	Heard func() time.Time
 	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
 	Warn func(pod *v1.Pod, reason, message string)
@@ -63,6 +67,9 @@ type worker struct {
 func New(ctx context.Context, o Options) *Workers {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.LastSeen == nil {
+		o.LastSeen = o.Heard
 	}
 	if o.Jitter == nil {
 		o.Jitter = rand.Float64

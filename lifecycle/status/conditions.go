@@ -83,7 +83,7 @@ func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 
 // readyToStart computes PodReadyToStartContainers. It keeps the previous condition if the runtime status is missing or stale.
 func (g *generator) readyToStart() v1.PodCondition {
-	if known := condition(g.old.Conditions, v1.PodReadyToStartContainers); known != nil && (g.in.Runtime == nil || g.in.SandboxMade) {
+	if known := condition(g.old.Conditions, v1.PodReadyToStartContainers); known != nil && (g.in.Runtime == nil || g.in.SandboxCreated) {
 		return *known
 	}
 	need := podrules.SandboxNeedOf(g.in.Pod, g.in.Runtime)

@@ -20,9 +20,17 @@ type Input struct {
 	Pod *v1.Pod
 	// Runtime is the pod's complete runtime status. If nil, the previous container statuses are kept.
 	Runtime *cri.PodStatus
-	// SandboxMade is set if a sandbox was created after Runtime was taken.
+	// SandboxCreated is set if a sandbox was created after Runtime was taken.
+	SandboxCreated bool
+	// SandboxMade has the same effect as SandboxCreated.
+	//
+	// Deprecated: Use SandboxCreated.
 	SandboxMade bool
-	// Ended reports whether a container that Runtime shows as running has exited since. The next relist provides the details. Optional.
+	// Exited reports whether a container that Runtime shows as running has exited since. The next relist provides the details. Optional.
+	Exited func(*cri.ContainerStatus) bool
+	// Ended is used if Exited is nil.
+	//
+	// Deprecated: Use Exited.
 	Ended func(*cri.ContainerStatus) bool
 	// Cached is the last generated status, or nil after a restart of the node process. It takes precedence over Pod.Status.
 	Cached *v1.PodStatus
@@ -46,7 +54,11 @@ type Input struct {
 	Completed bool
 	// Failure, if set, is why the node is failing the pod.
 	Failure *Failure
-	// Whole holds the actuated pod-level resources, or nil if they are unknown.
+	// ActuatedPodResources holds the actuated pod-level resources, or nil if they are unknown.
+	ActuatedPodResources *v1.ResourceRequirements
+	// Whole is used if ActuatedPodResources is nil.
+	//
+	// Deprecated: Use ActuatedPodResources.
 	Whole *v1.ResourceRequirements
 	// Terminal is set once the pod has been terminated: none of its containers runs or will run.
 	Terminal bool
@@ -68,6 +80,7 @@ type Failure struct {
 // Generate builds a pod's status. It truncates times and termination messages as they will be stored, so that equal states give
 // equal statuses. Other writers' conditions are copied from Pod.Status.
 func Generate(in Input) v1.PodStatus {
+	in = in.withDeprecatedFields()
 	g := generator{in: in, old: in.Cached}
 	if g.old == nil {
 		g.old = &in.Pod.Status

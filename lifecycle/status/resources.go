@@ -46,8 +46,8 @@ func (g *generator) setPodResources(status *v1.PodStatus) {
 		return
 	}
 	inEffect := *pod.Spec.Resources.DeepCopy()
-	if g.in.Whole != nil {
-		inEffect = withActuated(*pod.Spec.Resources, *g.in.Whole)
+	if g.in.ActuatedPodResources != nil {
+		inEffect = withActuated(*pod.Spec.Resources, *g.in.ActuatedPodResources)
 	}
 	view := *pod
 	view.Spec.Resources = &inEffect

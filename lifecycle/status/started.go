@@ -30,7 +30,7 @@ func (g *generator) setStarted(k kind, c *v1.Container, newest *cri.ContainerSta
 
 // exitedSince reports whether a container that the runtime status shows as running is known to have exited since.
 func (g *generator) exitedSince(r *cri.ContainerStatus) bool {
-	return r != nil && g.in.Ended != nil && g.in.Ended(r)
+	return r != nil && g.in.Exited != nil && g.in.Exited(r)
 }
 
 // previousFlags returns the started and ready fields of the previous status, if it showed the same instance as running.

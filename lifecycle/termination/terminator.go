@@ -37,7 +37,11 @@ type Options struct {
 	Hooks   host.HookRunner
 	// PodIP returns the target of an httpGet hook that does not set host, or "" if it is unknown.
 	PodIP func(*v1.Pod, *cri.PodStatus) string
-	// Heard returns the time of the last traffic from the host. If nil, an outage is dated from the call failure that reveals it.
+	// LastSeen returns the time of the last traffic from the host. If nil, an outage is dated from the call failure that reveals it.
+	LastSeen func() time.Time
+	// Heard is used if LastSeen is nil.
+	//
+	// Deprecated: Use LastSeen.
 	Heard func() time.Time
 	// Clock measures deadlines.
 	Clock    clock.Clock
@@ -63,8 +67,11 @@ type Terminator struct {
 
 // New returns a Terminator.
 func New(o Options) *Terminator {
+	if o.LastSeen == nil {
+		o.LastSeen = o.Heard
+	}
 	t := &Terminator{
-		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.Heard, recorder: o.Recorder, log: o.Logger,
+		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.LastSeen, recorder: o.Recorder, log: o.Logger,
 		metrics: newMetrics(o.Registerer), tracker: newTracker(),
 	}
 	if t.log == nil {

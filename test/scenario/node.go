@@ -222,7 +222,7 @@ func (w *World) StartNode() {
 	n := &node{done: make(chan struct{})}
 	client := cri.NewClient(nodeConn{w.runtimeConn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
-		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, Heard: w.Heard, Objects: Objects{},
+		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.Heard, Objects: Objects{},
 		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, ClusterDomain: "cluster.local",
 		MaxPods: 110, Clock: clock.RealClock{}, Logger: w.logger,
 	}

@@ -541,7 +541,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 	events, objects := recorder{e.World, &node{}}, apiObjects{api: e.API}
 	engine, err := lifecycle.New(e.engineOptions(engineCtx, lifecycle.Options{
 		Source: notifyingSource{e.API.source(), make(chan lifecycle.PodEvent), agent}, Sink: e.API, Objects: objects, Recorder: events,
-		Heard: e.Heard, Identity: identity, ClusterDomain: "cluster.local", MaxPods: 110, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
+		LastSeen: e.Heard, Identity: identity, ClusterDomain: "cluster.local", MaxPods: 110, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
 	}))
 	if err != nil {
 		e.t.Error(err)
