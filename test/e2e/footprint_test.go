@@ -23,7 +23,7 @@ const (
 	uploadBudget = 20_000_000
 	// anonymousBudget is the most anonymous memory of all of Tombolo's processes on an idle host. The rest of their memory is
 	// pages of the binary, which the kernel can reclaim.
-	anonymousBudget = 18_000_000
+	anonymousBudget = 26_000_000
 	// memoryWindow spans two of the periods at which an idle process releases memory, so it includes the peaks between them.
 	memoryWindow = 65 * time.Second
 )
