@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -156,14 +157,7 @@ func (c *Connector) waitBackoff() bool {
 	if c.o.Clock.Now().Before(c.growsAt) {
 		c.backoff = reconnectBackoff()
 	}
-	timer := c.o.Clock.NewTimer(c.backoff.Step())
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-		return true
-	case <-c.ctx.Done():
-		return false
-	}
+	return backoff.Sleep(c.ctx, c.o.Clock, c.backoff.Step())
 }
 
 // release returns the close callback for a connection that was established at begin.

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/provider"
 )
@@ -55,7 +55,7 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	if network.Pool, err = parseCIDRs(o.pool, networknode.ValidatePool); err != nil {
 		problems = append(problems, fmt.Errorf("--pod-network-pool: %w", err))
 	}
-	if network.PodCIDRs, err = parseCIDRs(o.podCIDRs, cni.ValidatePodCIDRs); err != nil {
+	if network.PodCIDRs, err = parseCIDRs(o.podCIDRs, networkpb.ValidatePodCIDRs); err != nil {
 		problems = append(problems, fmt.Errorf("--pod-cidr: %w", err))
 	}
 	gateway, invalid := parseServiceAccount("gateway-service-account", o.gateway)

@@ -14,6 +14,8 @@ import (
 	"k8s.io/component-helpers/storage/ephemeral"
 	storagehelper "k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 // Claims reads PersistentVolumeClaims and PersistentVolumes without caching. Errors follow the contract of Objects.
@@ -22,18 +24,6 @@ type Claims interface {
 	Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.PersistentVolumeClaim, error)
 	// PersistentVolume returns the PersistentVolume that one of the pod's claims is bound to.
 	PersistentVolume(ctx context.Context, name string) (*v1.PersistentVolume, error)
-}
-
-// claimOf returns the name of the PVC that backs a volume, or "" if there is none.
-func claimOf(pod *v1.Pod, v *v1.Volume) string {
-	switch {
-	case v.PersistentVolumeClaim != nil:
-		return v.PersistentVolumeClaim.ClaimName
-	case v.Ephemeral != nil:
-		return ephemeral.VolumeClaimName(pod, v)
-	default:
-		return ""
-	}
 }
 
 // setUpClaim sets up a PVC-backed volume. A problem with the PVC or its binding is an *unprocessedError with the kubelet's text.
@@ -93,7 +83,7 @@ func operationFor(block bool, what string) string {
 
 // bound returns the PV that the volume's PVC is bound to, after validating the binding and the volume mode.
 func (s *setUp) bound(ctx context.Context, v *v1.Volume) (*v1.PersistentVolume, error) {
-	name := claimOf(s.pod, v)
+	name := podvolume.ClaimName(s.pod, v)
 	claim, err := s.opts.Claims.Claim(ctx, s.pod, name)
 	if err == nil {
 		err = usable(claim, s.pod)

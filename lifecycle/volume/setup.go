@@ -16,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 // setUp is one pass over a pod's volumes. A failed volume does not block the others.
@@ -110,11 +111,11 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 		return s.files(ctx, v)
 	}
 	var at location
-	if _, known := s.locations[v.Name]; known && !s.recreate && claimOf(s.pod, v) != "" {
+	if _, known := s.locations[v.Name]; known && !s.recreate && podvolume.ClaimName(s.pod, v) != "" {
 		return nil // later changes to the PVC do not affect a pod that already has the volume
 	}
 	switch {
-	case claimOf(s.pod, v) != "":
+	case podvolume.ClaimName(s.pod, v) != "":
 		at, err = s.setUpClaim(ctx, v)
 	case v.CSI != nil && s.opts.CSI != nil:
 		var published plugins.PublishedVolume

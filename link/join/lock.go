@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -37,11 +39,7 @@ func locked(ctx context.Context, clk clock.Clock, path string, do func() error) 
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			return fmt.Errorf("locking %s: %w", path, err)
 		}
-		timer := clk.NewTimer(lockPollInterval)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, clk, lockPollInterval) {
 			return fmt.Errorf("waiting for another process to release the lock %s: %w", path, ctx.Err())
 		}
 	}

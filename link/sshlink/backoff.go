@@ -69,17 +69,10 @@ func (b *dialBackoff) wait(ctx context.Context) error {
 	b.mu.Lock()
 	left := b.until.Sub(b.clock.Now())
 	b.mu.Unlock()
-	if left <= 0 {
+	if left <= 0 || backoff.Sleep(ctx, b.clock, left) {
 		return nil
 	}
-	timer := b.clock.NewTimer(left)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return ctx.Err()
 }
 
 // record extends the backoff after a backoffError, and resets it after any other result.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 // The kubelet's storage metrics in /metrics.
@@ -66,7 +67,7 @@ func (p *podStorage) volumes() []stats.VolumeStats {
 			continue
 		}
 		volume := stats.VolumeStats{Name: v.Name, FsStats: *p.fsStats(usage)}
-		if claim := claimName(p.pod, v); claim != "" {
+		if claim := podvolume.ClaimName(p.pod, v); claim != "" {
 			volume.PVCRef = &stats.PVCReference{Namespace: p.pod.Namespace, Name: claim}
 		}
 		out = append(out, volume)

@@ -14,11 +14,11 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/component-helpers/storage/ephemeral"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 const (
@@ -178,7 +178,7 @@ func (s *Server) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry *stora
 func claimMounts(pod *v1.Pod, status *cri.PodStatus) map[string]*statspb.Mount {
 	claims := map[string]bool{}
 	for i := range pod.Spec.Volumes {
-		claims[pod.Spec.Volumes[i].Name] = claimName(pod, &pod.Spec.Volumes[i]) != ""
+		claims[pod.Spec.Volumes[i].Name] = podvolume.ClaimName(pod, &pod.Spec.Volumes[i]) != ""
 	}
 	out := map[string]*statspb.Mount{}
 	for _, spec := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
@@ -190,16 +190,4 @@ func claimMounts(pod *v1.Pod, status *cri.PodStatus) map[string]*statspb.Mount {
 		}
 	}
 	return out
-}
-
-// claimName returns the name of the PersistentVolumeClaim behind a volume, or "" if there is none.
-func claimName(pod *v1.Pod, v *v1.Volume) string {
-	switch {
-	case v.PersistentVolumeClaim != nil:
-		return v.PersistentVolumeClaim.ClaimName
-	case v.Ephemeral != nil:
-		return ephemeral.VolumeClaimName(pod, v)
-	default:
-		return ""
-	}
 }

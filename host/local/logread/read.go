@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -131,10 +132,8 @@ func (r *reader) follow(ctx context.Context) error {
 		if now := r.log.Clock.Now(); !ended && now.Sub(checked) >= exitCheckInterval {
 			checked, ended = now, r.log.Ended(ctx)
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, r.log.Clock, pollInterval) {
 			return ctx.Err()
-		case <-r.log.Clock.After(pollInterval):
 		}
 	}
 }

@@ -6,6 +6,7 @@ package keylock
 import (
 	"context"
 	"errors"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,4 +33,21 @@ func TestLockWaitsOnlyForSharedKeys(t *testing.T) {
 			t.Fatalf("locking released keys: %v", err)
 		}
 	})
+}
+
+func TestLockSerializesHoldersOfOneKey(t *testing.T) {
+	var locks Locks[string]
+	var all sync.WaitGroup
+	changes := 0 // the race detector reports concurrent increments
+	for range 100 {
+		all.Go(func() {
+			unlock, _ := locks.Lock(t.Context(), "a")
+			defer unlock()
+			changes++
+		})
+	}
+	all.Wait()
+	if changes != 100 || len(locks.held) != 0 {
+		t.Errorf("%d changes and %d remaining locks, want 100 and 0", changes, len(locks.held))
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/probe"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // noExitCode is the exit code of a hook whose process returned none, or of a failed HTTP or sleep hook.
@@ -224,14 +225,10 @@ func (r *Runner) commandResult(ctx context.Context, containerID string, resp *ru
 }
 
 func (r *Runner) sleep(ctx context.Context, d time.Duration) error {
-	timer := r.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
+	if backoff.Sleep(ctx, r.Clock, d) {
 		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
+	return ctx.Err()
 }
 
 // hookResult returns result if err is nil, and otherwise classifies err. An exec whose outcome is unknown is Interrupted.

@@ -4,6 +4,7 @@
 package poddir
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
 // kubeletFile exists in the root directory of every kubelet, regardless of its configuration.
@@ -34,7 +36,7 @@ type Manager struct {
 	systemRoot string
 	mount      *rootmount.Mount // set by Share
 	lockFile   *os.File
-	locks      podLocks
+	locks      keylock.Locks[types.UID]
 
 	realLogs string // LogsDir with symlinks resolved
 	logsMu   sync.Mutex
@@ -184,40 +186,8 @@ func (m *Manager) Logs() *os.Root {
 	return m.logs
 }
 
-// podLocks holds one lock per pod. With hashed locks, a pod whose files take minutes to remove would block unrelated pods.
-type podLocks struct {
-	mu   sync.Mutex
-	pods map[types.UID]*podLock
-}
-
-// podLock exists while a goroutine holds it or waits for it.
-type podLock struct {
-	sync.Mutex
-	users int // guarded by podLocks.mu
-}
-
-func (l *podLocks) lock(uid types.UID) (unlock func()) {
-	l.mu.Lock()
-	pod := l.pods[uid]
-	if pod == nil {
-		if l.pods == nil {
-			l.pods = map[types.UID]*podLock{}
-		}
-		pod = &podLock{}
-		l.pods[uid] = pod
-	}
-	pod.users++
-	l.mu.Unlock()
-	pod.Lock()
-	return func() {
-		pod.Unlock()
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		if pod.users--; pod.users == 0 {
-			delete(l.pods, uid)
-		}
-	}
-}
-
 // Lock serializes changes to the directories of a pod. Take it before any lock that pods share.
-func (m *Manager) Lock(uid types.UID) (unlock func()) { return m.locks.lock(uid) }
+func (m *Manager) Lock(uid types.UID) (unlock func()) {
+	unlock, _ = m.locks.Lock(context.Background(), uid) // fails only if the context is done
+	return unlock
+}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -29,22 +28,6 @@ func TestBlockedPodDoesNotBlockOthers(t *testing.T) {
 	case <-done:
 	case <-time.After(time.Minute):
 		t.Fatal("another pod waits for the one that is held up")
-	}
-}
-
-func TestOperationsOnOnePodAreSerialized(t *testing.T) {
-	var locks podLocks
-	var all sync.WaitGroup
-	changes := 0 // the race detector sees two at once
-	for range 100 {
-		all.Go(func() {
-			defer locks.lock("a")()
-			changes++
-		})
-	}
-	all.Wait()
-	if changes != 100 || len(locks.pods) != 0 {
-		t.Errorf("%d changes and %d locks that nobody needs, want 100 and 0", changes, len(locks.pods))
 	}
 }
 

@@ -84,7 +84,6 @@ type Agent struct {
 	inbound atomic.Pointer[router.Router]
 
 	mu     sync.Mutex
-	config router.Config
 	router *router.Router // nil until Configure needs one
 	plane  *dataPlane     // nil while the cluster network is off
 	// filter is the last one that was applied to router, if filterKnown is set.

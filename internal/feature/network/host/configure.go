@@ -121,7 +121,7 @@ func checkInstall(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy
 	case !policy.InstallCNI:
 		return fmt.Errorf("the host policy forbids changing the pod CIDRs: set allow.network.installCNI: %w", errdefs.ErrPermissionDenied)
 	}
-	if err := cni.ValidatePodCIDRs(podCIDRs); err != nil {
+	if err := networkpb.ValidatePodCIDRs(podCIDRs); err != nil {
 		return fmt.Errorf("%w: %w", err, errdefs.ErrInvalidArgument)
 	}
 	subnets, subnetErr := router.HostSubnets()
@@ -142,7 +142,7 @@ func checkInstall(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy
 
 // useRouter makes config the router's, and starts the periodic maintenance.
 func (a *Agent) useRouter(config router.Config) error {
-	if a.router != nil && a.config.Equal(config) {
+	if a.router != nil && a.router.Config().Equal(config) {
 		return nil
 	}
 	r, err := router.Ensure(config)
@@ -150,7 +150,7 @@ func (a *Agent) useRouter(config router.Config) error {
 		return err
 	}
 	a.release()
-	a.router, a.config = r, config
+	a.router = r
 	if !a.maintaining {
 		a.maintaining = true
 		a.running.Go(a.maintain)
@@ -176,16 +176,17 @@ func (a *Agent) maintain() {
 		case <-a.ctx.Done():
 			return
 		case <-renew.C():
+			a.mu.Lock()
 			a.renewRemote()
+			a.mu.Unlock()
 		case <-repair.C():
 			a.repair()
 		}
 	}
 }
 
+// renewRemote requires a.mu.
 func (a *Agent) renewRemote() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	if a.plane != nil && a.plane.hasRemoteBackends() {
 		a.logFailure(a.plane.setRemote(a.linkResponds()))
 	}
@@ -197,7 +198,7 @@ func (a *Agent) repair() {
 	if a.router == nil {
 		return
 	}
-	r, err := router.Ensure(a.config)
+	r, err := router.Ensure(a.router.Config())
 	if err == nil {
 		err = errors.Join(r.RepairForwarding(), r.Close())
 	}

@@ -38,7 +38,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		return nil, err
 	}
 	p, err := makePlan(cluster, surroundings{
-		podCIDRs: a.config.PodCIDRs, subnets: subnets, routes: a.router.Routes,
+		podCIDRs: a.router.Config().PodCIDRs, subnets: subnets, routes: a.router.Routes,
 		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort,
 	})
 	if err != nil {
@@ -59,16 +59,14 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 			return nil, err
 		}
 	}
-	if policy.Inbound && len(a.config.PodCIDRs) > 0 && a.inbound.Load() == nil {
+	if policy.Inbound && len(a.router.Config().PodCIDRs) > 0 && a.inbound.Load() == nil {
 		if err := a.router.EnableInbound(); err != nil {
 			p.warn(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
 		} else {
 			a.inbound.Store(a.router)
 		}
 	}
-	if a.plane.hasRemoteBackends() {
-		a.logFailure(a.plane.setRemote(a.linkResponds()))
-	}
+	a.renewRemote()
 	return &networkpb.ConfigureResponse{DnsServers: networkpb.Strings(p.capture.DNSServers), Warnings: p.warnings, HostRoutes: len(p.hostRoutes) > 0}, nil
 }
 

@@ -19,7 +19,7 @@ import (
 // applyFilter sets or removes the router's filter, and reports whether one is in effect. The router cannot filter the owner's CNI. The
 // host policy has no say, because a filter only restricts the node's own pods.
 func (a *Agent) applyFilter(next *networkpb.Filter) (bool, error) {
-	if len(a.config.PodCIDRs) == 0 {
+	if len(a.router.Config().PodCIDRs) == 0 {
 		return false, nil
 	}
 	if a.filterKnown && proto.Equal(a.filter, next) {

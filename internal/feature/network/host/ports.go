@@ -38,16 +38,16 @@ func (p *plan) addPorts(ranges []*networkpb.PortRange, host surroundings) error 
 			continue
 		}
 		// The host's own networks are likely to reach a load balancer that lies in them or is public, so that is no problem.
-		parts := subtract(cidr, own)
+		parts := networkpb.Subtract(cidr, own)
 		if len(parts) == 0 && egress {
 			uncaptured = append(uncaptured, cidr)
 		}
 		for _, part := range parts {
-			denied := subtract(part, host.allowed)
+			denied := networkpb.Subtract(part, host.allowed)
 			if egress || cidr.Addr().IsPrivate() {
 				uncaptured = append(uncaptured, denied...)
 			}
-			for _, allowed := range subtract(part, denied) {
+			for _, allowed := range networkpb.Subtract(part, denied) {
 				p.addPortRange(allowed, r)
 			}
 		}
@@ -64,20 +64,6 @@ func (p *plan) addPortRange(cidr netip.Prefix, r *networkpb.PortRange) {
 			})
 		}
 	}
-}
-
-// subtract returns the CIDRs that make up cidr without the holes.
-func subtract(cidr netip.Prefix, holes []netip.Prefix) []netip.Prefix {
-	switch {
-	case networkpb.Covers(holes, cidr):
-		return nil
-	case !slices.ContainsFunc(holes, cidr.Overlaps):
-		return []netip.Prefix{cidr}
-	}
-	bytes, bits := cidr.Addr().AsSlice(), cidr.Bits()
-	bytes[bits/8] |= 0x80 >> (bits % 8)
-	upper, _ := netip.AddrFromSlice(bytes)
-	return append(subtract(netip.PrefixFrom(cidr.Addr(), bits+1), holes), subtract(netip.PrefixFrom(upper, bits+1), holes)...)
 }
 
 // addKubelet captures the kubelet API's port at the host's own addresses. With host routes, it also does so for the host's processes.

@@ -6,11 +6,9 @@ package node
 import (
 	"fmt"
 	"hash/fnv"
-	"math/big"
 	"net/netip"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
@@ -30,7 +28,7 @@ func ValidatePool(pool []netip.Prefix) error {
 			return fmt.Errorf("%s is smaller than a node's block: use a prefix length of at most %d", cidr, networkpb.BlockLength(cidr))
 		}
 	}
-	return cni.ValidatePodCIDRs(pool)
+	return networkpb.ValidatePodCIDRs(pool)
 }
 
 // WholePool returns every CIDR from which a node with that pool can claim a block.
@@ -67,11 +65,8 @@ func candidates(pool netip.Prefix, node string, current, avoid []netip.Prefix) f
 		hash.Write([]byte(node))
 		count := int64(1) << min(length-pool.Bits(), maxBlockBits)
 		for i := range count {
-			bytes := pool.Addr().AsSlice()
-			offset := big.NewInt((int64(hash.Sum32()) + i) % count)
-			offset.Lsh(offset, uint(pool.Addr().BitLen()-length))
-			addr, _ := netip.AddrFromSlice(offset.Add(offset, new(big.Int).SetBytes(bytes)).FillBytes(bytes))
-			if block := netip.PrefixFrom(addr, length); !slices.ContainsFunc(avoid, block.Overlaps) && !yield(block) {
+			block := networkpb.Subnet(pool, length, (int64(hash.Sum32())+i)%count)
+			if !slices.ContainsFunc(avoid, block.Overlaps) && !yield(block) {
 				return
 			}
 		}

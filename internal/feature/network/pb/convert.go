@@ -5,8 +5,6 @@ package pb
 
 import (
 	"fmt"
-	"net/netip"
-	"slices"
 
 	"github.com/containerd/errdefs"
 )
@@ -28,16 +26,6 @@ func Strings[T fmt.Stringer](values []T) []string {
 		texts = append(texts, value.String())
 	}
 	return texts
-}
-
-// Contains reports whether any of the prefixes contains addr.
-func Contains(prefixes []netip.Prefix, addr netip.Addr) bool {
-	return slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(addr) })
-}
-
-// Covers reports whether one of the prefixes contains all of p.
-func Covers(prefixes []netip.Prefix, p netip.Prefix) bool {
-	return slices.ContainsFunc(prefixes, func(outer netip.Prefix) bool { return outer.Bits() <= p.Bits() && outer.Contains(p.Addr()) })
 }
 
 // Network returns the protocol's name in package net.

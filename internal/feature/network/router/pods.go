@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/big"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -17,6 +16,8 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/vishvananda/netlink"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
 // A pod has the same offset in each pod CIDR. Offset 0 is the network address, and offset 1 belongs to the host.
@@ -196,9 +197,7 @@ func nextOffset(cidrs []netip.Prefix, used []podRecord, last int) (int, bool) {
 func (r *Router) addresses(offset int) []Address {
 	var addresses []Address
 	for _, cidr := range r.config.PodCIDRs {
-		bytes := cidr.Addr().AsSlice()
-		sum := new(big.Int).SetBytes(bytes)
-		ip, _ := netip.AddrFromSlice(sum.Add(sum, big.NewInt(int64(offset))).FillBytes(bytes))
+		ip := networkpb.Subnet(cidr, cidr.Addr().BitLen(), int64(offset)).Addr()
 		addresses = append(addresses, Address{ip, familyOf(ip).gateway.Addr()})
 	}
 	return addresses

@@ -11,6 +11,8 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
 // Tombolo's routes must take precedence over the ip rules of other software. A rule at a very low priority would achieve that, but the
@@ -49,17 +51,8 @@ func onLink(address netip.Prefix) netlink.Route {
 
 // without returns the prefixes that cover cidr except for holes. Holes that are broader than cidr have no effect.
 func without(cidr netip.Prefix, holes []netip.Prefix) []netip.Prefix {
-	holes = slices.DeleteFunc(slices.Clone(holes), func(hole netip.Prefix) bool { return hole.Bits() < cidr.Bits() || !cidr.Overlaps(hole) })
-	if len(holes) == 0 {
-		return []netip.Prefix{cidr}
-	}
-	if slices.Contains(holes, cidr) {
-		return nil
-	}
-	bytes := cidr.Addr().AsSlice()
-	bytes[cidr.Bits()/8] |= 0x80 >> (cidr.Bits() % 8)
-	upper, _ := netip.AddrFromSlice(bytes)
-	return append(without(netip.PrefixFrom(cidr.Addr(), cidr.Bits()+1), holes), without(netip.PrefixFrom(upper, cidr.Bits()+1), holes)...)
+	holes = slices.DeleteFunc(slices.Clone(holes), func(hole netip.Prefix) bool { return hole.Bits() < cidr.Bits() })
+	return networkpb.Subtract(cidr, holes)
 }
 
 // hostRule is an ip rule of Tombolo in the host's namespace. A zero field matches all packets.

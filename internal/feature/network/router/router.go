@@ -38,6 +38,9 @@ type Router struct {
 	config Config
 }
 
+// Config returns the config with which the router was set up.
+func (r *Router) Config() Config { return r.config }
+
 // Current returns the config of the machine's router. The error is fs.ErrNotExist if there is no router.
 func Current() (Config, error) { return ReadState[Config](configFile) }
 

@@ -148,17 +148,6 @@ func (s *Session) Open(t Target) (*Flow, error) {
 	return f, nil
 }
 
-// Flows returns the open flows.
-func (s *Session) Flows() []*Flow {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	flows := make([]*Flow, 0, len(s.flows))
-	for _, f := range s.flows {
-		flows = append(flows, f)
-	}
-	return flows
-}
-
 // Responsive reports whether the peer answers. It pings a silent peer and returns false once the pong is overdue, which detects
 // a cut link many seconds before the link's keepalive does.
 func (s *Session) Responsive() bool {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"net/netip"
 	"slices"
 	"testing"
@@ -394,4 +395,11 @@ func TestResponsive(t *testing.T) {
 			want("after the pong", true)
 		})
 	}
+}
+
+// Flows returns the open flows.
+func (s *Session) Flows() []*Flow {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(s.flows))
 }

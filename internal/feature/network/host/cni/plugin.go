@@ -16,6 +16,7 @@ import (
 	"github.com/containernetworking/cni/pkg/version"
 	"golang.org/x/sys/unix"
 
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 )
 
@@ -129,27 +130,8 @@ func (c *pluginConfig) validate() error {
 	if c.FormatVersion != formatVersion {
 		return fmt.Errorf("%s has formatVersion %d, but this binary reads version %d: upgrade tombolo", configName, c.FormatVersion, formatVersion)
 	}
-	if err := ValidatePodCIDRs(c.PodCIDRs); err != nil {
+	if err := networkpb.ValidatePodCIDRs(c.PodCIDRs); err != nil {
 		return fmt.Errorf("podCIDRs in %s: %w", configName, err)
-	}
-	return nil
-}
-
-// ValidatePodCIDRs checks the CIDRs of a built-in pod network.
-func ValidatePodCIDRs(cidrs []netip.Prefix) error {
-	if len(cidrs) == 0 || len(cidrs) > 2 || len(cidrs) == 2 && cidrs[0].Addr().Is4() == cidrs[1].Addr().Is4() {
-		return fmt.Errorf("%v must be one CIDR, or one per IP family", cidrs)
-	}
-	for _, cidr := range cidrs {
-		hostBits := cidr.Addr().BitLen() - cidr.Bits()
-		switch {
-		case !cidr.IsValid() || !cidr.Addr().IsGlobalUnicast() || cidr.Addr().Is4In6():
-			return fmt.Errorf("%s must be a unicast CIDR", cidr)
-		case cidr != cidr.Masked():
-			return fmt.Errorf("%s has host bits set: use %s", cidr, cidr.Masked())
-		case hostBits < 3 || cidr.Bits() < 8:
-			return fmt.Errorf("%s must have a prefix length from 8 to %d", cidr, cidr.Addr().BitLen()-3)
-		}
 	}
 	return nil
 }

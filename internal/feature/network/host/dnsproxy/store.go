@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -78,12 +79,7 @@ func (c *cache) keepSaved(ctx context.Context, path string, clk clock.Clock) {
 			return
 		}
 		size, _ := c.save(path) // the file keeps its earlier answers, and SaveZone reports a directory that cannot be written
-		timer := clk.NewTimer(minSaveDelay + time.Duration(size)*saveDelayPerByte)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
-		}
+		backoff.Sleep(ctx, clk, minSaveDelay+time.Duration(size)*saveDelayPerByte)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 // readyVolume is a volume of a pod that was published in this boot.
@@ -27,7 +28,7 @@ type readyVolume struct {
 
 // readyVolumes returns the pod's published volumes from the cached records. A claim appears once for each volume that names it.
 func (m *Manager) readyVolumes(pod *v1.Pod, bootID string) (ready []readyVolume) {
-	if !slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.CSI != nil || claimName(pod, &v) != "" }) {
+	if !slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.CSI != nil || podvolume.ClaimName(pod, &v) != "" }) {
 		return nil
 	}
 	for _, record := range m.records.Cached() {
@@ -36,7 +37,7 @@ func (m *Manager) readyVolumes(pod *v1.Pod, bootID string) (ready []readyVolume)
 				continue
 			}
 			for i := range pod.Spec.Volumes {
-				if v := &pod.Spec.Volumes[i]; claimName(pod, v) == user.Claim && (user.Claim != "" || v.CSI != nil && v.Name == user.Name) {
+				if v := &pod.Spec.Volumes[i]; podvolume.ClaimName(pod, v) == user.Claim && (user.Claim != "" || v.CSI != nil && v.Name == user.Name) {
 					ready = append(ready, readyVolume{v, record, user})
 				}
 			}

@@ -15,10 +15,10 @@ import (
 	csipb "github.com/container-storage-interface/spec/lib/go/csi"
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/component-helpers/storage/ephemeral"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -50,26 +50,14 @@ func newSource(pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume) source {
 		}
 		return s
 	}
-	claim := claimName(pod, volume)
+	claim := podvolume.ClaimName(pod, volume)
 	return source{
 		pod: pod, pv: pv, claim: claim, name: pv.Name, driverName: pv.Spec.CSI.Driver, handle: pv.Spec.CSI.VolumeHandle, fsType: pv.Spec.CSI.FSType,
 		block: ptr.Deref(pv.Spec.VolumeMode, "") == v1.PersistentVolumeBlock, attributes: pv.Spec.CSI.VolumeAttributes, publishSecret: pv.Spec.CSI.NodePublishSecretRef,
 		// The volumes of a pod that name one claim share a mount.
 		readOnly: !slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool {
-			return claimName(pod, &v) == claim && (v.PersistentVolumeClaim == nil || !v.PersistentVolumeClaim.ReadOnly)
+			return podvolume.ClaimName(pod, &v) == claim && (v.PersistentVolumeClaim == nil || !v.PersistentVolumeClaim.ReadOnly)
 		}),
-	}
-}
-
-// claimName returns the name of the claim behind a volume, or "" if there is none.
-func claimName(pod *v1.Pod, v *v1.Volume) string {
-	switch {
-	case v.PersistentVolumeClaim != nil:
-		return v.PersistentVolumeClaim.ClaimName
-	case v.Ephemeral != nil:
-		return ephemeral.VolumeClaimName(pod, v)
-	default:
-		return ""
 	}
 }
 
@@ -198,7 +186,7 @@ func (s *source) seLinuxContext(spec storagev1.CSIDriverSpec) (string, error) {
 		return "", nil
 	}
 	mountsClaim := func(mount v1.VolumeMount) bool {
-		return slices.ContainsFunc(s.pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == mount.Name && claimName(s.pod, &v) == s.claim })
+		return slices.ContainsFunc(s.pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == mount.Name && podvolume.ClaimName(s.pod, &v) == s.claim })
 	}
 	labels := map[string]bool{}
 	var label string

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
@@ -29,7 +28,6 @@ type Options struct {
 	NodeName string
 	// Refresh wakes the workers of pods. It must not block.
 	Refresh func(pods []types.UID)
-	Clock   clock.Clock
 	Logger  *slog.Logger
 }
 

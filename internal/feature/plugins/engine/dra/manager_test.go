@@ -67,7 +67,7 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 func (w *world) startNode(online bool) {
 	w.stopNode()
 	client := w.NewClient()
-	o := Options{Client: client, NodeName: "n", Refresh: func([]types.UID) {}, Clock: w.Clock, Logger: w.Logger()}
+	o := Options{Client: client, NodeName: "n", Refresh: func([]types.UID) {}, Logger: w.Logger()}
 	if online {
 		o.API = w.api
 	}
