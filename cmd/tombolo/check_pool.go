@@ -19,7 +19,7 @@ const checkPoolName = "pool"
 // validatePool validates the pool flags that a check uses, and selects the slot's node.
 func (o *checkOptions) validatePool() []error {
 	n := &o.node
-	_, problems := parsePoolSecret(n.pool.secret)
+	_, problems := parseNamespacedName("pool-secret", n.pool.secret, "the pool's Secret", false)
 	n.name, n.identity.impersonate = poolnode.NodeName(n.pool.name, n.pool.slot), true
 	return slices.Concat(problems, checkAtLeast("pool-slot", n.pool.slot, 0),
 		errorIf(n.host != "", "--host and LINK do not apply to a pool: omit them, or set --pool= to check another host"))
@@ -50,7 +50,7 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 	var slots []poolnode.Slot
 	store, err := (&tokenOptions{poolSecret: o.node.pool.secret, kubeconfig: o.node.kubeconfig}).openPool(p)
 	if err == nil {
-		tokens, slots, err = readPool(ctx, store)
+		tokens, slots, err = store.Read(ctx)
 	}
 	if err != nil {
 		return []check.Finding{{
@@ -65,7 +65,7 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 
 // evaluatePool reports whether another host can join, and the state of the slot own.
 func evaluatePool(validTokens int, slots []poolnode.Slot, own int) []check.Finding {
-	claimed := len(claimedSlots(slots))
+	claimed := len(poolnode.ClaimedSlots(slots))
 	capacity := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots))}
 	if claimed == len(slots) {
 		capacity.Status, capacity.Remedy = check.Warning, "raise the pool's size to let more hosts join"
@@ -79,7 +79,7 @@ func evaluatePool(validTokens int, slots []poolnode.Slot, own int) []check.Findi
 	case i < 0:
 		slot.Status, slot.Message, slot.Remedy = check.Failed, fmt.Sprintf("slot %d has no Lease", own), "upgrade the Helm release, which creates one Lease per slot"
 	case slots[i].Claim != nil:
-		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, slotState(slots[i]), safetext.Short(slots[i].Claim.Hostname))
+		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, slots[i].State(), safetext.Short(slots[i].Claim.Hostname))
 	case slots[i].Address == "":
 		slot.Status, slot.Message, slot.Remedy = check.Warning, fmt.Sprintf("slot %d cannot be claimed, because its pod has not started", own), "see the log of the slot's pod"
 	}

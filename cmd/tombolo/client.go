@@ -10,6 +10,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 )
 
 // newClusterClient returns the API client of a command other than node: from --kubeconfig, or else from the pod's service account.
@@ -19,9 +21,7 @@ func newClusterClient(kubeconfig, command string) (kubernetes.Interface, error) 
 
 // newPoolClient returns the client of the commands that read and change a pool's state.
 func newPoolClient(kubeconfig string) (kubernetes.Interface, error) {
-	return newClient(kubeconfig, "token", func(config *rest.Config) {
-		config.QPS, config.Burst, config.Timeout = poolAPIQPS, poolAPIBurst, poolAPITimeout
-	})
+	return newClient(kubeconfig, "token", poolnode.ConfigureClient)
 }
 
 func newClient(kubeconfig, command string, configure func(*rest.Config)) (kubernetes.Interface, error) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/gateway"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/util/serving"
 )
 
 // gatewayOptions are the flags of "tombolo gateway".
@@ -57,7 +58,7 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 
 // validate reports all invalid flags together.
 func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.NamespacedName, err error) {
-	account, problems := parseServiceAccount("service-account", o.account)
+	account, problems := parseNamespacedName("service-account", o.account, "a service account", true)
 	pool, err = parseCIDRs(o.pool, networknode.ValidatePool)
 	problems = slices.Concat(problems, o.log.check(),
 		errorIf(o.account == "", "--service-account is required: set namespace/name"), errorIf(err != nil, "--pod-network-pool: %v", err),
@@ -80,21 +81,21 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 		return err
 	}
 	var ready atomic.Bool
-	registry := newRegistry()
-	group, serving := errgroup.WithContext(ctx)
+	registry := serving.NewRegistry()
+	group, running := errgroup.WithContext(ctx)
 	if o.metricsAddress != "" {
-		server, err := newMetricsServer(ctx, o.metricsAddress, registry)
+		server, err := serving.ListenMetrics(ctx, o.metricsAddress, registry)
 		if err != nil {
 			return err
 		}
-		server.handle("GET /healthz", func() error { return nil })
-		server.handle("GET /readyz", func() error { return errors.Join(errorIf(!ready.Load(), "the gateway is starting")...) })
-		group.Go(func() error { return server.serve(serving) })
+		server.Handle("GET /healthz", func() error { return nil })
+		server.Handle("GET /readyz", func() error { return errors.Join(errorIf(!ready.Load(), "the gateway is starting")...) })
+		group.Go(func() error { return server.Serve(running) })
 	}
 	p.requireGracefulStop()
 	logger.Info("Starting gateway", "version", buildVersion())
 	group.Go(func() error {
-		return gateway.Run(serving, gateway.Options{
+		return gateway.Run(running, gateway.Options{
 			Pool: pool, Account: account, Client: client, Ready: func() { ready.Store(true) }, Clock: p.clock, Logger: logger, Registerer: registry,
 		})
 	})

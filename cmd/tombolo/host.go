@@ -4,26 +4,18 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"log/slog"
+	"net/url"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/sync/errgroup"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/policy"
-	"github.com/tombolo-dev/tombolo/host/remote"
-	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
-	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
+	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -32,13 +24,6 @@ const (
 	defaultRootDir          = "/var/lib/tombolo"
 	defaultPodLogsDir       = "/var/log/pods" // same as the kubelet
 	defaultHostListen       = ":8470"
-)
-
-const (
-	// hostStopTimeout is how long in-flight calls get to finish at shutdown.
-	hostStopTimeout = 5 * time.Second
-	// hookStopTimeout is how long running lifecycle hooks get to finish after the server has stopped.
-	hookStopTimeout = 2 * time.Second
 )
 
 // hostOptions are the flags of "tombolo host".
@@ -144,10 +129,7 @@ With --stdio the host serves the single node that started it over SSH, and exits
 			if err != nil {
 				return err
 			}
-			if o.joined() {
-				return o.runJoined(cmd.Context(), p, logger)
-			}
-			return o.run(cmd.Context(), p, logger)
+			return daemon.Run(cmd.Context(), o.daemonOptions(p, logger))
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -156,127 +138,20 @@ With --stdio the host serves the single node that started it over SSH, and exits
 	return cmd
 }
 
-// run serves nodes until ctx is canceled.
-func (o *hostOptions) run(ctx context.Context, p *process, logger *slog.Logger) (err error) {
-	registry := newRegistry()
-	options := hostd.Options{
-		Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
-		Program: connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
-		CRIObserver: cri.NewMetrics(registry), LinkLogger: logger.With("link", "containerd"), NetworkRegisterer: registry,
-	}
-	if o.stdio {
-		// The node reports this process's exit message, so a missing --host-ssh-sudo shows in the Node's status.
-		options.LockTimeout, options.CheckSocketAccess = previousProcessTimeout, true
-	}
-	nodes, err := o.access(p, logger, registry)
-	rules, policyErr := o.loadPolicy(&options, logger)
-	key, keyErr := o.offline.loadKey()
-	if err := errors.Join(err, policyErr, keyErr); err != nil {
-		return err
-	}
-	logExposed(logger, o.files.KeyFile, o.offline.keyFile)
-	options.ImageCredentials = o.credentials.options(rules, registry)
-	stack, err := hostd.Open(ctx, options)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		stopping, cancel := context.WithTimeout(context.Background(), hookStopTimeout)
-		defer cancel()
-		err = errors.Join(err, stack.Close(stopping))
-	}()
-	serverOptions := hostd.ServerOptions{
-		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
-		PersistOwner: !o.stdio && o.connect.address == "", // only a listening host can be reached by competing nodes
-	}
-	if o.inspect {
-		return o.serveStdio(ctx, p, stack.NewServer(serverOptions), logger)
-	}
-	p.requireGracefulStop()
-	defer idlemem.Start(p.clock)()
-	server, supervisor, closeStore, err := o.newServer(stack, serverOptions, key, p.clock, logger)
-	if err != nil {
-		return err
-	}
-	stopStatus := o.serveStatus(ctx, p, server, supervisor, logger)
-	defer func() { err = errors.Join(err, stopStatus(), closeStore()) }() // while the root directory is still locked
-	if o.stdio {
-		return o.serveStdio(ctx, p, server, logger)
-	}
-	return boundedStop(ctx, logger, func() error { return o.serve(ctx, server, supervisor, nodes, registry, logger) })
-}
-
-// loadPolicy loads --policy. It returns nil if the flag is unset.
-func (o *hostOptions) loadPolicy(stack *hostd.Options, logger *slog.Logger) (*policy.Policy, error) {
-	if o.policy == "" {
-		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
-		return nil, nil
-	}
-	rules, err := stack.LoadPolicy(o.policy)
-	if err != nil {
-		return nil, fmt.Errorf("--policy: %w", err)
-	}
-	logger.Info("Loaded host policy", "policy", o.policy)
-	return rules, nil
-}
-
-// serve runs the listeners until ctx is canceled or one of them fails. supervisor is nil if offline operation is off.
-func (o *hostOptions) serve(
-	ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, nodes *access, registry *prometheus.Registry, logger *slog.Logger,
-) error {
-	if supervisor != nil {
-		nodes.revoked = clearOnRevocation(supervisor, logger)
-	}
-	listener, err := nodes.listen(ctx)
-	if err != nil {
-		return err
-	}
-	group, ctx := errgroup.WithContext(ctx)
-	if o.metricsAddress != "" {
-		metrics, err := newMetricsServer(ctx, o.metricsAddress, registry)
-		if err != nil {
-			return errors.Join(err, listener.Close())
-		}
-		group.Go(func() error { return metrics.serve(ctx) })
-		logger.Info("Serving metrics", "address", metrics.address())
-	}
-	started := logger.With("version", buildVersion(), "address", listener.Addr().String(), "containerd", o.containerd, "root", o.rootDir)
-	if o.connect.address != "" {
-		started.Info("Connecting to the node")
-	} else {
-		started.Info("Serving nodes")
-	}
-	if nodes.renew != nil {
-		group.Go(func() error { nodes.renew(ctx); return nil })
-	}
-	if supervisor != nil {
-		group.Go(func() error { supervisor.Run(ctx); return nil })
-	}
-	group.Go(func() error { return server.Serve(ctx, listener) })
-	err = group.Wait()
-	if err == nil {
-		logger.Info("Stopped; pods keep running")
-	}
-	return err
-}
-
-// boundedStop runs do and, once ctx is canceled, waits at most hostStopTimeout for it to return. A call that is stuck in the
-// kernel, for example on a dead network filesystem, is abandoned so that the process can exit.
-func boundedStop(ctx context.Context, logger *slog.Logger, do func() error) error {
-	done := make(chan error, 1)
-	go func() { done <- do() }()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-	}
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), hostStopTimeout)
-	defer cancel()
-	select {
-	case err := <-done:
-		return err
-	case <-late.Done():
-		logger.Warn("Timed out waiting for in-flight calls to finish; abandoning them", "waited", hostStopTimeout.String())
-		return nil
+// daemonOptions returns the options of the host process.
+func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Options {
+	return daemon.Options{
+		Stack: hostd.Options{
+			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
+			ImageCredentials: imagecredshost.Options{Config: o.credentials.config, BinDir: o.credentials.binDir},
+			Program:          connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
+		},
+		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
+		Proxy: func() (*url.URL, error) {
+			proxy, err := o.connect.proxyURL(p.lookupEnv)
+			return proxy, usage([]error{err})
+		},
+		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
+		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,
 	}
 }

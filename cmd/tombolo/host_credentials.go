@@ -4,11 +4,8 @@
 package main
 
 import (
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
-	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
+	"github.com/spf13/pflag"
 )
 
 // credentialOptions are the flags for image credential providers. The names match the kubelet's.
@@ -25,8 +22,4 @@ func (o *credentialOptions) addFlags(fs *pflag.FlagSet, suffix string) {
 func (o *credentialOptions) check() []error {
 	return errorIf((o.config == "") != (o.binDir == ""),
 		"--image-credential-provider-config and --image-credential-provider-bin-dir must be used together: set both or neither")
-}
-
-func (o *credentialOptions) options(rules *policy.Policy, registerer prometheus.Registerer) imagecredshost.Options {
-	return imagecredshost.Options{Config: o.config, BinDir: o.binDir, Policy: rules, Registerer: registerer}
 }

@@ -4,18 +4,13 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"net/url"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/utils/clock"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/link"
@@ -26,11 +21,6 @@ import (
 const maxInvitation = 1 << 20
 
 const defaultJoinTimeout = time.Minute
-
-// joinedFiles returns the store for the certificate, key and CA that the host receives when it joins.
-func joinedFiles(rootDir string, clk clock.Clock) join.Files {
-	return join.Files{Dir: filepath.Join(rootDir, "link"), Clock: clk}
-}
 
 // hostJoinOptions are the flags of "tombolo host join".
 type hostJoinOptions struct {
@@ -108,18 +98,19 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, invitation string)
 			return fmt.Errorf("--install-service: %w", err)
 		}
 	}
-	j := joiner{
-		options: o, token: token, proxy: proxy, member: o.membership(p), out: p.stdout,
-		retrier: poolhost.Retrier{Deadline: p.clock.Now().Add(o.timeout), Clock: p.clock, Progress: p.stderr},
+	j := poolhost.Joiner{
+		Member: o.machine(p).Membership(), Token: token, Address: o.address, Proxy: proxy, Name: o.name,
+		Out: p.stdout, ConnectCommand: o.connectCommand(),
+		Retrier: poolhost.Retrier{Deadline: p.clock.Now().Add(o.timeout), Clock: p.clock, Progress: p.stderr},
 	}
 	ctx := cmd.Context()
-	if err := j.join(ctx); err != nil {
+	if err := j.Join(ctx); err != nil {
 		return explainInterruption(ctx, err)
 	}
 	if o.service.install {
-		return explainInterruption(ctx, o.installService(ctx, p, invitation, proxy))
+		return explainInterruption(ctx, o.installService(ctx, p, invitation, j))
 	}
-	_, err = fmt.Fprintf(p.stdout, "Next, run: %s\n", o.connectCommand())
+	_, err = fmt.Fprintf(p.stdout, "Next, run: %s\n", j.ConnectCommand)
 	return err
 }
 
@@ -130,13 +121,4 @@ func (o *hostJoinOptions) connectCommand() string {
 		command += " --root " + o.rootDir
 	}
 	return command
-}
-
-func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
-
-// renewer returns the renewer for the certificate of a joined host.
-func (o *connectOptions) renewer(files join.Files, certificates *link.Certificates, proxy *url.URL, logger *slog.Logger) *join.Renewer {
-	return join.NewRenewer(join.RenewerOptions{Files: files, Logger: logger, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
-		return certificates.Renew(ctx, o.address, proxy, name)
-	}})
 }

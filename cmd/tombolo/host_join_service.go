@@ -6,7 +6,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"path/filepath"
 	"strings"
 	"unicode"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
@@ -35,16 +35,15 @@ func (o *serviceOptions) check(rootDir string) []error {
 }
 
 // installService installs and starts the units of a host that has joined.
-func (o *hostJoinOptions) installService(ctx context.Context, p *process, invitation string, proxy *url.URL) error {
-	member := o.membership(p)
-	environment, err := o.serviceEnvironment(proxy)
+func (o *hostJoinOptions) installService(ctx context.Context, p *process, invitation string, j poolhost.Joiner) error {
+	environment, err := o.serviceEnvironment(j.Record().Proxy)
 	if err != nil {
 		return err
 	}
-	service := hostservice.Service{RootDir: filepath.Clean(o.rootDir), Certificate: member.Files.Pair(), Environment: environment}
+	service := hostservice.Service{RootDir: filepath.Clean(o.rootDir), Certificate: j.Member.Files.Pair(), Environment: environment}
 	result := "The service " + hostservice.HostUnit + " is enabled and started."
 	if o.service.leaveOnShutdown {
-		if !member.Exists() {
+		if !j.Member.Exists() {
 			return fmt.Errorf("--leave-on-shutdown applies only to a pool, but %s is a single node: repeat the command without it", o.address)
 		}
 		service.Invitation = invitation
@@ -58,7 +57,7 @@ func (o *hostJoinOptions) installService(ctx context.Context, p *process, invita
 }
 
 // serviceEnvironment returns the settings of this join for the units. It omits defaults, which would override the owner's settings.
-func (o *hostJoinOptions) serviceEnvironment(proxy *url.URL) (map[string]string, error) {
+func (o *hostJoinOptions) serviceEnvironment(proxy string) (map[string]string, error) {
 	environment := map[string]string{}
 	set := func(flag, value, defaultValue string) {
 		if value != defaultValue {
@@ -67,7 +66,7 @@ func (o *hostJoinOptions) serviceEnvironment(proxy *url.URL) (map[string]string,
 	}
 	set("connect", o.address, "")
 	set("root", o.rootDir, "")
-	set("proxy", proxyText(proxy), "")
+	set("proxy", proxy, "")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
 	if o.config != "" {
@@ -78,12 +77,4 @@ func (o *hostJoinOptions) serviceEnvironment(proxy *url.URL) (map[string]string,
 		set("config", config, "")
 	}
 	return environment, nil
-}
-
-// proxyText returns proxy as a value of --proxy.
-func proxyText(proxy *url.URL) string {
-	if proxy == nil {
-		return ""
-	}
-	return proxy.String()
 }

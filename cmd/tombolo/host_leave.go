@@ -8,14 +8,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/spf13/cobra"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
@@ -75,56 +74,13 @@ func (o *hostLeaveOptions) validate(cmd *cobra.Command) error {
 }
 
 func (o *hostLeaveOptions) run(ctx context.Context, p *process) error {
-	member := o.membership(p)
-	cert, err := member.Files.Leaf()
-	switch {
-	case member.Exists():
-	case err == nil:
-		return fmt.Errorf("this host is not in a pool: it joined the single node %s; to remove it, drain that node and run tombolo host reset", cert.Subject.CommonName)
-	case errdefs.IsNotFound(err):
-		return fmt.Errorf("this host is not in a pool: %s does not exist; check --root", member.Files.Pair())
-	default:
-		return err
-	}
-	result := "Left the pool."
-	if !errdefs.IsNotFound(err) { // otherwise, an interrupted run has already freed the slot
-		if err := o.drain(ctx, p, member); err != nil {
-			if !o.force || ctx.Err() != nil {
-				return fmt.Errorf("%w\nthe host keeps its pods and its certificate: retry, or set --force to remove them without the pool", err)
-			}
-			fmt.Fprintf(p.stderr, "Warning: %s\n", sanitize(err.Error()))
-			result = "The pool frees the slot after its releaseAfter."
-		}
-	}
-	if err := member.Forget(ctx); err != nil {
-		return fmt.Errorf("%w\nrun the command again to finish", err)
-	}
-	_, err = fmt.Fprintln(p.stdout, result, "The node's pods and this host's certificate are removed.")
-	return err
-}
-
-// drain returns nil once the host no longer holds its slot.
-func (o *hostLeaveOptions) drain(ctx context.Context, p *process, member poolhost.Membership) error {
-	record, err := member.Read()
-	if o.address == "" && err != nil {
-		return fmt.Errorf("the pool's address is unknown (%w): set --connect", err)
-	}
-	o.address, o.proxy = cmp.Or(o.address, record.Address), cmp.Or(o.proxy, record.Proxy)
-	proxy, err := o.proxyURL(p.lookupEnv)
-	if err != nil {
-		return err
-	}
-	certificates, err := joinedCertificates(member.Files)
-	if err != nil {
-		return err
-	}
-	leave := func(ctx context.Context, mode join.LeaveMode) (join.LeaveStatus, error) {
-		return certificates.Leave(ctx, o.address, proxy, mode)
-	}
-	if err := (poolhost.Drain{Leave: leave, Timeout: o.timeout, Clock: p.clock, Progress: p.stdout}).Run(ctx); err != nil {
-		return fmt.Errorf("leaving the pool at %s: %w", o.address, err)
-	}
-	return nil
+	return o.machine(p).Membership().Leave(ctx, poolhost.LeaveOptions{
+		Address: o.address, Timeout: o.timeout, Force: o.force, Out: p.stdout,
+		Proxy: func(address, joinedThrough string) (*url.URL, error) {
+			return (&connectOptions{address: address, proxy: cmp.Or(o.proxy, joinedThrough)}).proxyURL(p.lookupEnv)
+		},
+		Warn: func(err error) { fmt.Fprintf(p.stderr, "Warning: %s\n", sanitize(err.Error())) },
+	})
 }
 
 // explainInterruption replaces an error that a signal caused. A canceled context would otherwise count as a graceful shutdown.

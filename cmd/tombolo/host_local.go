@@ -4,18 +4,14 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -51,15 +47,3 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 
 // socketPath returns the path in a value of --containerd.
 func socketPath(value string) string { return strings.TrimPrefix(value, link.SchemeUnix+"://") }
-
-// dialContainerd returns a client for a subcommand that runs on the host. Its calls fail fast if containerd is unreachable.
-func dialContainerd(p *process, socket string) (client *cri.Client, closeClient func(), err error) {
-	conn, err := remote.NewConn(remote.ConnOptions{
-		Name: "containerd at " + socket, Local: true,
-		Dial: func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "unix", socket) },
-	})
-	if err != nil {
-		return nil, nil, err
-	}
-	return cri.NewClient(conn, cri.ClientOptions{Clock: p.clock}), func() { _ = conn.Close() }, nil
-}

@@ -4,27 +4,17 @@
 package main
 
 import (
-	"bytes"
-	"context"
 	"fmt"
-	"log/slog"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"google.golang.org/grpc"
-	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
-	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
-	"github.com/tombolo-dev/tombolo/internal/hostd"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
-// minOfflineMax rejects a mistaken unit. The standby starts only after offlinehost.TakeoverDelay.
+// minOfflineMax rejects a mistaken unit. The offline engine starts only after offlinehost.TakeoverDelay.
 const minOfflineMax = time.Minute
 
 // hostOfflineOptions are the offline flags of "tombolo host".
@@ -44,58 +34,6 @@ func (o *hostOfflineOptions) check(stdio bool) []error {
 		errorIf(o.max != 0 && stdio, "--offline-max needs a host process that outlives the link, but with --stdio it exits with the node: omit one of them"),
 		errorIf(o.keyFile != "" && o.max == 0, "--offline-key-file requires --offline-max: set both or neither"),
 	)
-}
-
-// loadKey returns nil if --offline-key-file is unset.
-func (o *hostOfflineOptions) loadKey() (key *checkpoint.Key, err error) {
-	if o.keyFile == "" {
-		return nil, nil
-	}
-	content, err := os.ReadFile(o.keyFile)
-	if err == nil {
-		key, err = checkpoint.ParseKey(bytes.TrimPrefix(content, []byte("\ufeff"))) // some editors add a byte order mark
-	}
-	if err != nil {
-		return nil, fmt.Errorf("--offline-key-file: %w", err)
-	}
-	return key, nil
-}
-
-// newServer returns the server for a stack that has locked the root directory, and its Supervisor. If offline operation is off,
-// newServer removes a previous checkpoint and the Supervisor is nil.
-func (o *hostOptions) newServer(
-	stack *hostd.Stack, options hostd.ServerOptions, key *checkpoint.Key, clk clock.WithTickerAndDelayedExecution, logger *slog.Logger,
-) (server *remote.Server, supervisor *offlinehost.Supervisor, closeStore func() error, err error) {
-	if o.offline.max == 0 {
-		if err := checkpoint.Destroy(o.rootDir); err != nil {
-			logger.Warn("Failed to erase the offline checkpoint", "error", err)
-		}
-		return stack.NewServer(options), nil, func() error { return nil }, nil
-	}
-	if err := checkpoint.MountMemory(o.rootDir); err != nil {
-		return nil, nil, nil, fmt.Errorf("--offline-max: %w", err)
-	}
-	store, err := checkpoint.Open(o.rootDir, key)
-	if err != nil {
-		return nil, nil, nil, fmt.Errorf("--offline-max: %w", err)
-	}
-	// The server needs the Supervisor as its gate, so the Supervisor finds the server only when it starts the standby.
-	backend := offlinehost.ServerBackend(func() (*grpc.ClientConn, func(), error) { return server.Local() })
-	supervisor = offlinehost.New(offlinehost.Options{
-		Store: store, Max: o.offline.max, Backend: backend, Clocks: offlinehost.SystemClocks(clk), Clock: clk, Logger: logger,
-	})
-	options.Standby = supervisor
-	server = stack.NewServer(options)
-	return server, supervisor, store.Close, nil
-}
-
-// clearOnRevocation returns the handler for a revoked certificate. The node rejects every attempt, so a failure is retried.
-func clearOnRevocation(supervisor *offlinehost.Supervisor, logger *slog.Logger) func(context.Context) {
-	return func(ctx context.Context) {
-		if err := supervisor.Clear(ctx, "the node reports that the host's certificate was revoked"); err != nil && ctx.Err() == nil {
-			logger.Warn("Failed to erase the offline checkpoint", "error", err)
-		}
-	}
 }
 
 func newHostOfflineCommand(p *process) *cobra.Command {

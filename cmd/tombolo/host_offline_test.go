@@ -99,33 +99,6 @@ func TestOfflineRejections(t *testing.T) {
 	}
 }
 
-func TestKeyFileSurvivesAnEditor(t *testing.T) {
-	const text = "q1mJ0c3n7yq8cYbVq3m8oP0r5t2w9x4z6B8D1F3H5J7="
-	for name, tc := range map[string]struct{ written, saved string }{
-		"no newline":      {text + "\n", text},
-		"CRLF":            {text + "\n", text + "\r\n"},
-		"blank lines":     {text, "\n " + text + " \n\n"},
-		"byte order mark": {text + "\n", "\ufeff" + text + "\r\n"},
-		"raw bytes":       {"\n" + strings.Repeat("\x00\xfe", 15) + " ", "\n" + strings.Repeat("\x00\xfe", 15) + " "},
-	} {
-		dir := t.TempDir()
-		open := func(content string) *checkpoint.Store {
-			o := hostOfflineOptions{keyFile: filepath.Join(dir, "key")}
-			noError(t, os.WriteFile(o.keyFile, []byte(content), 0o600))
-			key, err := o.loadKey()
-			noError(t, err)
-			store, err := checkpoint.Open(dir, key)
-			noError(t, err)
-			t.Cleanup(func() { noError(t, store.Close()) })
-			return store
-		}
-		noError(t, open(tc.written).Put(&offlinepb.Entry{Key: "secret", Storage: offlinepb.Storage_STORAGE_ENCRYPTED, Data: []byte("value")}))
-		if entries, skipped := open(tc.saved).Load(); string(entries["secret"]) != "value" {
-			t.Errorf("%s: the saved key does not decrypt the entry: %v", name, skipped)
-		}
-	}
-}
-
 func TestStatusWithAndWithoutAHostProcess(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t)

@@ -15,20 +15,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
-	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
 // hostResetOptions are the flags of "tombolo host reset".
 type hostResetOptions struct {
-	containerd string
-	rootDir    string
-	podLogsDir string
-	config     string
-	force      bool
+	memberOptions
+	force bool
 }
 
 func newHostResetCommand(p *process) *cobra.Command {
@@ -75,20 +69,8 @@ func (o *hostResetOptions) complete(cmd *cobra.Command) error {
 }
 
 func (o *hostResetOptions) run(ctx context.Context, p *process) error {
-	client, closeClient, err := dialContainerd(p, o.containerd)
-	if err != nil {
-		return err
-	}
-	defer closeClient()
 	p.requireGracefulStop()
-	report, err := hostreset.Run(ctx, hostreset.Options{
-		RootDir: filepath.Clean(o.rootDir), PodLogsDir: filepath.Clean(o.podLogsDir), CacheDirs: sshCacheDirs(p), Force: o.force,
-		Runtime: client, Cgroups: podcgroup.Existing(), KubeletDir: plugins.KubeletDir,
-		RemoveNetwork: func(ctx context.Context) error {
-			cni, _ := client.CNIConfig(ctx) // without containerd, the usual directories apply
-			return networkhost.Remove(ctx, networkhost.RemoveOptions{RootDir: filepath.Clean(o.rootDir), CNI: cni})
-		},
-	})
+	report, err := o.machine(p).Reset(ctx, sshCacheDirs(p), o.force)
 	if err == nil {
 		report.Left = append(report.Left, "images, the data of hostPath and local volumes, the files that you installed, and the IP forwarding setting")
 	} else if ctx.Err() != nil { // a canceled context would otherwise count as a graceful shutdown

@@ -4,14 +4,11 @@
 package main
 
 import (
-	"context"
-	"log/slog"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
-	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
@@ -41,7 +38,7 @@ containerd is not running, the command shows the rest, warns about what is unkno
 			if err := usage(slices.Concat(checkAbsolute("containerd", socket), checkAbsolute("root", rootDir), output.check())); err != nil {
 				return err
 			}
-			runtime, closeRuntime, err := dialContainerd(p, socket)
+			runtime, closeRuntime, err := daemon.Machine{Socket: socket, Clock: p.clock}.Dial()
 			if err != nil {
 				return err
 			}
@@ -62,18 +59,4 @@ containerd is not running, the command shows the rest, warns about what is unkno
 	fs.StringVar(&config, "config", "", "config file of tombolo host (kind "+kindHost+"), from which the socket and the root directory are read")
 	output.addFlag(fs)
 	return cmd
-}
-
-// serveStatus serves "tombolo host status" until stop is called. A failure, as on a full disk, does not keep the host from starting.
-func (o *hostOptions) serveStatus(ctx context.Context, p *process, server *remote.Server, supervisor *offlinehost.Supervisor, logger *slog.Logger) (stop func() error) {
-	options := hoststatus.ServerOptions{RootDir: o.rootDir, Owner: server.Owner, Clock: p.clock}
-	if supervisor != nil {
-		options.Supervisor = supervisor
-	}
-	status, err := hoststatus.Listen(ctx, options)
-	if err != nil {
-		logger.Warn("Failed to create the status socket; tombolo host status cannot show the link or the standby", "root", o.rootDir, "error", err)
-		return func() error { return nil }
-	}
-	return status.Close
 }

@@ -308,24 +308,6 @@ func TestHelpOfEverySubCommandIsGolden(t *testing.T) {
 	}
 }
 
-func TestProcessStopsAlthoughACallHangs(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	letGo := make(chan struct{})
-	defer close(letGo)
-	log := &output{}
-	done := make(chan error, 1)
-	go func() {
-		done <- boundedStop(ctx, slog.New(slog.NewTextHandler(log, nil)), func() error { <-letGo; return nil })
-	}()
-	cancel()
-	if err := <-done; err != nil {
-		t.Error(err)
-	}
-	if !strings.Contains(log.String(), "abandoning them") {
-		t.Error(log.String())
-	}
-}
-
 // TestGuardWithoutAValueIsNoOpenDoor: a script may have a variable that is not set.
 func TestGuardWithoutAValueIsNoOpenDoor(t *testing.T) {
 	for _, flag := range []string{"--policy=", "--node-name="} {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -82,9 +83,9 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 		return errors.Join(err, o.checkLinkCertificates())
 	}
 	logExposed(logger, o.keys()...)
-	registry := newRegistry()
+	registry := serving.NewRegistry()
 	health := &provider.Health{Assembled: p.requireGracefulStop}
-	stop, err := o.identity.serveHealth(ctx, registry, health.Live, health.Ready, logger)
+	stop, err := serving.StartHealth(ctx, o.identity.metricsAddress, registry, health.Live, health.Ready, logger)
 	if err != nil {
 		return err
 	}
@@ -92,7 +93,7 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 	logger.Info("Starting node", "version", buildVersion(), "node", o.name, "host", s.target.String(), "api_server", config.Host)
 	options := o.providerOptions(p, s, config, logger)
 	options.Bootstrap, options.Registry, options.Health = bootstrap, registry, health
-	err = boundedStop(ctx, logger, func() error { return provider.Run(ctx, options) })
+	err = serving.BoundedStop(ctx, logger, func() error { return provider.Run(ctx, options) })
 	if err == nil {
 		logger.Info("Stopped; pods keep running", "node", o.name)
 	}

@@ -5,16 +5,13 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/pflag"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/rest"
@@ -103,25 +100,6 @@ func (o *nodeOptions) loadConfig() (config *rest.Config, bootstrap bool, err err
 		return nil, false, fmt.Errorf("--%s %q: invalid server %q: must be https://host:port, with a port from 1 to 65535", flag, path, config.Host)
 	}
 	return config, flag == "bootstrap-kubeconfig", nil
-}
-
-// serveHealth serves metrics and health probes on --metrics-address, if set, until ctx is canceled or stop is called. It returns as
-// soon as the listener is open; stop blocks until the server has stopped.
-func (o *identityOptions) serveHealth(ctx context.Context, registry prometheus.Gatherer, live, ready func() error, logger *slog.Logger) (stop func() error, err error) {
-	if o.metricsAddress == "" {
-		return func() error { return nil }, nil
-	}
-	server, err := newMetricsServer(ctx, o.metricsAddress, registry)
-	if err != nil {
-		return nil, err
-	}
-	server.handle("GET /healthz", live)
-	server.handle("GET /readyz", ready)
-	logger.Info("Serving metrics and probes", "address", server.address())
-	ctx, cancel := context.WithCancel(ctx)
-	served := make(chan error, 1)
-	go func() { served <- server.serve(ctx) }()
-	return func() error { cancel(); return <-served }, nil
 }
 
 const (

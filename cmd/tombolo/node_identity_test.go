@@ -5,16 +5,11 @@ package main
 
 import (
 	"errors"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 )
 
 func TestIdentityFlagsThatDoNotGoTogetherAreNamed(t *testing.T) {
@@ -61,52 +56,5 @@ func TestImpersonatedNodeIsThatOfTheName(t *testing.T) {
 	}
 	if as := config.Impersonate; as.UserName != "system:node:edge-1" || !slices.Equal(as.Groups, []string{"system:nodes"}) {
 		t.Errorf("it is %+v", as)
-	}
-}
-
-func TestChecksAnswerWithTheirReason(t *testing.T) {
-	server, err := newMetricsServer(t.Context(), "127.0.0.1:0", prometheus.NewRegistry())
-	if err != nil {
-		t.Fatal(err)
-	}
-	broken := errors.New("nobody has approved it")
-	server.handle("GET /good", func() error { return nil })
-	server.handle("GET /bad", func() error { return broken })
-	done := make(chan error, 1)
-	go func() { done <- server.serve(t.Context()) }()
-	t.Cleanup(func() {
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
-	})
-	for path, want := range map[string]struct {
-		code int
-		body string
-	}{"/good": {http.StatusOK, "ok\n"}, "/bad": {http.StatusServiceUnavailable, "nobody has approved it\n"}} {
-		response, err := http.Get("http://" + server.address() + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(response.Body)
-		response.Body.Close()
-		if err != nil || response.StatusCode != want.code || string(body) != want.body {
-			t.Errorf("%s: %d %q %v, want %d %q", path, response.StatusCode, body, err, want.code, want.body)
-		}
-	}
-}
-
-func TestWhoConnectsToTheMetricsAndIsSilentIsNotPutUpWithForEver(t *testing.T) {
-	server, err := newMetricsServer(t.Context(), "127.0.0.1:0", prometheus.NewRegistry())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer server.listener.Close()
-	s := server.server
-	for name, limit := range map[string]time.Duration{
-		"header": s.ReadHeaderTimeout, "request": s.ReadTimeout, "answer": s.WriteTimeout, "idle": s.IdleTimeout,
-	} {
-		if limit <= 0 || limit > 2*time.Minute {
-			t.Errorf("%s: %v", name, limit)
-		}
 	}
 }

@@ -10,8 +10,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -58,7 +56,7 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	if network.PodCIDRs, err = parseCIDRs(o.podCIDRs, networkpb.ValidatePodCIDRs); err != nil {
 		problems = append(problems, fmt.Errorf("--pod-cidr: %w", err))
 	}
-	gateway, invalid := parseServiceAccount("gateway-service-account", o.gateway)
+	gateway, invalid := parseNamespacedName("gateway-service-account", o.gateway, "a service account", true)
 	network.PeerPort, network.Gateway, network.Expose = o.peerPort, gateway, o.expose
 	network.PodToPod, network.NetworkPolicy, network.HostRoutes, network.NodePorts = o.podToPod, o.networkPolicy, o.hostRoutes, o.nodePorts
 	network.HostInbound, network.HostNodePorts = o.hostInbound, o.hostNodePorts
@@ -88,13 +86,6 @@ func (o *networkOptions) checkInbound() []error {
 		used[int(exposed.Number)] = true
 	}
 	return problems
-}
-
-// parseServiceAccount parses namespace/name, which may be empty.
-func parseServiceAccount(flag, text string) (types.NamespacedName, []error) {
-	namespace, name, _ := strings.Cut(text, "/")
-	invalid := text != "" && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0
-	return types.NamespacedName{Namespace: namespace, Name: name}, errorIf(invalid, "--%s %q: must be namespace/name of a service account", flag, text)
 }
 
 // parseCIDRs parses and validates a list, which may be empty.

@@ -127,7 +127,7 @@ func (c *commandPool) awaitClaimed(n int) {
 	c.Helper()
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
 		slots, err := c.store.Slots(c.Context())
-		if err == nil && len(claimedSlots(slots)) == n {
+		if err == nil && len(poolnode.ClaimedSlots(slots)) == n {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -197,7 +197,7 @@ func TestPoolTokenIsReusableUntilItIsDeleted(t *testing.T) {
 	c := newCommandPool(t, 2)
 	invitation, id := c.token()
 	tokens, err := c.store.Tokens(t.Context())
-	if err != nil || len(tokens) != 1 || time.Until(tokens[0].Expires).Round(time.Hour) != defaultPoolTokenValidity {
+	if err != nil || len(tokens) != 1 || time.Until(tokens[0].Expires).Round(time.Hour) != poolnode.DefaultTokenValidity {
 		t.Errorf("tokens: %+v, %v", tokens, err)
 	}
 	c.want(exitSuccess, "Joined as burst-0", newPoolMachine(t).host("join", invitation)...)
@@ -267,7 +267,7 @@ func TestPoolRevocationOfAbsentHosts(t *testing.T) {
 	c.awaitClaimed(0)
 
 	slots := []poolnode.Slot{{Claim: &poolnode.Claim{Token: "a"}}, {Index: 1, Claim: &poolnode.Claim{Token: "a"}, Absent: true}}
-	if selected, err := (revocation{absent: true}).selectSlots(slots); err != nil || len(selected) != 1 || selected[0].Index != 1 {
+	if selected, err := (poolnode.Revocation{Absent: true}).SelectSlots(slots); err != nil || len(selected) != 1 || selected[0].Index != 1 {
 		t.Errorf("selected %+v, %v, want only the absent host", selected, err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -95,7 +96,7 @@ command to run on the host.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.inPool() && !cmd.Flags().Changed("validity") {
-				o.validity = defaultPoolTokenValidity
+				o.validity = poolnode.DefaultTokenValidity
 			}
 			if err := o.checkCreate(); err != nil {
 				return err
@@ -126,7 +127,7 @@ command to run on the host.`,
 func (o *tokenOptions) checkCreate() error {
 	limit := maxTokenValidity
 	if o.inPool() {
-		limit = maxPoolTokenValidity
+		limit = poolnode.MaxTokenValidity
 	}
 	problems := errorIf(o.validity <= 0 || o.validity > limit, "--validity %s: must be positive and at most %s", o.validity, limit)
 	if o.endpoint != "" {
@@ -223,7 +224,7 @@ func newTokenDeleteCommand(p *process) *cobra.Command {
 }
 
 func newTokenRevokeCommand(p *process) *cobra.Command {
-	o, r := &tokenOptions{}, revocation{}
+	o, r := &tokenOptions{}, poolnode.Revocation{}
 	cmd := &cobra.Command{
 		Use:   "revoke [NODE...]",
 		Short: "Revoke host certificates and join tokens",
@@ -240,10 +241,10 @@ valid token.`,
   tombolo token revoke --token 0a1b2c3d4e5f`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if r.nodes = args; o.inPool() {
+			if r.Nodes = args; o.inPool() {
 				return o.revokeInPool(cmd.Context(), p, r)
 			}
-			if len(r.nodes) > 0 || r.token != "" || r.absent {
+			if len(r.Nodes) > 0 || r.Token != "" || r.Absent {
 				return usageError{errors.New("node names, --token and --absent apply only to a pool: omit them, or set --pool-secret")}
 			}
 			store, err := o.openStore(p)
@@ -259,8 +260,8 @@ valid token.`,
 		},
 	}
 	o.addFlags(cmd.Flags())
-	cmd.Flags().StringVar(&r.token, "token", "", "ID of a pool's token; deletes the token and revokes every host that joined with it")
-	cmd.Flags().BoolVar(&r.absent, "absent", false, "release every disconnected host of a pool now, even while releases are paused because most hosts are absent")
-	cmd.Flags().BoolVar(&r.all, "all", false, "delete all tokens of a pool and revoke all of its hosts")
+	cmd.Flags().StringVar(&r.Token, "token", "", "ID of a pool's token; deletes the token and revokes every host that joined with it")
+	cmd.Flags().BoolVar(&r.Absent, "absent", false, "release every disconnected host of a pool now, even while releases are paused because most hosts are absent")
+	cmd.Flags().BoolVar(&r.All, "all", false, "delete all tokens of a pool and revoke all of its hosts")
 	return cmd
 }

@@ -13,6 +13,9 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
@@ -57,4 +60,11 @@ func checkFormat(flag, value string, messages []string) []error {
 func isWebAddress(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https") && sshlink.IsPort(cmp.Or(u.Port(), "80"))
+}
+
+// parseNamespacedName parses the namespace/name of object.
+func parseNamespacedName(flag, text, object string, optional bool) (types.NamespacedName, []error) {
+	namespace, name, _ := strings.Cut(text, "/")
+	invalid := (text != "" || !optional) && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0
+	return types.NamespacedName{Namespace: namespace, Name: name}, errorIf(invalid, "--%s %q: must be namespace/name of %s", flag, text, object)
 }

@@ -13,7 +13,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"k8s.io/utils/clock"
+
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
@@ -110,4 +113,14 @@ func (m Membership) Forget(ctx context.Context) error {
 		return err
 	}
 	return nil
+}
+
+// JoinedFiles returns the store for the certificate, key and CA that the host receives when it joins.
+func JoinedFiles(rootDir string, clk clock.Clock) join.Files {
+	return join.Files{Dir: filepath.Join(rootDir, "link"), Clock: clk}
+}
+
+// joinedCertificates loads the identity that "tombolo host join" stored.
+func joinedCertificates(files join.Files) (*link.Certificates, error) {
+	return link.LoadCertificates(link.Files{CAFile: files.Authority(), CertFile: files.Pair(), KeyFile: files.Pair()}, nil)
 }

@@ -1,12 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package serving
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"sync"
@@ -25,36 +26,36 @@ const (
 	metricsStopTimeout = time.Second
 )
 
-// newRegistry returns a registry with the Go runtime and process metrics.
-func newRegistry() *prometheus.Registry {
+// NewRegistry returns a registry with the Go runtime and process metrics.
+func NewRegistry() *prometheus.Registry {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return registry
 }
 
-// metricsServer serves /metrics and optional health checks over plain HTTP. Its address should be on loopback or protected by a
+// MetricsServer serves /metrics and optional health checks over plain HTTP. Its address should be on loopback or protected by a
 // NetworkPolicy.
-type metricsServer struct {
+type MetricsServer struct {
 	listener net.Listener
 	mux      *http.ServeMux
 	server   *http.Server
 }
 
-// newMetricsServer opens the listener for --metrics-address.
-func newMetricsServer(ctx context.Context, address string, registry prometheus.Gatherer) (*metricsServer, error) {
+// ListenMetrics opens the listener for --metrics-address.
+func ListenMetrics(ctx context.Context, address string, registry prometheus.Gatherer) (*MetricsServer, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listening on --metrics-address %s: %w", address, err)
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
-	return &metricsServer{listener: listener, mux: mux, server: &http.Server{
+	return &MetricsServer{listener: listener, mux: mux, server: &http.Server{
 		Handler: mux, ReadHeaderTimeout: metricsHeaderTimeout, ReadTimeout: metricsTimeout, WriteTimeout: metricsTimeout, IdleTimeout: metricsIdleTimeout,
 	}}, nil
 }
 
-// handle registers a health check that responds with 200, or with 503 and the error. It must be called before serve.
-func (m *metricsServer) handle(pattern string, check func() error) {
+// Handle registers a health check that responds with 200, or with 503 and the error. It must be called before Serve.
+func (m *MetricsServer) Handle(pattern string, check func() error) {
 	m.mux.HandleFunc(pattern, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -67,10 +68,11 @@ func (m *metricsServer) handle(pattern string, check func() error) {
 	})
 }
 
-func (m *metricsServer) address() string { return m.listener.Addr().String() }
+// Address returns the address of the listener.
+func (m *MetricsServer) Address() string { return m.listener.Addr().String() }
 
-// serve handles requests until ctx is canceled.
-func (m *metricsServer) serve(ctx context.Context) error {
+// Serve handles requests until ctx is canceled.
+func (m *MetricsServer) Serve(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	serving, served := context.WithCancel(ctx)
@@ -86,4 +88,25 @@ func (m *metricsServer) serve(ctx context.Context) error {
 		return err
 	}
 	return nil
+}
+
+// StartHealth serves metrics and health probes on address, if set, until ctx is canceled or stop is called. It returns as
+// soon as the listener is open; stop blocks until the server has stopped.
+func StartHealth(
+	ctx context.Context, address string, registry prometheus.Gatherer, live, ready func() error, logger *slog.Logger,
+) (stop func() error, err error) {
+	if address == "" {
+		return func() error { return nil }, nil
+	}
+	server, err := ListenMetrics(ctx, address, registry)
+	if err != nil {
+		return nil, err
+	}
+	server.Handle("GET /healthz", live)
+	server.Handle("GET /readyz", ready)
+	logger.Info("Serving metrics and probes", "address", server.Address())
+	ctx, cancel := context.WithCancel(ctx)
+	served := make(chan error, 1)
+	go func() { served <- server.Serve(ctx) }()
+	return func() error { cancel(); return <-served }, nil
 }

@@ -1,0 +1,150 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/link/pki"
+)
+
+// Joiner gets the host a certificate with one token. A token does not show whether a node or a pool issued it;
+// only the certificate does.
+type Joiner struct {
+	Member Membership
+	Token  join.Token
+	// Address is the host:port of the token's issuer. Proxy and Name, the name that the certificate must have, are optional.
+	Address string
+	Proxy   *url.URL
+	Name    string
+	Retrier Retrier
+	// Out receives the progress and the result. ConnectCommand is the command line that errors suggest to a host that has joined.
+	Out            io.Writer
+	ConnectCommand string
+}
+
+// Join returns nil once the host has a certificate from the token's issuer. It is idempotent.
+func (j Joiner) Join(ctx context.Context) error {
+	files, name := j.Member.Files, j.Name
+	if j.Member.Exists() {
+		if held, err := j.keepSlot(ctx); held || err != nil {
+			return err
+		}
+		fmt.Fprintln(j.Out, "The host no longer holds a slot in its pool. Removing the pods of the former node.")
+		if err := j.Member.Forget(ctx); err != nil {
+			return err
+		}
+	} else if cert, byToken := files.Joined(j.Token); byToken && (name == "" || name == cert.Subject.CommonName) {
+		return j.printResult("The host already joined with this token. To get a new certificate, join with a new token (tombolo token create).\n")
+	}
+	id, err := j.requestCertificate(ctx)
+	if err != nil {
+		return fmt.Errorf("joining %s with token %s: %w", j.Address, j.Token.ID, err)
+	}
+	if err := j.store(ctx, id); err != nil {
+		return fmt.Errorf("storing the certificate (retry with the same token): %w", err)
+	}
+	return j.printResult("")
+}
+
+// keepSlot reports whether the host still holds its slot, and prints the result if it does.
+func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
+	files := j.Member.Files
+	cert, _ := files.Leaf() // a missing or corrupt certificate holds no slot
+	if cert == nil || files.Clock.Now().After(cert.NotAfter) {
+		return false, nil
+	}
+	pool, _ := pki.PoolOf(cert)
+	certificates, err := joinedCertificates(files)
+	if issued, _ := files.Joined(j.Token); issued == nil || err != nil {
+		return false, fmt.Errorf("this host is node %s of pool %s, but the token is from another CA or the files in %s are corrupt: "+
+			"run tombolo host leave first, with --force if that pool cannot be reached", cert.Subject.CommonName, pool, files.Dir)
+	}
+	// The renewal only tests the certificate. The host process renews it when it is due.
+	_, err = j.Retrier.Do(ctx, func() (*join.Identity, error) {
+		return certificates.Renew(ctx, j.Address, j.Proxy, cert.Subject.CommonName)
+	})
+	if errors.Is(err, join.ErrRevoked) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("checking whether this host is still node %s of the pool at %s: %w", cert.Subject.CommonName, j.Address, err)
+	}
+	if err := j.Member.Write(j.Record()); err != nil {
+		return true, err
+	}
+	return true, j.printResult("The host already holds this slot in pool " + pool + ".\n")
+}
+
+// Record returns how the host reaches the token's issuer.
+func (j Joiner) Record() Record {
+	if j.Proxy == nil {
+		return Record{Address: j.Address}
+	}
+	return Record{Address: j.Address, Proxy: j.Proxy.String()}
+}
+
+// requestCertificate sends the CSR. It stores the key first, so that an unwritable root directory is detected before the token is
+// consumed.
+func (j Joiner) requestCertificate(ctx context.Context) (*join.Identity, error) {
+	files := j.Member.Files
+	key, err := files.RequestKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+	hostname, _ := os.Hostname() // only for tombolo token list
+	request, currentName := join.Request{Name: j.Name, Key: key, Hostname: hostname}, ""
+	if current, err := files.Leaf(); err == nil && request.Name == "" {
+		currentName = current.Subject.CommonName
+		request.Name = currentName
+	}
+	id, err := j.Retrier.Do(ctx, func() (*join.Identity, error) { return link.Join(ctx, j.Address, j.Proxy, j.Token, request) })
+	if !errors.Is(err, join.ErrRefused) {
+		return id, err
+	}
+	if cert, _ := files.Joined(j.Token); cert != nil {
+		return nil, fmt.Errorf("%w (this host already joined that node as %s, valid until %s: run %s; to get a new certificate, join with a new token)",
+			err, cert.Subject.CommonName, formatTime(cert.NotAfter), j.ConnectCommand)
+	}
+	if currentName != "" {
+		return nil, fmt.Errorf("%w (this host is currently named %s; set --name to change the name, or run tombolo host reset before it joins a pool)", err, currentName)
+	}
+	return nil, err
+}
+
+func (j Joiner) store(ctx context.Context, id *join.Identity) error {
+	block, _ := pem.Decode(id.Certificate) // link.Join has verified it
+	cert, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return err
+	}
+	if pool, _ := pki.PoolOf(cert); pool != "" {
+		if err := j.Member.Write(j.Record()); err != nil {
+			return err
+		}
+	}
+	return j.Member.Files.Write(ctx, id)
+}
+
+// printResult prints the host's identity, followed by more.
+func (j Joiner) printResult(more string) error {
+	cert, err := j.Member.Files.Leaf()
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(j.Out, "Joined as %s. Certificate %s is valid until %s.\n%s", cert.Subject.CommonName, j.Member.Files.Pair(), formatTime(cert.NotAfter), more)
+	return err
+}
+
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

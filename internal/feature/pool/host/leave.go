@@ -1,0 +1,85 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+// LeaveOptions configure Membership.Leave.
+type LeaveOptions struct {
+	// Address is the host:port of the pool. It defaults to the address that the host joined.
+	Address string
+	// Proxy returns the proxy for address, or nil. joinedThrough is the proxy of the join, if there was one.
+	Proxy func(address, joinedThrough string) (*url.URL, error)
+	// Timeout is how long pods get to terminate.
+	Timeout time.Duration
+	// Force continues if the drain fails, and passes its error to Warn.
+	Force bool
+	Warn  func(error)
+	// Out receives the progress and the result.
+	Out io.Writer
+}
+
+// Leave drains the node, frees its slot, and removes its pods and the host's certificate. It can be repeated after an interruption.
+func (m Membership) Leave(ctx context.Context, o LeaveOptions) error {
+	cert, err := m.Files.Leaf()
+	switch {
+	case m.Exists():
+	case err == nil:
+		return fmt.Errorf("this host is not in a pool: it joined the single node %s; to remove it, drain that node and run tombolo host reset", cert.Subject.CommonName)
+	case errdefs.IsNotFound(err):
+		return fmt.Errorf("this host is not in a pool: %s does not exist; check --root", m.Files.Pair())
+	default:
+		return err
+	}
+	result := "Left the pool."
+	if !errdefs.IsNotFound(err) { // otherwise, an interrupted run has already freed the slot
+		if err := m.drain(ctx, o); err != nil {
+			if !o.Force || ctx.Err() != nil {
+				return fmt.Errorf("%w\nthe host keeps its pods and its certificate: retry, or set --force to remove them without the pool", err)
+			}
+			o.Warn(err)
+			result = "The pool frees the slot after its releaseAfter."
+		}
+	}
+	if err := m.Forget(ctx); err != nil {
+		return fmt.Errorf("%w\nrun the command again to finish", err)
+	}
+	_, err = fmt.Fprintln(o.Out, result, "The node's pods and this host's certificate are removed.")
+	return err
+}
+
+// drain returns nil once the host no longer holds its slot.
+func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
+	record, err := m.Read()
+	if o.Address == "" && err != nil {
+		return fmt.Errorf("the pool's address is unknown (%w): set --connect", err)
+	}
+	o.Address = cmp.Or(o.Address, record.Address)
+	proxy, err := o.Proxy(o.Address, record.Proxy)
+	if err != nil {
+		return err
+	}
+	certificates, err := joinedCertificates(m.Files)
+	if err != nil {
+		return err
+	}
+	leave := func(ctx context.Context, mode join.LeaveMode) (join.LeaveStatus, error) {
+		return certificates.Leave(ctx, o.Address, proxy, mode)
+	}
+	if err := (Drain{Leave: leave, Timeout: o.Timeout, Clock: m.Files.Clock, Progress: o.Out}).Run(ctx); err != nil {
+		return fmt.Errorf("leaving the pool at %s: %w", o.Address, err)
+	}
+	return nil
+}

@@ -1,0 +1,176 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// This file holds the operations of "tombolo token" on a pool, which need only access to the API.
+
+// The default and the longest validity of a pool's token.
+const (
+	DefaultTokenValidity = 24 * time.Hour
+	MaxTokenValidity     = 365 * 24 * time.Hour
+)
+
+// Read returns the tokens and the slots.
+func (s *Store) Read(ctx context.Context) ([]Token, []Slot, error) {
+	tokens, err := s.Tokens(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	slots, err := s.Slots(ctx)
+	return tokens, slots, err
+}
+
+// WriteTables prints the tokens and the claimed slots as tables.
+func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
+	tokens, slots, err := s.Read(ctx)
+	if err != nil {
+		return err
+	}
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES")
+	for _, t := range tokens {
+		state := "valid"
+		if s.clock.Now().After(t.Expires) {
+			state = "expired"
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339))
+	}
+	_ = table.Flush() // writing to memory cannot fail
+	fmt.Fprintln(table, "\nNODE\tSTATE\tHOSTNAME\tADDRESS\tTOKEN\tJOINED")
+	claimed := ClaimedSlots(slots)
+	for _, slot := range claimed {
+		c := slot.Claim
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), slot.State(),
+			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339))
+	}
+	_ = table.Flush()
+	_, err = fmt.Fprintf(out, "%s\n%d of %d slots are claimed\n", text.String(), len(claimed), len(slots))
+	return err
+}
+
+// State describes a slot that has a claim.
+func (slot Slot) State() string {
+	switch c := slot.Claim; {
+	case c.ID == "":
+		return "unreadable"
+	case c.Released != "":
+		return "releasing"
+	case c.Lost:
+		return "reserved"
+	case slot.Absent:
+		return "absent"
+	}
+	return "claimed"
+}
+
+// ClaimedSlots returns the slots that have a claim.
+func ClaimedSlots(slots []Slot) []Slot {
+	return slices.DeleteFunc(slices.Clone(slots), func(s Slot) bool { return s.Claim == nil })
+}
+
+// Revocation selects the hosts and tokens to revoke.
+type Revocation struct {
+	Nodes []string
+	// Token is the ID of a token.
+	Token string
+	All   bool
+	// Absent selects the hosts that are disconnected.
+	Absent bool
+}
+
+// Selectors counts the ways in which r selects hosts. A valid Revocation has one.
+func (r Revocation) Selectors() (n int) {
+	for _, set := range []bool{len(r.Nodes) > 0, r.Token != "", r.All, r.Absent} {
+		if set {
+			n++
+		}
+	}
+	return n
+}
+
+// Revoke deletes the selected tokens, releases the selected slots, and prints a line for each. It can be repeated.
+func (s *Store) Revoke(ctx context.Context, r Revocation, out io.Writer) error {
+	// The tokens go first, so that a revoked host cannot join again in between.
+	deleted, err := s.deleteTokens(ctx, r, out)
+	if err != nil {
+		return err
+	}
+	slots, err := s.Slots(ctx)
+	if err != nil {
+		return err
+	}
+	if slots, err = r.SelectSlots(slots); err != nil {
+		return err
+	}
+	var errs []error
+	if r.All || r.Token != "" { // also for a token that is already deleted
+		errs = append(errs, s.RevokeMissing(ctx, r.Token))
+	}
+	if r.Token != "" && deleted == 0 && len(slots) == 0 {
+		return fmt.Errorf("the pool has no token %s and no host that joined with it: see tombolo token list", r.Token)
+	}
+	reason, nothing := ReasonRevoked, "the pool has no tokens and no hosts"
+	if r.Absent {
+		reason, nothing = ReasonAbsent, "no host of the pool is absent"
+	}
+	for _, slot := range slots {
+		if err := s.Release(ctx, slot.Index, slot.Claim.ID, reason); err != nil {
+			errs = append(errs, fmt.Errorf("revoking node %s: %w", slot.Claim.Node, err))
+			continue
+		}
+		fmt.Fprintf(out, "node %s revoked\n", slot.Claim.Node)
+	}
+	if deleted == 0 && len(slots) == 0 {
+		fmt.Fprintln(out, nothing)
+	}
+	return errors.Join(errs...)
+}
+
+func (s *Store) deleteTokens(ctx context.Context, r Revocation, out io.Writer) (deleted int, err error) {
+	tokens, err := s.Tokens(ctx)
+	if err != nil {
+		return 0, err
+	}
+	for _, t := range tokens {
+		if !r.All && t.ID != r.Token {
+			continue
+		}
+		if err := s.DeleteToken(ctx, t.ID); err != nil && !errdefs.IsNotFound(err) {
+			return deleted, err
+		}
+		deleted++
+		fmt.Fprintf(out, "token %s deleted\n", t.ID)
+	}
+	return deleted, nil
+}
+
+// SelectSlots returns the claimed slots that r selects. It fails if a named node has no host.
+func (r Revocation) SelectSlots(slots []Slot) ([]Slot, error) {
+	slots = ClaimedSlots(slots)
+	for _, node := range r.Nodes {
+		if !slices.ContainsFunc(slots, func(s Slot) bool { return s.Claim.Node == node }) {
+			return nil, fmt.Errorf("no host of this pool is node %q, so nothing was revoked: see tombolo token list", node)
+		}
+	}
+	return slices.DeleteFunc(slots, func(s Slot) bool {
+		return !r.All && (!r.Absent || !s.Absent) && !slices.Contains(r.Nodes, s.Claim.Node) && (r.Token == "" || s.Claim.Token != r.Token)
+	}), nil
+}

@@ -1,0 +1,175 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/url"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/host/remote"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
+	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
+	"github.com/tombolo-dev/tombolo/internal/util/serving"
+	"github.com/tombolo-dev/tombolo/link"
+)
+
+// hookStopTimeout is how long running lifecycle hooks get to finish after the server has stopped.
+const hookStopTimeout = 2 * time.Second
+
+// Options configure the host process.
+type Options struct {
+	// Stack needs no registerers, observer or LinkLogger, because Run sets them.
+	Stack hostd.Options
+	// Stdio serves one node on Stdin and Stdout. Otherwise the host dials Connect or, if that is empty, listens on Listen.
+	Stdio           bool
+	Stdin           io.Reader
+	Stdout          io.Writer
+	Listen, Connect string
+	// Proxy returns the proxy for Connect, or nil for a direct connection.
+	Proxy func() (*url.URL, error)
+	// Files and Nodes authenticate and authorize the nodes.
+	Files link.Files
+	Nodes []string
+	// Each of these is off if it is unset.
+	PolicyFile, MetricsAddress, OfflineKeyFile string
+	OfflineMax                                 time.Duration
+	// Loaded is called once the files have been read, and Opened once the process needs a graceful shutdown.
+	Loaded, Opened func()
+}
+
+// Run serves nodes until ctx is canceled. A host in a pool serves one slot claim after another.
+func Run(ctx context.Context, o Options) error {
+	if !o.joined() {
+		return o.run(ctx, func() {})
+	}
+	machine := Machine{Socket: o.Stack.Socket, RootDir: o.Stack.RootDir, PodLogsDir: o.Stack.PodLogsDir, Clock: o.Stack.Clock}
+	return machine.Membership().Serve(ctx, o.Stack.Logger, o.run)
+}
+
+// run serves nodes until ctx is canceled. It calls revoked if the node reports that the host's certificate was revoked.
+func (o *Options) run(ctx context.Context, revoked func()) (err error) {
+	logger, registry := o.Stack.Logger, serving.NewRegistry()
+	options := o.Stack
+	options.CRIObserver, options.LinkLogger, options.NetworkRegisterer = cri.NewMetrics(registry), logger.With("link", "containerd"), registry
+	if o.Stdio {
+		// The node reports this process's exit message, so a missing --host-ssh-sudo shows in the Node's status.
+		options.LockTimeout, options.CheckSocketAccess = previousProcessTimeout, true
+	}
+	nodes, err := o.access(revoked, logger, registry)
+	rules, policyErr := o.loadPolicy(logger)
+	key, keyErr := loadOfflineKey(o.OfflineKeyFile)
+	if err := errors.Join(err, policyErr, keyErr); err != nil {
+		return err
+	}
+	o.Loaded()
+	options.ImageCredentials.Policy, options.ImageCredentials.Registerer = rules, registry
+	stack, err := hostd.Open(ctx, options)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		stopping, cancel := context.WithTimeout(context.Background(), hookStopTimeout)
+		defer cancel()
+		err = errors.Join(err, stack.Close(stopping))
+	}()
+	serverOptions := hostd.ServerOptions{
+		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
+		PersistOwner: !o.Stdio && o.Connect == "", // only a listening host can be reached by competing nodes
+	}
+	if o.Stack.Inspect {
+		return o.serveStdio(ctx, stack.NewServer(serverOptions), logger)
+	}
+	o.Opened()
+	defer idlemem.Start(o.Stack.Clock)()
+	server, supervisor, closeStore, err := o.newServer(stack, serverOptions, key)
+	if err != nil {
+		return err
+	}
+	stopStatus := o.serveStatus(ctx, server, supervisor, logger)
+	defer func() { err = errors.Join(err, stopStatus(), closeStore()) }() // while the root directory is still locked
+	if o.Stdio {
+		return o.serveStdio(ctx, server, logger)
+	}
+	return serving.BoundedStop(ctx, logger, func() error { return o.serve(ctx, server, supervisor, nodes, registry, logger) })
+}
+
+// loadPolicy loads --policy. It returns nil if the flag is unset.
+func (o *Options) loadPolicy(logger *slog.Logger) (*policy.Policy, error) {
+	if o.PolicyFile == "" {
+		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
+		return nil, nil
+	}
+	rules, err := o.Stack.LoadPolicy(o.PolicyFile)
+	if err != nil {
+		return nil, fmt.Errorf("--policy: %w", err)
+	}
+	logger.Info("Loaded host policy", "policy", o.PolicyFile)
+	return rules, nil
+}
+
+// serve runs the listeners until ctx is canceled or one of them fails. supervisor is nil if offline operation is off.
+func (o *Options) serve(
+	ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, nodes *access, registry *prometheus.Registry, logger *slog.Logger,
+) error {
+	if supervisor != nil {
+		nodes.revoked = clearOnRevocation(supervisor, logger)
+	}
+	listener, err := nodes.listen(ctx)
+	if err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	if o.MetricsAddress != "" {
+		metrics, err := serving.ListenMetrics(ctx, o.MetricsAddress, registry)
+		if err != nil {
+			return errors.Join(err, listener.Close())
+		}
+		group.Go(func() error { return metrics.Serve(ctx) })
+		logger.Info("Serving metrics", "address", metrics.Address())
+	}
+	started := logger.With("version", o.Stack.Version, "address", listener.Addr().String(), "containerd", o.Stack.Socket, "root", o.Stack.RootDir)
+	if o.Connect != "" {
+		started.Info("Connecting to the node")
+	} else {
+		started.Info("Serving nodes")
+	}
+	if nodes.renew != nil {
+		group.Go(func() error { nodes.renew(ctx); return nil })
+	}
+	if supervisor != nil {
+		group.Go(func() error { supervisor.Run(ctx); return nil })
+	}
+	group.Go(func() error { return server.Serve(ctx, listener) })
+	err = group.Wait()
+	if err == nil {
+		logger.Info("Stopped; pods keep running")
+	}
+	return err
+}
+
+// serveStatus serves "tombolo host status" until stop is called. A failure, as on a full disk, does not keep the host from starting.
+func (o *Options) serveStatus(ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, logger *slog.Logger) (stop func() error) {
+	options := hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Owner: server.Owner, Clock: o.Stack.Clock}
+	if supervisor != nil {
+		options.Supervisor = supervisor
+	}
+	status, err := hoststatus.Listen(ctx, options)
+	if err != nil {
+		logger.Warn("Failed to create the status socket; tombolo host status cannot show the link or the standby", "root", o.Stack.RootDir, "error", err)
+		return func() error { return nil }
+	}
+	return status.Close
+}

@@ -1,0 +1,142 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package daemon
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/tombolo-dev/tombolo/host/remote"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/util/serving"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/link/stdio"
+)
+
+// previousProcessTimeout is how long a --stdio process waits for the previous one to release the root directory. While a
+// successor waits, that process gives up a silent SSH connection after 15 s, and exits a few seconds later.
+const previousProcessTimeout = 22 * time.Second
+
+// access describes how nodes connect to this host.
+type access struct {
+	// credentials perform the mTLS handshake or, with --connect, report its result. They are nil with --stdio.
+	credentials credentials.TransportCredentials
+	listen      func(context.Context) (net.Listener, error)
+	// renew, if set, renews the certificate of a joined host until the context is canceled.
+	renew func(context.Context)
+	// revoked is called when the node reports that the host's certificate was revoked. It may be set until listen is called.
+	revoked func(context.Context)
+}
+
+// access loads the certificates and selects the transport: --stdio, --connect or --listen.
+func (o *Options) access(revoked func(), logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
+	if o.Stdio {
+		return &access{}, nil
+	}
+	certificates, err := o.certificates(logger)
+	if err != nil {
+		return nil, err
+	}
+	if len(o.Nodes) == 0 && !o.joined() {
+		logger.Warn("Any node with a certificate from this CA can control this host; restrict it with --node-name", "client_ca_file", o.Files.CAFile)
+	}
+	if o.Connect != "" {
+		return o.connect(revoked, certificates, logger, registry)
+	}
+	return &access{
+		credentials: certificates.ServerCredentials(link.ServerOptions{Nodes: o.Nodes, Logger: logger, Registerer: registry}),
+		listen: func(ctx context.Context) (net.Listener, error) {
+			listener, err := link.Listen(ctx, o.Listen)
+			if err != nil {
+				return nil, fmt.Errorf("listening on --listen %s: %w", o.Listen, err)
+			}
+			return listener, nil
+		},
+	}, nil
+}
+
+// certificates loads the host's certificate and key, and the CA bundle that verifies nodes.
+func (o *Options) certificates(logger *slog.Logger) (*link.Certificates, error) {
+	certificates, err := link.LoadCertificates(o.Files, logger)
+	if err != nil && o.joined() {
+		const prefix = "the credentials from tombolo host join are corrupt; join again with a new token: "
+		return nil, errors.New(prefix + strings.ReplaceAll(err.Error(), "\n", "\n"+prefix))
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := certificates.CheckUsage(x509.ExtKeyUsageServerAuth); err != nil {
+		return nil, fmt.Errorf("--tls-cert-file: %w", err)
+	}
+	return certificates, nil
+}
+
+// joined reports whether the host uses the certificate from "tombolo host join".
+func (o *Options) joined() bool {
+	return o.Files.CertFile == poolhost.JoinedFiles(o.Stack.RootDir, nil).Pair()
+}
+
+// connect returns the transport that dials the node.
+func (o *Options) connect(revoked func(), certificates *link.Certificates, logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
+	proxy, err := o.Proxy()
+	if err != nil {
+		return nil, err
+	}
+	if proxy != nil {
+		logger.Info("Connecting through a proxy", "proxy", proxy.Host)
+	}
+	nodes := &access{}
+	connector, err := link.NewConnector(link.ConnectorOptions{
+		Address: o.Connect, Certificates: certificates, Nodes: o.Nodes, Proxy: proxy, Clock: o.Stack.Clock, Logger: logger, Registerer: registry,
+		Revoked: func(ctx context.Context) {
+			if nodes.revoked != nil {
+				nodes.revoked(ctx)
+			}
+			revoked()
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	nodes.credentials, nodes.listen = connector.Credentials(), func(context.Context) (net.Listener, error) { return connector, nil }
+	if o.joined() {
+		nodes.renew = join.NewRenewer(join.RenewerOptions{
+			Files: poolhost.JoinedFiles(o.Stack.RootDir, o.Stack.Clock), Logger: logger,
+			Renew: func(ctx context.Context, name string) (*join.Identity, error) {
+				return certificates.Renew(ctx, o.Connect, proxy, name)
+			},
+		}).Run
+	}
+	return nodes, nil
+}
+
+// serveStdio serves one node on stdin and stdout until the node disconnects or ctx is canceled.
+func (o *Options) serveStdio(ctx context.Context, server *remote.Server, logger *slog.Logger) error {
+	// Once the node has disconnected, writing a log line raises SIGPIPE, which must not kill the process before it has shut down.
+	signal.Ignore(syscall.SIGPIPE)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	listener, err := stdio.Listen(o.Stdin, o.Stdout, stdio.Options{Version: o.Stack.Version, Ended: cancel})
+	if err != nil {
+		return err
+	}
+	logger.Info("Serving a node on stdin and stdout", "version", o.Stack.Version, "containerd", o.Stack.Socket, "root", o.Stack.RootDir)
+	err = serving.BoundedStop(ctx, logger, func() error { return server.Serve(ctx, listener) })
+	if err == nil {
+		logger.Info("Stopped; pods keep running")
+	}
+	return err
+}

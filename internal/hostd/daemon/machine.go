@@ -1,0 +1,80 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package daemon
+
+import (
+	"context"
+	"net"
+	"path/filepath"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
+	"github.com/tombolo-dev/tombolo/host/remote"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
+)
+
+// Machine locates a host's pods and state, whether or not a host process is running.
+type Machine struct {
+	Socket, RootDir, PodLogsDir string
+	Clock                       clock.WithTickerAndDelayedExecution
+}
+
+// Dial returns a CRI client whose calls fail fast if containerd is unreachable.
+func (m Machine) Dial() (client *cri.Client, closeClient func(), err error) {
+	conn, err := remote.NewConn(remote.ConnOptions{
+		Name: "containerd at " + m.Socket, Local: true,
+		Dial: func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "unix", m.Socket) },
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	return cri.NewClient(conn, cri.ClientOptions{Clock: m.Clock}), func() { _ = conn.Close() }, nil
+}
+
+// Membership returns the machine's membership in a pool.
+func (m Machine) Membership() poolhost.Membership {
+	return poolhost.Membership{Files: poolhost.JoinedFiles(m.RootDir, m.Clock), RemoveNode: m.removeNode}
+}
+
+func (m Machine) removeNode(ctx context.Context) error {
+	client, closeClient, err := m.Dial()
+	if err != nil {
+		return err
+	}
+	defer closeClient()
+	return hostreset.RemoveNode(ctx, m.resetOptions(client, false))
+}
+
+// Reset removes everything that Tombolo put on the machine, including the ssh:// caches in cacheDirs.
+func (m Machine) Reset(ctx context.Context, cacheDirs []string, force bool) (report hostreset.Report, err error) {
+	client, closeClient, err := m.Dial()
+	if err != nil {
+		return report, err
+	}
+	defer closeClient()
+	options := m.resetOptions(client, true)
+	options.CacheDirs, options.Force, options.KubeletDir = cacheDirs, force, plugins.KubeletDir
+	return hostreset.Run(ctx, options)
+}
+
+// resetOptions locates what to remove. If containerd reports no CNI directories, the pod network is removed from the usual ones
+// if guessCNI is set, and otherwise left for the next node to reconfigure.
+func (m Machine) resetOptions(client *cri.Client, guessCNI bool) hostreset.Options {
+	rootDir := filepath.Clean(m.RootDir)
+	return hostreset.Options{
+		RootDir: rootDir, PodLogsDir: filepath.Clean(m.PodLogsDir), Runtime: client, Cgroups: podcgroup.Existing(),
+		RemoveNetwork: func(ctx context.Context) error {
+			cni, _ := client.CNIConfig(ctx)
+			if cni.ConfDir == "" && !guessCNI {
+				return nil
+			}
+			return networkhost.Remove(ctx, networkhost.RemoveOptions{RootDir: rootDir, CNI: cni})
+		},
+	}
+}
