@@ -40,7 +40,7 @@ func TestNetworkAgentIsNotRun(t *testing.T) {
 	runCheck(t, s.env.cluster.Command, s.env.binary, slices.Concat(s.nodeCommand[1:], []string{"--kubeconfig", admin})...).
 		found("network", check.Warning, "DaemonSet "+k.namespace+"/kube-proxy", "patch daemonset kube-proxy")
 
-	k.runNode()
+	runNode(k)
 	must(t, s.awaitReady(t.Context()))
 	var held *v1.Pod
 	eventually(t, usual, "the DaemonSet's only pod is held", func() error {

@@ -38,8 +38,8 @@ func TestHangingProbeDoesNotDelayPodCompletion(t *testing.T) {
 	s := require(t).squall
 	t.Run("few", func(t *testing.T) {
 		k := on(t, s)
-		hung := k.hang()
-		k.burst(fewPods)
+		hung := createHangingProbePod(k)
+		runBurst(k, fewPods)
 		k.requireUntouched(hung)
 	})
 	t.Run("many", func(t *testing.T) {
@@ -50,15 +50,15 @@ func TestHangingProbeDoesNotDelayPodCompletion(t *testing.T) {
 		n, err := strconv.Atoi(text)
 		must(t, err)
 		k := on(t, s)
-		k.restartNodeWith("--max-pods", strconv.Itoa(n+20))
+		restartNodeWith(k, "--max-pods", strconv.Itoa(n+20))
 		eventually(t, usual, "the node takes as many pods", func() error {
 			if capacity := k.kubectl("get", "node", k.name, "-o", "jsonpath={.status.allocatable.pods}"); capacity != strconv.Itoa(n+20) {
 				return fmt.Errorf("%s", capacity)
 			}
 			return nil
 		})
-		hung := k.hang()
-		if after := k.burst(n); after[n-1] > late {
+		hung := createHangingProbePod(k)
+		if after := runBurst(k, n); after[n-1] > late {
 			t.Errorf("%d of %d pods are told of later than %v after they were stopped", countLate(after), n, late)
 		}
 		k.requireUntouched(hung)
@@ -69,8 +69,8 @@ func countLate(after []time.Duration) int {
 	return len(after) - sort.Search(len(after), func(i int) bool { return after[i] > late })
 }
 
-// hang makes a pod with a probe that hangs.
-func (k *tester) hang() *v1.Pod {
+// createHangingProbePod makes a pod with a probe that hangs.
+func createHangingProbePod(k *tester) *v1.Pod {
 	k.Helper()
 	never := probe(1, execHandler(`touch /marks/hanging; exec sleep 1d`))
 	never.TimeoutSeconds = hanging
@@ -79,8 +79,8 @@ func (k *tester) hang() *v1.Pod {
 	return pod
 }
 
-// burst has pods end at once and returns, in order, how long after containerd had stopped each a watcher saw that it has succeeded.
-func (k *tester) burst(n int) []time.Duration {
+// runBurst has pods end at once and returns, in order, how long after containerd had stopped each a watcher saw that it has succeeded.
+func runBurst(k *tester, n int) []time.Duration {
 	k.Helper()
 	const name = "burst"
 	gate := k.mark(name)
@@ -94,7 +94,7 @@ func (k *tester) burst(n int) []time.Duration {
 	writer := open() // so that nobody who reads from it gets anything, not even its end
 	var mu sync.Mutex
 	told := map[string]time.Time{} // by UID
-	stop := k.follow(func(p *v1.Pod) {
+	stop := watchPods(k, func(p *v1.Pod) {
 		mu.Lock()
 		defer mu.Unlock()
 		if _, again := told[string(p.UID)]; p.Labels["burst"] == name && p.Status.Phase == v1.PodSucceeded && !again {
@@ -122,8 +122,8 @@ func (k *tester) burst(n int) []time.Duration {
 		}
 		return nil
 	})
-	stopped := k.sandboxStops()
-	k.removeBurst(name)
+	stopped := sandboxStops(k)
+	removeBurst(k, name)
 	since, after := make([]time.Duration, 0, n), make([]time.Duration, 0, n)
 	for uid, at := range told {
 		since, after = append(since, at.Sub(opened)), append(after, at.Sub(stopped[uid]))
@@ -142,9 +142,9 @@ var madeSandbox = regexp.MustCompile(`RunPodSandbox for name:.*uid:\\"([^\\]+)\\
 var stoppedSandbox = regexp.MustCompile(`time="([^"]+)" .*StopPodSandbox for \\"([0-9a-f]+)\\" returns successfully`)
 
 // sandboxStops are when the sandbox of each pod was first stopped, by the UID of the pod.
-func (k *tester) sandboxStops() map[string]time.Time {
+func sandboxStops(k *tester) map[string]time.Time {
 	k.Helper()
-	log := k.containerdLog()
+	log := containerdLog(k)
 	pods, stops := map[string]string{}, map[string]time.Time{}
 	for _, found := range madeSandbox.FindAllSubmatch(log, -1) {
 		pods[string(found[2])] = string(found[1])
@@ -162,7 +162,7 @@ func (k *tester) sandboxStops() map[string]time.Time {
 }
 
 // removeBurst removes the pods of a burst and waits until they are gone.
-func (k *tester) removeBurst(name string) {
+func removeBurst(k *tester, name string) {
 	k.Helper()
 	selected := metav1.ListOptions{LabelSelector: "burst=" + name}
 	must(k.T, k.client().CoreV1().Pods(k.namespace).DeleteCollection(k.Context(), metav1.DeleteOptions{}, selected))

@@ -17,8 +17,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// groupsOf returns the directories of the pod's control group in every hierarchy of the host.
-func (k *tester) groupsOf(pod *v1.Pod) []string {
+// podCgroups returns the directories of the pod's control group in every hierarchy of the host.
+func podCgroups(k *tester, pod *v1.Pod) []string {
 	k.Helper()
 	// find complains of groups of others that vanish meanwhile.
 	out, err := k.host.Exec(k.Context(), "sh", "-c", `find /sys/fs/cgroup -type d -path '*/tombolo/kubepods/*' -name "pod$1" || true`, "sh", string(pod.UID))
@@ -26,17 +26,17 @@ func (k *tester) groupsOf(pod *v1.Pod) []string {
 	return strings.Fields(out)
 }
 
-// groupFile returns the content of the first file of these names in the pod's group or a group above it.
-func (k *tester) groupFile(pod *v1.Pod, above string, names ...string) string {
+// cgroupFile returns the content of the first file of these names in the pod's group or a group above it.
+func cgroupFile(k *tester, pod *v1.Pod, above string, names ...string) string {
 	k.Helper()
-	for _, dir := range k.groupsOf(pod) {
+	for _, dir := range podCgroups(k, pod) {
 		for _, name := range names {
 			if out, err := k.host.Exec(k.Context(), "cat", dir+above+"/"+name); err == nil {
 				return name + "=" + strings.TrimSpace(out)
 			}
 		}
 	}
-	k.Fatalf("no %q in the groups %q", names, k.groupsOf(pod))
+	k.Fatalf("no %q in the groups %q", names, podCgroups(k, pod))
 	return ""
 }
 
@@ -65,7 +65,7 @@ func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 			pod := k.awaitPodReady(k.create(k.pod(tt.name, `echo "score $(cat /proc/self/oom_score_adj)" > /marks/$HOSTNAME; exec sleep 1d`,
 				func(p *v1.Pod) { p.Spec.Containers[0].Resources = tt.resources })))
 			k.saw(tt.name, "score "+tt.score, usual)
-			groups := k.groupsOf(pod)
+			groups := podCgroups(k, pod)
 			if len(groups) == 0 {
 				t.Fatal("it has none")
 			}
@@ -74,25 +74,25 @@ func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 					t.Errorf("it is at %s", dir)
 				}
 			}
-			k.requireOneOf(tt.shares, k.groupFile(pod, "", "cpu.shares", "cpu.weight"))
-			k.requireOneOf(tt.quota, k.groupFile(pod, "", "cpu.cfs_quota_us", "cpu.max"))
+			requireOneOf(k, tt.shares, cgroupFile(k, pod, "", "cpu.shares", "cpu.weight"))
+			requireOneOf(k, tt.quota, cgroupFile(k, pod, "", "cpu.cfs_quota_us", "cpu.max"))
 			if tt.memory != nil {
-				k.requireOneOf(tt.memory, k.groupFile(pod, "", "memory.limit_in_bytes", "memory.max"))
+				requireOneOf(k, tt.memory, cgroupFile(k, pod, "", "memory.limit_in_bytes", "memory.max"))
 			}
 			id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 			if _, err := k.host.Exec(t.Context(), "test", "-d", groups[0]+"/"+id); err != nil {
 				t.Errorf("its container is elsewhere: %v", err)
 			}
-			if above := k.groupFile(pod, "/..", "cpu.shares", "cpu.weight"); tt.class != "" {
-				k.requireOneOf([]string{"cpu.shares", "cpu.weight"}, strings.Split(above, "=")[0])
+			if above := cgroupFile(k, pod, "/..", "cpu.shares", "cpu.weight"); tt.class != "" {
+				requireOneOf(k, []string{"cpu.shares", "cpu.weight"}, strings.Split(above, "=")[0])
 			} else { // that of all pods has the weight of the machine
 				cpus := runtime.NumCPU()
-				k.requireOneOf([]string{fmt.Sprintf("cpu.shares=%d", cpus*1024), fmt.Sprintf("cpu.weight=%d", 1+(cpus*1024-2)*9999/262142)}, above)
+				requireOneOf(k, []string{fmt.Sprintf("cpu.shares=%d", cpus*1024), fmt.Sprintf("cpu.weight=%d", 1+(cpus*1024-2)*9999/262142)}, above)
 			}
 			k.remove(pod)
 			k.awaitGone(pod, usual)
 			eventually(t, usual, "the end of its control group", func() error {
-				if left := k.groupsOf(pod); len(left) > 0 {
+				if left := podCgroups(k, pod); len(left) > 0 {
 					return fmt.Errorf("left: %q", left)
 				}
 				return nil
@@ -101,7 +101,7 @@ func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 	}
 }
 
-func (k *tester) requireOneOf(want []string, got string) {
+func requireOneOf(k *tester, want []string, got string) {
 	k.Helper()
 	if !slices.Contains(want, got) {
 		k.Errorf("got %s, want one of %q", got, want)
@@ -116,15 +116,15 @@ func TestPodLevelResourceLimits(t *testing.T) {
 		p.Spec.Resources = &v1.ResourceRequirements{Requests: limits("100m", "32Mi"), Limits: limits("300m", "48Mi")}
 	}))
 	pod = k.awaitPodReady(pod)
-	k.requireOneOf([]string{"memory.limit_in_bytes=50331648", "memory.max=50331648"}, k.groupFile(pod, "", "memory.limit_in_bytes", "memory.max"))
-	k.requireOneOf([]string{"cpu.cfs_quota_us=30000", "cpu.max=30000 100000"}, k.groupFile(pod, "", "cpu.cfs_quota_us", "cpu.max"))
+	requireOneOf(k, []string{"memory.limit_in_bytes=50331648", "memory.max=50331648"}, cgroupFile(k, pod, "", "memory.limit_in_bytes", "memory.max"))
+	requireOneOf(k, []string{"cpu.cfs_quota_us=30000", "cpu.max=30000 100000"}, cgroupFile(k, pod, "", "cpu.cfs_quota_us", "cpu.max"))
 
 	for _, next := range []struct {
 		cpu, memory string
 		quota       int
 	}{{"500m", "96Mi", 50000}, {"200m", "64Mi", 20000}} {
 		want := v1.ResourceRequirements{Requests: limits("100m", "32Mi"), Limits: limits(next.cpu, next.memory)}
-		k.resize(pod, func(p *v1.Pod) { p.Spec.Resources = &want })
+		resizePod(k, pod, func(p *v1.Pod) { p.Spec.Resources = &want })
 		pod = k.await(pod, usual, "is resized as a whole", func(p *v1.Pod) error {
 			for _, c := range p.Status.Conditions {
 				if c.Type == v1.PodResizePending || c.Type == v1.PodResizeInProgress {
@@ -138,11 +138,11 @@ func TestPodLevelResourceLimits(t *testing.T) {
 			return nil
 		})
 		memory := want.Limits.Memory().Value()
-		k.requireOneOf([]string{fmt.Sprint("memory.limit_in_bytes=", memory), fmt.Sprint("memory.max=", memory)},
-			k.groupFile(pod, "", "memory.limit_in_bytes", "memory.max"))
-		k.requireOneOf([]string{fmt.Sprint("cpu.cfs_quota_us=", next.quota), fmt.Sprintf("cpu.max=%d 100000", next.quota)},
-			k.groupFile(pod, "", "cpu.cfs_quota_us", "cpu.max"))
-		if has := k.cgroup(pod, "main"); has.memory != memory || has.cpu != int64(next.quota)/100 {
+		requireOneOf(k, []string{fmt.Sprint("memory.limit_in_bytes=", memory), fmt.Sprint("memory.max=", memory)},
+			cgroupFile(k, pod, "", "memory.limit_in_bytes", "memory.max"))
+		requireOneOf(k, []string{fmt.Sprint("cpu.cfs_quota_us=", next.quota), fmt.Sprintf("cpu.max=%d 100000", next.quota)},
+			cgroupFile(k, pod, "", "cpu.cfs_quota_us", "cpu.max"))
+		if has := readContainerCgroup(k, pod, "main"); has.memory != memory || has.cpu != int64(next.quota)/100 {
 			t.Errorf("its container, which leaves its limits to it, has %+v", has)
 		}
 	}

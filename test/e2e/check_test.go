@@ -131,7 +131,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 		c.mayAll()
 	})
 	t.Run("an expired certificate", func(t *testing.T) {
-		cert, key := s.linkPair(t, func(a *pki.CA) (*pki.Pair, error) {
+		cert, key := linkPair(t, s, func(a *pki.CA) (*pki.Pair, error) {
 			return a.IssueNode("pilot", pki.Lifetime{From: time.Now().Add(-48 * time.Hour), Validity: time.Hour})
 		})
 		c := look(t, "--host-cert-file", cert, "--host-key-file", key)
@@ -205,13 +205,13 @@ func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 		must(t, err)
 		return strings.Count(string(data), "Link is down") + strings.Count(string(data), "Host is not responding")
 	}
-	before, processes := log(), s.hostProcesses(t)
+	before, processes := log(), hostProcesses(t, s)
 	runCheck(t, s.env.cluster.Command, s.env.binary, s.nodeCommand[1:]...).fine(machineChecks...)
 	c := runCheck(t, s.host.Command, s.env.binary, "unix://"+s.host.ContainerdSocket(), "--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir())
 	c.fine(machineChecks...)
 	c.found("rights", check.Skipped, "--kubeconfig", "")
 	eventually(t, usual, "only the node's own process is on the host", func() error {
-		if now := s.hostProcesses(t); !slices.Equal(now, processes) {
+		if now := hostProcesses(t, s); !slices.Equal(now, processes) {
 			return fmt.Errorf("there were %v and are %v", processes, now)
 		}
 		return nil
@@ -277,7 +277,7 @@ func TestCheckDetectsClockSkew(t *testing.T) {
 	t.Parallel()
 	s := require(t).calm
 	s.requireTLS(t)
-	cert, key := s.linkPair(t, func(a *pki.CA) (*pki.Pair, error) {
+	cert, key := linkPair(t, s, func(a *pki.CA) (*pki.Pair, error) {
 		return a.IssueHost("ahead", []string{"127.0.0.1"}, pki.Lifetime{From: time.Now(), Validity: 24 * time.Hour})
 	})
 	certificates, err := link.LoadCertificates(link.Files{CAFile: s.linkFile("ca.crt"), CertFile: cert, KeyFile: key}, nil)
@@ -303,7 +303,7 @@ func TestCheckDetectsClockSkew(t *testing.T) {
 }
 
 // linkPair writes a certificate of the link's authority and its key to files.
-func (s *site) linkPair(t *testing.T, issue func(*pki.CA) (*pki.Pair, error)) (cert, key string) {
+func linkPair(t *testing.T, s *site, issue func(*pki.CA) (*pki.Pair, error)) (cert, key string) {
 	t.Helper()
 	var pems [2][]byte
 	for i, name := range []string{"ca.crt", "ca.key"} {

@@ -17,8 +17,8 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// persistent makes a PersistentVolume with a claim that is bound to it, both of that name and for this test alone.
-func (k *tester) persistent(name string, source v1.PersistentVolumeSource, mode v1.PersistentVolumeMode, change ...func(*v1.PersistentVolume)) {
+// createPVAndPVC makes a PersistentVolume with a claim that is bound to it, both of that name and for this test alone.
+func createPVAndPVC(k *tester, name string, source v1.PersistentVolumeSource, mode v1.PersistentVolumeMode, change ...func(*v1.PersistentVolume)) {
 	k.Helper()
 	class, size := k.namespace, v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Gi")}
 	modes := []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce}
@@ -48,10 +48,10 @@ func (k *tester) persistent(name string, source v1.PersistentVolumeSource, mode 
 			Resources: v1.VolumeResourceRequirements{Requests: size},
 		}}, metav1.CreateOptions{})
 	must(k.T, err)
-	k.awaitBound(name)
+	awaitBound(k, name)
 }
 
-func (k *tester) awaitBound(claim string) {
+func awaitBound(k *tester, claim string) {
 	k.Helper()
 	eventually(k.T, usual, "claim "+claim+" is bound", func() error {
 		c, err := k.client().CoreV1().PersistentVolumeClaims(k.namespace).Get(k.Context(), claim, metav1.GetOptions{})
@@ -78,8 +78,8 @@ func TestLocalAndHostPathPVCsAreMounted(t *testing.T) {
 		must(t, os.Mkdir(dir, 0o700))
 		must(t, os.WriteFile(filepath.Join(dir, "old"), []byte("kept"), 0o600))
 	}
-	k.persistent("local", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: local}}, v1.PersistentVolumeFilesystem)
-	k.persistent("path", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path, Type: ptr.To(v1.HostPathDirectory)}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "local", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: local}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "path", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path, Type: ptr.To(v1.HostPathDirectory)}}, v1.PersistentVolumeFilesystem)
 	writer := k.awaitPodReady(k.create(k.pod("writer", `
 		echo new > /local/new && cat /local/old > /marks/local; echo x > /part/deep && echo part > /marks/part
 		(cat /path/old; echo x > /path/new || echo refused) > /marks/path 2>&1; exec sleep 1d`,
@@ -120,7 +120,7 @@ func TestReadWriteOncePodLocalVolumeWithMountOptions(t *testing.T) {
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "sole")
 	must(t, os.Mkdir(dir, 0o777))
-	k.persistent("sole", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem, func(pv *v1.PersistentVolume) {
+	createPVAndPVC(k, "sole", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem, func(pv *v1.PersistentVolume) {
 		pv.Spec.AccessModes, pv.Spec.MountOptions = []v1.PersistentVolumeAccessMode{v1.ReadWriteOncePod}, []string{"noexec", "nosuid"}
 	})
 	sole := volumes(map[string]v1.VolumeSource{"sole": claim("sole", false)})
@@ -152,7 +152,7 @@ func TestRawBlockPVC(t *testing.T) {
 	disk := filepath.Join(k.dir, "disk")
 	_, err := k.host.Exec(t.Context(), "mknod", disk, "b", "7", "250")
 	must(t, err)
-	k.persistent("disk", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: disk}}, v1.PersistentVolumeBlock)
+	createPVAndPVC(k, "disk", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: disk}}, v1.PersistentVolumeBlock)
 	k.awaitPodReady(k.create(k.pod("reader", `test -b /dev/disk && stat -c %t:%T /dev/disk > /marks/device; exec sleep 1d`, func(p *v1.Pod) {
 		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "disk", VolumeSource: claim("disk", false)})
 		p.Spec.Containers[0].VolumeDevices = []v1.VolumeDevice{{Name: "disk", DevicePath: "/dev/disk"}}
@@ -195,8 +195,8 @@ func TestPVCErrorsAreReported(t *testing.T) {
 	k := on(t, require(t).calm)
 	dir := filepath.Join(k.dir, "late")
 	must(t, os.Mkdir(dir, 0o777))
-	k.persistent("shared", v1.PersistentVolumeSource{NFS: &v1.NFSVolumeSource{Server: "192.0.2.9", Path: "/x"}}, v1.PersistentVolumeFilesystem)
-	k.persistent("lost", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: filepath.Join(k.dir, "missing")}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "shared", v1.PersistentVolumeSource{NFS: &v1.NFSVolumeSource{Server: "192.0.2.9", Path: "/x"}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "lost", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: filepath.Join(k.dir, "missing")}}, v1.PersistentVolumeFilesystem)
 	for name, text := range map[string]string{
 		"none":   "failed to process volumes=[data]: error processing PVC " + k.namespace + `/none: failed to fetch PVC from API server: persistentvolumeclaims "none" `,
 		"late":   "error processing PVC " + k.namespace + `/late: failed to fetch PVC from API server: `,
@@ -206,7 +206,7 @@ func TestPVCErrorsAreReported(t *testing.T) {
 		pod := k.create(k.pod(name, "exec sleep 1d", volumes(map[string]v1.VolumeSource{"data": claim(name, false)}), k.here))
 		k.awaitEvent(pod, "FailedMount", text)
 		if name == "late" {
-			k.persistent("late", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem)
+			createPVAndPVC(k, "late", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem)
 			k.awaitPodReady(pod)
 		}
 	}

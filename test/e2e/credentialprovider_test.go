@@ -35,7 +35,7 @@ case $request in */denied*) echo "no role for ` + privatePassword + `" >&2; exit
 `
 
 // startWithCredentialProvider starts a site whose host has the test plugin. It returns the file that lists the plugin's requests.
-func (s *site) startWithCredentialProvider(t *testing.T) (requests string) {
+func startWithCredentialProvider(t *testing.T, s *site) (requests string) {
 	t.Helper()
 	dir := filepath.Join(s.env.cluster.StateDir(), s.name+"-provider")
 	config, plugin := filepath.Join(dir, "config.yaml"), filepath.Join(dir, "test-provider")
@@ -65,15 +65,15 @@ func TestCredentialProvider(t *testing.T) {
 			t.Parallel()
 			s := require(t).newSite("creds-" + kind)
 			must(t, s.reachBy(kind))
-			requests := s.startWithCredentialProvider(t)
+			requests := startWithCredentialProvider(t, s)
 			testCredentialProvider(on(t, s), requests)
 		})
 	}
 }
 
 func testCredentialProvider(k *tester, requests string) {
-	k.privateRegistry()
-	k.login("wrong", "high tide")
+	startPrivateRegistry(k)
+	applyPullSecret(k, "wrong", "high tide")
 	create := func(name, image string, policy v1.PullPolicy, secrets ...v1.LocalObjectReference) *v1.Pod {
 		return k.create(k.pod(name, `sleep 1d`, func(p *v1.Pod) {
 			p.Spec.Containers[0].Image, p.Spec.Containers[0].ImagePullPolicy = privateRegistry+"/"+image, policy

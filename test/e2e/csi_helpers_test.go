@@ -93,7 +93,7 @@ func (d *csiDriver) checkInUse(when, handle string) {
 }
 
 // startCSIDriver runs the driver, and returns when it is in the CSINode.
-func (k *tester) startCSIDriver() *csiDriver {
+func startCSIDriver(k *tester) *csiDriver {
 	k.Helper()
 	d := &csiDriver{k: k, name: k.name + ".csi.example.com"}
 	d.gate.volume = "data" // a restarted node repeats the calls for other volumes at any time
@@ -104,7 +104,7 @@ func (k *tester) startCSIDriver() *csiDriver {
 	}}, metav1.CreateOptions{})
 	must(k.T, err)
 	dir := "plugins/" + d.name
-	k.servePlugin(dir+"/csi.sock", &d.gate, func(server *grpc.Server) { csipb.RegisterNodeServer(server, d) })
+	servePlugin(k, dir+"/csi.sock", &d.gate, func(server *grpc.Server) { csipb.RegisterNodeServer(server, d) })
 	open, err := os.Open(filepath.Join(k.rootDir(), dir))
 	must(k.T, err)
 	conn, err := grpc.NewClient(fmt.Sprintf("unix:///proc/self/fd/%d/driver.sock", open.Fd()), grpc.WithTransportCredentials(insecure.NewCredentials()),
@@ -191,7 +191,7 @@ func (d *csiDriver) provision(name string, mode v1.PersistentVolumeMode) string 
 	})
 	must(d.k.T, err)
 	handle := created.GetVolume().GetVolumeId()
-	d.k.persistent(name, v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: d.name, VolumeHandle: handle}}, mode)
+	createPVAndPVC(d.k, name, v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: d.name, VolumeHandle: handle}}, mode)
 	return handle
 }
 
@@ -240,7 +240,7 @@ func (d *csiDriver) awaitGrown(claimName string, size resource.Quantity) {
 func (d *csiDriver) awaitOnly(handles ...string) {
 	k := d.k
 	k.Helper()
-	k.awaitRecords("volumes", len(handles))
+	awaitRecords(k, "volumes", len(handles))
 	eventually(k.T, usual, fmt.Sprintf("only %q are left", handles), func() error {
 		if got, err := d.inUse(); err != nil || !slices.Equal(got, handles) {
 			return fmt.Errorf("volumesInUse has %q (%w)", got, err)

@@ -22,7 +22,7 @@ import (
 
 func TestCSICallsSurviveOutages(t *testing.T) {
 	onEachLink(t, "csi", func(k *tester) {
-		d := k.startCSIDriver()
+		d := startCSIDriver(k)
 		kept, data := d.provision("kept", v1.PersistentVolumeFilesystem), d.provision("data", v1.PersistentVolumeFilesystem)
 		bystander := d.createWriter("bystander", "kept", everlasting)
 		k.awaitMark(bystander.Name)
@@ -30,7 +30,7 @@ func TestCSICallsSurviveOutages(t *testing.T) {
 		for i, fault := range pluginFaults {
 			var pod *v1.Pod
 			interrupt := func(method string, trigger func()) {
-				k.interrupt(fault, &d.gate, method, trigger, func() {
+				interruptCall(k, fault, &d.gate, method, trigger, func() {
 					d.checkInUse("after the lost response of "+method, data)
 					d.checkInUse("during an outage", kept)
 				})
@@ -66,7 +66,7 @@ func TestCSICallsSurviveOutages(t *testing.T) {
 // TestForceDeletedPodsLoseNoVolumeData also deletes a pod that only its record knows, because the node died during its publish.
 func TestForceDeletedPodsLoseNoVolumeData(t *testing.T) {
 	onEachLink(t, "csi-force", func(k *tester) {
-		d := k.startCSIDriver()
+		d := startCSIDriver(k)
 		data := d.provision("data", v1.PersistentVolumeFilesystem)
 		pod := d.createWriter("away", "data")
 		k.awaitMark(pod.Name)
@@ -78,7 +78,7 @@ func TestForceDeletedPodsLoseNoVolumeData(t *testing.T) {
 		cutLinkFault.end(k)
 		d.awaitOnly()
 
-		k.interrupt(killNodeFault, &d.gate, "NodePublishVolume", func() { pod = d.createWriter("unborn", "data") }, func() { k.forceRemove(pod) })
+		interruptCall(k, killNodeFault, &d.gate, "NodePublishVolume", func() { pod = d.createWriter("unborn", "data") }, func() { k.forceRemove(pod) })
 		d.awaitOnly()
 		d.wantContent(data+"/log", "away")
 	})
@@ -94,7 +94,7 @@ func TestCSIVolumesUnderAHostPolicy(t *testing.T) {
 	s.hostArgs = []string{"--policy", policy}
 	s.startFor(t)
 	k := on(t, s)
-	d := k.startCSIDriver()
+	d := startCSIDriver(k)
 	node, err := k.client().CoreV1().Nodes().Get(t.Context(), k.name, metav1.GetOptions{})
 	must(t, err)
 	if id := node.Annotations["csi.volume.kubernetes.io/nodeid"]; id != fmt.Sprintf("{%q:%q}", d.name, k.name) || node.Labels["topology.hostpath.csi/node"] != k.name {
@@ -116,7 +116,7 @@ func TestCSIVolumesUnderAHostPolicy(t *testing.T) {
 		t.Errorf("the files have the groups %q, want the fsGroup", groups)
 	}
 	eventually(t, usual, "the driver's volume stats", func() error {
-		body, err := k.proxied("/stats/summary")
+		body, err := getViaNodeProxy(k, "/stats/summary")
 		var summary stats.Summary
 		if err != nil || json.Unmarshal([]byte(body), &summary) != nil {
 			return fmt.Errorf("got %s (%w)", body, err)
@@ -156,17 +156,17 @@ func TestOfflineHostRestartsAContainerWithItsCSIVolume(t *testing.T) {
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline"}
 	s.startFor(t)
 	k := on(t, s)
-	d := k.startCSIDriver()
+	d := startCSIDriver(k)
 	data := d.provision("data", v1.PersistentVolumeFilesystem)
 	pod := d.createWriter("app", "data", everlasting)
 	k.awaitMark(pod.Name)
-	k.awaitCheckpoint(pod)
+	awaitCheckpoint(k, pod)
 	must(t, s.host.Disconnect(t.Context()))
 	awaitLog(t, s.hostProc, logTakeover)
 	k.put("exit-app")
 	k.awaitLines(pod.Name, 2)
 	must(t, s.host.Reconnect(t.Context()))
-	k.awaitHandBack(1)
+	awaitHandBack(k, 1)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	d.awaitOnly()

@@ -14,14 +14,14 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// debug runs kubectl debug with a container "debugger" that sees the processes of main.
-func (k *tester) debug(pod, stdin, script string) (string, error) {
+// addDebugContainer runs kubectl debug with a container "debugger" that sees the processes of main.
+func addDebugContainer(k *tester, pod, stdin, script string) (string, error) {
 	return k.tryKubectl(strings.NewReader(stdin), "debug", "-i", pod, "--image="+images.Busybox, "--target=main",
 		"-c", "debugger", "--", "sh", "-c", script)
 }
 
-// awaitDebugged waits until the debug container has ended.
-func (k *tester) awaitDebugged(pod *v1.Pod, code int32) *v1.Pod {
+// awaitDebugContainer waits until the debug container has ended.
+func awaitDebugContainer(k *tester, pod *v1.Pod, code int32) *v1.Pod {
 	k.Helper()
 	return k.await(pod, usual, "shows the end of its debug container", func(p *v1.Pod) error {
 		for _, c := range p.Status.EphemeralContainerStatuses {
@@ -38,10 +38,10 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("patient", `exec sleep 12345`)))
 	before := k.running(t, pod.UID)
-	if out, err := k.debug(pod.Name, "word from outside\n", `ps; read line; echo "read $line"; exit 3`); err != nil {
+	if out, err := addDebugContainer(k, pod.Name, "word from outside\n", `ps; read line; echo "read $line"; exit 3`); err != nil {
 		t.Errorf("kubectl debug wrote %q, %v", out, err)
 	}
-	pod = k.awaitDebugged(pod, 3)
+	pod = awaitDebugContainer(k, pod, 3)
 	if err := ready(pod); err != nil || pod.Status.Phase != v1.PodRunning {
 		t.Errorf("the end of a debug container changed its pod: %v", err)
 	}
@@ -49,7 +49,7 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	if got := k.kubectl("logs", pod.Name, "-c", "debugger"); !strings.Contains(got, "sleep 12345") || !strings.Contains(got, "read word from outside") {
 		t.Errorf("its log is %q", got)
 	}
-	if _, err := k.debug(pod.Name, "", "true"); err == nil || !strings.Contains(err.Error(), `existing ephemeral containers "debugger" may not be changed`) {
+	if _, err := addDebugContainer(k, pod.Name, "", "true"); err == nil || !strings.Contains(err.Error(), `existing ephemeral containers "debugger" may not be changed`) {
 		t.Errorf("a second debug container of the same name: %v", err)
 	}
 	for _, c := range k.containers(t, pod.UID) {
@@ -64,7 +64,7 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 			t.Errorf("it was made again: %v", c)
 		}
 	}
-	k.awaitDebugged(pod, 3)
+	awaitDebugContainer(k, pod, 3)
 	if after := k.running(t, pod.UID); len(after) != 1 || after["main"] != before["main"] {
 		t.Errorf("running before %v, after %v", before, after)
 	}
@@ -79,7 +79,7 @@ func TestPrivilegedEphemeralContainerInUnprivilegedPod(t *testing.T) {
 		"-c", "debugger", "--", "sh", "-c", "exit 4"); err != nil {
 		t.Errorf("kubectl debug wrote %q, %v", out, err)
 	}
-	k.awaitDebugged(pod, 4)
+	awaitDebugContainer(k, pod, 4)
 }
 
 // TestContainerRestartsAfterItsSecretWasDeleted has a debug container join, which makes the volumes be looked at anew.
@@ -91,10 +91,10 @@ func TestContainerRestartsAfterItsSecretWasDeleted(t *testing.T) {
 		volumes(map[string]v1.VolumeSource{"brief": {Secret: &v1.SecretVolumeSource{SecretName: "brief"}}}),
 		func(p *v1.Pod) { p.Spec.RestartPolicy = v1.RestartPolicyAlways })))
 	k.kubectl("delete", "secret", "brief")
-	if out, err := k.debug(pod.Name, "", "exit 3"); err != nil {
+	if out, err := addDebugContainer(k, pod.Name, "", "exit 3"); err != nil {
 		t.Errorf("kubectl debug wrote %q, %v", out, err)
 	}
-	k.awaitDebugged(pod, 3)
+	awaitDebugContainer(k, pod, 3)
 	k.put("end")
 	k.await(pod, usual, "runs again", func(p *v1.Pod) error {
 		if c := p.Status.ContainerStatuses[0]; c.RestartCount != 1 || c.State.Running == nil {
@@ -113,7 +113,7 @@ func TestEphemeralContainerWithTTY(t *testing.T) {
 	if out, err := k.tryKubectl(strings.NewReader("tty; exit 4\n"), "debug", "-it", pod.Name, "--image="+images.Busybox, "-c", "debugger", "--", "sh"); err != nil {
 		t.Errorf("kubectl debug -it wrote %q, %v", out, err)
 	}
-	k.awaitDebugged(pod, 4)
+	awaitDebugContainer(k, pod, 4)
 	if got := k.kubectl("logs", pod.Name, "-c", "debugger"); !strings.Contains(got, "/dev/") {
 		t.Errorf("its log is %q", got)
 	}

@@ -42,14 +42,14 @@ func extendedResource(name v1.ResourceName, count int64) func(*v1.Pod) {
 }
 
 // awaitDevices waits for a resource's allocatable and capacity in the Node, as in "1/2".
-func (k *tester) awaitDevices(name, want string) {
+func awaitDevices(k *tester, name, want string) {
 	k.Helper()
 	name = strings.ReplaceAll(name, ".", `\.`)
-	k.awaitNodeField(".status.allocatable."+name+"}/{.status.capacity."+name, want)
+	awaitNodeField(k, ".status.allocatable."+name+"}/{.status.capacity."+name, want)
 }
 
 // deployGenericDevicePlugin creates a DaemonSet with the privileges and hostPaths of the plugin's own manifest, and returns its pod.
-func (k *tester) deployGenericDevicePlugin() (pod *v1.Pod) {
+func deployGenericDevicePlugin(k *tester) (pod *v1.Pod) {
 	k.Helper()
 	if _, err := k.host.Exec(k.Context(), "test", "-c", "/dev/fuse"); err != nil {
 		k.Skip("the host has no /dev/fuse")
@@ -88,13 +88,13 @@ func (k *tester) deployGenericDevicePlugin() (pod *v1.Pod) {
 }
 
 // fusePod becomes Ready only if it can open /dev/fuse.
-func (k *tester) fusePod(name string, edit ...func(*v1.Pod)) *v1.Pod {
+func fusePod(k *tester, name string, edit ...func(*v1.Pod)) *v1.Pod {
 	return k.create(k.pod(name, "test -c /dev/fuse && exec 3<>/dev/fuse && touch /marks/"+name+" && exec sleep 1d",
 		append(edit, everlasting, extendedResource(fuseResource, 1))...))
 }
 
 // listedDevices returns the device IDs in the pod-resources API, by pod name.
-func (k *tester) listedDevices() (map[string][]string, error) {
+func listedDevices(k *tester) (map[string][]string, error) {
 	conn, err := pluginrig.DialKubelet(filepath.Join(k.rootDir(), "pod-resources"))
 	must(k.T, err)
 	defer conn.Close()
@@ -110,10 +110,10 @@ func (k *tester) listedDevices() (map[string][]string, error) {
 }
 
 // awaitListed waits until the pod-resources API lists this many pods, and this many different devices.
-func (k *tester) awaitListed(pods, devices int) {
+func awaitListed(k *tester, pods, devices int) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("the pod-resources API lists %d pods with %d devices", pods, devices), func() error {
-		listed, err := k.listedDevices()
+		listed, err := listedDevices(k)
 		var all []string
 		for _, ids := range listed {
 			all = append(all, ids...)
@@ -132,34 +132,34 @@ func TestGenericDevicePluginOverSSH(t *testing.T) {
 	must(t, s.reachBy("ssh"))
 	s.startFor(t)
 	k := on(t, s)
-	plugin := k.hold(k.deployGenericDevicePlugin())
-	k.awaitDevices(fuseResource, "2/2")
+	plugin := k.hold(deployGenericDevicePlugin(k))
+	awaitDevices(k, fuseResource, "2/2")
 	k.awaitPhase(k.create(k.pod("without", "test ! -e /dev/fuse", restart(v1.RestartPolicyNever))), v1.PodSucceeded)
-	first := k.hold(k.fusePod("first"))
+	first := k.hold(fusePod(k, "first"))
 	k.awaitMark("first")
-	k.awaitRecords("pod-resources", 0)
-	k.awaitListed(2, 1)
+	awaitRecords(k, "pod-resources", 0)
+	awaitListed(k, 2, 1)
 
 	// The plugin takes several seconds to register with the next host process. The second pod bypasses the scheduler to arrive before.
-	must(t, syscall.Kill(s.sshSession(t), syscall.SIGKILL))
-	second := k.fusePod("second", k.here)
+	must(t, syscall.Kill(sshSession(t, s), syscall.SIGKILL))
+	second := fusePod(k, "second", k.here)
 	k.awaitMark("second")
-	k.awaitDevices(fuseResource, "2/2")
-	k.awaitListed(3, 2)
+	awaitDevices(k, fuseResource, "2/2")
+	awaitListed(k, 3, 2)
 	k.requireUnchanged(first)
 	k.requireUnchanged(plugin)
 
 	k.forceRemove(first.pod)
-	third := k.fusePod("third")
+	third := fusePod(k, "third")
 	k.awaitMark("third")
-	k.awaitListed(3, 2)
+	awaitListed(k, 3, 2)
 	for _, pod := range []*v1.Pod{second, third} {
 		k.remove(pod)
 	}
-	k.awaitRecords("devices", 0)
-	k.awaitListed(1, 0)
+	awaitRecords(k, "devices", 0)
+	awaitListed(k, 1, 0)
 	k.kubectl("delete", "daemonset", "generic-device-plugin")
-	k.awaitDevices(fuseResource, "0/2")
+	awaitDevices(k, fuseResource, "0/2")
 }
 
 func TestHostPolicyRestrictsDevicePlugins(t *testing.T) {
@@ -177,18 +177,18 @@ func TestHostPolicyRestrictsDevicePlugins(t *testing.T) {
 		allow(more)
 		must(t, k.reviveHost(t.Context()))
 	}
-	k.awaitEvent(k.deployGenericDevicePlugin(), "FailedMount", "(allow.plugins)")
+	k.awaitEvent(deployGenericDevicePlugin(k), "FailedMount", "(allow.plugins)")
 
 	const fusePlugin = "plugins: {devicePlugins: [" + fuseResource + "]}"
 	restartAllowing(fusePlugin)
-	k.awaitDevices(fuseResource, "2/2")
-	k.awaitNodeEvents("FailedPluginRegistration", `host policy does not allow the device plugin "`+videoResource+`" (allow.plugins.devicePlugins)`)
-	k.awaitDevices(videoResource, "/")
+	awaitDevices(k, fuseResource, "2/2")
+	awaitNodeEvents(k, "FailedPluginRegistration", `host policy does not allow the device plugin "`+videoResource+`" (allow.plugins.devicePlugins)`)
+	awaitDevices(k, videoResource, "/")
 	denied := k.awaitPhase(k.create(k.pod("video", "true", k.here, extendedResource(videoResource, 1))), v1.PodFailed)
 	if denied.Status.Reason != "UnexpectedAdmissionError" || !strings.Contains(denied.Status.Message, "allow.plugins.devicePlugins") {
 		t.Errorf("the pod of a denied plugin has the status %+v", denied.Status)
 	}
-	k.awaitEvent(k.fusePod("fuse"), "Failed", "host policy does not allow device /dev/fuse (allow.devices)")
+	k.awaitEvent(fusePod(k, "fuse"), "Failed", "host policy does not allow device /dev/fuse (allow.devices)")
 
 	restartAllowing(fusePlugin + ", devices: [/dev/fuse]")
 	k.awaitMark("fuse")
@@ -202,12 +202,12 @@ type widgetPlugin struct {
 	stop func()
 }
 
-func (k *tester) startWidgetPlugin(ids ...string) *widgetPlugin {
+func startWidgetPlugin(k *tester, ids ...string) *widgetPlugin {
 	k.Helper()
 	p := &widgetPlugin{DevicePlugin: pluginrig.NewDevicePlugin(ids...), k: k, stop: func() {}}
 	p.Options = &deviceapi.DevicePluginOptions{PreStartRequired: true, GetPreferredAllocationAvailable: true}
 	p.keepRegistered()
-	k.awaitDevices(widgetResource, fmt.Sprintf("%d/%[1]d", len(ids)))
+	awaitDevices(k, widgetResource, fmt.Sprintf("%d/%[1]d", len(ids)))
 	return p
 }
 
@@ -219,7 +219,7 @@ func (p *widgetPlugin) keepRegistered() {
 	}
 	p.stop()
 	request := &deviceapi.RegisterRequest{Version: deviceapi.Version, ResourceName: widgetResource, Endpoint: filepath.Base(widgetSocket)}
-	must(p.k.T, pluginrig.RegisterDevicePlugin(p.k.Context(), p.k.rootDir(), request, func() { p.stop = p.k.servePlugin(widgetSocket, &p.gate, p.Register) }))
+	must(p.k.T, pluginrig.RegisterDevicePlugin(p.k.Context(), p.k.rootDir(), request, func() { p.stop = servePlugin(p.k, widgetSocket, &p.gate, p.Register) }))
 }
 
 // awaitStarts waits for the devices of a widgetPod's starts.
@@ -240,7 +240,7 @@ func (p *widgetPlugin) awaitStarts(name string, want ...string) {
 }
 
 // widgetPod adds its device to the mark NAME at each start, and exits once for each mark NAME-exit.
-func (k *tester) widgetPod(name string) *v1.Pod {
+func widgetPod(k *tester, name string) *v1.Pod {
 	script := strings.Replace(exitsOnRequest(name, 1), "echo x", "echo ${DEVICES:-none}", 1)
 	return k.create(k.pod(name, script, everlasting, extendedResource(widgetResource, 1)))
 }
@@ -248,27 +248,27 @@ func (k *tester) widgetPod(name string) *v1.Pod {
 // TestInterruptedDevicePluginCalls has two devices. One pod holds the first throughout, so each interrupted pod must get the second.
 func TestInterruptedDevicePluginCalls(t *testing.T) {
 	onEachLink(t, "widgets", func(k *tester) {
-		plugin := k.startWidgetPlugin("a", "b")
-		bystander := k.hold(k.widgetPod("bystander"))
+		plugin := startWidgetPlugin(k, "a", "b")
+		bystander := k.hold(widgetPod(k, "bystander"))
 		for _, fault := range pluginFaults {
 			for _, method := range []string{"GetPreferredAllocation", "Allocate", "PreStartContainer"} {
 				var pod *v1.Pod
 				name := fault.name + "-" + strings.ToLower(method)
-				k.interrupt(fault, &plugin.gate, method, func() { pod = k.widgetPod(name) }, nil)
+				interruptCall(k, fault, &plugin.gate, method, func() { pod = widgetPod(k, name) }, nil)
 				plugin.awaitStarts(name, "a")
 				if pod = k.awaitPodReady(pod); pod.Status.ContainerStatuses[0].RestartCount != 0 {
 					k.Errorf("pod %s was restarted", name)
 				}
 				k.remove(pod)
 				k.awaitGone(pod, usual)
-				k.awaitRecords("devices", 1)
+				awaitRecords(k, "devices", 1)
 			}
 		}
 
 		// The next node process never sees this pod, so only the record leads to its device.
 		var deleted *v1.Pod
-		k.interrupt(pluginFaults[1], &plugin.gate, "Allocate", func() { deleted = k.widgetPod("deleted") }, func() { k.forceRemove(deleted) })
-		successor := k.widgetPod("successor")
+		interruptCall(k, pluginFaults[1], &plugin.gate, "Allocate", func() { deleted = widgetPod(k, "deleted") }, func() { k.forceRemove(deleted) })
+		successor := widgetPod(k, "successor")
 		plugin.awaitStarts("successor", "a")
 		plugin.awaitStarts("deleted")
 
@@ -276,7 +276,7 @@ func TestInterruptedDevicePluginCalls(t *testing.T) {
 		k.requireUnchanged(bystander)
 		k.remove(successor)
 		k.remove(bystander.pod)
-		k.awaitRecords("devices", 0)
+		awaitRecords(k, "devices", 0)
 	})
 }
 
@@ -287,12 +287,12 @@ func TestDeviceHealthAndOfflineRestart(t *testing.T) {
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline"}
 	s.startFor(t)
 	k := on(t, s)
-	plugin := k.startWidgetPlugin("a", "b")
-	pod := k.widgetPod("app")
+	plugin := startWidgetPlugin(k, "a", "b")
+	pod := widgetPod(k, "app")
 	plugin.awaitStarts("app", "b")
 	for _, c := range []struct{ health, devices string }{{deviceapi.Unhealthy, "1/2"}, {deviceapi.Healthy, "2/2"}} {
 		plugin.SetHealth(c.health, "b")
-		k.awaitDevices(widgetResource, c.devices)
+		awaitDevices(k, widgetResource, c.devices)
 		k.await(pod, usual, "has a device that is "+c.health, func(p *v1.Pod) error {
 			want := []v1.ResourceStatus{{Name: widgetResource, Resources: []v1.ResourceHealth{{ResourceID: "b", Health: v1.ResourceHealthStatus(c.health)}}}}
 			if len(p.Status.ContainerStatuses) == 0 || !equality.Semantic.DeepEqual(p.Status.ContainerStatuses[0].AllocatedResourcesStatus, want) {
@@ -301,8 +301,8 @@ func TestDeviceHealthAndOfflineRestart(t *testing.T) {
 			return nil
 		})
 	}
-	k.awaitListed(1, 1)
-	k.awaitCheckpoint(pod)
+	awaitListed(k, 1, 1)
+	awaitCheckpoint(k, pod)
 	plugin.TakeCalls()
 
 	k.killNode(t)
@@ -310,16 +310,16 @@ func TestDeviceHealthAndOfflineRestart(t *testing.T) {
 	must(t, k.reviveHost(t.Context()))
 	awaitLog(t, s.hostProc, logTakeover)
 	k.put("app-exit")
-	k.awaitRunning(pod, 0) // PreStartContainer waits for the plugin
+	awaitRunning(k, pod, 0) // PreStartContainer waits for the plugin
 	plugin.awaitStarts("app", "b", "b")
 	if calls := plugin.TakeCalls(); !slices.Equal(calls, []string{"PreStartContainer b"}) {
 		t.Errorf("the standby made the calls %q", calls)
 	}
-	k.awaitListed(1, 1)
+	awaitListed(k, 1, 1)
 
 	k.restartNode(t)
-	k.awaitRestarts(pod, "main", 1, 1)
+	awaitRestarts(k, pod, "main", 1, 1)
 	k.remove(pod)
-	k.awaitRecords("devices", 0)
-	k.awaitListed(0, 0)
+	awaitRecords(k, "devices", 0)
+	awaitListed(k, 0, 0)
 }

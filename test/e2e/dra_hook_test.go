@@ -30,7 +30,7 @@ func TestCDIHookInThePluginDirectory(t *testing.T) {
 	if onHost("ls -d /var/lib/kubelet 2>/dev/null || true") != "" {
 		t.Skip("this machine has /var/lib/kubelet, which its hosts inherit")
 	}
-	d := k.newDRADriver()
+	d := newDRADriver(k)
 	dir := "/var/lib/kubelet/plugins/" + d.name
 	k.awaitPhase(k.create(k.pod("driver", `printf '#!/bin/sh\necho ran >> `+k.mark("hook")+`\n' > /plugin/hook && chmod 755 /plugin/hook`,
 		restart(v1.RestartPolicyNever), volumes(map[string]v1.VolumeSource{

@@ -22,6 +22,7 @@ import (
 	drav1 "k8s.io/kubelet/pkg/apis/dra/v1"
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 
+	"github.com/tombolo-dev/tombolo/test/pluginrig"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -101,11 +102,11 @@ func (d *draDriver) awaitPrepared(claims ...string) {
 		}
 		return nil
 	})
-	d.k.awaitRecords("claims", len(claims))
+	awaitRecords(d.k, "claims", len(claims))
 }
 
 // newDRADriver publishes the devices, their class and their CDI spec, and serves the driver's endpoint.
-func (k *tester) newDRADriver() *draDriver {
+func newDRADriver(k *tester) *draDriver {
 	k.Helper()
 	d := &draDriver{k: k, name: k.name + ".example.com", prepared: map[string]string{}, health: make(chan *healthv1.DeviceHealth, 1)}
 	slice := &resourcev1.ResourceSlice{ObjectMeta: metav1.ObjectMeta{Name: d.name}, Spec: resourcev1.ResourceSliceSpec{
@@ -126,7 +127,7 @@ func (k *tester) newDRADriver() *draDriver {
 		Spec:       resourcev1.DeviceClassSpec{Selectors: []resourcev1.DeviceSelector{{CEL: &resourcev1.CELDeviceSelector{Expression: `device.driver == "` + d.name + `"`}}}},
 	}, metav1.CreateOptions{})
 	must(k.T, err)
-	d.stop = k.servePlugin("plugins/"+d.name+"/dra.sock", &d.gate, func(server *grpc.Server) {
+	d.stop = servePlugin(k, "plugins/"+d.name+"/dra.sock", &d.gate, func(server *grpc.Server) {
 		drav1.RegisterDRAPluginServer(server, d)
 		healthv1.RegisterDRAResourceHealthServer(server, d)
 	})
@@ -142,7 +143,7 @@ func (d *draDriver) info() *registerapi.PluginInfo {
 
 func (d *draDriver) register() {
 	d.k.Helper()
-	if _, status := d.k.registerPlugin(&d.gate, d.info()); !status.GetPluginRegistered() {
+	if _, status := registerPlugin(d.k, &d.gate, d.info()); !status.GetPluginRegistered() {
 		d.k.Fatalf("the driver was rejected: %s", status.GetError())
 	}
 }
@@ -179,17 +180,17 @@ func (d *draDriver) awaitDevice(pod *v1.Pod, runs int) string {
 
 func TestDRACallsSurviveOutages(t *testing.T) {
 	onEachLink(t, "dra", func(k *tester) {
-		d := k.newDRADriver()
+		d := newDRADriver(k)
 		d.register()
 		bystander := d.createPod("bystander")
 		taken := d.awaitDevice(bystander, 1)
 		for _, fault := range pluginFaults {
 			var pod *v1.Pod
-			k.interrupt(fault, &d.gate, "NodePrepareResources", func() { pod = d.createPod(fault.name) }, nil)
+			interruptCall(k, fault, &d.gate, "NodePrepareResources", func() { pod = d.createPod(fault.name) }, nil)
 			if d.awaitDevice(pod, 1) == taken {
 				k.Errorf("pod %s got the bystander's %s", pod.Name, taken)
 			}
-			k.interrupt(fault, &d.gate, "NodeUnprepareResources", func() { k.remove(pod) }, nil)
+			interruptCall(k, fault, &d.gate, "NodeUnprepareResources", func() { k.remove(pod) }, nil)
 			k.awaitGone(pod, usual)
 			d.awaitDevice(pod, 1)
 			d.awaitPrepared("bystander")
@@ -197,7 +198,7 @@ func TestDRACallsSurviveOutages(t *testing.T) {
 
 		// Only the record knows of a claim whose pod was force-deleted before the node learned that the claim was prepared.
 		var pod *v1.Pod
-		k.interrupt(killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("forced") }, func() { k.forceRemove(pod) })
+		interruptCall(k, killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("forced") }, func() { k.forceRemove(pod) })
 		d.awaitPrepared("bystander")
 
 		d.awaitDevice(bystander, 1)
@@ -209,19 +210,19 @@ func TestDRACallsSurviveOutages(t *testing.T) {
 
 func TestRegistrationSurvivesOutages(t *testing.T) {
 	onEachLink(t, "registry", func(k *tester) {
-		d := k.newDRADriver()
+		d := newDRADriver(k)
 		for _, fault := range pluginFaults {
 			for _, method := range []string{"GetInfo", "NotifyRegistrationStatus"} {
-				var r *registrar
-				k.interrupt(fault, &d.gate, method, func() { r = k.offerPlugin(&d.gate, d.info()) }, nil)
-				if status := k.awaitRegistration(r); !status.GetPluginRegistered() {
+				var r *pluginrig.Registration
+				interruptCall(k, fault, &d.gate, method, func() { r = offerPlugin(k, &d.gate, d.info()) }, nil)
+				if status := awaitRegistration(k, r); !status.GetPluginRegistered() {
 					k.Fatalf("the driver was rejected: %s", status.GetError())
 				}
 				pod := d.createPod(strings.ToLower(fault.name + "-" + method))
 				d.awaitDevice(pod, 1)
 				k.remove(pod)
 				k.awaitGone(pod, usual)
-				r.stop()
+				r.Stop()
 			}
 		}
 		d.awaitPrepared()
@@ -246,8 +247,8 @@ func TestDRAHealthPolicyAndDamagedRecords(t *testing.T) {
 		k.stopHost()
 		must(t, k.startHost())
 	}
-	d := k.newDRADriver()
-	if _, status := k.registerPlugin(&d.gate, d.info()); status.GetPluginRegistered() || !strings.Contains(status.GetError(), "allow.plugins.dra") {
+	d := newDRADriver(k)
+	if _, status := registerPlugin(k, &d.gate, d.info()); status.GetPluginRegistered() || !strings.Contains(status.GetError(), "allow.plugins.dra") {
 		t.Fatalf("registration under a policy without plugins: %v", status)
 	}
 	pod := d.createPod("first")

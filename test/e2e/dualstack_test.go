@@ -37,13 +37,13 @@ func TestDualStackPodNetworkSettings(t *testing.T) {
 	must(t, s.startNode())
 	must(t, s.awaitReady(t.Context()))
 	k := on(t, s)
-	t.Run("name servers", func(t *testing.T) { k.part(t).testNameServers() }) // whose pods make the bridge
-	t.Run("addresses", func(t *testing.T) { k.part(t).testBothFamilies() })
+	t.Run("name servers", func(t *testing.T) { testNameServers(k.part(t)) }) // whose pods make the bridge
+	t.Run("addresses", func(t *testing.T) { testBothFamilies(k.part(t)) })
 }
 
 // testBothFamilies has a pod that knows both its addresses, answers at the second one, and is as slow as it says. That its host is the
 // gateway of the second family gives the host no address by which others know it.
-func (k *tester) testBothFamilies() {
+func testBothFamilies(k *tester) {
 	pod := k.awaitPodReady(k.create(k.pod("both", `echo "$PODS on $HOSTS" > /marks/told; cat /etc/hosts > /marks/hosts
 		echo here > /tmp/page; exec httpd -f -p 8080 -h /tmp`, func(p *v1.Pod) {
 		p.Annotations = map[string]string{"kubernetes.io/ingress-bandwidth": "8M", "kubernetes.io/egress-bandwidth": "4M"}
@@ -81,7 +81,7 @@ func (k *tester) testBothFamilies() {
 }
 
 // testNameServers has a pod for each policy.
-func (k *tester) testNameServers() {
+func testNameServers(k *tester) {
 	cluster := "search " + k.namespace + ".svc.cluster.test svc.cluster.test cluster.test island.test\nnameserver 192.0.2.53\noptions ndots:5\n"
 	value := "2"
 	pods := map[*v1.Pod]string{}

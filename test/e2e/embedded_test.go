@@ -51,7 +51,7 @@ func (e *environment) embeddedSite(t *testing.T, name string) (*site, string) {
 	return s, net.JoinHostPort(e.cluster.Address().String(), strconv.Itoa(port))
 }
 
-func (s *site) nodeFiles() link.Files {
+func nodeFiles(s *site) link.Files {
 	return link.Files{CAFile: s.linkFile("ca.crt"), CertFile: s.linkFile("node-" + s.name + ".crt"), KeyFile: s.linkFile("node-" + s.name + ".key")}
 }
 
@@ -67,7 +67,7 @@ func (e *environment) exampleSite(t *testing.T, name string) *site {
 	}
 	identity, err := s.identityFlags(t.Context(), e.cluster.Address())
 	must(t, err)
-	files := s.nodeFiles()
+	files := nodeFiles(s)
 	s.nodeCommand = append(identity, "--name", name, "--listen", listen, "--host", s.target(),
 		"--host-ca-file", files.CAFile, "--host-cert-file", files.CertFile, "--host-key-file", files.KeyFile)
 	must(t, s.startNode())
@@ -87,30 +87,30 @@ func TestEmbeddedProvider(t *testing.T) {
 	k.awaitEvent(pod, "ProviderCreateSuccess", "") // only the PodController records this event
 	t.Run("running", func(t *testing.T) {
 		for name, check := range map[string]func(*tester, *v1.Pod){
-			"node": (*tester).embeddedNode, "logs": (*tester).embeddedLogs, "exec": (*tester).embeddedExec,
-			"terminal": (*tester).embeddedTerminal, "attach": (*tester).embeddedAttach, "port-forward": (*tester).embeddedForward,
-			"stats": (*tester).embeddedStats, "preStop": (*tester).embeddedPreStop, "replacement": (*tester).embeddedReplacement,
-			"readiness gate": (*tester).embeddedGate,
+			"node": embeddedNode, "logs": embeddedLogs, "exec": embeddedExec,
+			"terminal": embeddedTerminal, "attach": embeddedAttach, "port-forward": embeddedForward,
+			"stats": embeddedStats, "preStop": embeddedPreStop, "replacement": embeddedReplacement,
+			"readiness gate": embeddedGate,
 		} {
 			t.Run(name, func(t *testing.T) { check(k.part(t), pod) })
 		}
 	})
-	t.Run("restart", func(t *testing.T) { k.part(t).embeddedRestart(pod) })
+	t.Run("restart", func(t *testing.T) { embeddedRestart(k.part(t), pod) })
 	must(t, k.nodeProc.Stop(t.Context()))
 	if err := k.nodeProc.Err(); err != nil {
 		t.Errorf("the example exited with %v after SIGTERM:\n%s", err, k.nodeProc.LogTail(10))
 	}
 }
 
-func (k *tester) nodeObject() *v1.Node {
+func nodeObject(k *tester) *v1.Node {
 	k.Helper()
 	node, err := k.client().CoreV1().Nodes().Get(k.Context(), k.name, metav1.GetOptions{})
 	must(k.T, err)
 	return node
 }
 
-func (k *tester) embeddedNode(*v1.Pod) {
-	node := k.nodeObject()
+func embeddedNode(k *tester, _ *v1.Pod) {
+	node := nodeObject(k)
 	if node.Labels["type"] != "virtual-kubelet" || node.Labels[v1.LabelOSStable] != "linux" {
 		k.Errorf("labels %v, want nodeutil's and the host's", node.Labels)
 	}
@@ -119,7 +119,7 @@ func (k *tester) embeddedNode(*v1.Pod) {
 	}
 }
 
-func (k *tester) embeddedLogs(pod *v1.Pod) {
+func embeddedLogs(k *tester, pod *v1.Pod) {
 	k.awaitOutput("one\nip "+pod.Status.PodIP+"\n", pod.Name)
 	k.awaitOutput("ip "+pod.Status.PodIP+"\n", pod.Name, "--tail=1")
 	k.awaitOutput("on", pod.Name, "--limit-bytes=2", "--since=1h")
@@ -128,7 +128,7 @@ func (k *tester) embeddedLogs(pod *v1.Pod) {
 	}
 }
 
-func (k *tester) embeddedExec(pod *v1.Pod) {
+func embeddedExec(k *tester, pod *v1.Pod) {
 	input := strings.Repeat("0123456789abcde\n", 1<<16)
 	var stdout, stderr bytes.Buffer
 	ctx, cancel := context.WithTimeout(k.Context(), usual)
@@ -147,7 +147,7 @@ func (k *tester) embeddedExec(pod *v1.Pod) {
 	}
 }
 
-func (k *tester) embeddedTerminal(pod *v1.Pod) {
+func embeddedTerminal(k *tester, pod *v1.Pod) {
 	request := k.client().CoreV1().RESTClient().Post().Namespace(k.namespace).Resource("pods").Name(pod.Name).SubResource("exec").
 		VersionedParams(&v1.PodExecOptions{
 			Stdin: true, Stdout: true, TTY: true,
@@ -169,7 +169,7 @@ func (k *tester) embeddedTerminal(pod *v1.Pod) {
 	must(k.T, <-ended)
 }
 
-func (k *tester) embeddedAttach(*v1.Pod) {
+func embeddedAttach(k *tester, _ *v1.Pod) {
 	pod := k.awaitPodReady(k.create(k.pod("listener", `echo "got $(cat)"`, restart(v1.RestartPolicyNever), func(p *v1.Pod) {
 		p.Spec.Containers[0].Stdin, p.Spec.Containers[0].StdinOnce = true, true
 	})))
@@ -180,14 +180,14 @@ func (k *tester) embeddedAttach(*v1.Pod) {
 	k.awaitPhase(pod, v1.PodSucceeded)
 }
 
-func (k *tester) embeddedForward(pod *v1.Pod) {
-	address := k.forward(k.Context(), pod.Name)
+func embeddedForward(k *tester, pod *v1.Pod) {
+	address := portForward(k.Context(), k, pod.Name)
 	for range 3 {
 		must(k.T, fetch(k.Context(), address, "hello"))
 	}
 }
 
-func (k *tester) embeddedStats(pod *v1.Pod) {
+func embeddedStats(k *tester, pod *v1.Pod) {
 	proxy := "/api/v1/nodes/" + k.name + "/proxy"
 	var summary stats.Summary
 	must(k.T, json.Unmarshal([]byte(k.kubectl("get", "--raw", proxy+"/stats/summary")), &summary))
@@ -208,7 +208,7 @@ func (k *tester) embeddedStats(pod *v1.Pod) {
 }
 
 // embeddedPreStop uses a grace period that is longer than the test's timeout, so the PodController's timer cannot delete the pod.
-func (k *tester) embeddedPreStop(*v1.Pod) {
+func embeddedPreStop(k *tester, _ *v1.Pod) {
 	pod := k.awaitPodReady(k.create(k.pod("graceful", `trap "echo term >> /marks/order; exit 0" TERM; touch /marks/trapped; sleep 1d & wait`,
 		grace(3600), preStop("sleep 0.5; echo preStop >> /marks/order"))))
 	k.awaitMark("trapped")
@@ -222,7 +222,7 @@ func (k *tester) embeddedPreStop(*v1.Pod) {
 	}
 }
 
-func (k *tester) awaitStopped(uid types.UID) {
+func awaitStopped(k *tester, uid types.UID) {
 	k.Helper()
 	eventually(k.T, usual, "the containers of pod "+string(uid)+" have stopped", func() error {
 		if left := k.running(k.T, uid); len(left) > 0 {
@@ -232,16 +232,16 @@ func (k *tester) awaitStopped(uid types.UID) {
 	})
 }
 
-func (k *tester) embeddedReplacement(*v1.Pod) {
+func embeddedReplacement(k *tester, _ *v1.Pod) {
 	spec := k.pod("twin", "exec sleep 1d", func(p *v1.Pod) { p.Spec.NodeName = k.name })
 	first := k.awaitPodReady(k.create(spec))
 	k.forceRemove(first)
 	k.awaitPodReady(k.create(spec))
-	k.awaitStopped(first.UID)
+	awaitStopped(k, first.UID)
 }
 
 // embeddedGate covers a status-only change, which the PodController does not pass to a provider.
-func (k *tester) embeddedGate(*v1.Pod) {
+func embeddedGate(k *tester, _ *v1.Pod) {
 	pod := k.awaitPhase(k.create(k.pod("gated", "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.ReadinessGates = []v1.PodReadinessGate{{ConditionType: "example.com/gate"}}
 	})), v1.PodRunning)
@@ -253,28 +253,28 @@ func (k *tester) embeddedGate(*v1.Pod) {
 	})
 }
 
-func (k *tester) embeddedRestart(pod *v1.Pod) {
+func embeddedRestart(k *tester, pod *v1.Pod) {
 	orphan := k.awaitPodReady(k.create(k.pod("orphan", "exec sleep 1d")))
-	before, created := k.running(k.T, pod.UID), k.nodeObject().UID
+	before, created := k.running(k.T, pod.UID), nodeObject(k).UID
 	k.killNode(k.T)
 	k.forceRemove(orphan)
 	k.restartNode(k.T)
-	k.awaitStopped(orphan.UID)
+	awaitStopped(k, orphan.UID)
 	k.awaitPodReady(k.create(k.pod("later", "exec sleep 1d")))
 	k.awaitOutput("got input\n", "listener") // the PodController does not pass a finished pod again
 	if after := k.running(k.T, pod.UID); len(after) != 1 || after["main"] != before["main"] {
 		k.Errorf("containers %v ran before the restart, and %v after it", before, after)
 	}
-	if got := k.awaitPodReady(pod).Status.ContainerStatuses[0]; got.RestartCount != 0 || k.nodeObject().UID != created {
+	if got := k.awaitPodReady(pod).Status.ContainerStatuses[0]; got.RestartCount != 0 || nodeObject(k).UID != created {
 		k.Errorf("the restart recreated the Node or the container: %+v", got)
 	}
 }
 
-// embed runs a node in the test's process with the administrator's credentials, until stop is called.
-func (k *tester) embed(o provider.Options, configure bool, opts ...nodeutil.NodeOpt) (stop func()) {
+// startEmbedded runs a node in the test's process with the administrator's credentials, until stop is called.
+func startEmbedded(k *tester, o provider.Options, configure bool, opts ...nodeutil.NodeOpt) (stop func()) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())
-	o.Kubernetes, o.Host = k.env.cluster.RESTConfig(), hostconn.Options{Target: k.target(), Files: k.nodeFiles()}
+	o.Kubernetes, o.Host = k.env.cluster.RESTConfig(), hostconn.Options{Target: k.target(), Files: nodeFiles(k.site)}
 	tombolo := embedded.New(ctx, o)
 	if opts = append(opts, nodeutil.WithClient(k.client())); configure {
 		opts = append(opts, tombolo.Configure)
@@ -306,7 +306,7 @@ func TestEmbeddedProviderWithAlternativeSettings(t *testing.T) {
 		c.NodeSpec.Annotations = map[string]string{"example.com/owner": "test"}
 		return nil
 	}
-	stop := k.embed(provider.Options{Listen: listen}, false, template)
+	stop := startEmbedded(k, provider.Options{Listen: listen}, false, template)
 	k.kubectl("create", "configmap", "settings", "--from-literal=word=hello")
 	pod := k.awaitPodReady(k.create(k.pod("env", `echo "$WORD $LIMIT" > /marks/env; exec sleep 1d`, func(p *v1.Pod) {
 		c := &p.Spec.Containers[0]
@@ -325,7 +325,7 @@ func TestEmbeddedProviderWithAlternativeSettings(t *testing.T) {
 
 	// Without its ConfigMap, the PodController never passes the running pod again.
 	k.kubectl("delete", "configmap", "settings")
-	stop = k.embed(provider.Options{Listen: listen}, false, template)
+	stop = startEmbedded(k, provider.Options{Listen: listen}, false, template)
 	k.awaitPodReady(k.create(k.pod("later", "exec sleep 1d")))
 	if after := k.running(t, pod.UID); len(after) != 1 || after["main"] != before["main"] {
 		t.Errorf("containers %v ran before the restart, and %v after it", before, after)
@@ -333,8 +333,8 @@ func TestEmbeddedProviderWithAlternativeSettings(t *testing.T) {
 	stop()
 
 	manifests := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(manifests, "static.json"), k.manifest("static", "v1"), 0o644))
-	k.embed(provider.Options{Listen: listen, StaticPods: provider.StaticPods{Dir: manifests}}, true, template)
+	must(t, os.WriteFile(filepath.Join(manifests, "static.json"), staticManifest(k, "static", "v1"), 0o644))
+	startEmbedded(k, provider.Options{Listen: listen, StaticPods: provider.StaticPods{Dir: manifests}}, true, template)
 	eventually(t, usual, "the mirror pod is Ready", func() error {
 		mirror, err := k.client().CoreV1().Pods(k.namespace).Get(t.Context(), "static-"+k.name, metav1.GetOptions{})
 		if err != nil {

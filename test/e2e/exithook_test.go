@@ -27,7 +27,7 @@ func cleaned(k *tester, name string, edit ...func(*v1.Pod)) *v1.Pod {
 }
 
 // requireCleaned checks a job that has ended: its hook ran once, and its status and log are those of its own container.
-func (k *tester) requireCleaned(pod *v1.Pod, hooks int) {
+func requireCleaned(k *tester, pod *v1.Pod, hooks int) {
 	k.Helper()
 	pod = k.awaitPhase(pod, v1.PodFailed)
 	for mark, want := range map[string]int{"main": 1, "hook": hooks, "cleaned": hooks} {
@@ -51,7 +51,7 @@ func TestAnnotatedJobRunsExitHookOnce(t *testing.T) {
 		t.Parallel()
 		k := k.part(t)
 		pod := k.create(cleaned(k, "annotated", onExit))
-		k.requireCleaned(pod, 1)
+		requireCleaned(k, pod, 1)
 		k.awaitEvent(pod, "PreStopOnExit", "Running preStop hook of finished container main")
 		log := filepath.Join(k.logsDir(), fmt.Sprintf("%s_%s_%s", pod.Namespace, pod.Name, pod.UID), "main", "exit-hook.log")
 		if text, err := os.ReadFile(log); err != nil || !strings.Contains(string(text), "cleaning up after annotated") {
@@ -61,7 +61,7 @@ func TestAnnotatedJobRunsExitHookOnce(t *testing.T) {
 	t.Run("ordinary", func(t *testing.T) {
 		t.Parallel()
 		k := k.part(t)
-		k.requireCleaned(k.create(cleaned(k, "ordinary")), 0)
+		requireCleaned(k, k.create(cleaned(k, "ordinary")), 0)
 	})
 	t.Run("deleted while it runs", func(t *testing.T) {
 		t.Parallel()
@@ -81,7 +81,7 @@ func nodeKilledDuringHookAfterExit(k *tester) {
 	k.awaitMark("killed-hook")
 	k.killNode(k.T)
 	k.restartNode(k.T)
-	k.requireCleaned(pod, 1)
+	requireCleaned(k, pod, 1)
 	// And between the end of the container and its hook.
 	pod = k.create(cleaned(k, "between", onExit, func(p *v1.Pod) {
 		p.Spec.Containers[0].Command = []string{"sh", "-c", `echo x >> /marks/between-main; echo working; touch /marks/between-up; sleep 3; exit 3`}
@@ -90,5 +90,5 @@ func nodeKilledDuringHookAfterExit(k *tester) {
 	k.killNode(k.T)
 	time.Sleep(5 * time.Second)
 	k.restartNode(k.T)
-	k.requireCleaned(pod, 1)
+	requireCleaned(k, pod, 1)
 }

@@ -75,7 +75,7 @@ func firstHour(g *guide) {
 	g.node.nodeProc = g.start(g.desk, "tombolo-node", startNode)
 	g.node.awaitLog(g.T, "Link is up")
 	must(g.T, host.Kill())
-	g.node.awaitLinkDown(g.T)
+	awaitLinkDown(g.T, g.node)
 	g.start(g.edge, "tombolo-host", startHost)
 	must(g.T, g.node.awaitReady(g.Context()))
 	if now := g.hello(); now != was {

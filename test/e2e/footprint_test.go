@@ -37,7 +37,7 @@ func TestFootprintOnTheHost(t *testing.T) {
 		t.Run(link, func(t *testing.T) {
 			t.Parallel()
 			binary := e.buildStripped(t)
-			k := on(t, e.calm).isolatedSite(t, "footprint-"+link, func(s *site) {
+			k := isolatedSite(t, on(t, e.calm), "footprint-"+link, func(s *site) {
 				s.bare = true
 				if link == "ssh" {
 					s.sshUser, s.nodeBinary = testbed.SSHUser, binary
@@ -45,21 +45,21 @@ func TestFootprintOnTheHost(t *testing.T) {
 					s.hostBinary = binary
 				}
 			})
-			before := k.receivedBytes()
-			k.runNode("--cluster-dns", e.cluster.ServiceCIDR().Addr().Next().Next().String())
+			before := receivedBytes(k)
+			runNode(k, "--cluster-dns", e.cluster.ServiceCIDR().Addr().Next().Next().String())
 			must(t, k.awaitReady(t.Context()))
 			if link == "ssh" {
 				info, err := os.Stat(binary)
 				must(t, err)
-				received := k.receivedBytes() - before
+				received := receivedBytes(k) - before
 				t.Logf("the host received %.1f MB for a binary of %.1f MB", megabytes(received), megabytes(info.Size()))
 				if received > uploadBudget {
 					t.Errorf("that is more than %d bytes; look for ReflectMethod in the output of go build -ldflags=-dumpdep", uploadBudget)
 				}
 			}
 			held := k.hold(k.create(k.pod("resident", "exec sleep 1d")))
-			t.Logf("anonymous memory after the pod started: %s", k.memory())
-			idle := k.sampleIdleMemory()
+			t.Logf("anonymous memory after the pod started: %s", measureHostMemory(k))
+			idle := sampleIdleMemory(k)
 			slices.SortFunc(idle, func(a, b hostMemory) int { return cmp.Compare(a.total(), b.total()) })
 			t.Logf("anonymous memory while idle:\nminimum %s\nmedian %s\nmaximum %s", idle[0], idle[len(idle)/2], idle[len(idle)-1])
 			k.awaitPodReady(k.create(k.pod("next", "exec sleep 1d")))
@@ -81,7 +81,7 @@ func (e *environment) buildStripped(t *testing.T) string {
 }
 
 // receivedBytes returns the traffic that has arrived at the host's network interfaces, including packet headers.
-func (k *tester) receivedBytes() (total int64) {
+func receivedBytes(k *tester) (total int64) {
 	k.Helper()
 	table, err := k.host.ExecInNetwork(k.Context(), "cat", "/proc/self/net/dev")
 	must(k.T, err)
@@ -109,8 +109,8 @@ func (m hostMemory) String() string {
 
 func megabytes(bytes int64) float64 { return float64(bytes) / 1e6 }
 
-// memory measures the processes in the host's UTS namespace. It skips a process that exits meanwhile.
-func (k *tester) memory() (m hostMemory) {
+// measureHostMemory measures the processes in the host's UTS namespace. It skips a process that exits meanwhile.
+func measureHostMemory(k *tester) (m hostMemory) {
 	k.Helper()
 	pid, err := os.ReadFile(filepath.Join(k.host.Dir(), "pid"))
 	must(k.T, err)
@@ -147,11 +147,11 @@ func anonymousBytes(status []byte) int64 {
 
 // sampleIdleMemory waits until the host has had no connection holder and has stayed within anonymousBudget for memoryWindow. It
 // returns the samples of that window.
-func (k *tester) sampleIdleMemory() (samples []hostMemory) {
+func sampleIdleMemory(k *tester) (samples []hostMemory) {
 	k.Helper()
 	var since time.Time
 	eventually(k.T, usual+memoryWindow, "the idle host stays within its memory budget", func() error {
-		m := k.memory()
+		m := measureHostMemory(k)
 		if m.host == 0 || m.fallback == 0 || m.holder > 0 || m.total() > anonymousBudget {
 			samples = nil
 			return fmt.Errorf("anonymous memory is %s", m)

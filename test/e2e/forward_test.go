@@ -23,7 +23,7 @@ import (
 var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+)`)
 
 // webServer is a pod that answers HTTP on port 8080.
-func (k *tester) webServer(name string) *v1.Pod {
+func webServer(k *tester, name string) *v1.Pod {
 	k.Helper()
 	pod := k.awaitPodReady(k.create(k.pod(name, "", func(p *v1.Pod) {
 		p.Spec.Containers[0].Image, p.Spec.Containers[0].Command = images.Agnhost, nil
@@ -36,8 +36,8 @@ func (k *tester) webServer(name string) *v1.Pod {
 	return pod
 }
 
-// forward starts kubectl port-forward to the pod's port 8080 and returns the local address.
-func (k *tester) forward(ctx context.Context, pod string) string {
+// portForward starts kubectl port-forward to the pod's port 8080 and returns the local address.
+func portForward(ctx context.Context, k *tester, pod string) string {
 	k.Helper()
 	cmd := k.kubectlCommand(ctx, "port-forward", "pod/"+pod, ":8080")
 	pipe, err := cmd.StdoutPipe()
@@ -80,10 +80,10 @@ func fetch(ctx context.Context, address, text string) error {
 func TestPortForwardResetAffectsOnlyOneConnection(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	k.webServer("web")
+	webServer(k, "web")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	address := k.forward(ctx, "web")
+	address := portForward(ctx, k, "web")
 	must(t, fetch(ctx, address, "first"))
 
 	// Ten connections that have all sent half of a request.
@@ -129,7 +129,7 @@ func TestPortForwardToClosedPort(t *testing.T) {
 	k.awaitPodReady(k.create(k.pod("silent", "exec sleep 1d")))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	address := k.forward(ctx, "silent")
+	address := portForward(ctx, k, "silent")
 	err := fetch(ctx, address, "anyone")
 	if err == nil || errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("asking a port nobody listens on: %v, want a connection that is closed", err)

@@ -25,7 +25,7 @@ type gate struct {
 }
 
 // gateAPI makes a gate, open until the test ends, and returns it with a kubeconfig of the site's node that goes through it.
-func (k *tester) gateAPI() (g *gate, kubeconfig string) {
+func gateAPI(k *tester) (g *gate, kubeconfig string) {
 	k.Helper()
 	file, err := k.env.cluster.NodeKubeconfig(k.name)
 	must(k.T, err)

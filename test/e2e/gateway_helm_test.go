@@ -27,7 +27,7 @@ func TestGatewayWithHelm(t *testing.T) {
 	t.Parallel()
 	worker := startNetwork(t, testbed.Options{})
 	must(t, worker.env.importImage(t, worker.site))
-	k := worker.isolatedSite(t, "edge", func(s *site) { s.bare, s.bootstrap = true, false })
+	k := isolatedSite(t, worker, "edge", func(s *site) { s.bare, s.bootstrap = true, false })
 	r := newRelease(t, worker.site, k.site)
 	for i, protocol := range []string{"tcp", "udp"} {
 		entry := fmt.Sprintf("nodes[0].expose[%d].", i)
@@ -35,18 +35,18 @@ func TestGatewayWithHelm(t *testing.T) {
 			entry+"protocol="+strings.ToUpper(protocol), entry+"target="+k.namespace+"/on-host:"+protocol)
 	}
 	r.helm("install", append(r.Args(), "--wait", "--timeout", helmTimeout)...)
-	backend := k.hold(k.create(k.backend("on-host", behind("on-host"))))
-	k.service("on-host", "on-host")
+	backend := k.hold(k.create(backendPod(k, "on-host", behind("on-host"))))
+	createService(k, "on-host", "on-host")
 	client, err := k.client().CoreV1().Pods(k.namespace).Get(t.Context(), "remote-0", metav1.GetOptions{})
 	must(t, err)
 	requireExposed := func() {
 		t.Helper()
 		for _, protocol := range []string{"tcp", "udp"} {
-			worker.awaitProbe(client, fmt.Sprintf("name %[1]s by-%[1]s.%s:80 1", protocol, r.Namespace), backend.pod.Name)
+			awaitProbe(worker, client, fmt.Sprintf("name %[1]s by-%[1]s.%s:80 1", protocol, r.Namespace), backend.pod.Name)
 		}
 	}
 	requireExposed()
-	if out, err := worker.runProbe(client, "connect "+endpoint(backend.pod.Status.PodIP, backendPort)); err == nil {
+	if out, err := runProbe(worker, client, "connect "+endpoint(backend.pod.Status.PodIP, backendPort)); err == nil {
 		t.Fatalf("the host's pod is reachable without a gateway: %s", out)
 	}
 
@@ -58,24 +58,24 @@ func TestGatewayWithHelm(t *testing.T) {
 	}
 	r.Set = append(r.Set, "gateway.namespace="+k.namespace)
 	r.helm("upgrade", append(r.Args(), "--wait", "--timeout", helmTimeout)...)
-	worker.requireConfinedGateway()
+	requireConfinedGateway(worker)
 	for _, protocol := range []string{"tcp", "udp"} {
 		for _, address := range []string{"on-host:80", endpoint(backend.pod.Status.PodIP, backendPort)} {
-			worker.awaitProbe(client, "name "+protocol+" "+address+" 1", backend.pod.Name)
+			awaitProbe(worker, client, "name "+protocol+" "+address+" 1", backend.pod.Name)
 		}
 	}
 	requireExposed()
 	// This needs the permissions of cluster.podToPod and cluster.enforceNetworkPolicy.
-	k.awaitProbe(backend.pod, "name tcp "+endpoint(client.Status.PodIP, unlistedPort)+" 1", client.Name)
+	awaitProbe(k, backend.pod, "name tcp "+endpoint(client.Status.PodIP, unlistedPort)+" 1", client.Name)
 	k.requireUnchanged(backend)
-	worker.requireNetworkChecks(r.Namespace)
+	requireNetworkChecks(worker, r.Namespace)
 
-	if found := worker.gatewayObjects(); !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, testbed.TomboloPool().String()+" via") {
+	if found := gatewayObjects(worker); !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, testbed.TomboloPool().String()+" via") {
 		t.Errorf("the node lacks the gateway's table or route:\n%s", found)
 	}
 	r.helm("uninstall", r.Name, "--namespace", r.Namespace)
 	eventually(t, usual, "a node without the gateway's interface, route and table", func() error {
-		if left := worker.gatewayObjects(); left != "" {
+		if left := gatewayObjects(worker); left != "" {
 			return fmt.Errorf("the node still has:\n%s", left)
 		}
 		return nil
@@ -84,14 +84,14 @@ func TestGatewayWithHelm(t *testing.T) {
 }
 
 // requireConfinedGateway checks that the only gateway pod runs on k's node, and that its process has only the network capabilities.
-func (k *tester) requireConfinedGateway() {
+func requireConfinedGateway(k *tester) {
 	k.Helper()
 	pods, err := k.client().CoreV1().Pods(k.namespace).List(k.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=tombolo-gateway"})
 	must(k.T, err)
 	if len(pods.Items) != 1 || pods.Items[0].Spec.NodeName != k.name || pods.Items[0].Status.Phase != v1.PodRunning {
 		k.Fatalf("want one running gateway on %s, got %+v", k.name, pods.Items)
 	}
-	status, err := os.ReadFile(filepath.Join("/proc", k.containerPID(&pods.Items[0]), "status"))
+	status, err := os.ReadFile(filepath.Join("/proc", containerPID(k, &pods.Items[0]), "status"))
 	must(k.T, err)
 	const kept = 1<<unix.CAP_NET_ADMIN | 1<<unix.CAP_NET_BIND_SERVICE
 	for _, want := range []string{
@@ -104,7 +104,7 @@ func (k *tester) requireConfinedGateway() {
 }
 
 // requireNetworkChecks runs tombolo check in the node pod on k's node. Only the findings that do not depend on the machine must be ok.
-func (k *tester) requireNetworkChecks(namespace string) {
+func requireNetworkChecks(k *tester, namespace string) {
 	k.Helper()
 	pods, err := k.client().CoreV1().Pods(namespace).List(k.Context(), metav1.ListOptions{LabelSelector: processes})
 	must(k.T, err)
@@ -121,7 +121,7 @@ func (k *tester) requireNetworkChecks(namespace string) {
 }
 
 // gatewayObjects lists the interfaces, routes and nftables tables that a gateway has added to k's node.
-func (k *tester) gatewayObjects() string {
+func gatewayObjects(k *tester) string {
 	k.Helper()
-	return k.inNetwork(`all=$(ip -brief link; ip route show table all; nft list tables); echo "$all" | grep tombolo-gw || true`)
+	return inNetwork(k, `all=$(ip -brief link; ip route show table all; nft list tables); echo "$all" | grep tombolo-gw || true`)
 }

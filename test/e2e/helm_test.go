@@ -81,7 +81,7 @@ func follow(t *testing.T, from, to *site) {
 	to.closeAfter(t)
 	must(t, to.startMachine(t.Context()))
 	k := on(t, to)
-	before := to.inventory(t)
+	before := inventory(t, to)
 	r := newRelease(t, from, to)
 	if to.reverse {
 		r.balance(to)
@@ -105,7 +105,7 @@ func follow(t *testing.T, from, to *site) {
 		t.Helper()
 		k := k.part(t)
 		eventually(t, usual, "a log by way of the new process", func() error {
-			to.approveServing(t)
+			approveServing(t, to)
 			if got, err := k.tryKubectl(nil, "logs", held[0].pod.Name); got != "running\n" {
 				return fmt.Errorf("%q, %w", got, err)
 			}
@@ -161,15 +161,15 @@ func follow(t *testing.T, from, to *site) {
 		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
-		to.awaitNoHostProcess(t, hostEnds)
+		awaitNoHostProcess(t, to, hostEnds)
 		if to.sshUser != "" {
-			to.requireNothingNew(t, before)
+			requireNothingNew(t, to, before)
 		}
 	})
 }
 
 // inventory is what there is on the machine but for what containerd and its plugins keep themselves: files and mounts.
-func (s *site) inventory(t *testing.T) map[string]bool {
+func inventory(t *testing.T, s *site) map[string]bool {
 	t.Helper()
 	theirs := []string{filepath.Join(s.host.Dir(), "containerd"), filepath.Join(s.host.Dir(), "cni"), filepath.Join(s.host.Changes(), "var/lib/cni")}
 	there := map[string]bool{}
@@ -193,11 +193,11 @@ func (s *site) inventory(t *testing.T) map[string]bool {
 
 // requireNothingNew fails the test if there is more on the machine than before, besides the program that was put there, the root directory and
 // the empty ones for logs and for links to them.
-func (s *site) requireNothingNew(t *testing.T, before map[string]bool) {
+func requireNothingNew(t *testing.T, s *site, before map[string]bool) {
 	t.Helper()
-	program, logs := filepath.Join(s.host.Changes(), s.cacheDir()), filepath.Dir(s.logsDir())
+	program, logs := filepath.Join(s.host.Changes(), cacheDir(s)), filepath.Dir(s.logsDir())
 	empty := []string{logs, s.logsDir(), filepath.Join(logs, "containers")}
-	for path := range s.inventory(t) {
+	for path := range inventory(t, s) {
 		if before[path] || slices.Contains(empty, path) || strings.HasPrefix(path+"/", program+"/") || strings.HasPrefix(path+"/", s.rootDir()+"/") {
 			continue
 		}
@@ -211,7 +211,7 @@ func everywhere(p *v1.Pod) { p.Spec.Tolerations = []v1.Toleration{{Operator: v1.
 // newRelease prepares what a user makes before the installation: a namespace, the secret of the link and the values.
 func newRelease(t *testing.T, from, to *site) *release {
 	t.Helper()
-	secret, link := to.linkValues(t)
+	secret, link := linkValues(t, to)
 	r := releaseOf(t, from, to.name, fmt.Sprintf("nodes:\n  - name: %s\n    capacity: {memory: %s}\n", to.name, shownMemory)+link)
 	_, err := r.env.cluster.Kubectl(t.Context(), append([]string{"create", "secret", "generic", linkSecret, "-n", r.Namespace}, secret...)...)
 	must(t, err)
@@ -252,7 +252,7 @@ extraEnv:
 }
 
 // linkValues are what the Secret of the link to the site is made from, and the rest of the node's entry in the values.
-func (s *site) linkValues(t *testing.T) (secret []string, values string) {
+func linkValues(t *testing.T, s *site) (secret []string, values string) {
 	t.Helper()
 	if s.sshUser == "" {
 		link := "tls://" + s.linkAddress()
@@ -271,7 +271,7 @@ func (s *site) linkValues(t *testing.T) (secret []string, values string) {
 	return []string{"--from-file=ssh-privatekey=" + s.ssh.KeyFile}, fmt.Sprintf(`    link: ssh://%s@%s
     ssh: {existingSecret: %s, knownHosts: %q, sudo: true}
     extraArgs: [--host-ssh-cache-dir=%s, --host-containerd=%s, --root-dir=%s, --pod-logs-dir=%s]
-`, s.sshUser, s.host.Address(), linkSecret, known, s.cacheDir(), s.host.ContainerdSocket(), s.rootDir(), s.logsDir())
+`, s.sshUser, s.host.Address(), linkSecret, known, cacheDir(s), s.host.ContainerdSocket(), s.rootDir(), s.logsDir())
 }
 
 // balance stands for the load balancer of the Service to which the host of a reverse link connects: it forwards connections to

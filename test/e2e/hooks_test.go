@@ -118,7 +118,7 @@ func TestPreStopHookReachesSlowSiblingContainer(t *testing.T) {
 	if n := k.lines("hook"); n != 1 {
 		t.Errorf("the sibling was asked %d times", n)
 	}
-	k.requireOrder("hook", "main-term")
+	requireOrder(k, "hook", "main-term")
 	if len(k.eventsOf(pod, "FailedPreStopHook")) > 0 {
 		t.Error("the hook is told to have failed")
 	}

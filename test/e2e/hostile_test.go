@@ -17,8 +17,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// treasure makes a directory of the host that no pod of the test is given, and returns its path.
-func (k *tester) treasure() string {
+// createProtectedDir makes a directory of the host that no pod of the test is given, and returns its path.
+func createProtectedDir(k *tester) string {
 	k.Helper()
 	dir := filepath.Join(k.marks(), "treasure-"+k.namespace)
 	must(k.T, os.Mkdir(dir, 0o777))
@@ -27,8 +27,8 @@ func (k *tester) treasure() string {
 	return dir
 }
 
-// requireUntouchedTreasure checks that the directory is as it was made.
-func (k *tester) requireUntouchedTreasure(dir string) {
+// requireProtectedDirUntouched checks that the directory is as it was made.
+func requireProtectedDirUntouched(k *tester, dir string) {
 	k.Helper()
 	entries, err := os.ReadDir(dir)
 	must(k.T, err)
@@ -42,8 +42,8 @@ func (k *tester) requireUntouchedTreasure(dir string) {
 	}
 }
 
-// pirate is a pod with an emptyDir "bag", which a sidecar fills before anything else starts, and containers that each mount a part.
-func (k *tester) pirate(name, sidecar, hand string, parts ...v1.VolumeMount) *v1.Pod {
+// hostilePod is a pod with an emptyDir "bag", which a sidecar fills before anything else starts, and containers that each mount a part.
+func hostilePod(k *tester, name, sidecar, hand string, parts ...v1.VolumeMount) *v1.Pod {
 	return k.pod(name, "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "bag", VolumeSource: v1.VolumeSource{
 			EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: ptr.To(resource.MustParse("64Mi"))}}})
@@ -71,7 +71,7 @@ const grab = `if [ -e /loot/gold ]; then echo "$HOSTNAME" >> /marks/breach; fi; 
 func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	gold := k.treasure()
+	gold := createProtectedDir(k)
 	script := `cd /bag; ln -s ` + gold + ` out; ln -s / root; ln -s ../../../../../../../../../../../../../../.. up
 		mkdir inside; ln -s ` + gold + ` inside/out; ln -s ../out inside/chain; ln -s loop loop
 		mknod mem c 1 1; mknod disk b 254 0; mkfifo pipe; ln -s ` + gold + `/missing dangling; ln -s inside fine
@@ -81,7 +81,7 @@ func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 		{SubPath: "out"}, {SubPath: "out/deeper"}, {SubPath: "root" + gold}, {SubPath: "up" + gold}, {SubPath: "inside/out"}, {SubPath: "inside/chain/x"},
 		{SubPath: "loop"}, {SubPath: "dangling"}, {SubPathExpr: "$(UP)" + gold},
 	}
-	pod := k.create(k.pirate("pirate", script, grab+"exec sleep 1d", append(refused, v1.VolumeMount{SubPath: "fine"}, v1.VolumeMount{SubPath: "mem"})...))
+	pod := k.create(hostilePod(k, "pirate", script, grab+"exec sleep 1d", append(refused, v1.VolumeMount{SubPath: "fine"}, v1.VolumeMount{SubPath: "mem"})...))
 	pod = k.await(pod, usual, "every way out is refused", func(p *v1.Pod) error {
 		waiting := 0
 		for _, c := range p.Status.ContainerStatuses {
@@ -110,11 +110,11 @@ func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 	if n := len(k.eventsOf(pod, "Evicted")); n > 0 {
 		t.Error("what links in a volume lead to was counted")
 	}
-	k.requireUntouchedTreasure(gold)
+	requireProtectedDirUntouched(k, gold)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	k.awaitCollected(pod)
-	k.requireUntouchedTreasure(gold)
+	requireProtectedDirUntouched(k, gold)
 }
 
 // TestSubPathSymlinkRaceCannotEscapeVolume has a sidecar that replaces a directory by a link out of the volume and back
@@ -122,7 +122,7 @@ func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	gold := k.treasure()
+	gold := createProtectedDir(k)
 	swapper := `cd /bag; touch ready
 		while :; do i=$((i+1)); test $((i % 50)) -gt 0 || sleep 1; mkdir -p part/deep; mv part gone$i; ln -s ` + gold + ` part; rm -f part; mv gone$i part; done 2> /dev/null`
 	parts := make([]v1.VolumeMount, 4)
@@ -132,7 +132,7 @@ func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 			parts[i].SubPath = "part/deep"
 		}
 	}
-	pod := k.create(k.pirate("swapper", swapper, grab+"echo x >> /marks/grabs; exit 1", parts...))
+	pod := k.create(hostilePod(k, "swapper", swapper, grab+"echo x >> /marks/grabs; exit 1", parts...))
 	eventually(t, usual, "containers got a part of the volume", func() error {
 		if n := k.lines("grabs"); n < 6 {
 			return fmt.Errorf("%d times", n)
@@ -142,7 +142,7 @@ func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	k.awaitCollected(pod)
-	k.requireUntouchedTreasure(gold)
+	requireProtectedDirUntouched(k, gold)
 }
 
 // TestImageNamesAreNotTreatedAsPaths has images and volumes that are named as paths.

@@ -22,21 +22,21 @@ func resolvConfSite(t *testing.T, name, link, resolvConf string) *tester {
 	s.nodeArgs = []string{"--resolv-conf=" + resolvConf}
 	s.startFor(t)
 	k := on(t, s)
-	k.writeOnHost("/etc/resolv.conf", "nameserver 127.0.0.2\nsearch host.test\n")
+	writeOnHost(k, "/etc/resolv.conf", "nameserver 127.0.0.2\nsearch host.test\n")
 	return k
 }
 
-func (k *tester) writeOnHost(path, content string) {
+func writeOnHost(k *tester, path, content string) {
 	k.Helper()
 	_, err := k.host.Exec(k.Context(), "sh", "-c", `printf %s "$1" > "$0"`, path, content)
 	must(k.T, err)
 }
 
-func (k *tester) resolvConfPod() *v1.Pod {
+func resolvConfPod(k *tester) *v1.Pod {
 	return k.create(k.pod("dns", "cat /etc/resolv.conf > /marks/dns", restart(v1.RestartPolicyNever), func(p *v1.Pod) { p.Spec.DNSPolicy = v1.DNSDefault }))
 }
 
-func (k *tester) requireResolvConf(pod *v1.Pod, want string) {
+func requireResolvConf(k *tester, pod *v1.Pod, want string) {
 	k.Helper()
 	k.awaitPhase(pod, v1.PodSucceeded)
 	if got := k.read("dns"); got != want {
@@ -54,8 +54,8 @@ func TestResolvConfNamesAFileOnTheHost(t *testing.T) {
 			}
 			t.Parallel()
 			k := resolvConfSite(t, "dns-"+link, link, path)
-			k.writeOnHost(path, content)
-			k.requireResolvConf(k.resolvConfPod(), content)
+			writeOnHost(k, path, content)
+			requireResolvConf(k, resolvConfPod(k), content)
 		})
 	}
 }
@@ -65,17 +65,17 @@ func TestPodWaitsForAMissingResolvConf(t *testing.T) {
 	t.Parallel()
 	const path, content = "/run/late-resolv.conf", "nameserver 192.0.2.7\n"
 	k := resolvConfSite(t, "dns-late", "tls", path)
-	pod := k.resolvConfPod()
+	pod := resolvConfPod(k)
 	k.awaitEvent(pod, "FailedCreatePodSandBox", "reading --resolv-conf on the host: open "+path+": no such file or directory")
-	k.writeOnHost(path, content)
-	k.requireResolvConf(pod, content)
+	writeOnHost(k, path, content)
+	requireResolvConf(k, pod, content)
 }
 
 func TestEmptyResolvConfInheritsNothing(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := resolvConfSite(t, "dns-none", "tls", "")
-	k.requireResolvConf(k.resolvConfPod(), "search .\nnameserver 127.0.0.1\n")
+	requireResolvConf(k, resolvConfPod(k), "search .\nnameserver 127.0.0.1\n")
 }
 
 func TestVolumeGIDAnnotationGrantsAccess(t *testing.T) {
@@ -84,7 +84,7 @@ func TestVolumeGIDAnnotationGrantsAccess(t *testing.T) {
 	dir := filepath.Join(k.dir, "shared")
 	must(t, os.Mkdir(dir, 0o770))
 	must(t, os.Chown(dir, 0, 777))
-	k.persistent("shared", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem, func(pv *v1.PersistentVolume) {
+	createPVAndPVC(k, "shared", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: dir}}, v1.PersistentVolumeFilesystem, func(pv *v1.PersistentVolume) {
 		pv.Annotations = map[string]string{"pv.beta.kubernetes.io/gid": "777"}
 	})
 	k.awaitPhase(k.create(k.pod("member", "ls /shared && id -G > /marks/groups", restart(v1.RestartPolicyNever),

@@ -48,11 +48,11 @@ func TestNodeTLSBootstrap(t *testing.T) {
 			"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
 			"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}}, "both": tokenVolume("settings"),
 		}))))
-	first := s.clientSerial(t)
+	first := clientSerial(t, s)
 	uses := func(what string) {
 		t.Helper()
 		eventually(t, usual, what+": logs and exec", func() error {
-			s.approveServing(t)
+			approveServing(t, s)
 			out, err := k.tryKubectl(nil, "logs", pod.Name)
 			if err != nil || !strings.Contains(out, "fine") {
 				return fmt.Errorf("the log is %q (%w)", out, err)
@@ -67,7 +67,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 
 	t.Run("who asks", func(t *testing.T) {
 		var requesters []string
-		for _, r := range s.requests(t, "client") {
+		for _, r := range listCSRs(t, s, "client") {
 			requesters = append(requesters, r.Spec.Username)
 		}
 		if account := "system:serviceaccount:" + s.account + ":" + s.serviceAccount; !slices.Contains(requesters, account) {
@@ -86,7 +86,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 	t.Run("serving certificate", func(t *testing.T) {
 		var request string
 		eventually(t, usual, "a request for a serving certificate that waits", func() error {
-			requests := s.requests(t, "serving")
+			requests := listCSRs(t, s, "serving")
 			if len(requests) == 0 {
 				return errNotYet
 			}
@@ -104,24 +104,24 @@ func TestNodeTLSBootstrap(t *testing.T) {
 			}
 			return errNotYet
 		})
-		if err := s.verifyServing(k); err == nil {
+		if err := verifyServing(s, k); err == nil {
 			t.Error("the kubelet API has a certificate of the cluster's authority before anybody approved one")
 		}
 		k.kubectl("certificate", "approve", request)
-		eventually(t, usual, "a serving certificate of the cluster's authority", func() error { return s.verifyServing(k) })
+		eventually(t, usual, "a serving certificate of the cluster's authority", func() error { return verifyServing(s, k) })
 		uses("with a serving certificate") // the API server verifies it
 	})
 
 	t.Run("renewal", func(t *testing.T) {
 		eventually(t, 3*certificateLife, "another client certificate", func() error {
-			if s.clientSerial(t) == first {
+			if clientSerial(t, s) == first {
 				return errNotYet
 			}
 			return nil
 		})
 		var requesters []string
 		eventually(t, usual, "a request by the node itself", func() error {
-			for _, r := range s.requests(t, "client") {
+			for _, r := range listCSRs(t, s, "client") {
 				requesters = append(requesters, r.Spec.Username)
 			}
 			if !slices.Contains(requesters, "system:node:"+s.name) {
@@ -167,7 +167,7 @@ func TestNodeLogsPendingCSR(t *testing.T) {
 	})
 	var request string
 	eventually(t, usual, "a request that waits", func() error {
-		requests := s.requests(t, "client")
+		requests := listCSRs(t, s, "client")
 		if len(requests) == 0 {
 			return errNotYet
 		}
@@ -176,17 +176,17 @@ func TestNodeLogsPendingCSR(t *testing.T) {
 	})
 	remedy := "kubectl certificate approve " + request
 	s.awaitLog(t, remedy)
-	if code, body := s.probe(t, "/readyz"); code != http.StatusServiceUnavailable || !strings.Contains(body, remedy) {
+	if code, body := getFromMetricsAddress(t, s, "/readyz"); code != http.StatusServiceUnavailable || !strings.Contains(body, remedy) {
 		t.Errorf("/readyz is %d %q, want 503 with the remedy", code, body)
 	}
-	if code, body := s.probe(t, "/healthz"); code != http.StatusOK {
+	if code, body := getFromMetricsAddress(t, s, "/healthz"); code != http.StatusOK {
 		t.Errorf("/healthz is %d %q", code, body)
 	}
 	if _, err := e.cluster.Kubectl(t.Context(), "certificate", "approve", request); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, usual, "a certificate", func() error {
-		if code, body := s.probe(t, "/readyz"); code != http.StatusOK && strings.Contains(body, request) {
+		if code, body := getFromMetricsAddress(t, s, "/readyz"); code != http.StatusOK && strings.Contains(body, request) {
 			return errors.New(body)
 		}
 		return nil
@@ -206,8 +206,8 @@ func (s *site) awaitLog(t *testing.T, text string) {
 	})
 }
 
-// requests are the site's requests for certificates of one kind, oldest first.
-func (s *site) requests(t *testing.T, kind string) []certificatesv1.CertificateSigningRequest {
+// listCSRs are the site's requests for certificates of one kind, oldest first.
+func listCSRs(t *testing.T, s *site, kind string) []certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	list, err := s.env.cluster.Client().CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
 	must(t, err)
@@ -221,9 +221,9 @@ func (s *site) requests(t *testing.T, kind string) []certificatesv1.CertificateS
 }
 
 // approveServing approves the requests for serving certificates that wait, as an administrator or an approver would.
-func (s *site) approveServing(t *testing.T) {
+func approveServing(t *testing.T, s *site) {
 	t.Helper()
-	for _, r := range s.requests(t, "serving") {
+	for _, r := range listCSRs(t, s, "serving") {
 		if len(r.Status.Conditions) == 0 {
 			_, err := s.env.cluster.Kubectl(t.Context(), "certificate", "approve", r.Name)
 			must(t, err)
@@ -232,12 +232,12 @@ func (s *site) approveServing(t *testing.T) {
 }
 
 // clientSerial is the serial number of the client certificate that the node keeps.
-func (s *site) clientSerial(t *testing.T) string {
+func clientSerial(t *testing.T, s *site) string {
 	t.Helper()
 	// During a rotation, client-go removes the symlink before it renames the new one into place.
 	var data []byte
 	eventually(t, usual, "the stored client certificate", func() (err error) {
-		data, err = os.ReadFile(filepath.Join(s.certDir(), "client-current.pem"))
+		data, err = os.ReadFile(filepath.Join(certDir(s), "client-current.pem"))
 		return err
 	})
 	block, _ := pem.Decode(data)
@@ -250,7 +250,7 @@ func (s *site) clientSerial(t *testing.T) string {
 }
 
 // verifyServing verifies the certificate of the kubelet API as an API server with --kubelet-certificate-authority does.
-func (s *site) verifyServing(k *tester) error {
+func verifyServing(s *site, k *tester) error {
 	ca, err := os.ReadFile(k.env.cluster.CAFile())
 	if err != nil {
 		return err
@@ -269,8 +269,8 @@ func (s *site) verifyServing(k *tester) error {
 	return conn.Close()
 }
 
-// probe asks the address of --metrics-address.
-func (s *site) probe(t *testing.T, path string) (code int, body string) {
+// getFromMetricsAddress asks the address of --metrics-address.
+func getFromMetricsAddress(t *testing.T, s *site, path string) (code int, body string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+s.metricsAddress+path, nil)
 	must(t, err)
@@ -282,13 +282,13 @@ func (s *site) probe(t *testing.T, path string) (code int, body string) {
 	return resp.StatusCode, string(data[:n])
 }
 
-func (s *site) certDir() string { return filepath.Join(s.env.cluster.StateDir(), "certs-"+s.name) }
+func certDir(s *site) string { return filepath.Join(s.env.cluster.StateDir(), "certs-"+s.name) }
 
 // bootstrapFlags let the node begin with a service account that has the chart's rights.
-func (s *site) bootstrapFlags(ctx context.Context) ([]string, error) {
+func bootstrapFlags(ctx context.Context, s *site) ([]string, error) {
 	c := s.env.cluster
 	s.account = "account-" + s.name
-	if err := s.applyAccount(ctx); err != nil {
+	if err := applyAccount(ctx, s); err != nil {
 		return nil, err
 	}
 	token, err := c.Client().CoreV1().ServiceAccounts(s.account).CreateToken(ctx, s.serviceAccount, &authenticationv1.TokenRequest{
@@ -313,13 +313,13 @@ func (s *site) bootstrapFlags(ctx context.Context) ([]string, error) {
 	}
 	s.metricsAddress = fmt.Sprintf("%s:%d", c.Address(), port)
 	return []string{
-		"--bootstrap-kubeconfig", kubeconfig, "--cert-dir", s.certDir(), "--rotate-server-certificates", "--client-ca-from-cluster",
+		"--bootstrap-kubeconfig", kubeconfig, "--cert-dir", certDir(s), "--rotate-server-certificates", "--client-ca-from-cluster",
 		"--metrics-address", s.metricsAddress,
 	}, nil
 }
 
 // applyAccount makes the service account and the rights that it and the node need: those of the chart, and no others.
-func (s *site) applyAccount(ctx context.Context) error {
+func applyAccount(ctx context.Context, s *site) error {
 	objects, err := s.env.render(ctx, chart.Release{Name: "shore", Namespace: s.account, Set: []string{
 		"nodes[0].name=" + s.name, "nodes[0].link=tls://192.0.2.1:8470", "nodes[0].tls.existingSecret=link",
 		"identity.impersonate=false", fmt.Sprintf("identity.autoApprove=%v", !s.unapproved),

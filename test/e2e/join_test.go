@@ -21,30 +21,30 @@ import (
 const joinValidity = 3 * time.Minute
 
 // prepareJoining adds to the command line of tombolo node what lets its host join.
-func (s *site) prepareJoining() (err error) {
+func prepareJoining(s *site) (err error) {
 	if s.listen, err = s.env.cluster.FreePort(); err != nil {
 		return err
 	}
-	s.nodeCommand = append(s.nodeCommand, "--host", "reverse://"+s.name, "--listen", s.listenAddress(), "--join-dir", s.joinDir(), "--join-validity", joinValidity.String())
+	s.nodeCommand = append(s.nodeCommand, "--host", "reverse://"+s.name, "--listen", s.listenAddress(), "--join-dir", joinDir(s), "--join-validity", joinValidity.String())
 	s.nodeCommand = append(s.nodeCommand, s.nodeArgs...)
 	return nil
 }
 
-func (s *site) joinDir() string { return filepath.Join(s.env.cluster.StateDir(), "join-"+s.name) }
+func joinDir(s *site) string { return filepath.Join(s.env.cluster.StateDir(), "join-"+s.name) }
 
-// token runs tombolo token beside the node, and returns what it printed.
-func (s *site) token(ctx context.Context, args ...string) (string, error) {
-	out, err := s.env.cluster.Command(ctx, cmp.Or(s.nodeBinary, s.env.binary), append(append([]string{"token"}, args...), "--join-dir", s.joinDir())...).CombinedOutput()
+// runTokenCommand runs tombolo token beside the node, and returns what it printed.
+func runTokenCommand(ctx context.Context, s *site, args ...string) (string, error) {
+	out, err := s.env.cluster.Command(ctx, cmp.Or(s.nodeBinary, s.env.binary), append(append([]string{"token"}, args...), "--join-dir", joinDir(s))...).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("tombolo token %v: %w: %s", args, err, out)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
 
-// invitation makes a token for the host, once the node is there.
-func (s *site) invitation(ctx context.Context) (string, error) {
+// createJoinToken makes a token for the host, once the node is there.
+func createJoinToken(ctx context.Context, s *site) (string, error) {
 	for {
-		printed, err := s.token(ctx, "create", "--endpoint", s.listenAddress())
+		printed, err := runTokenCommand(ctx, s, "create", "--endpoint", s.listenAddress())
 		if err == nil {
 			return strings.TrimPrefix(printed, "tombolo host join "), nil
 		}
@@ -57,7 +57,7 @@ func (s *site) invitation(ctx context.Context) (string, error) {
 }
 
 // joinHost runs tombolo host join on the host.
-func (s *site) joinHost(ctx context.Context, invitation string, args ...string) error {
+func joinHost(ctx context.Context, s *site, invitation string, args ...string) error {
 	cmd := s.host.Command(ctx, cmp.Or(s.hostBinary, s.env.binary), append([]string{"host", "join", "-", "--root", s.rootDir()}, args...)...)
 	cmd.Stdin = strings.NewReader(invitation)
 	var out bytes.Buffer
@@ -68,14 +68,14 @@ func (s *site) joinHost(ctx context.Context, invitation string, args ...string) 
 	return nil
 }
 
-func (s *site) join(ctx context.Context) error {
+func runJoinCommand(ctx context.Context, s *site) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	invitation, err := s.invitation(ctx)
+	invitation, err := createJoinToken(ctx, s)
 	if err != nil {
 		return err
 	}
-	return s.joinHost(ctx, invitation)
+	return joinHost(ctx, s, invitation)
 }
 
 // TestHostJoinsWithToken: the host makes its key, gets a certificate for its own name, renews it while streams go on, and is
@@ -125,20 +125,20 @@ func TestHostJoinsWithToken(t *testing.T) {
 		k.requireUnchanged(held)
 	})
 	t.Run("what is wrong is refused", func(t *testing.T) {
-		invitation, err := s.invitation(t.Context())
+		invitation, err := createJoinToken(t.Context(), s)
 		must(t, err)
 		refused := func(what, invitation, says string, args ...string) {
 			t.Helper()
-			if err := s.joinHost(t.Context(), invitation, args...); err == nil || !strings.Contains(err.Error(), says) {
+			if err := joinHost(t.Context(), s, invitation, args...); err == nil || !strings.Contains(err.Error(), says) {
 				t.Errorf("%s: %v, want %q", what, err, says)
 			}
 			awaitLog(t, s.nodeProc, says)
 		}
 		refused("another's name", invitation, "host name mismatch", "--name", "mainland")
-		must(t, s.joinHost(t.Context(), invitation))
-		must(t, s.joinHost(t.Context(), invitation)) // as who did not see the answer
+		must(t, joinHost(t.Context(), s, invitation))
+		must(t, joinHost(t.Context(), s, invitation)) // as who did not see the answer
 		refused("a replayed token", invitation, "the token was already used", "--root", s.rootDir()+"-other")
-		brief, err := s.token(t.Context(), "create", "--endpoint", s.listenAddress(), "--validity", "1ns")
+		brief, err := runTokenCommand(t.Context(), s, "create", "--endpoint", s.listenAddress(), "--validity", "1ns")
 		must(t, err)
 		refused("an expired token", strings.TrimPrefix(brief, "tombolo host join "), "the token has expired")
 		metrics := k.nodeMetrics()
@@ -149,12 +149,12 @@ func TestHostJoinsWithToken(t *testing.T) {
 		}
 	})
 	t.Run("what was given is revoked", func(t *testing.T) {
-		_, err := s.token(t.Context(), "revoke")
+		_, err := runTokenCommand(t.Context(), s, "revoke")
 		must(t, err)
-		s.awaitLinkDown(t, "reverse://"+s.name)
+		awaitLinkDown(t, s, "reverse://"+s.name)
 		awaitLog(t, s.hostProc, "the certificate was revoked")
 		awaitLog(t, s.nodeProc, "the certificate was revoked")
-		must(t, s.join(t.Context()))
+		must(t, runJoinCommand(t.Context(), s))
 		must(t, s.awaitReady(t.Context()))
 		k.requireUnchanged(held)
 	})

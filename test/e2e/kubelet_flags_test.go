@@ -39,14 +39,14 @@ func TestNodeRunsWithFlagsInTheKubeletsSyntax(t *testing.T) {
 	}
 	ip := k.env.cluster.Address().String()
 	manifest := filepath.Join(t.TempDir(), "single.json")
-	must(t, os.WriteFile(manifest, k.manifest("single", "one"), 0o600))
+	must(t, os.WriteFile(manifest, staticManifest(k, "single", "one"), 0o600))
 
 	restartWith("--node_ip="+ip+", 2001:db8::1", "--node-labels=duty = x,", "--pod-max-pids=0", "--pod-manifest-path="+manifest)
 	awaitNode("[{InternalIP " + ip + "} {InternalIP 2001:db8::1}] 110 x")
-	single := k.awaitMirror("single", "")
+	single := awaitMirror(k, "single", "")
 	k.awaitOutput("here I am\n", single.mirror.Name)
 	must(t, os.Remove(manifest))
-	k.awaitNoMirror(single)
+	awaitNoMirror(k, single)
 
 	restartWith("--node-ip=0.0.0.0", "--max-pods=0")
 	awaitNode("[{InternalIP " + ip + "}] 0 x")

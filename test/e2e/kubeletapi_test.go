@@ -23,17 +23,17 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// proxied requests a path of the node's kubelet API through the API server.
-func (k *tester) proxied(path string) (string, error) {
+// getViaNodeProxy requests a path of the node's kubelet API through the API server.
+func getViaNodeProxy(k *tester, path string) (string, error) {
 	body, err := k.client().CoreV1().RESTClient().Get().RequestURI("/api/v1/nodes/" + k.name + "/proxy" + path).DoRaw(k.Context())
 	return string(body), err
 }
 
 // awaitPositive waits until the metrics at path have a positive series for each list of substrings.
-func (k *tester) awaitPositive(path string, series ...[]string) {
+func awaitPositive(k *tester, path string, series ...[]string) {
 	k.Helper()
 	eventually(k.T, usual, "metrics at "+path, func() error {
-		body, err := k.proxied(path)
+		body, err := getViaNodeProxy(k, path)
 		if err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (k *tester) awaitPositive(path string, series ...[]string) {
 }
 
 // allowStatusz lets the API server read /statusz, which system:kubelet-api-admin does not cover.
-func (k *tester) allowStatusz() {
+func allowStatusz(k *tester) {
 	k.Helper()
 	const apiServer = "kube-apiserver-kubelet-client"
 	meta := metav1.ObjectMeta{Name: k.namespace + "-statusz"}
@@ -75,8 +75,8 @@ func (k *tester) allowStatusz() {
 func TestKubeletAPIDescribesTheNodeProcess(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	k.allowStatusz()
-	body, err := k.proxied("/configz")
+	allowStatusz(k)
+	body, err := getViaNodeProxy(k, "/configz")
 	must(t, err)
 	var configz struct {
 		Config kubeletconfig.KubeletConfiguration `json:"kubeletconfig"`
@@ -88,26 +88,26 @@ func TestKubeletAPIDescribesTheNodeProcess(t *testing.T) {
 	for path, want := range map[string]string{
 		"/statusz": "kubelet statusz", "/flagz": k.name, "/debug/pprof/goroutine?debug=1": "goroutine profile",
 	} {
-		if body, err := k.proxied(path); err != nil || !strings.Contains(body, want) {
+		if body, err := getViaNodeProxy(k, path); err != nil || !strings.Contains(body, want) {
 			t.Errorf("%s: got %.300q, %v; want %q", path, body, err, want)
 		}
 	}
-	if body, err := k.proxied("/logs/"); err == nil || !strings.Contains(body, "logs endpoint is disabled.") {
+	if body, err := getViaNodeProxy(k, "/logs/"); err == nil || !strings.Contains(body, "logs endpoint is disabled.") {
 		t.Errorf("/logs/ by default: %.300q, %v", body, err)
 	}
 	for _, path := range []string{"/configz", "/flagz", "/statusz", "/logs/", "/debug/pprof/"} {
-		if status := k.kubeletAPI(path); status != 401 {
+		if status := kubeletAPI(k, path); status != 401 {
 			t.Errorf("%s without credentials: status %d", path, status)
 		}
 	}
-	k.awaitPositive("/metrics", []string{"rest_client_requests_total", `code="200"`}, []string{"rest_client_request_duration_seconds_count"})
+	awaitPositive(k, "/metrics", []string{"rest_client_requests_total", `code="200"`}, []string{"rest_client_request_duration_seconds_count"})
 }
 
 func TestStorageThrottlingAndTrafficAreReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	k.persistent("local", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: k.dir}}, v1.PersistentVolumeFilesystem)
-	k.persistent("path", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: k.dir}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "local", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: k.dir}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "path", v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: k.dir}}, v1.PersistentVolumeFilesystem)
 	pod := k.awaitPodReady(k.create(k.pod("measured", `i=0; while [ $i -lt 30000 ]; do i=$((i+1)); done; exec sleep 1d`, k.here,
 		initContainer("fill", `head -c 1048576 /dev/zero > /scratch/file`),
 		volumes(map[string]v1.VolumeSource{"local": claim("local", false), "path": claim("path", false), "scratch": {EmptyDir: &v1.EmptyDirVolumeSource{}}}),
@@ -116,16 +116,16 @@ func TestStorageThrottlingAndTrafficAreReported(t *testing.T) {
 			p.Spec.Containers[0].Resources.Limits = v1.ResourceList{v1.ResourceCPU: resource.MustParse("50m")}
 		})))
 	namespace := `namespace="` + k.namespace + `"`
-	k.awaitPositive("/metrics",
+	awaitPositive(k, "/metrics",
 		[]string{"kubelet_volume_stats_capacity_bytes", namespace, `persistentvolumeclaim="local"`},
 		[]string{"kubelet_volume_stats_used_bytes", namespace, `persistentvolumeclaim="path"`})
-	k.awaitPositive("/metrics/cadvisor",
+	awaitPositive(k, "/metrics/cadvisor",
 		[]string{"container_cpu_cfs_throttled_periods_total", namespace, `container="main"`},
 		[]string{"container_cpu_cfs_throttled_seconds_total", namespace, `container="main"`},
 		[]string{"container_threads", namespace, `container="main"`},
 		[]string{"container_network_receive_packets_total", namespace, `container=""`, "pause", `name="` + k.sandboxes(pod)[0].GetId() + `"`})
 	eventually(t, usual, "the pod's storage is in the summary", func() error {
-		body, err := k.proxied("/stats/summary")
+		body, err := getViaNodeProxy(k, "/stats/summary")
 		must(t, err)
 		var summary stats.Summary
 		must(t, json.Unmarshal([]byte(body), &summary))
@@ -171,10 +171,10 @@ func TestNodeLogsAreSubjectToTheHostPolicy(t *testing.T) {
 			s.hostRights = []string{"unshare", "--mount", "sh", "-ec", `mount -t tmpfs tmpfs /var/log; echo a line of the host > /var/log/syslog; exec "$@"`, "sh"}
 			s.startFor(t)
 			k := on(t, s)
-			if body, err := k.proxied("/logs/syslog"); (err == nil) != allowed || !strings.Contains(body, want) {
+			if body, err := getViaNodeProxy(k, "/logs/syslog"); (err == nil) != allowed || !strings.Contains(body, want) {
 				t.Errorf("got %q, %v; want %q", body, err, want)
 			}
-			if body, err := k.proxied("/logs/"); allowed && !strings.Contains(body, `href="`) {
+			if body, err := getViaNodeProxy(k, "/logs/"); allowed && !strings.Contains(body, `href="`) {
 				t.Errorf("the listing is %q, %v", body, err)
 			}
 		})

@@ -27,7 +27,7 @@ exec "$marks/runc" "$@"
 `
 
 // holdStarts puts heldRunc in place on the host until the test ends.
-func (k *tester) holdStarts() {
+func holdStarts(k *tester) {
 	k.Helper()
 	runc := filepath.Join(k.env.cluster.Bin(), "runc")
 	must(k.T, os.WriteFile(k.mark("script"), fmt.Appendf(nil, heldRunc, k.dir), 0o644))
@@ -42,7 +42,7 @@ func (k *tester) holdStarts() {
 
 // deletedDuringStartOfKilledNode needs a quiet machine: the node waits ten seconds for the start.
 func deletedDuringStartOfKilledNode(k *tester) {
-	k.holdStarts()
+	holdStarts(k)
 	pod := k.create(k.pod("late", `: held-start; trap "echo x >> /marks/late-term; exit 0" TERM; echo x >> /marks/late-main; sleep 1d & wait`,
 		grace(60), preStop(`echo x >> /marks/late-hook; until [ -e /marks/late-main ]; do sleep 0.1; done`)))
 	k.awaitMark("held")
@@ -58,6 +58,6 @@ func deletedDuringStartOfKilledNode(k *tester) {
 	time.Sleep(time.Second) // in which a node that does not wait stops the sandbox
 	k.put("go")
 	k.awaitGone(pod, usual)
-	k.requireOnce("late", nil, "main", "hook", "term")
+	requireOnce(k, "late", nil, "main", "hook", "term")
 	k.awaitCollected(pod)
 }

@@ -80,8 +80,8 @@ func (s *site) killHost(t *testing.T) {
 		must(t, s.hostProc.Kill())
 		return
 	}
-	pids := s.hostProcesses(t)
-	if session := s.sshSession(t); session != 0 {
+	pids := hostProcesses(t, s)
+	if session := sshSession(t, s); session != 0 {
 		pids = append(pids, session)
 	}
 	must(t, s.ssh.Kill())

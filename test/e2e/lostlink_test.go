@@ -59,9 +59,9 @@ func lostLink(k *tester) {
 	began := time.Now()
 	k.kubectl(asked[0]...)
 	success := time.Since(began)
-	k.awaitLink(1, 0)
-	command := k.begin("begun", "exec", "islander", "--", "sh", "-c", "echo begun; exec sleep 1d")
-	log := k.begin("running", "logs", "-f", "islander")
+	awaitLink(k, 1, 0)
+	command := startKubectl(k, "begun", "exec", "islander", "--", "sh", "-c", "echo begun; exec sleep 1d")
+	log := startKubectl(k, "running", "logs", "-f", "islander")
 
 	must(k.T, k.host.Disconnect(k.Context()))
 	cut := time.Now()
@@ -80,7 +80,7 @@ func lostLink(k *tester) {
 	if told.Reason != "HostLinkDown" {
 		k.Errorf("the reason is %s", told.Reason)
 	}
-	words := k.requireSince(told.Message, cut)
+	words := requireSince(k, told.Message, cut)
 	if out, err := command(); err == nil || !strings.Contains(out, "closed before the command's exit status was received") {
 		k.Errorf("a command that ran then: %v, %q", err, out)
 	}
@@ -103,21 +103,21 @@ func lostLink(k *tester) {
 			k.Errorf("kubectl %s failed after %s, and succeeded after %s", args[0], took, success)
 		}
 	}
-	k.awaitLink(0, 1)
-	k.awaitNodeEvents("HostLinkDown", words)
+	awaitLink(k, 0, 1)
+	awaitNodeEvents(k, "HostLinkDown", words)
 
 	must(k.T, k.host.Reconnect(k.Context()))
 	restored := time.Now()
 	must(k.T, k.awaitReady(k.Context()))
 	k.Logf("Ready again after %.1f s", time.Since(restored).Seconds())
-	k.awaitNodeEvents("HostLinkUp", "it was down since")
-	k.awaitLink(1, 1)
+	awaitNodeEvents(k, "HostLinkUp", "it was down since")
+	awaitLink(k, 1, 1)
 	k.kubectl(asked[0]...)
 	k.requireUnchanged(held)
 }
 
-// begin starts kubectl and waits until it has written a text. The function that it returns waits for its end, and returns all that it wrote.
-func (k *tester) begin(text string, args ...string) (end func() (string, error)) {
+// startKubectl starts kubectl and waits until it has written a text. The function that it returns waits for its end, and returns all that it wrote.
+func startKubectl(k *tester, text string, args ...string) (end func() (string, error)) {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), time.Minute)
 	out := &lookout{lines: make(chan string, 100)}
@@ -138,7 +138,7 @@ func (k *tester) begin(text string, args ...string) (end func() (string, error))
 
 // requireSince fails unless the message says since when there is no link, which is when a request was not answered for the first time,
 // and returns its words up to there.
-func (k *tester) requireSince(message string, cut time.Time) string {
+func requireSince(k *tester, message string, cut time.Time) string {
 	k.Helper()
 	found := regexp.MustCompile(`^(link to host \S+ is down since (\S+)): .`).FindStringSubmatch(message)
 	if found == nil {
@@ -153,7 +153,7 @@ func (k *tester) requireSince(message string, cut time.Time) string {
 }
 
 // awaitLink waits for the node's metrics of its connection, which is given up 15 s after the last sign of life.
-func (k *tester) awaitLink(up, losses int) {
+func awaitLink(k *tester, up, losses int) {
 	k.Helper()
 	eventually(k.T, silence, "metrics of the link", func() error {
 		lines := strings.Split(k.nodeMetrics(), "\n")
@@ -167,7 +167,7 @@ func (k *tester) awaitLink(up, losses int) {
 }
 
 // awaitNodeEvents waits for the one event of the node with a reason, whose message has the text.
-func (k *tester) awaitNodeEvents(reason, text string) {
+func awaitNodeEvents(k *tester, reason, text string) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("event %s %q of the node", reason, text), func() error {
 		list, err := k.client().CoreV1().Events(metav1.NamespaceDefault).List(k.Context(), metav1.ListOptions{

@@ -28,22 +28,22 @@ func TestMonitoring(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	cluster := startNetwork(t, testbed.Options{})
-	k := cluster.isolatedSite(t, "over-tls", func(s *site) { s.bare = true })
-	ssh := cluster.isolatedSite(t, "over-ssh", func(s *site) { s.sshUser = testbed.SSHUser })
-	k.runNode()
-	ssh.runNode()
+	k := isolatedSite(t, cluster, "over-tls", func(s *site) { s.bare = true })
+	ssh := isolatedSite(t, cluster, "over-ssh", func(s *site) { s.sshUser = testbed.SSHUser })
+	runNode(k)
+	runNode(ssh)
 	spot := startWatchedPool(cluster, "spot")
 	must(t, k.awaitReady(t.Context()))
 	must(t, ssh.awaitReady(t.Context()))
 	targets := append([]string{k.metricsAddress, net.JoinHostPort(k.host.Address().String(), hostMetricsPort), ssh.metricsAddress}, spot.metrics...)
-	p := startPrometheus(t, k.env.cluster, targets, []string{k.kubeletAPIAddress(), cluster.kubeletAPIAddress()})
+	p := startPrometheus(t, k.env.cluster, targets, []string{kubeletAPIAddress(k), kubeletAPIAddress(cluster)})
 	p.awaitValue(t, "sum(up)", strconv.Itoa(len(targets)+2))
 
 	// The series of traffic and failures exist only after the first event.
 	spot.join(t)
-	client := k.awaitPodReady(k.create(k.backend("client")))
-	k.awaitProbe(client, "name tcp single:80 1", "remote-0")
-	k.requireProbeFails(client, "connect "+endpoint("single", closedPort), refused)
+	client := k.awaitPodReady(k.create(backendPod(k, "client")))
+	awaitProbe(k, client, "name tcp single:80 1", "remote-0")
+	requireProbeFails(k, client, "connect "+endpoint("single", closedPort), refused)
 	k.awaitPhase(k.create(k.pod("broken", "", restart(v1.RestartPolicyNever), func(p *v1.Pod) { p.Spec.Containers[0].Command = []string{"/absent"} })), v1.PodFailed)
 
 	rules, err := monitoring.ReadRules()
@@ -52,7 +52,7 @@ func TestMonitoring(t *testing.T) {
 	must(t, err)
 	t.Run("the rules select existing series", func(t *testing.T) {
 		for _, alert := range rules.Alerts() {
-			k.part(t).requireSeries(p, alert.Expr)
+			requireSeries(k.part(t), p, alert.Expr)
 		}
 	})
 	t.Run("each node counts once, and the kubelet does not", func(t *testing.T) {
@@ -67,7 +67,7 @@ func TestMonitoring(t *testing.T) {
 		p.awaitValue(t, `absent(last_over_time(ALERTS{alertstate="firing"}[1h]))`, "1")
 	})
 	t.Run("hosts fail", func(t *testing.T) {
-		if err := spot.host.joinHost(t.Context(), spot.invitation(t, "1ns"), "--root", spot.host.rootDir()+"-other"); err == nil {
+		if err := joinHost(t.Context(), spot.host, spot.invitation(t, "1ns"), "--root", spot.host.rootDir()+"-other"); err == nil {
 			t.Fatal("a host joined with an expired token")
 		}
 		must(t, spot.host.hostProc.Kill())
@@ -89,7 +89,7 @@ func TestMonitoring(t *testing.T) {
 		for _, panel := range dashboard.Panels {
 			for _, target := range panel.Targets {
 				target.Expr = interpolate(dashboard, target.Expr)
-				k.part(t).requireSeries(p, target.Expr)
+				requireSeries(k.part(t), p, target.Expr)
 				eventually(t, usual, "data in panel "+panel.Title, func() error { return p.checkTarget(t.Context(), target) })
 			}
 		}
@@ -112,19 +112,19 @@ func TestMonitoring(t *testing.T) {
 	})
 }
 
-func (k *tester) kubeletAPIAddress() string {
+func kubeletAPIAddress(k *tester) string {
 	k.Helper()
-	status := k.nodeObject().Status
+	status := nodeObject(k).Status
 	return net.JoinHostPort(status.Addresses[0].Address, strconv.Itoa(int(status.DaemonEndpoints.KubeletEndpoint.Port)))
 }
 
 // requireSeries waits until every selector in expr matches a series. The testbed has no kube-state-metrics, so for its metrics
 // only the pattern for the kubelet version is checked, against the Node.
-func (k *tester) requireSeries(p prometheusServer, expr string) {
+func requireSeries(k *tester, p prometheusServer, expr string) {
 	k.Helper()
 	for _, selector := range monitoring.Selectors(expr) {
 		if pattern, ok := strings.CutPrefix(selector, `kube_node_info{kubelet_version=~"`); ok {
-			version := k.nodeObject().Status.NodeInfo.KubeletVersion
+			version := nodeObject(k).Status.NodeInfo.KubeletVersion
 			if !regexp.MustCompile("^" + strings.TrimSuffix(pattern, `"}`) + "$").MatchString(version) {
 				k.Errorf("%s does not match the version %s", selector, version)
 			}
@@ -275,6 +275,6 @@ func (p *watchedPool) invitation(t *testing.T, validity string) string {
 
 func (p *watchedPool) join(t *testing.T) {
 	t.Helper()
-	must(t, p.host.joinHost(t.Context(), p.invitation(t, "1h")))
+	must(t, joinHost(t.Context(), p.host, p.invitation(t, "1h")))
 	must(t, p.host.startHost())
 }

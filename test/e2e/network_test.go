@@ -28,13 +28,13 @@ func (k *tester) read(name string) string {
 	return string(content)
 }
 
-// fetch gets a page from a port of the host.
-func (k *tester) fetch(port int32, page string) (string, error) {
-	return k.page("http://" + net.JoinHostPort(k.ownAddress(), fmt.Sprint(port)) + "/" + page)
+// getFromHostPort gets a page from a port of the host.
+func getFromHostPort(k *tester, port int32, page string) (string, error) {
+	return getPage(k, "http://"+net.JoinHostPort(k.ownAddress(), fmt.Sprint(port))+"/"+page)
 }
 
-// page gets a page of the host or of a pod on it, from this side if there is a way.
-func (k *tester) page(url string) (string, error) {
+// getPage gets a page of the host or of a pod on it, from this side if there is a way.
+func getPage(k *tester, url string) (string, error) {
 	if k.reverse { // nothing gets in from outside
 		at, path, _ := strings.Cut(strings.TrimPrefix(url, "http://"), "/")
 		address, port, err := net.SplitHostPort(at)
@@ -134,7 +134,7 @@ hostname >> /marks/namespaces; cat /etc/hosts > /marks/hosts; echo here > /tmp/p
 	if is, want := k.read("hosts"), "# Kubernetes-managed hosts file (host network).\n"+hosts+"\n# Entries added by HostAliases.\n192.0.2.9\tnine\n"; is != want {
 		t.Errorf("hosts file\n%s\nwant\n%s", is, want)
 	}
-	if page, err := k.fetch(18081, "page"); err != nil || page != "here\n" {
+	if page, err := getFromHostPort(k, 18081, "page"); err != nil || page != "here\n" {
 		t.Errorf("page %q, %v", page, err)
 	}
 }
@@ -149,7 +149,7 @@ func TestHostPortReachesPod(t *testing.T) {
 	pod := k.create(k.pod("mapped", `echo pod > /tmp/page; httpd -f -p 8080 -h /tmp`, mapped))
 	k.awaitPodReady(pod)
 	eventually(t, usual, "the port of the host", func() error {
-		page, err := k.fetch(18080, "page")
+		page, err := getFromHostPort(k, 18080, "page")
 		if err == nil && page != "pod\n" {
 			err = errors.New(page)
 		}
@@ -162,7 +162,7 @@ func TestHostPortReachesPod(t *testing.T) {
 	}
 	k.remove(pod)
 	k.awaitGone(pod, usual)
-	if page, err := k.fetch(18080, "page"); err == nil {
+	if page, err := getFromHostPort(k, 18080, "page"); err == nil {
 		t.Errorf("the port still leads somewhere: %q", page)
 	}
 }
@@ -209,7 +209,7 @@ func TestRuntimeClassSelectsHandler(t *testing.T) {
 		t.Errorf("sandboxes %v, want one of handler runc", boxes)
 	}
 	// The overhead is beside what the container may have.
-	k.requireOneOf([]string{"memory.limit_in_bytes=41943040", "memory.max=41943040"}, k.groupFile(good, "", "memory.limit_in_bytes", "memory.max"))
-	k.requireOneOf([]string{"cpu.cfs_quota_us=15000", "cpu.max=15000 100000"}, k.groupFile(good, "", "cpu.cfs_quota_us", "cpu.max"))
+	requireOneOf(k, []string{"memory.limit_in_bytes=41943040", "memory.max=41943040"}, cgroupFile(k, good, "", "memory.limit_in_bytes", "memory.max"))
+	requireOneOf(k, []string{"cpu.cfs_quota_us=15000", "cpu.max=15000 100000"}, cgroupFile(k, good, "", "cpu.cfs_quota_us", "cpu.max"))
 	k.awaitEvent(k.create(k.pod("bad", `sleep 1d`, classed("nosuch"))), "FailedCreatePodSandBox", `no runtime for "nosuch" is configured`)
 }

@@ -92,7 +92,7 @@ func TestKubeletAPIRejectsUnauthenticatedClients(t *testing.T) {
 		t.Errorf("pods through the API server: %.100s", pods)
 	}
 	for _, path := range []string{"/healthz", "/pods", "/runningpods/", "/metrics", "/metrics/probes", "/metrics/resource", "/metrics/cadvisor", "/stats/summary", "/containerLogs/default/x/y"} {
-		if status := k.kubeletAPI(path); status != 401 && status != 403 {
+		if status := kubeletAPI(k, path); status != 401 && status != 403 {
 			t.Errorf("%s without credentials: status %d", path, status)
 		}
 	}

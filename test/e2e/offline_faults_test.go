@@ -41,7 +41,7 @@ func TestOfflineHostWithFaults(t *testing.T) {
 	s.nodeArgs = []string{"--offline", "--offline-persist-secrets", "--cluster-id=beacon", "--pod-manifest-path", manifests}
 	s.startFor(t)
 	k := on(t, s)
-	k.createOfflineSecret()
+	createOfflineSecret(k)
 	app := k.create(k.pod("app", exitsOnRequest("app", 7), everlasting, volumes(map[string]v1.VolumeSource{"credentials": tokenVolume("credentials")})))
 	denied := k.create(k.pod("denied", exitsOnRequest("denied", 3), everlasting, func(p *v1.Pod) {
 		p.Spec.Containers[0].SecurityContext = &v1.SecurityContext{Capabilities: &v1.Capabilities{Add: []v1.Capability{"NET_ADMIN"}}}
@@ -52,11 +52,11 @@ func TestOfflineHostWithFaults(t *testing.T) {
 	manifest, err := json.Marshal(k.pod("static", exitsOnRequest("static", 5), func(p *v1.Pod) { p.APIVersion, p.Kind = "v1", "Pod" }))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(manifests, "static.json"), manifest, 0o644))
-	static := k.awaitMirror("static", "")
-	k.awaitCheckpoint(app, denied, hog, torn.pod)
+	static := awaitMirror(k, "static", "")
+	awaitCheckpoint(k, app, denied, hog, torn.pod)
 
 	oldToken := k.kubectl("exec", app.Name, "--", "cat", "/credentials/token")
-	api, kubeconfig := k.gateAPI()
+	api, kubeconfig := gateAPI(k)
 	s.nodeCommand = append(s.nodeCommand, "--kubeconfig", kubeconfig)
 	s.killNode(t)
 	s.restartNode(t)
@@ -67,16 +67,16 @@ func TestOfflineHostWithFaults(t *testing.T) {
 		}
 		return err
 	})
-	k.awaitInMemory(token)
+	awaitInMemory(k, token)
 	must(t, s.host.Disconnect(t.Context()))
 	if secrets, _ := filepath.Glob(filepath.Join(s.rootDir(), "offline", "entries", "secret-*")); len(secrets) != 1 {
 		t.Errorf("want one persisted Secret, got %v", secrets)
 	}
-	k.requireNotOnDisk(oldToken)
-	k.requireNotOnDisk(token)
+	requireNotOnDisk(k, oldToken)
+	requireNotOnDisk(k, token)
 
 	must(t, s.hostProc.Kill())
-	must(t, os.Truncate(s.checkpointFile(torn.pod), 200))
+	must(t, os.Truncate(checkpointFile(s, torn.pod), 200))
 	allow("")
 	must(t, s.startHost())
 	awaitLog(t, s.hostProc, logTakeover)
@@ -88,7 +88,7 @@ func TestOfflineHostWithFaults(t *testing.T) {
 	k.awaitLines("static", 2)
 	awaitLog(t, s.hostProc, "host policy does not allow capability NET_ADMIN")
 	eventually(t, usual, "the evicted pod leaves the checkpoint", func() error {
-		if _, err := os.Stat(s.checkpointFile(hog)); !errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Stat(checkpointFile(s, hog)); !errors.Is(err, fs.ErrNotExist) {
 			return errNotYet
 		}
 		return nil
@@ -108,20 +108,20 @@ func TestOfflineHostWithFaults(t *testing.T) {
 	if log := s.hostLog(t); strings.Contains(log, "Stopped the standby") {
 		t.Error("a node process without the API server stopped the standby")
 	}
-	k.requireNotOnDisk(token)
+	requireNotOnDisk(k, token)
 
 	api.set(false)
-	k.awaitHandBack(1)
-	k.awaitRestarts(app, "main", 2, 7)
-	k.awaitRestarts(static.mirror, "main", 1, 5)
+	awaitHandBack(k, 1)
+	awaitRestarts(k, app, "main", 2, 7)
+	awaitRestarts(k, static.mirror, "main", 1, 5)
 	if status := k.awaitPhase(hog, v1.PodFailed).Status; status.Reason != "Evicted" || !strings.Contains(status.Message, `EmptyDir volume "cache"`) {
 		t.Errorf("the evicted pod has reason %q and message %q", status.Reason, status.Message)
 	}
 	k.awaitEvent(denied, "Failed", "host policy does not allow capability NET_ADMIN")
-	k.awaitCheckpoint(torn.pod)
-	k.awaitRunning(torn.pod, 1)
+	awaitCheckpoint(k, torn.pod)
+	awaitRunning(k, torn.pod, 1)
 	k.requireUnchanged(torn)
-	k.requireRuns(map[string]int{"app": 3, "static": 2, "denied": 1, "hog": 1})
+	requireRuns(k, map[string]int{"app": 3, "static": 2, "denied": 1, "hog": 1})
 }
 
 // TestOfflineCheckpointIsErased ends offline operation in each possible way, on a joined host with a reverse link.
@@ -134,7 +134,7 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1m"}, []string{"--offline", "--join-validity=24h"}
 	s.startFor(t)
 	k := on(t, s)
-	k.createOfflineSecret()
+	createOfflineSecret(k)
 	held := k.hold(k.create(k.pod("steady", "exec sleep 1d", everlasting, volumes(map[string]v1.VolumeSource{"credentials": tokenVolume("credentials")}))))
 	crash := k.create(k.pod("crash", exitsOnRequest("crash", 7), everlasting, func(p *v1.Pod) {
 		p.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{{SecretRef: &v1.SecretEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "credentials"}}}}
@@ -142,14 +142,14 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 	step := func(name string, test func(k *tester)) {
 		if !t.Run(name, func(t *testing.T) {
 			k := k.part(t)
-			k.awaitCheckpoint(held.pod, crash)
-			k.awaitInMemory(offlineSecretBase64)
+			awaitCheckpoint(k, held.pod, crash)
+			awaitInMemory(k, offlineSecretBase64)
 			test(k)
-			k.awaitCheckpoint(held.pod, crash)
-			k.awaitRunning(held.pod, 1)
+			awaitCheckpoint(k, held.pod, crash)
+			awaitRunning(k, held.pod, 1)
 			k.requireUnchanged(held)
 			eventually(t, usual, "the kubelet API serves with its issued certificate", func() error {
-				s.approveServing(t)
+				approveServing(t, s)
 				_, err := k.tryKubectl(nil, "logs", held.pod.Name)
 				return err
 			})
@@ -166,10 +166,10 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 		k.put("crash-exit")
 		k.awaitLines("crash", 2)
 		awaitLog(k.T, s.hostProc, "no space left on device")
-		k.awaitErased("longer than --offline-max", held.pod, crash)
+		awaitErased(k, "longer than --offline-max", held.pod, crash)
 		must(k.T, s.host.Reconnect(k.Context()))
-		k.awaitHandBack(1)
-		k.awaitRestarts(crash, "main", 1, 7)
+		awaitHandBack(k, 1)
+		awaitRestarts(k, crash, "main", 1, 7)
 		_, err = s.host.Exec(k.Context(), "umount", journal)
 		must(k.T, err)
 	})
@@ -182,36 +182,36 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 		s.hostArgs = []string{"--offline-max=1h"}
 		must(k.T, s.startHost())
 		awaitLogTimes(k.T, s.hostProc, logTakeover, 2)
-		k.requireOfflineStatus(map[string]int64{held.pod.Name: 0, crash.Name: 1})
+		requireOfflineStatus(k, map[string]int64{held.pod.Name: 0, crash.Name: 1})
 		k.put("crash-exit")
 		awaitLog(k.T, s.hostProc, `CreateContainerConfigError: secret \"credentials\" is not available while the host is offline`)
-		k.onHost("offline", "clear")
-		k.awaitErased("offline clear", held.pod)
-		k.requireRuns(map[string]int{"crash": 2})
+		runHostCommand(k, "offline", "clear")
+		awaitErased(k, "offline clear", held.pod)
+		requireRuns(k, map[string]int{"crash": 2})
 		must(k.T, s.host.Reconnect(k.Context()))
-		k.awaitHandBack(2)
-		k.awaitRestarts(crash, "main", 2, 7)
+		awaitHandBack(k, 2)
+		awaitRestarts(k, crash, "main", 2, 7)
 	})
 	step("node without --offline", func(k *tester) {
 		offline := s.nodeCommand
 		s.killNode(k.T)
 		s.nodeCommand = slices.DeleteFunc(slices.Clone(offline), func(arg string) bool { return arg == "--offline" })
 		s.restartNode(k.T)
-		k.awaitErased("the node runs without --offline", held.pod, crash)
+		awaitErased(k, "the node runs without --offline", held.pod, crash)
 		s.killNode(k.T)
 		s.nodeCommand = offline
 		s.restartNode(k.T)
 	})
 	step("revocation", func(k *tester) {
-		_, err := s.token(k.Context(), "revoke")
+		_, err := runTokenCommand(k.Context(), s, "revoke")
 		must(k.T, err)
-		k.awaitErased("revoked", held.pod, crash)
-		must(k.T, s.join(k.Context()))
+		awaitErased(k, "revoked", held.pod, crash)
+		must(k.T, runJoinCommand(k.Context(), s))
 	})
 }
 
-// onHost runs a subcommand of tombolo host on the host, and returns its output.
-func (k *tester) onHost(args ...string) string {
+// runHostCommand runs a subcommand of tombolo host on the host, and returns its output.
+func runHostCommand(k *tester, args ...string) string {
 	k.Helper()
 	out, err := k.host.Exec(k.Context(), k.env.binary, slices.Concat([]string{"host"}, args, []string{"--root", k.rootDir()})...)
 	must(k.T, err)
@@ -219,9 +219,9 @@ func (k *tester) onHost(args ...string) string {
 }
 
 // requireOfflineStatus checks that tombolo host status shows a running standby, and these running pods with their restarts.
-func (k *tester) requireOfflineStatus(restarts map[string]int64) {
+func requireOfflineStatus(k *tester, restarts map[string]int64) {
 	k.Helper()
-	out := k.onHost("status", "--containerd", k.host.ContainerdSocket(), "-o", "json")
+	out := runHostCommand(k, "status", "--containerd", k.host.ContainerdSocket(), "-o", "json")
 	var status hoststatus.Status
 	must(k.T, json.Unmarshal([]byte(out), &status))
 	running := map[string]int64{}
@@ -237,7 +237,7 @@ func (k *tester) requireOfflineStatus(restarts map[string]int64) {
 }
 
 // awaitErased waits until the host has erased its checkpoint for that reason, and checks that the pods still run.
-func (k *tester) awaitErased(reason string, pods ...*v1.Pod) {
+func awaitErased(k *tester, reason string, pods ...*v1.Pod) {
 	k.Helper()
 	eventually(k.T, usual, "the host logs that it erases the checkpoint", func() error {
 		for line := range strings.Lines(k.hostLog(k.T)) {
@@ -250,7 +250,7 @@ func (k *tester) awaitErased(reason string, pods ...*v1.Pod) {
 	dir := filepath.Join(k.rootDir(), "offline")
 	eventually(k.T, usual, "the checkpoint is erased", func() error {
 		for _, pod := range pods {
-			if _, err := os.Stat(k.checkpointFile(pod)); !errors.Is(err, fs.ErrNotExist) {
+			if _, err := os.Stat(checkpointFile(k.site, pod)); !errors.Is(err, fs.ErrNotExist) {
 				return fmt.Errorf("pod %s has an entry", pod.Name)
 			}
 		}
@@ -261,6 +261,6 @@ func (k *tester) awaitErased(reason string, pods ...*v1.Pod) {
 		return err
 	})
 	for _, pod := range pods {
-		k.awaitRunning(pod, 1)
+		awaitRunning(k, pod, 1)
 	}
 }

@@ -24,14 +24,14 @@ func TestOfflineAdmissionPolicy(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)
-	k.applyOfflinePolicy("admitted-offline", "admitted-online")
+	applyOfflinePolicy(k, "admitted-offline", "admitted-online")
 
 	type labels = map[string]string
 	limited := func(key string, seconds int64) v1.Toleration {
 		return v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: ptr.To(seconds)}
 	}
 	const lifted, kept = "not-ready unreachable", "not-ready=300 unreachable=300"
-	eventually(t, time.Minute, "an active policy", func() error { return k.admits(v1.PodSpec{NodeName: "admitted-offline"}, "", lifted) })
+	eventually(t, time.Minute, "an active policy", func() error { return checkAdmittedTolerations(k, v1.PodSpec{NodeName: "admitted-offline"}, "", lifted) })
 	for _, tc := range []struct {
 		name             string
 		spec             v1.PodSpec
@@ -57,14 +57,14 @@ func TestOfflineAdmissionPolicy(t *testing.T) {
 			NodeName: "admitted-offline", Tolerations: []v1.Toleration{{Key: v1.TaintNodeNotReady, Value: "other"}},
 		}},
 	} {
-		if err := k.admits(tc.spec, tc.annotation, tc.want); err != nil {
+		if err := checkAdmittedTolerations(k, tc.spec, tc.annotation, tc.want); err != nil {
 			t.Errorf("%s: %v", tc.name, err)
 		}
 	}
 }
 
 // applyOfflinePolicy creates the chart's policy for two nodes, of which the first has offline operation.
-func (k *tester) applyOfflinePolicy(offline, online string) {
+func applyOfflinePolicy(k *tester, offline, online string) {
 	k.Helper()
 	r := chart.Release{Chart: "../../charts/tombolo", Name: "shore", Namespace: k.namespace, Set: []string{"offline.admissionPolicy=true", "nodes[0].offline.enabled=true"}}
 	for i, name := range []string{offline, online} {
@@ -83,8 +83,8 @@ func (k *tester) applyOfflinePolicy(offline, online string) {
 	must(k.T, err)
 }
 
-// admits creates a pod in a dry run, and compares its tolerations with want: their short keys, each with its limit if it has one.
-func (k *tester) admits(spec v1.PodSpec, annotation, want string) error {
+// checkAdmittedTolerations creates a pod in a dry run, and compares its tolerations with want: their short keys, each with its limit if it has one.
+func checkAdmittedTolerations(k *tester, spec v1.PodSpec, annotation, want string) error {
 	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "admitted"}, Spec: spec}
 	pod.Spec.Containers = []v1.Container{{Name: "main", Image: "never-pulled"}}
 	if annotation != "" {

@@ -31,11 +31,11 @@ func TestOfflineNetwork(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n := startOfflineNetwork(t, cluster, name, builtIn)
-			n.setLinkCut("-I")
+			setLinkCut(n.tester, "-I")
 			n.put(n.late.Name)
-			n.awaitProbe(n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
+			awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
 			n.check()
-			n.awaitProbe(n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
+			awaitProbe(n.tester, n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
 			must(t, os.Remove(n.mark(n.late.Name)))
 			n.awaitRefused(n.caller, n.late.Name+":80")
 
@@ -45,29 +45,29 @@ func TestOfflineNetwork(t *testing.T) {
 				t.Errorf("no pod got the address %s, so the test cannot detect a stale rule", stale)
 			}
 			n.check()
-			n.requireProbeFails(n.caller, "connect "+n.unattended.Name+":80", refused)
-			n.requireProbeFails(n.caller, "connect "+n.late.Name+":80", refused)
+			requireProbeFails(n.tester, n.caller, "connect "+n.unattended.Name+":80", refused)
+			requireProbeFails(n.tester, n.caller, "connect "+n.late.Name+":80", refused)
 			n.put(n.late.Name)
-			n.awaitProbe(n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name)
+			awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name)
 
-			n.setLinkCut("-D")
-			n.awaitProbe(n.caller, "name tcp single:80 1", "remote-0")
-			n.awaitProbe(n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
+			setLinkCut(n.tester, "-D")
+			awaitProbe(n.tester, n.caller, "name tcp single:80 1", "remote-0")
+			awaitProbe(n.tester, n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
 			n.check()
 		})
 	}
 	t.Run("cluster network off", func(t *testing.T) {
 		t.Parallel()
-		k := cluster.isolatedSite(t, "plain", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })
+		k := isolatedSite(t, cluster, "plain", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })
 		n := &offlineNetwork{tester: k}
-		k.runNode("--offline", "--cluster-network=off")
+		runNode(k, "--offline", "--cluster-network=off")
 		must(t, k.awaitReady(t.Context()))
 		caller, server := k.create(k.pod("plain-caller", "exec sleep 1d")), k.create(k.pod("plain-server", "exec "+netprobe+" serve"))
 		n.awaitStored(k.awaitPodReady(caller), k.awaitPodReady(server))
-		k.setLinkCut("-I")
+		setLinkCut(k, "-I")
 		n.rebootOffline(caller, server)
-		k.awaitProbe(caller, "name tcp "+endpoint(n.sandboxIP(server), backendPort)+" 1", server.Name)
-		k.awaitInternet(caller, "www")
+		awaitProbe(k, caller, "name tcp "+endpoint(n.sandboxIP(server), backendPort)+" 1", server.Name)
+		awaitInternet(k, caller, "www")
 	})
 }
 
@@ -81,15 +81,15 @@ type offlineNetwork struct {
 
 func startOfflineNetwork(t *testing.T, cluster *tester, name string, builtIn bool) *offlineNetwork {
 	t.Helper()
-	k := cluster.isolatedSite(t, name, func(s *site) { s.bare, s.hostArgs = builtIn, []string{"--offline-max=1h"} })
+	k := isolatedSite(t, cluster, name, func(s *site) { s.bare, s.hostArgs = builtIn, []string{"--offline-max=1h"} })
 	n := &offlineNetwork{tester: k, filtered: builtIn}
 	(&mesh{tester: k}).grant(k.account, k.serviceAccount, watchRule("", "pods", "namespaces"), watchRule("networking.k8s.io", "networkpolicies"))
-	k.runNode("--offline", "--cluster-network=on", fmt.Sprintf("--network-policy=%t", builtIn))
+	runNode(k, "--offline", "--cluster-network=on", fmt.Sprintf("--network-policy=%t", builtIn))
 	must(t, k.awaitReady(t.Context()))
 	trusted := name + "-trusted"
 	serve := func(role string, edit ...func(*v1.Pod)) *v1.Pod {
 		own := name + "-" + role
-		k.service(own, own)
+		createService(k, own, own)
 		return k.create(k.pod(own, "exec "+netprobe+" serve", append(edit, everywhere, behind(own))...))
 	}
 	// This pod has the first address, which another pod gets after the reboot.
@@ -109,8 +109,8 @@ func startOfflineNetwork(t *testing.T, cluster *tester, name string, builtIn boo
 	if builtIn {
 		n.awaitRefused(n.late, endpoint(n.sandboxIP(n.server), backendPort))
 	}
-	k.service(name+"-members", n.server.Name, func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
-	k.service(name+"-peers", n.late.Name, func(s *v1.ServiceSpec) { s.ClusterIP, s.PublishNotReadyAddresses = v1.ClusterIPNone, true })
+	createService(k, name+"-members", n.server.Name, func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
+	createService(k, name+"-peers", n.late.Name, func(s *v1.ServiceSpec) { s.ClusterIP, s.PublishNotReadyAddresses = v1.ClusterIPNone, true })
 	eventually(t, usual, "the Services in the checkpoint", func() error {
 		entry, err := os.ReadFile(filepath.Join(k.rootDir(), checkpoint.Dir, "entries", checkpoint.NetworkKey))
 		for _, service := range []string{"unattended", "server", "late", "members", "peers"} {
@@ -137,21 +137,21 @@ func (n *offlineNetwork) awaitStored(pods ...*v1.Pod) {
 func (n *offlineNetwork) check() {
 	n.Helper()
 	for _, protocol := range bothProtocols() {
-		n.awaitProbe(n.caller, "name "+protocol+" "+n.server.Name+":80 1", n.server.Name)
+		awaitProbe(n.tester, n.caller, "name "+protocol+" "+n.server.Name+":80 1", n.server.Name)
 	}
-	n.awaitProbe(n.caller, "lookup udp "+n.name+"-members", n.sandboxIP(n.server))
-	n.awaitProbe(n.caller, "lookup udp "+n.name+"-peers", n.sandboxIP(n.late))
-	n.awaitProbe(n.late, "name tcp "+n.caller.Name+":80 1", n.caller.Name)
+	awaitProbe(n.tester, n.caller, "lookup udp "+n.name+"-members", n.sandboxIP(n.server))
+	awaitProbe(n.tester, n.caller, "lookup udp "+n.name+"-peers", n.sandboxIP(n.late))
+	awaitProbe(n.tester, n.late, "name tcp "+n.caller.Name+":80 1", n.caller.Name)
 	if n.filtered {
-		n.requireProbeFails(n.late, "connect "+n.server.Name+":80", refused)
-		n.requireProbeFails(n.late, "connect "+endpoint(n.sandboxIP(n.server), backendPort), refused)
+		requireProbeFails(n.tester, n.late, "connect "+n.server.Name+":80", refused)
+		requireProbeFails(n.tester, n.late, "connect "+endpoint(n.sandboxIP(n.server), backendPort), refused)
 	}
 }
 
 func (n *offlineNetwork) awaitRefused(from *v1.Pod, address string) {
 	n.Helper()
 	eventually(n.T, usual, "a refused connection from "+from.Name+" to "+address, func() error {
-		_, err := n.runProbe(from, "connect "+address)
+		_, err := runProbe(n.tester, from, "connect "+address)
 		if err != nil && strings.Contains(err.Error(), refused) {
 			return nil
 		}
@@ -194,7 +194,7 @@ func (n *offlineNetwork) rebootOffline(attended ...*v1.Pod) {
 	}
 	_, err = n.host.Exec(n.Context(), "sh", "-ec", loseVolatileState, "sh", n.rootDir())
 	must(n.T, err)
-	n.inNetwork(`nft list tables | grep tombolo | while read -r table; do nft delete $table; done`)
+	inNetwork(n.tester, `nft list tables | grep tombolo | while read -r table; do nft delete $table; done`)
 	must(n.T, n.startHost())
 	for _, pod := range attended {
 		eventually(n.T, usual, "pod "+pod.Name+" after the reboot", func() error {

@@ -37,7 +37,7 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline"}
 	s.startFor(t)
 	k := on(t, s)
-	k.createOfflineSecret()
+	createOfflineSecret(k)
 	app := k.create(k.pod("app", "echo running; exec sleep 1d", everlasting, func(p *v1.Pod) {
 		sick := shell("sick", `trap "exit 9" TERM; echo x >> /marks/sick; sleep 1d & wait`)
 		sick.LivenessProbe = &v1.Probe{PeriodSeconds: 2, TimeoutSeconds: 60, FailureThreshold: 1, ProbeHandler: v1.ProbeHandler{
@@ -48,10 +48,10 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	// Only this pod has the default tolerations, which are finite.
 	late := k.create(k.pod("late", `trap "exit 0" TERM; sleep 1d & wait`, grace(30), preStop("echo x >> /marks/late-hook")))
 	early := k.create(k.pod("early", "echo x >> /marks/early; exec sleep 1d", everlasting))
-	job := k.runJob(k.pod("job", exitsOnRequest("job", 0), everlasting, restart(v1.RestartPolicyNever)))
-	k.awaitCheckpoint(app, late, early, job)
+	job := runJob(k, k.pod("job", exitsOnRequest("job", 0), everlasting, restart(v1.RestartPolicyNever)))
+	awaitCheckpoint(k, app, late, early, job)
 	token := k.kubectl("exec", app.Name, "-c", "main", "--", "cat", "/credentials/token")
-	k.awaitInMemory(token, offlineSecretBase64)
+	awaitInMemory(k, token, offlineSecretBase64)
 	before := k.running(t, app.UID)
 	k.awaitLines("early", 1)
 	k.remove(early)
@@ -65,20 +65,20 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	}
 	k.awaitLines("crash", 2)
 	k.awaitLines("sick", 2)
-	k.awaitRunning(job, 0)
-	offline := k.awaitRunning(app, 3)
+	awaitRunning(k, job, 0)
+	offline := awaitRunning(k, app, 3)
 	if offline["main"] != before["main"] {
 		t.Errorf("the takeover replaced container %s with %s", before["main"], offline["main"])
 	}
 	if len(k.running(t, late.UID)) != 1 || k.lines("late-hook") != 0 {
 		t.Error("the offline host stopped a pod whose deletion it cannot know about")
 	}
-	k.requireNotOnDisk(token)
+	requireNotOnDisk(k, token)
 
 	must(t, s.host.Reconnect(t.Context()))
-	k.awaitHandBack(1)
-	k.awaitRestarts(app, "crash", 1, 7)
-	k.awaitRestarts(app, "sick", 1, 9)
+	awaitHandBack(k, 1)
+	awaitRestarts(k, app, "crash", 1, 7)
+	awaitRestarts(k, app, "sick", 1, 9)
 	k.awaitPodReady(app)
 	k.awaitPhase(job, v1.PodSucceeded)
 	k.kubectl("wait", "--for=condition=Complete", "--timeout="+usual.String(), "job/job")
@@ -99,7 +99,7 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	if now := k.running(t, app.UID); !maps.Equal(now, offline) {
 		t.Errorf("the hand-back changed the running containers from %v to %v", offline, now)
 	}
-	k.requireRuns(map[string]int{"crash": 2, "sick": 2, "job": 1, "early": 1, "late-hook": 1})
+	requireRuns(k, map[string]int{"crash": 2, "sick": 2, "job": 1, "early": 1, "late-hook": 1})
 	if events := k.eventsOf(late, "EvictedWhenOffline"); len(events) != 1 || events[0].Count != 1 {
 		t.Errorf("want one EvictedWhenOffline event for a finite toleration, got %+v", events)
 	}
@@ -114,7 +114,7 @@ func exitsOnRequest(name string, code int) string {
 }
 
 // createOfflineSecret creates the Secret "credentials" with the key "a".
-func (k *tester) createOfflineSecret() {
+func createOfflineSecret(k *tester) {
 	k.Helper()
 	secret := &v1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "credentials"}, StringData: map[string]string{"a": offlineSecret}}
 	_, err := k.client().CoreV1().Secrets(k.namespace).Create(k.Context(), secret, metav1.CreateOptions{})
@@ -122,7 +122,7 @@ func (k *tester) createOfflineSecret() {
 }
 
 // runJob creates a Job from the template, and returns the Job's pod.
-func (k *tester) runJob(template *v1.Pod) (pod *v1.Pod) {
+func runJob(k *tester, template *v1.Pod) (pod *v1.Pod) {
 	k.Helper()
 	job := &batchv1.Job{ObjectMeta: template.ObjectMeta, Spec: batchv1.JobSpec{Template: v1.PodTemplateSpec{Spec: template.Spec}}}
 	_, err := k.client().BatchV1().Jobs(k.namespace).Create(k.Context(), job, metav1.CreateOptions{})
@@ -142,17 +142,17 @@ func (k *tester) runJob(template *v1.Pod) (pod *v1.Pod) {
 }
 
 // checkpointFile returns the path of a pod's checkpoint entry.
-func (s *site) checkpointFile(pod *v1.Pod) string {
+func checkpointFile(s *site, pod *v1.Pod) string {
 	return filepath.Join(s.rootDir(), "pods", string(pod.UID), "plugins", "checkpoint")
 }
 
 // awaitCheckpoint waits until the pods are Ready and the checkpoint shows them as running.
-func (k *tester) awaitCheckpoint(pods ...*v1.Pod) {
+func awaitCheckpoint(k *tester, pods ...*v1.Pod) {
 	k.Helper()
 	for _, pod := range pods {
 		k.awaitPodReady(pod)
 		eventually(k.T, usual, "pod "+pod.Name+" is in the checkpoint", func() error {
-			entry, err := os.ReadFile(k.checkpointFile(pod))
+			entry, err := os.ReadFile(checkpointFile(k.site, pod))
 			if err == nil && !bytes.Contains(entry, []byte(`"phase":"Running"`)) {
 				err = fmt.Errorf("its entry is %s", entry)
 			}
@@ -162,7 +162,7 @@ func (k *tester) awaitCheckpoint(pods ...*v1.Pod) {
 }
 
 // awaitInMemory waits until the checkpoint's tmpfs, which only the host's mount namespace has, contains each text.
-func (k *tester) awaitInMemory(texts ...string) {
+func awaitInMemory(k *tester, texts ...string) {
 	k.Helper()
 	for _, text := range texts {
 		eventually(k.T, usual, "the credentials are on the checkpoint's tmpfs", func() error {
@@ -173,7 +173,7 @@ func (k *tester) awaitInMemory(texts ...string) {
 }
 
 // requireNotOnDisk fails if a file of the host or its log contains the token, or offlineSecret as text or in base64.
-func (k *tester) requireNotOnDisk(token string) {
+func requireNotOnDisk(k *tester, token string) {
 	k.Helper()
 	search := func(texts ...string) string {
 		args := []string{"-rlsF", "--devices=skip", "-e", strings.Join(texts, "\n"), k.host.Dir(), k.hostProc.LogFile()}
@@ -190,7 +190,7 @@ func (k *tester) requireNotOnDisk(token string) {
 }
 
 // awaitRunning waits until exactly n containers of the pod run, and returns their IDs by name.
-func (k *tester) awaitRunning(pod *v1.Pod, n int) (running map[string]string) {
+func awaitRunning(k *tester, pod *v1.Pod, n int) (running map[string]string) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("%d containers of pod %s run", n, pod.Name), func() error {
 		if running = k.running(k.T, pod.UID); len(running) != n {
@@ -202,14 +202,14 @@ func (k *tester) awaitRunning(pod *v1.Pod, n int) (running map[string]string) {
 }
 
 // awaitHandBack waits for the nth hand-back, and then until the node is Ready.
-func (k *tester) awaitHandBack(n int) {
+func awaitHandBack(k *tester, n int) {
 	k.Helper()
 	awaitLogTimes(k.T, k.hostProc, logHandBack, n)
 	must(k.T, k.awaitReady(k.Context()))
 }
 
 // awaitRestarts waits until the API shows a container as running, with that restart count and the exit code of its previous run.
-func (k *tester) awaitRestarts(pod *v1.Pod, container string, count, exitCode int32) {
+func awaitRestarts(k *tester, pod *v1.Pod, container string, count, exitCode int32) {
 	k.Helper()
 	k.await(pod, usual, fmt.Sprintf("shows %d restarts of container %s", count, container), func(p *v1.Pod) error {
 		for _, c := range p.Status.ContainerStatuses {
@@ -223,7 +223,7 @@ func (k *tester) awaitRestarts(pod *v1.Pod, container string, count, exitCode in
 }
 
 // requireRuns checks the number of lines of each mark.
-func (k *tester) requireRuns(want map[string]int) {
+func requireRuns(k *tester, want map[string]int) {
 	k.Helper()
 	for mark, n := range want {
 		if got := k.lines(mark); got != n {

@@ -6,8 +6,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"net"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -18,77 +16,41 @@ import (
 	v1 "k8s.io/api/core/v1"
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 
+	"github.com/tombolo-dev/tombolo/test/pluginrig"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // servePlugin serves gRPC from the test process on a socket in the host's root directory, until stop is called or the test ends.
-func (k *tester) servePlugin(socket string, gate *callGate, register func(*grpc.Server)) (stop func()) {
+func servePlugin(k *tester, socket string, gate *callGate, register func(*grpc.Server)) (stop func()) {
 	k.Helper()
-	socket = filepath.Join(k.rootDir(), socket)
-	must(k.T, os.MkdirAll(filepath.Dir(socket), 0o750))
-	dir, err := os.Open(filepath.Dir(socket))
-	must(k.T, err)
-	_ = os.Remove(socket)
-	// The full path is too long for a socket address. The listener removes the socket through dir, so dir stays open.
-	listener, err := net.Listen("unix", fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(socket)))
-	must(k.T, err)
-	server := grpc.NewServer(grpc.UnaryInterceptor(gate.intercept))
-	register(server)
-	var serving sync.WaitGroup
-	serving.Go(func() { _ = server.Serve(listener) })
-	stop = sync.OnceFunc(func() {
-		server.Stop()
-		serving.Wait()
-		dir.Close()
-	})
-	k.Cleanup(stop)
-	return stop
-}
-
-// registrar is a plugin's registration socket.
-type registrar struct {
-	registerapi.UnimplementedRegistrationServer
-	info *registerapi.PluginInfo
-	stop func()
-
-	mu     sync.Mutex
-	status *registerapi.RegistrationStatus
-}
-
-func (r *registrar) GetInfo(context.Context, *registerapi.InfoRequest) (*registerapi.PluginInfo, error) {
-	return r.info, nil
-}
-
-func (r *registrar) NotifyRegistrationStatus(_ context.Context, status *registerapi.RegistrationStatus) (*registerapi.RegistrationStatusResponse, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.status = status
-	return &registerapi.RegistrationStatusResponse{}, nil
+	return pluginrig.Serve(k.T, filepath.Join(k.rootDir(), socket), register, grpc.UnaryInterceptor(gate.intercept))
 }
 
 // registerPlugin creates a registration socket, and returns the first registration status that arrives there.
-func (k *tester) registerPlugin(gate *callGate, info *registerapi.PluginInfo) (*registrar, *registerapi.RegistrationStatus) {
+func registerPlugin(k *tester, gate *callGate, info *registerapi.PluginInfo) (*pluginrig.Registration, *registerapi.RegistrationStatus) {
 	k.Helper()
-	r := k.offerPlugin(gate, info)
-	return r, k.awaitRegistration(r)
+	r := offerPlugin(k, gate, info)
+	return r, awaitRegistration(k, r)
 }
 
 // offerPlugin creates a registration socket.
-func (k *tester) offerPlugin(gate *callGate, info *registerapi.PluginInfo) *registrar {
+func offerPlugin(k *tester, gate *callGate, info *registerapi.PluginInfo) *pluginrig.Registration {
 	k.Helper()
-	r := &registrar{info: info}
-	r.stop = k.servePlugin("plugins_registry/"+strings.ReplaceAll(info.GetName(), "/", "-")+"-reg.sock", gate, func(server *grpc.Server) {
+	r := pluginrig.NewRegistration(info)
+	r.Stop = servePlugin(k, "plugins_registry/"+strings.ReplaceAll(info.GetName(), "/", "-")+"-reg.sock", gate, func(server *grpc.Server) {
 		registerapi.RegisterRegistrationServer(server, r)
 	})
 	return r
 }
 
-func (k *tester) awaitRegistration(r *registrar) (status *registerapi.RegistrationStatus) {
+// awaitRegistration waits for a registration status, and returns the newest.
+func awaitRegistration(k *tester, r *pluginrig.Registration) (status *registerapi.RegistrationStatus) {
 	k.Helper()
-	eventually(k.T, usual, "the registration status of "+r.info.GetName(), func() error {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		if status = r.status; status == nil {
+	eventually(k.T, usual, "the registration status of "+r.Info.GetName(), func() error {
+		for len(r.Statuses) > 0 {
+			status = <-r.Statuses
+		}
+		if status == nil {
 			return errNotYet
 		}
 		return nil
@@ -146,7 +108,7 @@ var killNodeFault = pluginFault{"kill-node", func(k *tester) { k.killNode(k.T) }
 
 var cutLinkFault = pluginFault{"cut-link", func(k *tester) {
 	must(k.T, k.host.Disconnect(k.Context()))
-	k.awaitNotReady()
+	awaitNotReady(k)
 }, func(k *tester) { must(k.T, k.host.Reconnect(k.Context())) }}
 
 var pluginFaults = []pluginFault{
@@ -155,7 +117,7 @@ var pluginFaults = []pluginFault{
 	{"kill-host", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(context.WithoutCancel(k.Context()))) }},
 }
 
-func (k *tester) awaitNotReady() {
+func awaitNotReady(k *tester) {
 	k.Helper()
 	eventually(k.T, usual, "the node is NotReady", func() error {
 		condition, err := k.readyCondition(k.Context())
@@ -183,19 +145,19 @@ func onEachLink(t *testing.T, sitePrefix string, test func(*tester)) {
 	}
 }
 
-// interrupt runs trigger, which must cause a call of the method, and begins the fault during that call. The plugin then completes the
+// interruptCall runs trigger, which must cause a call of the method, and begins the fault during that call. The plugin then completes the
 // call, whose response is lost. meanwhile, if not nil, runs before the fault ends.
-func (k *tester) interrupt(fault pluginFault, gate *callGate, method string, trigger, meanwhile func()) {
+func interruptCall(k *tester, fault pluginFault, gate *callGate, method string, trigger, meanwhile func()) {
 	k.Helper()
 	k.Logf("%s during %s", fault.name, method)
 	held := gate.holdNext(method)
 	release := sync.OnceFunc(func() { close(held.released) })
 	defer release()
 	trigger()
-	k.awaitClosed(held.arrived, "a call of "+method)
+	awaitClosed(k, held.arrived, "a call of "+method)
 	fault.begin(k)
 	release()
-	k.awaitClosed(held.finished, "the end of "+method)
+	awaitClosed(k, held.finished, "the end of "+method)
 	if meanwhile != nil {
 		meanwhile()
 	}
@@ -203,7 +165,7 @@ func (k *tester) interrupt(fault pluginFault, gate *callGate, method string, tri
 	must(k.T, k.awaitReady(k.Context()))
 }
 
-func (k *tester) awaitClosed(channel <-chan struct{}, what string) {
+func awaitClosed(k *tester, channel <-chan struct{}, what string) {
 	k.Helper()
 	eventually(k.T, usual, what, func() error {
 		select {
@@ -216,7 +178,7 @@ func (k *tester) awaitClosed(channel <-chan struct{}, what string) {
 }
 
 // awaitRecords waits until the host has this many plugin records of a kind.
-func (k *tester) awaitRecords(kind string, count int) {
+func awaitRecords(k *tester, kind string, count int) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("%d records of %s", count, kind), func() error {
 		files, err := filepath.Glob(filepath.Join(k.rootDir(), "plugin-records", kind, "*.json"))

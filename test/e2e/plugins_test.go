@@ -36,7 +36,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 		return kubeletErr == nil, mappedErr == nil
 	}
 	runChecks := func() *checked { return runCheck(t, s.env.cluster.Command, s.env.binary, s.nodeCommand[1:]...) }
-	d := k.newDRADriver()
+	d := newDRADriver(k)
 	withoutPlugins := func(name string) {
 		if kubelet, mapped := write(name); !kubelet || mapped {
 			t.Errorf("%s: the file is in the kubelet's directory: %t, in the root directory: %t", name, kubelet, mapped)
@@ -104,17 +104,17 @@ func TestOfflineHostRestartsAContainerWithItsDevice(t *testing.T) {
 	s.hostArgs, s.nodeArgs = []string{"--offline-max=1h"}, []string{"--offline"}
 	s.startFor(t)
 	k := on(t, s)
-	d := k.newDRADriver()
+	d := newDRADriver(k)
 	d.register()
 	pod := d.createPod("app", everlasting)
 	d.awaitDevice(pod, 1)
-	k.awaitCheckpoint(pod)
+	awaitCheckpoint(k, pod)
 	must(t, s.host.Disconnect(t.Context()))
 	awaitLog(t, s.hostProc, logTakeover)
 	k.put("exit-app")
 	d.awaitDevice(pod, 2)
 	must(t, s.host.Reconnect(t.Context()))
-	k.awaitHandBack(1)
+	awaitHandBack(k, 1)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	d.awaitPrepared()
@@ -127,10 +127,10 @@ func TestDRAWithTheHostInProcess(t *testing.T) {
 	s.inProcess = true
 	s.startFor(t)
 	k := on(t, s)
-	d := k.newDRADriver()
+	d := newDRADriver(k)
 	d.register()
 	var pod *v1.Pod
-	k.interrupt(killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("app") }, nil)
+	interruptCall(k, killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("app") }, nil)
 	d.awaitDevice(pod, 1)
 	k.remove(pod)
 	d.awaitPrepared()

@@ -26,14 +26,14 @@ func TestNonClusterIPDestinations(t *testing.T) {
 	m.step("host ports", (*mesh).testPortsOfTheHost)
 	m.step("no DNS Service", func(m *mesh) {
 		m.kubectl("delete", "service", "--namespace=kube-system", "kube-dns")
-		m.at(m.nat).runNode()
-		m.at(m.nat).awaitNodeEvents("ClusterDNSNotFound", "--cluster-dns")
+		runNode(m.at(m.nat))
+		awaitNodeEvents(m.at(m.nat), "ClusterDNSNotFound", "--cluster-dns")
 	})
 }
 
 func (m *mesh) testLoadBalancerAddress() {
 	const balancer, external = "198.51.100.10", "198.51.100.11"
-	m.service("balanced", "single", func(s *v1.ServiceSpec) { s.Type, s.ExternalIPs = v1.ServiceTypeLoadBalancer, []string{external} })
+	createService(m.tester, "balanced", "single", func(s *v1.ServiceSpec) { s.Type, s.ExternalIPs = v1.ServiceTypeLoadBalancer, []string{external} })
 	m.kubectl("patch", "service", "balanced", "--subresource=status", "--patch", `{"status": {"loadBalancer": {"ingress": [{"ip": "`+balancer+`"}]}}}`)
 	for _, address := range []string{balancer, external} {
 		for _, protocol := range bothProtocols() {
@@ -44,11 +44,11 @@ func (m *mesh) testLoadBalancerAddress() {
 
 // testEgressCIDRs uses a pod that no Service selects as a database, because only the cluster reaches its address.
 func (m *mesh) testEgressCIDRs() {
-	database := m.party(m.site, m.create(m.backend("database")))
+	database := m.party(m.site, m.create(backendPod(m.tester, "database")))
 	m.kubectl("create", "service", "externalname", "managed", "--external-name",
 		strings.ReplaceAll(database.ip, ".", "-")+"."+m.namespace+".pod.cluster.local")
 	must(m.T, m.checkFailure(m.natPod, "connect "+database.backend(), "timeout"))
-	m.at(m.nat).runNode("--egress-cidrs", database.backend())
+	runNode(m.at(m.nat), "--egress-cidrs", database.backend())
 	for _, protocol := range bothProtocols() {
 		m.awaitResponse(m.natPod, "name "+protocol+" "+endpoint("managed", backendPort)+" 1", database.name)
 	}
@@ -71,12 +71,12 @@ func (m *mesh) testPortsOfTheHost() {
 	held := k.hold(exporter.pod)
 	m.awaitEvent(exporter.pod, unreachable, "--host-network-inbound")
 	m.awaitEvent(exporter.pod, "ClusterUnreachable", "--host-network-routes")
-	m.service("site", m.natPod.name, func(s *v1.ServiceSpec) { s.Type = v1.ServiceTypeNodePort })
+	createService(m.tester, "site", m.natPod.name, func(s *v1.ServiceSpec) { s.Type = v1.ServiceTypeNodePort })
 	service, err := m.client().CoreV1().Services(m.namespace).Get(m.Context(), "site", metav1.GetOptions{})
 	must(m.T, err)
 	nodePort := endpoint(m.ssh.host.Address().String(), int(service.Spec.Ports[0].NodePort))
 
-	k.runNode("--host-network-inbound", "--host-node-ports")
+	runNode(k, "--host-network-inbound", "--host-node-ports")
 	for _, key := range []string{"allow.network.hostInbound", "allow.network.nodePorts"} {
 		awaitLog(m.T, m.nat.nodeProc, key)
 	}
@@ -100,7 +100,7 @@ func (m *mesh) testPortsOfTheHost() {
 	m.kubectl("label", "pod", m.sshPod.name, m.natPod.name+"=member")
 	device := m.machine
 	must(m.T, m.checkFailure(device, "connect "+nodePort, refused))
-	m.at(m.ssh).runNode("--host-node-ports")
+	runNode(m.at(m.ssh), "--host-node-ports")
 	m.awaitSource(device, nodePort, m.sshPod)
 	must(m.T, m.ssh.nodeProc.Stop(m.Context()))
 	m.awaitSource(device, nodePort, m.sshPod)

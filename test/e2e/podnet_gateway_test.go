@@ -24,7 +24,7 @@ func testGateway(t *testing.T, cluster *tester) {
 	m.step("no gateway", (*mesh).testNoGateway)
 	m.step("NodePorts", (*mesh).testNodePorts)
 
-	m.service("both-hosts", "both-hosts")
+	createService(m.tester, "both-hosts", "both-hosts")
 	m.kubectl("label", "pod", m.natPod.name, m.sshPod.name, "both-hosts=member")
 	m.startGateway()
 	m.restartNodes(m.gatewayFlag(), "--network-policy",
@@ -58,8 +58,8 @@ const unreachable = "UnreachableFromCluster"
 func (m *mesh) testNoGateway() {
 	must(m.T, m.checkFailure(m.remote, "connect "+m.natPod.backend(), "timeout"))
 	m.awaitEvent(m.natPod.pod, unreachable, "gateway.enabled")
-	m.service("second-service", m.natPod.name)
-	m.at(m.nat).runNode()
+	createService(m.tester, "second-service", m.natPod.name)
+	runNode(m.at(m.nat))
 	// The new process considers the older pods before it warns about this one.
 	m.awaitEvent(m.serve(m.nat, "nat-late"), unreachable, "gateway.enabled")
 	if events := m.unreachableEvents(m.natPod); len(events) != 1 || events[0].Count != 1 || events[0].Type != v1.EventTypeWarning {
@@ -79,7 +79,7 @@ func (m *mesh) unreachableEvents(p party) []v1.Event {
 // nodePort creates a NodePort Service for a group of backends, and returns its address on a node.
 func (m *mesh) nodePort(name, group string, policy v1.ServiceExternalTrafficPolicy) func(*site) string {
 	m.Helper()
-	m.service(name, group, func(s *v1.ServiceSpec) { s.Type, s.ExternalTrafficPolicy = v1.ServiceTypeNodePort, policy })
+	createService(m.tester, name, group, func(s *v1.ServiceSpec) { s.Type, s.ExternalTrafficPolicy = v1.ServiceTypeNodePort, policy })
 	// The API server gives the TCP and the UDP port of one number the same NodePort.
 	service, err := m.client().CoreV1().Services(m.namespace).Get(m.Context(), name, metav1.GetOptions{})
 	must(m.T, err)
@@ -123,7 +123,7 @@ func (m *mesh) testClusterToHost() {
 	from6 := m.remote
 	from6.ip = m.remote.pod.Status.PodIPs[1].IP
 	m.awaitSource(from6, endpoint(m.natPod.pod.Status.PodIPs[1].IP, backendPort), m.natPod)
-	m.service("nat-ipv6", m.natPod.name, func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
+	createService(m.tester, "nat-ipv6", m.natPod.name, func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
 	m.awaitSource(from6, m.frontend("nat-ipv6"), m.natPod)
 }
 

@@ -35,7 +35,7 @@ func TestPodNetworkWithHelm(t *testing.T) {
 	must(t, worker.env.importImage(t, worker.site))
 	for _, link := range []string{"tls", "ssh", "reverse"} {
 		t.Run(link, func(t *testing.T) {
-			k := worker.isolatedSite(t, "edge-"+link, func(s *site) {
+			k := isolatedSite(t, worker, "edge-"+link, func(s *site) {
 				s.bare, s.bootstrap = true, false
 				must(t, s.reachBy(link))
 			})
@@ -44,25 +44,25 @@ func TestPodNetworkWithHelm(t *testing.T) {
 				r.balance(k.site)
 			}
 			r.helm("install", append(r.Args(), "--wait", "--timeout", helmTimeout)...)
-			client := k.awaitPodReady(k.create(k.backend("client-" + link)))
-			k.awaitProbe(client, "name tcp single:80 1", "remote-0")
-			k.requireAPIAccess(client)
+			client := k.awaitPodReady(k.create(backendPod(k, "client-"+link)))
+			awaitProbe(k, client, "name tcp single:80 1", "remote-0")
+			requireAPIAccess(k, client)
 			for _, direction := range []string{"upload", "download"} {
 				begin := time.Now()
-				sum := k.requireProbe(client, fmt.Sprint(direction, " single:80 ", transferSize))
+				sum := requireProbe(k, client, fmt.Sprint(direction, " single:80 ", transferSize))
 				t.Logf("%s: %s in %.1f s", direction, sum, time.Since(begin).Seconds())
 			}
-			t.Run("load", func(t *testing.T) { k.part(t).testLoad(worker.part(t), r.Namespace, client) })
+			t.Run("load", func(t *testing.T) { testLoad(k.part(t), worker.part(t), r.Namespace, client) })
 
 			t.Run("off", func(t *testing.T) {
 				k, r := k.part(t), r.part(t)
 				r.helm("upgrade", append(r.Args(), "--set", "cluster.network=off", "--wait", "--timeout", helmTimeout)...)
-				control := k.awaitPodReady(k.create(k.backend("control-" + link)))
-				k.awaitInternet(control, "www")
-				k.requireProbeFails(control, "name tcp single:80 1", "no such host")
-				k.requireProbeFails(control, "pods "+k.namespace, k.env.cluster.ServiceCIDR().Addr().Next().String())
+				control := k.awaitPodReady(k.create(backendPod(k, "control-"+link)))
+				awaitInternet(k, control, "www")
+				requireProbeFails(k, control, "name tcp single:80 1", "no such host")
+				requireProbeFails(k, control, "pods "+k.namespace, k.env.cluster.ServiceCIDR().Addr().Next().String())
 				for _, pod := range []*v1.Pod{control, client} {
-					k.requireProbeFails(pod, "connect "+endpoint(k.clusterIP("single"), servicePort), "timeout")
+					requireProbeFails(k, pod, "connect "+endpoint(clusterIP(k, "single"), servicePort), "timeout")
 				}
 			})
 		})
@@ -70,7 +70,7 @@ func TestPodNetworkWithHelm(t *testing.T) {
 }
 
 // testLoad holds bulk, stalled and idle flows, and checks that the node stays Ready and that its pod stays within its memory limit.
-func (k *tester) testLoad(worker *tester, releaseNamespace string, client *v1.Pod) {
+func testLoad(k *tester, worker *tester, releaseNamespace string, client *v1.Pod) {
 	pods, err := k.client().CoreV1().Pods(releaseNamespace).List(k.Context(), metav1.ListOptions{LabelSelector: processes})
 	must(k.T, err)
 	if len(pods.Items) != 1 {
@@ -79,7 +79,7 @@ func (k *tester) testLoad(worker *tester, releaseNamespace string, client *v1.Po
 	nodePod := &pods.Items[0]
 	worker.namespace = releaseNamespace
 	held := worker.hold(nodePod)
-	peak := watchMemory(k.T, worker.containerPID(nodePod))
+	peak := watchMemory(k.T, containerPID(worker, nodePod))
 	ready, err := k.readyCondition(k.Context())
 	must(k.T, err)
 
@@ -87,9 +87,9 @@ func (k *tester) testLoad(worker *tester, releaseNamespace string, client *v1.Po
 	name := "load-" + k.name
 	backend := worker.part(k.T)
 	backend.namespace = k.namespace
-	defer backend.remove(backend.create(backend.backend(name+"-backend", behind(name))))
-	k.service(name, name)
-	k.awaitProbe(client, "connect "+name+":80", "")
+	defer backend.remove(backend.create(backendPod(backend, name+"-backend", behind(name))))
+	createService(k, name, name)
+	awaitProbe(k, client, "connect "+name+":80", "")
 	begin := time.Now()
 	load := k.create(k.pod(name+"-client", fmt.Sprintf("exec %[1]s load %[2]s:80 %[3]d %[4]d %[5]d >/marks/%[2]s 2>&1", netprobe, name, bulkFlows, stalledFlows, idleFlows),
 		everywhere, restart(v1.RestartPolicyNever)))
@@ -97,8 +97,8 @@ func (k *tester) testLoad(worker *tester, releaseNamespace string, client *v1.Po
 	k.Logf("the flows were open and busy after %.1f s", time.Since(begin).Seconds())
 	for begin := time.Now(); time.Since(begin) < loadTime && k.read(name) == "loaded\n"; {
 		// The node still serves other flows and runs pods.
-		k.awaitProbe(client, "name tcp single:80 1", "remote-0")
-		pod := k.awaitPodReady(k.create(k.backend(name + "-bystander")))
+		awaitProbe(k, client, "name tcp single:80 1", "remote-0")
+		pod := k.awaitPodReady(k.create(backendPod(k, name+"-bystander")))
 		k.remove(pod)
 		k.awaitGone(pod, usual)
 	}
@@ -156,7 +156,7 @@ func watchMemory(t *testing.T, pid string) func() (total int64, detail string) {
 }
 
 // containerPID returns the process ID of a pod's first container.
-func (k *tester) containerPID(pod *v1.Pod) string {
+func containerPID(k *tester, pod *v1.Pod) string {
 	k.Helper()
 	pid, err := k.host.Crictl(k.Context(), "inspect", "-o", "go-template", "--template", "{{.info.pid}}", k.running(k.T, pod.UID)[pod.Spec.Containers[0].Name])
 	must(k.T, err)

@@ -56,9 +56,9 @@ func startNetwork(t *testing.T, options testbed.Options) *tester {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building netprobe: %v\n%s", err, out)
 	}
-	remote := []*v1.Pod{k.create(k.backend("remote-0", behind("single", "pair", "mixed"))), k.create(k.backend("remote-1", behind("pair")))}
-	k.service("single", "single")
-	k.service("pair", "pair")
+	remote := []*v1.Pod{k.create(backendPod(k, "remote-0", behind("single", "pair", "mixed"))), k.create(backendPod(k, "remote-1", behind("pair")))}
+	createService(k, "single", "single")
+	createService(k, "pair", "pair")
 	k.kubectl("create", "role", "pod-reader", "--verb=list", "--resource=pods")
 	k.kubectl("create", "rolebinding", "pod-reader", "--role=pod-reader", "--serviceaccount="+k.namespace+":default")
 	for _, pod := range remote {
@@ -69,7 +69,7 @@ func startNetwork(t *testing.T, options testbed.Options) *tester {
 
 // isolatedSite returns a tester, in k's namespace, for a new site that has no route to the cluster's pods and Services. The site's host
 // runs, but its node does not. The node gets the chart's RBAC permissions.
-func (k *tester) isolatedSite(t *testing.T, name string, edit func(*site)) *tester {
+func isolatedSite(t *testing.T, k *tester, name string, edit func(*site)) *tester {
 	t.Helper()
 	s := k.env.newSite(name)
 	s.isolated, s.bootstrap = true, true
@@ -79,14 +79,14 @@ func (k *tester) isolatedSite(t *testing.T, name string, edit func(*site)) *test
 	other := &tester{T: t, site: s, namespace: k.namespace, dir: k.dir}
 	t.Cleanup(func() {
 		if t.Failed() && k.env.cluster.Host(name) != nil {
-			diagnosef(t, "network of host %s:\n%s", name, other.networkState())
+			diagnosef(t, "network of host %s:\n%s", name, networkState(other))
 		}
 	})
 	return other
 }
 
 // runNode starts the node, or restarts it, with flags that override the earlier ones.
-func (k *tester) runNode(flags ...string) {
+func runNode(k *tester, flags ...string) {
 	k.Helper()
 	if k.nodeProc != nil {
 		must(k.T, k.nodeProc.Stop(k.Context()))
@@ -95,8 +95,8 @@ func (k *tester) runNode(flags ...string) {
 	must(k.T, k.startNode())
 }
 
-// backend is a pod that runs netprobe serve. Tests also run netprobe's client commands in it.
-func (k *tester) backend(name string, edit ...func(*v1.Pod)) *v1.Pod {
+// backendPod is a pod that runs netprobe serve. Tests also run netprobe's client commands in it.
+func backendPod(k *tester, name string, edit ...func(*v1.Pod)) *v1.Pod {
 	return k.pod(name, "exec "+netprobe+" serve", append(edit, everywhere, func(p *v1.Pod) {
 		p.Spec.AutomountServiceAccountToken = ptr.To(true)
 	})...)
@@ -111,8 +111,8 @@ func behind(groups ...string) func(*v1.Pod) {
 	}
 }
 
-// service creates a Service for a group of backends, and returns its ClusterIP.
-func (k *tester) service(name, group string, edit ...func(*v1.ServiceSpec)) string {
+// createService creates a Service for a group of backends, and returns its ClusterIP.
+func createService(k *tester, name, group string, edit ...func(*v1.ServiceSpec)) string {
 	k.Helper()
 	service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{
 		Selector: map[string]string{group: "member"},
@@ -131,7 +131,7 @@ func (k *tester) service(name, group string, edit ...func(*v1.ServiceSpec)) stri
 }
 
 // clusterIP returns the ClusterIP of a Service in the namespace.
-func (k *tester) clusterIP(name string) string {
+func clusterIP(k *tester, name string) string {
 	k.Helper()
 	service, err := k.client().CoreV1().Services(k.namespace).Get(k.Context(), name, metav1.GetOptions{})
 	must(k.T, err)
@@ -139,7 +139,7 @@ func (k *tester) clusterIP(name string) string {
 }
 
 // execIn runs a command in a pod and returns its trimmed output. It uses CRI, so it works while the link is down.
-func (k *tester) execIn(pod *v1.Pod, command ...string) (string, error) {
+func execIn(k *tester, pod *v1.Pod, command ...string) (string, error) {
 	k.Helper()
 	response, err := k.runtime.ExecSync(k.Context(), &runtimeapi.ExecSyncRequest{
 		ContainerId: k.running(k.T, pod.UID)["main"], Cmd: command, Timeout: int64(2 * usual / time.Second),
@@ -152,16 +152,16 @@ func (k *tester) execIn(pod *v1.Pod, command ...string) (string, error) {
 }
 
 // runProbe runs netprobe in a pod, once.
-func (k *tester) runProbe(pod *v1.Pod, args string) (string, error) {
+func runProbe(k *tester, pod *v1.Pod, args string) (string, error) {
 	k.Helper()
-	return k.execIn(pod, append([]string{netprobe}, strings.Fields(args)...)...)
+	return execIn(k, pod, append([]string{netprobe}, strings.Fields(args)...)...)
 }
 
 // awaitExec waits until a command in a pod succeeds with the given output.
-func (k *tester) awaitExec(pod *v1.Pod, want string, command ...string) {
+func awaitExec(k *tester, pod *v1.Pod, want string, command ...string) {
 	k.Helper()
 	eventually(k.T, usual, strings.Join(command, " ")+" in pod "+pod.Name, func() error {
-		got, err := k.execIn(pod, command...)
+		got, err := execIn(k, pod, command...)
 		if err == nil && got != want {
 			err = fmt.Errorf("got %q, want %q", got, want)
 		}
@@ -170,44 +170,44 @@ func (k *tester) awaitExec(pod *v1.Pod, want string, command ...string) {
 }
 
 // awaitProbe is awaitExec for netprobe.
-func (k *tester) awaitProbe(pod *v1.Pod, args, want string) {
+func awaitProbe(k *tester, pod *v1.Pod, args, want string) {
 	k.Helper()
-	k.awaitExec(pod, want, append([]string{netprobe}, strings.Fields(args)...)...)
+	awaitExec(k, pod, want, append([]string{netprobe}, strings.Fields(args)...)...)
 }
 
 // awaitInternet waits until a pod fetches the internet's page from a server name below the internet's domain.
-func (k *tester) awaitInternet(pod *v1.Pod, name string) {
+func awaitInternet(k *tester, pod *v1.Pod, name string) {
 	k.Helper()
-	k.awaitProbe(pod, "lookup udp "+name+"."+testbed.InternetDomain, testbed.InternetServer)
-	k.awaitPage(pod, name+"."+testbed.InternetDomain)
+	awaitProbe(k, pod, "lookup udp "+name+"."+testbed.InternetDomain, testbed.InternetServer)
+	awaitPage(k, pod, name+"."+testbed.InternetDomain)
 }
 
-func (k *tester) awaitPage(pod *v1.Pod, server string) {
+func awaitPage(k *tester, pod *v1.Pod, server string) {
 	k.Helper()
-	k.awaitExec(pod, strings.TrimSpace(testbed.InternetPage), "timeout", "5", "wget", "-q", "-O", "-", "http://"+server)
+	awaitExec(k, pod, strings.TrimSpace(testbed.InternetPage), "timeout", "5", "wget", "-q", "-O", "-", "http://"+server)
 }
 
 // requireProbe fails the test unless netprobe succeeds on the first attempt.
-func (k *tester) requireProbe(pod *v1.Pod, args string) string {
+func requireProbe(k *tester, pod *v1.Pod, args string) string {
 	k.Helper()
-	out, err := k.runProbe(pod, args)
+	out, err := runProbe(k, pod, args)
 	must(k.T, err)
 	return out
 }
 
 // requireProbeFails fails the test unless netprobe fails with an error that contains text.
-func (k *tester) requireProbeFails(pod *v1.Pod, args, text string) {
+func requireProbeFails(k *tester, pod *v1.Pod, args, text string) {
 	k.Helper()
-	if out, err := k.runProbe(pod, args); err == nil || !strings.Contains(err.Error(), text) {
+	if out, err := runProbe(k, pod, args); err == nil || !strings.Contains(err.Error(), text) {
 		k.Errorf("netprobe %s in pod %s: %q, %v; want an error with %q", args, pod.Name, out, err, text)
 	}
 }
 
 // requireAPIAccess fails the test unless client-go in the pod lists the namespace's pods.
-func (k *tester) requireAPIAccess(pod *v1.Pod) {
+func requireAPIAccess(k *tester, pod *v1.Pod) {
 	k.Helper()
 	eventually(k.T, usual, "a list of pods from client-go in pod "+pod.Name, func() error {
-		names, err := k.runProbe(pod, "pods "+k.namespace)
+		names, err := runProbe(k, pod, "pods "+k.namespace)
 		if err == nil && !slices.Contains(strings.Fields(names), pod.Name) {
 			err = fmt.Errorf("the list is %q", names)
 		}
@@ -216,7 +216,7 @@ func (k *tester) requireAPIAccess(pod *v1.Pod) {
 }
 
 // inNetwork runs a shell script in the host's network namespace.
-func (k *tester) inNetwork(script string) string {
+func inNetwork(k *tester, script string) string {
 	k.Helper()
 	out, err := k.host.ExecInNetwork(context.WithoutCancel(k.Context()), "sh", "-ec", script)
 	must(k.T, err)
@@ -225,17 +225,17 @@ func (k *tester) inNetwork(script string) string {
 
 // networkState describes everything on the host that a pod network can change, except for IP forwarding and the anycast routes
 // that come with it. It omits link-local routes, which the kernel adds some time after an interface.
-func (k *tester) networkState() string {
+func networkState(k *tester) string {
 	k.Helper()
 	files, err := k.host.Exec(context.WithoutCancel(k.Context()), "sh", "-c",
 		`find "$1" -type f -exec cksum {} +; ls -A "$2"; find /run -path '/run/tombolo*'`, "sh", k.host.CNIConfDir(), k.host.CNIBinDir())
 	must(k.T, err)
-	return files + k.inNetwork(`ip -brief link; ip rule; ip -6 rule; ip route show table all | grep -v -e fe80:: -e ff00:: -e ^anycast
+	return files + inNetwork(k, `ip -brief link; ip rule; ip -6 rule; ip route show table all | grep -v -e fe80:: -e ff00:: -e ^anycast
 		nft --stateless list ruleset; iptables-legacy-save | grep -e ^- || true`)
 }
 
 // tomboloProcesses returns the command lines of Tombolo's processes on the host.
-func (k *tester) tomboloProcesses() []string {
+func tomboloProcesses(k *tester) []string {
 	k.Helper()
 	own, err := k.host.Exec(k.Context(), "readlink", "/proc/self/ns/uts")
 	must(k.T, err)
@@ -255,7 +255,7 @@ func (k *tester) tomboloProcesses() []string {
 }
 
 // scrapeNode returns the metrics of a node that has --metrics-address.
-func (k *tester) scrapeNode() string {
+func scrapeNode(k *tester) string {
 	k.Helper()
 	request, err := http.NewRequestWithContext(k.Context(), http.MethodGet, "http://"+k.metricsAddress+"/metrics", nil)
 	must(k.T, err)
@@ -281,7 +281,7 @@ func metricSum(t *testing.T, metrics, prefix string) (sum float64) {
 }
 
 // awaitMetrics waits until each series is positive.
-func (k *tester) awaitMetrics(scrape func() string, series ...string) {
+func awaitMetrics(k *tester, scrape func() string, series ...string) {
 	k.Helper()
 	eventually(k.T, usual, "positive metrics", func() error {
 		metrics := scrape()

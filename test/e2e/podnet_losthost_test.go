@@ -32,7 +32,7 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 	m := startMesh(t, startNetwork(t, testbed.Options{}))
 	m.restartNodes(m.gatewayFlag())
 	m.startGateway()
-	frontend := endpoint(m.service(name, name), servicePort)
+	frontend := endpoint(createService(m.tester, name, name), servicePort)
 	_, err := m.client().AppsV1().Deployments(m.namespace).Create(t.Context(), m.rollingDeployment(name), metav1.CreateOptions{})
 	must(t, err)
 	replicas := strings.Join(m.awaitReplicas(name), " ")
@@ -47,7 +47,7 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 
 	m.step("restarts", func(m *mesh) {
 		before, restarted := m.slice(name).ResourceVersion, time.Now()
-		m.at(m.nat).runNode()
+		runNode(m.at(m.nat))
 		m.awaitPath(m.remote, m.natPod)
 		m.nat.switchHost(m.T, m.env.binary)
 		m.awaitPath(m.remote, m.natPod)
@@ -68,7 +68,7 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 			must(m.T, m.nat.host.Disconnect(m.Context()))
 			cut := time.Now()
 			if outage != "short outage" {
-				m.at(m.nat).runNode()
+				runNode(m.at(m.nat))
 			}
 			m.awaitReadyEndpoints(name, 2, cut, leaveLimit)
 			must(m.T, m.nat.host.Reconnect(m.Context()))

@@ -52,14 +52,14 @@ func startMesh(t *testing.T, cluster *tester) *mesh {
 	m := &mesh{tester: cluster.part(t), hostPolicy: filepath.Join(t.TempDir(), "policy.yaml"), gateway: new(*testbed.Process)}
 	m.writeHostPolicy("inbound: true")
 	for _, k := range []*tester{
-		m.isolatedSite(t, "nat", func(s *site) {
+		isolatedSite(t, m.tester, "nat", func(s *site) {
 			m.nat, s.bare, s.ownNodeIP, s.reverse = s, true, true, true
 			s.hostArgs, s.hostRights = []string{"--policy", m.hostPolicy}, unitRights(t)
 		}),
-		m.isolatedSite(t, "ssh", func(s *site) { m.ssh, s.bare, s.ownNodeIP, s.sshUser = s, true, true, testbed.SSHUser }),
+		isolatedSite(t, m.tester, "ssh", func(s *site) { m.ssh, s.bare, s.ownNodeIP, s.sshUser = s, true, true, testbed.SSHUser }),
 	} {
 		m.grant(k.account, k.serviceAccount, watchRule("", "nodes", "pods", "namespaces"), watchRule("networking.k8s.io", "networkpolicies"))
-		k.runNode("--address", k.nodeIP.String())
+		runNode(k, "--address", k.nodeIP.String())
 	}
 	m.kubectl("create", "serviceaccount", gatewayAccount)
 	m.grant(m.namespace, gatewayAccount, watchRule("", "nodes"), rbacv1.PolicyRule{
@@ -124,8 +124,8 @@ func (m *mesh) at(s *site) *tester {
 // serve creates a backend, and a Service of the same name for it.
 func (m *mesh) serve(s *site, name string, edit ...func(*v1.Pod)) *v1.Pod {
 	m.Helper()
-	m.service(name, name)
-	return m.create(m.at(s).backend(name, append(edit, behind(name))...))
+	createService(m.tester, name, name)
+	return m.create(backendPod(m.at(s), name, append(edit, behind(name))...))
 }
 
 // party waits until a pod is Ready.
@@ -136,13 +136,15 @@ func (m *mesh) party(s *site, pod *v1.Pod) party {
 }
 
 // frontend is the address of a Service's port.
-func (m *mesh) frontend(service string) string { return endpoint(m.clusterIP(service), servicePort) }
+func (m *mesh) frontend(service string) string {
+	return endpoint(clusterIP(m.tester, service), servicePort)
+}
 
 // restartNodes restarts both nodes with further flags, and waits until they accept flows again.
 func (m *mesh) restartNodes(flags ...string) {
 	m.Helper()
-	m.at(m.nat).runNode(flags...)
-	m.at(m.ssh).runNode(flags...)
+	runNode(m.at(m.nat), flags...)
+	runNode(m.at(m.ssh), flags...)
 	m.awaitSource(m.natPod, m.sshPod.backend(), m.sshPod)
 	m.awaitSource(m.sshPod, m.natPod.backend(), m.natPod)
 }
@@ -166,7 +168,7 @@ func (m *mesh) startGateway() {
 func (m *mesh) probe(from party, args string) (string, error) {
 	m.Helper()
 	if from.pod != nil {
-		return m.at(from.site).runProbe(from.pod, args)
+		return runProbe(m.at(from.site), from.pod, args)
 	}
 	out, err := from.site.host.Exec(m.Context(), m.mark("netprobe"), strings.Fields(args)...)
 	return strings.TrimSpace(out), err

@@ -46,7 +46,7 @@ func sortedLines(text string) []string { return slices.Sorted(strings.Lines(text
 // foreignRules returns the kubelet node's firewall rules and forwarding settings, without the gateway's own table.
 func (m *mesh) foreignRules() []string {
 	m.Helper()
-	return sortedLines(m.inNetwork(`{ iptables-save; ip6tables-save; } | sed -e '/^#/d' -e 's/ \[.*\]$//'
+	return sortedLines(inNetwork(m.tester, `{ iptables-save; ip6tables-save; } | sed -e '/^#/d' -e 's/ \[.*\]$//'
 		nft --stateless list ruleset | sed '/^table inet tombolo-gw /,/^}/d'
 		ip rule; grep . /proc/sys/net/ipv4/conf/all/* /proc/sys/net/ipv4/conf/default/*`))
 }
@@ -62,7 +62,7 @@ func (m *mesh) testGatewayFootprint() {
 		}
 		return nil
 	})
-	rules, pristine := m.foreignRules(), sortedLines(m.networkState())
+	rules, pristine := m.foreignRules(), sortedLines(networkState(m.tester))
 	m.startGateway()
 	m.awaitPath(m.remote, m.natPod)
 	must(m.T, (*m.gateway).Kill())
@@ -88,7 +88,7 @@ func (m *mesh) testGatewayFootprint() {
 
 	must(m.T, (*m.gateway).Stop(m.Context()))
 	must(m.T, (*m.gateway).Err())
-	if diff := cmp.Diff(pristine, sortedLines(m.networkState())); diff != "" {
+	if diff := cmp.Diff(pristine, sortedLines(networkState(m.tester))); diff != "" {
 		m.Errorf("the node's network (-before +after the gateway):\n%s", diff)
 	}
 }
@@ -135,7 +135,7 @@ func (m *mesh) testRestarts() {
 
 // rollingDeployment has one replica per node. As on any cluster, a terminating pod serves until the proxies have removed it.
 func (m *mesh) rollingDeployment(name string) *appsv1.Deployment {
-	pod := m.backend("", behind(name), grace(30), preStop("sleep 5"))
+	pod := backendPod(m.tester, "", behind(name), grace(30), preStop("sleep 5"))
 	pod.Spec.NodeSelector, pod.Spec.Tolerations = nil, nil
 	pod.Spec.Containers[0].ReadinessProbe = &v1.Probe{
 		PeriodSeconds: 1, ProbeHandler: v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(backendPort)}},
@@ -174,7 +174,7 @@ func (m *mesh) awaitReplicas(name string) (pods []string) {
 
 func (m *mesh) testRollingUpdate() {
 	const name = "rolling"
-	frontend := endpoint(m.service(name, name), servicePort)
+	frontend := endpoint(createService(m.tester, name, name), servicePort)
 	_, err := m.client().AppsV1().Deployments(m.namespace).Create(m.Context(), m.rollingDeployment(name), metav1.CreateOptions{})
 	must(m.T, err)
 	replicas := m.awaitReplicas(name)
@@ -222,7 +222,7 @@ func (m *mesh) testPodToPod() {
 	direct := "connect " + m.remote.backend()
 	must(m.T, m.checkFailure(m.natPod, direct, "timeout"))
 	m.restartNodes("--pod-to-pod")
-	late := m.party(m.site, m.create(m.backend("remote-late")))
+	late := m.party(m.site, m.create(backendPod(m.tester, "remote-late")))
 	for _, from := range []party{m.natPod, m.sshPod} {
 		for _, to := range []party{m.remote, late} {
 			m.awaitResponse(from, "name tcp "+endpoint(to.ip, unlistedPort)+" 1", to.name)
@@ -237,23 +237,23 @@ func (m *mesh) testPodToPod() {
 // testHostNetwork checks that a hostNetwork pod has the cluster network only if the owners of the cluster and the host both opt in.
 func (m *mesh) testHostNetwork() {
 	const routing = "ip rule; ip -4 route show table all"
-	pristine := m.at(m.nat).inNetwork(routing)
+	pristine := inNetwork(m.at(m.nat), routing)
 	for _, tc := range []struct{ cluster, host bool }{{true, false}, {true, true}, {false, true}, {false, false}} {
 		m.step(fmt.Sprintf("cluster %t, host %t", tc.cluster, tc.host), func(m *mesh) {
 			k := m.at(m.nat)
 			m.writeHostPolicy(fmt.Sprintf("inbound: true, hostRoutes: %t", tc.host))
 			m.nat.switchHost(m.T, m.env.binary)
-			k.runNode(fmt.Sprintf("--host-network-routes=%t", tc.cluster))
+			runNode(k, fmt.Sprintf("--host-network-routes=%t", tc.cluster))
 			m.awaitPath(m.natPod, m.sshPod)
 			// A pod keeps the resolv.conf that it started with.
 			client := m.party(m.nat, m.create(k.pod(fmt.Sprintf("host-network-%t-%t", tc.cluster, tc.host), "exec sleep 1d", func(p *v1.Pod) {
 				p.Spec.HostNetwork, p.Spec.DNSPolicy = true, v1.DNSClusterFirstWithHostNet
 			})))
 			client.ip = hostAddress(m.natPod)
-			k.awaitInternet(client.pod, "www")
+			awaitInternet(k, client.pod, "www")
 			if !tc.cluster || !tc.host {
 				must(m.T, m.checkFailure(client, "connect "+m.frontend("single"), "timeout"))
-				if diff := cmp.Diff(pristine, k.inNetwork(routing)); diff != "" {
+				if diff := cmp.Diff(pristine, inNetwork(k, routing)); diff != "" {
 					m.Errorf("the host's routing (-before +after):\n%s", diff)
 				}
 				return

@@ -69,7 +69,7 @@ func (m *mesh) testNetworkPolicy() {
 	m.step("isolated", func(m *mesh) {
 		m.awaitVerdicts(nil, all)
 		m.awaitPath(m.remote, m.sshPod)
-		m.at(m.ssh).awaitInternet(m.sshPod.pod, "www")
+		awaitInternet(m.at(m.ssh), m.sshPod.pod, "www")
 	})
 	m.step("isolated offline", func(m *mesh) { m.testVerdictsOffline(nil, all) })
 
@@ -165,11 +165,11 @@ func (m *mesh) testVerdictsOffline(allowed, denied []policyPath) {
 	}
 	k := m.at(m.ssh)
 	func() {
-		k.setLinkCut("-I")
-		defer k.setLinkCut("-D")
+		setLinkCut(k, "-I")
+		defer setLinkCut(k, "-D")
 		must(m.T, m.checkFailure(m.sshPod, "connect "+m.natPod.backend(), "dial tcp"))
 		check()
-		k.awaitNoHostProcess(m.T, usual)
+		awaitNoHostProcess(m.T, k.site, usual)
 		check()
 	}()
 	m.awaitPath(m.natPod, m.sshPod)

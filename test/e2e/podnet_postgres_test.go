@@ -47,9 +47,9 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 		exec `+bin+`/postgres -D /tmp/db -h '*' -k /tmp`, everywhere, behind("db"), withMachinePrograms, func(p *v1.Pod) {
 		p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: new(int64(65534))}
 	}))
-	cluster.service("db", "db", func(s *v1.ServiceSpec) { s.Ports = []v1.ServicePort{{Port: 5432, TargetPort: intstr.FromInt32(5432)}} })
-	k := cluster.isolatedSite(t, "edge", func(s *site) { s.bare = true })
-	k.runNode()
+	createService(cluster, "db", "db", func(s *v1.ServiceSpec) { s.Ports = []v1.ServicePort{{Port: 5432, TargetPort: intstr.FromInt32(5432)}} })
+	k := isolatedSite(t, cluster, "edge", func(s *site) { s.bare = true })
+	runNode(k)
 	must(t, k.awaitReady(t.Context()))
 	k.create(k.pod("psql", `while :; do
 		printf '%s\n' 'select (extract(epoch from clock_timestamp()) * 1000)::bigint from pg_sleep(0.2) \watch 0.01' |
@@ -60,7 +60,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 
 	for i, kill := range []bool{false, true, false, true} {
 		if i == 2 { // the Service's name must not depend on the host's nameserver
-			k.inNetwork("iptables -I OUTPUT -p udp --dport 53 -j DROP")
+			inNetwork(k, "iptables -I OUTPUT -p udp --dport 53 -j DROP")
 		}
 		if kill {
 			k.killHost(t)

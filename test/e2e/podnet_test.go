@@ -51,43 +51,43 @@ func TestPodNetwork(t *testing.T) {
 
 // testBareHost follows a host with only sshd, containerd and runc from its first pod to tombolo host reset.
 func testBareHost(t *testing.T, cluster *tester) {
-	k := cluster.isolatedSite(t, "bare", func(s *site) { s.bare, s.sshUser = true, testbed.SSHUser })
-	k.inNetwork("iptables -P FORWARD DROP; ip6tables -P FORWARD DROP") // as Docker does
-	k.setLinkCut("-I")                                                 // creates the chains that the outages use
-	k.setLinkCut("-D")
-	pristine := k.networkState()
-	k.runNode()
+	k := isolatedSite(t, cluster, "bare", func(s *site) { s.bare, s.sshUser = true, testbed.SSHUser })
+	inNetwork(k, "iptables -P FORWARD DROP; ip6tables -P FORWARD DROP") // as Docker does
+	setLinkCut(k, "-I")                                                 // creates the chains that the outages use
+	setLinkCut(k, "-D")
+	pristine := networkState(k)
+	runNode(k)
 	must(t, k.awaitReady(t.Context()))
 	pods := []*v1.Pod{
-		k.create(k.backend("bare-client", behind("bare-self"))),
-		k.create(k.backend("bare-local", behind("bare-local", "mixed"), func(p *v1.Pod) {
+		k.create(backendPod(k, "bare-client", behind("bare-self"))),
+		k.create(backendPod(k, "bare-local", behind("bare-local", "mixed"), func(p *v1.Pod) {
 			p.Annotations = map[string]string{"kubernetes.io/ingress-bandwidth": "8M", "kubernetes.io/egress-bandwidth": "4M"}
 			p.Spec.Containers[0].Ports = []v1.ContainerPort{{ContainerPort: backendPort, HostPort: hostPort}}
 		})),
 	}
-	k.service("mixed", "mixed")
+	createService(k, "mixed", "mixed")
 	client, local := k.hold(pods[0]), k.hold(pods[1])
 	for _, step := range []struct {
 		name string
 		test func(k *tester, client, local *v1.Pod)
 	}{
-		{"pod addresses", (*tester).testPodAddresses},
-		{"egress", (*tester).testEgress},
-		{"hostPort", (*tester).testHostPort},
-		{"bandwidth", (*tester).testBandwidth},
-		{"ClusterIP", (*tester).testClusterIP},
-		{"headless Service", (*tester).testHeadless},
-		{"DNS and API server", (*tester).testDNSAndAPIServer},
-		{"connection semantics", (*tester).testConnectionSemantics},
-		{"local backends", (*tester).testLocalBackends},
-		{"metrics", func(k *tester, _, _ *v1.Pod) { k.awaitMetrics(k.scrapeNode, networkSeries()...) }},
-		{"outages", (*tester).testOutages},
+		{"pod addresses", testPodAddresses},
+		{"egress", testEgress},
+		{"hostPort", testHostPort},
+		{"bandwidth", testBandwidth},
+		{"ClusterIP", testClusterIP},
+		{"headless Service", testHeadless},
+		{"DNS and API server", testDNSAndAPIServer},
+		{"connection semantics", testConnectionSemantics},
+		{"local backends", testLocalBackends},
+		{"metrics", func(k *tester, _, _ *v1.Pod) { awaitMetrics(k, func() string { return scrapeNode(k) }, networkSeries()...) }},
+		{"outages", testOutages},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.test(k.part(t), client.pod, local.pod) })
 	}
 	k.requireUnchanged(client)
 	k.requireUnchanged(local)
-	t.Run("reset", func(t *testing.T) { k.part(t).testHostReset(client.pod, pristine) })
+	t.Run("reset", func(t *testing.T) { testHostReset(k.part(t), client.pod, pristine) })
 }
 
 func networkSeries() []string {
@@ -100,7 +100,7 @@ func networkSeries() []string {
 }
 
 // testPodAddresses checks that pods get one address per family, from the block that the node's Lease claims.
-func (k *tester) testPodAddresses(client, local *v1.Pod) {
+func testPodAddresses(k *tester, client, local *v1.Pod) {
 	if len(local.Status.PodIPs) != 2 {
 		k.Fatalf("the pod has the addresses %v, want one per family", local.Status.PodIPs)
 	}
@@ -115,21 +115,21 @@ func (k *tester) testPodAddresses(client, local *v1.Pod) {
 		k.Errorf("Lease %s has the owners %+v, want Node %s", name, owners, k.name)
 	}
 	for _, ip := range local.Status.PodIPs {
-		k.awaitProbe(client, "name tcp "+endpoint(ip.IP, backendPort)+" 1", local.Name)
+		awaitProbe(k, client, "name tcp "+endpoint(ip.IP, backendPort)+" 1", local.Name)
 	}
 }
 
 func endpoint(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
-func (k *tester) testEgress(client, _ *v1.Pod) {
-	k.awaitInternet(client, "www")
-	k.awaitPage(client, "["+testbed.InternetServer6+"]")
+func testEgress(k *tester, client, _ *v1.Pod) {
+	awaitInternet(k, client, "www")
+	awaitPage(k, client, "["+testbed.InternetServer6+"]")
 }
 
 const hostPort = 18080
 
 // testHostPort connects from another machine, from the host itself, and from both pods.
-func (k *tester) testHostPort(client, local *v1.Pod) {
+func testHostPort(k *tester, client, local *v1.Pod) {
 	address := endpoint(k.host.Address().String(), hostPort)
 	for _, from := range []*testbed.Host{k.env.cluster.Host(nodes.Worker), k.host} {
 		eventually(k.T, usual, "the hostPort from host "+from.Name(), func() error {
@@ -140,14 +140,14 @@ func (k *tester) testHostPort(client, local *v1.Pod) {
 			return err
 		})
 	}
-	k.awaitProbe(client, "name tcp "+address+" 1", local.Name)
-	k.awaitProbe(local, "name tcp "+address+" 1", local.Name)
+	awaitProbe(k, client, "name tcp "+address+" 1", local.Name)
+	awaitProbe(k, local, "name tcp "+address+" 1", local.Name)
 }
 
 // testBandwidth looks for the annotated rates in the router namespace, and sends data through them.
-func (k *tester) testBandwidth(client, local *v1.Pod) {
+func testBandwidth(k *tester, client, local *v1.Pod) {
 	for _, direction := range []string{"upload", "download"} {
-		k.requireProbe(client, direction+" "+endpoint(local.Status.PodIP, backendPort)+" 200000")
+		requireProbe(k, client, direction+" "+endpoint(local.Status.PodIP, backendPort)+" 200000")
 	}
 	limits, err := k.host.Exec(k.Context(), "nsenter", "--net=/run/tombolo/router", "tc", "qdisc", "show")
 	must(k.T, err)
@@ -158,129 +158,129 @@ func (k *tester) testBandwidth(client, local *v1.Pod) {
 	}
 }
 
-func (k *tester) testClusterIP(client, _ *v1.Pod) {
-	k.service("sticky", "pair", func(s *v1.ServiceSpec) { s.SessionAffinity = v1.ServiceAffinityClientIP })
-	k.service("ipv6", "single", func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
+func testClusterIP(k *tester, client, _ *v1.Pod) {
+	createService(k, "sticky", "pair", func(s *v1.ServiceSpec) { s.SessionAffinity = v1.ServiceAffinityClientIP })
+	createService(k, "ipv6", "single", func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
 	for _, protocol := range []string{"tcp", "udp"} {
-		k.awaitProbe(client, "name "+protocol+" pair:80"+spreadFlows, "remote-0 remote-1")
-		k.awaitProbe(client, "name "+protocol+" ipv6:80 1", "remote-0")
+		awaitProbe(k, client, "name "+protocol+" pair:80"+spreadFlows, "remote-0 remote-1")
+		awaitProbe(k, client, "name "+protocol+" ipv6:80 1", "remote-0")
 	}
 	// A Service with one endpoint would pass without affinity.
 	k.kubectl("wait", "endpointslices", "-l", "kubernetes.io/service-name=sticky", "--for=jsonpath={.endpoints[1].conditions.ready}=true")
-	k.awaitProbe(client, "connect sticky:80", "")
-	if names := k.requireProbe(client, "name tcp sticky:80"+spreadFlows); len(strings.Fields(names)) != 1 {
+	awaitProbe(k, client, "connect sticky:80", "")
+	if names := requireProbe(k, client, "name tcp sticky:80"+spreadFlows); len(strings.Fields(names)) != 1 {
 		k.Errorf("with session affinity, one pod reached %s", names)
 	}
 }
 
-func (k *tester) testHeadless(client, _ *v1.Pod) {
+func testHeadless(k *tester, client, _ *v1.Pod) {
 	remote, err := k.client().CoreV1().Pods(k.namespace).Get(k.Context(), "remote-1", metav1.GetOptions{})
 	must(k.T, err)
-	k.service("headless", "pair", func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
+	createService(k, "headless", "pair", func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
 	eventually(k.T, usual, "the addresses of the headless Service", func() error {
-		got, err := k.runProbe(client, "lookup udp headless")
+		got, err := runProbe(k, client, "lookup udp headless")
 		if addresses := strings.Fields(got); err == nil && (len(addresses) != 2 || !slices.Contains(addresses, remote.Status.PodIP)) {
 			err = fmt.Errorf("got %s, want two addresses that include %s", got, remote.Status.PodIP)
 		}
 		return err
 	})
 	for _, protocol := range []string{"tcp", "udp"} {
-		k.awaitProbe(client, "name "+protocol+" "+endpoint(remote.Status.PodIP, backendPort)+" 1", remote.Name)
+		awaitProbe(k, client, "name "+protocol+" "+endpoint(remote.Status.PodIP, backendPort)+" 1", remote.Name)
 	}
-	k.awaitProbe(client, "name tcp "+endpoint(remote.Status.PodIP, unlistedPort)+" 1", remote.Name)
+	awaitProbe(k, client, "name tcp "+endpoint(remote.Status.PodIP, unlistedPort)+" 1", remote.Name)
 }
 
-func (k *tester) testDNSAndAPIServer(client, _ *v1.Pod) {
-	resolvConf, err := k.execIn(client, "cat", "/etc/resolv.conf")
+func testDNSAndAPIServer(k *tester, client, _ *v1.Pod) {
+	resolvConf, err := execIn(k, client, "cat", "/etc/resolv.conf")
 	must(k.T, err)
 	if want := "nameserver " + nodes.ClusterDNS(k.env.cluster).String(); !strings.Contains(resolvConf, want) {
 		k.Errorf("resolv.conf lacks %q:\n%s", want, resolvConf)
 	}
 	// No earlier query has cached this name.
-	k.awaitProbe(client, "lookup tcp over-tcp", k.service("over-tcp", "single"))
-	k.requireProbeFails(client, "lookup udp absent", "no such host")
-	k.requireAPIAccess(client)
+	awaitProbe(k, client, "lookup tcp over-tcp", createService(k, "over-tcp", "single"))
+	requireProbeFails(k, client, "lookup udp absent", "no such host")
+	requireAPIAccess(k, client)
 }
 
-func (k *tester) testConnectionSemantics(client, _ *v1.Pod) {
-	k.awaitProbe(client, "name tcp single:80 1", "remote-0")
+func testConnectionSemantics(k *tester, client, _ *v1.Pod) {
+	awaitProbe(k, client, "name tcp single:80 1", "remote-0")
 	for _, args := range []string{"upload single:80 3000000", "download single:80 3000000", "reset single:80"} {
-		k.requireProbe(client, args)
+		requireProbe(k, client, args)
 	}
 	// The API server allocates the lowest addresses of the Service CIDR only on request.
 	noService := k.env.cluster.ServiceCIDR().Addr().Next().Next().String()
 	for _, address := range []string{endpoint("single", closedPort), endpoint("single", unlistedPort), endpoint(noService, servicePort)} {
-		k.requireProbeFails(client, "connect "+address, refused)
+		requireProbeFails(k, client, "connect "+address, refused)
 	}
 }
 
-func (k *tester) testLocalBackends(client, local *v1.Pod) {
-	k.service("bare-local", "bare-local")
-	k.service("bare-self", "bare-self")
-	k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
-	k.awaitProbe(client, "name tcp bare-self:80 1", client.Name)
-	k.requireLocal(client, "bare-local", local.Name)
+func testLocalBackends(k *tester, client, local *v1.Pod) {
+	createService(k, "bare-local", "bare-local")
+	createService(k, "bare-self", "bare-self")
+	awaitProbe(k, client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
+	awaitProbe(k, client, "name tcp bare-self:80 1", client.Name)
+	requireLocal(k, client, "bare-local", local.Name)
 }
 
 // requireLocal fails the test unless a Service reaches a backend on the host without opening a TCP flow on the link.
-func (k *tester) requireLocal(client *v1.Pod, service, backend string) {
+func requireLocal(k *tester, client *v1.Pod, service, backend string) {
 	k.Helper()
 	for _, protocol := range []string{"tcp", "udp"} {
-		k.awaitProbe(client, "name "+protocol+" "+service+":80 1", backend)
+		awaitProbe(k, client, "name "+protocol+" "+service+":80 1", backend)
 	}
 	const flows = `tombolo_network_flows_total{protocol="tcp"}`
-	before := metricSum(k.T, k.scrapeNode(), flows)
-	k.requireProbe(client, "name tcp "+service+":80"+spreadFlows)
-	if after := metricSum(k.T, k.scrapeNode(), flows); after != before {
+	before := metricSum(k.T, scrapeNode(k), flows)
+	requireProbe(k, client, "name tcp "+service+":80"+spreadFlows)
+	if after := metricSum(k.T, scrapeNode(k), flows); after != before {
 		k.Errorf("connections to a local backend raised %s from %v to %v", flows, before, after)
 	}
 }
 
 // setLinkCut inserts (-I) or deletes (-D) rules that drop the link's packets. The host keeps its access to the internet.
-func (k *tester) setLinkCut(verb string) {
+func setLinkCut(k *tester, verb string) {
 	k.Helper()
-	k.inNetwork(fmt.Sprintf("iptables %[1]s INPUT -s %[2]s -j DROP; iptables %[1]s OUTPUT -d %[2]s -j DROP", verb, k.env.cluster.Address()))
+	inNetwork(k, fmt.Sprintf("iptables %[1]s INPUT -s %[2]s -j DROP; iptables %[1]s OUTPUT -d %[2]s -j DROP", verb, k.env.cluster.Address()))
 }
 
 // testOutages checks what works during each kind of outage, and that remote backends work after it.
-func (k *tester) testOutages(client, local *v1.Pod) {
-	remote := "name tcp " + endpoint(k.clusterIP("single"), servicePort) + " 1"
+func testOutages(k *tester, client, local *v1.Pod) {
+	remote := "name tcp " + endpoint(clusterIP(k, "single"), servicePort) + " 1"
 	for _, outage := range []struct {
 		name       string
 		begin, end func(*tester)
 	}{
 		{"node-killed", func(k *tester) { k.killNode(k.T) }, func(k *tester) { k.restartNode(k.T) }},
 		{"host-killed", func(k *tester) { k.killHost(k.T) }, func(k *tester) { must(k.T, k.reviveHost(k.Context())) }},
-		{"link-cut", func(k *tester) { k.setLinkCut("-I") }, func(k *tester) { k.setLinkCut("-D") }},
+		{"link-cut", func(k *tester) { setLinkCut(k, "-I") }, func(k *tester) { setLinkCut(k, "-D") }},
 	} {
 		k.Run(outage.name, func(t *testing.T) {
 			k := k.part(t)
 			// The pod uses the Service's name for the first time during the outage, so the answer cannot come from a cache.
-			k.awaitProbe(client, "name tcp "+endpoint(k.service(outage.name, "bare-local"), servicePort)+" 1", local.Name)
+			awaitProbe(k, client, "name tcp "+endpoint(createService(k, outage.name, "bare-local"), servicePort)+" 1", local.Name)
 			func() {
 				begin := time.Now()
 				outage.begin(k)
 				defer outage.end(k)
-				k.awaitProbe(client, "name tcp "+outage.name+":80 1", local.Name)
-				k.awaitProbe(client, "name udp "+outage.name+":80 1", local.Name)
-				k.awaitInternet(client, outage.name)
+				awaitProbe(k, client, "name tcp "+outage.name+":80 1", local.Name)
+				awaitProbe(k, client, "name udp "+outage.name+":80 1", local.Name)
+				awaitInternet(k, client, outage.name)
 				t.Logf("local and internet names worked %.1f s into the outage", time.Since(begin).Seconds())
-				k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name)
+				awaitProbe(k, client, "name tcp mixed:80"+spreadFlows, local.Name)
 				t.Logf("a Service with remote backends used only its local backend %.1f s into the outage", time.Since(begin).Seconds())
-				k.requireProbeFails(client, remote, "dial tcp")
+				requireProbeFails(k, client, remote, "dial tcp")
 			}()
 			ended := time.Now()
-			k.awaitProbe(client, remote, "remote-0")
+			awaitProbe(k, client, remote, "remote-0")
 			t.Logf("new flows worked %.1f s after the outage", time.Since(ended).Seconds())
-			k.awaitProbe(client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
+			awaitProbe(k, client, "name tcp mixed:80"+spreadFlows, local.Name+" remote-0")
 		})
 	}
 }
 
 // testHostReset checks that the command refuses while pods run, and that --force restores the host's pristine network state.
-func (k *tester) testHostReset(client *v1.Pod, pristine string) {
+func testHostReset(k *tester, client *v1.Pod, pristine string) {
 	must(k.T, k.nodeProc.Stop(k.Context()))
-	k.awaitNoHostProcess(k.T, usual)
+	awaitNoHostProcess(k.T, k.site, usual)
 	reset := func(flags ...string) (string, error) {
 		// The command removes the ssh:// cache below $HOME, and hosts share /root with this machine.
 		return k.host.Exec(k.Context(), "env", append([]string{
@@ -291,7 +291,7 @@ func (k *tester) testHostReset(client *v1.Pod, pristine string) {
 	if out, err := reset(); err == nil || !strings.Contains(err.Error(), "--force") {
 		k.Errorf("reset with running pods: %q, %v; want an error that names --force", out, err)
 	}
-	k.awaitInternet(client, "after-refusal")
+	awaitInternet(k, client, "after-refusal")
 
 	for range 2 { // the command is idempotent
 		_, err := reset("--force")
@@ -303,10 +303,10 @@ func (k *tester) testHostReset(client *v1.Pod, pristine string) {
 	if _, err := os.Stat(k.rootDir()); !os.IsNotExist(err) {
 		k.Errorf("the root directory after the reset: %v", err)
 	}
-	if left := k.tomboloProcesses(); len(left) > 0 {
+	if left := tomboloProcesses(k); len(left) > 0 {
 		k.Errorf("processes after the reset: %q", left)
 	}
-	if diff := cmp.Diff(pristine, k.networkState()); diff != "" {
+	if diff := cmp.Diff(pristine, networkState(k)); diff != "" {
 		k.Errorf("the host's network (-pristine +after the reset):\n%s", diff)
 	}
 }
@@ -314,45 +314,45 @@ func (k *tester) testHostReset(client *v1.Pod, pristine string) {
 // testOwnersCNI upgrades a host that has the bridge plugin from the last release, and then turns the cluster network on.
 func testOwnersCNI(t *testing.T, cluster *tester) {
 	old := requireReleased(t)
-	k := cluster.isolatedSite(t, "bridge", func(s *site) { s.hostBinary = old })
+	k := isolatedSite(t, cluster, "bridge", func(s *site) { s.hostBinary = old })
 	conflist := func() string {
 		out, err := k.host.Exec(t.Context(), "grep", "-r", "", k.host.CNIConfDir())
 		must(t, err)
 		return out
 	}
-	original, remote := conflist(), "connect "+endpoint(k.clusterIP("single"), servicePort)
+	original, remote := conflist(), "connect "+endpoint(clusterIP(k, "single"), servicePort)
 
-	k.runNode("--cluster-network=on")
-	k.awaitOffReason(1, "upgrade")
+	runNode(k, "--cluster-network=on")
+	awaitOffReason(k, 1, "upgrade")
 	must(t, k.awaitReady(t.Context()))
-	local := k.hold(k.create(k.backend("bridge-local", behind("bridge-local"))))
-	k.awaitInternet(local.pod, "www")
-	before := k.networkState()
+	local := k.hold(k.create(backendPod(k, "bridge-local", behind("bridge-local"))))
+	awaitInternet(k, local.pod, "www")
+	before := networkState(k)
 
 	must(t, k.nodeProc.Stop(t.Context()))
 	k.switchHost(t, k.env.binary)
-	k.runNode("--cluster-network=auto")
-	k.awaitOffReason(2, "CNI")
-	k.requireProbeFails(local.pod, remote, "timeout")
-	if diff := cmp.Diff(before, k.networkState()); diff != "" {
+	runNode(k, "--cluster-network=auto")
+	awaitOffReason(k, 2, "CNI")
+	requireProbeFails(k, local.pod, remote, "timeout")
+	if diff := cmp.Diff(before, networkState(k)); diff != "" {
 		t.Errorf("with auto, the host's network changed (-before +after):\n%s", diff)
 	}
 
-	k.runNode("--cluster-network=on")
+	runNode(k, "--cluster-network=on")
 	awaitLog(t, k.nodeProc, "Cluster network is on")
-	k.awaitProbe(local.pod, remote, "")
-	k.service("bridge-local", "bridge-local")
-	client := k.awaitPodReady(k.create(k.backend("bridge-client")))
+	awaitProbe(k, local.pod, remote, "")
+	createService(k, "bridge-local", "bridge-local")
+	client := k.awaitPodReady(k.create(backendPod(k, "bridge-client")))
 	if !k.host.PodCIDR().Contains(netip.MustParseAddr(client.Status.PodIP)) {
 		t.Errorf("the pod has the address %s, want one of the owner's %s", client.Status.PodIP, k.host.PodCIDR())
 	}
-	k.awaitProbe(client, "name udp pair:80"+spreadFlows, "remote-0 remote-1")
-	k.testConnectionSemantics(client, local.pod)
-	k.requireAPIAccess(client)
-	k.requireLocal(client, "bridge-local", local.pod.Name)
-	k.awaitProbe(local.pod, "name tcp "+endpoint(k.clusterIP("bridge-local"), servicePort)+" 1", local.pod.Name)
-	k.awaitInternet(client, "www")
-	k.awaitMetrics(k.hostMetrics, networkSeries()...)
+	awaitProbe(k, client, "name udp pair:80"+spreadFlows, "remote-0 remote-1")
+	testConnectionSemantics(k, client, local.pod)
+	requireAPIAccess(k, client)
+	requireLocal(k, client, "bridge-local", local.pod.Name)
+	awaitProbe(k, local.pod, "name tcp "+endpoint(clusterIP(k, "bridge-local"), servicePort)+" 1", local.pod.Name)
+	awaitInternet(k, client, "www")
+	awaitMetrics(k, k.hostMetrics, networkSeries()...)
 	k.requireUnchanged(local)
 	if diff := cmp.Diff(original, conflist()); diff != "" {
 		t.Errorf("the owner's CNI configuration changed (-before +after):\n%s", diff)
@@ -360,7 +360,7 @@ func testOwnersCNI(t *testing.T, cluster *tester) {
 }
 
 // awaitOffReason waits for the nth log line that reports that the cluster network is off, and checks its reason.
-func (k *tester) awaitOffReason(n int, text string) {
+func awaitOffReason(k *tester, n int, text string) {
 	k.Helper()
 	const message = "Cluster network is off"
 	awaitLogTimes(k.T, k.nodeProc, message, n)
@@ -380,32 +380,32 @@ func testNetworkHostPolicy(t *testing.T, cluster *tester) {
 			"apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\nallow: {hostPaths: [{path: %q}], network: {%s}}\n", cluster.dir, network), 0o600))
 	}
 	allow("")
-	k := cluster.isolatedSite(t, "policed", func(s *site) { s.bare, s.hostArgs, s.hostRights = true, []string{"--policy", file}, unitRights(t) })
+	k := isolatedSite(t, cluster, "policed", func(s *site) { s.bare, s.hostArgs, s.hostRights = true, []string{"--policy", file}, unitRights(t) })
 	// A host that has legacy iptables rules also has the binary that created them, which the testbed hides on a bare host.
 	_, err := k.host.Exec(t.Context(), "sh", "-ec", `umount "$(readlink -f /usr/sbin/iptables-legacy)"; iptables-legacy -P FORWARD DROP`)
 	must(t, err)
-	pristine := k.networkState()
-	k.runNode()
-	k.awaitWarning("PodNetworkFailed", "installCNI")
-	if diff := cmp.Diff(pristine, k.networkState()); diff != "" {
+	pristine := networkState(k)
+	runNode(k)
+	awaitWarning(k, "PodNetworkFailed", "installCNI")
+	if diff := cmp.Diff(pristine, networkState(k)); diff != "" {
 		t.Errorf("the policy allows nothing, but the host's network changed (-before +after):\n%s", diff)
 	}
 
 	allow("installCNI: true, capturedCIDRs: [192.168.0.0/24]")
 	k.switchHost(t, k.env.binary)
 	must(t, k.awaitReady(t.Context()))
-	client := k.awaitPodReady(k.create(k.backend("policed-client")))
-	k.awaitInternet(client, "www")
-	remote := "name tcp " + endpoint(k.clusterIP("single"), servicePort) + " 1"
-	k.requireProbeFails(client, remote, "timeout")
+	client := k.awaitPodReady(k.create(backendPod(k, "policed-client")))
+	awaitInternet(k, client, "www")
+	remote := "name tcp " + endpoint(clusterIP(k, "single"), servicePort) + " 1"
+	requireProbeFails(k, client, remote, "timeout")
 
 	allow(fmt.Sprintf("installCNI: true, capturedCIDRs: [%s]", k.env.cluster.ServiceCIDR()))
 	k.switchHost(t, k.env.binary)
-	k.awaitProbe(client, remote, "remote-0")
+	awaitProbe(k, client, remote, "remote-0")
 }
 
 // awaitWarning waits for a Warning event of the node whose message contains text.
-func (k *tester) awaitWarning(reason, text string) {
+func awaitWarning(k *tester, reason, text string) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("event %s %q of the node", reason, text), func() error {
 		list, err := k.client().CoreV1().Events(metav1.NamespaceAll).List(k.Context(), metav1.ListOptions{

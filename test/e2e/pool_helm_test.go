@@ -62,15 +62,15 @@ func TestPoolWithHelm(t *testing.T) {
 	deployment.Spec.Template.Spec.NodeSelector = map[string]string{helmPoolLabel: "true"}
 	_, err := k.client().AppsV1().Deployments(k.namespace).Create(t.Context(), deployment, metav1.CreateOptions{})
 	must(t, err)
-	k.awaitSpread(map[string]int{ordinary.name: 1})
+	awaitSpread(k, map[string]int{ordinary.name: 1})
 	begin := time.Now()
 	must(t, p.join(first))
-	k.awaitSpread(map[string]int{ordinary.name: 1, helmPoolNode0: 1})
+	awaitSpread(k, map[string]int{ordinary.name: 1, helmPoolNode0: 1})
 	t.Logf("from the join command to the first Ready pod: %.1f s", time.Since(begin).Seconds())
 
 	onFirst := &tester{T: t, site: first, namespace: k.namespace}
 	held := onFirst.hold(k.create(pinnedPod(k, "held", helmPoolNode0)))
-	k.awaitLogOfNode(held.pod, helmPoolNode0)
+	awaitLogOfNode(k, held.pod, helmPoolNode0)
 	if out := p.helm("test", p.Name, "--namespace", p.Namespace, "--timeout", helmTimeout, "--logs"); !strings.Contains(out, "a node of pool "+helmPoolName) {
 		t.Errorf("helm test shows no log of a pod in the pool:\n%s", out)
 	}
@@ -81,7 +81,7 @@ func TestPoolWithHelm(t *testing.T) {
 	}
 	p.grow()
 	must(t, p.join(second))
-	k.awaitLogOfNode(k.awaitPodReady(k.create(pinnedPod(k, "neighbor", helmPoolNode1))), helmPoolNode1)
+	awaitLogOfNode(k, k.awaitPodReady(k.create(pinnedPod(k, "neighbor", helmPoolNode1))), helmPoolNode1)
 	onFirst.requireUnchanged(held)
 
 	k.kubectl("label", "node", helmPoolNode0, "example.com/left-over=true")
@@ -97,12 +97,12 @@ func TestPoolWithHelm(t *testing.T) {
 	})
 	t.Logf("from the power-off to the deletion of the Node: %.1f s", time.Since(begin).Seconds())
 	k.awaitGone(held.pod, usual)
-	k.awaitSpread(map[string]int{ordinary.name: 1, helmPoolNode1: 2})
+	awaitSpread(k, map[string]int{ordinary.name: 1, helmPoolNode1: 2})
 	t.Logf("from the power-off to the Ready replacement pod: %.1f s", time.Since(begin).Seconds())
 
 	eventually(t, usual, "a free slot for a new host", func() error { return p.join(third) })
 	successor := k.awaitPodReady(k.create(pinnedPod(k, "successor", helmPoolNode0)))
-	k.awaitLogOfNode(successor, helmPoolNode0)
+	awaitLogOfNode(k, successor, helmPoolNode0)
 	node, err := k.client().CoreV1().Nodes().Get(t.Context(), helmPoolNode0, metav1.GetOptions{})
 	must(t, err)
 	if node.Labels["example.com/left-over"] != "" || node.Spec.Unschedulable {
@@ -182,7 +182,7 @@ func (p *helmPool) boot(name string) *site {
 
 // join runs the join command on a machine. The testbed's hosts have no systemd, so it then starts tombolo host in place of the unit.
 func (p *helmPool) join(s *site) error {
-	if err := s.joinHost(p.Context(), p.token); err != nil {
+	if err := joinHost(p.Context(), s, p.token); err != nil {
 		return err
 	}
 	return s.startHost()
@@ -243,7 +243,7 @@ func pinnedPod(k *tester, name, node string) *v1.Pod {
 }
 
 // awaitLogOfNode waits for the log of a pinnedPod, which the API server can fetch once the approver has approved the serving CSR.
-func (k *tester) awaitLogOfNode(pod *v1.Pod, node string) {
+func awaitLogOfNode(k *tester, pod *v1.Pod, node string) {
 	k.Helper()
 	eventually(k.T, usual, "the log of "+pod.Name, func() error {
 		if out, err := k.tryKubectl(nil, "logs", pod.Name); out != node+"\n" {

@@ -45,7 +45,7 @@ func TestPoolKeepsDataWithoutARelease(t *testing.T) {
 		pod.Spec.Volumes = []v1.Volume{{Name: "data", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
 		pod.Spec.Containers[0].VolumeMounts = []v1.VolumeMount{{Name: "data", MountPath: "/data"}}
 		h.held = h.hold(k.create(pod))
-		_, err := h.execIn(h.held.pod, "sh", "-c", "echo "+h.data+" > /data/file")
+		_, err := execIn(h.tester, h.held.pod, "sh", "-c", "echo "+h.data+" > /data/file")
 		must(t, err)
 		p.hosts = append(p.hosts, h)
 	}
@@ -113,9 +113,9 @@ func (p *statePool) requireIntact() {
 	p.Helper()
 	for _, h := range p.hosts {
 		p.awaitListed(h.node + " claimed")
-		h.awaitLogOfNode(h.held.pod, h.node)
+		awaitLogOfNode(h.tester, h.held.pod, h.node)
 		h.requireUnchanged(h.held)
-		if data, err := h.execIn(h.held.pod, "cat", "/data/file"); err != nil || data != h.data {
+		if data, err := execIn(h.tester, h.held.pod, "cat", "/data/file"); err != nil || data != h.data {
 			p.Fatalf("the file on %s has %q, want %q: %v", h.node, data, h.data, err)
 		}
 	}

@@ -27,7 +27,7 @@ func requestingResource(name v1.ResourceName, amount string) func(*v1.Pod) {
 func (k *tester) bound(p *v1.Pod) { p.Spec.NodeName = k.name }
 
 // awaitNodeField waits until a JSONPath expression on the Node has a value.
-func (k *tester) awaitNodeField(path, want string) {
+func awaitNodeField(k *tester, path, want string) {
 	k.Helper()
 	eventually(k.T, usual, path+" is "+want, func() error {
 		node, err := k.tryKubectl(nil, "get", "node", k.name, "-o", "jsonpath={"+path+"}")
@@ -39,7 +39,7 @@ func (k *tester) awaitNodeField(path, want string) {
 }
 
 // awaitDisrupted waits until the node has failed a pod with the reason, the start of the message and a DisruptionTarget condition.
-func (k *tester) awaitDisrupted(pod *v1.Pod, reason, message string) {
+func awaitDisrupted(k *tester, pod *v1.Pod, reason, message string) {
 	k.Helper()
 	status := k.awaitPhase(pod, v1.PodFailed).Status
 	disrupted := false
@@ -68,7 +68,7 @@ func TestNodePressureEviction(t *testing.T) {
 	}
 	s.startFor(t)
 	k := on(t, s)
-	k.awaitNodeField(".status.allocatable.memory", "300Mi")
+	awaitNodeField(k, ".status.allocatable.memory", "300Mi")
 	config := k.kubectl("get", "--raw", "/api/v1/nodes/"+k.name+"/proxy/configz")
 	if want := `"evictionHard":{"memory.available":"100Mi","nodefs.available":"20%"}`; !strings.Contains(config, want) {
 		t.Errorf("/configz lacks %s: %s", want, config)
@@ -87,9 +87,9 @@ func TestNodePressureEviction(t *testing.T) {
 		}
 		k.put(string(name))
 		status := fmt.Sprintf(`.status.conditions[?(@.type=="%s")].status`, condition)
-		k.awaitNodeField(status, "True")
-		k.awaitDisrupted(pods[1], "Evicted", fmt.Sprintf("The node was low on resource: %s. Threshold quantity: ", name))
-		k.awaitNodeField(status, "False")
+		awaitNodeField(k, status, "True")
+		awaitDisrupted(k, pods[1], "Evicted", fmt.Sprintf("The node was low on resource: %s. Threshold quantity: ", name))
+		awaitNodeField(k, status, "False")
 		for _, pod := range []*v1.Pod{pods[0], pods[2]} {
 			k.awaitPodReady(pod)
 			k.remove(pod)
@@ -116,7 +116,7 @@ func TestAdmissionCountsAndPreempts(t *testing.T) {
 	const sleep, seats = "exec sleep 1d", "example.com/seats"
 
 	k.kubectl("patch", "node", k.name, "--subresource=status", "-p", `{"status":{"capacity":{"example.com/seats":"2"}}}`)
-	k.awaitNodeField(`.status.allocatable.example\.com/seats`, "2")
+	awaitNodeField(k, `.status.allocatable.example\.com/seats`, "2")
 	ordinary := k.create(k.pod("ordinary", sleep, requestingResource(v1.ResourceCPU, "6"), preStop("touch /marks/stopped"), grace(10), func(p *v1.Pod) {
 		p.Spec.Containers[0].Command[2] = "trap exit TERM; sleep 1d & wait"
 	}))
@@ -127,13 +127,13 @@ func TestAdmissionCountsAndPreempts(t *testing.T) {
 	}
 	k.awaitPodReady(undeclared)
 	k.kubectl("patch", "node", k.name, "--subresource=status", "-p", `{"status":{"capacity":{"example.com/seats":null}}}`)
-	k.awaitNodeField(`.status.allocatable.example\.com/seats`, "")
+	awaitNodeField(k, `.status.allocatable.example\.com/seats`, "")
 
 	k.awaitPodReady(ordinary)
 	critical := k.create(k.pod("critical", sleep, k.bound, requestingResource(v1.ResourceCPU, "6"), func(p *v1.Pod) {
 		p.Spec.PriorityClassName = "system-node-critical"
 	}))
-	k.awaitDisrupted(ordinary, "Preempting", "Preempted in order to admit critical pod")
+	awaitDisrupted(k, ordinary, "Preempting", "Preempted in order to admit critical pod")
 	k.awaitMark("stopped")
 	k.awaitPodReady(critical)
 }

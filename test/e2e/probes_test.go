@@ -88,7 +88,7 @@ func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
 			begin := time.Now()
 			pod = k.await(pod, usual, "was restarted", runsAgain(1))
 			t.Logf("restarted %.1f s after the program had broken", time.Since(begin).Seconds())
-			k.requireKilledByProbe(pod, "Liveness", tc.output)
+			requireKilledByProbe(k, pod, "Liveness", tc.output)
 			k.awaitPodReady(pod)
 		})
 	}
@@ -99,16 +99,16 @@ func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
 			p.Spec.Containers[0].Image, p.Spec.Containers[0].Command = images.Agnhost, nil
 			p.Spec.Containers[0].Args = []string{"grpc-health-checking"} // on port 5000, told over HTTP on 8080
 		})))
-		_, err := k.page(fmt.Sprintf("http://%s:%d/make-not-serving", pod.Status.PodIP, httpPort))
+		_, err := getPage(k, fmt.Sprintf("http://%s:%d/make-not-serving", pod.Status.PodIP, httpPort))
 		must(t, err)
 		pod = k.await(pod, usual, "was restarted", runsAgain(1))
-		k.requireKilledByProbe(pod, "Liveness", `service unhealthy (responded with "NOT_SERVING")`)
+		requireKilledByProbe(k, pod, "Liveness", `service unhealthy (responded with "NOT_SERVING")`)
 		k.awaitPodReady(pod)
 	})
 }
 
 // requireKilledByProbe checks the events and the status of a container that was restarted once since its probe had failed.
-func (k *tester) requireKilledByProbe(pod *v1.Pod, kind, output string) {
+func requireKilledByProbe(k *tester, pod *v1.Pod, kind, output string) {
 	k.Helper()
 	k.awaitEvent(pod, "Unhealthy", kind+" probe failed: ")
 	k.awaitEvent(pod, "Unhealthy", output)
@@ -182,7 +182,7 @@ func TestFailedStartupProbeRestartsTheContainer(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.create(k.pod("late", `echo x >> /marks/starts; exec sleep 1d`, startup(probe(2, execHandler(`test $(wc -l < /marks/starts) -ge 2`)))))
 	pod = k.await(pod, usual, "was restarted", runsAgain(1))
-	k.requireKilledByProbe(pod, "Startup", "")
+	requireKilledByProbe(k, pod, "Startup", "")
 	k.awaitPodReady(pod)
 }
 
@@ -233,7 +233,7 @@ func TestExecProbeTimeoutIsAFailure(t *testing.T) {
 			begin := pod.Status.ContainerStatuses[0].State.Running.StartedAt
 			pod = k.await(pod, usual, "was restarted", runsAgain(1))
 			t.Logf("killed %v after the start", pod.Status.ContainerStatuses[0].LastTerminationState.Terminated.FinishedAt.Sub(begin.Time))
-			k.requireKilledByProbe(pod, "Liveness", "timed out after 1s")
+			requireKilledByProbe(k, pod, "Liveness", "timed out after 1s")
 		})
 	}
 }

@@ -47,8 +47,8 @@ func servePrivately(archive string) {
 	})))
 }
 
-// privateRegistry starts the registry on the host of the test's site.
-func (k *tester) privateRegistry() {
+// startPrivateRegistry starts the registry on the host of the test's site.
+func startPrivateRegistry(k *tester) {
 	k.Helper()
 	archive, err := k.env.cluster.ImageArchive(k.Context())
 	must(k.T, err)
@@ -69,8 +69,8 @@ func (k *tester) privateRegistry() {
 	})
 }
 
-// login makes or changes a pull secret.
-func (k *tester) login(name, password string) {
+// applyPullSecret makes or changes a pull secret.
+func applyPullSecret(k *tester, name, password string) {
 	k.Helper()
 	secret := &v1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: name}, Type: v1.SecretTypeDockerConfigJson,
@@ -90,9 +90,9 @@ func (k *tester) login(name, password string) {
 func TestPullSecrets(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).ownSite(t, "private"))
-	k.privateRegistry()
-	k.login("right", privatePassword)
-	k.login("wrong", "high tide")
+	startPrivateRegistry(k)
+	applyPullSecret(k, "right", privatePassword)
+	applyPullSecret(k, "wrong", "high tide")
 	private := func(secrets ...string) func(*v1.Pod) {
 		return func(p *v1.Pod) {
 			p.Spec.Containers[0].Image = privateRegistry + "/" + images.Busybox
@@ -122,7 +122,7 @@ func TestPullSecrets(t *testing.T) {
 	k.awaitPodReady(again)
 	k.awaitEvent(again, "Pulled", "already present on machine and can be accessed by the pod")
 
-	k.login("wrong", privatePassword)
+	applyPullSecret(k, "wrong", privatePassword)
 	k.awaitPodReady(rotated)
 
 	for _, file := range []string{k.nodeProc.LogFile(), k.hostProc.LogFile()} {

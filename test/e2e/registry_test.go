@@ -18,8 +18,8 @@ const (
 	deafPort     = "5999"
 )
 
-// deafRegistry starts such a registry on the host of the test's site.
-func (k *tester) deafRegistry() {
+// startHangingRegistry starts such a registry on the host of the test's site.
+func startHangingRegistry(k *tester) {
 	k.Helper()
 	self, err := os.Executable()
 	must(k.T, err)

@@ -28,8 +28,8 @@ func resources(container int, requests, limits v1.ResourceList) func(*v1.Pod) {
 	}
 }
 
-// resize changes the pod through its subresource.
-func (k *tester) resize(pod *v1.Pod, edit func(*v1.Pod)) {
+// resizePod changes the pod through its subresource.
+func resizePod(k *tester, pod *v1.Pod, edit func(*v1.Pod)) {
 	k.Helper()
 	must(k.T, retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		pod, err := k.get(pod)
@@ -75,8 +75,8 @@ func resized(container int) func(*v1.Pod) error {
 // weight among others, which has no unit.
 type given struct{ cpu, memory, weight int64 }
 
-// cgroup reads the files of a container's cgroup, of version 2 or 1.
-func (k *tester) cgroup(pod *v1.Pod, container string) given {
+// readContainerCgroup reads the files of a container's cgroup, of version 2 or 1.
+func readContainerCgroup(k *tester, pod *v1.Pod, container string) given {
 	k.Helper()
 	var text []string
 	eventually(k.T, usual, "the files of the cgroup are read", func() error { // a node that was just started may not serve yet
@@ -105,19 +105,19 @@ func TestResizeChangesTheCgroupOfARunningContainer(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("elastic", `exec sleep 1d`, resources(0, amounts("20m", "32Mi"), amounts("200m", "64Mi")))))
 	k.await(pod, usual, "has what it asks for", resized(0))
-	before := k.cgroup(pod, "main")
+	before := readContainerCgroup(k, pod, "main")
 	if before.cpu != 200 || before.memory != 64*mebi {
 		t.Errorf("made with %+v", before)
 	}
-	k.resize(pod, resources(0, amounts("60m", "48Mi"), amounts("400m", "128Mi")))
+	resizePod(k, pod, resources(0, amounts("60m", "48Mi"), amounts("400m", "128Mi")))
 	k.await(pod, usual, "has more", resized(0))
-	if more := k.cgroup(pod, "main"); more.cpu != 400 || more.memory != 128*mebi || more.weight <= before.weight {
+	if more := readContainerCgroup(k, pod, "main"); more.cpu != 400 || more.memory != 128*mebi || more.weight <= before.weight {
 		t.Errorf("after it has grown: %+v, was %+v", more, before)
 	}
 	k.awaitEvent(pod, "ResizeCompleted", `Pod resize completed: {"containers":[{"name":"main","resources":{"limits":{"cpu":"400m","memory":"128Mi"}`)
-	k.resize(pod, resources(0, amounts("20m", "32Mi"), amounts("100m", "48Mi")))
+	resizePod(k, pod, resources(0, amounts("20m", "32Mi"), amounts("100m", "48Mi")))
 	k.await(pod, usual, "has less", resized(0))
-	if less := k.cgroup(pod, "main"); less.cpu != 100 || less.memory != 48*mebi || less.weight != before.weight {
+	if less := readContainerCgroup(k, pod, "main"); less.cpu != 100 || less.memory != 48*mebi || less.weight != before.weight {
 		t.Errorf("after it has shrunk: %+v", less)
 	}
 	k.requireUntouched(pod)
@@ -131,10 +131,10 @@ func TestResizeBelowMemoryUsageIsReportedWithoutKill(t *testing.T) {
 		resources(0, amounts("10m", "16Mi"), amounts("500m", "96Mi"))))
 	k.awaitMark("full")
 	pod = k.awaitPodReady(pod)
-	k.resize(pod, resources(0, amounts("10m", "16Mi"), amounts("500m", "24Mi")))
+	resizePod(k, pod, resources(0, amounts("10m", "16Mi"), amounts("500m", "24Mi")))
 	pod = k.await(pod, usual, "says what is wrong", resizing(v1.PodResizeInProgress, v1.PodReasonError))
 	k.awaitEvent(pod, "ResizeError", "below current usage")
-	if has := k.cgroup(pod, "main"); has.memory != 96*mebi {
+	if has := readContainerCgroup(k, pod, "main"); has.memory != 96*mebi {
 		t.Errorf("it has %+v", has)
 	}
 	if limit := pod.Status.ContainerStatuses[0].Resources.Limits.Memory(); limit.Value() != 96*mebi {
@@ -144,7 +144,7 @@ func TestResizeBelowMemoryUsageIsReportedWithoutKill(t *testing.T) {
 	begin := time.Now()
 	k.await(pod, usual, "has less after it uses less", resized(0))
 	t.Logf("resized %.1f s after the memory was free", time.Since(begin).Seconds())
-	if has := k.cgroup(pod, "main"); has.memory != 24*mebi {
+	if has := readContainerCgroup(k, pod, "main"); has.memory != 24*mebi {
 		t.Errorf("it has %+v", has)
 	}
 	k.requireUntouched(pod)
@@ -161,12 +161,12 @@ func TestResizePolicyRestartsContainer(t *testing.T) {
 		}
 	}, resources(0, amounts("20m", "16Mi"), amounts("500m", "64Mi")), resources(1, amounts("20m", "16Mi"), amounts("500m", "64Mi")))))
 	before := k.running(t, pod.UID)
-	k.resize(pod, resources(0, amounts("20m", "16Mi"), amounts("600m", "64Mi")))
+	resizePod(k, pod, resources(0, amounts("20m", "16Mi"), amounts("600m", "64Mi")))
 	k.await(pod, usual, "has more CPU", resized(0))
 	if after := k.running(t, pod.UID); after["main"] != before["main"] || k.lines("main") != 1 {
 		t.Errorf("it was restarted for CPU: %v, was %v", after, before)
 	}
-	k.resize(pod, func(p *v1.Pod) {
+	resizePod(k, pod, func(p *v1.Pod) {
 		resources(0, amounts("20m", "16Mi"), amounts("600m", "96Mi"))(p)
 		resources(1, amounts("20m", "16Mi"), amounts("500m", "96Mi"))(p)
 	})
@@ -174,7 +174,7 @@ func TestResizePolicyRestartsContainer(t *testing.T) {
 	k.await(pod, usual, "runs again", runsAgain(1))
 	for i, name := range []string{"main", "other"} {
 		k.await(pod, usual, "has more memory", resized(i))
-		if has := k.cgroup(pod, name); has.memory != 96*mebi {
+		if has := readContainerCgroup(k, pod, name); has.memory != 96*mebi {
 			t.Errorf("container %s has %+v", name, has)
 		}
 	}
@@ -192,13 +192,13 @@ func TestDeferredResizeIsReportedAndRevertible(t *testing.T) {
 	pod := k.awaitPodReady(k.create(k.pod("greedy", `exec sleep 1d`, resources(0, amounts("20m", "16Mi"), nil))))
 	node, err := k.client().CoreV1().Nodes().Get(t.Context(), k.name, metav1.GetOptions{})
 	must(t, err)
-	k.resize(pod, resources(0, v1.ResourceList{v1.ResourceCPU: *node.Status.Allocatable.Cpu(), v1.ResourceMemory: resource.MustParse("16Mi")}, nil))
+	resizePod(k, pod, resources(0, v1.ResourceList{v1.ResourceCPU: *node.Status.Allocatable.Cpu(), v1.ResourceMemory: resource.MustParse("16Mi")}, nil))
 	pod = k.await(pod, usual, "cannot have it", resizing(v1.PodResizePending, v1.PodReasonDeferred))
 	k.awaitEvent(pod, "ResizeDeferred", "Node didn't have enough resource: cpu, requested: ")
 	if got := pod.Status.ContainerStatuses[0].AllocatedResources.Cpu(); got.MilliValue() != 20 {
 		t.Errorf("it is allocated %v", got)
 	}
-	k.resize(pod, resources(0, amounts("30m", "16Mi"), nil))
+	resizePod(k, pod, resources(0, amounts("30m", "16Mi"), nil))
 	k.await(pod, usual, "has what it asks for now", resized(0))
 	k.requireUntouched(pod)
 }
@@ -208,12 +208,12 @@ func nodeKilledDuringResize(k *tester) {
 	held := k.hold(k.create(k.pod("elastic", `exec sleep 1d`, resources(0, amounts("20m", "32Mi"), amounts("200m", "64Mi")))))
 	for i := range 3 {
 		cpu := 300 + 100*int64(i)
-		k.resize(held.pod, resources(0, amounts("20m", "32Mi"), amounts(fmt.Sprintf("%dm", cpu), "96Mi")))
+		resizePod(k, held.pod, resources(0, amounts("20m", "32Mi"), amounts(fmt.Sprintf("%dm", cpu), "96Mi")))
 		time.Sleep(time.Duration(i) * 150 * time.Millisecond)
 		k.killNode(k.T)
 		k.restartNode(k.T)
 		k.await(held.pod, usual, "has what it asks for", resized(0))
-		if has := k.cgroup(held.pod, "main"); has.cpu != cpu || has.memory != 96*mebi {
+		if has := readContainerCgroup(k, held.pod, "main"); has.cpu != cpu || has.memory != 96*mebi {
 			k.Errorf("it has %+v, want %dm and 96Mi", has, cpu)
 		}
 	}

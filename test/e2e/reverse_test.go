@@ -50,10 +50,10 @@ func TestHostBehindNAT(t *testing.T) {
 		}
 	})
 	t.Run("another host wants the name", func(t *testing.T) {
-		thief := s.startImpostor(t, "thief", s.name)
+		thief := startImpostor(t, s, "thief", s.name)
 		awaitLog(t, thief, "the node rejected this host: another host has this name")
 		awaitLog(t, s.nodeProc, "another host has this name")
-		stray := s.startImpostor(t, "stray", "elsewhere")
+		stray := startImpostor(t, s, "stray", "elsewhere")
 		awaitLog(t, stray, "the node expects reverse://"+s.name)
 		awaitLog(t, stray, "has the name elsewhere")
 		metrics := k.nodeMetrics()
@@ -66,7 +66,7 @@ func TestHostBehindNAT(t *testing.T) {
 	})
 	t.Run("the connection is reset", func(t *testing.T) {
 		must(t, s.host.Reject(t.Context()))
-		s.awaitLinkDown(t, "reverse://"+s.name)
+		awaitLinkDown(t, s, "reverse://"+s.name)
 		if _, err := k.tryKubectl(nil, "logs", "moored"); err == nil || !strings.Contains(err.Error(), "reverse://") {
 			t.Errorf("logs without a connection: %v", err)
 		}
@@ -76,7 +76,7 @@ func TestHostBehindNAT(t *testing.T) {
 	})
 	t.Run("the connection is cut silently", func(t *testing.T) {
 		must(t, s.host.Disconnect(t.Context()))
-		s.awaitLinkDown(t, "reverse://"+s.name)
+		awaitLinkDown(t, s, "reverse://"+s.name)
 		must(t, s.host.Reconnect(t.Context()))
 		must(t, s.awaitReady(t.Context()))
 		requireUsable()
@@ -111,7 +111,7 @@ func TestHostBehindNAT(t *testing.T) {
 		must(t, s.awaitReady(t.Context()))
 		requireUsable()
 		must(t, proxy.Kill())
-		s.awaitLinkDown(t, "reverse://"+s.name)
+		awaitLinkDown(t, s, "reverse://"+s.name)
 		_, _, err = s.host.StartProxy(t.Context(), uint16(s.listen))
 		must(t, err)
 		must(t, s.awaitReady(t.Context()))
@@ -126,7 +126,7 @@ func TestHostBehindNAT(t *testing.T) {
 
 // startImpostor starts a tombolo host that connects to the site's node, with a certificate of its own, as if the authority had
 // been used twice.
-func (s *site) startImpostor(t *testing.T, process, name string) *testbed.Process {
+func startImpostor(t *testing.T, s *site, process, name string) *testbed.Process {
 	t.Helper()
 	read := func(name string) []byte {
 		data, err := os.ReadFile(s.linkFile(name))

@@ -73,16 +73,16 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 	token, err := os.ReadFile(k.mark("token"))
 	must(t, err)
 	signature := token[bytes.LastIndexByte(token, '.')+1:]
-	k.requireSecret([]byte(secretMarker), signature)
+	requireSecret(k, []byte(secretMarker), signature)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	k.awaitCollected(pod)
-	k.requireSecret([]byte(secretMarker), signature)
+	requireSecret(k, []byte(secretMarker), signature)
 }
 
 // requireSecret fails the test if one of the secrets is on the host's disk, where this side sees no memory that is mounted there,
 // or in a log, an event, a metric, the status of a pod or of the node, or the arguments of a process.
-func (k *tester) requireSecret(secrets ...[]byte) {
+func requireSecret(k *tester, secrets ...[]byte) {
 	k.Helper()
 	files := []string{k.nodeProc.LogFile(), k.hostProc.LogFile()}
 	for _, dir := range []string{k.rootDir(), k.logsDir()} {

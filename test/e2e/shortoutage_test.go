@@ -26,22 +26,22 @@ func TestShortOutageOnlyDelaysTraffic(t *testing.T) {
 	for _, kind := range []string{"tls", "reverse", "ssh"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			k := cluster.isolatedSite(t, "gap-"+kind, func(s *site) { must(t, s.reachBy(kind)); s.bare = true })
-			k.runNode()
+			k := isolatedSite(t, cluster, "gap-"+kind, func(s *site) { must(t, s.reachBy(kind)); s.bare = true })
+			runNode(k)
 			must(t, k.awaitReady(t.Context()))
-			held := k.hold(k.create(k.pod(k.name, fmt.Sprintf(sessionScript, k.name, k.clusterIP("single"), servicePort), everywhere)))
+			held := k.hold(k.create(k.pod(k.name, fmt.Sprintf(sessionScript, k.name, clusterIP(k, "single"), servicePort), everywhere)))
 			k.put(k.name + "-talk")
 			k.awaitLines(k.name, 1)
-			firewall := [2]func(){func() { k.setLinkCut("-I") }, func() { k.setLinkCut("-D") }}
+			firewall := [2]func(){func() { setLinkCut(k, "-I") }, func() { setLinkCut(k, "-D") }}
 			cable := [2]func(){func() { must(t, k.host.Disconnect(t.Context())) }, func() { must(t, k.host.Reconnect(t.Context())) }}
-			k.requireSessionSurvives(8*time.Second, cable)
-			k.requireSessionSurvives(45*time.Second, cable)
+			requireSessionSurvives(k, 8*time.Second, cable)
+			requireSessionSurvives(k, 45*time.Second, cable)
 			must(t, os.Remove(k.mark(k.name+"-talk")))
-			k.requireSessionSurvives(45*time.Second, firewall)
-			k.requireNoLinkLoss()
+			requireSessionSurvives(k, 45*time.Second, firewall)
+			requireNoLinkLoss(k)
 			k.requireUnchanged(held)
 			if k.sshUser != "" {
-				k.requireSuccessorTakesOver(held.pod)
+				requireSuccessorTakesOver(k, held.pod)
 				k.requireUnchanged(held)
 			}
 		})
@@ -55,27 +55,27 @@ func TestShortOutageOnlyDelaysTraffic(t *testing.T) {
 // testHandBackOnSurvivingConnection lets the standby take over while the node keeps its connection. A pod that is deleted meanwhile
 // gets its hook and its stop signal once, although its deadline has passed.
 func testHandBackOnSurvivingConnection(t *testing.T, cluster *tester) {
-	k := cluster.isolatedSite(t, "gap-offline", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })
-	k.runNode("--offline", "--link-timeout=10m")
+	k := isolatedSite(t, cluster, "gap-offline", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })
+	runNode(k, "--offline", "--link-timeout=10m")
 	must(t, k.awaitReady(t.Context()))
-	held := k.hold(k.create(k.backend(k.name)))
+	held := k.hold(k.create(backendPod(k, k.name)))
 	late := k.create(k.pod("gap-late", `trap "echo x >> /marks/gap-late-term; exit 0" TERM; sleep 1d & wait`,
 		everywhere, grace(10), preStop("echo x >> /marks/gap-late-hook")))
-	k.awaitCheckpoint(held.pod, late)
-	k.setLinkCut("-I")
+	awaitCheckpoint(k, held.pod, late)
+	setLinkCut(k, "-I")
 	k.remove(late)
 	awaitLog(t, k.hostProc, logTakeover)
-	k.setLinkCut("-D")
-	k.awaitHandBack(1)
-	k.awaitRemoteBackend(held.pod)
+	setLinkCut(k, "-D")
+	awaitHandBack(k, 1)
+	awaitRemoteBackend(k, held.pod)
 	k.awaitGone(late, usual)
-	k.requireRuns(map[string]int{"gap-late-hook": 1, "gap-late-term": 1})
-	k.requireNoLinkLoss()
+	requireRuns(k, map[string]int{"gap-late-hook": 1, "gap-late-term": 1})
+	requireNoLinkLoss(k)
 	k.requireUnchanged(held)
 }
 
 // requireSessionSurvives interrupts the link of the pod that runs sessionScript, and requires that the echo resumes.
-func (k *tester) requireSessionSurvives(outage time.Duration, fault [2]func()) {
+func requireSessionSurvives(k *tester, outage time.Duration, fault [2]func()) {
 	k.Helper()
 	fault[0]()
 	time.Sleep(outage)
@@ -97,29 +97,29 @@ func (k *tester) requireSessionSurvives(outage time.Duration, fault [2]func()) {
 
 // requireSuccessorTakesOver replaces the node process without the SSH server noticing. The old host process must not keep the root
 // directory until its timeout.
-func (k *tester) requireSuccessorTakesOver(pod *v1.Pod) {
+func requireSuccessorTakesOver(k *tester, pod *v1.Pod) {
 	k.Helper()
-	k.runNode("--link-timeout=1h")
-	k.awaitRemoteBackend(pod)
+	runNode(k, "--link-timeout=1h")
+	awaitRemoteBackend(k, pod)
 	// The rules match only the current connection.
-	k.inNetwork(`for port in $(ss -Htn state established sport = :22 | sed 's/.*://'); do
+	inNetwork(k, `for port in $(ss -Htn state established sport = :22 | sed 's/.*://'); do
 		iptables -A INPUT -p tcp --sport $port -j DROP; iptables -A OUTPUT -p tcp --dport $port -j DROP; done`)
 	k.killNode(k.T)
 	k.restartNode(k.T)
 	restarted := time.Now()
-	k.awaitRemoteBackend(pod)
+	awaitRemoteBackend(k, pod)
 	k.Logf("the new node process reached the host after %.1f s", time.Since(restarted).Seconds())
 }
 
 // awaitRemoteBackend waits until a new connection from the pod crosses the link.
-func (k *tester) awaitRemoteBackend(pod *v1.Pod) {
+func awaitRemoteBackend(k *tester, pod *v1.Pod) {
 	k.Helper()
-	k.awaitProbe(pod, "name tcp "+endpoint(k.clusterIP("single"), servicePort)+" 1", "remote-0")
+	awaitProbe(k, pod, "name tcp "+endpoint(clusterIP(k, "single"), servicePort)+" 1", "remote-0")
 }
 
-func (k *tester) requireNoLinkLoss() {
+func requireNoLinkLoss(k *tester) {
 	k.Helper()
-	metrics := k.scrapeNode()
+	metrics := scrapeNode(k)
 	if up, losses := metricSum(k.T, metrics, "tombolo_node_link_up"), metricSum(k.T, metrics, "tombolo_node_link_losses_total"); up != 1 || losses != 0 {
 		k.Errorf("the link is up: %v, and was lost %v times; want 1 and 0", up, losses)
 	}

@@ -38,7 +38,7 @@ func startedBy(script string) func(*v1.Container) {
 }
 
 // requireOrder fails unless the marks were all made, in this order.
-func (k *tester) requireOrder(marks ...string) {
+func requireOrder(k *tester, marks ...string) {
 	k.Helper()
 	var last time.Time
 	for i, name := range marks {
@@ -54,8 +54,8 @@ func (k *tester) requireOrder(marks ...string) {
 	}
 }
 
-// job makes a Job of the pod and returns the pod that the controller made of it.
-func (k *tester) job(pod *v1.Pod) *v1.Pod {
+// createJob makes a Job of the pod and returns the pod that the controller made of it.
+func createJob(k *tester, pod *v1.Pod) *v1.Pod {
 	k.Helper()
 	_, err := k.client().BatchV1().Jobs(k.namespace).Create(k.Context(), &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Name: pod.Name},
@@ -78,13 +78,13 @@ func (k *tester) job(pod *v1.Pod) *v1.Pod {
 func TestJobSidecarsStartFirstAndStopLast(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	pod := k.job(k.pod("batch", `touch /marks/main-up; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever), grace(30),
+	pod := createJob(k, k.pod("batch", `touch /marks/main-up; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever), grace(30),
 		sidecar("one", serves("one", "sleep 2", "true"), startedBy("test -e /marks/one-ready")),
 		initContainer("between", `touch /marks/between; sleep 1; touch /marks/between-end`),
 		sidecar("two", serves("two", "true", "sleep 1"), startedBy("test -e /marks/two-ready"))))
 	pod = k.awaitPhase(pod, v1.PodSucceeded)
 	k.kubectl("wait", "--for=condition=Complete", "job/batch", "--timeout=90s")
-	k.requireOrder("one-up", "one-ready", "between", "between-end", "two-up", "main-up", "main-end", "two-term", "two-end", "one-term", "one-end")
+	requireOrder(k, "one-up", "one-ready", "between", "between-end", "two-up", "main-up", "main-end", "two-term", "two-end", "one-term", "one-end")
 	t.Logf("two was told to stop %v after main had ended, one %v after two had", k.marked("two-term").Sub(k.marked("main-end")), k.marked("one-term").Sub(k.marked("two-end")))
 	for _, c := range pod.Status.InitContainerStatuses {
 		if c.State.Terminated == nil || c.State.Terminated.ExitCode != 0 || c.RestartCount != 0 {
@@ -98,7 +98,7 @@ func TestExitedSidecarIsRestarted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	// Each run lasts until the API has shown it: only the newest status is written.
-	pod := k.job(k.pod("restless", `until [ -e /marks/seen-3 ]; do sleep 0.2; done; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever),
+	pod := createJob(k, k.pod("restless", `until [ -e /marks/seen-3 ]; do sleep 0.2; done; sleep 2; touch /marks/main-end`, restart(v1.RestartPolicyNever),
 		sidecar("side", `echo x >> /marks/starts; until [ -e /marks/seen-$(wc -l < /marks/starts) ]; do sleep 0.2; done; sleep 1`)))
 	w, err := k.client().CoreV1().Pods(k.namespace).Watch(t.Context(), metav1.ListOptions{
 		FieldSelector: "metadata.name=" + pod.Name, TimeoutSeconds: new(int64(usual.Seconds())),
@@ -158,7 +158,7 @@ func TestDeletionStopsSidecarsLastInReverse(t *testing.T) {
 	k.awaitMark("main-ready")
 	d := k.watchDeletion(pod, usual)
 	k.requireStopped(d)
-	k.requireOrder("main-term", "main-end", "two-term", "two-end", "one-term", "one-end")
+	requireOrder(k, "main-term", "main-end", "two-term", "two-end", "one-term", "one-end")
 	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period: nobody waited for its end
 		t.Errorf("the deletion took %v", took)
 	}
@@ -173,7 +173,7 @@ func TestSidecarIsStoppedWhenNextSidecarNeverStarted(t *testing.T) {
 	k.awaitMark("one-ready")
 	d := k.watchDeletion(pod, usual)
 	k.requireStopped(d)
-	k.requireOrder("one-term", "one-end")
+	requireOrder(k, "one-term", "one-end")
 	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period: nobody waited for its end
 		t.Errorf("the deletion took %v", took)
 	}

@@ -120,7 +120,7 @@ func (s *site) start(ctx context.Context) error {
 		return err
 	}
 	if s.joins {
-		if err := s.join(ctx); err != nil {
+		if err := runJoinCommand(ctx, s); err != nil {
 			return err
 		}
 		if err := s.startHost(); err != nil {
@@ -200,11 +200,11 @@ func (s *site) prepareNode(ctx context.Context) error {
 		return nil
 	}
 	if s.sshUser != "" {
-		s.nodeCommand = append(append(s.nodeCommand, s.sshArgs()...), s.nodeArgs...)
+		s.nodeCommand = append(append(s.nodeCommand, sshArgs(s)...), s.nodeArgs...)
 		return nil
 	}
 	if s.joins {
-		return s.prepareJoining()
+		return prepareJoining(s)
 	}
 	asHost := []string{"pki", "host", "--dir", s.pkiDir(), "--name", s.name, "--address", s.host.Address().String()}
 	way := []string{"--host", s.target()}
@@ -242,7 +242,7 @@ func (s *site) addNodeIP(ctx context.Context) error {
 // identityFlags say who the node is, and how it shows itself and knows callers.
 func (s *site) identityFlags(ctx context.Context, address netip.Addr) ([]string, error) {
 	if s.bootstrap {
-		return s.bootstrapFlags(ctx)
+		return bootstrapFlags(ctx, s)
 	}
 	c := s.env.cluster
 	kubeconfig, err := c.NodeKubeconfig(s.name)

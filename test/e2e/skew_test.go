@@ -67,7 +67,7 @@ func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 		t.Run("the "+tc.old+" is too old", func(t *testing.T) {
 			tc.replace(t, far)
 			why := fmt.Sprintf("unsupported version skew, the %s is too old", tc.old)
-			s.awaitLinkDown(t, "tombolo "+farVersion+" with protocol 1000", why, tc.remedy)
+			awaitLinkDown(t, s, "tombolo "+farVersion+" with protocol 1000", why, tc.remedy)
 			awaitLog(t, s.nodeProc, why)
 			awaitLog(t, s.hostProc, "Rejected a node with an incompatible version")
 			reason := regexp.MustCompile(regexp.QuoteMeta(why) + ": the node runs .+, the host runs .+; " + regexp.QuoteMeta(tc.remedy))

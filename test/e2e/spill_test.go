@@ -45,14 +45,14 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	deployment.Spec.Replicas = ptr.To[int32](ordinaryRoom)
 	_, err := k.client().AppsV1().Deployments(k.namespace).Create(t.Context(), deployment, metav1.CreateOptions{})
 	must(t, err)
-	k.awaitSpread(map[string]int{ordinary.name: ordinaryRoom})
+	awaitSpread(k, map[string]int{ordinary.name: ordinaryRoom})
 
 	k.kubectl("scale", "deployment", deployment.Name, fmt.Sprintf("--replicas=%d", ordinaryRoom+2))
-	k.awaitSpread(map[string]int{ordinary.name: ordinaryRoom, burst.name: 2})
+	awaitSpread(k, map[string]int{ordinary.name: ordinaryRoom, burst.name: 2})
 }
 
 // awaitSpread waits until the pods of the test's namespace are Ready, so many on each node.
-func (k *tester) awaitSpread(want map[string]int) {
+func awaitSpread(k *tester, want map[string]int) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("Ready pods %v", want), func() error {
 		pods, err := k.client().CoreV1().Pods(k.namespace).List(k.Context(), metav1.ListOptions{})

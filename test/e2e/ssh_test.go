@@ -21,20 +21,20 @@ import (
 )
 
 // sshArgs lead tombolo node to the site's host over SSH.
-func (s *site) sshArgs() []string {
+func sshArgs(s *site) []string {
 	return []string{
 		"--host", "ssh://" + s.sshUser + "@" + s.host.Address().String(), "--host-ssh-key-file", s.ssh.KeyFile,
 		"--host-ssh-known-hosts", s.ssh.KnownHosts, "--host-ssh-sudo=" + strconv.FormatBool(s.sshUser != "root"),
-		"--host-ssh-cache-dir", s.cacheDir(),
+		"--host-ssh-cache-dir", cacheDir(s),
 		"--host-containerd", s.host.ContainerdSocket(), "--root-dir", s.rootDir(), "--pod-logs-dir", s.logsDir(), keepImages,
 	}
 }
 
 // cacheDir is below /var, which each host has for itself, unlike the home of root.
-func (s *site) cacheDir() string { return filepath.Join("/var/lib", s.sshUser, "tombolo-cache") }
+func cacheDir(s *site) string { return filepath.Join("/var/lib", s.sshUser, "tombolo-cache") }
 
 // hostProcesses are the processes on the host that have the site's root directory on their command line.
-func (s *site) hostProcesses(t *testing.T) []int {
+func hostProcesses(t *testing.T, s *site) []int {
 	t.Helper()
 	dirs, err := filepath.Glob("/proc/[0-9]*")
 	must(t, err)
@@ -51,10 +51,10 @@ func (s *site) hostProcesses(t *testing.T) []int {
 }
 
 // awaitNoHostProcess waits until all of hostProcesses have ended.
-func (s *site) awaitNoHostProcess(t *testing.T, within time.Duration) {
+func awaitNoHostProcess(t *testing.T, s *site, within time.Duration) {
 	t.Helper()
 	eventually(t, within, "the end of what ran on the host", func() error {
-		if pids := s.hostProcesses(t); len(pids) > 0 {
+		if pids := hostProcesses(t, s); len(pids) > 0 {
 			return fmt.Errorf("there are still %v", pids)
 		}
 		return nil
@@ -62,9 +62,9 @@ func (s *site) awaitNoHostProcess(t *testing.T, within time.Duration) {
 }
 
 // sshSession is the process of sshd that carries the site's connection, 0 if there is none.
-func (s *site) sshSession(t *testing.T) int {
+func sshSession(t *testing.T, s *site) int {
 	t.Helper()
-	for _, pid := range s.hostProcesses(t) {
+	for _, pid := range hostProcesses(t, s) {
 		for pid > 1 {
 			stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 			if err != nil {
@@ -82,7 +82,7 @@ func (s *site) sshSession(t *testing.T) int {
 	return 0
 }
 
-func (s *site) awaitLinkDown(t *testing.T, says ...string) {
+func awaitLinkDown(t *testing.T, s *site, says ...string) {
 	t.Helper()
 	eventually(t, usual, fmt.Sprintf("the node is NotReady and says %q", says), func() error {
 		c, err := s.readyCondition(t.Context())
@@ -102,7 +102,7 @@ func (s *site) awaitLinkDown(t *testing.T, says ...string) {
 }
 
 // awaitLinkLog waits for a line in the node's log that has all of the texts.
-func (s *site) awaitLinkLog(t *testing.T, says ...string) {
+func awaitLinkLog(t *testing.T, s *site, says ...string) {
 	t.Helper()
 	eventually(t, usual, fmt.Sprintf("a line in the node's log with %q", says), func() error {
 		log, err := os.ReadFile(s.nodeProc.LogFile())
@@ -148,13 +148,13 @@ func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	requireUsable()
 
 	t.Run("the connection is cut", func(t *testing.T) {
-		session := s.sshSession(t)
+		session := sshSession(t, s)
 		if session == 0 {
 			t.Fatal("no process of sshd carries the connection")
 		}
 		must(t, syscall.Kill(session, syscall.SIGKILL))
 		eventually(t, usual, "another connection", func() error {
-			if next := s.sshSession(t); next == 0 || next == session {
+			if next := sshSession(t, s); next == 0 || next == session {
 				return errNotYet
 			}
 			return nil
@@ -164,7 +164,7 @@ func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	})
 	t.Run("the connection is cut silently", func(t *testing.T) {
 		must(t, s.host.Disconnect(t.Context()))
-		s.awaitLinkDown(t, "ssh://"+testbed.SSHUser+"@"+s.host.Address().String()+":22")
+		awaitLinkDown(t, s, "ssh://"+testbed.SSHUser+"@"+s.host.Address().String()+":22")
 		if _, err := k.tryKubectl(nil, "logs", "aboard"); err == nil || !strings.Contains(err.Error(), "ssh://") {
 			t.Errorf("logs without a connection: %v", err)
 		}
@@ -174,11 +174,11 @@ func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	})
 	t.Run("the node stops", func(t *testing.T) {
 		must(t, s.nodeProc.Stop(t.Context()))
-		s.awaitNoHostProcess(t, usual)
+		awaitNoHostProcess(t, s, usual)
 		if running := s.running(t, held.pod.UID); running["main"] != held.running["main"] {
 			t.Errorf("the pod did not live on: %v, was %v", running, held.running)
 		}
-		files, err := s.host.Exec(t.Context(), "find", s.cacheDir(), "-type", "f")
+		files, err := s.host.Exec(t.Context(), "find", cacheDir(s), "-type", "f")
 		must(t, err)
 		if !strings.HasSuffix(files, "/tombolo\n") || strings.Count(files, "\n") != 1 {
 			t.Errorf("in the cache: %s", files)
@@ -228,8 +228,8 @@ func sshFailures(t *testing.T, s *site) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			lost := &site{env: s.env, name: "adrift-" + tc.name, host: s.host, ssh: tc.ssh, sshUser: tc.user, nodeArgs: tc.args}
-			lost.startLost(t)
-			lost.awaitLinkLog(t, tc.says...)
+			startLost(t, lost)
+			awaitLinkLog(t, lost, tc.says...)
 			if c, err := lost.readyCondition(t.Context()); err == nil && c.Status == v1.ConditionTrue {
 				t.Errorf("the node is Ready: %+v", c)
 			}
@@ -278,14 +278,14 @@ func sshWays(t *testing.T, s *site) {
 		t.Run(tc.name, func(t *testing.T) {
 			other := &site{env: s.env, name: "detour-" + tc.name, host: s.host, ssh: s.ssh, sshUser: "root", nodeArgs: append(tc.args,
 				"--root-dir="+s.rootDir()+"-"+tc.name, "--pod-logs-dir="+s.logsDir()+"-"+tc.name)}
-			other.startLost(t)
+			startLost(t, other)
 			must(t, other.awaitReady(t.Context()))
 		})
 	}
 }
 
 // startLost starts a further node for a host, and removes it after the test.
-func (s *site) startLost(t *testing.T) {
+func startLost(t *testing.T, s *site) {
 	t.Helper()
 	must(t, s.prepareNode(t.Context()))
 	must(t, s.startNode())

@@ -18,7 +18,7 @@ import (
 )
 
 // awaitStaticPodEvent waits for an event of the node with the given reason and text, and returns the messages of all its events.
-func (k *tester) awaitStaticPodEvent(reason, text string) (messages string) {
+func awaitStaticPodEvent(k *tester, reason, text string) (messages string) {
 	k.Helper()
 	eventually(k.T, usual, reason+" event with "+text, func() error {
 		events, err := k.client().CoreV1().Events("").List(k.Context(), metav1.ListOptions{FieldSelector: "involvedObject.name=" + k.name})
@@ -54,39 +54,39 @@ func TestStaticPodManifestsAcrossAnUpgradeAndBackupCopies(t *testing.T) {
 	}
 
 	// The release runs the first document of a file, and the first of two files.
-	write("web.yaml", k.manifest("web", "one"))
-	write("both.yaml", k.manifest("first", "one"), []byte("\n---\n"), k.manifest("second", "one"))
-	write("old.bak", k.manifest("old", "one"))
-	write("old.yaml", k.manifest("old", "two"))
+	write("web.yaml", staticManifest(k, "web", "one"))
+	write("both.yaml", staticManifest(k, "first", "one"), []byte("\n---\n"), staticManifest(k, "second", "one"))
+	write("old.bak", staticManifest(k, "old", "one"))
+	write("old.yaml", staticManifest(k, "old", "two"))
 	restart(func() {}, "--pod-manifest-path", dir)
-	web, first, old := k.awaitMirror("web", ""), k.awaitMirror("first", ""), k.awaitMirror("old", "")
+	web, first, old := awaitMirror(k, "web", ""), awaitMirror(k, "first", ""), awaitMirror(k, "old", "")
 	restart(func() { k.nodeBinary = e.binary })
-	k.awaitMirror("second", "")
-	k.awaitStaticPodEvent("InvalidStaticPod", "is already defined in "+filepath.Join(dir, "old.bak"))
+	awaitMirror(k, "second", "")
+	awaitStaticPodEvent(k, "InvalidStaticPod", "is already defined in "+filepath.Join(dir, "old.bak"))
 
 	for _, backup := range []string{"web.bak", "web.yaml~", "a.yaml"} {
-		write(backup, k.manifest("web", "one"))
+		write(backup, staticManifest(k, "web", "one"))
 	}
-	k.awaitStaticPodEvent("InvalidStaticPod", "a.yaml: metadata.name")
-	restart(func() { write("twice.yaml", []byte(`{"kind":"Pod",`), k.manifest("twice", "one")[1:]) })
-	k.awaitMirror("twice", "")
-	k.awaitStaticPodEvent("DuplicateStaticPodKeys", `key "kind" already set`)
+	awaitStaticPodEvent(k, "InvalidStaticPod", "a.yaml: metadata.name")
+	restart(func() { write("twice.yaml", []byte(`{"kind":"Pod",`), staticManifest(k, "twice", "one")[1:]) })
+	awaitMirror(k, "twice", "")
+	awaitStaticPodEvent(k, "DuplicateStaticPodKeys", `key "kind" already set`)
 	for _, pod := range []staticPod{web, first, old} {
-		k.requireSame(pod, "one")
+		requireStaticPodUnchanged(k, pod, "one")
 	}
 
-	write("web.yaml", k.manifest("web", "two"))
-	write("old.yaml", k.manifest("old", "three"))
+	write("web.yaml", staticManifest(k, "web", "two"))
+	write("old.yaml", staticManifest(k, "old", "three"))
 	k.awaitMark("web-two")
 	k.awaitMark("old-three")
-	restart(func() { write("web.yaml", k.manifest("web", "three")) })
+	restart(func() { write("web.yaml", staticManifest(k, "web", "three")) })
 	k.awaitMark("web-three")
 	if starts := k.lines("web-one"); starts != 1 {
 		t.Errorf("the version in the backup copies was started %d times", starts)
 	}
 
 	restart(func() {}, "--manifest-url=http://user:s3cret@127.0.0.1:1/p?token=s3cret", "--manifest-url-header=X-Key:s3cret", "--v=7")
-	if events := k.awaitStaticPodEvent("InvalidStaticPod", "http://127.0.0.1:1/p: "); strings.Contains(events, "s3cret") {
+	if events := awaitStaticPodEvent(k, "InvalidStaticPod", "http://127.0.0.1:1/p: "); strings.Contains(events, "s3cret") {
 		t.Errorf("events show the URL's credentials: %s", events)
 	}
 	data, err := os.ReadFile(k.nodeProc.LogFile())

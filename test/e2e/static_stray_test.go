@@ -20,9 +20,9 @@ func TestEmptyFileKeepsOnlyItsOwnStaticPod(t *testing.T) {
 	s.startFor(t)
 	k := on(t, s)
 	write := func(file string, text []byte) { must(t, os.WriteFile(filepath.Join(dir, file), text, 0o600)) }
-	write("a.json", k.manifest("removed", "one"))
-	write("b.json", k.manifest("truncated", "one"))
-	removed, truncated := k.awaitMirror("removed", ""), k.awaitMirror("truncated", "")
+	write("a.json", staticManifest(k, "removed", "one"))
+	write("b.json", staticManifest(k, "truncated", "one"))
+	removed, truncated := awaitMirror(k, "removed", ""), awaitMirror(k, "truncated", "")
 	k.awaitLines("removed-one", 1)
 	k.awaitLines("truncated-one", 1)
 
@@ -32,8 +32,8 @@ func TestEmptyFileKeepsOnlyItsOwnStaticPod(t *testing.T) {
 	write("stray.yaml", nil)
 	k.restartNode(t)
 	k.awaitMark("removed-term")
-	k.awaitNoMirror(removed)
+	awaitNoMirror(k, removed)
 
-	write("b.json", k.manifest("truncated", "one"))
-	k.requireSame(truncated, "one")
+	write("b.json", staticManifest(k, "truncated", "one"))
+	requireStaticPodUnchanged(k, truncated, "one")
 }

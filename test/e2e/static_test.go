@@ -25,7 +25,7 @@ import (
 const configHash = "kubernetes.io/config.hash"
 
 // restartNodeWith restarts tombolo node with more flags, each of which wins over an earlier one, until the end of the test.
-func (k *tester) restartNodeWith(flags ...string) {
+func restartNodeWith(k *tester, flags ...string) {
 	k.Helper()
 	before := k.nodeCommand
 	k.Cleanup(func() {
@@ -38,8 +38,8 @@ func (k *tester) restartNodeWith(flags ...string) {
 	k.restartNode(k.T)
 }
 
-// manifest is a version of a static pod. It marks each start of the version and each stop.
-func (k *tester) manifest(name, version string) []byte {
+// staticManifest is a version of a static pod. It marks each start of the version and each stop.
+func staticManifest(k *tester, name, version string) []byte {
 	k.Helper()
 	pod := k.pod(name, fmt.Sprintf(`trap "echo x >> /marks/%[1]s-term; exit 0" TERM; echo here I am; echo x >> /marks/%[1]s-%[2]s; sleep 1d & while :; do wait; done`,
 		name, version), grace(20))
@@ -58,7 +58,7 @@ type staticPod struct {
 }
 
 // awaitMirror waits until the API shows the static pod, or another version of it than that of but, as Ready.
-func (k *tester) awaitMirror(name string, but types.UID) staticPod {
+func awaitMirror(k *tester, name string, but types.UID) staticPod {
 	k.Helper()
 	s := staticPod{name: name}
 	eventually(k.T, usual, "a mirror pod of "+name+" that is Ready", func() (err error) {
@@ -81,8 +81,8 @@ func (k *tester) awaitMirror(name string, but types.UID) staticPod {
 	return s
 }
 
-// requireSame fails if a static pod was started more than once, told to stop, or is shown as if it had been.
-func (k *tester) requireSame(s staticPod, version string) {
+// requireStaticPodUnchanged fails if a static pod was started more than once, told to stop, or is shown as if it had been.
+func requireStaticPodUnchanged(k *tester, s staticPod, version string) {
 	k.Helper()
 	k.awaitLines(s.name+"-"+version, 1)
 	if starts, stops := k.lines(s.name+"-"+version), k.lines(s.name+"-term"); starts != 1 || stops != 0 {
@@ -99,7 +99,7 @@ func (k *tester) requireSame(s staticPod, version string) {
 }
 
 // awaitNoMirror waits until a static pod has ended: nothing of it is on the host, and the API does not show it.
-func (k *tester) awaitNoMirror(s staticPod) {
+func awaitNoMirror(k *tester, s staticPod) {
 	k.Helper()
 	k.awaitCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, UID: s.uid}})
 	eventually(k.T, usual, "the mirror pod of "+s.name+" is gone", func() error {
@@ -115,14 +115,16 @@ func (k *tester) awaitNoMirror(s staticPod) {
 func staticPodsLiveAsTheirFilesDo(k *tester) {
 	dir := k.TempDir()
 	file := func(name string) string { return filepath.Join(dir, name+".json") }
-	write := func(name, version string) { must(k.T, os.WriteFile(file(name), k.manifest(name, version), 0o600)) }
+	write := func(name, version string) {
+		must(k.T, os.WriteFile(file(name), staticManifest(k, name, version), 0o600))
+	}
 	service, err := k.client().CoreV1().Services(metav1.NamespaceDefault).Get(k.Context(), "kubernetes", metav1.GetOptions{})
 	must(k.T, err)
-	api, kubeconfig := k.gateAPI()
-	k.restartNodeWith("--pod-manifest-path", dir, "--kubeconfig", kubeconfig, "--cluster-id", string(service.UID))
+	api, kubeconfig := gateAPI(k)
+	restartNodeWith(k, "--pod-manifest-path", dir, "--kubeconfig", kubeconfig, "--cluster-id", string(service.UID))
 
 	write("still", "one")
-	still := k.awaitMirror("still", "")
+	still := awaitMirror(k, "still", "")
 	k.awaitOutput("here I am\n", still.mirror.Name)
 	k.awaitLines("still-one", 1)
 	if got := k.kubectl("exec", still.mirror.Name, "--", "cat", "/marks/still-one"); got != "x\n" {
@@ -131,12 +133,12 @@ func staticPodsLiveAsTheirFilesDo(k *tester) {
 	k.kubectl("delete", "pod", still.mirror.Name, "--wait=false")
 	old := still.mirror.UID
 	eventually(k.T, usual, "another mirror pod", func() error {
-		if still = k.awaitMirror("still", ""); still.mirror.UID == old {
+		if still = awaitMirror(k, "still", ""); still.mirror.UID == old {
 			return errNotYet
 		}
 		return nil
 	})
-	k.requireSame(still, "one")
+	requireStaticPodUnchanged(k, still, "one")
 
 	// The API is away, then a node process begins without it.
 	api.set(true)
@@ -148,28 +150,28 @@ func staticPodsLiveAsTheirFilesDo(k *tester) {
 	k.awaitMark("third-one")
 	api.set(false)
 	for _, name := range []string{"still", "second", "third"} {
-		k.requireSame(k.awaitMirror(name, ""), "one")
+		requireStaticPodUnchanged(k, awaitMirror(k, name, ""), "one")
 	}
 
 	// Another version is another pod.
 	write("still", "two")
-	changed := k.awaitMirror("still", still.uid)
+	changed := awaitMirror(k, "still", still.uid)
 	k.awaitLines("still-two", 1)
 	if stops, starts := k.lines("still-term"), k.lines("still-two"); stops != 1 || starts != 1 {
 		k.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
 	k.awaitCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "still", UID: still.uid}})
 	must(k.T, os.Remove(file("still")))
-	k.awaitNoMirror(changed)
+	awaitNoMirror(k, changed)
 	if n := k.lines("still-term"); n != 2 {
 		k.Errorf("the pod was told to stop %d times", n)
 	}
-	second, third := k.awaitMirror("second", ""), k.awaitMirror("third", "")
-	k.requireSame(second, "one")
+	second, third := awaitMirror(k, "second", ""), awaitMirror(k, "third", "")
+	requireStaticPodUnchanged(k, second, "one")
 	must(k.T, os.Remove(file("second")))
 	must(k.T, os.Remove(file("third")))
-	k.awaitNoMirror(second)
-	k.awaitNoMirror(third)
+	awaitNoMirror(k, second)
+	awaitNoMirror(k, third)
 }
 
 // manifestPage is a web page with the manifest of a static pod.
@@ -195,7 +197,7 @@ func (p *manifestPage) set(status int, text string) {
 }
 
 // awaitRead waits until the page has been read as it is now.
-func (k *tester) awaitRead(p *manifestPage) {
+func awaitRead(k *tester, p *manifestPage) {
 	k.Helper()
 	eventually(k.T, usual, "the page is read", func() error {
 		p.mu.Lock()
@@ -210,7 +212,7 @@ func (k *tester) awaitRead(p *manifestPage) {
 // staticPodLivesAsItsPageDoes: a page that cannot be read says nothing.
 func staticPodLivesAsItsPageDoes(k *tester) {
 	page := &manifestPage{}
-	page.set(http.StatusOK, string(k.manifest("paged", "one")))
+	page.set(http.StatusOK, string(staticManifest(k, "paged", "one")))
 	listener, err := (&net.ListenConfig{}).Listen(k.Context(), "tcp", net.JoinHostPort(k.env.cluster.Address().String(), "0"))
 	must(k.T, err)
 	server := httptest.NewUnstartedServer(page)
@@ -218,19 +220,19 @@ func staticPodLivesAsItsPageDoes(k *tester) {
 	server.Listener = listener
 	server.Start()
 	k.Cleanup(server.Close)
-	k.restartNodeWith("--manifest-url", server.URL)
-	paged := k.awaitMirror("paged", "")
-	k.requireSame(paged, "one")
+	restartNodeWith(k, "--manifest-url", server.URL)
+	paged := awaitMirror(k, "paged", "")
+	requireStaticPodUnchanged(k, paged, "one")
 
 	page.set(http.StatusInternalServerError, "")
 	k.killNode(k.T)
 	k.restartNode(k.T)
-	k.awaitRead(page)
+	awaitRead(k, page)
 	time.Sleep(3 * time.Second) // for what must not happen
-	k.requireSame(paged, "one")
+	requireStaticPodUnchanged(k, paged, "one")
 
-	page.set(http.StatusOK, string(k.manifest("paged", "two"))) // read within 20 s
-	changed := k.awaitMirror("paged", paged.uid)
+	page.set(http.StatusOK, string(staticManifest(k, "paged", "two"))) // read within 20 s
+	changed := awaitMirror(k, "paged", paged.uid)
 	k.awaitLines("paged-two", 1)
 	if stops, starts := k.lines("paged-term"), k.lines("paged-two"); stops != 1 || starts != 1 {
 		k.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
@@ -238,7 +240,7 @@ func staticPodLivesAsItsPageDoes(k *tester) {
 	page.set(http.StatusOK, `{"apiVersion": "v1", "kind": "PodList", "items": []}`)
 	k.killNode(k.T) // the next one knows of the pod from the host and from the API only
 	k.restartNode(k.T)
-	k.awaitNoMirror(changed)
+	awaitNoMirror(k, changed)
 	if n := k.lines("paged-term"); n != 2 {
 		k.Errorf("the pod was told to stop %d times", n)
 	}

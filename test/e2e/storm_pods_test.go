@@ -48,9 +48,9 @@ func setting[T any](k *tester, variable string, usual T, parse func(string) (T, 
 	return value
 }
 
-// full is a pod with everything that can be disturbed: a sidecar that has to start, an init container, a hook at each end and
+// fullFeaturedPod is a pod with everything that can be disturbed: a sidecar that has to start, an init container, a hook at each end and
 // probes. It leaves a line in a mark for each start of each part.
-func (k *tester) full(name string) *v1.Pod {
+func fullFeaturedPod(k *tester, name string) *v1.Pod {
 	line := func(part string) string { return fmt.Sprintf("echo x >> /marks/%s-%s", name, part) }
 	return k.pod(name, line("main")+`; trap "exit 0" TERM; sleep 1d & while :; do wait; done`, grace(60),
 		sidecar("side", line("side")+`; trap "exit 0" TERM; sleep 1d & while :; do wait; done`, func(c *v1.Container) { c.StartupProbe = patient(execHandler("true")) }),
@@ -69,7 +69,7 @@ func patient(handler v1.ProbeHandler) *v1.Probe {
 }
 
 // requireOnce fails unless each of the parts of a full pod ran once, and the pod has no restarts if there is a status.
-func (k *tester) requireOnce(name string, pod *v1.Pod, parts ...string) {
+func requireOnce(k *tester, name string, pod *v1.Pod, parts ...string) {
 	k.Helper()
 	for _, part := range parts {
 		k.awaitLines(name+"-"+part, 1)
@@ -105,7 +105,7 @@ func linkCutInTheMiddle(k *tester) {
 		everlasting(pod)
 		return k.create(pod)
 	}
-	probed := k.hold(create(k.full("probed")))
+	probed := k.hold(create(fullFeaturedPod(k, "probed")))
 	ending := k.awaitPodReady(create(k.pod("ending", `trap "echo x >> /marks/ending-term; exit 0" TERM; sleep 1d & while :; do wait; done`,
 		grace(60), preStop(`echo x >> /marks/ending-hook; sleep 4; echo x >> /marks/ending-hook-ended`))))
 	hook := execHook(`echo x >> /marks/hooked-hook; sleep 4; echo x >> /marks/hooked-hook-ended`)
@@ -115,7 +115,7 @@ func linkCutInTheMiddle(k *tester) {
 	k.awaitMark("ending-hook")
 	var starting []*v1.Pod
 	for i := range 4 {
-		starting = append(starting, create(k.full(fmt.Sprintf("starting-%d", i))))
+		starting = append(starting, create(fullFeaturedPod(k, fmt.Sprintf("starting-%d", i))))
 		time.Sleep(150 * time.Millisecond)
 	}
 	must(k.T, k.host.Disconnect(k.Context()))
@@ -123,19 +123,19 @@ func linkCutInTheMiddle(k *tester) {
 	must(k.T, k.host.Reconnect(k.Context()))
 
 	k.awaitGone(ending, 2*usual)
-	k.requireOnce("ending", nil, "hook", "hook-ended", "term")
-	k.requireOnce("hooked", k.awaitPodReady(hooked), "hook", "hook-ended", "main")
+	requireOnce(k, "ending", nil, "hook", "hook-ended", "term")
+	requireOnce(k, "hooked", k.awaitPodReady(hooked), "hook", "hook-ended", "main")
 	for _, pod := range starting {
-		k.requireOnce(pod.Name, k.awaitPodReady(pod), "init", "side", "main", "poststart")
+		requireOnce(k, pod.Name, k.awaitPodReady(pod), "init", "side", "main", "poststart")
 	}
 	must(k.T, k.awaitReady(k.Context()))
 	k.requireUnchanged(probed)
-	k.requireOnce("probed", k.awaitPodReady(probed.pod), "init", "side", "main", "poststart")
+	requireOnce(k, "probed", k.awaitPodReady(probed.pod), "init", "side", "main", "poststart")
 	k.awaitCollected(ending)
 }
 
-// follow watches the pods of the namespace until stop is called, which returns what was seen.
-func (k *tester) follow(seen func(*v1.Pod)) (stop func()) {
+// watchPods watches the pods of the namespace until stop is called, which returns what was seen.
+func watchPods(k *tester, seen func(*v1.Pod)) (stop func()) {
 	k.Helper()
 	w, err := k.client().CoreV1().Pods(k.namespace).Watch(k.Context(), metav1.ListOptions{TimeoutSeconds: new(int64(3600))})
 	must(k.T, err)
@@ -155,8 +155,8 @@ func (k *tester) follow(seen func(*v1.Pod)) (stop func()) {
 
 // nodeKilledWhileProbing: no pod is unready for a moment.
 func nodeKilledWhileProbing(k *tester) {
-	held := k.hold(k.create(k.full("probed")))
-	stop := k.follow(func(pod *v1.Pod) {
+	held := k.hold(k.create(fullFeaturedPod(k, "probed")))
+	stop := watchPods(k, func(pod *v1.Pod) {
 		if err := ready(pod); err != nil {
 			k.Errorf("pod %s: %v", pod.Name, err)
 		}
@@ -168,13 +168,13 @@ func nodeKilledWhileProbing(k *tester) {
 	}
 	stop()
 	k.requireUnchanged(held)
-	k.requireOnce("probed", k.awaitPodReady(held.pod), "init", "side", "main", "poststart")
+	requireOnce(k, "probed", k.awaitPodReady(held.pod), "init", "side", "main", "poststart")
 }
 
 func nodeKilledDuringPostStart(k *tester) {
 	hook := execHook(`echo x >> /marks/pod-hook; sleep 5; echo x >> /marks/pod-ended`)
 	pod := k.create(k.pod("hooked", `echo x >> /marks/pod-main; exec sleep 1d`, postStart(hook)))
-	stop := k.follow(func(pod *v1.Pod) {
+	stop := watchPods(k, func(pod *v1.Pod) {
 		if ready(pod) == nil && k.marked("pod-ended").IsZero() {
 			k.Errorf("the pod is Ready before its hook has ended")
 		}
@@ -185,16 +185,16 @@ func nodeKilledDuringPostStart(k *tester) {
 	k.restartNode(k.T)
 	pod = k.awaitPodReady(pod)
 	stop()
-	k.requireOnce("pod", pod, "hook", "ended", "main")
+	requireOnce(k, "pod", pod, "hook", "ended", "main")
 	k.requireUntouched(pod)
 }
 
 func debugContainerAndNewNode(k *tester) {
 	pod := k.awaitPodReady(k.create(k.pod("patient", `exec sleep 12345`)))
-	if _, err := k.debug(pod.Name, "", `echo x >> /proc/1/root/marks/debugged; exit 3`); err != nil {
+	if _, err := addDebugContainer(k, pod.Name, "", `echo x >> /proc/1/root/marks/debugged; exit 3`); err != nil {
 		k.Logf("kubectl debug: %v", err)
 	}
-	k.awaitDebugged(pod, 3)
+	awaitDebugContainer(k, pod, 3)
 	for _, c := range k.containers(k.T, pod.UID) {
 		if c.GetMetadata().GetName() == "debugger" {
 			_, err := k.host.Crictl(k.Context(), "rm", "-f", c.GetId())
@@ -208,7 +208,7 @@ func debugContainerAndNewNode(k *tester) {
 	if n := k.lines("debugged"); n != 1 {
 		k.Errorf("the debug container ran %d times", n)
 	}
-	k.awaitDebugged(pod, 3)
+	awaitDebugContainer(k, pod, 3)
 }
 
 // bothKilledWhilePodsComeAndGo kills tombolo node, tombolo host or both, twice for each pod that comes and each that goes.
@@ -219,7 +219,7 @@ func bothKilledWhilePodsComeAndGo(k *tester) {
 	random := rand.New(rand.NewPCG(seed, seed))
 	var pods, gone []*v1.Pod
 	for i := range rounds {
-		pods = append(pods, k.create(k.full(fmt.Sprintf("pod-%d", i))))
+		pods = append(pods, k.create(fullFeaturedPod(k, fmt.Sprintf("pod-%d", i))))
 		if i >= 2 {
 			victim := k.awaitPodReady(pods[i-2])
 			k.remove(victim)
@@ -227,17 +227,17 @@ func bothKilledWhilePodsComeAndGo(k *tester) {
 		}
 		for range 2 {
 			time.Sleep(time.Duration(random.IntN(1500)) * time.Millisecond)
-			k.killSome(random)
+			killSome(k, random)
 		}
 	}
 	for _, pod := range gone {
 		k.awaitGone(pod, 2*usual)
 		k.awaitCollected(pod)
-		k.requireOnce(pod.Name, nil, "init", "side", "main", "poststart", "prestop")
+		requireOnce(k, pod.Name, nil, "init", "side", "main", "poststart", "prestop")
 	}
 	for _, pod := range pods[len(gone):] {
 		pod = k.awaitPodReady(pod)
-		k.requireOnce(pod.Name, pod, "init", "side", "main", "poststart")
+		requireOnce(k, pod.Name, pod, "init", "side", "main", "poststart")
 		if running := k.running(k.T, pod.UID); len(running) != 2 {
 			k.Errorf("pod %s runs %v", pod.Name, running)
 		}
@@ -245,7 +245,7 @@ func bothKilledWhilePodsComeAndGo(k *tester) {
 }
 
 // killSome kills one of the two processes, or both, and starts them again.
-func (k *tester) killSome(random *rand.Rand) {
+func killSome(k *tester, random *rand.Rand) {
 	k.Helper()
 	which := random.IntN(3)
 	if k.inProcess {
@@ -264,7 +264,7 @@ func (k *tester) killSome(random *rand.Rand) {
 	}
 }
 
-func (k *tester) containerdLog() []byte {
+func containerdLog(k *tester) []byte {
 	k.Helper()
 	log, err := os.ReadFile(filepath.Join(k.env.cluster.LogDir(), k.name+"-containerd.log"))
 	must(k.T, err)
@@ -280,7 +280,7 @@ func containerdComesAndGoes(k *tester) {
 		name := fmt.Sprintf("pod-%d", i)
 		pod := k.pod(name, `trap "echo x >> /marks/`+name+`-term" TERM; echo x >> /marks/`+name+`-main; while :; do sleep 1; done`)
 		if i%5 == 0 {
-			pod = k.full(name)
+			pod = fullFeaturedPod(k, name)
 		}
 		pods = append(pods, k.create(pod))
 	}
@@ -290,7 +290,7 @@ func containerdComesAndGoes(k *tester) {
 	}
 	var mu sync.Mutex
 	troubles := map[string]string{}
-	stop := k.follow(func(pod *v1.Pod) {
+	stop := watchPods(k, func(pod *v1.Pod) {
 		for _, c := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 			if c.RestartCount > 0 || (c.State.Terminated != nil && c.Name != "init" && pod.DeletionTimestamp == nil) {
 				mu.Lock()
@@ -313,11 +313,11 @@ func containerdComesAndGoes(k *tester) {
 	k.Logf("%d restarts in %.1f s", restarts, time.Since(begin).Seconds())
 	must(k.T, k.awaitReady(k.Context()))
 	// It works as before: a new pod starts and ends.
-	last := k.awaitPodReady(k.create(k.full("last")))
+	last := k.awaitPodReady(k.create(fullFeaturedPod(k, "last")))
 	d := k.watchDeletion(last, usual)
 	k.requireStopped(d)
 	stop()
-	lost := k.lostByContainerd()
+	lost := lostByContainerd(k)
 	for _, u := range held {
 		if slices.ContainsFunc(slices.Collect(maps.Values(u.running)), func(id string) bool { return lost[id] }) {
 			k.Logf("pod %s is not looked at: containerd itself did not find a container of it again: %s", u.pod.Name, troubles[u.pod.Name])
@@ -327,7 +327,7 @@ func containerdComesAndGoes(k *tester) {
 			k.Errorf("pod %s: %s", u.pod.Name, text)
 		}
 		k.requireUnchanged(u)
-		k.requireOnce(u.pod.Name, k.awaitPodReady(u.pod), "main")
+		requireOnce(k, u.pod.Name, k.awaitPodReady(u.pod), "main")
 		if n := k.lines(u.pod.Name + "-term"); n != 0 {
 			k.Errorf("pod %s was told to stop", u.pod.Name)
 		}
@@ -339,10 +339,10 @@ func containerdComesAndGoes(k *tester) {
 var lostContainer = regexp.MustCompile(`Failed to load container status for \\"([0-9a-f]+)\\"`)
 
 // lostByContainerd are the ids of the containers that containerd lost when it started.
-func (k *tester) lostByContainerd() map[string]bool {
+func lostByContainerd(k *tester) map[string]bool {
 	k.Helper()
 	lost := map[string]bool{}
-	for _, found := range lostContainer.FindAllSubmatch(k.containerdLog(), -1) {
+	for _, found := range lostContainer.FindAllSubmatch(containerdLog(k), -1) {
 		lost[string(found[1])] = true
 	}
 	return lost

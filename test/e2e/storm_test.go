@@ -270,7 +270,7 @@ func hostBeforeContainerd(k *tester) {
 // clientsGoAway has kubectl killed in the middle of every kind of stream, many times.
 func clientsGoAway(k *tester) {
 	const rounds, tolerance = 5, 8
-	k.webServer("web")
+	webServer(k, "web")
 	k.awaitPodReady(k.create(k.pod("shell", `while :; do echo tick; sleep 1; done`)))
 	streams := func() {
 		ctx, cancel := context.WithCancel(k.Context())
@@ -294,7 +294,7 @@ func clientsGoAway(k *tester) {
 				return errors.Join(written, read)
 			})
 		}
-		address := k.forward(ctx, "web")
+		address := portForward(ctx, k, "web")
 		must(k.T, fetch(ctx, address, "x"))
 		// Containerd leaves a command running whose client goes away while it is being started, which can take seconds.
 		for _, flow := range flows {

@@ -133,7 +133,7 @@ func TestTTYResize(t *testing.T) {
 }
 
 // bulkFile makes a file of random bytes and returns its checksum.
-func (k *tester) bulkFile() (name, checksum string) {
+func bulkFile(k *tester) (name, checksum string) {
 	k.Helper()
 	name = filepath.Join(k.TempDir(), "bulk")
 	f, err := os.Create(name)
@@ -160,7 +160,7 @@ func TestStreamsTransferBulkDataIntact(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
 	k.awaitPodReady(k.create(k.pod("bulk", "exec sleep 1d")))
-	name, want := k.bulkFile()
+	name, want := bulkFile(k)
 	f, err := os.Open(name)
 	must(t, err)
 	defer f.Close()

@@ -25,7 +25,7 @@ import (
 )
 
 // kubeletAPI asks the node's kubelet API directly, without credentials, and returns the status.
-func (k *tester) kubeletAPI(path string) int {
+func kubeletAPI(k *tester, path string) int {
 	k.Helper()
 	node, err := k.client().CoreV1().Nodes().Get(k.Context(), k.name, metav1.GetOptions{})
 	must(k.T, err)
@@ -105,7 +105,7 @@ func TestHostRejectsUntrustedClients(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			begin := len(e.calm.hostLog(t))
-			answer, err := e.calm.call(t, tc.config, certs.roots)
+			answer, err := callHost(t, e.calm, tc.config, certs.roots)
 			if err == nil || len(answer) > 0 {
 				t.Errorf("the host answered %q (%v)", answer, err)
 			}
@@ -118,7 +118,7 @@ func TestHostRejectsUntrustedClients(t *testing.T) {
 		})
 	}
 	t.Run("the right certificate", func(t *testing.T) {
-		answer, err := e.calm.call(t, &tls.Config{Certificates: []tls.Certificate{certs.right}}, certs.roots)
+		answer, err := callHost(t, e.calm, &tls.Config{Certificates: []tls.Certificate{certs.right}}, certs.roots)
 		if err != nil || len(answer) == 0 {
 			t.Errorf("the host did not answer: %v", err)
 		}
@@ -136,9 +136,9 @@ func (s *site) hostLog(t *testing.T) string {
 	return string(data)
 }
 
-// call connects to the host, says hello as HTTP/2 clients do, and returns the beginning of what the host answers once the
+// callHost connects to the host, says hello as HTTP/2 clients do, and returns the beginning of what the host answers once the
 // connection is secure.
-func (s *site) call(t *testing.T, config *tls.Config, roots *x509.CertPool) ([]byte, error) {
+func callHost(t *testing.T, s *site, config *tls.Config, roots *x509.CertPool) ([]byte, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()

@@ -43,8 +43,8 @@ type tlsRegistry struct {
 	served sync.WaitGroup
 }
 
-// tlsRegistry makes a registry and has the containerd of the test's host trust its certificate.
-func (k *tester) tlsRegistry() *tlsRegistry {
+// startTLSRegistry makes a registry and has the containerd of the test's host trust its certificate.
+func startTLSRegistry(k *tester) *tlsRegistry {
 	k.Helper()
 	archive, err := k.env.cluster.ImageArchive(k.Context())
 	must(k.T, err)
@@ -177,7 +177,7 @@ func (r *tlsRegistry) pulling(name, image string, secrets ...string) *v1.Pod {
 }
 
 // awaitWaiting waits until the pod's container waits for a reason, with a message that has the text.
-func (k *tester) awaitWaiting(pod *v1.Pod, reason, text string) {
+func awaitWaiting(k *tester, pod *v1.Pod, reason, text string) {
 	k.Helper()
 	k.await(pod, usual, fmt.Sprintf("waits: %s %q", reason, text), func(p *v1.Pod) error {
 		for _, st := range p.Status.ContainerStatuses {
@@ -195,7 +195,7 @@ func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).ownSite(t, "registry"))
-	r := k.tlsRegistry()
+	r := startTLSRegistry(k)
 	const tide, ebb = "spring tide", "ebb tide"
 	image := r.address + "/" + images.Busybox
 	r.secret("right", "ferry", tide, r.address)
@@ -206,7 +206,7 @@ func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 
 	away := r.pulling("away", images.Busybox, "right") // nothing listens yet
 	k.awaitEvent(away, "Failed", "connection refused")
-	k.awaitWaiting(away, "ImagePullBackOff", fmt.Sprintf("Back-off pulling image %q: ErrImagePull: ", image))
+	awaitWaiting(k, away, "ImagePullBackOff", fmt.Sprintf("Back-off pulling image %q: ErrImagePull: ", image))
 	r.up()
 	byDigest := k.awaitPodReady(away).Status.ContainerStatuses[0].ImageID
 	k.awaitEvent(away, "Pulling", fmt.Sprintf("Pulling image %q", image))

@@ -115,10 +115,10 @@ allow: {hostNamespaces: [network], hostPaths: [{path: %q}], hostPorts: [%d],
 	}, metav1.CreateOptions{})
 	must(m.T, err)
 	m.awaitFailure(m.natNeighbor, "connect "+u.guarded.backend(), refused)
-	m.service("ipv6", "single", func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
+	createService(m.tester, "ipv6", "single", func(s *v1.ServiceSpec) { s.IPFamilies = []v1.IPFamily{v1.IPv6Protocol} })
 
 	m.awaitPath(m.natPod, m.natNeighbor)
-	session := m.party(m.nat, m.create(k.pod("session", fmt.Sprintf(echoSessionScript, m.clusterIP(m.natNeighbor.name), servicePort), everywhere)))
+	session := m.party(m.nat, m.create(k.pod("session", fmt.Sprintf(echoSessionScript, clusterIP(m.tester, m.natNeighbor.name), servicePort), everywhere)))
 	for _, p := range []party{m.natPod, m.natNeighbor, m.sshPod, u.published, u.guarded, u.hostNetwork, session} {
 		u.held[p.site] = append(u.held[p.site], m.at(p.site).hold(p.pod))
 	}
@@ -146,7 +146,7 @@ func (u *networkUpgrade) check(m *mesh, name string) {
 	m.requireConnectionSemantics(m.natPod, m.sshPod)
 	m.requireConnectionSemantics(m.remote, m.natPod)
 	m.awaitResponse(m.natPod, "name tcp "+endpoint(u.hostNetwork.ip, hostPort)+" 1", u.published.name)
-	k.awaitInternet(m.natPod.pod, name)
+	awaitInternet(k, m.natPod.pod, name)
 	for _, from := range []party{m.natNeighbor, m.sshPod, m.remote} {
 		must(m.T, m.checkFailure(from, "connect "+u.guarded.backend(), refused))
 	}
@@ -179,19 +179,19 @@ func (u *networkUpgrade) check(m *mesh, name string) {
 // testUpgrade replaces the host while no node runs, so that the current standby has only the release's checkpoint and kernel objects.
 func (n *offlineNetwork) testUpgrade(current string) {
 	held := []unchanged{n.hold(n.unattended), n.hold(n.caller), n.hold(n.server)}
-	n.awaitProbe(n.caller, "name tcp single:80 1", "remote-0")
+	awaitProbe(n.tester, n.caller, "name tcp single:80 1", "remote-0")
 	n.killNode(n.T)
 	n.switchHost(n.T, current)
 	n.put(n.late.Name)
-	n.awaitProbe(n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
+	awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
 	n.check()
 	for _, node := range []string{n.env.binary, current} {
 		n.switchNode(n.T, node)
-		n.awaitProbe(n.caller, "name tcp single:80 1", "remote-0")
+		awaitProbe(n.tester, n.caller, "name tcp single:80 1", "remote-0")
 		n.check()
 	}
 	for _, pod := range held {
 		n.requireUnchanged(pod)
 	}
-	n.requireNothingSkipped(n.T)
+	requireNothingSkipped(n.T, n.site)
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // requireCheckpoint checks that tombolo host status of a binary reads the checkpoint without a warning, and finds the pods in it.
-func (k *tester) requireCheckpoint(binary string, pods ...*v1.Pod) {
+func requireCheckpoint(k *tester, binary string, pods ...*v1.Pod) {
 	k.Helper()
 	out, err := k.host.Exec(k.Context(), binary, "host", "status", "--root", k.rootDir(), "--containerd", k.host.ContainerdSocket(), "-o", "json")
 	must(k.T, err)
@@ -40,7 +40,7 @@ var skippedState = regexp.MustCompile(`.*(Skipped an entry of the offline checkp
 	`Failed to read the offline state|Erasing the offline checkpoint|Found a damaged plugin record).*`)
 
 // requireNothingSkipped checks that no process of the site, of any version, has skipped or erased stored state.
-func (s *site) requireNothingSkipped(t *testing.T) {
+func requireNothingSkipped(t *testing.T, s *site) {
 	t.Helper()
 	nodeLog, err := os.ReadFile(s.nodeProc.LogFile())
 	must(t, err)
@@ -60,16 +60,16 @@ func TestUpgradeWithPlugins(t *testing.T) {
 	s.hostBinary, s.nodeBinary = old, old
 	s.startFor(t)
 	k := on(t, s)
-	csi, dra, widgets := k.startCSIDriver(), k.newDRADriver(), k.startWidgetPlugin("a", "b")
+	csi, dra, widgets := startCSIDriver(k), newDRADriver(k), startWidgetPlugin(k, "a", "b")
 	dra.register()
 	data := csi.provision("data", v1.PersistentVolumeFilesystem)
-	writer, claimant, widget := csi.createWriter("writer", "data", everlasting), dra.createPod("claimant", everlasting), k.widgetPod("widget")
+	writer, claimant, widget := csi.createWriter("writer", "data", everlasting), dra.createPod("claimant", everlasting), widgetPod(k, "widget")
 	held := []unchanged{k.hold(csi.pod), k.hold(writer), k.hold(claimant), k.hold(widget)}
 	taken := dra.awaitDevice(claimant, 1)
 	widgets.awaitStarts(widget.Name, "b")
-	k.awaitListed(len(held), 1)
+	awaitListed(k, len(held), 1)
 	for _, kind := range []string{"claims", "devices", "extended-resources", "pod-resources", "volumes"} {
-		k.awaitRecords(kind, 1)
+		awaitRecords(k, kind, 1)
 	}
 
 	for _, step := range []struct {
@@ -78,7 +78,7 @@ func TestUpgradeWithPlugins(t *testing.T) {
 	}{{"new-host", s.switchHost}, {"new-node", s.switchNode}} {
 		step.switchTo(t, e.binary)
 		// The plugin prefers the device b, so only the record leads to a.
-		newClaimant, newWidget := dra.createPod(step.name+"-claimant"), k.widgetPod(step.name+"-widget")
+		newClaimant, newWidget := dra.createPod(step.name+"-claimant"), widgetPod(k, step.name+"-widget")
 		if dra.awaitDevice(newClaimant, 1) == taken {
 			t.Errorf("pod %s got %s, which is in use", newClaimant.Name, taken)
 		}
@@ -89,7 +89,7 @@ func TestUpgradeWithPlugins(t *testing.T) {
 		k.awaitGone(newWidget, usual)
 		dra.awaitPrepared(claimant.Name)
 		csi.awaitOnly(data)
-		k.awaitListed(len(held), 1)
+		awaitListed(k, len(held), 1)
 		for _, pod := range held {
 			k.requireUnchanged(pod)
 		}
@@ -110,10 +110,10 @@ func TestUpgradeWithPlugins(t *testing.T) {
 	}
 	s.restartNode(t)
 	dra.awaitPrepared()
-	k.awaitRecords("devices", 0)
+	awaitRecords(k, "devices", 0)
 	csi.awaitOnly()
 	csi.wantContent(data+"/log", writer.Name, writer.Name)
-	s.requireNothingSkipped(t)
+	requireNothingSkipped(t, s)
 }
 
 // TestUpgradeWhileOffline upgrades a host during an outage, so that no node can rewrite the checkpoint or collect the journal of the
@@ -132,13 +132,13 @@ func TestUpgradeWhileOffline(t *testing.T) {
 			s.hostBinary, s.nodeBinary = old, old
 			s.hostArgs, s.nodeArgs = []string{"--offline-max=1h", "--offline-key-file", key}, []string{"--offline", "--offline-persist-secrets"}
 			s.startFor(t)
-			on(t, s).testUpgradeWhileOffline(node)
+			testUpgradeWhileOffline(on(t, s), node)
 		})
 	}
 }
 
-func (k *tester) testUpgradeWhileOffline(nodeBinary string) {
-	k.createOfflineSecret()
+func testUpgradeWhileOffline(k *tester, nodeBinary string) {
+	createOfflineSecret(k)
 	k.kubectl("create", "configmap", "settings", "--from-literal=b=configured")
 	app := k.create(k.pod("app", `echo "$a $b" > /marks/env; `+exitsOnRequest("app", 7), everlasting, func(p *v1.Pod) {
 		p.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{
@@ -148,16 +148,16 @@ func (k *tester) testUpgradeWhileOffline(nodeBinary string) {
 	}))
 	job := k.create(k.pod("job", exitsOnRequest("job", 0), everlasting, restart(v1.RestartPolicyOnFailure)))
 	steady := k.hold(k.create(k.pod("steady", waits, everlasting, volumes(map[string]v1.VolumeSource{"credentials": tokenVolume("credentials")}))))
-	k.awaitCheckpoint(app, job, steady.pod)
-	k.awaitInMemory(k.kubectl("exec", steady.pod.Name, "--", "cat", "/credentials/token"))
+	awaitCheckpoint(k, app, job, steady.pod)
+	awaitInMemory(k, k.kubectl("exec", steady.pod.Name, "--", "cat", "/credentials/token"))
 
 	k.killNode(k.T)
 	awaitLog(k.T, k.hostProc, logTakeover)
 	k.put("app-exit")
 	k.put("job-exit")
 	k.awaitLines("app", 2)
-	k.awaitRunning(job, 0)
-	before := k.awaitRunning(app, 1)
+	awaitRunning(k, job, 0)
+	before := awaitRunning(k, app, 1)
 	eventually(k.T, usual, "the released standby writes its journal", func() error {
 		records, err := os.ReadDir(filepath.Join(k.rootDir(), "offline", "journal"))
 		if err == nil && len(records) == 0 {
@@ -168,8 +168,8 @@ func (k *tester) testUpgradeWhileOffline(nodeBinary string) {
 
 	k.switchHost(k.T, k.env.binary)
 	awaitLogTimes(k.T, k.hostProc, logTakeover, 2)
-	k.requireCheckpoint(k.env.binary, app, steady.pod)
-	if now := k.awaitRunning(app, 1); now["main"] != before["main"] {
+	requireCheckpoint(k, k.env.binary, app, steady.pod)
+	if now := awaitRunning(k, app, 1); now["main"] != before["main"] {
 		k.Errorf("the upgrade replaced container %s with %s", before["main"], now["main"])
 	}
 	must(k.T, os.Remove(k.mark("env")))
@@ -181,11 +181,11 @@ func (k *tester) testUpgradeWhileOffline(nodeBinary string) {
 
 	k.nodeBinary = nodeBinary
 	k.restartNode(k.T)
-	k.awaitHandBack(1)
-	k.awaitRestarts(app, "main", 2, 7)
+	awaitHandBack(k, 1)
+	awaitRestarts(k, app, "main", 2, 7)
 	k.awaitPhase(job, v1.PodSucceeded)
-	k.awaitRunning(steady.pod, 1)
+	awaitRunning(k, steady.pod, 1)
 	k.requireUnchanged(steady)
-	k.requireRuns(map[string]int{"app": 3, "job": 1})
-	k.requireNothingSkipped(k.T)
+	requireRuns(k, map[string]int{"app": 3, "job": 1})
+	requireNothingSkipped(k.T, k.site)
 }

@@ -91,37 +91,37 @@ func TestUpgradeOfEitherEnd(t *testing.T) {
 	s.startFor(t)
 	v := board(t, s)
 	must(t, e.tombolo(t.Context(), "pki", "node", "--dir", s.pki, "--name", "issued-by-the-old-ca"))
-	dra := v.newDRADriver()
+	dra := newDRADriver(v.tester)
 	dra.register()
 	claimant := dra.createPod("claimant", everywhere, behind("greeter"), func(p *v1.Pod) {
 		p.Spec.Containers[0].Command = []string{"nc", "-ll", "-p", strconv.Itoa(backendPort), "-e", "echo", "hello"}
 	})
-	greeter := v.service("greeter", "greeter")
+	greeter := createService(v.tester, "greeter", "greeter")
 	held := v.hold(claimant)
 	dra.awaitPrepared(claimant.Name)
 	crew := v.held[0].pod
-	v.awaitCheckpoint(crew, claimant)
-	v.requireCheckpoint(e.binary, crew, claimant)
+	awaitCheckpoint(v.tester, crew, claimant)
+	requireCheckpoint(v.tester, e.binary, crew, claimant)
 
 	step := func(switchTo func(*testing.T, string), binary string) {
 		v.replace(func() { switchTo(t, binary) })
 		v.requireRoutes()
 		// The passenger is new, and the crew has its network from the release.
 		for _, pod := range []*v1.Pod{v.passenger, crew} {
-			v.awaitExec(pod, "", "sh", "-c", connectToAPIServer)
-			v.awaitExec(pod, "hello", "sh", "-c", fmt.Sprintf("nc -w 5 %s %d -e sh -c 'cat > /tmp/greeting' && cat /tmp/greeting", greeter, servicePort))
+			awaitExec(v.tester, pod, "", "sh", "-c", connectToAPIServer)
+			awaitExec(v.tester, pod, "hello", "sh", "-c", fmt.Sprintf("nc -w 5 %s %d -e sh -c 'cat > /tmp/greeting' && cat /tmp/greeting", greeter, servicePort))
 		}
 		v.requireUnchanged(held)
 	}
 	step(s.switchNode, e.binary)
 	step(s.switchHost, e.binary)
-	v.requireCheckpoint(old, crew, claimant)
+	requireCheckpoint(v.tester, old, crew, claimant)
 	dra.awaitPrepared(claimant.Name)
 	step(s.switchNode, old)
 	step(s.switchHost, old)
 	v.remove(claimant)
 	dra.awaitPrepared()
-	s.requireNothingSkipped(t)
+	requireNothingSkipped(t, s)
 }
 
 // connectToAPIServer is a script that succeeds only with the cluster network.
@@ -228,7 +228,7 @@ func testUpgradeOfAJoinedHost(t *testing.T, s *site, old string) {
 	s.startFor(t)
 	k := on(t, s)
 	held := k.hold(k.create(k.pod("moored", waits, everlasting)))
-	token, err := s.invitation(t.Context())
+	token, err := createJoinToken(t.Context(), s)
 	must(t, err)
 	// Without its service account, the node can only use the client certificate in its certificate directory.
 	must(t, k.client().CoreV1().ServiceAccounts(s.account).Delete(t.Context(), s.serviceAccount, metav1.DeleteOptions{}))
@@ -244,7 +244,7 @@ func testUpgradeOfAJoinedHost(t *testing.T, s *site, old string) {
 	s.switchHost(t, e.binary)
 	check("new-host")
 	// The current version redeems a token of the release and so rewrites both directories, which the release reads next.
-	must(t, s.joinHost(t.Context(), token))
+	must(t, joinHost(t.Context(), s, token))
 	s.switchHost(t, e.binary)
 	check("rejoined")
 	s.switchNode(t, old)
@@ -253,7 +253,7 @@ func testUpgradeOfAJoinedHost(t *testing.T, s *site, old string) {
 	check("old-host")
 
 	bootstraps := 0
-	for _, csr := range s.requests(t, "client") {
+	for _, csr := range listCSRs(t, s, "client") {
 		if csr.Spec.Username != "system:node:"+s.name {
 			bootstraps++
 		}
@@ -274,7 +274,7 @@ func TestUpgradeOverSSH(t *testing.T) {
 	v := board(t, s)
 	for _, binary := range []string{e.binary, old} {
 		v.replace(func() { s.switchNode(t, binary) })
-		if pids := s.hostProcesses(t); len(pids) == 0 {
+		if pids := hostProcesses(t, s); len(pids) == 0 {
 			t.Error("no tombolo process runs on the host")
 		}
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // idMap is the mapping of users that a pod's container has, as the kernel says it: inside, on the host, how many.
-func (k *tester) idMap(pod *v1.Pod) string {
+func idMap(k *tester, pod *v1.Pod) string {
 	k.Helper()
 	return strings.Join(strings.Fields(k.kubectl("exec", pod.Name, "--", "cat", "/proc/self/uid_map")), " ")
 }
@@ -38,7 +38,7 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 	must(t, err)
 	shared := filepath.Join(k.dir, "shared")
 	must(t, os.Mkdir(shared, 0o700))
-	k.persistent("shared", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: shared}}, v1.PersistentVolumeFilesystem)
+	createPVAndPVC(k, "shared", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: shared}}, v1.PersistentVolumeFilesystem)
 	own := func(p *v1.Pod) {
 		p.Spec.HostUsers = ptr.To(false)
 		p.Spec.SecurityContext = &v1.PodSecurityContext{FSGroup: ptr.To[int64](2000)}
@@ -71,7 +71,7 @@ sleep 1d & while :; do wait; done`
 			t.Errorf("pod %s sees %q, want %q", pod.Name, seen, want)
 		}
 		var inside, outside, length int
-		maps[pod.Name] = k.idMap(pod)
+		maps[pod.Name] = idMap(k, pod)
 		if _, err := fmt.Sscan(maps[pod.Name], &inside, &outside, &length); err != nil || inside != 0 || outside < 65536 || outside%65536 != 0 || length != 65536 {
 			t.Errorf("pod %s has the mapping %q", pod.Name, maps[pod.Name])
 		}
@@ -83,7 +83,7 @@ sleep 1d & while :; do wait; done`
 			}
 		}
 	}
-	k.requireOneOf([]string{"pids.max=200"}, k.groupFile(a, "", "pids.max"))
+	requireOneOf(k, []string{"pids.max=200"}, cgroupFile(k, a, "", "pids.max"))
 	if maps["a"] == maps["b"] {
 		t.Fatalf("both pods have %s", maps["a"])
 	}
@@ -111,10 +111,10 @@ sleep 1d & while :; do wait; done`
 			t.Errorf("/proc/sys of pod %s is read-only: %t, want %t:\n%s", pod, !masked, masked, mounts)
 		}
 	}
-	if again := k.idMap(a); again != maps["a"] {
+	if again := idMap(k, a); again != maps["a"] {
 		t.Errorf("pod a has %s after a restart instead of %s", again, maps["a"])
 	}
-	if third := k.idMap(c); third == maps["a"] || third == maps["b"] {
+	if third := idMap(k, c); third == maps["a"] || third == maps["b"] {
 		t.Errorf("pod c has %s, which another pod has", third)
 	}
 	k.remove(a)

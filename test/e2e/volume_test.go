@@ -115,7 +115,7 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	k.saw("labels", `tide="high"`, refreshed)
 
 	// Memory is mounted on the host, so that its disk is what this side sees below the same paths: files of ConfigMaps and no others.
-	k.notOnDisk(string(pod.UID), second)
+	notOnDisk(k, string(pod.UID), second)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
 	mounts, err := k.host.Exec(t.Context(), "cat", "/proc/self/mounts")
@@ -126,7 +126,7 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 }
 
 // notOnDisk looks for a secret's bytes in the directories of the pod's Secret volumes, below the mounts.
-func (k *tester) notOnDisk(uid, secret string) {
+func notOnDisk(k *tester, uid, secret string) {
 	k.Helper()
 	script := `set -e; top=$(grep -o "[^ ]*/pods/` + uid + `" /proc/self/mounts | head -n 1); root=${top%/pods/*}
 		mkdir -p /tmp/bare && mount --bind "$root" /tmp/bare

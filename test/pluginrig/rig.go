@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
@@ -155,24 +156,48 @@ func (r *Rig) Go(runs ...func(context.Context)) (stop func()) {
 	return stop
 }
 
-// Serve serves gRPC on a socket whose path is relative to the root directory and may have any length. stop removes the socket.
+// Serve calls the function Serve for a socket whose path is relative to the root directory.
 func (r *Rig) Serve(socket string, register func(*grpc.Server)) (stop func()) {
 	r.t.Helper()
-	socket = filepath.Join(r.RootDir, socket)
-	r.Must(os.MkdirAll(filepath.Dir(socket), 0o750))
+	return Serve(r.t, filepath.Join(r.RootDir, socket), register)
+}
+
+// Serve serves gRPC on a socket, whose path may have any length, until stop is called or the test ends. stop removes the socket.
+func Serve(t *testing.T, socket string, register func(*grpc.Server), options ...grpc.ServerOption) (stop func()) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(socket), 0o750); err != nil {
+		t.Fatal(err)
+	}
 	dir, err := os.Open(filepath.Dir(socket))
-	r.Must(err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = os.Remove(socket)
+	// The full path can be too long for a socket address. The listener removes the socket through dir, so dir stays open.
 	listener, err := net.Listen("unix", fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(socket)))
-	r.Must(err)
-	server := grpc.NewServer()
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer(options...)
 	register(server)
 	stopServer := serve(server, listener)
-	stop = func() {
+	stop = sync.OnceFunc(func() {
 		stopServer()
 		dir.Close()
-	}
-	r.t.Cleanup(stop)
+	})
+	t.Cleanup(stop)
 	return stop
+}
+
+// AllowOnly is a host policy that allows only the plugin with this name.
+type AllowOnly string
+
+// Plugin implements the policy.
+func (name AllowOnly) Plugin(_, other string) error {
+	if other != string(name) {
+		return fmt.Errorf("%s is not listed: %w", other, errdefs.ErrPermissionDenied)
+	}
+	return nil
 }
 
 // Registration is a plugin's registration socket.
@@ -182,12 +207,18 @@ type Registration struct {
 	Statuses chan *registerapi.RegistrationStatus
 	// Stop removes the socket.
 	Stop func()
-	info *registerapi.PluginInfo
+	// Info is the response to GetInfo.
+	Info *registerapi.PluginInfo
+}
+
+// NewRegistration returns a Registration that is not served yet.
+func NewRegistration(info *registerapi.PluginInfo) *Registration {
+	return &Registration{Info: info, Statuses: make(chan *registerapi.RegistrationStatus, 16)}
 }
 
 // GetInfo implements the registration service.
 func (r *Registration) GetInfo(context.Context, *registerapi.InfoRequest) (*registerapi.PluginInfo, error) {
-	return r.info, nil
+	return r.Info, nil
 }
 
 // NotifyRegistrationStatus implements the registration service.
@@ -202,7 +233,7 @@ func (r *Registration) NotifyRegistrationStatus(_ context.Context, status *regis
 // Offer creates a registration socket in the registry directory. more adds services to that socket.
 func (r *Rig) Offer(socket string, info *registerapi.PluginInfo, more ...func(*grpc.Server)) *Registration {
 	r.t.Helper()
-	registration := &Registration{info: info, Statuses: make(chan *registerapi.RegistrationStatus, 16)}
+	registration := NewRegistration(info)
 	registration.Stop = r.Serve(filepath.Join("plugins_registry", socket), func(server *grpc.Server) {
 		registerapi.RegisterRegistrationServer(server, registration)
 		for _, register := range more {

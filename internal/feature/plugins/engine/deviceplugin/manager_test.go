@@ -432,17 +432,8 @@ func TestNewestEndpointServesTheResource(t *testing.T) {
 	w.start(w.pod("old", 1), "a")
 }
 
-type allowOnly string
-
-func (name allowOnly) Plugin(_, other string) error {
-	if other != string(name) {
-		return fmt.Errorf("%s is not listed: %w", other, errdefs.ErrPermissionDenied)
-	}
-	return nil
-}
-
 func TestResourcesWithoutAPlugin(t *testing.T) {
-	w := newWorld(t, func(w *world) { w.Policy = allowOnly(gpu) })
+	w := newWorld(t, func(w *world) { w.Policy = pluginrig.AllowOnly(gpu) })
 	one := resource.MustParse("1")
 	w.locked(func() { w.node = &v1.Node{Status: v1.NodeStatus{Capacity: v1.ResourceList{"example.com/seats": one}}} })
 	requesting := func(name v1.ResourceName) *v1.Pod {

@@ -179,17 +179,8 @@ func TestInvalidPluginsAreRejectedWithoutTheNode(t *testing.T) {
 	}
 }
 
-type allowOnly string
-
-func (name allowOnly) Plugin(_, other string) error {
-	if other != string(name) {
-		return fmt.Errorf("%s is not listed: %w", other, errdefs.ErrPermissionDenied)
-	}
-	return nil
-}
-
 func TestPolicyLimitsNamesAndEndpoints(t *testing.T) {
-	w := newWorld(t, func(w *world) { w.Policy = allowOnly("a") })
+	w := newWorld(t, func(w *world) { w.Policy = pluginrig.AllowOnly("a") })
 	w.Serve("outside.sock", newDriver().register)
 	w.Must(os.Symlink("../outside.sock", filepath.Join(w.RootDir, "plugins", "link.sock")))
 	for socket, c := range map[string]struct {
