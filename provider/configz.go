@@ -23,25 +23,26 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
+	"github.com/tombolo-dev/tombolo/internal/component"
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
 // configz returns the source of /configz: the settings, completed with what the node has discovered.
-func (o *Options) configz(n *assembly, listener net.Listener) func(context.Context) *kubeletconfig.KubeletConfiguration {
+func (o *Options) configz(env *component.Env) func(context.Context) *kubeletconfig.KubeletConfiguration {
 	return func(ctx context.Context) *kubeletconfig.KubeletConfiguration {
 		c := o.kubeletConfiguration()
-		c.Port = port(listener)
-		if facts := n.monitor.Facts(); facts != nil {
+		c.Port = int32(env.KubeletAPI.Port())
+		if facts := env.Monitor.Facts(); facts != nil {
 			c.CgroupDriver, c.PodLogsDir = facts.CgroupDriver, facts.PodLogsDir
 			c.SingleProcessOOMKill = new(facts.CgroupVersion != 2)
 		}
-		if node := n.status.Node(); node != nil {
+		if node := env.Status.Node(); node != nil {
 			c.ProviderID = node.Spec.ProviderID
 		}
-		if n.network != nil && n.monitor.LinkDown() == nil {
-			servers, domain, _ := n.network.ClusterDNS(ctx) // both are empty until they are discovered
+		if discover := env.EngineOptions.DiscoverDNS; discover != nil && env.Monitor.LinkDown() == nil {
+			servers, domain, _ := discover(ctx) // both are empty until they are discovered
 			if c.ClusterDomain = cmp.Or(c.ClusterDomain, domain); len(c.ClusterDNS) == 0 {
 				c.ClusterDNS = servers
 			}

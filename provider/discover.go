@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // Retry interval, per-attempt timeout and log interval for the API server lookups at startup.
@@ -39,12 +40,8 @@ func retryUntilSuccess(ctx context.Context, clk clock.Clock, logger *slog.Logger
 			logged = clk.Now()
 			logger.Warn("Waiting to start the node", "for", what, "error", err)
 		}
-		timer := clk.NewTimer(discoverInterval)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, clk, discoverInterval) {
 			return ctx.Err()
-		case <-timer.C():
 		}
 	}
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
+	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 	"github.com/tombolo-dev/tombolo/provider/nodestatus"
 	"github.com/tombolo-dev/tombolo/provider/podsource"
 	"github.com/tombolo-dev/tombolo/provider/statussink"
@@ -129,8 +130,8 @@ func (e *Embedded) statusSink(o *Options, clients *clients) status.Sink {
 
 func (e *Embedded) nodeController() *nodestatus.External { return e.nodes }
 
-func (e *Embedded) run(ctx context.Context, n *assembly) error {
-	e.view = n.engine
+func (e *Embedded) run(ctx context.Context, pods PodView, api *kubeletapi.Server) error {
+	e.view = pods
 	close(e.assembled)
-	return e.api.Serve(ctx, n.api.InProcess())
+	return e.api.Serve(ctx, api.InProcess())
 }

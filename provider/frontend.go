@@ -10,6 +10,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
+	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 	"github.com/tombolo-dev/tombolo/provider/nodestatus"
 	"github.com/tombolo-dev/tombolo/provider/podsource"
 	"github.com/tombolo-dev/tombolo/provider/statussink"
@@ -26,7 +27,7 @@ type frontend interface {
 	// nodeController returns nil if the node runs its own NodeController.
 	nodeController() *nodestatus.External
 	// run runs alongside the node's components, at most until ctx is canceled.
-	run(ctx context.Context, n *assembly) error
+	run(ctx context.Context, pods PodView, api *kubeletapi.Server) error
 }
 
 // standalone is the frontend of Run.
@@ -50,7 +51,7 @@ func (standalone) statusSink(o *Options, clients *clients) status.Sink {
 
 func (standalone) nodeController() *nodestatus.External { return nil }
 
-func (standalone) run(context.Context, *assembly) error { return nil }
+func (standalone) run(context.Context, PodView, *kubeletapi.Server) error { return nil }
 
 func (o *Options) podSourceOptions(clients *clients) podsource.Options {
 	return podsource.Options{Client: clients.general, Node: o.Name, Clock: o.Clock, Logger: o.Logger.With("part", "pods")}

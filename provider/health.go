@@ -56,8 +56,8 @@ func (h *Health) setWaiting(missing func() error) {
 }
 
 // assembled switches the liveness and readiness checks to the node's components.
-func (h *Health) assembled(n *assembly) {
-	h.set(n.engine.LoopHealthy, func() error { return readyError(n.status.Node()) })
+func (h *Health) assembled(live func() error, node func() *v1.Node) {
+	h.set(live, func() error { return readyError(node()) })
 	if h.Assembled != nil {
 		h.notified.Do(h.Assembled)
 	}

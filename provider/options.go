@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -134,6 +135,14 @@ type Options struct {
 
 	// frontend defaults to standalone.
 	frontend frontend
+}
+
+func (o *Options) podSettings() settings.Pods {
+	return settings.Pods{
+		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, ResolvConf: o.ResolvConf, MaxPods: o.MaxPods,
+		MaxParallelStarts: o.MaxParallelStarts, MaxPIDs: o.MaxPIDs, NoPodCgroups: o.NoPodCgroups, LimitedSwap: o.LimitedSwap,
+		UnsafeSysctls: o.UnsafeSysctls, Eviction: o.Eviction,
+	}
 }
 
 func (o *Options) complete() error {

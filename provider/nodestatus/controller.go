@@ -40,13 +40,15 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except TellPodRanges, Devices, External and Logger are required.
+// Options configure a Controller. All fields except SetPodCIDRs, Devices, External and Logger are required.
 type Options struct {
 	Config  Config
 	Machine Machine
 	// Engine returns nil while the lifecycle engine is healthy. An error makes the node NotReady and appears in the condition.
 	Engine func() error
-	// TellPodRanges, if set, passes the node's pod CIDRs to the container runtime.
+	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
+	SetPodCIDRs func(ctx context.Context, cidrs []string) error
+	// Deprecated: Use SetPodCIDRs.
 	TellPodRanges func(ctx context.Context, ranges []string) error
 	// External, if set, replaces the Controller's own NodeController.
 	External *External
@@ -108,6 +110,9 @@ func New(o Options) *Controller {
 	logger := o.Logger
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
+	}
+	if o.SetPodCIDRs == nil {
+		o.SetPodCIDRs = o.TellPodRanges
 	}
 	return &Controller{
 		opts: o, logger: logger, view: newView(o.Watches, o.Config.Name, o.Clock),

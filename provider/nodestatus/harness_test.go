@@ -101,7 +101,7 @@ func newCluster(t *testing.T, state machine.State, objects ...runtime.Object) *c
 	})
 	controller := New(Options{
 		Config: testConfig(), Machine: c.machine, Engine: c.machine.health, Client: c.client, Watches: c.client,
-		TellPodRanges: func(_ context.Context, ranges []string) error {
+		SetPodCIDRs: func(_ context.Context, ranges []string) error {
 			c.ranges = append(c.ranges, strings.Join(ranges, ","))
 			return nil
 		},

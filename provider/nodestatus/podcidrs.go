@@ -14,7 +14,7 @@ import (
 // network is not ready, because the runtime may be a new instance. containerd renders its CNI config template, if any, from them.
 func (c *Controller) syncPodCIDRs(ctx context.Context, s *machine.State) {
 	api, _ := c.view.get()
-	if c.opts.TellPodRanges == nil || api == nil || len(api.Spec.PodCIDRs) == 0 || s.Runtime == nil || s.Link != nil || s.RuntimeDown != nil {
+	if c.opts.SetPodCIDRs == nil || api == nil || len(api.Spec.PodCIDRs) == 0 || s.Runtime == nil || s.Link != nil || s.RuntimeDown != nil {
 		return
 	}
 	applied := slices.Equal(api.Spec.PodCIDRs, c.podCIDRs)
@@ -24,7 +24,7 @@ func (c *Controller) syncPodCIDRs(ctx context.Context, s *machine.State) {
 	c.podCIDRsAt = c.opts.Clock.Now()
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	if err := c.opts.TellPodRanges(ctx, api.Spec.PodCIDRs); err != nil {
+	if err := c.opts.SetPodCIDRs(ctx, api.Spec.PodCIDRs); err != nil {
 		c.logger.Warn("Failed to update the container runtime's pod CIDRs", "error", err)
 		return
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
@@ -555,7 +556,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 		Pods: engine.UnfinishedPods, Objects: objects, Recorder: events,
 		Warn: func(reason, message string) { e.note(fmt.Sprintf("event node Warning %s: %s", reason, message)) },
 		Node: func() *checkpoint.Node {
-			return &checkpoint.Node{Name: identity.Node, Cluster: identity.Cluster, ClusterDomain: "cluster.local", MaxPods: 110}
+			return &checkpoint.Node{Name: identity.Node, Cluster: identity.Cluster, Pods: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}}
 		},
 	})
 }

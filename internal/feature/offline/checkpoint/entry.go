@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 )
 
 // Annotation is the pod annotation that overrides whether the standby runs a pod. Its values are Always and Never.
@@ -95,23 +95,14 @@ type KeyPair struct {
 	Chain []byte `json:"chain"`
 }
 
-// Node is the node's entry: the settings of its engine, as in lifecycle.Options.
+// Node is the node's entry: its identity and the settings of its engine.
 type Node struct {
-	Name              string            `json:"name"`
-	Cluster           string            `json:"cluster"`
-	Labels            map[string]string `json:"labels,omitempty"`
-	Capacity          v1.ResourceList   `json:"capacity,omitempty"`
-	Allocatable       v1.ResourceList   `json:"allocatable,omitempty"`
-	ClusterDNS        []string          `json:"clusterDNS,omitempty"`
-	ClusterDomain     string            `json:"clusterDomain,omitempty"`
-	ResolvConf        *string           `json:"resolvConf,omitempty"`
-	MaxPods           int               `json:"maxPods,omitempty"`
-	MaxParallelStarts int               `json:"maxParallelStarts,omitempty"`
-	MaxPIDs           int64             `json:"maxPIDs,omitempty"`
-	NoPodCgroups      bool              `json:"noPodCgroups,omitempty"`
-	LimitedSwap       bool              `json:"limitedSwap,omitempty"`
-	UnsafeSysctls     []string          `json:"unsafeSysctls,omitempty"`
-	Eviction          *evict.Policy     `json:"eviction,omitempty"`
+	Name        string            `json:"name"`
+	Cluster     string            `json:"cluster"`
+	Labels      map[string]string `json:"labels,omitempty"`
+	Capacity    v1.ResourceList   `json:"capacity,omitempty"`
+	Allocatable v1.ResourceList   `json:"allocatable,omitempty"`
+	settings.Pods
 	// NetworkPolicy keeps containers from starting without their rules, also if the Network entry is missing.
 	NetworkPolicy bool `json:"networkPolicy,omitempty"`
 	// HostIPs are the configured IPs. DetectedIPs apply if there are none and the host has no default route.

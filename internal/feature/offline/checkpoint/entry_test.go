@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 )
 
@@ -36,7 +37,7 @@ func TestOnlyARecordedAbsenceIsNotFound(t *testing.T) {
 }
 
 func TestNodeEntryKeepsTheEvictionPolicy(t *testing.T) {
-	want := Node{Name: "edge", ResolvConf: new(""), Eviction: evict.DefaultPolicy()}
+	want := Node{Name: "edge", Pods: settings.Pods{ResolvConf: new(""), Eviction: evict.DefaultPolicy()}}
 	data, err := Encode(want, nil)
 	must(t, err)
 	if got, err := Decode[Node](data); err != nil || !equality.Semantic.DeepEqual(got, want) {

@@ -60,7 +60,7 @@ type network struct {
 
 // newNetwork sets the engine's network options.
 func newNetwork(s *Session, o *lifecycle.Options, host networkpb.NetworkServiceClient, runtime sandboxes) *network {
-	n := &network{session: s, host: host, runtime: runtime, attended: func() ([]*v1.Pod, bool) { return s.Engine.UnfinishedPods() }}
+	n := &network{session: s, host: host, runtime: runtime, attended: s.Engine.UnfinishedPods}
 	o.AwaitNetwork = n.await
 	if data, ok := s.Entries[checkpoint.NetworkKey]; ok {
 		stored, err := checkpoint.Decode[checkpoint.Network](data)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
@@ -32,8 +33,7 @@ type Session struct {
 	// Clock continues the node's clock.
 	Clock  clock.WithTickerAndDelayedExecution
 	Logger *slog.Logger
-	// Engine is set when the Backend has returned.
-	Engine *lifecycle.Engine
+	Engine *engine.Handle
 
 	pods *pods
 	stop func()
@@ -43,7 +43,7 @@ type Session struct {
 func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*Session, error) {
 	entries, unreadable := o.Store.Load()
 	all, undecodable := entries.Pods()
-	s := &Session{Entries: entries, Clock: now, Logger: o.Logger.With("engine", "standby")}
+	s := &Session{Entries: entries, Engine: &engine.Handle{}, Clock: now, Logger: o.Logger.With("engine", "standby")}
 	for _, err := range slices.Concat(unreadable, undecodable) {
 		s.Logger.Warn("Skipped an entry of the offline checkpoint", "error", err)
 	}
@@ -66,18 +66,18 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 		return nil, err
 	}
 	options.Host = journalingHost{options.Host, s}
-	backendCtx, stopBackend := context.WithCancel(context.WithoutCancel(ctx))
-	var backend, engine sync.WaitGroup
-	if s.Engine, err = lifecycle.New(options); err != nil {
-		stopBackend()
+	built, err := s.Engine.Build(s.Node.Pods, options)
+	if err != nil {
 		return nil, err
 	}
+	backendCtx, stopBackend := context.WithCancel(context.WithoutCancel(ctx))
 	engineCtx, stopEngine := context.WithCancel(backendCtx)
+	var backend, running sync.WaitGroup
 	backend.Go(func() { runBackend(backendCtx) })
-	engine.Go(func() { _ = s.Engine.Run(engineCtx) }) // Run returns no error
+	running.Go(func() { _ = built.Run(engineCtx) }) // Run returns no error
 	s.stop = func() {
 		stopEngine()
-		engine.Wait()
+		running.Wait()
 		for _, pod := range s.Engine.Pods() {
 			s.flush(pod.UID)
 		}
@@ -103,8 +103,6 @@ func (s *Session) engineOptions(stored objects) lifecycle.Options {
 	return lifecycle.Options{
 		Source: s.pods, Sink: s.pods, Objects: stored, Profiles: stored, RuntimeClasses: stored, Recorder: recorder{s.Logger},
 		Identity: cri.Identity{Cluster: n.Cluster, Node: n.Name}, Node: func() *v1.Node { return node }, ReuseImages: true,
-		ClusterDNS: n.ClusterDNS, ClusterDomain: n.ClusterDomain, MaxPods: n.MaxPods, MaxParallelStarts: n.MaxParallelStarts,
-		NoPodCgroups: n.NoPodCgroups, MaxPIDs: n.MaxPIDs, LimitedSwap: n.LimitedSwap, UnsafeSysctls: n.UnsafeSysctls,
 		Clock: s.Clock, Logger: s.Logger,
 	}
 }

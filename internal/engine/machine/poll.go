@@ -110,7 +110,7 @@ func (m *Monitor) query(ctx context.Context, images bool) pollResult {
 	a.version.done, a.version.received = true, m.opts.Clock.Now()
 	a.facts, a.status, a.images = m.facts.await(ctx), m.status.await(ctx), m.images.await(ctx)
 	a.received = m.opts.Clock.Now()
-	a.sawTraffic = m.opts.Heard != nil && m.opts.Heard().After(a.sent)
+	a.sawTraffic = m.opts.LastSeen != nil && m.opts.LastSeen().After(a.sent)
 	return a
 }
 

@@ -277,7 +277,7 @@ func TestMonitorToleratesSaturatedLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
 		r := &remote{conditions: allWell(), factsTake: late, versionTakes: late, statusTakes: late}
-		m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, Heard: time.Now})
+		m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, LastSeen: time.Now})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { defer close(done); m.Run(ctx) }()

@@ -54,8 +54,10 @@ type Options struct {
 	// Link, if set, returns since when and why the host has been disconnected, or a nil error while it is connected. Its error
 	// is more specific than that of a failed request and replaces it.
 	Link func() (since time.Time, err error)
-	// Heard, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
+	// LastSeen, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
 	// file transfer; the link is not reported down while any data arrives.
+	LastSeen func() time.Time
+	// Deprecated: Use LastSeen.
 	Heard   func() time.Time
 	Facts   host.FactsReader
 	Runtime Runtime
@@ -91,6 +93,9 @@ var _ lifecycle.Machine = (*Monitor)(nil)
 func New(o Options) *Monitor {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.LastSeen == nil {
+		o.LastSeen = o.Heard
 	}
 	return &Monitor{
 		opts:        o,

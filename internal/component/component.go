@@ -1,0 +1,115 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package component
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/engine"
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+)
+
+// Component creates a feature's node side, before each engine of the node is built. A feature that is off has a nil Component.
+type Component func(*Env) (Run, error)
+
+// Run runs until ctx is canceled. An error stops the node, unless it is a Restart.
+type Run func(ctx context.Context) error
+
+// Infallible adapts a run function that cannot fail.
+func Infallible(run func(context.Context)) Run {
+	return func(ctx context.Context) error { run(ctx); return nil }
+}
+
+// Restart is an error that makes the node stop its engine and its components, and create them again.
+type Restart struct {
+	Reason error
+	// Prepare is called in between, while no engine runs.
+	Prepare func(context.Context)
+}
+
+func (r *Restart) Error() string { return r.Reason.Error() }
+
+// Status is the node status controller.
+type Status interface {
+	// Node returns the Node as last observed in the API, or nil.
+	Node() *v1.Node
+	// Event records an event of the Node.
+	Event(kind, reason, message string)
+	// SyncNow has the status recomputed. It does not block.
+	SyncNow()
+}
+
+// Env is what the node provides to a Component.
+type Env struct {
+	*Hooks
+	Settings settings.Pods
+	// EngineOptions are those of the engine that will be built. A Component may change them.
+	EngineOptions *lifecycle.Options
+	Engine        *engine.Handle
+	Status        Status
+	// Host is the connection to the host's optional gRPC services. LinkChanged returns when the link last went up or down.
+	Host        grpc.ClientConnInterface
+	LinkChanged func() time.Time
+	Monitor     *machine.Monitor
+	// HostIPs are the configured IPs of the host, if any.
+	HostIPs []string
+	NodeIP  func() netip.Addr
+	// Listen is the configured address:port of the kubelet API, and KubeletAPI the one that it is bound to.
+	Listen     string
+	KubeletAPI netip.AddrPort
+	// Client has the node's identity. Account has the process's own credentials, and is nil if those are the node's.
+	Client, Account kubernetes.Interface
+	// Network is set by the network component for the components after it.
+	Network    Network
+	Clock      clock.WithTickerAndDelayedExecution
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Network describes the cluster network. It is zero if the node leaves the host's network alone.
+type Network struct {
+	// Snapshot returns what the host needs to restore the network, or nil while that is unknown.
+	Snapshot func() *snapshot.Network
+	// ReplacesHostIPs reports whether the network, not the host, determines the host's IPs.
+	ReplacesHostIPs func() bool
+	// Policy is set if NetworkPolicies are enforced.
+	Policy bool
+}
+
+// Hooks are the callbacks that components add. None of them may block.
+type Hooks struct {
+	// ReadyChecks make the Node NotReady while they return an error.
+	ReadyChecks []func() error
+	// Observers are called after a change of a pod, of an object that it references, or of the network's snapshot.
+	Observers []func()
+}
+
+// Ready returns the first error of the ReadyChecks.
+func (h *Hooks) Ready() error {
+	for _, check := range h.ReadyChecks {
+		if err := check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Changed calls the Observers.
+func (h *Hooks) Changed() {
+	for _, observer := range h.Observers {
+		observer()
+	}
+}

@@ -1,0 +1,115 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/engine/settings"
+	evictionengine "github.com/tombolo-dev/tombolo/internal/feature/eviction/engine"
+	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
+	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
+)
+
+// Options configure an Assembly. Only HostIPs, Link, LastSeen, Observer and Registerer are optional.
+type Options struct {
+	Handle   *Handle
+	Settings settings.Pods
+	Identity cri.Identity
+	// CRI is the connection to the container runtime, and Extensions that to the host's optional services.
+	CRI, Extensions grpc.ClientConnInterface
+	Host            host.Host
+	// Target, HostIPs, Link and LastSeen are those of machine.Options.
+	Target     string
+	HostIPs    []string
+	Link       func() (since time.Time, err error)
+	LastSeen   func() time.Time
+	Observer   cri.Observer
+	Clock      clock.WithTicker
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Cluster is the Assembly's view of the cluster. The offline engine has no API and no CSIPolicy.
+type Cluster struct {
+	API       kubernetes.Interface
+	CSIPolicy csi.Policy
+	// Warn records a Warning event of the Node.
+	Warn func(reason, message string)
+	// ResourcesChanged reports that the result of Handle.DeviceResources has changed. It must not block.
+	ResourcesChanged func()
+}
+
+// Assembly holds the components that connect an engine to its host.
+type Assembly struct {
+	Runtime    *cri.Client
+	Monitor    *machine.Monitor
+	ResolvConf *resolvconfengine.Source
+	opts       Options
+}
+
+// New creates the components that depend only on the host.
+func New(o Options) *Assembly {
+	runtime := cri.NewClient(o.CRI, cri.ClientOptions{Identity: o.Identity, Observer: o.Observer, Clock: o.Clock})
+	resolv := resolvconfengine.NewSource(o.Extensions, o.Settings.ResolvConf)
+	return &Assembly{opts: o, Runtime: runtime, ResolvConf: resolv, Monitor: machine.New(machine.Options{
+		Target: o.Target, HostIPs: o.HostIPs, Link: o.Link, LastSeen: o.LastSeen, Facts: resolv.Facts(o.Host), Runtime: runtime,
+		Clock: o.Clock, Logger: o.Logger.With("part", "machine"), Registerer: o.Registerer,
+	})}
+}
+
+// Configure creates the plugin managers and completes the engine's options, in which Node and Recorder must be set. The returned
+// function runs the monitor and the plugin managers until its context is canceled.
+func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginsengine.Set, run func(context.Context)) {
+	o := a.opts
+	plugins = pluginsengine.New(pluginsengine.Options{
+		Conn: o.Extensions, API: c.API, NodeName: o.Identity.Node, Node: e.Node, CSIPolicy: c.CSIPolicy,
+		Refresh: o.Handle.Refresh, Pods: o.Handle.UnfinishedPods, ResourcesChanged: c.ResourcesChanged, Warn: c.Warn,
+		Recorder: e.Recorder, Clock: o.Clock, Logger: o.Logger.With("part", "plugins"), Registerer: o.Registerer,
+	})
+	o.Handle.plugins.Store(plugins)
+	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer
+	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen
+	e.Plugins, e.CredentialProviders = plugins.ForEngine(), imagecredsengine.NewClient(o.Extensions)
+	e.ResolvConf = podsync.ResolvConf{Read: a.ResolvConf.Reader(), None: a.ResolvConf.Path == ""}
+	if o.Settings.Eviction != nil {
+		e.NodePressure = &lifecycle.NodePressure{
+			Policy: o.Settings.Eviction, Stats: a.Runtime, Warn: c.Warn,
+			ReclaimImages: func(ctx context.Context) error { return evictionengine.ReclaimImages(ctx, o.Extensions) },
+		}
+	}
+	return plugins, func(ctx context.Context) {
+		var running sync.WaitGroup
+		defer running.Wait()
+		running.Go(func() { plugins.Run(ctx) })
+		a.Monitor.Run(ctx)
+	}
+}
+
+// WithHostIPs returns the monitor as a lifecycle.Machine whose host IPs come from hostIPs.
+func WithHostIPs(m *machine.Monitor, hostIPs func() []string) lifecycle.Machine {
+	return readdressed{m, hostIPs}
+}
+
+type readdressed struct {
+	*machine.Monitor
+	hostIPs func() []string
+}
+
+func (m readdressed) HostIPs() []string { return m.hostIPs() }

@@ -1,0 +1,65 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"net"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/engine"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables Controller.Snapshot.
+func Component(s Settings, snapshots bool) component.Component {
+	if s.Mode == "" {
+		return nil
+	}
+	return func(env *component.Env) (component.Run, error) {
+		o := options(s, env)
+		if snapshots {
+			o.SnapshotChanged = env.Changed
+		}
+		c, err := New(o)
+		if err != nil {
+			return nil, err
+		}
+		e := env.EngineOptions
+		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.ClusterDNS, c.HostDNS, c.AwaitNetwork, c.CheckPodIP
+		e.Machine, e.Unreachable, e.Admit = engine.WithHostIPs(env.Monitor, c.HostIPs), c.Unreachable, agents.Handler(c.BuiltIn)
+		env.Network = component.Network{Snapshot: c.Snapshot, ReplacesHostIPs: c.ReplacesHostIPs, Policy: s.NetworkPolicy}
+		return component.Infallible(c.Run), nil
+	}
+}
+
+func options(s Settings, env *component.Env) Options {
+	address, _, _ := net.SplitHostPort(env.Listen)
+	return Options{
+		Settings: s, NodeName: env.EngineOptions.Identity.Node, Node: env.Status.Node, NodeIP: env.NodeIP,
+		Pods: env.Engine.Pods, Statuses: env.Engine.UnfinishedPods, LocalPods: env.Engine.PodsByIP, PodIPs: env.Engine.PodIPs,
+		HostIPs: env.Monitor.HostIPs, HostIPsConfigured: len(env.HostIPs) > 0,
+		HostIPsChanged: func() {
+			var uids []types.UID
+			for _, pod := range env.Engine.Pods() {
+				uids = append(uids, pod.UID)
+			}
+			env.Engine.Refresh(uids)
+			env.Changed()
+		},
+		HostState: func() (time.Time, bool) { return env.LinkChanged(), env.Monitor.NetworkReady() == nil },
+		HostDown: func() time.Time {
+			if outage := env.Monitor.State().Link; outage != nil {
+				return outage.Since
+			}
+			return time.Time{}
+		},
+		Host: networkpb.NewNetworkServiceClient(env.Host), KubeletAPI: env.KubeletAPI, Address: address,
+		Client: env.Client, Account: env.Account, ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain,
+		Event: env.Status.Event, Clock: env.Clock, Logger: env.Logger.With("part", "network"), Registerer: env.Registerer,
+	}
+}

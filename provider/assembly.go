@@ -1,0 +1,178 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package provider
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/engine"
+	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/provider/events"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
+	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
+	"github.com/tombolo-dev/tombolo/provider/nodestatus"
+	"github.com/tombolo-dev/tombolo/provider/objects"
+	"github.com/tombolo-dev/tombolo/provider/staticpods"
+)
+
+// assembly holds the inputs of one run of the node's engine and components. A component.Restart leads to another one.
+type assembly struct {
+	opts         *Options
+	clients      *clients
+	conn         *hostconn.Connection
+	listener     net.Listener
+	certificates *certificates
+	metrics      prometheus.Registerer
+}
+
+// run creates everything in dependency order, and runs it until ctx is canceled or a component fails.
+func (a *assembly) run(ctx context.Context, components []component.Component) error {
+	o, conn := a.opts, a.conn
+	defer a.listener.Close()
+	if err := a.certificates.prepare(o, a.clients); err != nil {
+		return err
+	}
+	recorder := events.Start(ctx, a.clients.events.CoreV1(), o.Name, o.Logger.With("part", "events"))
+	defer recorder.Stop()
+	conn.Introduce(fmt.Sprintf("node %s of cluster %s", o.Name, o.ClusterID))
+
+	handle, hooks, settings := &engine.Handle{}, &component.Hooks{}, o.podSettings()
+	host := engine.New(engine.Options{
+		Handle: handle, Settings: settings, Identity: cri.Identity{Cluster: o.ClusterID, Node: o.Name},
+		CRI: conn.CRI, Extensions: conn.Extensions, Host: conn.Host, Target: conn.Target, HostIPs: o.HostIPs,
+		Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err }, LastSeen: conn.LastSeen,
+		Observer: cri.NewMetrics(a.metrics), Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
+	})
+	status := a.nodeStatus(host, handle, hooks, recorder)
+	referenced := objects.New(objects.Options{
+		Client: a.clients.objects, Node: o.Name, Changed: func(pods []types.UID) { handle.Refresh(pods); hooks.Changed() },
+		Event: func(pod *v1.Pod, reason, message string) { recorder.Event(pod, v1.EventTypeWarning, reason, message) },
+		Clock: o.Clock, Logger: o.Logger.With("part", "objects"), Registerer: a.metrics,
+	})
+	sources := a.podSources(host.Runtime, handle, status, recorder)
+	provider := New(sources)
+	provider.changed = hooks.Changed
+	options := &lifecycle.Options{
+		Source: provider, Sink: &staticpods.Sink{Base: o.frontend.statusSink(o, a.clients), Mux: sources},
+		Objects: referenced, RuntimeClasses: newRuntimeClasses(a.clients.general.NodeV1()), Node: status.Node, Recorder: recorder,
+		MaxParallelPulls: cmp.Or(o.MaxParallelPulls, DefaultParallelPulls),
+	}
+	if o.SeccompProfileDir != "" {
+		options.Profiles = profileDir(o.SeccompProfileDir)
+	}
+	plugins, runHost := host.Configure(options, engine.Cluster{
+		API: a.clients.objects, CSIPolicy: csi.Policy(o.CSI), ResourcesChanged: status.SyncNow,
+		Warn: func(reason, message string) { status.Event(v1.EventTypeWarning, reason, message) },
+	})
+
+	env := &component.Env{
+		Hooks: hooks, Settings: settings, EngineOptions: options, Engine: handle, Status: status,
+		Host: conn.Extensions, LinkChanged: func() time.Time { return conn.State().Since }, Monitor: host.Monitor, HostIPs: o.HostIPs,
+		NodeIP: o.address.get, Listen: o.Listen, KubeletAPI: a.bound(), Client: a.clients.general, Account: a.clients.account,
+		Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
+	}
+	runs := []component.Run{
+		component.Infallible(runHost), component.Infallible(status.Run), component.Infallible(referenced.Run), a.certificates.run,
+		component.Infallible(func(ctx context.Context) { o.address.run(ctx, o.Clock, o.Logger) }),
+	}
+	for _, create := range components {
+		run, err := create(env)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, run)
+	}
+
+	built, err := handle.Build(settings, *options)
+	if err != nil {
+		return err
+	}
+	provider.SetView(built)
+	api, err := a.kubeletAPI(env, built, host.Runtime, plugins)
+	if err != nil {
+		return err
+	}
+	a.certificates.reportTo(status.Event)
+	o.Health.assembled(built.LoopHealthy, status.Node)
+	group, ctx := errgroup.WithContext(ctx)
+	for _, run := range append(runs, built.Run, api.Run) {
+		group.Go(func() error { return run(ctx) })
+	}
+	group.Go(func() error { return o.frontend.run(ctx, built, api) })
+	return group.Wait()
+}
+
+// bound returns the address of the kubelet API's listener.
+func (a *assembly) bound() netip.AddrPort {
+	address, _ := netip.ParseAddrPort(a.listener.Addr().String()) // both frontends have a TCP address
+	return address
+}
+
+func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *component.Hooks, recorder *events.Recorder) *nodestatus.Controller {
+	o := a.opts
+	return nodestatus.New(nodestatus.Options{
+		Config: nodestatus.Config{
+			Name: o.Name, ProviderID: o.ProviderID, Labels: o.Labels, Taints: o.Taints, ClusterID: o.ClusterID,
+			NodeIP: o.address.get, SecondaryNodeIP: o.SecondaryNodeIP, AddressType: o.AddressType, Port: int32(a.bound().Port()),
+			MaxPods: o.MaxPods, Capacity: o.Capacity, Eviction: o.Eviction, ClusterDomain: o.ClusterDomain,
+			ResolvConf: host.ResolvConf.Path, KubeletVersion: nodestatus.KubeletVersion(o.Version),
+		},
+		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),
+		Engine: func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
+		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
+	})
+}
+
+func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, status component.Status, recorder *events.Recorder) *staticpods.Mux {
+	o := a.opts
+	return staticpods.New(staticpods.Options{
+		API: o.frontend.podSource(o, a.clients),
+		Dir: o.StaticPods.Dir, URL: o.StaticPods.URL, Header: o.StaticPods.Header, Existing: existingPods(runtime),
+		NodeName: o.Name, Node: status.Node, MayRun: e.MayRun,
+		Phase: func(uid types.UID) v1.PodPhase {
+			latest, _ := e.Status(uid)
+			return latest.Phase
+		},
+		Client: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "static-pods"),
+	})
+}
+
+func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *cri.Client, plugins *pluginsengine.Set) (*kubeletapi.Server, error) {
+	o, monitor := a.opts, env.Monitor
+	tls := o.TLS
+	tls.Addresses = append([]string{o.address.get().String()}, tls.Addresses...)
+	if o.SecondaryNodeIP.IsValid() {
+		tls.Addresses = append(tls.Addresses, o.SecondaryNodeIP.String())
+	}
+	return kubeletapi.New(kubeletapi.Options{
+		NodeName: o.Name, Listener: a.listener, TLS: tls, Reviews: a.clients,
+		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
+		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,
+		Logs: a.conn.Host, Streams: a.conn.Host, HostServices: a.conn.Extensions,
+		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
+		PodLogsDir: func() string {
+			if facts := monitor.Facts(); facts != nil {
+				return facts.PodLogsDir
+			}
+			return ""
+		},
+		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
+		Gatherer: o.Registry, Clock: o.Clock, Logger: o.Logger.With("part", "kubelet-api"), Registerer: a.metrics,
+	})
+}

@@ -1,0 +1,26 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package provider
+
+import (
+	"slices"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	shutdownnode "github.com/tombolo-dev/tombolo/internal/feature/shutdown/node"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
+)
+
+// components lists the node sides of all features, in the order in which they are created.
+func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]component.Component, error) {
+	network, err := o.Network.settings()
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc([]component.Component{
+		networknode.Component(network, o.Offline.Enabled),
+		shutdownnode.Component(o.ShutdownGracePeriods),
+		o.offlineComponent(clients, conn),
+	}, func(c component.Component) bool { return c == nil }), nil
+}
