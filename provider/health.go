@@ -16,7 +16,7 @@ type Health struct {
 	// Assembled, if set, is called once when the node's components exist. From then on they need a graceful shutdown.
 	Assembled func()
 
-	notified    sync.Once // the node is assembled again after each hand-back from the host's standby
+	notified    sync.Once // the node is assembled again after each hand-back from the host's offline engine
 	mu          sync.Mutex
 	live, ready func() error
 }

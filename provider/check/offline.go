@@ -70,7 +70,7 @@ func (o observedOffline) evaluate() (findings []Finding) {
 	}
 	message := fmt.Sprintf("the host runs the pods for up to %s without the node", time.Duration(o.host.GetMaxSeconds())*time.Second)
 	if o.host.GetMustResume() {
-		message += "; its standby has taken over, and the node has not taken the pods back yet"
+		message += "; its offline engine has taken over, and the node has not taken the pods back yet"
 	}
 	return append([]Finding{ok(checkOffline, message)}, findings...)
 }

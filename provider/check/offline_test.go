@@ -47,7 +47,7 @@ func TestOfflineFindings(t *testing.T) {
 		"key":                 {observedOffline{node: secrets, host: &offlinepb.InspectResponse{MaxSeconds: host.GetMaxSeconds(), HasKey: true}}, []string{fine}},
 		"a third of validity": {observedOffline{node: on, host: host, validity: 3 * week}, []string{fine}},
 		"short validity":      {observedOffline{node: on, host: host, validity: week}, []string{fine, "at most 56h0m0s, a third of --join-validity"}},
-		"after a takeover":    {observedOffline{node: on, host: &offlinepb.InspectResponse{MustResume: true}}, []string{"standby has taken over"}},
+		"after a takeover":    {observedOffline{node: on, host: &offlinepb.InspectResponse{MustResume: true}}, []string{"offline engine has taken over"}},
 	} {
 		t.Run(name, func(t *testing.T) { requireFindings(t, tc.observed.evaluate(), tc.want...) })
 	}

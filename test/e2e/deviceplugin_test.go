@@ -313,7 +313,7 @@ func TestDeviceHealthAndOfflineRestart(t *testing.T) {
 	awaitRunning(k, pod, 0) // PreStartContainer waits for the plugin
 	plugin.awaitStarts("app", "b", "b")
 	if calls := plugin.TakeCalls(); !slices.Equal(calls, []string{"PreStartContainer b"}) {
-		t.Errorf("the standby made the calls %q", calls)
+		t.Errorf("the offline engine made the calls %q", calls)
 	}
 	awaitListed(k, 1, 1)
 

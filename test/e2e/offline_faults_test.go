@@ -102,11 +102,11 @@ func TestOfflineHostWithFaults(t *testing.T) {
 	s.killNode(t)
 	must(t, s.host.Reconnect(t.Context()))
 	s.restartNode(t)
-	awaitLog(t, s.nodeProc, "the host's standby runs the pods")
+	awaitLog(t, s.nodeProc, "the host has run the pods offline")
 	k.put("app-exit")
 	k.awaitLines("app", 3)
-	if log := s.hostLog(t); strings.Contains(log, "Stopped the standby") {
-		t.Error("a node process without the API server stopped the standby")
+	if log := s.hostLog(t); strings.Contains(log, "Stopped the offline engine") {
+		t.Error("a node process without the API server stopped the offline engine")
 	}
 	requireNotOnDisk(k, token)
 
@@ -218,7 +218,7 @@ func runHostCommand(k *tester, args ...string) string {
 	return out
 }
 
-// requireOfflineStatus checks that tombolo host status shows a running standby, and these running pods with their restarts.
+// requireOfflineStatus checks that tombolo host status shows a running offline engine, and these running pods with their restarts.
 func requireOfflineStatus(k *tester, restarts map[string]int64) {
 	k.Helper()
 	out := runHostCommand(k, "status", "--containerd", k.host.ContainerdSocket(), "-o", "json")
@@ -232,7 +232,7 @@ func requireOfflineStatus(k *tester, restarts map[string]int64) {
 	}
 	if status.Link.State != hoststatus.LinkDisconnected || status.Link.OfflineSeconds == nil || status.Standby.State != hoststatus.StandbyRunning ||
 		!status.Checkpoint.Exists || !maps.Equal(running, restarts) || len(status.Warnings) > 0 {
-		k.Errorf("want a disconnected host with a running standby and the restarts %v, got %s", restarts, out)
+		k.Errorf("want a disconnected host with a running offline engine and the restarts %v, got %s", restarts, out)
 	}
 }
 

@@ -33,7 +33,7 @@ func TestOfflineNetwork(t *testing.T) {
 			n := startOfflineNetwork(t, cluster, name, builtIn)
 			setLinkCut(n.tester, "-I")
 			n.put(n.late.Name)
-			awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
+			awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the offline engine can have made it a backend
 			n.check()
 			awaitProbe(n.tester, n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
 			must(t, os.Remove(n.mark(n.late.Name)))
@@ -182,7 +182,7 @@ for bridge in $(ip -brief link show type bridge | cut -d ' ' -f 1); do ip link d
 umount /run/tombolo/router "$1/offline/memory"
 rm -r /run/tombolo`
 
-// rebootOffline emulates a reboot, and waits until the standby has started the attended pods.
+// rebootOffline emulates a reboot, and waits until the offline engine has started the attended pods.
 func (n *offlineNetwork) rebootOffline(attended ...*v1.Pod) {
 	n.Helper()
 	n.killHost(n.T)

@@ -20,7 +20,7 @@ import (
 
 // Messages in the host's log.
 const (
-	logTakeover = "Standby took over the pods"
+	logTakeover = "took over the pods" // the part that the last release logs too
 	logHandBack = "Handed the pods back to the node"
 )
 

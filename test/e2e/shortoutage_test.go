@@ -52,7 +52,7 @@ func TestShortOutageOnlyDelaysTraffic(t *testing.T) {
 	})
 }
 
-// testHandBackOnSurvivingConnection lets the standby take over while the node keeps its connection. A pod that is deleted meanwhile
+// testHandBackOnSurvivingConnection lets the offline engine take over while the node keeps its connection. A pod that is deleted meanwhile
 // gets its hook and its stop signal once, although its deadline has passed.
 func testHandBackOnSurvivingConnection(t *testing.T, cluster *tester) {
 	k := isolatedSite(t, cluster, "gap-offline", func(s *site) { s.bare, s.hostArgs = true, []string{"--offline-max=1h"} })

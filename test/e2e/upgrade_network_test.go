@@ -176,14 +176,14 @@ func (u *networkUpgrade) check(m *mesh, name string) {
 	}
 }
 
-// testUpgrade replaces the host while no node runs, so that the current standby has only the release's checkpoint and kernel objects.
+// testUpgrade replaces the host while no node runs, so that the current offline engine has only the release's checkpoint and kernel objects.
 func (n *offlineNetwork) testUpgrade(current string) {
 	held := []unchanged{n.hold(n.unattended), n.hold(n.caller), n.hold(n.server)}
 	awaitProbe(n.tester, n.caller, "name tcp single:80 1", "remote-0")
 	n.killNode(n.T)
 	n.switchHost(n.T, current)
 	n.put(n.late.Name)
-	awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the standby can have made it a backend
+	awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name) // only the offline engine can have made it a backend
 	n.check()
 	for _, node := range []string{n.env.binary, current} {
 		n.switchNode(n.T, node)

@@ -117,7 +117,7 @@ func TestUpgradeWithPlugins(t *testing.T) {
 }
 
 // TestUpgradeWhileOffline upgrades a host during an outage, so that no node can rewrite the checkpoint or collect the journal of the
-// last release before the current standby reads them. The host then hands the pods back to a node of each version.
+// last release before the current offline engine reads them. The host then hands the pods back to a node of each version.
 func TestUpgradeWhileOffline(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -158,7 +158,7 @@ func testUpgradeWhileOffline(k *tester, nodeBinary string) {
 	k.awaitLines("app", 2)
 	awaitRunning(k, job, 0)
 	before := awaitRunning(k, app, 1)
-	eventually(k.T, usual, "the released standby writes its journal", func() error {
+	eventually(k.T, usual, "the released offline engine writes its journal", func() error {
 		records, err := os.ReadDir(filepath.Join(k.rootDir(), "offline", "journal"))
 		if err == nil && len(records) == 0 {
 			err = errNotYet
@@ -176,7 +176,7 @@ func testUpgradeWhileOffline(k *tester, nodeBinary string) {
 	k.put("app-exit")
 	k.awaitLines("app", 3)
 	if env, err := os.ReadFile(k.mark("env")); err != nil || string(env) != offlineSecret+" configured\n" {
-		k.Errorf("the current standby started the container with the variables %q: %v", env, err)
+		k.Errorf("the current offline engine started the container with the variables %q: %v", env, err)
 	}
 
 	k.nodeBinary = nodeBinary

@@ -514,7 +514,7 @@ func (e *edge) startNode() {
 		})
 	}
 	e.pending.Go(func() {
-		for errors.Is(e.runAssembly(p.ctx, agent), offlinenode.ErrStandby) {
+		for errors.Is(e.runAssembly(p.ctx, agent), offlinenode.ErrTakeover) {
 			agent.Resume(p.ctx)
 		}
 	})

@@ -113,7 +113,7 @@ func TestOfflineReboot(t *testing.T) {
 	e.awaitRestartedOnce(fenced)
 	for _, pod := range []*v1.Pod{app, optedIn} {
 		if id := e.awaitRestartedOnce(pod); !strings.Contains(offline, id) {
-			t.Errorf("pod %s runs container %s, but the standby started:\n%s", pod.Name, id, offline)
+			t.Errorf("pod %s runs container %s, but the offline engine started:\n%s", pod.Name, id, offline)
 		}
 	}
 	e.eventually("a valid token replaces the placeholder", func() error {
@@ -132,7 +132,7 @@ func TestOfflineReboot(t *testing.T) {
 	e.requireUnhindered()
 }
 
-// withOfflineInputs gives a pod each kind of input that the standby must restore.
+// withOfflineInputs gives a pod each kind of input that the offline engine must restore.
 func withOfflineInputs(p *v1.Pod) {
 	p.Spec.AutomountServiceAccountToken, p.Spec.Tolerations = new(true), []v1.Toleration{{Operator: v1.TolerationOpExists}}
 	p.Spec.DNSPolicy = v1.DNSClusterFirst

@@ -4,15 +4,15 @@
 // Package checkpoint defines what a node stores on its host for offline operation, and keeps it in files.
 //
 // A checkpoint is a set of entries: one for the node, one for each pod, and one for each object that a pod references. The node
-// encodes them and the standby decodes them. A Store treats them as opaque bytes.
+// encodes them and the offline engine decodes them. A Store treats them as opaque bytes.
 //
 // # Files
 //
 //	pods/UID/plugins/checkpoint  a pod's entry, which is removed with the pod's volumes, before its API object
 //	offline/entries/KEY          all other entries on disk
 //	offline/memory/KEY           entries with credentials, on a tmpfs
-//	offline/journal/UID          the pod statuses that the standby recorded
-//	offline/state                the standby's own state
+//	offline/journal/UID          the pod statuses that the offline engine recorded
+//	offline/state                the offline engine's own state
 //
 // Each file is replaced atomically, and starts with a line that holds the format version and a checksum.
 package checkpoint

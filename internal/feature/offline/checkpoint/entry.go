@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 )
 
-// Annotation is the pod annotation that overrides whether the standby runs a pod. Its values are Always and Never.
+// Annotation is the pod annotation that overrides whether the offline engine runs a pod. Its values are Always and Never.
 const (
 	Annotation = "tombolo.dev/offline"
 	// Always lets the pod of a StatefulSet return after a reboot.

@@ -55,7 +55,7 @@ func (s *Store) DropJournal() error {
 	return err
 }
 
-// PutState replaces the standby's state.
+// PutState replaces the offline engine's state.
 func (s *Store) PutState(data []byte) error {
 	return s.write(stateFile, offlinepb.Storage_STORAGE_DISK, data)
 }

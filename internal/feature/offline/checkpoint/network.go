@@ -5,5 +5,5 @@ package checkpoint
 
 import "github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 
-// Network is the entry from which the standby restores the pod network.
+// Network is the entry from which the offline engine restores the pod network.
 type Network = snapshot.Network

@@ -194,7 +194,7 @@ func (s *Store) remove(file string) error {
 // Erase deletes all entries. The journal and the state remain.
 func (s *Store) Erase() error {
 	s.Load()
-	errs := []error{s.Remove(NodeKey), s.remove(markerFile)} // without the node's entry, no standby starts from the rest
+	errs := []error{s.Remove(NodeKey), s.remove(markerFile)} // without the node's entry, no offline engine starts from the rest
 	for key := range s.index {
 		errs = append(errs, s.Remove(key))
 	}

@@ -29,7 +29,7 @@ import (
 )
 
 const (
-	// networkPeriod is how often the standby looks for new pod IPs and changes of readiness.
+	// networkPeriod is how often the offline engine looks for new pod IPs and changes of readiness.
 	networkPeriod = time.Second
 	// networkResync repeats an unchanged request, because its effect depends on the host's subnets.
 	networkResync  = time.Minute

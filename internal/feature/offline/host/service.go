@@ -157,7 +157,7 @@ func (s *service) Confirm(ctx context.Context, req *offlinepb.ConfirmRequest) (*
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.resumeToken == "" || req.GetToken() != s.resumeToken {
-		return nil, grpcutil.ToStatus(fmt.Errorf("the standby or the host process has started since Resume: %w", errdefs.ErrFailedPrecondition))
+		return nil, grpcutil.ToStatus(fmt.Errorf("the offline engine or the host process has started since Resume: %w", errdefs.ErrFailedPrecondition))
 	}
 	s.admitted, s.lastContact = caller.Process, s.opts.Clock.Now()
 	s.opts.Logger.Info("Handed the pods back to the node", "node", caller.Node)

@@ -26,7 +26,7 @@ import (
 // function runs beside the engine until its context is canceled, which happens after the engine has exited.
 type Backend func(s *Session, o *lifecycle.Options) (run func(context.Context), err error)
 
-// Session is one run of the standby engine.
+// Session is one run of the offline engine.
 type Session struct {
 	Node    checkpoint.Node
 	Entries checkpoint.Entries
@@ -43,7 +43,7 @@ type Session struct {
 func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*Session, error) {
 	entries, unreadable := o.Store.Load()
 	all, undecodable := entries.Pods()
-	s := &Session{Entries: entries, Engine: &engine.Handle{}, Clock: now, Logger: o.Logger.With("engine", "standby")}
+	s := &Session{Entries: entries, Engine: &engine.Handle{}, Clock: now, Logger: o.Logger.With("engine", "offline")}
 	for _, err := range slices.Concat(unreadable, undecodable) {
 		s.Logger.Warn("Skipped an entry of the offline checkpoint", "error", err)
 	}

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// TakeoverDelay is how long the node must be silent before the standby starts. It also applies after a start of the host
+	// TakeoverDelay is how long the node must be silent before the offline engine starts. It also applies after a start of the host
 	// process, so that a reachable node reports deletions first.
 	TakeoverDelay = 30 * time.Second
 	checkPeriod   = time.Second
@@ -32,7 +32,7 @@ const (
 // Options configure a Supervisor. All fields are required.
 type Options struct {
 	Store *checkpoint.Store
-	// Max is how long after the node's last checkpoint the standby stops and erases the checkpoint.
+	// Max is how long after the node's last checkpoint the offline engine stops and erases the checkpoint.
 	Max     time.Duration
 	Backend Backend
 	Clocks  func() Reading
@@ -44,12 +44,12 @@ type Options struct {
 type state struct {
 	// Owner is the node that wrote the checkpoint.
 	Owner string `json:"owner"`
-	// Open is set from a takeover until the node has the standby's results.
+	// Open is set from a takeover until the node has the offline engine's results.
 	Open      bool      `json:"open"`
 	Stopwatch stopwatch `json:"stopwatch"`
 }
 
-// Supervisor starts and stops the standby engine, and serves OfflineService.
+// Supervisor starts and stops the offline engine, and serves OfflineService.
 type Supervisor struct {
 	opts     Options
 	warnings *ratelog.Logger
@@ -79,7 +79,7 @@ func New(o Options) *Supervisor {
 		s.state, err = checkpoint.Decode[state](data)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		o.Logger.Warn("Failed to read the offline state; the standby stays off until the node's next checkpoint", "error", err)
+		o.Logger.Warn("Failed to read the offline state; the offline engine stays off until the node's next checkpoint", "error", err)
 	}
 	s.state.Open = s.state.Open || len(s.journal.all()) > 0
 	return s
@@ -150,12 +150,12 @@ func (s *Supervisor) start(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {
-		s.opts.Logger.Error("Failed to start the standby", "error", err)
+		s.opts.Logger.Error("Failed to start the offline engine", "error", err)
 		s.lastContact = s.opts.Clock.Now() // delays the next attempt
 		return
 	}
 	s.session = session
-	s.opts.Logger.Warn("Standby took over the pods", "node", s.state.Owner, "offline", watch.Elapsed.Round(time.Second).String())
+	s.opts.Logger.Warn("Offline engine took over the pods", "node", s.state.Owner, "offline", watch.Elapsed.Round(time.Second).String())
 }
 
 // stop returns when the engine has exited and its statuses are in the journal.
@@ -165,7 +165,7 @@ func (s *Supervisor) stop() {
 	}
 	s.session.stop()
 	s.session = nil
-	s.opts.Logger.Info("Stopped the standby; pods keep running")
+	s.opts.Logger.Info("Stopped the offline engine; pods keep running")
 }
 
 // save stores the state. A failure stops nothing, so that pods are attended on a full disk too.
@@ -189,7 +189,7 @@ func (s *Supervisor) erase(reason string) error {
 	return s.opts.Store.Erase()
 }
 
-// Clear stops the standby and erases the checkpoint. Containers keep running, and a connected node writes a new checkpoint.
+// Clear stops the offline engine and erases the checkpoint. Containers keep running, and a connected node writes a new checkpoint.
 func (s *Supervisor) Clear(ctx context.Context, reason string) error {
 	if err := s.acquire(ctx); err != nil {
 		return err
@@ -229,7 +229,7 @@ func (s *Supervisor) isForeign(caller remote.Caller) bool {
 	return !caller.Offline || caller.Node != s.state.Owner
 }
 
-// mustResume reports whether the caller lacks the standby's results. The caller must hold mu.
+// mustResume reports whether the caller lacks the offline engine's results. The caller must hold mu.
 func (s *Supervisor) mustResume(caller remote.Caller) bool {
 	return s.state.Open && (s.admitted == "" || caller.Process != s.admitted)
 }
@@ -261,7 +261,7 @@ func (s *Supervisor) disown(ctx context.Context, caller remote.Caller) error {
 type Report struct {
 	// Node is the node that wrote the checkpoint, or empty.
 	Node string
-	// Running reports whether the standby attends the pods.
+	// Running reports whether the offline engine attends the pods.
 	Running bool
 	// SinceCheckpoint is the time since the node's last checkpoint, and Max its limit.
 	SinceCheckpoint, Max time.Duration

@@ -45,8 +45,8 @@ const (
 // ReasonFailed is the reason of the Node event for a problem that limits offline operation.
 const ReasonFailed = "OfflineOperationFailed"
 
-// ErrStandby means that the host's standby has taken over, and that the API server is reachable for the hand-back.
-var ErrStandby = errors.New("the host's standby has taken over the pods")
+// ErrTakeover means that the host's offline engine has taken over, and that the API server is reachable for the hand-back.
+var ErrTakeover = errors.New("the host's offline engine has taken over the pods")
 
 // Options configure an Agent. All fields except PersistSecrets and CertificateValidity are required.
 type Options struct {
@@ -91,7 +91,7 @@ type Agent struct {
 	checked map[types.UID]bool
 	// reported holds the problems that were already recorded as events.
 	reported map[string]bool
-	// resumeBackoff and resumeAfter leave the standby time to run while the hand-back keeps failing.
+	// resumeBackoff and resumeAfter leave the offline engine time to run while the hand-back keeps failing.
 	resumeBackoff wait.Backoff
 	resumeAfter   time.Time
 }
@@ -114,7 +114,7 @@ func signal(wake chan<- struct{}) {
 	}
 }
 
-// Run updates the checkpoint until ctx is canceled, and then returns nil. It returns ErrStandby when the node has to resume.
+// Run updates the checkpoint until ctx is canceled, and then returns nil. It returns ErrTakeover when the node has to resume.
 func (a *Agent) Run(ctx context.Context, from Sources) error {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -140,7 +140,7 @@ func (a *Agent) Run(ctx context.Context, from Sources) error {
 			a.opts.Logger.Debug("Failed to update the offline checkpoint", "error", err)
 		case host.GetMustResume():
 			if a.mayResume(ctx) {
-				return ErrStandby
+				return ErrTakeover
 			}
 		default:
 			a.report(&from, append(a.settingProblems(host), problem)...)

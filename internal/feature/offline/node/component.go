@@ -23,10 +23,10 @@ func Component(o Options) component.Component {
 		}
 		env.Observers = append(env.Observers, a.Changed)
 		return func(ctx context.Context) error {
-			if err := a.Run(ctx, from); !errors.Is(err, ErrStandby) {
+			if err := a.Run(ctx, from); !errors.Is(err, ErrTakeover) {
 				return err
 			}
-			return &component.Restart{Reason: ErrStandby, Prepare: a.Resume}
+			return &component.Restart{Reason: ErrTakeover, Prepare: a.Resume}
 		}, nil
 	}
 }

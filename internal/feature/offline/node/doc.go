@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package node is the node's end of offline operation. It keeps the host's checkpoint current, and takes the pods back from
-// the host's standby.
+// the host's offline engine.
 //
-// An engine that ran before the standby has stale statuses and probe results. So the node stops its engine when Agent.Run returns
-// ErrStandby, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process.
+// An engine that ran before the offline engine has stale statuses and probe results. So the node stops its engine when Agent.Run returns
+// ErrTakeover, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process.
 //
 // # Concurrency
 //

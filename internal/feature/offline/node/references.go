@@ -33,7 +33,7 @@ type reference struct {
 type referenceSet map[string]*reference
 
 // references derives the objects from the pod specs. The engine's reads would miss the environment of running containers. Image
-// pull secrets are left out, because the standby reuses the images.
+// pull secrets are left out, because the offline engine reuses the images.
 func references(pods []*v1.Pod) referenceSet {
 	refs := referenceSet{}
 	for _, pod := range pods {

@@ -22,7 +22,7 @@ import (
 
 func newResumeBackoff() wait.Backoff { return backoff.Exponential(time.Second, 5*time.Minute) }
 
-// mayResume reports whether to stop the standby. It keeps running while the API server could not take its statuses.
+// mayResume reports whether to stop the offline engine. It keeps running while the API server could not take its statuses.
 func (a *Agent) mayResume(ctx context.Context) bool {
 	if a.opts.Clock.Now().Before(a.resumeAfter) {
 		return false
@@ -37,24 +37,24 @@ func (a *Agent) listPods(ctx context.Context) ([]v1.Pod, error) {
 	return a.opts.ListPods(ctx)
 }
 
-// Resume stops the standby, writes its statuses to the API, and gets this process admitted. No engine of the node may be running.
-// After a failure, the host keeps rejecting the node, and Run returns ErrStandby again.
+// Resume stops the offline engine, writes its statuses to the API, and gets this process admitted. No engine of the node may be running.
+// After a failure, the host keeps rejecting the node, and Run returns ErrTakeover again.
 func (a *Agent) Resume(ctx context.Context) {
 	switch pods, err := a.resume(ctx); {
 	case err == nil:
 		a.resumeBackoff = newResumeBackoff()
-		a.opts.Logger.Info("Took the pods back from the host's standby", "statuses", pods)
+		a.opts.Logger.Info("Took the pods back from the host's offline engine", "statuses", pods)
 	case ctx.Err() == nil:
 		delay := a.resumeBackoff.Step()
 		a.resumeAfter = a.opts.Clock.Now().Add(delay)
-		a.opts.Logger.Warn("Failed to take the pods back from the host's standby", "error", err, "again_in", delay)
+		a.opts.Logger.Warn("Failed to take the pods back from the host's offline engine", "error", err, "again_in", delay)
 	}
 }
 
 func (a *Agent) resume(ctx context.Context) (statuses int, err error) {
 	resp, err := call(ctx, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
 	if err != nil {
-		return 0, fmt.Errorf("stopping the standby: %w", err)
+		return 0, fmt.Errorf("stopping the offline engine: %w", err)
 	}
 	recorded := map[types.UID]*v1.PodStatus{}
 	for _, record := range resp.GetJournal() {
@@ -94,7 +94,7 @@ func (a *Agent) replay(ctx context.Context, pod *v1.Pod, recorded *v1.PodStatus)
 	defer cancel()
 	switch err := status.Replay(ctx, a.opts.Sink, pod, recorded, a.opts.Clock.Now()); {
 	case errdefs.IsInvalidArgument(err), errdefs.IsPermissionDenied(err):
-		a.opts.Logger.Warn("API server rejected a status from the host's standby", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+		a.opts.Logger.Warn("API server rejected a status from the host's offline engine", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 	case err != nil:
 		return fmt.Errorf("writing the status of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}

@@ -117,7 +117,7 @@ func (*InspectRequest) Descriptor() ([]byte, []int) {
 // InspectResponse describes offline operation on the host.
 type InspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whether the standby has taken over. The host then rejects the caller's calls to all other services.
+	// Whether the offline engine has taken over. The host then rejects the caller's calls to all other services.
 	MustResume bool `protobuf:"varint,1,opt,name=must_resume,json=mustResume,proto3" json:"must_resume,omitempty"`
 	// The host's --offline-max.
 	MaxSeconds int64 `protobuf:"varint,2,opt,name=max_seconds,json=maxSeconds,proto3" json:"max_seconds,omitempty"`
@@ -480,7 +480,7 @@ func (*ResumeRequest) Descriptor() ([]byte, []int) {
 	return file_offline_proto_rawDescGZIP(), []int{6}
 }
 
-// ResumeResponse holds the standby's results.
+// ResumeResponse holds the offline engine's results.
 type ResumeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The value to pass to Confirm.

@@ -32,17 +32,17 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// OfflineService keeps the checkpoint from which the host's standby runs the pods, and hands the pods back to the node. A host
+// OfflineService keeps the checkpoint from which the host's offline engine runs the pods, and hands the pods back to the node. A host
 // without --offline-max returns UNIMPLEMENTED. Every call can be repeated.
 type OfflineServiceClient interface {
 	// Inspect reports the host's settings, and whether the caller has to resume.
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
-	// Checkpoint updates the checkpoint. It also keeps the standby from starting, so only a node that knows its pods may call it.
+	// Checkpoint updates the checkpoint. It also keeps the offline engine from starting, so only a node that knows its pods may call it.
 	Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (*CheckpointResponse, error)
-	// Resume stops the standby and returns the pod statuses that it recorded.
+	// Resume stops the offline engine and returns the pod statuses that it recorded.
 	Resume(ctx context.Context, in *ResumeRequest, opts ...grpc.CallOption) (*ResumeResponse, error)
 	// Confirm reports that the statuses are in the API, and admits the caller's other calls. It fails with FAILED_PRECONDITION if the
-	// standby has started again since Resume.
+	// offline engine has started again since Resume.
 	Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*ConfirmResponse, error)
 }
 
@@ -98,17 +98,17 @@ func (c *offlineServiceClient) Confirm(ctx context.Context, in *ConfirmRequest, 
 // All implementations must embed UnimplementedOfflineServiceServer
 // for forward compatibility.
 //
-// OfflineService keeps the checkpoint from which the host's standby runs the pods, and hands the pods back to the node. A host
+// OfflineService keeps the checkpoint from which the host's offline engine runs the pods, and hands the pods back to the node. A host
 // without --offline-max returns UNIMPLEMENTED. Every call can be repeated.
 type OfflineServiceServer interface {
 	// Inspect reports the host's settings, and whether the caller has to resume.
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
-	// Checkpoint updates the checkpoint. It also keeps the standby from starting, so only a node that knows its pods may call it.
+	// Checkpoint updates the checkpoint. It also keeps the offline engine from starting, so only a node that knows its pods may call it.
 	Checkpoint(context.Context, *CheckpointRequest) (*CheckpointResponse, error)
-	// Resume stops the standby and returns the pod statuses that it recorded.
+	// Resume stops the offline engine and returns the pod statuses that it recorded.
 	Resume(context.Context, *ResumeRequest) (*ResumeResponse, error)
 	// Confirm reports that the statuses are in the API, and admits the caller's other calls. It fails with FAILED_PRECONDITION if the
-	// standby has started again since Resume.
+	// offline engine has started again since Resume.
 	Confirm(context.Context, *ConfirmRequest) (*ConfirmResponse, error)
 	mustEmbedUnimplementedOfflineServiceServer()
 }
