@@ -14,6 +14,15 @@
 // The desired pods and their admission state are kept in internal/podstore. Runtime pods that should not exist are cleaned up by
 // internal/orphan.
 //
+// Engine itself is the sync loop and the exported API. Each other concern is a type that holds only what it uses, and assemble
+// creates them in dependency order:
+//
+//	podSteps         the pod worker's steps          publisher        status generation
+//	podStopper       stops a pod and confirms it     podKiller        fails a pod, and records why
+//	admitter         admission and preemption        resizeAdmitter   admission of in-place resizes
+//	limitEvictor     ephemeral storage eviction      pressureEvictor  node-pressure eviction
+//	shutdownManager  graceful node shutdown          podView, podIPs, qosCgroups, reachability, reclaimPolicy
+//
 // The engine reaches the outside through small interfaces: PodSource (desired pods), Runtime (CRI), host.Host (files, hooks and
 // machine info), Machine (node state) and status.Sink (API server). It must not depend on client-go informers, gRPC,
 // virtual-kubelet, or on whether the host is remote.

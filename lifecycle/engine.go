@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,7 +21,6 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
-	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
@@ -35,7 +33,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
-	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
 // Runtime combines the CRI methods that the engine's components declare.
@@ -135,46 +132,41 @@ func (o *Options) validate() error {
 
 // Engine runs the pods of one node.
 type Engine struct {
-	opts       Options
-	log        *slog.Logger
-	clock      clock.WithTicker
-	pods       *podstore.Store
-	pleg       *pleg.PLEG
-	status     *status.Manager
-	sync       *podsync.Syncer
-	images     *image.Manager
-	term       *termination.Terminator
-	exits      *exithook.Runner
-	volumes    *volume.Manager
-	probes     *probe.Manager
-	resizes    *resize.Manager
-	evict      *evict.Manager
-	pressure   *pressure.Manager // nil without Options.NodePressure
-	evicted    evictions
-	gc         *gc.Collector
-	messages   *messages
-	published  published
-	podIPs     podIPs
-	refresh    *refreshes
-	qosCgroups qosCgroups
-	metrics    *metrics
+	opts     Options
+	log      *slog.Logger
+	clock    clock.WithTicker
+	recorder eventRecorder
+	metrics  *metrics
 
-	// Run creates workers and orphans, because the pod workers are bound to its context.
+	pods    *podstore.Store
+	pleg    *pleg.PLEG
 	workers *podworker.Workers
+	resizes *resize.Manager
+	status  *status.Manager
+	probes  *probe.Manager
+	exits   *exithook.Runner
+	gc      *gc.Collector
 	orphans *orphan.Manager
+	// pressure is nil without Options.NodePressure.
+	pressure *pressure.Manager
 
-	// admitHandlers run in order for every new pod. The first rejection wins.
-	admitHandlers admission.Handlers
-	// preemptions holds the victims that each critical pod waits for. Only the sync loop uses it.
-	preemptions map[types.UID][]types.UID
+	view           *podView
+	killer         *podKiller
+	podIPs         *podIPs
+	publisher      *publisher
+	steps          *podSteps
+	shutdown       *shutdownManager
+	admitter       *admitter
+	resizeAdmitter *resizeAdmitter
+	qosCgroups     *qosCgroups
+	refresh        *refreshes
+	heartbeat      *heartbeat
+
+	// loops run beside the sync loop, each in its own goroutine.
+	loops []func(context.Context)
 	// podCleanups release a component's per-pod state. They run in order in the sync loop once a pod is gone, and must not block.
 	podCleanups []func(types.UID)
-
-	// shuttingDown is set while ShutDown runs.
-	shuttingDown atomic.Bool
-
-	lastHeartbeat atomic.Pointer[time.Time] // nil until the sync loop starts
-	initialGC     sync.Once                 // collects the garbage that the previous node process left behind
+	initialGC   sync.Once // collects the garbage that the previous node process left behind
 }
 
 // New returns an Engine, which is idle until Run is called.
@@ -188,109 +180,15 @@ func New(o Options) (*Engine, error) {
 	if o.LastSeen == nil {
 		o.LastSeen = o.Heard
 	}
-	e := &Engine{
-		opts: o, log: o.Logger, clock: o.Clock, pods: podstore.New(), admitHandlers: admission.DefaultHandlers(),
-		messages: newMessages(o.Host), refresh: newRefreshes(), metrics: newMetrics(o.Registerer),
-		published: published{last: map[types.UID]*cri.PodStatus{}, newSandbox: map[types.UID]bool{}},
-		podIPs:    podIPs{byPod: map[types.UID]observedIPs{}},
-		evicted:   evictions{pods: map[types.UID]*status.Failure{}}, preemptions: map[types.UID][]types.UID{},
-	}
-	e.admitHandlers = append(admission.Handlers{e.checkShutdown}, e.admitHandlers...)
-	if o.Admit != nil {
-		e.admitHandlers = append(admission.Handlers{o.Admit}, e.admitHandlers...)
-	}
-	e.assemble()
-	return e, nil
+	return assemble(o), nil
 }
-
-// parallelVolumes is how many volumes of one pod share a round trip to the host.
-const parallelVolumes = 8
-
-// assemble creates and wires the engine's components.
-func (e *Engine) assemble() {
-	o := e.opts
-	e.pleg = pleg.New(pleg.Options{
-		Runtime: o.Runtime, Watcher: o.Host, Labels: o.Identity.Labels(), Clock: o.Clock, Logger: part(o.Logger, "pleg"),
-		Registerer: o.Registerer,
-	})
-	e.status = status.NewManager(status.Options{
-		Sink: o.Sink, CouldHaveRunningContainers: e.couldHaveRunningContainers, Clock: o.Clock,
-		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
-	})
-	e.term = termination.New(termination.Options{
-		Runtime: o.Runtime, Hooks: o.Host, PodIP: e.podIP, Clock: o.Clock, LastSeen: o.LastSeen, Recorder: o.Recorder,
-		Logger: part(o.Logger, "termination"), Registerer: o.Registerer,
-	})
-	e.volumes = volume.New(volume.Options{
-		Dirs: o.Host, Files: o.Host, Objects: o.Objects, Claims: o.Objects, Bundles: o.Objects, Keys: o.Objects, NodeLabels: e.nodeLabels,
-		CSI: o.Plugins.Volumes, Parallel: parallelVolumes, Allocatable: e.allocatable, Recorder: o.Recorder, Clock: o.Clock,
-	})
-	e.images = image.New(image.Options{
-		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,
-		SecretsByName: o.ReuseImages, Providers: o.CredentialProviders, Logger: part(o.Logger, "image"), Registerer: o.Registerer,
-	})
-	e.probes = probe.New(probe.Options{
-		Runtime: o.Runtime, Prober: o.Host, Cache: e.pleg, PodIP: e.podIP, Clock: o.Clock, Recorder: o.Recorder,
-		Starting: func(pod *v1.Pod, cs *cri.ContainerStatus) bool { return e.sync.AwaitsPostStart(pod, cs) },
-		Logger:   part(o.Logger, "probe"), Registerer: o.Registerer,
-	})
-	e.resizes = resize.New(resize.Options{Clock: o.Clock, Recorder: o.Recorder, Runtime: o.Runtime})
-	var cgroups podsync.Cgroups
-	if !o.NoPodCgroups {
-		cgroups = o.Host
-	}
-	e.sync = podsync.New(podsync.Options{
-		Runtime: o.Runtime, Images: e.images, Volumes: e.volumes, Files: o.Host, Profiles: o.Profiles, FileSets: o.Host, Users: o.Host, Killer: e.term, Logs: o.Host, Hooks: o.Host,
-		Probes: e.probes, Status: e.status.Get, Cgroups: cgroups, Resizer: e.resizes, SandboxReady: e.sandboxReady, Identity: o.Identity, Facts: o.Machine.Facts,
-		Objects: o.Objects, HostIPs: o.Machine.HostIPs, Node: o.Node, RuntimeClasses: o.RuntimeClasses,
-		ClockOffset: o.Machine.ClockOffset, MaxParallelStarts: o.MaxParallelStarts,
-		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, DiscoverDNS: o.DiscoverDNS, SandboxIPs: e.recordPodIPs, Clock: o.Clock, Recorder: o.Recorder,
-		DiscoverHostDNS: o.DiscoverHostDNS, AwaitNetwork: o.AwaitNetwork, Devices: o.Plugins.Devices,
-		MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, ResolvConf: o.ResolvConf, ReuseImages: o.ReuseImages,
-		Logger: part(o.Logger, "podsync"), Registerer: o.Registerer,
-	})
-	e.exits = exithook.New(exithook.Options{
-		Runtime: o.Runtime, Hooks: o.Host, Cache: e.pleg, Configure: e.sync.ExitHookConfig, PodIP: e.podIP, Clock: o.Clock, Recorder: o.Recorder,
-		ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
-	})
-	e.gc = gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{e}, Reclaimable: e.reclaimable, Recorder: o.Recorder, Clock: o.Clock,
-		Pods: func(uid types.UID) (removable, known bool) { return e.orphans.Removable(uid) },
-		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
-	})
-	e.evict = evict.New(evict.Options{
-		Usage: o.Host, Pods: e.evictablePods, Evict: e.evictPod, Clock: o.Clock, Logger: part(o.Logger, "evict"), Registerer: o.Registerer,
-	})
-	if o.NodePressure != nil {
-		e.pressure = e.newPressureManager(o.NodePressure)
-	}
-	e.podCleanups = []func(types.UID){
-		e.messages.forget, e.sync.Forget, e.term.Forget, e.exits.Forget, e.probes.Remove, e.published.forget, e.evicted.forget, o.Objects.Forget,
-		e.podIPs.forget,
-	}
-}
-
-func part(l *slog.Logger, name string) *slog.Logger { return l.With("part", name) }
 
 // Run runs the engine until ctx is canceled and returns after all its goroutines have exited. Containers keep running.
 func (e *Engine) Run(ctx context.Context) error {
-	e.workers = podworker.New(ctx, podworker.Options{
-		Steps: e, Cache: e.pleg, Clock: e.clock, LastSeen: e.opts.LastSeen, Warn: e.warn,
-		Logger: part(e.log, "podworker"), Registerer: e.opts.Registerer,
-	})
-	e.orphans = orphan.New(orphan.Options{
-		Pods: e.pods, Workers: e.workers, PLEG: e.pleg, GetLive: e.opts.Source.Live, Stop: e.SyncTerminatingRuntimePod,
-		Collect: e.gc.Collect, Grace: removedGrace, Killed: e.metrics.orphans, Clock: e.clock, Logger: e.log,
-	})
+	e.workers.Start(ctx, e.steps)
 	var wg sync.WaitGroup
-	for _, run := range []func(context.Context){e.opts.Source.Run, e.pleg.Run, e.status.Run, e.gc.Run, e.probes.Run, e.evict.Run, e.images.Run} {
+	for _, run := range e.loops {
 		wg.Go(func() { run(ctx) })
-	}
-	if e.pressure != nil {
-		wg.Go(func() { e.pressure.Run(ctx) })
-	}
-	if e.opts.Unreachable != nil {
-		wg.Go(func() { e.followReachability(ctx) })
 	}
 	e.syncLoop(ctx, &wg)
 	wg.Wait()
@@ -298,6 +196,31 @@ func (e *Engine) Run(ctx context.Context) error {
 	return nil
 }
 
-func (e *Engine) warn(pod *v1.Pod, reason, message string) {
-	e.opts.Recorder.Event(pod, v1.EventTypeWarning, reason, message)
+var _ podworker.Steps = (*Engine)(nil)
+
+// SyncPod publishes the pod's status and reconciles its sandbox and containers with its spec.
+func (e *Engine) SyncPod(ctx context.Context, t podworker.UpdateType, pod *v1.Pod, rs *cri.PodStatus) (podworker.Outcome, error) {
+	return e.steps.SyncPod(ctx, t, pod, rs)
+}
+
+// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers by the deadline.
+func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, deadline time.Time) error {
+	return e.steps.SyncTerminatingPod(ctx, pod, rs, deadline)
+}
+
+// SyncTerminatingRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.
+func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
+	return e.steps.SyncTerminatingRuntimePod(ctx, p, deadline)
+}
+
+// SyncTerminatedPod removes the pod's volumes and directory and finalizes its status, which allows the API object to be deleted.
+func (e *Engine) SyncTerminatedPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) error {
+	return e.steps.SyncTerminatedPod(ctx, pod, rs)
+}
+
+// eventRecorder adds a shorthand for Warning events to Options.Recorder.
+type eventRecorder struct{ record.EventRecorder }
+
+func (r eventRecorder) warn(pod *v1.Pod, reason, message string) {
+	r.Event(pod, v1.EventTypeWarning, reason, message)
 }

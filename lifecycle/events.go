@@ -24,10 +24,10 @@ func (e *Engine) handlePod(ev PodEvent) {
 	switch ev.Type {
 	case SourceSynced:
 		e.pods.MarkSynced()
-		e.retryResizes()
+		e.resizeAdmitter.retry()
 	case PodAdded:
 		e.handlePodAdded(ev.Pod)
-		e.retryResizes()
+		e.resizeAdmitter.retry()
 	case PodUpdated:
 		e.handlePodUpdated(ev.Pod)
 	case PodReconciled:
@@ -43,7 +43,7 @@ func (e *Engine) handlePodAdded(pod *v1.Pod) {
 	}
 	e.pods.Put(pod)
 	e.status.Observe(pod)
-	if !e.admit(pod, false) {
+	if !e.admitter.admit(pod, false) {
 		return
 	}
 	allocated := e.resizes.Add(pod)
@@ -59,7 +59,7 @@ func (e *Engine) handlePodUpdated(pod *v1.Pod) {
 	if e.pods.Rejected(pod.UID) {
 		if pod.DeletionTimestamp != nil {
 			e.status.Finish(pod)
-		} else if e.held(pod.UID) { // the update may have corrected the field
+		} else if e.admitter.held(pod.UID) { // the update may have corrected the field
 			e.pods.Delete(pod.UID)
 			e.handlePodAdded(pod)
 		}
@@ -70,11 +70,11 @@ func (e *Engine) handlePodUpdated(pod *v1.Pod) {
 	}
 	if old != nil {
 		for _, p := range admission.CheckUpdate(old, pod) {
-			e.warn(pod, p.Reason, p.Message)
+			e.recorder.warn(pod, p.Reason, p.Message)
 		}
 	}
-	e.workers.Update(podworker.Update{Type: podworker.Change, Pod: e.resizes.Desire(pod, e.fits())})
-	e.retryResizes()
+	e.workers.Update(podworker.Update{Type: podworker.Change, Pod: e.resizes.Desire(pod, e.resizeAdmitter.fits())})
+	e.resizeAdmitter.retry()
 }
 
 // handlePodReconciled handles a status-only change, usually the node's own write. Two changes by other clients require a sync: a
@@ -87,7 +87,7 @@ func (e *Engine) handlePodReconciled(pod *v1.Pod) {
 	e.pods.Put(pod)
 	e.status.Observe(pod)
 	if podrules.Terminal(pod.Status.Phase) {
-		e.retryResizes()
+		e.resizeAdmitter.retry()
 	}
 	if e.pods.Rejected(pod.UID) || e.pods.Deferred(pod.UID) || e.workers.TerminationRequested(pod.UID) {
 		return
@@ -99,7 +99,7 @@ func (e *Engine) handlePodReconciled(pod *v1.Pod) {
 
 func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 	e.pods.Delete(pod.UID)
-	delete(e.preemptions, pod.UID)
+	e.admitter.forget(pod.UID)
 	if e.workers.Known(pod.UID) {
 		kill := podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(pod)}
 		if grace := removedGrace; !podrules.Static(pod) { // removal is how a static pod is deleted, so it keeps its grace period
@@ -108,12 +108,12 @@ func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 		e.workers.Update(kill)
 	}
 	e.resizes.Forget(pod.UID)
-	e.retryResizes()
+	e.resizeAdmitter.retry()
 }
 
 // waitsToStart reports whether a static pod must wait for its predecessor of the same name to terminate, for the cleanup of its
 // own previous run, or for the end of a host shutdown. Housekeeping starts the pod afterwards.
 func (e *Engine) waitsToStart(pod *v1.Pod) bool {
-	return podrules.Static(pod) && (e.shuttingDown.Load() && !e.inRuntime(pod.UID) ||
+	return podrules.Static(pod) && (e.shutdown.inProgress.Load() && !e.view.inRuntime(pod.UID) ||
 		e.orphans.InFlight(pod.UID) || e.workers.NameInUse(pod) || len(e.orphans.ReplacedBy(pod)) > 0)
 }

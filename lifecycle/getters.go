@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
@@ -30,7 +29,7 @@ func (e *Engine) UnfinishedPods() (pods []*v1.Pod, synced bool) {
 		if latest, ok := e.status.Get(pod.UID); ok {
 			pod.Status = *status.Merge(&desired.Status, &latest, false, e.clock.Now())
 		}
-		if !e.pods.Rejected(pod.UID) && !e.pods.Deferred(pod.UID) && (!podrules.Terminal(pod.Status.Phase) || e.stopping(pod.UID)) {
+		if !e.pods.Rejected(pod.UID) && !e.pods.Deferred(pod.UID) && (!podrules.Terminal(pod.Status.Phase) || e.view.stopping(pod.UID)) {
 			pods = append(pods, &pod)
 		}
 	}
@@ -46,14 +45,7 @@ func (e *Engine) Pod(namespace, name string) (*v1.Pod, bool) {
 func (e *Engine) RuntimeStatus(uid types.UID) (*cri.PodStatus, error) { return e.pleg.Get(uid) }
 
 // Observed returns the UIDs of all pods that the PLEG last listed in the runtime, whether or not they are desired.
-func (e *Engine) Observed() []types.UID {
-	pods, _, _ := e.pleg.Observation()
-	uids := make([]types.UID, len(pods))
-	for i := range pods {
-		uids[i] = pods[i].UID
-	}
-	return uids
-}
+func (e *Engine) Observed() []types.UID { return observedUIDs(e.pleg) }
 
 // Status returns the last status generated for a pod, which may not have been written to the API server yet.
 func (e *Engine) Status(uid types.UID) (v1.PodStatus, bool) { return e.status.Get(uid) }
@@ -62,56 +54,4 @@ func (e *Engine) Status(uid types.UID) (v1.PodStatus, bool) { return e.status.Ge
 // Run has started the pod source.
 func (e *Engine) MayRun(uid types.UID) bool {
 	return e.workers.CouldHaveRunningContainers(uid) || e.pleg.MayRun(uid)
-}
-
-func (e *Engine) couldHaveRunningContainers(uid types.UID) bool {
-	return !e.pods.Rejected(uid) && e.workers.CouldHaveRunningContainers(uid)
-}
-
-// admissionFacts returns the node state for admission. Its active pods have their desired resources, not the allocated ones.
-func (e *Engine) admissionFacts() admission.Facts {
-	return admission.Facts{
-		MaxPods: e.opts.MaxPods, Host: e.opts.Machine.Facts(), UnsafeSysctls: e.opts.UnsafeSysctls,
-		Node: e.node(), ActivePods: e.activePods(), Pressure: e.Pressure(), Plugins: e.opts.Plugins.supported(),
-	}
-}
-
-// activePods returns the admitted pods that may have running containers.
-func (e *Engine) activePods() []*v1.Pod {
-	return e.pods.List(func(pod *v1.Pod) bool {
-		// The API phase alone is unreliable: it lags behind the worker, and another client may set it while containers are stopping.
-		terminated := podrules.Terminal(pod.Status.Phase) && !e.workers.TerminationRequested(pod.UID)
-		return e.workers.Known(pod.UID) && e.workers.CouldHaveRunningContainers(pod.UID) && !terminated
-	})
-}
-
-// allocatedPods returns the active pods with their allocated resources.
-func (e *Engine) allocatedPods() []*v1.Pod {
-	pods := e.activePods()
-	for i, pod := range pods {
-		pods[i] = e.resizes.Allocated(pod)
-	}
-	return pods
-}
-
-// node returns the cached Node, or nil if there is none yet. The object is shared and must not be modified.
-func (e *Engine) node() *v1.Node {
-	if e.opts.Node == nil {
-		return nil
-	}
-	return e.opts.Node()
-}
-
-func (e *Engine) nodeLabels() map[string]string {
-	if node := e.node(); node != nil {
-		return node.Labels
-	}
-	return nil
-}
-
-func (e *Engine) allocatable() v1.ResourceList {
-	if node := e.node(); node != nil {
-		return node.Status.Allocatable
-	}
-	return nil
 }

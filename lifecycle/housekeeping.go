@@ -20,7 +20,7 @@ import (
 // pods that they replace.
 func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	desired, synced := e.pods.UIDs()
-	e.restartAfterShutdown()
+	e.shutdown.restartStaticPods()
 	for _, uid := range e.workers.TakeRestartable(desired) {
 		e.resetPod(uid)
 		if pod, ok := e.pods.Get(uid); ok {
@@ -39,9 +39,9 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 		withStatus[uid] = struct{}{}
 	}
 	e.status.Retain(withStatus)
-	active := e.activePods()
+	active := e.view.active()
 	e.metrics.setPods(e.Pods(), active)
-	e.updateQOSCgroups(ctx, wg, active)
+	e.qosCgroups.update(ctx, wg, active)
 	runtimePods, _, _ := e.pleg.Observation() // the sync loop only starts after the first relist
 	e.orphans.Sync(ctx, wg, runtimePods, desired)
 	e.cleanUpRemovedPods(runtimePods, desired)
@@ -50,7 +50,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 // resetPod drops the status, failure and exit hook state of a terminated pod that is desired again under the same UID.
 func (e *Engine) resetPod(uid types.UID) {
 	e.status.Forget(uid)
-	e.evicted.forget(uid)
+	e.killer.forget(uid)
 	e.exits.Forget(uid)
 }
 
@@ -59,7 +59,7 @@ func (e *Engine) resetPod(uid types.UID) {
 func (e *Engine) startMissingWorkers(desired map[types.UID]struct{}) {
 	for uid := range desired {
 		pod, ok := e.pods.Get(uid)
-		if ok && !e.workers.Known(uid) && !e.pods.Rejected(uid) && !e.waitsToStart(pod) && e.admitDeferred(pod) {
+		if ok && !e.workers.Known(uid) && !e.pods.Rejected(uid) && !e.waitsToStart(pod) && e.admitter.admitDeferred(pod) {
 			e.workers.Update(podworker.Update{Type: podworker.Create, Pod: e.resizes.Add(pod)})
 			e.opts.Plugins.podsChanged()
 		}

@@ -7,17 +7,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
+	"github.com/tombolo-dev/tombolo/lifecycle/probe"
 )
 
 const (
@@ -25,6 +27,15 @@ const (
 	// loopThreshold is how long the sync loop may stall before the node is unhealthy: the kubelet's max(2 x syncFrequency, 5m).
 	loopThreshold = 5 * time.Minute
 )
+
+// heartbeat records when the sync loop last ran.
+type heartbeat struct {
+	clock clock.PassiveClock
+	last  atomic.Pointer[time.Time] // nil until the sync loop starts
+}
+
+func (h *heartbeat) beat()         { h.last.Store(ptr.To(h.clock.Now())) }
+func (h *heartbeat) started() bool { return h.last.Load() != nil }
 
 // syncLoop is the engine's main loop. It never blocks on a pod, the runtime or the API server; blocking work is started in wg.
 func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
@@ -35,7 +46,7 @@ func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 	retry := e.clock.NewTimer(resizeFirstRetry)
 	defer retry.Stop()
 	for {
-		e.heartbeat()
+		e.heartbeat.beat()
 		select {
 		case <-ctx.Done():
 			return
@@ -49,7 +60,7 @@ func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 		case <-e.refresh.wanted:
 			e.handleRefreshes()
 		case <-retry.C():
-			e.retryResizes()
+			e.resizeAdmitter.retry()
 			retry.Reset(resizeRetry)
 		case <-tick.C():
 			e.housekeep(ctx, wg)
@@ -78,19 +89,17 @@ func (e *Engine) awaitFirstRelist(ctx context.Context) {
 				e.handlePod(ev)
 			}
 		case <-e.pleg.Observed():
-			e.heartbeat()
+			e.heartbeat.beat()
 			for _, uid := range added {
 				if pod, ok := e.pods.Get(uid); ok {
 					e.handlePodAdded(pod)
 				}
 			}
-			e.retryResizes()
+			e.resizeAdmitter.retry()
 			return
 		}
 	}
 }
-
-func (e *Engine) heartbeat() { e.lastHeartbeat.Store(ptr.To(e.clock.Now())) }
 
 // handleRuntime wakes the worker of a pod whose containers changed. A container exit is published immediately, because the worker
 // may be busy for a long time and the pod should stop receiving traffic.
@@ -103,15 +112,25 @@ func (e *Engine) handleRuntime(ev pleg.Event) {
 		return
 	}
 	if ev.Type == pleg.ContainerDied {
-		e.republish(e.resizes.Allocated(pod), e.status.SetSoon)
+		e.publisher.republish(e.resizes.Allocated(pod), e.status.SetSoon)
 	}
 	e.update(podworker.Sync, pod)
 }
 
-// hasExited reports whether the PLEG cache shows the container as exited.
-func (e *Engine) hasExited(uid types.UID, id string) bool {
-	now, err := e.pleg.Get(uid)
-	return err == nil && slices.ContainsFunc(now.Containers, func(c cri.ContainerStatus) bool { return c.ID == id && c.State == cri.ContainerExited })
+// handleProbe publishes a probe result immediately and wakes the pod worker to act on it.
+func (e *Engine) handleProbe(u probe.Update) {
+	pod, ok := e.pods.Get(u.UID)
+	if !ok || e.pods.Rejected(u.UID) {
+		return
+	}
+	pod = e.resizes.Allocated(pod)
+	e.publisher.republish(pod, e.status.Set)
+	e.workers.Update(podworker.Update{Type: podworker.Sync, Pod: pod})
+}
+
+// update sends a pod to its worker. Workers only ever see a pod's allocated resources, not the desired ones.
+func (e *Engine) update(t podworker.UpdateType, pod *v1.Pod) {
+	e.workers.Update(podworker.Update{Type: t, Pod: e.resizes.Allocated(pod)})
 }
 
 // Healthy returns nil if the PLEG is healthy and the sync loop is running.
@@ -119,7 +138,7 @@ func (e *Engine) Healthy() error {
 	if err := e.pleg.Healthy(); err != nil {
 		return fmt.Errorf("PLEG is not healthy: %w", err)
 	}
-	if e.lastHeartbeat.Load() == nil {
+	if !e.heartbeat.started() {
 		return errLoopStalled
 	}
 	return e.LoopHealthy()
@@ -130,7 +149,7 @@ var errLoopStalled = errors.New("pod sync loop is not running")
 // LoopHealthy returns an error only if the sync loop has started and then stalled. No failure outside this process can cause that,
 // so the result is suitable for a liveness probe.
 func (e *Engine) LoopHealthy() error {
-	if last := e.lastHeartbeat.Load(); last != nil && e.clock.Since(*last) > loopThreshold {
+	if last := e.heartbeat.last.Load(); last != nil && e.clock.Since(*last) > loopThreshold {
 		return errLoopStalled
 	}
 	return nil

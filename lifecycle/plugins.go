@@ -9,12 +9,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
-	"github.com/tombolo-dev/tombolo/lifecycle/status"
+	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 )
 
 // Plugins connects the engine to the plugins on the host.
@@ -56,39 +55,22 @@ func (p *Plugins) releaseDevices(ctx context.Context, uid types.UID) error {
 	return errors.Join(errs...)
 }
 
-// failOnPluginError fails the pod if its sync ended with a fatal plugin error, and reports whether it did.
-func (e *Engine) failOnPluginError(pod *v1.Pod, err error) bool {
-	var failure *plugins.PodError
-	if !errors.As(err, &failure) || !failure.Fatal {
-		return false
-	}
-	e.killPod(pod, &status.Failure{Reason: failure.Reason, Message: failure.Message}, removedGrace)
-	return true
-}
-
-// releaseBeforeTerminal frees a stopped pod's devices. It must precede the terminal phase, on which the control plane gives them to
-// another pod.
-func (e *Engine) releaseBeforeTerminal(ctx context.Context, pod *v1.Pod) error {
-	err := e.opts.Plugins.releaseDevices(ctx, pod.UID)
-	if err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
-		e.warn(pod, "FailedReleaseDevices", "Pod termination is blocked until its devices are released: "+err.Error())
-	}
-	return err
-}
-
 // collectVolumesTimeout keeps a hanging CSI driver from stalling garbage collection. The call continues on the host.
 const collectVolumesTimeout = 15 * time.Second
 
 // collectedDirs extends the garbage collection of pod directories to what plugins hold for pods that no longer exist.
-type collectedDirs struct{ *Engine }
+type collectedDirs struct {
+	host    gc.Dirs
+	plugins Plugins
+}
 
 // ListPods implements gc.Dirs.
 func (d collectedDirs) ListPods(ctx context.Context) ([]types.UID, error) {
-	uids, err := d.opts.Host.ListPods(ctx)
-	for _, devices := range d.opts.Plugins.Devices {
+	uids, err := d.host.ListPods(ctx)
+	for _, devices := range d.plugins.Devices {
 		uids = slices.Concat(uids, devices.Pods())
 	}
-	if volumes := d.opts.Plugins.Volumes; volumes != nil {
+	if volumes := d.plugins.Volumes; volumes != nil {
 		uids = slices.Concat(uids, volumes.Pods())
 	}
 	return uids, err
@@ -96,15 +78,15 @@ func (d collectedDirs) ListPods(ctx context.Context) ([]types.UID, error) {
 
 // RemovePod implements gc.Dirs.
 func (d collectedDirs) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
-	if err := d.opts.Plugins.releaseDevices(ctx, uid); err != nil {
+	if err := d.plugins.releaseDevices(ctx, uid); err != nil {
 		return err
 	}
-	if volumes := d.opts.Plugins.Volumes; volumes != nil {
+	if volumes := d.plugins.Volumes; volumes != nil {
 		timed, cancel := context.WithTimeout(ctx, collectVolumesTimeout)
 		defer cancel()
 		if err := volumes.Release(timed, uid); err != nil {
 			return err
 		}
 	}
-	return d.opts.Host.RemovePod(ctx, uid, removeLogs)
+	return d.host.RemovePod(ctx, uid, removeLogs)
 }

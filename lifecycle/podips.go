@@ -13,8 +13,10 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 )
 
 const reasonInvalidPodIP = "InvalidPodIP"
@@ -22,6 +24,11 @@ const reasonInvalidPodIP = "InvalidPodIP"
 // podIPs holds the last known IPs of each ready sandbox. It learns them before the sandbox's first container starts, which the
 // PLEG cache does not, and keeps them while the runtime is unreachable.
 type podIPs struct {
+	pleg     *pleg.PLEG
+	check    func(types.UID, netip.Addr) error // may be nil
+	recorder eventRecorder
+	clock    clock.WithTicker
+
 	mu    sync.Mutex
 	byPod map[types.UID]observedIPs
 }
@@ -37,22 +44,22 @@ func (p *podIPs) forget(uid types.UID) {
 	delete(p.byPod, uid)
 }
 
-func (e *Engine) recordPodIPs(pod *v1.Pod, ips []string) {
+func (p *podIPs) record(pod *v1.Pod, ips []string) {
 	if pod.Spec.HostNetwork {
 		return
 	}
-	e.podIPs.mu.Lock()
-	defer e.podIPs.mu.Unlock()
-	e.podIPs.byPod[pod.UID] = observedIPs{ips, e.clock.Now()}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.byPod[pod.UID] = observedIPs{ips, p.clock.Now()}
 }
 
 // PodIPs returns the IPs of this node's ready sandboxes, except those on the host network.
-func (e *Engine) PodIPs() []netip.Addr { return slices.Collect(maps.Keys(e.sandboxIPs())) }
+func (e *Engine) PodIPs() []netip.Addr { return slices.Collect(maps.Keys(e.podIPs.owners())) }
 
 // PodsByIP returns the desired pods of PodIPs. The pods are shared and must not be modified.
 func (e *Engine) PodsByIP() map[netip.Addr]*v1.Pod {
 	pods := map[netip.Addr]*v1.Pod{}
-	for ip, uid := range e.sandboxIPs() {
+	for ip, uid := range e.podIPs.owners() {
 		if pod, ok := e.pods.Get(uid); ok {
 			pods[ip] = pod
 		}
@@ -60,28 +67,29 @@ func (e *Engine) PodsByIP() map[netip.Addr]*v1.Pod {
 	return pods
 }
 
-func (e *Engine) sandboxIPs() map[netip.Addr]types.UID {
-	observed := e.Observed()
-	e.podIPs.mu.Lock()
-	defer e.podIPs.mu.Unlock()
+// owners returns the pod of each accepted IP.
+func (p *podIPs) owners() map[netip.Addr]types.UID {
+	observed := observedUIDs(p.pleg)
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	for _, uid := range observed {
-		if _, known := e.podIPs.byPod[uid]; !known {
-			e.podIPs.byPod[uid] = observedIPs{}
+		if _, known := p.byPod[uid]; !known {
+			p.byPod[uid] = observedIPs{}
 		}
 	}
 	all := map[netip.Addr]types.UID{}
-	for uid, known := range e.podIPs.byPod {
-		rs, err := e.pleg.Get(uid)
+	for uid, known := range p.byPod {
+		rs, err := p.pleg.Get(uid)
 		// The cache has no sandbox for a new pod while its worker is still starting it.
-		uninspected := len(rs.Sandboxes) == 0 && (slices.Contains(observed, uid) || e.clock.Since(known.at) < time.Minute)
+		uninspected := len(rs.Sandboxes) == 0 && (slices.Contains(observed, uid) || p.clock.Since(known.at) < time.Minute)
 		if err == nil && !uninspected && rs.ObservedAt.After(known.at) {
 			known = observedIPs{readySandboxIPs(rs), rs.ObservedAt}
 		}
-		if e.podIPs.byPod[uid] = known; len(known.ips) == 0 {
-			delete(e.podIPs.byPod, uid)
+		if p.byPod[uid] = known; len(known.ips) == 0 {
+			delete(p.byPod, uid)
 		}
 		for _, text := range known.ips {
-			if ip, err := netip.ParseAddr(text); err == nil && e.checkPodIP(uid, ip) == nil {
+			if ip, err := netip.ParseAddr(text); err == nil && p.validate(uid, ip) == nil {
 				all[ip] = uid
 			}
 		}
@@ -89,18 +97,18 @@ func (e *Engine) sandboxIPs() map[netip.Addr]types.UID {
 	return all
 }
 
-func (e *Engine) checkPodIP(uid types.UID, ip netip.Addr) error {
-	if e.opts.CheckPodIP == nil {
+func (p *podIPs) validate(uid types.UID, ip netip.Addr) error {
+	if p.check == nil {
 		return nil
 	}
-	return e.opts.CheckPodIP(uid, ip)
+	return p.check(uid, ip)
 }
 
-// acceptPodIP reports whether a sandbox's IP may be published, and records an event if it is rejected.
-func (e *Engine) acceptPodIP(pod *v1.Pod, ip netip.Addr) bool {
-	err := e.checkPodIP(pod.UID, ip)
+// accept reports whether a sandbox's IP may be published, and records an event if it is rejected.
+func (p *podIPs) accept(pod *v1.Pod, ip netip.Addr) bool {
+	err := p.validate(pod.UID, ip)
 	if err != nil && !errdefs.IsUnavailable(err) {
-		e.opts.Recorder.Eventf(pod, v1.EventTypeWarning, reasonInvalidPodIP, "The node rejects the IP %s that the host reports for the pod, because %v", ip, err)
+		p.recorder.Eventf(pod, v1.EventTypeWarning, reasonInvalidPodIP, "The node rejects the IP %s that the host reports for the pod, because %v", ip, err)
 	}
 	return err == nil
 }

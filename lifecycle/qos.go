@@ -5,22 +5,30 @@ package lifecycle
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // qosUpdatePeriod is how often unchanged QoS cgroup CPU shares are applied again, as in the kubelet, in case the host lost them.
 const qosUpdatePeriod = time.Minute
 
-// qosCgroups tracks the CPU shares last applied to the host's Burstable QoS cgroup. The zero value is ready to use.
+// qosCgroups maintains the CPU shares of the host's Burstable QoS cgroup.
 type qosCgroups struct {
+	host         host.Host
+	noPodCgroups bool
+	clock        clock.WithTicker
+	log          *slog.Logger
+
 	mu     sync.Mutex
 	busy   bool
 	shares int64
@@ -47,22 +55,22 @@ func (t *qosCgroups) end(shares int64, now time.Time, err error) {
 	}
 }
 
-// updateQOSCgroups sets the CPU shares of the Burstable QoS cgroup from the sum of the active Burstable pods' CPU requests.
-func (e *Engine) updateQOSCgroups(ctx context.Context, wg *sync.WaitGroup, active []*v1.Pod) {
-	if e.opts.NoPodCgroups {
+// update sets the CPU shares of the Burstable QoS cgroup from the sum of the active Burstable pods' CPU requests.
+func (t *qosCgroups) update(ctx context.Context, wg *sync.WaitGroup, active []*v1.Pod) {
+	if t.noPodCgroups {
 		return
 	}
 	shares := burstableShares(active)
-	if !e.qosCgroups.begin(shares, e.clock.Now()) {
+	if !t.begin(shares, t.clock.Now()) {
 		return
 	}
 	wg.Go(func() {
 		timed, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
 		defer cancel()
-		err := e.opts.Host.SetCgroupTiers(timed, shares)
-		e.qosCgroups.end(shares, e.clock.Now(), err)
+		err := t.host.SetCgroupTiers(timed, shares)
+		t.end(shares, t.clock.Now(), err)
 		if err != nil && ctx.Err() == nil && !errdefs.IsNotImplemented(err) && !errdefs.IsUnavailable(err) {
-			e.log.Warn("Failed to update QoS cgroups", "error", err)
+			t.log.Warn("Failed to update QoS cgroups", "error", err)
 		}
 	})
 }

@@ -5,8 +5,15 @@ package lifecycle
 
 import (
 	"context"
+	"log/slog"
 	"math/rand/v2"
 	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
+	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
+	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
 const (
@@ -14,10 +21,20 @@ const (
 	observationTimeout = 5 * time.Second
 )
 
-// followReachability keeps the pods not ready in the API while Options.Unreachable is true. The node lifecycle controller does that
+// reachability ties the readiness of pods to the reachability of the host.
+type reachability struct {
+	unreachable func() bool
+	pods        *podstore.Store
+	pleg        *pleg.PLEG
+	status      *status.Manager
+	clock       clock.WithTicker
+	log         *slog.Logger
+}
+
+// run keeps the pods not ready in the API while Options.Unreachable is true. The node lifecycle controller does that
 // only for a node that stops reporting. The pods become ready again after a new observation, because the host may have rebooted.
-func (e *Engine) followReachability(ctx context.Context) {
-	ticker := e.clock.NewTicker(reachabilityPeriod)
+func (r *reachability) run(ctx context.Context) {
+	ticker := r.clock.NewTicker(reachabilityPeriod)
 	defer ticker.Stop()
 	var marked bool
 	for {
@@ -27,29 +44,29 @@ func (e *Engine) followReachability(ctx context.Context) {
 		case <-ticker.C():
 		}
 		switch {
-		case e.opts.Unreachable():
+		case r.unreachable():
 			if !marked {
-				e.log.Warn("Marking pods not ready because the host is unreachable")
+				r.log.Warn("Marking pods not ready because the host is unreachable")
 				marked = true
 			}
-			e.status.SetUnreachable(e.Pods())
-		case marked && e.runtimeResponds(ctx):
-			e.log.Info("Restoring the readiness of pods because the host is reachable")
+			r.status.SetUnreachable(r.pods.List(nil))
+		case marked && r.runtimeResponds(ctx):
+			r.log.Info("Restoring the readiness of pods because the host is reachable")
 			marked = false
-			e.status.SetReachable()
+			r.status.SetReachable()
 		}
 	}
 }
 
 // runtimeResponds observes one pod, because the PLEG is quiet on a connection that has survived the outage. The pod is a random one, so
 // that a pod whose inspection hangs delays no other.
-func (e *Engine) runtimeResponds(ctx context.Context) bool {
-	pods := e.Pods()
+func (r *reachability) runtimeResponds(ctx context.Context) bool {
+	pods := r.pods.List(nil)
 	if len(pods) == 0 {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(ctx, observationTimeout)
 	defer cancel()
-	_, err := e.pleg.GetNewerThan(ctx, pods[rand.N(len(pods))].UID, e.clock.Now()) //nolint:gosec // not security-sensitive
+	_, err := r.pleg.GetNewerThan(ctx, pods[rand.N(len(pods))].UID, r.clock.Now()) //nolint:gosec // not security-sensitive
 	return err == nil
 }

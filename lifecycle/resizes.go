@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
@@ -23,18 +24,24 @@ const (
 	resizeRetry      = 3 * time.Minute
 )
 
-// update sends a pod to its worker. Workers only ever see a pod's allocated resources, not the desired ones.
-func (e *Engine) update(t podworker.UpdateType, pod *v1.Pod) {
-	e.workers.Update(podworker.Update{Type: t, Pod: e.resizes.Allocated(pod)})
+// resizeAdmitter checks in-place resizes against the node, and retries the pending ones.
+type resizeAdmitter struct {
+	facts        func() admission.Facts
+	pods         *podstore.Store
+	workers      *podworker.Workers
+	resizes      *resize.Manager
+	machine      Machine
+	limitedSwap  bool
+	noPodCgroups bool
 }
 
 // fits returns the admission check for a resize against the current node state. It returns nil until the pod source has synced,
 // because the resources of pods not yet delivered would look free.
-func (e *Engine) fits() resize.Fits {
-	if !e.Synced() {
+func (r *resizeAdmitter) fits() resize.Fits {
+	if !r.pods.Synced() {
 		return nil
 	}
-	facts := e.admissionFacts()
+	facts := r.facts()
 	return func(pod *v1.Pod, allocated func(*v1.Pod) *v1.Pod) (reason, message string) {
 		now := facts
 		now.ActivePods = make([]*v1.Pod, len(facts.ActivePods))
@@ -42,10 +49,10 @@ func (e *Engine) fits() resize.Fits {
 			now.ActivePods[i] = allocated(other)
 		}
 		before := allocated(pod)
-		if swapChanges(e.swap(), pod, before) {
+		if swapChanges(r.swap(), pod, before) {
 			return v1.PodReasonInfeasible, "In-place resize of containers with swap is not supported."
 		}
-		if e.opts.NoPodCgroups && podLevelChanges(pod, before) {
+		if r.noPodCgroups && podLevelChanges(pod, before) {
 			return v1.PodReasonInfeasible, "In-place resize of pod-level resources is not supported on a node without pod cgroups (--cgroups-per-qos=false)."
 		}
 		return admission.CheckResize(pod, before, now)
@@ -53,12 +60,12 @@ func (e *Engine) fits() resize.Fits {
 }
 
 // swap returns the host's swap configuration. It is empty until machine info is available, and on cgroup v1.
-func (e *Engine) swap() cri.Swap {
-	facts := e.opts.Machine.Facts()
+func (r *resizeAdmitter) swap() cri.Swap {
+	facts := r.machine.Facts()
 	if facts == nil || facts.CgroupVersion != 2 {
 		return cri.Swap{}
 	}
-	return cri.Swap{Bytes: facts.SwapBytes, Control: facts.SwapControl, Limited: e.opts.LimitedSwap}
+	return cri.Swap{Bytes: facts.SwapBytes, Control: facts.SwapControl, Limited: r.limitedSwap}
 }
 
 // swapChanges reports whether a memory resize would change the swap limit of a container without restarting it. The kubelet does not
@@ -86,17 +93,17 @@ func podLevelChanges(pod, allocated *v1.Pod) bool {
 	return !equality.Semantic.DeepEqual(pod.Spec.Resources, allocated.Spec.Resources)
 }
 
-func (e *Engine) retryResizes() {
-	if !e.resizes.Waiting() {
+func (r *resizeAdmitter) retry() {
+	if !r.resizes.Waiting() {
 		return
 	}
-	fits := e.fits()
+	fits := r.fits()
 	if fits == nil {
 		return
 	}
-	for _, uid := range e.resizes.Retry(fits) {
-		if pod, ok := e.pods.Get(uid); ok {
-			e.update(podworker.Change, pod)
+	for _, uid := range r.resizes.Retry(fits) {
+		if pod, ok := r.pods.Get(uid); ok {
+			r.workers.Update(podworker.Update{Type: podworker.Change, Pod: r.resizes.Allocated(pod)})
 		}
 	}
 }

@@ -5,16 +5,21 @@ package lifecycle
 
 import (
 	"context"
+	"log/slog"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
@@ -38,10 +43,33 @@ const shutdownReserve = 3 * time.Second
 // ShutDown calls done once the final statuses are written or the deadline has passed. It rejects new pods until ctx is canceled,
 // and returns only then. A cancellation spares the groups whose turn has not come, and restarts static pods. Calls must not overlap.
 func (e *Engine) ShutDown(ctx context.Context, periods map[int32]time.Duration, deadline time.Time, done func()) {
-	e.shuttingDown.Store(true)
-	defer e.shuttingDown.Store(false)
+	e.shutdown.run(ctx, periods, deadline, done)
+}
+
+// shutdownManager terminates the pods before a host shutdown, and keeps new pods from starting during it.
+type shutdownManager struct {
+	view      *podView
+	pods      *podstore.Store
+	workers   *podworker.Workers
+	status    *status.Manager
+	killer    *podKiller
+	heartbeat *heartbeat
+	volumes   plugins.VolumeManager // may be nil
+	clock     clock.WithTicker
+	log       *slog.Logger
+
+	inProgress atomic.Bool
+}
+
+func (m *shutdownManager) run(ctx context.Context, periods map[int32]time.Duration, deadline time.Time, done func()) {
+	m.inProgress.Store(true)
+	defer m.inProgress.Store(false)
 	s := shutdown{
-		engine: e, periods: periods, priorities: slices.Sorted(maps.Keys(periods)), killed: sets.New[types.UID](), withVolumes: map[types.UID]int{},
+		manager:     m,
+		periods:     periods,
+		priorities:  slices.Sorted(maps.Keys(periods)),
+		killed:      sets.New[types.UID](),
+		withVolumes: map[types.UID]int{},
 	}
 	s.run(ctx, deadline)
 	if ctx.Err() == nil {
@@ -52,7 +80,7 @@ func (e *Engine) ShutDown(ctx context.Context, periods map[int32]time.Duration, 
 
 // shutdown is the state of one call of ShutDown.
 type shutdown struct {
-	engine     *Engine
+	manager    *shutdownManager
 	periods    map[int32]time.Duration
 	priorities []int32 // the keys of periods, ascending; a group is an index into it
 	killed     sets.Set[types.UID]
@@ -61,7 +89,7 @@ type shutdown struct {
 }
 
 func (s *shutdown) run(ctx context.Context, deadline time.Time) {
-	clock := s.engine.clock
+	clock := s.manager.clock
 	reserve := min(shutdownReserve, deadline.Sub(clock.Now())/4)
 	for group := range s.priorities {
 		now := clock.Now()
@@ -71,7 +99,7 @@ func (s *shutdown) run(ctx context.Context, deadline time.Time) {
 	}
 	last := len(s.priorities) - 1
 	if !s.poll(ctx, deadline, func() bool { return s.terminate(last, deadline.Add(-reserve)) && s.reported() }) && ctx.Err() == nil {
-		s.engine.log.Warn("Shutdown grace period expired before all pods were terminated and reported")
+		s.manager.log.Warn("Shutdown grace period expired before all pods were terminated and reported")
 	}
 }
 
@@ -102,27 +130,27 @@ func (s *shutdown) groupOf(pod *v1.Pod) int {
 
 // activePods returns nothing until the sync loop has started, which a node process that starts during a shutdown may not have yet.
 func (s *shutdown) activePods() []*v1.Pod {
-	if s.engine.lastHeartbeat.Load() == nil {
+	if !s.manager.heartbeat.started() {
 		return nil
 	}
-	return s.engine.activePods()
+	return s.manager.view.active()
 }
 
 // terminate kills the pods of all groups up to the given one by end, and reports whether the pods of that group have stopped. It
 // lists the pods on each call, so that it also finds those whose admission overlapped with the start of the shutdown.
 func (s *shutdown) terminate(group int, end time.Time) (stopped bool) {
-	e := s.engine
-	stopped = e.lastHeartbeat.Load() != nil && e.Synced()
+	m := s.manager
+	stopped = m.heartbeat.started() && m.pods.Synced()
 	for _, pod := range s.activePods() {
 		g := s.groupOf(pod)
 		if g <= group && !s.killed.Has(pod.UID) {
 			s.killed.Insert(pod.UID)
-			if volumes := e.opts.Plugins.Volumes; volumes != nil && slices.Contains(volumes.Pods(), pod.UID) {
+			if m.volumes != nil && slices.Contains(m.volumes.Pods(), pod.UID) {
 				s.withVolumes[pod.UID] = g
 			}
 			own := podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
 			why := &status.Failure{Reason: shutdownReason, Message: shutdownMessage, Disruption: shutdownMessage}
-			e.killPod(pod, why, min(own, end.Sub(e.clock.Now())))
+			m.killer.kill(pod, why, min(own, end.Sub(m.clock.Now())))
 		}
 		stopped = stopped && g != group
 	}
@@ -131,7 +159,7 @@ func (s *shutdown) terminate(group int, end time.Time) (stopped bool) {
 
 // unmounted reports whether the CSI volumes of a group's pods are unpublished and unstaged. Their drivers are in a later group.
 func (s *shutdown) unmounted(group int) bool {
-	volumes := s.engine.opts.Plugins.Volumes
+	volumes := s.manager.volumes
 	for uid, g := range s.withVolumes {
 		if g == group && (slices.Contains(volumes.Pods(), uid) || volumes.Unstaging()) {
 			return false
@@ -143,7 +171,7 @@ func (s *shutdown) unmounted(group int) bool {
 // reported reports whether all killed pods have stopped and the API server has their final statuses.
 func (s *shutdown) reported() bool {
 	for uid := range s.killed {
-		if s.engine.workers.Known(uid) && !s.engine.workers.Finished(uid) || !s.engine.status.FinalWritten(uid) {
+		if s.manager.workers.Known(uid) && !s.manager.workers.Finished(uid) || !s.manager.status.FinalWritten(uid) {
 			return false
 		}
 	}
@@ -152,7 +180,7 @@ func (s *shutdown) reported() bool {
 
 // poll calls check until it returns true or end has passed, and returns its last result. It stops as soon as ctx is canceled.
 func (s *shutdown) poll(ctx context.Context, end time.Time, check func() bool) bool {
-	clock := s.engine.clock
+	clock := s.manager.clock
 	for ctx.Err() == nil {
 		left := end.Sub(clock.Now())
 		if ok := check(); ok || left <= 0 {
@@ -168,22 +196,22 @@ func (s *shutdown) poll(ctx context.Context, end time.Time, check func() bool) b
 	return false
 }
 
-// checkShutdown rejects new pods during a shutdown. Nothing would replace a rejected static pod, so waitsToStart defers it instead.
-func (e *Engine) checkShutdown(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
-	if !e.shuttingDown.Load() || podrules.Static(pod) {
+// check rejects new pods during a shutdown. Nothing would replace a rejected static pod, so waitsToStart defers it instead.
+func (m *shutdownManager) check(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
+	if !m.inProgress.Load() || podrules.Static(pod) {
 		return nil
 	}
 	return &admission.Rejection{Reason: shutdownRejectedReason, Message: shutdownRejectedMessage}
 }
 
-// restartAfterShutdown marks the static pods that a past shutdown terminated as added again, as the restart of a kubelet would.
-func (e *Engine) restartAfterShutdown() {
-	if e.shuttingDown.Load() {
+// restartStaticPods marks the static pods that a past shutdown terminated as added again, as the restart of a kubelet would.
+func (m *shutdownManager) restartStaticPods() {
+	if m.inProgress.Load() {
 		return
 	}
-	for _, pod := range e.pods.List(podrules.Static) {
-		if why := e.evicted.failure(pod.UID); why != nil && why.Reason == shutdownReason && e.workers.Finished(pod.UID) {
-			e.workers.Update(podworker.Update{Type: podworker.Create, Pod: pod})
+	for _, pod := range m.pods.List(podrules.Static) {
+		if why := m.killer.failure(pod.UID); why != nil && why.Reason == shutdownReason && m.workers.Finished(pod.UID) {
+			m.workers.Update(podworker.Update{Type: podworker.Create, Pod: pod})
 		}
 	}
 }

@@ -65,6 +65,14 @@ type worker struct {
 
 // New returns Workers with no pods. When ctx is canceled, all workers stop and containers keep running.
 func New(ctx context.Context, o Options) *Workers {
+	w := NewUnstarted(o)
+	w.Start(ctx, o.Steps)
+	return w
+}
+
+// NewUnstarted is New for a caller whose steps query the Workers. It ignores o.Steps. The result may be queried at once, but Start
+// must precede the first Update.
+func NewUnstarted(o Options) *Workers {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -74,10 +82,17 @@ func New(ctx context.Context, o Options) *Workers {
 	if o.Jitter == nil {
 		o.Jitter = rand.Float64
 	}
-	return &Workers{ctx: ctx, opts: o, metrics: newMetrics(o.Registerer), byUID: map[types.UID]*worker{}}
+	return &Workers{opts: o, metrics: newMetrics(o.Registerer), byUID: map[types.UID]*worker{}}
 }
 
-// Wait blocks until all workers have exited, which they do once the context of New is canceled.
+// Start supplies the context and the steps of Workers from NewUnstarted. It must be called only once.
+func (w *Workers) Start(ctx context.Context, steps Steps) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.ctx, w.opts.Steps = ctx, steps
+}
+
+// Wait blocks until all workers have exited, which they do once their context is canceled.
 func (w *Workers) Wait() { w.wg.Wait() }
 
 // Update passes an update to the pod's worker, which it starts if necessary. It never blocks. Updates for a finished pod are dropped.

@@ -53,6 +53,7 @@ type Options struct {
 // Manager cleans up orphans and strays.
 type Manager struct {
 	opts                       Options
+	removal                    Removal
 	confirmSlots, collectSlots chan struct{} // semaphores of size maxConcurrent
 
 	mu       sync.Mutex
@@ -75,7 +76,7 @@ func (r retry) due(running bool, now time.Time) bool {
 func New(o Options) *Manager {
 	return &Manager{
 		opts: o, confirmSlots: make(chan struct{}, maxConcurrent), collectSlots: make(chan struct{}, maxConcurrent),
-		inFlight: map[types.UID]bool{}, retries: map[types.UID]retry{},
+		removal: Removal{Pods: o.Pods, Workers: o.Workers, PLEG: o.PLEG}, inFlight: map[types.UID]bool{}, retries: map[types.UID]retry{},
 	}
 }
 
@@ -132,18 +133,25 @@ func (m *Manager) Kill(p pleg.PodRecord) {
 	})
 }
 
-// Removable implements gc.PodState. A runtime pod that this process never saw is not removable until Sync has confirmed its deletion.
-func (m *Manager) Removable(uid types.UID) (removable, known bool) {
-	_, desired := m.opts.Pods.Get(uid)
-	known = desired || m.opts.Workers.Known(uid)
-	if !m.opts.Pods.Synced() || !known && !m.opts.Pods.Seen(uid) && m.mayBeInRuntime(uid) {
-		return false, known
-	}
-	return m.opts.Workers.ContentRemovable(uid, desired), known
+// Removal decides which pods may be garbage-collected. It is separate from Manager, which depends on the collector.
+type Removal struct {
+	Pods    *podstore.Store
+	Workers *podworker.Workers
+	PLEG    *pleg.PLEG
 }
 
-func (m *Manager) mayBeInRuntime(uid types.UID) bool {
-	pods, _, observed := m.opts.PLEG.Observation()
+// Removable implements gc.PodState. A runtime pod that this process never saw is not removable until Sync has confirmed its deletion.
+func (r Removal) Removable(uid types.UID) (removable, known bool) {
+	_, desired := r.Pods.Get(uid)
+	known = desired || r.Workers.Known(uid)
+	if !r.Pods.Synced() || !known && !r.Pods.Seen(uid) && r.mayBeInRuntime(uid) {
+		return false, known
+	}
+	return r.Workers.ContentRemovable(uid, desired), known
+}
+
+func (r Removal) mayBeInRuntime(uid types.UID) bool {
+	pods, _, observed := r.PLEG.Observation()
 	return !observed || slices.ContainsFunc(pods, func(p pleg.PodRecord) bool { return p.UID == uid })
 }
 
@@ -226,7 +234,7 @@ func (m *Manager) collect(ctx context.Context, p pleg.PodRecord) {
 	case <-ctx.Done():
 		return
 	}
-	if removable, _ := m.Removable(p.UID); !removable {
+	if removable, _ := m.removal.Removable(p.UID); !removable {
 		return
 	}
 	// An unreachable host is logged once elsewhere, not for each pod.

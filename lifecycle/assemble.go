@@ -1,0 +1,217 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"log/slog"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
+	"github.com/tombolo-dev/tombolo/lifecycle/gc"
+	"github.com/tombolo-dev/tombolo/lifecycle/image"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/orphan"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
+	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
+	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
+	"github.com/tombolo-dev/tombolo/lifecycle/probe"
+	"github.com/tombolo-dev/tombolo/lifecycle/resize"
+	"github.com/tombolo-dev/tombolo/lifecycle/status"
+	"github.com/tombolo-dev/tombolo/lifecycle/termination"
+	"github.com/tombolo-dev/tombolo/lifecycle/volume"
+)
+
+// parallelVolumes is how many volumes of one pod share a round trip to the host.
+const parallelVolumes = 8
+
+// Three pairs of components call each other. One side of each pair is bound after both exist, and before any goroutine starts:
+//
+//   - The pod workers run the steps, which query the workers. Run passes the steps to Workers.Start.
+//   - The syncer reads probe results, and probes wait for the syncer's postStart hooks.
+//   - The pressure manager collects pods, and the collector checks for disk pressure.
+type (
+	lateProbeResults struct{ podrules.ProbeResults }
+	lateCollector    struct{ podCollector }
+)
+
+// podCollector removes the dead containers of one pod.
+type podCollector interface {
+	Collect(ctx context.Context, uid types.UID) error
+}
+
+// assemble creates the engine's components in dependency order. Each function gets the components that it needs as arguments.
+func assemble(o Options) *Engine {
+	recorder, metrics := eventRecorder{o.Recorder}, newMetrics(o.Registerer)
+	view := newPodView(o)
+	statuses := status.NewManager(status.Options{
+		Sink: o.Sink, CouldHaveRunningContainers: view.couldHaveRunningContainers, Clock: o.Clock,
+		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
+	})
+	killer := &podKiller{pods: view.pods, workers: view.workers, resizes: view.resizes, log: o.Logger, failures: map[types.UID]*status.Failure{}}
+	limits, nodePressure, collector := newReclaimers(o, view, killer)
+	images := image.New(image.Options{
+		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,
+		SecretsByName: o.ReuseImages, Providers: o.CredentialProviders, Logger: part(o.Logger, "image"), Registerer: o.Registerer,
+	})
+	steps := newPodSteps(o, view, statuses, killer, images, collector, metrics)
+	orphans := orphan.New(orphan.Options{
+		Pods: view.pods, Workers: view.workers, PLEG: view.pleg, GetLive: o.Source.Live, Stop: steps.stopper.stopRuntimePod,
+		Collect: collector.Collect, Grace: removedGrace, Killed: metrics.orphans, Clock: o.Clock, Logger: o.Logger,
+	})
+	beat := &heartbeat{clock: o.Clock}
+	shutdown := &shutdownManager{
+		view: view, pods: view.pods, workers: view.workers, status: statuses, killer: killer, heartbeat: beat,
+		volumes: o.Plugins.Volumes, clock: o.Clock, log: o.Logger,
+	}
+	facts := admissionFacts(o, view, nodePressure)
+	handlers := append(admission.Handlers{shutdown.check}, admission.DefaultHandlers()...)
+	if o.Admit != nil {
+		handlers = append(admission.Handlers{o.Admit}, handlers...)
+	}
+	loops := []func(context.Context){o.Source.Run, view.pleg.Run, statuses.Run, collector.Run, steps.probes.Run, limits.Run, images.Run}
+	if nodePressure != nil {
+		loops = append(loops, nodePressure.Run)
+	}
+	if o.Unreachable != nil {
+		r := &reachability{unreachable: o.Unreachable, pods: view.pods, pleg: view.pleg, status: statuses, clock: o.Clock, log: o.Logger}
+		loops = append(loops, r.run)
+	}
+	return &Engine{
+		opts: o, log: o.Logger, clock: o.Clock, recorder: recorder, metrics: metrics,
+		pods: view.pods, pleg: view.pleg, workers: view.workers, resizes: view.resizes, status: statuses,
+		probes: steps.probes, exits: steps.exits, gc: collector, orphans: orphans, pressure: nodePressure,
+		view: view, killer: killer, podIPs: steps.publisher.podIPs, publisher: steps.publisher, steps: steps, shutdown: shutdown,
+		admitter: &admitter{
+			handlers: handlers, facts: facts, view: view, pods: view.pods, workers: view.workers, status: statuses, killer: killer,
+			recorder: recorder, metrics: metrics, preemptions: map[types.UID][]types.UID{},
+		},
+		resizeAdmitter: &resizeAdmitter{
+			facts: facts, pods: view.pods, workers: view.workers, resizes: view.resizes, machine: o.Machine,
+			limitedSwap: o.LimitedSwap, noPodCgroups: o.NoPodCgroups,
+		},
+		qosCgroups: &qosCgroups{host: o.Host, noPodCgroups: o.NoPodCgroups, clock: o.Clock, log: o.Logger},
+		refresh:    newRefreshes(), heartbeat: beat, loops: loops,
+		podCleanups: []func(types.UID){
+			steps.publisher.messages.forget, steps.sync.Forget, steps.stopper.term.Forget, steps.exits.Forget, steps.probes.Remove,
+			steps.publisher.published.forget, killer.forget, o.Objects.Forget, steps.publisher.podIPs.forget,
+		},
+	}
+}
+
+// newPodView creates the components that hold the desired and the observed state of pods.
+func newPodView(o Options) *podView {
+	cache := pleg.New(pleg.Options{
+		Runtime: o.Runtime, Watcher: o.Host, Labels: o.Identity.Labels(), Clock: o.Clock, Logger: part(o.Logger, "pleg"),
+		Registerer: o.Registerer,
+	})
+	workers := podworker.NewUnstarted(podworker.Options{
+		Cache: cache, Clock: o.Clock, LastSeen: o.LastSeen, Warn: eventRecorder{o.Recorder}.warn,
+		Logger: part(o.Logger, "podworker"), Registerer: o.Registerer,
+	})
+	resizes := resize.New(resize.Options{Clock: o.Clock, Recorder: o.Recorder, Runtime: o.Runtime})
+	return &podView{pods: podstore.New(), workers: workers, resizes: resizes, pleg: cache}
+}
+
+// newReclaimers creates the components that free the host's resources. The pressure manager is nil without Options.NodePressure.
+func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager, *pressure.Manager, *gc.Collector) {
+	recorder, log := eventRecorder{o.Recorder}, part(o.Logger, "evict")
+	overLimit := &limitEvictor{workers: view.workers, killer: killer, recorder: recorder}
+	limits := evict.New(evict.Options{
+		Usage: o.Host, Pods: view.evictable, Evict: overLimit.evict, Clock: o.Clock, Logger: log, Registerer: o.Registerer,
+	})
+	late := &lateCollector{}
+	var nodePressure *pressure.Manager
+	if p := o.NodePressure; p != nil {
+		evictor := &pressureEvictor{
+			pods: view.pods, workers: view.workers, pleg: view.pleg, killer: killer, gc: late, reclaimImages: p.ReclaimImages,
+			limits: limits, recorder: recorder, clock: o.Clock,
+		}
+		nodePressure = pressure.New(pressure.Options{
+			Policy: p.Policy, Facts: o.Machine.Facts, Host: o.Host, Stats: p.Stats, Pods: view.rankable,
+			ReclaimDisk: evictor.reclaimDisk, Evict: evictor.evict, Warn: p.Warn, Clock: o.Clock, Logger: log,
+		})
+	}
+	policy := &reclaimPolicy{pods: view.pods, workers: view.workers, killer: killer, machine: o.Machine, pressure: nodePressure}
+	collector := gc.New(gc.Options{
+		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{o.Host, o.Plugins}, Reclaimable: policy.reclaimable,
+		Pods: orphan.Removal{Pods: view.pods, Workers: view.workers, PLEG: view.pleg}.Removable, Recorder: o.Recorder, Clock: o.Clock,
+		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
+	})
+	late.podCollector = collector
+	return limits, nodePressure, collector
+}
+
+// newPodSteps creates the components that start, probe and stop a pod, and the steps that use them.
+func newPodSteps(
+	o Options, view *podView, statuses *status.Manager, killer *podKiller, images *image.Manager, collector *gc.Collector, metrics *metrics,
+) *podSteps {
+	recorder, node, messages := eventRecorder{o.Recorder}, nodeCache(o.Node), newMessages(o.Host)
+	ips := &podIPs{pleg: view.pleg, check: o.CheckPodIP, recorder: recorder, clock: o.Clock, byPod: map[types.UID]observedIPs{}}
+	last := &published{status: statuses, clock: o.Clock, last: map[types.UID]*cri.PodStatus{}, newSandbox: map[types.UID]bool{}}
+	// podIP returns the address that probes and HTTP hooks connect to.
+	podIP := func(pod *v1.Pod, rs *cri.PodStatus) string { return podrules.PodIP(pod, rs.IPs, o.Machine.HostIPs()) }
+	term := termination.New(termination.Options{
+		Runtime: o.Runtime, Hooks: o.Host, PodIP: podIP, Clock: o.Clock, LastSeen: o.LastSeen, Recorder: o.Recorder,
+		Logger: part(o.Logger, "termination"), Registerer: o.Registerer,
+	})
+	volumes := volume.New(volume.Options{
+		Dirs: o.Host, Files: o.Host, Objects: o.Objects, Claims: o.Objects, Bundles: o.Objects, Keys: o.Objects, NodeLabels: node.labels,
+		CSI: o.Plugins.Volumes, Parallel: parallelVolumes, Allocatable: node.allocatable, Recorder: o.Recorder, Clock: o.Clock,
+	})
+	var cgroups podsync.Cgroups
+	if !o.NoPodCgroups {
+		cgroups = o.Host
+	}
+	results := &lateProbeResults{}
+	syncer := podsync.New(podsync.Options{
+		Runtime: o.Runtime, Images: images, Volumes: volumes, Killer: term, Probes: results, Status: statuses.Get, Resizer: view.resizes,
+		Files: o.Host, FileSets: o.Host, Users: o.Host, Logs: o.Host, Hooks: o.Host, Cgroups: cgroups, Profiles: o.Profiles,
+		SandboxReady: last.sandboxReady, SandboxIPs: ips.record, Identity: o.Identity, Objects: o.Objects, Devices: o.Plugins.Devices,
+		Facts: o.Machine.Facts, HostIPs: o.Machine.HostIPs, ClockOffset: o.Machine.ClockOffset, Node: o.Node, RuntimeClasses: o.RuntimeClasses,
+		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, DiscoverDNS: o.DiscoverDNS, DiscoverHostDNS: o.DiscoverHostDNS,
+		ResolvConf: o.ResolvConf, AwaitNetwork: o.AwaitNetwork,
+		MaxParallelStarts: o.MaxParallelStarts, MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, ReuseImages: o.ReuseImages,
+		Clock: o.Clock, Recorder: o.Recorder, Logger: part(o.Logger, "podsync"), Registerer: o.Registerer,
+	})
+	probes := probe.New(probe.Options{
+		Runtime: o.Runtime, Prober: o.Host, Cache: view.pleg, PodIP: podIP, Starting: syncer.AwaitsPostStart, Clock: o.Clock,
+		Recorder: o.Recorder, Logger: part(o.Logger, "probe"), Registerer: o.Registerer,
+	})
+	results.ProbeResults = probes
+	exits := exithook.New(exithook.Options{
+		Runtime: o.Runtime, Hooks: o.Host, Cache: view.pleg, Configure: syncer.ExitHookConfig, PodIP: podIP, Clock: o.Clock,
+		Recorder: o.Recorder, ClockOffset: o.Machine.ClockOffset, Logger: part(o.Logger, "exithook"), Registerer: o.Registerer,
+	})
+	return &podSteps{
+		publisher: &publisher{
+			published: last, status: statuses, pods: view.pods, workers: view.workers, pleg: view.pleg, sync: syncer, probes: probes,
+			resizes: view.resizes, exits: exits, messages: messages, killer: killer, podIPs: ips, machine: o.Machine, plugins: o.Plugins,
+			clock: o.Clock, metrics: metrics,
+		},
+		stopper: &podStopper{term: term, pleg: view.pleg, messages: messages, identity: o.Identity, recorder: recorder, clock: o.Clock},
+		status:  statuses, killer: killer, pleg: view.pleg, sync: syncer, probes: probes, resizes: view.resizes, exits: exits,
+		volumes: volumes, gc: collector, machine: o.Machine, objects: o.Objects, plugins: o.Plugins,
+		recorder: recorder, clock: o.Clock, log: o.Logger,
+	}
+}
+
+// admissionFacts returns a source of the node state for admission. Its active pods have their desired resources, not the allocated ones.
+func admissionFacts(o Options, view *podView, nodePressure *pressure.Manager) func() admission.Facts {
+	return func() admission.Facts {
+		return admission.Facts{
+			MaxPods: o.MaxPods, Host: o.Machine.Facts(), UnsafeSysctls: o.UnsafeSysctls,
+			Node: nodeCache(o.Node).get(), ActivePods: view.active(), Pressure: pressureConditions(nodePressure), Plugins: o.Plugins.supported(),
+		}
+	}
+}
+
+func part(l *slog.Logger, name string) *slog.Logger { return l.With("part", name) }
