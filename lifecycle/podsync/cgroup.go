@@ -121,53 +121,62 @@ func inEffect(pod *v1.Pod) *v1.Pod {
 	return out
 }
 
-// widenCgroup creates or updates the pod cgroup so that it fits both the current and the desired container resources. With a
+// cgroupSync applies the pod cgroup and the sandbox's resources during one sync, and resizes the containers within them.
+type cgroupSync struct {
+	*scope
+	cache *cgroupCache
+	// desired is the desired pod cgroup. parent is its name, or "" if Tombolo does not manage the pod's cgroup.
+	desired host.PodCgroup
+	parent  string
+}
+
+// widen creates or updates the pod cgroup so that it fits both the current and the desired container resources. With a
 // new sandbox the cgroup is empty, so it gets the desired resources directly.
-func (p *pass) widenCgroup(ctx context.Context) error {
-	if p.opts.Cgroups == nil {
+func (g *cgroupSync) widen(ctx context.Context) error {
+	if g.opts.Cgroups == nil {
 		return nil
 	}
-	want := p.cgroup
-	applied, known := p.cgroups.pods.get(p.pod.UID)
+	want := g.desired
+	applied, known := g.cache.pods.get(g.pod.UID)
 	switch {
-	case p.actions.CreateSandbox:
+	case g.actions.CreateSandbox:
 	case known && applied.resources.Equal(want.Resources):
-		p.cgroupParent = applied.parent
+		g.parent = applied.parent
 		return nil
 	case known:
 		want.Resources = widest(applied.resources, want.Resources)
 	default: // a previous node process created the cgroup
-		want.Resources = widest(cgroupFor(inEffect(p.pod), p.opts.MaxPIDs).Resources, want.Resources)
+		want.Resources = widest(cgroupFor(inEffect(g.pod), g.opts.MaxPIDs).Resources, want.Resources)
 	}
-	return p.setCgroup(ctx, want)
+	return g.set(ctx, want)
 }
 
-// settleCgroup sets the pod cgroup to the desired resources once the containers have been resized.
-func (p *pass) settleCgroup(ctx context.Context) error {
-	if p.opts.Cgroups == nil {
+// settle sets the pod cgroup to the desired resources once the containers have been resized.
+func (g *cgroupSync) settle(ctx context.Context) error {
+	if g.opts.Cgroups == nil {
 		return nil
 	}
-	if applied, known := p.cgroups.pods.get(p.pod.UID); !known || applied.resources.Equal(p.cgroup.Resources) {
+	if applied, known := g.cache.pods.get(g.pod.UID); !known || applied.resources.Equal(g.desired.Resources) {
 		return nil
 	}
-	return p.setCgroup(ctx, p.cgroup)
+	return g.set(ctx, g.desired)
 }
 
-func (p *pass) setCgroup(ctx context.Context, want host.PodCgroup) error {
+func (g *cgroupSync) set(ctx context.Context, want host.PodCgroup) error {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
-	parent, err := p.opts.Cgroups.EnsurePodCgroup(timed, want)
+	parent, err := g.opts.Cgroups.EnsurePodCgroup(timed, want)
 	switch {
 	case errdefs.IsNotImplemented(err):
 		return nil
 	case err != nil:
 		if !unreportable(ctx, err) {
-			p.event(v1.EventTypeWarning, "FailedCreatePodContainer", fmt.Sprintf("unable to ensure pod container exists: %v", err))
+			g.event(v1.EventTypeWarning, "FailedCreatePodContainer", fmt.Sprintf("unable to ensure pod container exists: %v", err))
 		}
 		return fmt.Errorf("ensuring the pod cgroup: %w", err)
 	}
-	p.cgroupParent = parent
-	p.cgroups.pods.set(p.pod.UID, appliedCgroup{want.Resources, parent})
+	g.parent = parent
+	g.cache.pods.set(g.pod.UID, appliedCgroup{want.Resources, parent})
 	return nil
 }
 
@@ -176,9 +185,9 @@ const unmanagedSlice = "tombolo-kubepods.slice"
 
 // sandboxCgroupParent returns the cgroup parent for the sandbox config. With the systemd driver it is never empty: containerd
 // would then choose a cgroupfs path, which runc rejects.
-func (p *pass) sandboxCgroupParent() string {
-	if p.cgroupParent == "" && p.facts.CgroupDriver == "systemd" {
+func sandboxCgroupParent(podCgroup string, facts *host.Facts) string {
+	if podCgroup == "" && facts.CgroupDriver == "systemd" {
 		return unmanagedSlice
 	}
-	return p.cgroupParent
+	return podCgroup
 }

@@ -36,10 +36,10 @@ func (p *pass) prepareDevices(ctx context.Context) error {
 }
 
 // addDevices adds the container's devices to its config. The command and arguments may refer to the variables that plugins set.
-func (p *pass) addDevices(ctx context.Context, c *v1.Container, config *runtimeapi.ContainerConfig) error {
+func (b *configBuilder) addDevices(ctx context.Context, c *v1.Container, config *runtimeapi.ContainerConfig) error {
 	own := len(config.GetEnvs())
-	for _, devices := range p.opts.Devices {
-		if err := devices.Configure(ctx, p.pod, c, config); err != nil {
+	for _, devices := range b.opts.Devices {
+		if err := devices.Configure(ctx, b.pod, c, config); err != nil {
 			return err
 		}
 	}

@@ -22,7 +22,7 @@ func (devicesWithVariable) Configure(_ context.Context, _ *v1.Pod, _ *v1.Contain
 }
 
 func TestArgumentsMayReferToTheVariablesOfDevicePlugins(t *testing.T) {
-	p := &pass{Syncer: &Syncer{opts: Options{Devices: []plugins.DeviceManager{devicesWithVariable{}}}}}
+	p := newConfigBuilder(&scope{opts: &Options{Devices: []plugins.DeviceManager{devicesWithVariable{}}}})
 	config := &runtimeapi.ContainerConfig{Envs: []*runtimeapi.KeyValue{{Key: "OWN", Value: []byte("a")}}}
 	err := p.addDevices(t.Context(), &v1.Container{Args: []string{"$(OWN)$(GPU)", "$$(GPU)"}}, config)
 	if want := []string{"a3", "$(GPU)"}; err != nil || config.GetCommand() != nil || !slices.Equal(config.GetArgs(), want) {

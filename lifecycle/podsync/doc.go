@@ -12,6 +12,9 @@
 // applied cgroup settings. Each sync starts from the runtime's state, so it sees the effect of a call whose response was lost.
 // A hook with no cached result is requested again; the host runs it once and records the result.
 //
+// A pass runs the steps of one sync. It delegates to configBuilder (CRI configs), cgroupSync (the pod cgroup and resizes), podImages
+// (pulls), prefetcher and starter (container starts and postStart hooks), which share the pod's state in a scope.
+//
 // A limiter bounds how many new pods create their sandbox or first containers concurrently. Pods that ran before bypass it.
 //
 // This package must not know about pod phases and conditions (package status), when a pod is synced again (package podworker),

@@ -21,29 +21,29 @@ import (
 func (s *Syncer) ExitHookConfig(
 	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, instance *cri.ContainerStatus, command []string,
 ) (*runtimeapi.ContainerConfig, *runtimeapi.PodSandboxConfig, error) {
-	p := &pass{Syncer: s, pod: pod, status: status, ips: status.IPs, facts: s.opts.Facts()}
-	if p.facts == nil {
+	b := newConfigBuilder(&scope{opts: &s.opts, pod: pod, status: status, ips: status.IPs, facts: s.opts.Facts()})
+	if b.facts == nil {
 		return nil, nil, errNoFacts
 	}
 	if len(status.Sandboxes) > 0 {
-		p.actions.Attempt = status.Sandboxes[0].Attempt
+		b.actions.Attempt = status.Sandboxes[0].Attempt
 	}
 	prepared, cancel := context.WithTimeout(ctx, volume.Timeout)
 	defer cancel()
 	if err := s.opts.Volumes.Prepare(prepared, pod, false); err != nil {
 		return nil, nil, fmt.Errorf("preparing volumes: %w", err)
 	}
-	sandbox, err := p.sandboxConfig(prepared)
+	sandbox, err := b.sandboxConfig(prepared, "")
 	if err != nil {
 		return nil, nil, err
 	}
-	p.sandbox = sandbox
-	if err := p.ensureImageVolumes(ctx, c); err != nil {
+	b.sandbox = sandbox
+	if err := b.images.ensureVolumes(ctx, c); err != nil {
 		return nil, nil, err
 	}
 	timed, cancelTimed := context.WithTimeout(ctx, hostTimeout)
 	defer cancelTimed()
-	in, err := p.containerInput(timed, exitHookOf(c), 0, instance.ImageRef)
+	in, err := b.containerInput(timed, exitHookOf(c), 0, instance.ImageRef)
 	if err != nil {
 		return nil, nil, err
 	}

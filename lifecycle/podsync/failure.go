@@ -11,31 +11,31 @@ import (
 )
 
 // imageFailed reports a start that failed for a missing image. Images has already recorded an event with the details.
-func (p *pass) imageFailed(ctx context.Context, c *v1.Container, containerType string, err error) error {
+func (s *starter) imageFailed(ctx context.Context, c *v1.Container, containerType string, err error) error {
 	reason, isImageErr := imageReason(err)
 	if ctx.Err() != nil || !isImageErr {
 		return fmt.Errorf("starting container %q: %w", c.Name, err)
 	}
-	return p.reportFailure(c, containerType, waiting{reason, err.Error()}, reason, err)
+	return s.reportFailure(c, containerType, waiting{reason, err.Error()}, reason, err)
 }
 
 // failed reports a failed start to the user, unless err is unreportable.
-func (p *pass) failed(ctx context.Context, c *v1.Container, containerType, reason string, err error) error {
+func (s *starter) failed(ctx context.Context, c *v1.Container, containerType, reason string, err error) error {
 	if unreportable(ctx, err) {
 		return fmt.Errorf("starting container %q: %w", c.Name, err)
 	}
-	return p.reportFailure(c, containerType, waiting{reason, err.Error()}, err.Error(), err)
+	return s.reportFailure(c, containerType, waiting{reason, err.Error()}, err.Error(), err)
 }
 
 // reportFailure records the event, metric and waiting reason of a failed start.
-func (p *pass) reportFailure(c *v1.Container, containerType string, w waiting, text string, cause error) error {
-	p.containerEvent(c, v1.EventTypeWarning, "Failed", "Error: "+text)
-	p.metrics.failed.WithLabelValues(containerType, w.reason).Inc()
-	return p.setWaiting(c, w, cause)
+func (s *starter) reportFailure(c *v1.Container, containerType string, w waiting, text string, cause error) error {
+	s.containerEvent(c, v1.EventTypeWarning, "Failed", "Error: "+text)
+	s.syncer.metrics.failed.WithLabelValues(containerType, w.reason).Inc()
+	return s.setWaiting(c, w, cause)
 }
 
 // setWaiting caches the container's waiting reason and returns it as an error.
-func (p *pass) setWaiting(c *v1.Container, w waiting, cause error) error {
-	p.reasons.set(p.pod.UID, c.Name, w)
+func (s *starter) setWaiting(c *v1.Container, w waiting, cause error) error {
+	s.syncer.reasons.set(s.pod.UID, c.Name, w)
 	return &startError{container: c.Name, waiting: w, cause: cause}
 }

@@ -13,44 +13,67 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/image"
 )
 
-// ensureImageVolumes pulls the images of the container's image volumes, each at most once per sync. Errors come from Images or ctx.
-func (p *pass) ensureImageVolumes(ctx context.Context, c *v1.Container) error {
-	for i := range p.pod.Spec.Volumes {
-		v := &p.pod.Spec.Volumes[i]
+// podImages pulls the images that one sync needs.
+type podImages struct {
+	*scope
+	// volumeRefs and volumeErrs hold the pull results of image volumes, by volume name.
+	volumeRefs map[string]string
+	volumeErrs map[string]error
+}
+
+// ensure returns the image to create a container from. previous is its newest instance; it and found may be nil.
+func (m *podImages) ensure(ctx context.Context, c *v1.Container, previous *cri.ContainerStatus, found *image.Found) (string, error) {
+	if m.opts.ReuseImages && previous != nil && previous.ImageRef != "" && previous.Hash == cri.ContainerHash(c) {
+		return previous.ImageRef, nil
+	}
+	if m.opts.ReuseImages && c.ImagePullPolicy != v1.PullNever {
+		c = &v1.Container{Name: c.Name, Image: c.Image, ImagePullPolicy: v1.PullIfNotPresent}
+	}
+	if images, ok := m.opts.Images.(imageFinder); ok && found != nil {
+		return images.EnsureFound(ctx, m.pod, c, m.sandbox, found)
+	}
+	return m.opts.Images.EnsureImage(ctx, m.pod, c, m.sandbox)
+}
+
+// ensureVolumes pulls the images of the container's image volumes, each at most once per sync. Errors come from Images or ctx.
+func (m *podImages) ensureVolumes(ctx context.Context, c *v1.Container) error {
+	for i := range m.pod.Spec.Volumes {
+		v := &m.pod.Spec.Volumes[i]
 		if v.Image == nil || !slices.ContainsFunc(c.VolumeMounts, func(m v1.VolumeMount) bool { return m.Name == v.Name }) {
 			continue
 		}
-		if err, failed := p.imageErrs[v.Name]; failed {
+		if err, failed := m.volumeErrs[v.Name]; failed {
 			return err
 		}
-		if _, known := p.images[v.Name]; known {
+		if _, known := m.volumeRefs[v.Name]; known {
 			continue
 		}
 		// The container name is left empty so that pull events are recorded on the pod.
-		ref, err := p.ensureImage(ctx, &v1.Container{Image: v.Image.Reference, ImagePullPolicy: v.Image.PullPolicy}, nil, nil)
-		if p.images == nil {
-			p.images, p.imageErrs = map[string]string{}, map[string]error{}
+		ref, err := m.ensure(ctx, &v1.Container{Image: v.Image.Reference, ImagePullPolicy: v.Image.PullPolicy}, nil, nil)
+		if m.volumeRefs == nil {
+			m.volumeRefs, m.volumeErrs = map[string]string{}, map[string]error{}
 		}
 		if err != nil {
-			p.imageErrs[v.Name] = err
+			m.volumeErrs[v.Name] = err
 			return err
 		}
-		p.images[v.Name] = ref
+		m.volumeRefs[v.Name] = ref
 	}
 	return nil
 }
 
 // recursiveReadOnly reports whether the container requests recursive read-only mounts and its runtime handler supports them.
-func (p *pass) recursiveReadOnly(ctx context.Context, c *v1.Container) (bool, error) {
+func (b *configBuilder) recursiveReadOnly(ctx context.Context, c *v1.Container) (bool, error) {
 	requested := func(m v1.VolumeMount) bool {
 		return ptr.Deref(m.RecursiveReadOnly, v1.RecursiveReadOnlyDisabled) != v1.RecursiveReadOnlyDisabled
 	}
-	if p.opts.Node == nil || !slices.ContainsFunc(c.VolumeMounts, requested) {
+	if b.opts.Node == nil || !slices.ContainsFunc(c.VolumeMounts, requested) {
 		return false, nil
 	}
-	_, features, err := p.handlerFeatures(ctx)
+	_, features, err := b.handlerFeatures(ctx)
 	return ptr.Deref(features.RecursiveReadOnlyMounts, false), err
 }
 
@@ -58,8 +81,7 @@ func (p *pass) recursiveReadOnly(ctx context.Context, c *v1.Container) (bool, er
 var minImageSubPathVersion = version.MustParseGeneric("2.2")
 
 // ignoresImageSubPath reports whether the runtime is a containerd older than minImageSubPathVersion.
-func (p *pass) ignoresImageSubPath() bool {
-	node := p.node()
+func ignoresImageSubPath(node *v1.Node) bool {
 	if node == nil {
 		return false
 	}

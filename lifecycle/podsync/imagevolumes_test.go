@@ -51,7 +51,7 @@ func TestContainerWaitsForImageVolume(t *testing.T) {
 func TestRecursiveReadOnlyDependsOnRuntimeHandler(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
-		p := &pass{Syncer: b.syncer, pod: b.pod}
+		p := newConfigBuilder(&scope{opts: &b.syncer.opts, pod: b.pod})
 		c := &b.pod.Spec.Containers[0]
 		c.VolumeMounts = []v1.VolumeMount{{Name: "v", ReadOnly: true, RecursiveReadOnly: ptr.To(v1.RecursiveReadOnlyIfPossible)}}
 		if _, err := p.recursiveReadOnly(t.Context(), c); !errdefs.IsUnavailable(err) {
@@ -72,7 +72,6 @@ func TestRecursiveReadOnlyDependsOnRuntimeHandler(t *testing.T) {
 func TestImageVolumeSubPathSupportByContainerdVersion(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
-		p := &pass{Syncer: b.syncer, pod: b.pod}
 		for version, want := range map[string]bool{
 			"containerd://2.1.4": true, "containerd://2.2.0": false, "containerd://2.2.2+bottlerocket": false, "containerd://2.4.2+unknown": false,
 			"cri-o://1.33.0": false, "": false,
@@ -80,7 +79,7 @@ func TestImageVolumeSubPathSupportByContainerdVersion(t *testing.T) {
 			b.syncer.opts.Node = func() *v1.Node {
 				return &v1.Node{Status: v1.NodeStatus{NodeInfo: v1.NodeSystemInfo{ContainerRuntimeVersion: version}}}
 			}
-			if got := p.ignoresImageSubPath(); got != want {
+			if got := ignoresImageSubPath(b.syncer.opts.Node()); got != want {
 				t.Errorf("%q: %t", version, got)
 			}
 		}

@@ -51,59 +51,49 @@ func publishedAsRunning(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 }
 
 // awaitHooks runs or joins the postStart hooks of containers that an earlier sync started.
-func (p *pass) awaitHooks(ctx context.Context) error {
-	for _, instance := range p.actions.ToHook {
+func (s *starter) awaitHooks(ctx context.Context) error {
+	for _, instance := range s.actions.ToHook {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		c, kind := podrules.Find(p.pod, instance.Name)
-		err := p.postStart(ctx, c, instance, typeOf(kind))
+		c, kind := podrules.Find(s.pod, instance.Name)
+		err := s.postStart(ctx, c, instance, typeOf(kind))
 		if err == nil {
 			// The hook causes no runtime event, so request another sync to update the pod status.
-			err = &retryError{until: p.opts.Clock.Now(), why: fmt.Sprintf("the postStart hook of container %q completed", c.Name)}
+			err = &retryError{until: s.opts.Clock.Now(), why: fmt.Sprintf("the postStart hook of container %q completed", c.Name)}
 		}
-		p.result.add(err)
+		s.result.add(err)
 	}
 	return nil
 }
 
 // postStart runs the container's postStart hook, if any, and kills the container if the hook fails. Canceling ctx stops the
 // wait but not the hook.
-func (p *pass) postStart(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string) error {
+func (s *starter) postStart(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string) error {
 	if postStartOf(c) == nil {
 		return nil
 	}
-	p.result.Acted = true // the runtime state may change while the hook runs
-	req, err := podrules.HookRequest(p.pod, c, host.HookPostStart, instance.ID, p.podIP())
+	s.result.Acted = true // the runtime state may change while the hook runs
+	req, err := podrules.HookRequest(s.pod, c, host.HookPostStart, instance.ID, s.podIP())
 	if err != nil {
-		return p.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, containerType, err)
 	}
-	result, err := p.opts.Hooks.RunHook(ctx, req)
+	result, err := s.opts.Hooks.RunHook(ctx, req)
 	switch {
 	case err != nil && unreportable(ctx, err):
 		return fmt.Errorf("running the postStart hook of container %q: %w", c.Name, err)
 	case err != nil:
-		return p.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, containerType, err)
 	}
 	if err := hookFailure(postStartOf(c), result); err != nil {
-		return p.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, containerType, err)
 	}
-	if p.hooks.set(p.pod.UID, instance.ID, true) && result.HTTPFallback {
+	if s.syncer.hooks.set(s.pod.UID, instance.ID, true) && result.HTTPFallback {
 		reason, message := podrules.HTTPFallback(req.HTTPGet)
-		p.containerEvent(c, v1.EventTypeWarning, reason, message)
+		s.containerEvent(c, v1.EventTypeWarning, reason, message)
 	}
-	p.reasons.clear(p.pod.UID, c.Name)
+	s.syncer.reasons.clear(s.pod.UID, c.Name)
 	return nil
-}
-
-// podIP returns the primary IP of the pod's current sandbox, the default target of httpGet hooks.
-func (p *pass) podIP() string { return podrules.PodIP(p.pod, p.ips, p.hostIPs()) }
-
-func (p *pass) hostIPs() []string {
-	if p.opts.HostIPs == nil {
-		return nil
-	}
-	return p.opts.HostIPs()
 }
 
 // hookError is the failure of a hook that ran, with its output.
@@ -149,18 +139,26 @@ func hookMessage(pod *v1.Pod, c *v1.Container, cause error) string {
 }
 
 // postStartFailed reports the hook failure once and kills the container, unless it has already exited.
-func (p *pass) postStartFailed(
+func (s *starter) postStartFailed(
 	ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string, cause error,
 ) error {
-	if p.hooks.set(p.pod.UID, instance.ID, false) {
-		p.containerEvent(c, v1.EventTypeWarning, "FailedPostStartHook", podrules.HookFailed("PostStartHook", cause))
-		p.metrics.failed.WithLabelValues(containerType, reasonPostStart).Inc()
+	if s.syncer.hooks.set(s.pod.UID, instance.ID, false) {
+		s.containerEvent(c, v1.EventTypeWarning, "FailedPostStartHook", podrules.HookFailed("PostStartHook", cause))
+		s.syncer.metrics.failed.WithLabelValues(containerType, reasonPostStart).Inc()
 	}
-	err := p.setWaiting(c, waiting{reasonPostStart, hookMessage(p.pod, c, withoutID(cause, instance.ID, c.Name))}, cause)
+	err := s.setWaiting(c, waiting{reasonPostStart, hookMessage(s.pod, c, withoutID(cause, instance.ID, c.Name))}, cause)
 	if errdefs.IsNotFound(cause) || errdefs.IsFailedPrecondition(cause) {
 		return err
 	}
-	return errors.Join(err, p.killOne(ctx, ContainerKill{
+	return errors.Join(err, s.killOne(ctx, ContainerKill{
 		Container: instance, Reason: KillPostStartFailed, Message: "FailedPostStartHook",
 	}))
+}
+
+func (s *starter) killOne(ctx context.Context, k ContainerKill) error {
+	if err := s.syncer.killContainer(ctx, s.pod, s.podIP(), k); err != nil {
+		return err
+	}
+	s.result.Acted = true
+	return nil
 }

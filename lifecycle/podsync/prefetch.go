@@ -56,29 +56,36 @@ type prefetch struct {
 	result    prefetched
 }
 
+// prefetcher runs the prefetches of one sync, one at a time.
+type prefetcher struct {
+	*scope
+	reasons  *containerMap[waiting]
+	inFlight *prefetch // may be nil
+}
+
 // firstToStart returns the first container that this sync starts in a new sandbox, or nil.
-func (p *pass) firstToStart() *v1.Container {
-	switch a := &p.actions; {
+func firstToStart(pod *v1.Pod, a *Actions) *v1.Container {
+	switch {
 	case len(a.InitToStart) > 0:
-		return &p.pod.Spec.InitContainers[a.InitToStart[0]]
+		return &pod.Spec.InitContainers[a.InitToStart[0]]
 	case len(a.ToStart) > 0:
-		return &p.pod.Spec.Containers[a.ToStart[0]]
+		return &pod.Spec.Containers[a.ToStart[0]]
 	default:
 		return nil
 	}
 }
 
-// beginPrefetch starts the calls for c, which may be nil. It skips a container that is waiting, because that start will probably
+// begin starts the calls for c, which may be nil. It skips a container that is waiting, because that start will probably
 // fail again. Before a new sandbox exists, the hosts file is written without the pod's IPs; no container runs that could read it.
-func (p *pass) beginPrefetch(ctx context.Context, c *v1.Container, newSandbox bool) {
-	p.endPrefetch()
+func (p *prefetcher) begin(ctx context.Context, c *v1.Container, newSandbox bool) {
+	p.end()
 	images, canFind := p.opts.Images.(imageFinder)
 	volumes, canLog := p.opts.Volumes.(terminationLogs)
 	if c == nil || !canFind || !canLog || p.reasons.get(p.pod.UID, c.Name) != (waiting{}) {
 		return
 	}
 	f := &prefetch{container: c.Name}
-	p.prefetch = f
+	p.inFlight = f
 	ctx, f.cancel = context.WithTimeout(ctx, prefetchTimeout)
 	out, newest, published := &f.result, p.status.Newest(c.Name), p.publishedRestarts(c)
 	out.restartCount = restartNumber(newest, published, 0)
@@ -112,24 +119,24 @@ func (p *pass) beginPrefetch(ctx context.Context, c *v1.Container, newSandbox bo
 	})
 }
 
-// awaitPrefetch sets p.ahead to the results for c, and makes the calls now unless they began with the sandbox.
-func (p *pass) awaitPrefetch(ctx context.Context, c *v1.Container) {
-	if p.prefetch == nil || p.prefetch.container != c.Name {
-		p.beginPrefetch(ctx, c, false)
+// await returns the results for c, and makes the calls now unless they began with the sandbox.
+func (p *prefetcher) await(ctx context.Context, c *v1.Container) prefetched {
+	if p.inFlight == nil || p.inFlight.container != c.Name {
+		p.begin(ctx, c, false)
 	}
-	p.ahead = prefetched{}
-	if f := p.prefetch; f != nil {
-		f.calls.Wait()
-		p.ahead = f.result
+	f := p.inFlight
+	if f == nil {
+		return prefetched{}
 	}
-	p.endPrefetch()
+	p.end()
+	return f.result
 }
 
-// endPrefetch waits for the calls in flight. It does not cancel them: the host could then apply a write after a later one.
-func (p *pass) endPrefetch() {
-	if f := p.prefetch; f != nil {
+// end waits for the calls in flight. It does not cancel them: the host could then apply a write after a later one.
+func (p *prefetcher) end() {
+	if f := p.inFlight; f != nil {
 		f.calls.Wait()
 		f.cancel()
-		p.prefetch = nil
+		p.inFlight = nil
 	}
 }

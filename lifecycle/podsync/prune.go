@@ -19,7 +19,7 @@ func (p *pass) prune(ctx context.Context) error {
 	}
 	for _, instance := range prunable(p.pod, p.status) {
 		if err := p.remove(ctx, instance); err != nil {
-			p.log.Warn("Failed to remove old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
+			p.syncer.log.Warn("Failed to remove old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
 				"container", instance.Name, "id", instance.ID, "error", err)
 			continue
 		}
@@ -29,15 +29,15 @@ func (p *pass) prune(ctx context.Context) error {
 }
 
 // remove removes an exited container. It removes the logs first, because only the container's status holds their path.
-func (p *pass) remove(ctx context.Context, instance *cri.ContainerStatus) error {
+func (sc *scope) remove(ctx context.Context, instance *cri.ContainerStatus) error {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
 	if instance.LogPath != "" {
-		if err := p.opts.Logs.RemoveLogs(timed, instance.LogPath); err != nil {
+		if err := sc.opts.Logs.RemoveLogs(timed, instance.LogPath); err != nil {
 			return fmt.Errorf("removing the logs of container %q: %w", instance.ID, err)
 		}
 	}
-	if err := p.opts.Runtime.RemoveContainer(ctx, instance.ID); err != nil {
+	if err := sc.opts.Runtime.RemoveContainer(ctx, instance.ID); err != nil {
 		return fmt.Errorf("removing container %q: %w", instance.ID, err)
 	}
 	return nil

@@ -4,14 +4,12 @@
 package podsync
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
@@ -26,11 +24,11 @@ func (p *pass) ensureSandbox(ctx context.Context) error {
 		return nil
 	}
 	if !p.cgroupReady {
-		if err := p.widenCgroup(ctx); err != nil {
+		if err := p.cgroup.widen(ctx); err != nil {
 			return err
 		}
 	}
-	cfg, err := p.sandboxConfig(ctx)
+	cfg, err := p.config.sandboxConfig(ctx, p.cgroup.parent)
 	if err != nil {
 		if !unreportable(ctx, err) {
 			p.sandboxFailed(err)
@@ -44,74 +42,13 @@ func (p *pass) ensureSandbox(ctx context.Context) error {
 	return nil
 }
 
-func (p *pass) sandboxConfig(ctx context.Context) (*runtimeapi.PodSandboxConfig, error) {
-	if err := p.ensureIDs(ctx); err != nil {
-		return nil, err
-	}
-	hostname, err := cri.SandboxHostname(p.pod, p.opts.ClusterDomain)
-	if err != nil {
-		return nil, err
-	}
-	in, err := p.dnsInput(ctx)
-	if err != nil {
-		return nil, err
-	}
-	dns, problems := cri.DNSConfig(in)
-	if p.actions.CreateSandbox {
-		for _, problem := range problems {
-			p.event(v1.EventTypeWarning, problem.Reason, problem.Message)
-			if problem.OfNode != "" {
-				node := &v1.ObjectReference{Kind: "Node", Name: p.opts.Identity.Node}
-				p.opts.Recorder.Event(node, v1.EventTypeWarning, problem.Reason, problem.OfNode)
-			}
-		}
-	}
-	cfg, err := cri.SandboxConfig(cri.SandboxInput{
-		Pod: p.pod, Attempt: p.actions.Attempt, Identity: p.opts.Identity, PodLogsDir: p.facts.PodLogsDir,
-		DNS: dns, Hostname: hostname, CgroupParent: p.sandboxCgroupParent(), IDs: p.ids,
-	})
-	if err != nil {
-		return nil, err
-	}
-	security := cfg.GetLinux().GetSecurityContext()
-	security.SupplementalGroups = append(security.SupplementalGroups, p.volumeGroups()...)
-	return cfg, nil
-}
-
-// dnsInput reads the configured resolv.conf and adds the discovered cluster DNS only for a new sandbox, because the runtime writes
-// the pod's resolv.conf once.
-func (p *pass) dnsInput(ctx context.Context) (cri.DNSInput, error) {
-	in := cri.DNSInput{Pod: p.pod, ClusterDNS: p.opts.ClusterDNS, ClusterDomain: p.opts.ClusterDomain, ResolvConf: p.facts.ResolvConf}
-	in.NoResolvConf, in.HostIPs = p.opts.ResolvConf.None, p.hostIPs()
-	if read := p.opts.ResolvConf.Read; read != nil && p.actions.CreateSandbox {
-		var err error
-		if in.ResolvConf, err = read(ctx); err != nil {
-			return in, err
-		}
-	}
-	spec, discover := &p.pod.Spec, p.opts.DiscoverDNS
-	if spec.HostNetwork {
-		if discover = nil; spec.DNSPolicy == v1.DNSClusterFirstWithHostNet {
-			discover = p.opts.DiscoverHostDNS
-		}
-	}
-	if discover == nil || !p.actions.CreateSandbox || spec.DNSPolicy == v1.DNSDefault || spec.DNSPolicy == v1.DNSNone {
-		return in, nil
-	}
-	servers, domain, err := discover(ctx)
-	if in.ClusterDomain = cmp.Or(in.ClusterDomain, domain); len(in.ClusterDNS) == 0 {
-		in.ClusterDNS = servers
-	}
-	return in, err
-}
-
 // createSandbox creates a sandbox and verifies that it is ready.
 func (p *pass) createSandbox(ctx context.Context) error {
 	if err := p.ticket.acquire(ctx); err != nil {
 		return err
 	}
 	defer p.ticket.release()
-	p.metrics.startedPods.Inc()
+	p.syncer.metrics.startedPods.Inc()
 	handler, err := p.runtimeHandler(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -119,11 +56,11 @@ func (p *pass) createSandbox(ctx context.Context) error {
 		}
 		return err
 	}
-	p.beginPrefetch(ctx, p.firstToStart(), true)
+	p.prefetch.begin(ctx, firstToStart(p.pod, &p.actions), true)
 	begin := p.opts.Clock.Now()
 	batched, inspection := batch.WithRequest(ctx, p.opts.Identity, p.pod.UID, begin)
 	id, err := p.opts.Runtime.RunSandbox(batched, p.sandbox, handler)
-	p.metrics.ranSandbox(handler, p.opts.Clock.Since(begin), err)
+	p.syncer.metrics.ranSandbox(handler, p.opts.Clock.Since(begin), err)
 	if err != nil {
 		if !unreportable(ctx, err) {
 			p.sandboxFailed(err)
@@ -132,7 +69,7 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	}
 	p.result.Acted = true
 	p.sandboxID = id
-	p.cgroups.sandboxes.set(p.pod.UID, sandboxUpdate{id, p.cgroup.Resources})
+	p.cgroup.sandboxCreated(id)
 	status := inspection.Sandbox
 	if status == nil {
 		status, err = p.opts.Runtime.SandboxStatus(ctx, id)
@@ -156,21 +93,7 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	return nil
 }
 
-// runtimeHandler returns the handler of the pod's RuntimeClass, or "" for the runtime's default.
-func (p *pass) runtimeHandler(ctx context.Context) (string, error) {
-	class := ptr.Deref(p.pod.Spec.RuntimeClassName, "")
-	switch {
-	case class == "":
-		return "", nil
-	case p.opts.RuntimeClasses == nil:
-		return "", fmt.Errorf("failed to lookup RuntimeClass %s: RuntimeClasses are not available on this node", class)
-	}
-	timed, cancel := context.WithTimeout(ctx, classTimeout)
-	defer cancel()
-	return p.opts.RuntimeClasses.RuntimeHandler(timed, class)
-}
-
 func (p *pass) sandboxFailed(err error) {
-	p.metrics.failedPods.Inc()
+	p.syncer.metrics.failedPods.Inc()
 	p.event(v1.EventTypeWarning, "FailedCreatePodSandBox", fmt.Sprintf("Failed to create pod sandbox: %v", err))
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
@@ -20,42 +21,46 @@ type sandboxUpdate struct {
 	resources host.CgroupResources
 }
 
+// sandboxCreated records that a new sandbox has the desired resources.
+func (g *cgroupSync) sandboxCreated(id string) {
+	g.cache.sandboxes.set(g.pod.UID, sandboxUpdate{id, g.desired.Resources})
+}
+
 // lastSandboxResources returns the resources last sent for the current sandbox, or false if this process sent none.
-func (p *pass) lastSandboxResources() (host.CgroupResources, bool) {
-	last, known := p.cgroups.sandboxes.get(p.pod.UID)
-	return last.resources, known && last.id == p.actions.SandboxID
+func (g *cgroupSync) lastSandboxResources() (host.CgroupResources, bool) {
+	last, known := g.cache.sandboxes.get(g.pod.UID)
+	return last.resources, known && last.id == g.actions.SandboxID
 }
 
 // widenSandbox sends the runtime sandbox resources that fit both the old and the new size while a resize is in progress.
-func (p *pass) widenSandbox(ctx context.Context) error {
-	last, known := p.lastSandboxResources()
+func (g *cgroupSync) widenSandbox(ctx context.Context) error {
+	last, known := g.lastSandboxResources()
 	if !known {
 		return nil
 	}
-	return p.updateSandbox(ctx, widest(last, p.cgroup.Resources))
+	return g.updateSandbox(ctx, widest(last, g.desired.Resources))
 }
 
 // updateSandbox sends the pod cgroup's next resources to the runtime, unless they are unchanged. A VM-based runtime may resize
 // the VM accordingly, or reject the change.
-func (p *pass) updateSandbox(ctx context.Context, want host.CgroupResources) error {
-	id := p.actions.SandboxID
-	if last, known := p.lastSandboxResources(); id == "" || p.opts.Cgroups == nil || known && last.Equal(want) {
+func (g *cgroupSync) updateSandbox(ctx context.Context, want host.CgroupResources) error {
+	id := g.actions.SandboxID
+	if last, known := g.lastSandboxResources(); id == "" || g.opts.Cgroups == nil || known && last.Equal(want) {
 		return nil
 	}
-	err := p.opts.Runtime.UpdateSandboxResources(ctx, id, cri.SandboxOverhead(p.pod), p.sandboxResources(want))
+	err := g.opts.Runtime.UpdateSandboxResources(ctx, id, cri.SandboxOverhead(g.pod), sandboxResources(want, g.pod.Spec.Overhead))
 	switch {
 	case errdefs.IsNotFound(err):
 		return nil // the sandbox is gone; its replacement is created with the allocated resources
 	case err != nil:
 		return fmt.Errorf("updating the resources of sandbox %q: %w", id, err)
 	}
-	p.cgroups.sandboxes.set(p.pod.UID, sandboxUpdate{id, want})
+	g.cache.sandboxes.set(g.pod.UID, sandboxUpdate{id, want})
 	return nil
 }
 
 // sandboxResources converts pod cgroup resources to their CRI form and subtracts the pod overhead.
-func (p *pass) sandboxResources(r host.CgroupResources) *runtimeapi.LinuxContainerResources {
-	overhead := p.pod.Spec.Overhead
+func sandboxResources(r host.CgroupResources, overhead v1.ResourceList) *runtimeapi.LinuxContainerResources {
 	out := &runtimeapi.LinuxContainerResources{
 		CpuPeriod: cri.CPUPeriodMicros, CpuShares: r.CPUShares, CpuQuota: r.CPUQuota, MemoryLimitInBytes: r.MemoryBytes,
 	}

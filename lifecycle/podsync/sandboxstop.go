@@ -27,36 +27,36 @@ var errSandboxStopped = errors.New("the pod sandbox stopped during the sync")
 
 // sandboxStopped reports whether a recently killed container failed to restart because its sandbox is stopping. It waits for the
 // sandbox to stop at most once per sync.
-func (p *pass) sandboxStopped(ctx context.Context, c *v1.Container, why error) bool {
-	ended := newestExited(p.status, c.Name)
-	if errdefs.IsUnavailable(why) || p.sandboxStillReady || ended == nil || ended.SandboxID != p.sandboxID || !ended.WasKilled() ||
-		p.opts.Clock.Since(p.loops.exitTime(p.pod.UID, ended)) > sandboxStopTimeout {
+func (s *starter) sandboxStopped(ctx context.Context, c *v1.Container, why error) bool {
+	ended := newestExited(s.status, c.Name)
+	if errdefs.IsUnavailable(why) || s.sandboxStillReady || ended == nil || ended.SandboxID != s.sandboxID || !ended.WasKilled() ||
+		s.opts.Clock.Since(s.syncer.loops.exitTime(s.pod.UID, ended)) > sandboxStopTimeout {
 		return false
 	}
 	timed, cancel := context.WithTimeout(ctx, sandboxStopTimeout)
 	defer cancel()
 	for timed.Err() == nil {
-		status, err := p.opts.Runtime.SandboxStatus(timed, p.sandboxID)
+		status, err := s.opts.Runtime.SandboxStatus(timed, s.sandboxID)
 		if errdefs.IsNotFound(err) || err == nil && status.GetState() != runtimeapi.PodSandboxState_SANDBOX_READY {
 			return true
 		}
 		select {
 		case <-timed.Done():
-		case <-p.opts.Clock.After(sandboxPollInterval):
+		case <-s.opts.Clock.After(sandboxPollInterval):
 		}
 	}
-	p.sandboxStillReady = true
+	s.sandboxStillReady = true
 	return false
 }
 
 // removeUnstarted removes a container that failed to start in a stopped sandbox, so that it does not count as a run.
-func (p *pass) removeUnstarted(ctx context.Context, id string) {
-	status, err := p.opts.Runtime.ContainerStatus(ctx, id)
+func (s *starter) removeUnstarted(ctx context.Context, id string) {
+	status, err := s.opts.Runtime.ContainerStatus(ctx, id)
 	if err == nil {
-		err = p.remove(ctx, &cri.ContainerStatus{ID: id, LogPath: status.GetLogPath()})
+		err = s.remove(ctx, &cri.ContainerStatus{ID: id, LogPath: status.GetLogPath()})
 	}
 	if err != nil && !errdefs.IsNotFound(err) {
-		p.log.Warn("Failed to remove unstarted container of a stopped sandbox", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
+		s.syncer.log.Warn("Failed to remove unstarted container of a stopped sandbox", "pod", s.pod.Namespace+"/"+s.pod.Name, "uid", s.pod.UID,
 			"id", id, "error", err)
 	}
 }

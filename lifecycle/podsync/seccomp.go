@@ -45,35 +45,35 @@ type FileSets interface {
 
 // seccompDir returns the host directory that the container's Localhost profile is relative to. If the node side has the profile,
 // seccompDir copies all of the pod's node-side profiles to the host; otherwise it returns the host's seccomp directory.
-func (p *pass) seccompDir(ctx context.Context, c *v1.Container) (string, error) {
-	own := path.Join(p.facts.RootDir, "seccomp")
-	if p.opts.Profiles == nil {
+func (b *configBuilder) seccompDir(ctx context.Context, c *v1.Container) (string, error) {
+	own := path.Join(b.facts.RootDir, "seccomp")
+	if b.opts.Profiles == nil {
 		return own, nil
 	}
-	files, err := p.profiles()
+	files, err := nodeProfiles(b.pod, b.opts.Profiles)
 	if err != nil {
 		return "", fmt.Errorf("reading the seccomp profile of container %q: %w", c.Name, err)
 	}
-	wanted := cri.LocalhostSeccomp(p.pod, c)
+	wanted := cri.LocalhostSeccomp(b.pod, c)
 	if !slices.ContainsFunc(files, func(f host.File) bool { return f.Path == wanted }) {
 		return own, nil
 	}
-	dir, err := p.opts.FileSets.WriteFiles(ctx, p.pod.UID, host.FileSet{Volume: profilesVolume(p.pod), Kind: host.ConfigMapVolume, Files: files})
+	dir, err := b.opts.FileSets.WriteFiles(ctx, b.pod.UID, host.FileSet{Volume: profilesVolume(b.pod), Kind: host.ConfigMapVolume, Files: files})
 	if err != nil {
 		return "", fmt.Errorf("copying the seccomp profile of container %q to the host: %w", c.Name, err)
 	}
 	return dir, nil
 }
 
-// profiles returns the pod's Localhost seccomp profiles that exist on the node side.
-func (p *pass) profiles() ([]host.File, error) {
+// nodeProfiles returns the pod's Localhost seccomp profiles that exist on the node side.
+func nodeProfiles(pod *v1.Pod, from Profiles) ([]host.File, error) {
 	var files []host.File
-	for _, c := range podrules.Containers(p.pod) {
-		name := cri.LocalhostSeccomp(p.pod, c)
+	for _, c := range podrules.Containers(pod) {
+		name := cri.LocalhostSeccomp(pod, c)
 		if name == "" || slices.ContainsFunc(files, func(f host.File) bool { return f.Path == name }) {
 			continue
 		}
-		data, err := p.opts.Profiles.Seccomp(name)
+		data, err := from.Seccomp(name)
 		switch {
 		case errdefs.IsNotFound(err):
 		case err != nil:

@@ -55,7 +55,7 @@ func TestNodeLocalSeccompProfilesAreCopiedToHost(t *testing.T) {
 	}}
 	pod.UID = "u"
 	sets := &fakeSets{}
-	p := &pass{Syncer: &Syncer{opts: Options{FileSets: sets}}, pod: pod, facts: &host.Facts{RootDir: "/root"}}
+	p := newConfigBuilder(&scope{opts: &Options{FileSets: sets}, pod: pod, facts: &host.Facts{RootDir: "/root"}})
 	dirOf := func(c v1.Container) string {
 		t.Helper()
 		dir, err := p.seccompDir(t.Context(), &c)

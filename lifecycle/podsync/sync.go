@@ -10,12 +10,8 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
-	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
@@ -23,38 +19,29 @@ import (
 // hostTimeout bounds every host request except volume setup. It matches the kubelet's runtimeRequestTimeout.
 const hostTimeout = cri.DefaultTimeout
 
-// pass holds the state of one sync of one pod.
+// pass runs the steps of one sync of one pod.
 type pass struct {
-	*Syncer
-	pod     *v1.Pod
-	status  *cri.PodStatus
-	actions Actions
-	facts   *host.Facts
-	// sandboxID and sandbox identify the sandbox to start containers in. ensureSandbox sets them.
-	sandboxID string
-	sandbox   *runtimeapi.PodSandboxConfig
-	// sandboxStillReady records that sandboxStopped already timed out during this sync.
-	sandboxStillReady bool
-	// cgroup is the desired pod cgroup. cgroupParent is its name, or "" if Tombolo does not manage the pod's cgroup.
-	cgroup       host.PodCgroup
-	cgroupParent string
-	// ids is the ID mapping of the pod's user namespace, or nil if the pod uses the host's.
-	ids *runtimeapi.IDMapping
-	// images and imageErrs hold the pull results of image volumes, by volume name.
-	images    map[string]string
-	imageErrs map[string]error
-	// ips are the pod IPs of the current sandbox.
-	ips []string
+	*scope
+	syncer   *Syncer
+	cgroup   *cgroupSync
+	config   *configBuilder
+	prefetch *prefetcher
+	starter  *starter
 	// ticket is the pod's handle on the start limiter, or nil if the pod has run before.
 	ticket *ticket
+	result *Result
 	// cgroupReady is set if the pod cgroup was created together with the volumes.
 	cgroupReady bool
-	// prefetch is in flight, or nil. ahead holds its results for the container that is being created.
-	prefetch *prefetch
-	ahead    prefetched
-	// inspection was requested with the last action of this sync, or is nil.
-	inspection *batch.Request
-	result     Result
+}
+
+func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
+	cgroup := &cgroupSync{scope: sc, cache: s.cgroups}
+	if s.opts.Cgroups != nil {
+		cgroup.desired = cgroupFor(sc.pod, s.opts.MaxPIDs)
+	}
+	config, prefetch, result := newConfigBuilder(sc), &prefetcher{scope: sc, reasons: s.reasons}, &Result{}
+	starter := &starter{scope: sc, syncer: s, config: config, images: config.images, prefetch: prefetch, ticket: t, result: result}
+	return &pass{scope: sc, syncer: s, cgroup: cgroup, config: config, prefetch: prefetch, starter: starter, ticket: t, result: result}
 }
 
 // Sync reconciles the pod with its spec. status must have been taken after the previous call for this pod returned.
@@ -65,17 +52,16 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 	s.hooks.retain(pod.UID, status)
 	s.interrupted.retain(pod.UID, status)
 	in := s.input(pod, status)
-	p := &pass{Syncer: s, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}
-	if s.opts.Cgroups != nil {
-		p.cgroup = cgroupFor(pod, s.opts.MaxPIDs)
-	}
-	defer p.endPrefetch()
+	var t *ticket
 	if in.isNew() {
-		p.ticket = s.startLimiter.newTicket()
-		defer p.ticket.release()
+		t = s.startLimiter.newTicket()
 	}
+	p := s.newPass(&scope{opts: &s.opts, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}, t)
+	defer p.prefetch.end()
+	defer t.release()
 	for _, step := range []func(context.Context) error{
-		p.prepareDevices, p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize, p.awaitHooks, p.startEphemeral, p.startInit, p.startRegular,
+		p.prepareDevices, p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize,
+		p.starter.awaitHooks, p.startEphemeral, p.startInit, p.startRegular,
 	} {
 		if err := ctx.Err(); err != nil {
 			p.result.add(err)
@@ -87,9 +73,9 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 		}
 	}
 	if p.result.Err == nil {
-		p.result.Inspection = p.inspection
+		p.result.Inspection = p.starter.inspection
 	}
-	return p.result
+	return *p.result
 }
 
 func (s *Syncer) input(pod *v1.Pod, status *cri.PodStatus) Input {
@@ -117,25 +103,17 @@ func (p *pass) kill(ctx context.Context) error {
 	errs := make([]error, len(p.actions.ToKill))
 	var wg sync.WaitGroup
 	for i, k := range p.actions.ToKill {
-		wg.Go(func() { errs[i] = p.callKiller(ctx, k) })
+		wg.Go(func() { errs[i] = p.syncer.killContainer(ctx, p.pod, p.podIP(), k) })
 	}
 	wg.Wait()
 	p.result.Acted = p.result.Acted || len(errs) > 0
 	return errors.Join(errs...)
 }
 
-func (p *pass) killOne(ctx context.Context, k ContainerKill) error {
-	if err := p.callKiller(ctx, k); err != nil {
-		return err
-	}
-	p.result.Acted = true
-	return nil
-}
-
-func (p *pass) callKiller(ctx context.Context, k ContainerKill) error {
-	return p.opts.Killer.KillContainer(ctx, termination.ContainerKill{
-		Pod: p.pod, Container: k.Container, PodIP: p.podIP(), Why: k.Reason, Message: k.Message, NoGrace: k.Reason == KillRestartAll,
-		Notice: p.Interrupts(p.pod),
+func (s *Syncer) killContainer(ctx context.Context, pod *v1.Pod, podIP string, k ContainerKill) error {
+	return s.opts.Killer.KillContainer(ctx, termination.ContainerKill{
+		Pod: pod, Container: k.Container, PodIP: podIP, Why: k.Reason, Message: k.Message, NoGrace: k.Reason == KillRestartAll,
+		Notice: s.Interrupts(pod),
 	})
 }
 
@@ -143,7 +121,7 @@ func (p *pass) killPod(ctx context.Context) error {
 	if p.actions.CreateSandbox {
 		p.event(v1.EventTypeNormal, "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.")
 	}
-	if err := p.opts.Killer.KillPod(ctx, termination.Request{Pod: p.pod, Status: p.status, Notice: p.Interrupts(p.pod)}); err != nil {
+	if err := p.opts.Killer.KillPod(ctx, termination.Request{Pod: p.pod, Status: p.status, Notice: p.syncer.Interrupts(p.pod)}); err != nil {
 		return err
 	}
 	p.result.Acted = p.result.Acted || anyMayRun(p.status) || p.status.ReadySandbox() != nil
@@ -156,7 +134,7 @@ func (p *pass) startEphemeral(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		p.result.add(p.start(ctx, podrules.AsContainer(&p.pod.Spec.EphemeralContainers[i]), typeEphemeral))
+		p.result.add(p.starter.start(ctx, podrules.AsContainer(&p.pod.Spec.EphemeralContainers[i]), typeEphemeral))
 	}
 	return nil
 }
@@ -168,7 +146,7 @@ func (p *pass) startInit(ctx context.Context) error {
 			return err
 		}
 		c := &p.pod.Spec.InitContainers[i]
-		err := p.start(ctx, c, typeInit)
+		err := p.starter.start(ctx, c, typeInit)
 		if err != nil && !podrules.IsSidecar(c) {
 			return err
 		}
@@ -183,19 +161,7 @@ func (p *pass) startRegular(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		p.result.add(p.start(ctx, &p.pod.Spec.Containers[i], typeRegular))
+		p.result.add(p.starter.start(ctx, &p.pod.Spec.Containers[i], typeRegular))
 	}
 	return nil
-}
-
-func (p *pass) event(eventType, reason, message string) {
-	p.opts.Recorder.Event(podref.Pod(p.pod), eventType, reason, message)
-}
-
-func (p *pass) containerEvent(c *v1.Container, eventType, reason, message string) {
-	p.opts.Recorder.Event(podref.Container(p.pod, c.Name), eventType, reason, message)
-}
-
-func (p *pass) hostPod() host.Pod {
-	return host.Pod{UID: p.pod.UID, Namespace: p.pod.Namespace, Name: p.pod.Name}
 }

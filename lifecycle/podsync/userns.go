@@ -27,28 +27,28 @@ type Users interface {
 var _ Users = host.UserNamespaces(nil)
 
 // ensureIDs sets the ID mapping of a pod with hostUsers=false. An existing sandbox proves runtime support, so only a new one is checked.
-func (p *pass) ensureIDs(ctx context.Context) error {
-	if !cri.UsesUserNamespace(p.pod) {
+func (b *configBuilder) ensureIDs(ctx context.Context) error {
+	if !cri.UsesUserNamespace(b.pod) {
 		return nil
 	}
-	if p.actions.CreateSandbox {
-		if err := p.checkHandler(ctx); err != nil {
+	if b.actions.CreateSandbox {
+		if err := b.checkHandler(ctx); err != nil {
 			return err
 		}
 	}
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
-	ids, err := p.opts.Users.EnsureIDRange(timed, p.pod.UID)
+	ids, err := b.opts.Users.EnsureIDRange(timed, b.pod.UID)
 	if err != nil {
 		return fmt.Errorf("create user namespace: %w", timeoutAsUnavailable(err))
 	}
-	p.ids = &runtimeapi.IDMapping{HostId: ids.First, Length: ids.Length}
+	b.ids = &runtimeapi.IDMapping{HostId: ids.First, Length: ids.Length}
 	return nil
 }
 
 // checkHandler rejects a runtime handler that does not advertise user namespace support.
-func (p *pass) checkHandler(ctx context.Context) error {
-	handler, features, err := p.handlerFeatures(ctx)
+func (b *configBuilder) checkHandler(ctx context.Context) error {
+	handler, features, err := b.handlerFeatures(ctx)
 	if err != nil {
 		return err
 	}
@@ -58,22 +58,14 @@ func (p *pass) checkHandler(ctx context.Context) error {
 	return nil
 }
 
-// node returns the last known Node, or nil.
-func (p *pass) node() *v1.Node {
-	if p.opts.Node == nil {
-		return nil
-	}
-	return p.opts.Node()
-}
-
 // handlerFeatures returns the pod's runtime handler and the features that the node status lists for it (none if it is not
 // listed). Unavailable means that the Node is not known yet.
-func (p *pass) handlerFeatures(ctx context.Context) (handler string, features v1.NodeRuntimeHandlerFeatures, err error) {
-	handler, err = p.runtimeHandler(ctx)
+func (b *configBuilder) handlerFeatures(ctx context.Context) (handler string, features v1.NodeRuntimeHandlerFeatures, err error) {
+	handler, err = b.runtimeHandler(ctx)
 	if err != nil {
 		return "", features, err
 	}
-	node := p.node()
+	node := b.node()
 	if node == nil {
 		return "", features, fmt.Errorf("the node's runtime handlers are not known yet: %w", errdefs.ErrUnavailable)
 	}

@@ -32,7 +32,7 @@ func (p *pass) prepare(ctx context.Context) error {
 	var cgroupErr error
 	if p.actions.CreateSandbox && len(p.status.Sandboxes)+len(p.status.Containers) == 0 { // nothing has to leave the cgroup first
 		p.cgroupReady = true
-		cgroup.Go(func() { cgroupErr = p.widenCgroup(ctx) })
+		cgroup.Go(func() { cgroupErr = p.cgroup.widen(ctx) })
 	}
 	err := p.opts.Volumes.Prepare(timed, p.pod, p.actions.CreateSandbox)
 	cgroup.Wait()
@@ -69,9 +69,9 @@ func (p *pass) reportMountErrors(ctx context.Context, err error) {
 }
 
 // volumeGroups returns the supplemental groups that the pod's volumes add to its sandbox and containers.
-func (p *pass) volumeGroups() []int64 {
-	if volumes, ok := p.opts.Volumes.(volumeGroups); ok {
-		return volumes.SupplementalGroups(p.pod)
+func (b *configBuilder) volumeGroups() []int64 {
+	if volumes, ok := b.opts.Volumes.(volumeGroups); ok {
+		return volumes.SupplementalGroups(b.pod)
 	}
 	return nil
 }
