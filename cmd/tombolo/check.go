@@ -138,7 +138,7 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 		Offline:             check.Offline(o.node.offline),
 		Registration:        o.registration(),
 		ResolvConf:          &o.node.resolvConf.path,
-		Patience:            o.timeout,
+		Timeout:             o.timeout,
 		Clock:               p.clock,
 	})
 	if ctx.Err() != nil {

@@ -53,14 +53,19 @@ type Options struct {
 	Registration Registration
 	// ResolvConf is the node's --resolv-conf, or nil for the default.
 	ResolvConf *string
-	// Patience is the timeout for all checks together.
+	// Timeout bounds all checks together.
+	Timeout time.Duration
+	// Patience is used if Timeout is zero.
+	//
+	// Deprecated: Use Timeout.
 	Patience time.Duration
 	Clock    clock.Clock
 }
 
 // Observe collects the data for all checks. Errors are recorded in the result.
 func Observe(ctx context.Context, o Options) *Observed {
-	ctx, cancel := context.WithTimeout(ctx, o.Patience)
+	o.Timeout = cmp.Or(o.Timeout, o.Patience)
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	out := &Observed{Node: o.Node, Version: o.Host.Version}
 	identities := make([]Identity, len(o.Sources))
@@ -139,7 +144,7 @@ func (o *Options) fetchFacts(ctx context.Context, conn *hostconn.Connection, out
 		case <-timer.C():
 		case <-ctx.Done():
 			timer.Stop()
-			return fmt.Errorf("no response within %s: %w", o.Patience, cmp.Or(state.Err, out.MachineErr))
+			return fmt.Errorf("no response within %s: %w", o.Timeout, cmp.Or(state.Err, out.MachineErr))
 		}
 	}
 }

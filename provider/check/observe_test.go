@@ -78,7 +78,7 @@ func serveTLSWith(t *testing.T, o remote.ServerOptions, names ...string) hostcon
 
 func observe(t *testing.T, o Options) *Observed {
 	t.Helper()
-	o.Clock, o.Patience = clock.RealClock{}, 30*time.Second
+	o.Clock, o.Timeout = clock.RealClock{}, 30*time.Second
 	return Observe(t.Context(), o)
 }
 

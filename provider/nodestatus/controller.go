@@ -48,6 +48,8 @@ type Options struct {
 	Engine func() error
 	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
 	SetPodCIDRs func(ctx context.Context, cidrs []string) error
+	// TellPodRanges is used if SetPodCIDRs is nil.
+	//
 	// Deprecated: Use SetPodCIDRs.
 	TellPodRanges func(ctx context.Context, ranges []string) error
 	// External, if set, replaces the Controller's own NodeController.

@@ -57,6 +57,8 @@ type Options struct {
 	// LastSeen, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
 	// file transfer; the link is not reported down while any data arrives.
 	LastSeen func() time.Time
+	// Heard is used if LastSeen is nil.
+	//
 	// Deprecated: Use LastSeen.
 	Heard   func() time.Time
 	Facts   host.FactsReader
