@@ -31,7 +31,7 @@ func (h *Host) StartDiskMaintenance() {
 	o := h.opts
 	owned := func(uid types.UID) bool { return validate.UID(uid) == nil && h.dirs.Exists(uid) }
 	logs := podlogs.New(podlogs.Options{
-		Runtime: o.Runtime, Ours: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: h.linksDir(),
+		Runtime: o.Runtime, Manages: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: h.linksDir(),
 		MaxSize: cmp.Or(o.Disk.LogMaxSize, podlogs.DefaultMaxSize), MaxFiles: cmp.Or(o.Disk.LogMaxFiles, podlogs.DefaultMaxFiles),
 		Clock: o.Clock, Logger: o.Logger,
 	})

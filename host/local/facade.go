@@ -135,7 +135,7 @@ func (h *Host) DialStreaming(ctx context.Context, address string) (net.Conn, err
 
 // Probe performs one probe attempt from this machine.
 func (h *Host) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
-	return probe.Try(ctx, req)
+	return probe.Run(ctx, req)
 }
 
 // ListPods returns the sorted UIDs of the pods that have a directory, and of removed pods whose cgroup has reappeared.

@@ -80,7 +80,7 @@ type Options struct {
 	RootDir string
 	// PodLogsDir holds the pod log directories. New creates it if necessary.
 	PodLogsDir string
-	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need.
+	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need. It implies MapKubeletDir.
 	SharedRoot *rootmount.Mount
 	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
 	MapKubeletDir bool
@@ -208,6 +208,7 @@ func (o *Options) complete() error {
 		}
 	}
 	o.RootDir, o.PodLogsDir, o.SystemRoot = filepath.Clean(o.RootDir), filepath.Clean(o.PodLogsDir), cmp.Or(o.SystemRoot, "/")
+	o.MapKubeletDir = o.MapKubeletDir || o.SharedRoot != nil
 	if o.Cgroups == nil {
 		o.Cgroups = func(driver string) CgroupManager { return podcgroup.New(driver) }
 	}

@@ -19,7 +19,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 func TestMain(m *testing.M) {
@@ -203,7 +203,7 @@ func TestSecondHostOnTheSameRootFailsAndNamesTheLockHolder(t *testing.T) {
 
 func TestStaleLockOfADeadProcessIsIgnored(t *testing.T) {
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, poddir.LockFile), "4194304\n")
+	put(t, filepath.Join(dir, rootdir.LockFile), "4194304\n")
 	h, err := New(Options{RootDir: dir, PodLogsDir: t.TempDir(), Runtime: newFakeRuntime()})
 	if err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 const testLog = `2026-05-01T12:00:00.000000001Z stdout F one
@@ -202,7 +203,7 @@ func TestEscapingLogPathsAreRejected(t *testing.T) {
 			t.Errorf("RemoveLogs %q: no error", path)
 		}
 	}
-	for _, path := range []string{record, filepath.Join(h.dirs.RootDir, poddir.LockFile)} {
+	for _, path := range []string{record, filepath.Join(h.dirs.RootDir, rootdir.LockFile)} {
 		if _, err := h.ReadTail(t.Context(), path, 100); !errdefs.IsPermissionDenied(err) {
 			t.Errorf("ReadTail %q: %v", path, err)
 		}

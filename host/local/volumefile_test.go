@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 func TestVolumeFileReadsAreConfinedToVolumes(t *testing.T) {
@@ -23,7 +23,7 @@ func TestVolumeFileReadsAreConfinedToVolumes(t *testing.T) {
 	put(t, filepath.Join(dir, "a/env"), "A='1'")
 	put(t, filepath.Join(dir, "large"), string(make([]byte, host.MaxVolumeFileBytes+1)))
 	put(t, filepath.Join(dir, "full"), string(make([]byte, host.MaxVolumeFileBytes)))
-	for name, target := range map[string]string{"inside": "a/env", "outside": outside, "up": "../../../../../" + poddir.LockFile, "dir": filepath.Dir(outside),
+	for name, target := range map[string]string{"inside": "a/env", "outside": outside, "up": "../../../../../" + rootdir.LockFile, "dir": filepath.Dir(outside),
 		"nowhere": "missing", "outside-missing": outside + "-missing", "up-missing": "../../../../../missing", "loop": "loop",
 		"a/in": "../a/../full", "through": "a/in", "a/out": "../../x"} {
 		if err := os.Symlink(target, filepath.Join(dir, name)); err != nil {

@@ -56,7 +56,7 @@ type ConnOptions struct {
 	Down func() error
 	// Node returns the calling node's identity for fencing, or "" until it is known. If Node is nil, calls are not fenced.
 	Node func() string
-	// Offline announces that the node takes its pods back from the host's standby. Without it, the host erases its checkpoint.
+	// Offline announces that the node takes its pods back from the host's offline engine. Without it, the host erases its checkpoint.
 	Offline bool
 	// Negotiated, if set, enables protocol negotiation and batches; leave it nil for a container runtime. It is called once per connection
 	// with the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version is the

@@ -4,6 +4,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -79,7 +80,11 @@ type ServerOptions struct {
 	Policy Policy
 	// Pins is required if Policy is set.
 	Pins Pins
-	// LeaderFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
+	// OwnerFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
+	OwnerFile string
+	// LeaderFile is used if OwnerFile is empty.
+	//
+	// Deprecated: Use OwnerFile.
 	LeaderFile string
 	// While Successor waits, a silent connection is closed without waiting for the node's ConnOptions.Timeout. Optional.
 	Successor Successor
@@ -121,7 +126,8 @@ func NewServer(o ServerOptions) *Server {
 	}
 	common := &interceptor{
 		logger: o.Logger, clock: o.Clock, metrics: newMetrics(o.Registerer), ownerGate: o.Gate,
-		gate: &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)}, fence: fencing.New(o.LeaderFile, o.Clock, o.Logger),
+		gate:  &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)},
+		fence: fencing.New(cmp.Or(o.OwnerFile, o.LeaderFile), o.Clock, o.Logger),
 	}
 	guard := enforce.Guard{Policy: o.Policy, Pins: o.Pins, Runtime: runtimeapi.NewRuntimeServiceClient(o.Runtime), Log: ratelog.New(o.Logger, o.Clock)}
 	s := &Server{logger: o.Logger, relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: &guard}

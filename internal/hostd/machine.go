@@ -20,7 +20,7 @@ func openMachine(ctx context.Context, s *Stack) (_ component, err error) {
 	o := s.options
 	options := local.Options{
 		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
-		Runtime: s.runtime, Commands: s.holder, SharedRoot: s.rootMount, MapKubeletDir: !o.NoPlugins,
+		Runtime: s.runtime, Commands: s.holder, SharedRoot: s.rootMount,
 	}
 	if o.Inspect {
 		s.Facts, err = local.NewReader(options)

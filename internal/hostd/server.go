@@ -12,10 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
-
-// ownerFile, in the root directory, records which node owns the host.
-const ownerFile = "leader"
 
 // ServerOptions configure the gRPC server for a node in another process. All fields are optional.
 type ServerOptions struct {
@@ -60,7 +58,7 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 		options.Pins = s.machine
 	}
 	if o.PersistOwner {
-		options.LeaderFile = filepath.Join(s.options.RootDir, ownerFile)
+		options.OwnerFile = filepath.Join(s.options.RootDir, rootdir.OwnerFile)
 	}
 	return remote.NewServer(options)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/containerd/errdefs"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
@@ -32,10 +33,10 @@ type Files struct {
 func (f Files) Authority() string { return filepath.Join(f.Dir, "ca.crt") }
 
 // Pair returns the path of the host's certificate and key. They share one file, so that they are replaced atomically.
-func (f Files) Pair() string { return filepath.Join(f.Dir, "host.pem") }
+func (f Files) Pair() string { return filepath.Join(f.Dir, rootdir.LinkPairFile) }
 
 // requestKeyFile holds the key of a pending join request.
-func (f Files) requestKeyFile() string { return filepath.Join(f.Dir, "asked.key") }
+func (f Files) requestKeyFile() string { return filepath.Join(f.Dir, rootdir.LinkRequestKeyFile) }
 
 // tokenIDFile holds the ID of the token that the host joined with.
 func (f Files) tokenIDFile() string { return filepath.Join(f.Dir, "token") }
@@ -107,7 +108,7 @@ func (f Files) locked(ctx context.Context, do func() error) error {
 	if err := os.MkdirAll(f.Dir, 0o700); err != nil {
 		return fmt.Errorf("creating the host's certificate directory: %w", err)
 	}
-	return locked(ctx, f.Clock, filepath.Join(f.Dir, lockFile), do)
+	return locked(ctx, f.Clock, filepath.Join(f.Dir, rootdir.LinkLockFile), do)
 }
 
 // Leaf reads the host's certificate. It returns NotFound if the host has not joined.

@@ -61,7 +61,7 @@ func newMachine(t *testing.T, maxFiles int) *machine {
 		_ = root.Close()
 	})
 	m.rotator = New(Options{
-		Runtime: m, Ours: func(uid types.UID) bool { return uid != "elsewhere" }, Logs: func() *os.Root { return root }, Dir: m.dir, LinksDir: filepath.Join(filepath.Dir(m.dir), "containers"), MaxSize: 100, MaxFiles: maxFiles,
+		Runtime: m, Manages: func(uid types.UID) bool { return uid != "elsewhere" }, Logs: func() *os.Root { return root }, Dir: m.dir, LinksDir: filepath.Join(filepath.Dir(m.dir), "containers"), MaxSize: 100, MaxFiles: maxFiles,
 		Clock: m.clock, Logger: slog.New(slog.DiscardHandler),
 	})
 	return m

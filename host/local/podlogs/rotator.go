@@ -39,7 +39,11 @@ type Runtime interface {
 // Options configures a Rotator. All fields except LinksDir are required.
 type Options struct {
 	Runtime Runtime
-	// Ours reports whether this process manages a pod. The logs of other pods are not touched.
+	// Manages reports whether this process manages a pod. The logs of other pods are not touched.
+	Manages func(uid types.UID) bool
+	// Ours is used if Manages is nil.
+	//
+	// Deprecated: Use Manages.
 	Ours func(uid types.UID) bool
 	// Logs returns the pod logs directory, which changes if it is deleted and recreated. Dir is its path as the runtime reports it.
 	Logs func() *os.Root
@@ -63,6 +67,9 @@ type Rotator struct {
 
 // New returns a Rotator.
 func New(o Options) *Rotator {
+	if o.Manages == nil {
+		o.Manages = o.Ours
+	}
 	return &Rotator{o: o, logs: map[string]string{}, linked: map[string]string{}}
 }
 
@@ -107,7 +114,7 @@ func (r *Rotator) sync(ctx context.Context) error {
 	logs, links := map[string]string{}, newLinks()
 	for _, c := range containers {
 		links.keep(c)
-		if l := c.GetLabels(); l[cri.LabelNode] == "" || !r.o.Ours(types.UID(l[cri.LabelPodUID])) {
+		if l := c.GetLabels(); l[cri.LabelNode] == "" || !r.o.Manages(types.UID(l[cri.LabelPodUID])) {
 			continue
 		}
 		log, err := r.logOf(ctx, c.GetId())

@@ -160,7 +160,7 @@ func answerOnce(t testing.TB, answer []byte) string {
 // checkResult makes a try that must end in a result, or an error that says nothing of the program, that can be told.
 func checkResult(t testing.TB, req host.ProbeRequest) {
 	t.Helper()
-	result, err := Try(t.Context(), req)
+	result, err := Run(t.Context(), req)
 	if err != nil {
 		result = &host.ProbeResult{Output: err.Error()}
 	}

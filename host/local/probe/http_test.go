@@ -159,7 +159,7 @@ func TestHTTPProbeTruncatedResponseIsUnknown(t *testing.T) {
 			var err error
 			// A busy machine may need long to come to where the answer begins.
 			for timeout := 50 * time.Millisecond; err == nil && timeout < longTimeout; timeout *= 3 {
-				result, err = Try(t.Context(), host.ProbeRequest{HTTPGet: request(t, server, "/"), Timeout: timeout})
+				result, err = Run(t.Context(), host.ProbeRequest{HTTPGet: request(t, server, "/"), Timeout: timeout})
 			}
 			if err == nil || cri.OutcomeUnknown(err) || errdefs.IsInvalidArgument(err) {
 				t.Errorf("got %+v, %v", result, err)

@@ -19,8 +19,8 @@ import (
 // maxOutput limits the retained response body, as in the kubelet.
 const maxOutput = 10 << 10
 
-// Try runs one probe attempt. Exceeding req.Timeout is a probe failure, whereas a done ctx is an error and yields no result.
-func Try(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
+// Run runs one probe attempt. Exceeding req.Timeout is a probe failure, whereas a done ctx is an error and yields no result.
+func Run(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
 	if err := check(req); err != nil {
 		return nil, err
 	}

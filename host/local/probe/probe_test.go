@@ -120,7 +120,7 @@ func try(t testing.TB, req host.ProbeRequest) *host.ProbeResult {
 	if req.Timeout == 0 {
 		req.Timeout = longTimeout
 	}
-	result, err := Try(t.Context(), req)
+	result, err := Run(t.Context(), req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func TestInvalidProbeRequestsReturnDescriptiveErrors(t *testing.T) {
 		"bad host":    {host.ProbeRequest{Timeout: 1, HTTPGet: &host.HTTPRequest{Scheme: "http", Host: "a b", Port: 1}}, "creating a request"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			result, err := Try(t.Context(), test.req)
+			result, err := Run(t.Context(), test.req)
 			if result != nil || !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("got %+v, %v", result, err)
 			}
@@ -201,7 +201,7 @@ func TestCancelledProbeIsNotAFailure(t *testing.T) {
 			req.Timeout = longTimeout
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 			defer cancel()
-			if result, err := Try(ctx, req); result != nil || !errors.Is(err, context.DeadlineExceeded) {
+			if result, err := Run(ctx, req); result != nil || !errors.Is(err, context.DeadlineExceeded) {
 				t.Errorf("got %+v, %v", result, err)
 			}
 		})
@@ -228,7 +228,7 @@ func TestTimedOutProbesLeakNothing(t *testing.T) {
 			for i := range tries / atOnce {
 				req := kinds[(worker+i)%len(kinds)]
 				req.Timeout = 30 * time.Millisecond
-				if result, err := Try(t.Context(), req); err != nil || result.Outcome != host.ProbeFailure {
+				if result, err := Run(t.Context(), req); err != nil || result.Outcome != host.ProbeFailure {
 					t.Errorf("%+v: %+v, %v", req, result, err)
 				}
 			}

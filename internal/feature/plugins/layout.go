@@ -28,6 +28,12 @@ const (
 	PodResourcesDir  = "pod-resources"
 )
 
+// The kubelet's directories for the staging paths of CSI volumes, relative to the root directory. CSIDir has one for each driver.
+const (
+	CSIDir      = PluginsDir + "/kubernetes.io/csi"
+	CSIBlockDir = CSIDir + "/volumeDevices"
+)
+
 // Dirs returns the directories that plugins use, relative to the root directory.
 func Dirs() []string { return []string{RegistryDir, PluginsDir, DevicePluginsDir, PodResourcesDir} }
 

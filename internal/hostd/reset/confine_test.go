@@ -37,8 +37,8 @@ func TestPublishedVolumeStopsAResetBeforeAnyChange(t *testing.T) {
 
 func TestResetFollowsNoSymlinkOutOfTheRoot(t *testing.T) {
 	for _, link := range []string{
-		"plugins", "plugins/driver", "plugins_registry/driver", "device-plugins", "pod-resources/x", "plugins/kubernetes.io", csiDir,
-		csiDir + "/volumeDevices", "plugin-records", "plugin-records/claims", "images", "link", "offline", "offline/memory", "log", "pods/uid",
+		"plugins", "plugins/driver", "plugins_registry/driver", "device-plugins", "pod-resources/x", "plugins/kubernetes.io", plugins.CSIDir,
+		plugins.CSIDir + "/volumeDevices", "plugin-records", "plugin-records/claims", "images", "link", "offline", "offline/memory", "log", "pods/uid",
 	} {
 		t.Run(link, func(t *testing.T) {
 			f := newFixture(t)

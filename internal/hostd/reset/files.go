@@ -20,15 +20,15 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
-// lockFile and local.PodsDir exist in every root directory that a host process has used.
-const lockFile = "lock"
-
-// stateFiles match the other entries of a root directory (docs/compatibility.md), with files before their directories.
+// stateFiles match the entries of a root directory (docs/compatibility.md), with files before their directories. They omit
+// rootdir.LockFile and local.PodsDir, which exist in every root directory that a host process has used.
 var stateFiles = []string{
-	"images/*.json", "images/.new-*", "images", "link/*", "link", "leader", "leader.new", hoststatus.SocketName,
-	router.FilterMarker, "." + router.FilterMarker,
+	rootdir.ImagesDir + "/*" + rootdir.ImageRecordSuffix, rootdir.ImagesDir + "/" + rootdir.TempPrefix + "*", rootdir.ImagesDir,
+	rootdir.LinkDir + "/*", rootdir.LinkDir, rootdir.OwnerFile, rootdir.OwnerFile + rootdir.OwnerTempSuffix,
+	hoststatus.SocketName, router.FilterMarker, "." + router.FilterMarker,
 }
 
 // cachedBinaryDir matches a directory of the ssh:// cache, which is named after the SHA-256 checksum of its binary.
@@ -43,14 +43,16 @@ func isRoot(dir string) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("--root: %w", err)
 	}
-	lock, err := os.Lstat(filepath.Join(dir, lockFile))
+	lock, err := os.Lstat(filepath.Join(dir, rootdir.LockFile))
 	used := err == nil && lock.Mode().IsRegular() && slices.Contains(names, local.PodsDir)
-	joined := exists(filepath.Join(dir, "link", "host.pem")) || exists(filepath.Join(dir, "link", "asked.key")) ||
-		slices.Equal(names, []string{"link"}) && exists(filepath.Join(dir, "link", lockFile)) // the host has left a pool
+	inLinkDir := func(name string) bool { return exists(filepath.Join(dir, rootdir.LinkDir, name)) }
+	joined := inLinkDir(rootdir.LinkPairFile) || inLinkDir(rootdir.LinkRequestKeyFile) ||
+		slices.Equal(names, []string{rootdir.LinkDir}) && inLinkDir(rootdir.LinkLockFile) // the host has left a pool
 	if used || joined || len(names) == 0 {
 		return used || joined, nil
 	}
-	return false, refusal("--root %s: not a Tombolo root directory, which has the entries %s and %s/: use the --root of tombolo host", dir, lockFile, local.PodsDir)
+	return false, refusal("--root %s: not a Tombolo root directory, which has the entries %s and %s/: use the --root of tombolo host",
+		dir, rootdir.LockFile, local.PodsDir)
 }
 
 // removeRoot removes the root directory, whose pods are gone. If files of another origin remain in it, the lock file and the pods
@@ -64,7 +66,7 @@ func (r *reset) removeRoot() error {
 		return err
 	}
 	names = slices.DeleteFunc(names, func(name string) bool {
-		return name == lockFile || name == local.PodsDir && isEmpty(filepath.Join(r.RootDir, name))
+		return name == rootdir.LockFile || name == local.PodsDir && isEmpty(filepath.Join(r.RootDir, name))
 	})
 	if err := rootmount.Unbind(r.RootDir); err != nil {
 		return err
@@ -74,7 +76,7 @@ func (r *reset) removeRoot() error {
 		r.left("%s, because it has files that Tombolo did not create: %s", r.RootDir, strings.Join(names, ", "))
 		return nil
 	}
-	if _, err := removeMatches(r.RootDir, local.PodsDir, lockFile); err != nil {
+	if _, err := removeMatches(r.RootDir, local.PodsDir, rootdir.LockFile); err != nil {
 		return err
 	}
 	if removeEmptyDir(r.RootDir) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 // stopGrace is the time between the stop signal and the kill. No node is left to run hooks or to supply a pod's grace period.
@@ -23,7 +24,7 @@ const stopGrace = 5 * time.Second
 //
 // RemoveNode is idempotent, and the caller retries. It returns FailedPrecondition while a host process holds the root directory.
 func RemoveNode(ctx context.Context, o Options) (err error) {
-	if !exists(filepath.Join(o.RootDir, lockFile)) {
+	if !exists(filepath.Join(o.RootDir, rootdir.LockFile)) {
 		return nil // no host process has run
 	}
 	r := &reset{Options: o, onlyRoot: true}

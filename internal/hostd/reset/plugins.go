@@ -12,17 +12,14 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
-// csiDir has the staging paths of CSI volumes, below a directory for each driver.
-const csiDir = plugins.PluginsDir + "/kubernetes.io/csi"
-
 // removePluginFiles removes the sockets, the empty directories and the records of plugins. Any other file belongs to a driver, and
 // may be the data of a volume. While a volume is staged, the records stay, so that a later node can have it unstaged.
 func removePluginFiles(root *os.Root) error {
-	errs := []error{prune(root, csiDir+"/volumeDevices", 1), prune(root, csiDir, 1)}
+	errs := []error{prune(root, plugins.CSIBlockDir, 1), prune(root, plugins.CSIDir, 1)}
 	for _, dir := range plugins.Dirs() {
 		errs = append(errs, prune(root, dir, 2)) // drivers put their sockets at most one level down, and volumes are mounted deeper
 	}
-	if err := errors.Join(errs...); err != nil || exists(filepath.Join(root.Name(), csiDir)) {
+	if err := errors.Join(errs...); err != nil || exists(filepath.Join(root.Name(), plugins.CSIDir)) {
 		return err
 	}
 	_, err := removeMatches(root.Name(), plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir)

@@ -17,16 +17,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
-
-// lockFile exists in every root directory that a host process has used. That process holds an flock on it.
-const lockFile = "lock"
 
 var errNoServer = errors.New("no host process serves " + SocketName)
 
 // openLock opens the lock file without locking it. This verifies that rootDir is a root directory that the user may read.
 func openLock(rootDir string) (*os.File, error) {
-	file, err := os.Open(filepath.Join(rootDir, lockFile))
+	file, err := os.Open(filepath.Join(rootDir, rootdir.LockFile))
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return nil, fmt.Errorf("--root: %w: run the command as root", err)

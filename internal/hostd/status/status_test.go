@@ -25,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 var now = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -82,7 +83,7 @@ func newRoot(t *testing.T) string {
 	for _, pod := range []string{"web", "secret", "job", "crash", "kubelet"} {
 		must(t, os.MkdirAll(filepath.Join(root, "pods", pod, "plugins"), 0o700))
 	}
-	must(t, os.WriteFile(filepath.Join(root, lockFile), nil, 0o600))
+	must(t, os.WriteFile(filepath.Join(root, rootdir.LockFile), nil, 0o600))
 	store, err := checkpoint.Open(root, nil)
 	must(t, err)
 	defer store.Close()

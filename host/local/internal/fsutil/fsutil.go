@@ -20,9 +20,6 @@ import (
 // PrivateDirMode is the kubelet's mode for the root directory and the pod directories.
 const PrivateDirMode = 0o750
 
-// TempPrefix starts the name of a record file that is still being written.
-const TempPrefix = ".new-"
-
 // WriteJSON atomically and durably replaces path with record by way of temp. It creates missing parents, and the file has mode 0600.
 func WriteJSON[T any](root *os.Root, path, temp string, record T) error {
 	data, err := json.Marshal(record)

@@ -24,15 +24,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
-const (
-	// imagesDir holds one file per image record, relative to the root directory.
-	imagesDir    = "images"
-	recordSuffix = ".json"
-	// maxRecordFile is the maximum size of a record in JSON.
-	maxRecordFile = 8*host.MaxImageRecordKey + 2*host.MaxImageRecordContent
-)
+// maxRecordFile is the maximum size of a record in JSON.
+const maxRecordFile = 8*host.MaxImageRecordKey + 2*host.MaxImageRecordContent
 
 // Store stores image records in the root directory. It is safe for concurrent use.
 type Store struct {
@@ -81,7 +77,7 @@ func (s *Store) Put(record host.ImageRecord) error {
 	defer s.mu.Unlock()
 	name := FileName(record.Key)
 	if len(record.Content) == 0 {
-		if err := s.Root.Remove(filepath.Join(imagesDir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := s.Root.Remove(filepath.Join(rootdir.ImagesDir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("removing the image record %q: %w", record.Key, err)
 		}
 		return nil
@@ -89,7 +85,7 @@ func (s *Store) Put(record host.ImageRecord) error {
 	if err := s.checkCapacity(name); err != nil {
 		return err
 	}
-	path, temp := filepath.Join(imagesDir, name), filepath.Join(imagesDir, fsutil.TempPrefix+name)
+	path, temp := filepath.Join(rootdir.ImagesDir, name), filepath.Join(rootdir.ImagesDir, rootdir.TempPrefix+name)
 	if err := fsutil.WriteJSON(s.Root, path, temp, imageRecord(record)); err != nil {
 		return fmt.Errorf("writing the image record %q: %w", record.Key, err)
 	}
@@ -99,17 +95,17 @@ func (s *Store) Put(record host.ImageRecord) error {
 // FileName returns the file name for a key. It is a hash, because keys can be long and contain any character.
 func FileName(key string) string {
 	sum := sha256.Sum256([]byte(key))
-	return hex.EncodeToString(sum[:]) + recordSuffix
+	return hex.EncodeToString(sum[:]) + rootdir.ImageRecordSuffix
 }
 
 func (s *Store) imageRecordFiles() ([]string, error) {
-	entries, err := fsutil.ReadDir(s.Root, imagesDir)
+	entries, err := fsutil.ReadDir(s.Root, rootdir.ImagesDir)
 	if err != nil {
 		return nil, fmt.Errorf("listing image records: %w", err)
 	}
 	names := make([]string, 0, len(entries))
 	for _, entry := range entries {
-		if entry.Type().IsRegular() && strings.HasSuffix(entry.Name(), recordSuffix) && !strings.HasPrefix(entry.Name(), fsutil.TempPrefix) {
+		if entry.Type().IsRegular() && strings.HasSuffix(entry.Name(), rootdir.ImageRecordSuffix) && !strings.HasPrefix(entry.Name(), rootdir.TempPrefix) {
 			names = append(names, entry.Name())
 		}
 	}
@@ -117,7 +113,7 @@ func (s *Store) imageRecordFiles() ([]string, error) {
 }
 
 func (s *Store) readImageRecord(name string) (host.ImageRecord, error) {
-	file, err := s.Root.Open(filepath.Join(imagesDir, name))
+	file, err := s.Root.Open(filepath.Join(rootdir.ImagesDir, name))
 	if err != nil {
 		return host.ImageRecord{}, err
 	}
@@ -145,7 +141,7 @@ func (s *Store) checkCapacity(name string) error {
 	}
 	var used int64
 	for _, other := range names {
-		if info, err := s.Root.Lstat(filepath.Join(imagesDir, other)); err == nil && other != name {
+		if info, err := s.Root.Lstat(filepath.Join(rootdir.ImagesDir, other)); err == nil && other != name {
 			used += info.Size()
 		}
 	}

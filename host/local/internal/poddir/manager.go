@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
@@ -124,12 +125,9 @@ func (m *Manager) Close() error {
 	return errors.Join(errs...)
 }
 
-// LockFile is locked by the process that uses the root directory, and contains its PID.
-const LockFile = "lock"
-
 // lockRoot locks the root directory until the returned file is closed. The kernel releases the lock however the process exits.
 func lockRoot(root *os.Root, dir string) (*os.File, error) {
-	file, err := root.OpenFile(LockFile, os.O_RDWR|os.O_CREATE, 0o600)
+	file, err := root.OpenFile(rootdir.LockFile, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("opening the lock file of %s: %w", dir, err)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 // Allocator assigns ID ranges to pods. It is safe for concurrent use.
@@ -143,7 +144,7 @@ func checkIDs(ids host.IDRange) error {
 
 func (a *Allocator) writeIDRange(uid types.UID, ids host.IDRange) error {
 	mapping := []idMapping{{HostID: ids.First, Length: ids.Length}}
-	temp := filepath.Join(poddir.Path(uid), fsutil.TempPrefix+poddir.UserNSFile)
+	temp := filepath.Join(poddir.Path(uid), rootdir.TempPrefix+poddir.UserNSFile)
 	return fsutil.WriteJSON(a.Dirs.Root, idRangePath(uid), temp, idMappings{UIDs: mapping, GIDs: mapping})
 }
 

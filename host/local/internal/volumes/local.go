@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
 // localVolume is the stored record of a pod's use of a local PersistentVolume.
@@ -248,5 +249,5 @@ func (m *Manager) readLocal(path string) (localVolume, error) {
 
 func (m *Manager) writeLocal(uid types.UID, name string, record localVolume) error {
 	path := localRecordPath(uid, name)
-	return fsutil.WriteJSON(m.Dirs.Root, path, filepath.Join(filepath.Dir(path), fsutil.TempPrefix+name), record)
+	return fsutil.WriteJSON(m.Dirs.Root, path, filepath.Join(filepath.Dir(path), rootdir.TempPrefix+name), record)
 }

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -128,7 +129,7 @@ func (f *Fence) save() {
 	if err == nil {
 		defer dir.Close()
 		name := filepath.Base(f.file)
-		err = atomicfile.Write(dir, name, name+".new", []byte(text), 0o600)
+		err = atomicfile.Write(dir, name, name+rootdir.OwnerTempSuffix, []byte(text), 0o600)
 	}
 	if err != nil {
 		f.logger.Warn("Failed to save which node owns this host; another node may take over after a restart", "error", err)

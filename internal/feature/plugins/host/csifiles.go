@@ -23,8 +23,6 @@ import (
 
 // The kubelet's names.
 const (
-	csiDir       = plugins.PluginsDir + "/kubernetes.io/csi"
-	csiBlockDir  = csiDir + "/volumeDevices"
 	volDataFile  = "vol_data.json"
 	tempFileName = "." + volDataFile
 )
@@ -74,9 +72,9 @@ func (f volumeFiles) spelled(path string) string { return filepath.Join(f.spelli
 
 func (f volumeFiles) stagingPath() string {
 	if f.volume.GetBlock() {
-		return filepath.Join(csiBlockDir, "staging", f.volume.GetStagingName())
+		return filepath.Join(plugins.CSIBlockDir, "staging", f.volume.GetStagingName())
 	}
-	return filepath.Join(csiDir, f.driver, fmt.Sprintf("%x", sha256.Sum256([]byte(f.volume.GetHandle()))), "globalmount")
+	return filepath.Join(plugins.CSIDir, f.driver, fmt.Sprintf("%x", sha256.Sum256([]byte(f.volume.GetHandle()))), "globalmount")
 }
 
 // stagedAt returns the staging path as the driver knows it, or "" if the volume is not staged.
@@ -89,13 +87,13 @@ func (f volumeFiles) stagedAt() string {
 
 func (f volumeFiles) targetPath() string {
 	if f.volume.GetBlock() {
-		return filepath.Join(csiBlockDir, "publish", f.volume.GetName(), f.volume.GetPodUid())
+		return filepath.Join(plugins.CSIBlockDir, "publish", f.volume.GetName(), f.volume.GetPodUid())
 	}
 	return csipath.PublishedPath(f.pod(), f.volume.GetName(), false)
 }
 
 func (f volumeFiles) blockDataDir() string {
-	return filepath.Join(csiBlockDir, f.volume.GetName(), "data")
+	return filepath.Join(plugins.CSIBlockDir, f.volume.GetName(), "data")
 }
 
 func (f volumeFiles) createStaging() error {

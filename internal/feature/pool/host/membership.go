@@ -15,6 +15,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
@@ -117,7 +118,7 @@ func (m Membership) Forget(ctx context.Context) error {
 
 // JoinedFiles returns the store for the certificate, key and CA that the host receives when it joins.
 func JoinedFiles(rootDir string, clk clock.Clock) join.Files {
-	return join.Files{Dir: filepath.Join(rootDir, "link"), Clock: clk}
+	return join.Files{Dir: filepath.Join(rootDir, rootdir.LinkDir), Clock: clk}
 }
 
 // joinedCertificates loads the identity that "tombolo host join" stored.
