@@ -103,7 +103,7 @@ func TestStatusWithAndWithoutAHostProcess(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t)
 	log.await(t, "Serving nodes")
-	if s := m.status(t); s.Link.State != hoststatus.LinkDisconnected || s.Standby.State != hoststatus.StandbyDisabled || s.Checkpoint.Exists {
+	if s := m.status(t); s.Link.State != hoststatus.LinkDisconnected || s.OfflineEngine.State != hoststatus.EngineDisabled || s.Checkpoint.Exists {
 		t.Errorf("with a host process: %+v", s)
 	}
 	if code, out, errs := execute("host", "offline", "clear", "--root", m.root()); code != exitSuccess || !strings.Contains(out, "no checkpoint") {
@@ -123,7 +123,7 @@ func TestStatusOfAHostOnStdio(t *testing.T) {
 	h := m.startStdio(t)
 	_, disconnect := h.connect(t)
 	defer disconnect()
-	if s := m.status(t); s.Standby.State != hoststatus.StandbyDisabled {
+	if s := m.status(t); s.OfflineEngine.State != hoststatus.EngineDisabled {
 		t.Errorf("status: %+v", s)
 	}
 }
@@ -133,7 +133,7 @@ func TestClearErasesTheCheckpointOfARunningHost(t *testing.T) {
 	m.storeCheckpoint(t)
 	log, _ := m.start(t, "--offline-max=1h")
 	log.await(t, "Serving nodes")
-	if s := m.status(t); !s.Checkpoint.Exists || s.Standby != (hoststatus.Standby{State: hoststatus.StandbyIdle, MaxSeconds: 3600}) {
+	if s := m.status(t); !s.Checkpoint.Exists || s.OfflineEngine != (hoststatus.OfflineEngine{State: hoststatus.EngineIdle, MaxSeconds: 3600}) {
 		t.Errorf("before clear: %+v", s)
 	}
 	code, out, errs := execute("host", "offline", "clear", "--root", m.root())

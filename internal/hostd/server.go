@@ -22,12 +22,12 @@ type ServerOptions struct {
 	// PersistOwner keeps the fencing state across restarts. Set it if more than one node can connect to the host.
 	PersistOwner bool
 	Registerer   prometheus.Registerer
-	// Standby decides whether the node or the host itself runs the pods.
-	Standby Standby
+	// Offline decides whether the node or the host itself runs the pods.
+	Offline OfflineGate
 }
 
-// Standby is the host's end of offline operation.
-type Standby interface {
+// OfflineGate is the host's end of offline operation.
+type OfflineGate interface {
 	remote.Gate
 	remote.Extensions
 }
@@ -48,8 +48,8 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
 		Successor: successor{s.options.RootDir},
 	}
-	if o.Standby != nil {
-		options.Gate, options.Extensions = o.Standby, services{options.Extensions, o.Standby}
+	if o.Offline != nil {
+		options.Gate, options.Extensions = o.Offline, services{options.Extensions, o.Offline}
 	}
 	if o.Policy != nil {
 		options.Policy = o.Policy

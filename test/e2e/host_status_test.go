@@ -26,7 +26,7 @@ func TestHostStatusWithoutOfflineOperation(t *testing.T) {
 	var status hoststatus.Status
 	must(t, json.Unmarshal([]byte(run("-o", "json")), &status))
 	if status.Link.State != hoststatus.LinkConnected || !strings.HasPrefix(status.Link.Node, "node "+pod.Spec.NodeName+" ") ||
-		status.Standby.State != hoststatus.StandbyDisabled || status.Checkpoint.Exists || len(status.Warnings) > 0 {
+		status.OfflineEngine.State != hoststatus.EngineDisabled || status.Checkpoint.Exists || len(status.Warnings) > 0 {
 		t.Errorf("status: %+v", status)
 	}
 	row := regexp.MustCompile(`(?m)^` + pod.Namespace + ` +listed +Running +0 +no$`)

@@ -230,7 +230,7 @@ func requireOfflineStatus(k *tester, restarts map[string]int64) {
 			running[pod.Name] = pod.Restarts
 		}
 	}
-	if status.Link.State != hoststatus.LinkDisconnected || status.Link.OfflineSeconds == nil || status.Standby.State != hoststatus.StandbyRunning ||
+	if status.Link.State != hoststatus.LinkDisconnected || status.Link.OfflineSeconds == nil || status.OfflineEngine.State != hoststatus.EngineRunning ||
 		!status.Checkpoint.Exists || !maps.Equal(running, restarts) || len(status.Warnings) > 0 {
 		k.Errorf("want a disconnected host with a running offline engine and the restarts %v, got %s", restarts, out)
 	}

@@ -168,7 +168,7 @@ func (o *Options) serveStatus(ctx context.Context, server *remote.Server, superv
 	}
 	status, err := hoststatus.Listen(ctx, options)
 	if err != nil {
-		logger.Warn("Failed to create the status socket; tombolo host status cannot show the link or the standby", "root", o.Stack.RootDir, "error", err)
+		logger.Warn("Failed to create the status socket; tombolo host status cannot show the link or the offline engine", "root", o.Stack.RootDir, "error", err)
 		return func() error { return nil }
 	}
 	return status.Close

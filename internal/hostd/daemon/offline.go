@@ -57,7 +57,7 @@ func (o *Options) newServer(
 	supervisor = offlinehost.New(offlinehost.Options{
 		Store: store, Max: o.OfflineMax, Backend: backend, Clocks: offlinehost.SystemClocks(clk), Clock: clk, Logger: logger,
 	})
-	options.Standby = supervisor
+	options.Offline = supervisor
 	server = stack.NewServer(options)
 	return server, supervisor, store.Close, nil
 }

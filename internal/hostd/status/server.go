@@ -27,7 +27,7 @@ import (
 const SocketName = "status.sock"
 
 const (
-	// requestTimeout includes the wait for a standby that is starting or stopping.
+	// requestTimeout includes the wait for an offline engine that is starting or stopping.
 	requestTimeout = 30 * time.Second
 	// acceptRetryDelay is the delay after an Accept error such as EMFILE.
 	acceptRetryDelay = time.Second
@@ -45,9 +45,9 @@ type request struct {
 }
 
 type response struct {
-	Error   string  `json:"error,omitempty"`
-	Link    Link    `json:"link"`
-	Standby Standby `json:"standby"`
+	Error         string        `json:"error,omitempty"`
+	Link          Link          `json:"link"`
+	OfflineEngine OfflineEngine `json:"standby"`
 }
 
 // Supervisor is implemented by offlinehost.Supervisor.
@@ -167,15 +167,15 @@ func describe(owner remote.Owner, report offlinehost.Report, now time.Time) resp
 	case report.Node != "": // the stopwatch also covers the time before this process
 		link.OfflineSeconds = new(int64(report.SinceCheckpoint.Seconds()))
 	}
-	state := Standby{State: StandbyIdle, MaxSeconds: int64(report.Max.Seconds())}
+	state := OfflineEngine{State: EngineIdle, MaxSeconds: int64(report.Max.Seconds())}
 	switch left := report.Max - report.SinceCheckpoint; {
 	case report.Max == 0:
-		state.State = StandbyDisabled
+		state.State = EngineDisabled
 	case report.Running:
 		left = max(left, 0)
-		state.State, state.RemainingSeconds, state.Until = StandbyRunning, int64(left.Seconds()), now.Add(left).UTC().Truncate(time.Second)
+		state.State, state.RemainingSeconds, state.Until = EngineRunning, int64(left.Seconds()), now.Add(left).UTC().Truncate(time.Second)
 	case left <= 0 && !owner.Connected:
-		state.State = StandbyExpired
+		state.State = EngineExpired
 	}
-	return response{Link: link, Standby: state}
+	return response{Link: link, OfflineEngine: state}
 }

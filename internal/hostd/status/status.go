@@ -15,10 +15,10 @@ import (
 
 // Status is the output of "tombolo host status -o json". Its strings have no control characters.
 type Status struct {
-	Link       Link       `json:"link"`
-	Standby    Standby    `json:"standby"`
-	Checkpoint Checkpoint `json:"checkpoint"`
-	Pods       []Pod      `json:"pods"`
+	Link          Link          `json:"link"`
+	OfflineEngine OfflineEngine `json:"standby"`
+	Checkpoint    Checkpoint    `json:"checkpoint"`
+	Pods          []Pod         `json:"pods"`
 	// Warnings name what is unknown, and why.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -29,15 +29,15 @@ const (
 	LinkDisconnected = "Disconnected"
 )
 
-// The values of Standby.State.
+// The values of OfflineEngine.State.
 const (
-	StandbyDisabled = "Disabled"
-	StandbyIdle     = "Idle"
-	StandbyRunning  = "Running"
-	StandbyExpired  = "Expired"
+	EngineDisabled = "Disabled"
+	EngineIdle     = "Idle"
+	EngineRunning  = "Running"
+	EngineExpired  = "Expired"
 )
 
-// Unknown is the state of the link, the standby or a pod if its source is unavailable.
+// Unknown is the state of the link, the offline engine or a pod if its source is unavailable.
 const Unknown = "Unknown"
 
 // Link is the state of the connection to the node.
@@ -51,19 +51,19 @@ type Link struct {
 	OfflineSeconds *int64 `json:"offlineSeconds,omitempty"`
 }
 
-// Standby is the state of the engine that runs the pods while the node is unreachable.
-type Standby struct {
+// OfflineEngine is the state of the engine that runs the pods while the node is unreachable.
+type OfflineEngine struct {
 	State string `json:"state"`
 	// MaxSeconds is --offline-max.
 	MaxSeconds int64 `json:"maxSeconds,omitempty"`
-	// RemainingSeconds and Until, by the host's clock, are set while the standby runs.
+	// RemainingSeconds and Until, by the host's clock, are set while the offline engine runs.
 	RemainingSeconds int64     `json:"remainingSeconds,omitempty"`
 	Until            time.Time `json:"until,omitzero"`
 }
 
 // Checkpoint describes the stored checkpoint.
 type Checkpoint struct {
-	// Exists reports whether there is a checkpoint from which the standby can start.
+	// Exists reports whether there is a checkpoint from which the offline engine can start.
 	Exists bool `json:"exists"`
 	Pods   int  `json:"pods"`
 }
@@ -75,15 +75,15 @@ func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error)
 		return nil, err
 	}
 	defer lock.Close()
-	s := &Status{Link: Link{State: Unknown}, Standby: Standby{State: Unknown}}
+	s := &Status{Link: Link{State: Unknown}, OfflineEngine: OfflineEngine{State: Unknown}}
 	switch resp, err := call(ctx, rootDir, commandStatus); {
 	case errors.Is(err, errNoServer):
-		s.warn("The link and the standby are unknown: tombolo host is not running, is of an older version, or is not used (unix://). " +
+		s.warn("The link and the offline engine are unknown: tombolo host is not running, is of an older version, or is not used (unix://). " +
 			"With ssh://, it runs only while the node is connected.")
 	case err != nil:
-		s.warn("The link and the standby are unknown: %v", err)
+		s.warn("The link and the offline engine are unknown: %v", err)
 	default:
-		s.Link, s.Standby = resp.Link, resp.Standby
+		s.Link, s.OfflineEngine = resp.Link, resp.OfflineEngine
 		s.Link.Node = safetext.Printable(s.Link.Node)
 	}
 

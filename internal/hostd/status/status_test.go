@@ -182,10 +182,10 @@ func TestDescribe(t *testing.T) {
 		report offlinehost.Report
 		want   response
 	}{
-		"never connected": {want: response{Link: Link{State: LinkDisconnected}, Standby: Standby{State: StandbyDisabled}}},
-		"online":          {connected, offlinehost.Report{Node: "a", Max: time.Minute}, response{Link: online, Standby: Standby{State: StandbyIdle, MaxSeconds: 60}}},
+		"never connected": {want: response{Link: Link{State: LinkDisconnected}, OfflineEngine: OfflineEngine{State: EngineDisabled}}},
+		"online":          {connected, offlinehost.Report{Node: "a", Max: time.Minute}, response{Link: online, OfflineEngine: OfflineEngine{State: EngineIdle, MaxSeconds: 60}}},
 		"expired after a reboot": {report: offlinehost.Report{Node: "a", SinceCheckpoint: time.Hour, Max: time.Minute}, want: response{
-			Link: Link{State: LinkDisconnected, Node: "a", OfflineSeconds: new(int64(3600))}, Standby: Standby{State: StandbyExpired, MaxSeconds: 60},
+			Link: Link{State: LinkDisconnected, Node: "a", OfflineSeconds: new(int64(3600))}, OfflineEngine: OfflineEngine{State: EngineExpired, MaxSeconds: 60},
 		}},
 	} {
 		if diff := cmp.Diff(tc.want, describe(tc.owner, tc.report, now)); diff != "" {

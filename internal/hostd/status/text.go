@@ -26,7 +26,7 @@ func (s *Status) WriteText(out io.Writer) error {
 	if s.Link.State == LinkDisconnected && s.Link.OfflineSeconds != nil {
 		fmt.Fprintf(w, "Offline for:\t%s\n", seconds(*s.Link.OfflineSeconds))
 	}
-	fmt.Fprintf(w, "Standby:\t%s\n", s.Standby.text())
+	fmt.Fprintf(w, "Standby:\t%s\n", s.OfflineEngine.text())
 	if s.Checkpoint.Exists {
 		fmt.Fprintf(w, "Checkpoint:\t%d pod(s)\n", s.Checkpoint.Pods)
 	} else {
@@ -51,13 +51,13 @@ func (s *Status) WriteText(out io.Writer) error {
 
 func seconds(n int64) time.Duration { return time.Duration(n) * time.Second }
 
-func (s Standby) text() string {
+func (s OfflineEngine) text() string {
 	switch s.State {
-	case StandbyDisabled:
+	case EngineDisabled:
 		return s.State + " (--offline-max is not set)"
-	case StandbyRunning:
+	case EngineRunning:
 		return fmt.Sprintf("%s for another %s, until %s", s.State, seconds(s.RemainingSeconds), s.Until.Format(time.RFC3339))
-	case StandbyIdle, StandbyExpired:
+	case EngineIdle, EngineExpired:
 		return fmt.Sprintf("%s (--offline-max is %s)", s.State, seconds(s.MaxSeconds))
 	}
 	return s.State
