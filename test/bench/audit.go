@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 )
 
-// auditPolicy has the API server note each request of a node that changes something, once, when it has been answered.
+// auditPolicy makes the API server log each mutating request of a node once, when the response is complete.
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived, ResponseStarted]
@@ -23,10 +23,10 @@ rules:
 - level: None
 `
 
-// auditLog is the API server's list of what nodes changed.
+// auditLog is the API server's audit log of the nodes' writes.
 type auditLog struct{ policy, file string }
 
-// newAuditLog writes the policy into a folder, in which the list will be.
+// newAuditLog writes the audit policy into the directory that will hold the log.
 func newAuditLog(dir string) (*auditLog, error) {
 	a := &auditLog{policy: filepath.Join(dir, "audit-policy.yaml"), file: filepath.Join(dir, "audit.log")}
 	return a, os.WriteFile(a.policy, []byte(auditPolicy), 0o644)

@@ -19,10 +19,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// graceSeconds is the grace period of all pods, the API's default. The program in them ends at once.
+// graceSeconds is the grace period of all pods, the API's default. Their process exits immediately on SIGTERM.
 const graceSeconds = 30
 
-// bareCRI makes pods with the five requests it takes and nothing around them: what no node can be faster than.
+// bareCRI runs pods with only the five necessary CRI calls, which is the lower bound for any node.
 type bareCRI struct {
 	host       *testbed.Host
 	connection *grpc.ClientConn

@@ -1,14 +1,14 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command bench measures what a node costs: the life of one pod and of many at once, a restart, and being idle. It measures
-// bare CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 ms round trip in turn, round by round, on
-// equal hosts of one control plane. It prints each figure with its ratio to bare CRI, since figures of different machines and hours
-// say little, and plots the main ones as SVG.
+// Command bench measures a node's overhead: the lifecycle of one pod and of a burst of pods, a restart, and idle usage. It measures bare
+// CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 ms round trip in turn, round by round, on identical
+// hosts of one control plane. It prints each result with its ratio to bare CRI, because absolute numbers vary between machines and runs,
+// and plots the main ones as SVG.
 //
 // With -sandboxes, it compares the start of a pod sandbox with the built-in CNI plugin and with the bridge plugin instead.
 //
-// It never judges: there is no time at which it fails. It must not know anything of how a node works but its processes.
+// No result makes the command fail. It must not depend on a node's internals, apart from the list of its processes.
 //
 // # Concurrency
 //

@@ -133,7 +133,7 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 	return errors.Join(measured, o.report(f, out))
 }
 
-// report writes what was measured, also if it is not all that was to be.
+// report writes the results, even if they are incomplete.
 func (o *options) report(f *figures, out io.Writer) error {
 	f.order()
 	data, err := json.MarshalIndent(f, "", "  ")
@@ -169,7 +169,7 @@ func (o *options) show(f *figures, out io.Writer) error {
 	return errors.Join(f.print(out), os.WriteFile(o.plot, []byte(f.svg()), 0o644))
 }
 
-// start makes a host for each target, and a node of it if it is one.
+// start creates a host for each target, and starts a node on it if the target has one.
 func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *auditLog, link *wan) ([]target, error) {
 	var targets []target
 	for _, name := range o.targets {
@@ -200,8 +200,7 @@ func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *au
 	return targets, nil
 }
 
-// measure runs all rounds; what was measured before an error is returned with it. The first pod of each target is not
-// counted: it makes what is made once.
+// measure runs all rounds. After an error it also returns the results so far. The first pod of each target is a warm-up and is not counted.
 func (o *options) measure(ctx context.Context, targets []target, out io.Writer) (*figures, error) {
 	var names []string
 	for _, t := range targets {

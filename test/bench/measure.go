@@ -11,23 +11,23 @@ import (
 	"time"
 )
 
-// plan says what one round measures.
+// plan describes what one round measures.
 type plan struct {
 	singles int // pods started and removed one after the other
 	bursts  []int
 	idle    time.Duration
 }
 
-// settle is a pause in which what a burst left is cleaned up, before something else is measured.
+// settle is the delay that lets the cleanup after a burst finish before the next measurement.
 const settle = 5 * time.Second
 
 // podTimeout bounds one step of a burst.
 const podTimeout = 5 * time.Minute
 
-// sample adds one round's figure.
+// sample records the result of one round.
 func (s samples) sample(metric string, value float64) { s[metric] = append(s[metric], value) }
 
-// samples are figures by metric, one or more a round: milliseconds, mCPU, MiB or plain numbers, as the metric's name says.
+// samples are the results by metric, one or more per round. The metric's name gives the unit: milliseconds, mCPU, MiB or none.
 type samples map[string][]float64
 
 // round measures a target once.
@@ -119,7 +119,7 @@ func burst(ctx context.Context, t target, n int, idle time.Duration, measureIdle
 	return nil
 }
 
-// idleWith measures a target that has nothing to do and returns the processor time of that.
+// idleWith measures an idle target and returns its CPU usage.
 func idleWith(ctx context.Context, t target, what string, idle time.Duration, into samples) (time.Duration, error) {
 	if err := pause(ctx, settle); err != nil {
 		return 0, err

@@ -69,8 +69,8 @@ func (n *node) remove(ctx context.Context, names []string) ([]time.Duration, err
 	}, func(e watch.Event, _ *v1.Pod) bool { return e.Type == watch.Deleted })
 }
 
-// awaitEach does something with all pods at once and returns when a watcher has seen what is awaited of each, with the times
-// since the beginning.
+// awaitEach applies an action to all pods concurrently, and returns when a watch has seen each in the expected state, with the elapsed
+// times.
 func (n *node) awaitEach(
 	ctx context.Context, names []string, do func(context.Context, string) error, seen func(watch.Event, *v1.Pod) bool,
 ) ([]time.Duration, error) {
@@ -98,8 +98,8 @@ func (n *node) awaitEach(
 	return took, errors.Join(failed, <-done)
 }
 
-// watch watches the pods of the node from now on. It goes on after the API server has ended a watch, as it does with those that are slow to
-// take a hundred changes at once.
+// watch watches the node's pods from now on. It resumes when the API server closes the watch, which happens to a client that is slow to
+// read a burst of a hundred changes.
 func (n *node) watch(ctx context.Context) (watch.Interface, error) {
 	selector := metav1.ListOptions{LabelSelector: nodeLabel + "=" + n.Name()}
 	list, err := n.client.CoreV1().Pods(namespace).List(ctx, selector)
@@ -164,7 +164,7 @@ func (n *node) crash(ctx context.Context, name string) (time.Duration, error) {
 	return took[0], nil
 }
 
-// containerPID asks containerd for the process of a container.
+// containerPID gets the PID of a container from containerd.
 func (n *node) containerPID(ctx context.Context, id string) (int, error) {
 	connection, err := dialCRI(n.Host)
 	if err != nil {

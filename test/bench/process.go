@@ -14,7 +14,7 @@ import (
 // tick is the unit of times in /proc/<pid>/stat: on Linux always a hundredth of a second for user space.
 const tick = 10 * time.Millisecond
 
-// processUsage returns what a process has used of processor time, children aside, and uses of memory.
+// processUsage returns the CPU time of a process, excluding its children, and its current memory usage.
 func processUsage(pid int) (cpu time.Duration, memory int64, err error) {
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -25,7 +25,7 @@ func processUsage(pid int) (cpu time.Duration, memory int64, err error) {
 
 // parseStat reads a line of /proc/<pid>/stat.
 func parseStat(line string, pageSize int64) (cpu time.Duration, memory int64, err error) {
-	// The second field is the program's name in parentheses, which may hold blanks and parentheses.
+	// The second field is the command name in parentheses, which may contain spaces and parentheses.
 	i := strings.LastIndexByte(line, ')')
 	fields := strings.Fields(line[i+1:])
 	const user, system, resident = 11, 12, 21 // counted from the third field

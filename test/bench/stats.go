@@ -16,7 +16,7 @@ func median[T ~int64 | ~float64](values []T) T {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
-// figures are what was measured: samples by target, with the order of targets and metrics.
+// figures holds the samples by target, and the order of targets and metrics.
 type figures struct {
 	Targets []string           `json:"targets"`
 	Metrics []string           `json:"metrics"`
@@ -44,7 +44,7 @@ func (f *figures) order() {
 	slices.Sort(f.Metrics)
 }
 
-// print writes a table: the median of each figure with its spread, and its ratio to that of the first target that has one.
+// print writes a table: the median of each metric with its spread, and its ratio to that of the first target that has one.
 func (f *figures) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprint(table, "median [least-most]")
@@ -67,7 +67,7 @@ func (f *figures) print(out io.Writer) error {
 	return table.Flush()
 }
 
-// cell is one figure for people, with its ratio to the base if there is one.
+// cell formats one result, with its ratio to the baseline if there is one.
 func cell(values, base []float64) string {
 	if len(values) == 0 {
 		return "-"

@@ -12,21 +12,21 @@ import (
 // A target runs pods of one container that does nothing. Its methods are called one at a time.
 type target interface {
 	name() string
-	// start makes pods of these names at once and returns how long each took to be seen ready, in no order.
+	// start creates the named pods concurrently and returns, unordered, how long each took to be seen ready.
 	start(ctx context.Context, names []string) ([]time.Duration, error)
-	// remove removes pods at once and returns how long each took to be gone, in no order.
+	// remove deletes pods concurrently and returns, unordered, how long each deletion took.
 	remove(ctx context.Context, names []string) ([]time.Duration, error)
-	// crash kills the container of a pod and returns how long it took to be seen running again; errNoSuch if nobody
-	// restarts it.
+	// crash kills the container of a pod and returns how long it took to be seen running again, or errNoSuch if the target does not restart
+	// containers.
 	crash(ctx context.Context, name string) (time.Duration, error)
-	// usage is what the processes that make the node have used so far; errNoSuch if there are none.
+	// usage returns the cumulative usage of the node's processes, or errNoSuch if there are none.
 	usage() (usage, error)
 }
 
-// errNoSuch says that a target has nothing to be measured of a kind.
+// errNoSuch means that a measurement does not apply to a target.
 var errNoSuch = errors.New("there is no such thing to measure")
 
-// usage is what processes have used.
+// usage is the resource usage of a set of processes.
 type usage struct {
 	cpu    time.Duration
 	memory int64 // resident, in bytes

@@ -22,7 +22,7 @@ func Test(t *testing.T, f func(*testing.T)) {
 
 var oneProcessor limit
 
-// limit keeps GOMAXPROCS at 1 for as long as anybody holds it.
+// limit keeps GOMAXPROCS at 1 while it has a holder.
 type limit struct {
 	mu      sync.Mutex
 	holders int

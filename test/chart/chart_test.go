@@ -207,7 +207,7 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 	}
 }
 
-// TestRBACPermissions lists who may do what, verb by verb.
+// TestRBACPermissions lists each subject's permissions, verb by verb.
 func TestRBACPermissions(t *testing.T) {
 	for _, tc := range []struct {
 		name, values string
@@ -241,7 +241,7 @@ func TestRBACPermissions(t *testing.T) {
 	}
 }
 
-// TestNodeCannotActAsAnotherNode looks at which account has which role.
+// TestNodeCannotActAsAnotherNode checks which service account is bound to which role.
 func TestNodeCannotActAsAnotherNode(t *testing.T) {
 	users, accounts := map[string]string{}, map[string]string{} // by the name of the role
 	for _, o := range objects(t, release("one", "nodes[1].name=edge-2", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s")) {
@@ -275,7 +275,7 @@ func objects(t *testing.T, r Release) []*unstructured.Unstructured {
 	return out
 }
 
-// rights are the lines that an object of RBAC adds: roles with their verbs, bindings with their subjects.
+// rights returns the lines for an RBAC object: a role with its verbs, or a binding with its subjects.
 func rights(t *testing.T, o *unstructured.Unstructured) (lines []string) {
 	t.Helper()
 	decode := func(into any) {

@@ -52,7 +52,7 @@ func TestManifestsMatchKubernetesSchemas(t *testing.T) {
 	}
 }
 
-// TestKubeconformRejectsInvalidManifests breaks what is rendered in the ways that kubeconform is there for.
+// TestKubeconformRejectsInvalidManifests corrupts the rendered manifests in ways that kubeconform must detect.
 func TestKubeconformRejectsInvalidManifests(t *testing.T) {
 	c := conformer(t, KubernetesVersions()[0])
 	good := template(t, release("full"))

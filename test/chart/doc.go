@@ -1,10 +1,10 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package chart renders the Helm chart charts/tombolo with the real helm, for the tests beside it and for end-to-end tests, and
-// writes what is generated from it: the table of values in its README and the plain manifests of deploy/kubernetes.
+// Package chart renders the Helm chart charts/tombolo with the real helm, for its own tests and for end-to-end tests, and writes the files
+// that are generated from it: the table of values in its README and the plain manifests of deploy/kubernetes.
 //
-// It must not know what the program does with the flags that the chart gives it.
+// The package must not depend on how tombolo interprets the flags that the chart sets.
 //
 // # Concurrency
 //

@@ -17,19 +17,19 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
 
-// ErrNoHelm says that there is no helm on the PATH. make unit and make e2e put one there.
+// ErrNoHelm means that helm is not on the PATH. make unit and make e2e put it there.
 var ErrNoHelm = errors.New("helm is not on the PATH: run make unit, or put $(go run -C tools ./cmd/parts bin) on the PATH after: go run -C tools ./cmd/parts build helm")
 
-// Release says what is rendered.
+// Release describes a release to render.
 type Release struct {
-	// Chart is the folder of the chart.
+	// Chart is the chart's directory.
 	Chart string
 	// Name and Namespace are the release's.
 	Name, Namespace string
 	// Values are values.yaml files; Set are settings in the form of --set.
 	Values []string
 	Set    []string
-	// WithoutTests leaves out what helm test makes.
+	// WithoutTests omits the objects of helm test.
 	WithoutTests bool
 }
 
@@ -54,7 +54,7 @@ func Template(ctx context.Context, r Release) (string, error) {
 	return Helm(ctx, args...)
 }
 
-// Helm runs helm, which keeps nothing in the user's home. The error has what helm wrote to standard error.
+// Helm runs helm without writing to the user's home directory. The error includes helm's stderr.
 func Helm(ctx context.Context, args ...string) (string, error) {
 	program, err := exec.LookPath("helm")
 	if err != nil {

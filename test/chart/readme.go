@@ -18,8 +18,8 @@ type Value struct {
 // commentMark begins the comments of values.yaml that are for the table.
 const commentMark = "# -- "
 
-// Values reads the values of a values.yaml in their order, each with its default and its comment. A value without a comment is
-// an error, unless what is below it has comments.
+// Values reads the values of a values.yaml in their order, each with its default and its comment. A value without a comment is an error,
+// unless its children have comments.
 func Values(data []byte) ([]Value, error) {
 	var doc yaml.Node
 	if err := yaml.Unmarshal(data, &doc); err != nil {
@@ -86,7 +86,7 @@ func Table(values []Value) string {
 	return b.String()
 }
 
-// Splice replaces what is between two lines of a text.
+// Splice replaces the content between two lines of a text.
 func Splice(text, begin, end, middle string) (string, error) {
 	before, rest, ok := strings.Cut(text, begin+"\n")
 	if !ok {

@@ -16,7 +16,7 @@ import (
 	"strings"
 )
 
-// ErrNoKubeconform says that there is no kubeconform on the PATH. make unit puts one there.
+// ErrNoKubeconform means that kubeconform is not on the PATH. make unit puts it there.
 var ErrNoKubeconform = errors.New("kubeconform is not on the PATH: run make unit, or put $(go run -C tools ./cmd/parts bin) on the PATH after: go run -C tools ./cmd/parts build unit")
 
 // KubernetesVersions are those whose description of the API is built with the parts, oldest first.
@@ -27,7 +27,7 @@ type Conformer struct {
 	program, schemas string
 }
 
-// NewConformer writes the schemas of a version into a folder, one for each kind.
+// NewConformer writes the schemas of a version into a directory, one for each kind.
 func NewConformer(version, folder string) (*Conformer, error) {
 	program, err := exec.LookPath("kubeconform")
 	if err != nil {
@@ -59,8 +59,8 @@ func (c *Conformer) Check(ctx context.Context, manifests string, skip ...string)
 // definitions are the types of the API by name, as JSON.
 type definitions map[string]map[string]any
 
-// writeSchemas makes a JSON schema from the description of the API for each kind of object: strict, so that a field that is
-// not known is an error, and with everything that it refers to.
+// writeSchemas generates a JSON schema for each kind from the OpenAPI description. Each schema is self-contained and strict, so that an
+// unknown field is an error.
 func writeSchemas(openAPI []byte, folder string) error {
 	var description struct {
 		Definitions definitions `json:"definitions"`
@@ -100,13 +100,13 @@ func makeStrict(name string, definition map[string]any) {
 	case strings.HasSuffix(name, ".resource.Quantity"):
 		definition["type"] = []string{"string", "number"}
 	}
-	delete(definition, "format") // formats of numbers and of IntOrString that JSON schema does not know
+	delete(definition, "format") // number and IntOrString formats that JSON Schema does not define
 	if _, ok := definition["properties"].(map[string]any); ok && definition["additionalProperties"] == nil {
 		definition["additionalProperties"] = false
 	}
 }
 
-// kindOf returns the name of the file of a type that is a kind of object, in the form that kubeconform looks for.
+// kindOf returns the schema file name that kubeconform expects for a type that is a kind.
 func kindOf(definition map[string]any) (file string, ok bool) {
 	kinds, _ := definition["x-kubernetes-group-version-kind"].([]any)
 	if len(kinds) != 1 {

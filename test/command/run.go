@@ -3,7 +3,7 @@
 
 // Package command is the main function of the commands that test and measure.
 //
-// It must not know what they do.
+// The package must not depend on what the commands do.
 //
 // # Concurrency
 //
@@ -21,7 +21,7 @@ import (
 	"syscall"
 )
 
-// Run runs a command until it ends or is told to stop by a signal. An error ends the process.
+// Run runs a command until it returns or a signal cancels it. After an error the process exits.
 func Run(name string, run func(ctx context.Context, args []string, out io.Writer) error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, os.Args[1:], os.Stdout)

@@ -19,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// kubeletResults returns what the real kubelet makes of a selection, from an earlier run of the same versions if there is
-// one and no new one is asked for.
+// kubeletResults returns the real kubelet's results for a selection. It reuses an earlier run of the same versions, unless a new run is
+// requested.
 func (r *runner) kubeletResults(ctx context.Context, s selection) (Results, error) {
 	file, err := r.cacheFile(s)
 	if err != nil {
@@ -43,8 +43,8 @@ func (r *runner) kubeletResults(ctx context.Context, s selection) (Results, erro
 	return results, writeResults(file, results)
 }
 
-// cacheFile is named after everything that decides what the results are: the programs, whose links lead to folders of their
-// versions, the images, and the selection.
+// cacheFile returns a file name that covers every input of the results: the binaries, whose symlinks point to versioned directories, the
+// images, and the selection.
 func (r *runner) cacheFile(s selection) (string, error) {
 	cache, err := testbed.CacheDir()
 	if err != nil {

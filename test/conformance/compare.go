@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// A difference is what both sides made of one selection. Names are sorted.
+// A difference compares the results of both sides for one selection. Names are sorted.
 type difference struct {
 	both []string // passed on both
 	none []string // failed on both
-	// refused passed with the kubelet; with Tombolo a pod was refused.
+	// refused passed with the kubelet, but Tombolo rejected one of their pods.
 	refused []string
 	// kubelet passed with the kubelet and failed with Tombolo for another reason, or were not run there.
 	kubelet []string
@@ -89,7 +89,7 @@ func section(out io.Writer, title string, names []string, why func(name string) 
 	}
 }
 
-// printFields tells how many tests wait for each field; a test may wait for several.
+// printFields prints how many tests each unsupported field blocks. A test can be blocked by several.
 func printFields(out io.Writer, names []string, results Results) {
 	count := map[string]int{}
 	for _, name := range names {

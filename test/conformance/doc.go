@@ -1,13 +1,13 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command conformance runs Kubernetes' own end-to-end suite against Tombolo and against the real kubelet, each on a control
-// plane and a host of its own with equal settings, and prints in what they differ. The exception is the pod network: the kubelet
-// uses the bridge CNI plugin, and Tombolo installs its built-in pod network on a bare host.
+// Command conformance runs Kubernetes' own end-to-end suite against Tombolo and against the real kubelet, each on its own control plane and
+// host with identical settings, and prints the differences. The exception is the pod network: the kubelet uses the bridge CNI plugin, and
+// Tombolo installs its built-in pod network on a bare host.
 //
-// A test that passes with the kubelet and fails with Tombolo counts against Tombolo, unless a pod of the test was refused for
-// a field that Tombolo does not support yet; the field is then named. The results of the kubelet are kept in the cache of the
-// parts, since they change only with the versions that are compared.
+// A test that passes with the kubelet and fails with Tombolo counts against Tombolo, unless Tombolo rejected one of its pods for an
+// unsupported field, which the report then names. The kubelet's results are cached with the parts, because they change only with the
+// versions that are compared.
 //
 // The network group runs on the three nodes of nodes.StartPair: first with Tombolo, and then its failures with kubelets.
 //
@@ -16,7 +16,7 @@
 // With -quick only the tests listed in quick.txt run, with Tombolo alone, and each has to pass. If one of them is a network test,
 // they all share the network group's cluster.
 //
-// It must not know anything of how Tombolo works but the reason and the message of a refusal.
+// The command must not depend on Tombolo's internals, apart from the reason and the message of a rejection.
 //
 // # Concurrency
 //

@@ -22,10 +22,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/nodes"
 )
 
-// runner is what the flags say.
+// runner holds the settings from the flags.
 type runner struct {
 	out       io.Writer
-	bin       string // folder of the parts
+	bin       string // directory of the parts
 	output    string
 	tombolo   string
 	processes int

@@ -15,13 +15,13 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// reasonUnsupported is the status reason of a pod that was refused for fields Tombolo does not support.
+// reasonUnsupported is the status reason of a pod that was rejected for unsupported fields.
 const reasonUnsupported = "UnsupportedPodSpec"
 
-// refusedField is one field in the message of such a pod, which goes on with a note in parentheses.
+// refusedField matches one field in the message of such a pod, where a note in parentheses follows it.
 var refusedField = regexp.MustCompile(`((?:spec|metadata)(?:\.[A-Za-z]+(?:\[[^\]]*\])*)+) \(`)
 
-// index is the place in a list, which says nothing about the field.
+// index matches a list index, which is not part of the field's name.
 var listIndex = regexp.MustCompile(`\[[^\]]*\]`)
 
 // refusedFields returns the fields that a message names, without their places in lists.
@@ -33,19 +33,19 @@ func refusedFields(message string) []string {
 	return distinct(fields)
 }
 
-// distinct sorts the list and drops what is there twice.
+// distinct sorts the list and removes duplicates.
 func distinct(list []string) []string {
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
-// refusals remember which pods were refused, also after those are gone. Safe for concurrent use.
+// refusals records which pods were rejected, even after they are deleted. It is safe for concurrent use.
 type refusals struct {
 	mu          sync.Mutex
 	byNamespace map[string][]string
 }
 
-// watchRefusals watches all pods until ctx ends; wait returns after that, when nothing runs any more.
+// watchRefusals watches all pods until ctx is done. wait blocks until the watch has stopped.
 func watchRefusals(ctx context.Context, client kubernetes.Interface) (seen *refusals, wait func(), err error) {
 	seen = &refusals{byNamespace: map[string][]string{}}
 	factory := informers.NewSharedInformerFactory(client, 0)
@@ -71,7 +71,7 @@ func (r *refusals) add(object any) {
 	r.byNamespace[pod.Namespace] = distinct(append(r.byNamespace[pod.Namespace], refusedFields(pod.Status.Message)...))
 }
 
-// fields returns the refused fields by namespace.
+// fields returns the rejected fields by namespace.
 func (r *refusals) fields() map[string][]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()

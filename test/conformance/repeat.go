@@ -13,8 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/nodes"
 )
 
-// repeat runs the suite as often as asked, each time on a cluster of its own, and returns the worst result of each test. The
-// results of each run are written beside the reports.
+// repeat runs the suite the requested number of times, each on a new cluster, and returns the worst result of each test. The results of
+// each run are written next to the reports.
 func (r *runner) repeat(ctx context.Context, kind nodes.Kind, s selection) (Results, error) {
 	all := make([]Results, 0, r.runs)
 	for i := range r.runs {
@@ -36,7 +36,7 @@ func (r *runner) repeat(ctx context.Context, kind nodes.Kind, s selection) (Resu
 	return worst, nil
 }
 
-// worstOf joins runs: a test passes if it passed each time it was run. Why says how often it failed.
+// worstOf merges runs: a test passes only if it passed in every run. The field Why reports how often it failed.
 func worstOf(runs []Results) Results {
 	worst, failed := Results{}, map[string]int{}
 	for _, results := range runs {

@@ -22,12 +22,12 @@ const (
 	Skipped Outcome = "skipped"
 )
 
-// A Result is what became of one test.
+// A Result is the result of one test.
 type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Why is the first part of the failure's message.
 	Why string `json:"why,omitempty"`
-	// Refused are the fields for which pods of the test were refused.
+	// Refused are the fields for which pods of the test were rejected.
 	Refused []string      `json:"refused,omitempty"`
 	Took    time.Duration `json:"took"`
 }
@@ -62,8 +62,8 @@ type spec struct {
 // maxWhy bounds the reason of a failure, in bytes.
 const maxWhy = 400
 
-// parseReport reads ginkgo's JSON report. refused are the fields refused by namespace; a test is known by its namespaces,
-// which its output names. It is an error if the suite itself failed.
+// parseReport reads ginkgo's JSON report. refused holds the rejected fields by namespace, and a test is matched by the namespaces in its
+// output. It returns an error if the suite itself failed.
 func parseReport(data []byte, refused map[string][]string) (Results, error) {
 	var reports []report
 	if err := json.Unmarshal(data, &reports); err != nil {
@@ -125,10 +125,10 @@ func (s spec) why() string {
 	return fmt.Sprintf("%s (%s:%d)", text, file, s.Failure.Location.LineNumber)
 }
 
-// word is what a namespace can be in a text.
+// word matches a possible namespace name in a text.
 var word = regexp.MustCompile(`[a-z0-9-]+`)
 
-// refused are the fields of the namespaces that the test names in its output or its steps.
+// refused returns the rejected fields of the namespaces that appear in the test's output or steps.
 func (s spec) refused(byNamespace map[string][]string) []string {
 	texts := []string{s.CapturedGinkgoWriterOutput, s.CapturedStdOutErr, s.Failure.Message}
 	for _, step := range s.SpecEvents {

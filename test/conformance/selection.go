@@ -33,11 +33,11 @@ type selection struct {
 	dra bool
 }
 
-// groups are the tests of Kubernetes' groups whose matter a node agent is, by what -group calls them.
+// groups are the Kubernetes test groups that concern a node agent, by their name in -group.
 var groups = map[string]string{"node": "sig-node", "storage": "sig-storage", "all": "(sig-node || sig-storage)"}
 
-// nodeSelection is what a node agent has to pass of a group, without the tests that must run alone: those of conformance, or those of the
-// features behind some gates.
+// nodeSelection selects the tests of a group that a node agent must pass, except the serial ones: the conformance tests, or those of the
+// given feature gates.
 func nodeSelection(group string, gates []string, slow bool, focus string) selection {
 	kind := "NodeConformance || Conformance"
 	if len(gates) > 0 {

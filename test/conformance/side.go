@@ -24,7 +24,7 @@ const (
 	secondHostName = "node-2"
 )
 
-// run runs a selection on a node of a kind, on a control plane and a host that are made for it.
+// run runs a selection on one kind of node, with a new control plane and host.
 func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results Results, err error) {
 	begin := time.Now()
 	dir := filepath.Join(r.output, string(kind))
@@ -42,7 +42,7 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	}
 	defer func() {
 		err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx)))
-		// Only the logs are left of the state folder.
+		// Only the logs remain in the state directory.
 		err = errors.Join(err, keepLogs(cluster.LogDir(), filepath.Join(dir, "logs")), os.RemoveAll(cluster.StateDir()))
 	}()
 	registry, err := serveImages(ctx, cluster)
@@ -73,9 +73,9 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	return results, nil
 }
 
-// startNode adds the host and makes it a node. Tombolo gets a bare host and installs its built-in pod network, unless -bridge is set.
-// That network uses the CIDR that the testbed routes to the host, because some tests connect to pod IPs from the API server.
-// With plugins, a host that has the bridge plugin also runs kube-proxy.
+// startNode adds the host and starts its node. Tombolo gets a bare host and installs its built-in pod network, unless -bridge is set. That
+// network uses the CIDR that the testbed routes to the host, because some tests connect to pod IPs from the API server. With plugins, a
+// host that has the bridge plugin also runs kube-proxy.
 func (r *runner) startNode(ctx context.Context, cluster *testbed.Cluster, name string, kind nodes.Kind, registry string, plugins []string) (*nodes.Node, error) {
 	builtIn := kind != nodes.Kubelet && !r.bridge
 	host, err := cluster.AddHost(ctx, name, testbed.HostOptions{Registry: registry, Internet: true, Bare: builtIn})

@@ -23,7 +23,7 @@ import (
 
 const (
 	suiteTimeout = 3 * time.Hour
-	// sayInterval is how often a running suite says how far it is.
+	// sayInterval is how often a running suite reports its progress.
 	sayInterval = time.Minute
 )
 
@@ -92,7 +92,7 @@ func flagsFor(cluster *testbed.Cluster) []string {
 		"--kubeconfig="+cluster.Kubeconfig(), "--kubectl-path="+filepath.Join(cluster.Bin(), "kubectl"))
 }
 
-// dots counts the tests that have ended, of which ginkgo prints a dot for each, and says so now and then.
+// dots counts the finished tests, for each of which ginkgo prints a dot, and reports the count periodically.
 type dots struct {
 	log, out io.Writer
 	ended    atomic.Int64

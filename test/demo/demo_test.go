@@ -17,7 +17,7 @@ import (
 
 const repository = "../.."
 
-// TestDemo runs the demo as the README tells it, and removes it.
+// TestDemo runs the demo as the README describes it, and removes it.
 func TestDemo(t *testing.T) {
 	testbed.RequireE2E(t)
 	blocks, err := docs.RunBy(repository, "TestDemo")
@@ -27,7 +27,7 @@ func TestDemo(t *testing.T) {
 	if len(blocks) != 1 {
 		t.Fatalf("the README has %d blocks for the demo", len(blocks))
 	}
-	dir := t.TempDir() // a demo that somebody looks at is in the usual folder
+	dir := t.TempDir() // a user's own demo would be in the default directory
 	t.Cleanup(func() {
 		makes(context.WithoutCancel(t.Context()), t, dir, "make demo-down")
 		if left, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(left) > 0 {
@@ -44,7 +44,7 @@ func TestDemo(t *testing.T) {
 	}
 }
 
-// makes runs a command in the repository, with a folder for what it writes.
+// makes runs a command in the repository, with a directory for its output files.
 func makes(ctx context.Context, t *testing.T, dir, command string) string {
 	t.Helper()
 	cmd := exec.CommandContext(ctx, "bash", "-euc", command)

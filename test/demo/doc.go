@@ -7,7 +7,7 @@
 //
 // The demo leaves the cluster up; with the argument "down" it removes everything.
 //
-// It must not know anything a user could not do by hand: it only runs commands and prints them.
+// The demo must do nothing that a user could not do by hand: it only runs commands and prints them.
 //
 // # Concurrency
 //

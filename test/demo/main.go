@@ -58,7 +58,7 @@ func down(ctx context.Context, state string) error {
 	return nil
 }
 
-// up starts everything anew and shows it. When a step fails the cluster stays for a look; demo-down removes it.
+// up recreates the demo and runs it. If a step fails, the cluster stays for inspection until demo-down removes it.
 func up(ctx context.Context, state, binary string) error {
 	binary, err := filepath.Abs(binary)
 	if err != nil {

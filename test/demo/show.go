@@ -95,7 +95,7 @@ func (d *demo) kubectl(ctx context.Context, args ...string) *exec.Cmd {
 
 var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+)`)
 
-// portForward asks the pod's web server for its page through kubectl port-forward.
+// portForward gets the page of the pod's web server through kubectl port-forward.
 func (d *demo) portForward(ctx context.Context) error {
 	fmt.Printf("\n$ kubectl port-forward pod/demo :8080 & curl http://127.0.0.1:PORT/\n")
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -111,7 +111,7 @@ func (d *demo) portForward(ctx context.Context) error {
 	}
 	err = fetch(ctx, out)
 	cancel()
-	_ = cmd.Wait() // It ends by the cancelled context.
+	_ = cmd.Wait() // The canceled context terminates it.
 	return err
 }
 

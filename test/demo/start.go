@@ -23,7 +23,7 @@ const (
 	podCIDR  = "10.251.0.0/24"
 )
 
-// demo is what was started.
+// demo holds the running components.
 type demo struct {
 	cluster *testbed.Cluster
 	host    *testbed.Host
@@ -55,7 +55,7 @@ func start(ctx context.Context, state, binary string) (*demo, error) {
 	return d, nil
 }
 
-// certificates makes the authority of the link and one certificate for each end.
+// certificates creates the link's CA and a certificate for each end.
 func (d *demo) certificates(ctx context.Context) error {
 	begin := time.Now()
 	for _, args := range [][]string{
@@ -74,14 +74,14 @@ func (d *demo) certificates(ctx context.Context) error {
 
 func (d *demo) link(name string) string { return filepath.Join(d.pki, name) }
 
-// startHost starts tombolo host beside containerd, on the remote host.
+// startHost starts tombolo host next to containerd, on the remote host.
 func (d *demo) startHost(ctx context.Context) error {
 	begin := time.Now()
 	cmd := d.host.Command(context.WithoutCancel(ctx), d.binary, "host",
 		"--containerd", d.host.ContainerdSocket(),
 		"--root", filepath.Join(d.host.Dir(), "tombolo"),
 		"--pod-logs-dir", filepath.Join(d.host.Dir(), "pod-logs"),
-		"--image-gc-high-threshold", "100", // they come from no registry
+		"--image-gc-high-threshold", "100", // no registry has these images
 		"--listen", net.JoinHostPort(d.host.Address().String(), linkPort),
 		"--tls-cert-file", d.link("host-"+nodeName+".crt"),
 		"--tls-private-key-file", d.link("host-"+nodeName+".key"),

@@ -17,7 +17,7 @@ type Block struct {
 	// File is the document, relative to the repository; Line is where the block begins.
 	File string
 	Line int
-	// Language is what the document says it is, "" if nothing.
+	// Language is the block's language tag, or "" if it has none.
 	Language string
 	Text     string
 }
@@ -31,7 +31,7 @@ func (b Block) First() string {
 	return line
 }
 
-// IsShell tells whether it is made of commands.
+// IsShell reports whether the block contains shell commands.
 func (b Block) IsShell() bool { return b.Language == "" || b.Language == "sh" }
 
 // fence begins and ends a block.

@@ -87,8 +87,8 @@ func RunBy(root, test string) (map[Key]Block, error) {
 	return out, nil
 }
 
-// NotRun are the other blocks of commands, each with the reason why no test runs it. All are looked at by the shell, and their tombolo
-// commands by tombolo.
+// NotRun are the other shell blocks, each with the reason why no test runs it. The shell still checks the syntax of all of them, and
+// tombolo checks their tombolo commands.
 func NotRun() map[Key]string {
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,

@@ -49,7 +49,7 @@ func TestParseCodeBlocks(t *testing.T) {
 	}
 }
 
-// TestEveryShellBlockIsTestedOrExempt: a new block of commands is run by an end-to-end test, or it is said why not.
+// TestEveryShellBlockIsTestedOrExempt requires each shell block to have an end-to-end test or a stated reason for having none.
 func TestEveryShellBlockIsTestedOrExempt(t *testing.T) {
 	run, reasons := Run(), NotRun()
 	found := map[Key]bool{}
@@ -74,7 +74,7 @@ func TestEveryShellBlockIsTestedOrExempt(t *testing.T) {
 	}
 }
 
-// TestRegisteredTestsExist: the end-to-end tests that are named exist. Each fails if it has not run all that is named here.
+// TestRegisteredTestsExist checks that the registered end-to-end tests exist. Each of them fails unless it runs all of its blocks.
 func TestRegisteredTestsExist(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(repository, "test/*/*_test.go"))
 	if err != nil {
@@ -109,8 +109,8 @@ func TestShellBlocksHaveValidSyntax(t *testing.T) {
 	}
 }
 
-// TestYAMLBlocksAreValid sorts what is written in YAML: settings go to tombolo's own tests, values to the chart, and the rest must be objects of
-// Kubernetes or, if they are pieces, belong into a pod.
+// TestYAMLBlocksAreValid classifies each YAML block. Settings are checked by tombolo's own tests and values by the chart. The rest must be
+// Kubernetes objects or fragments of a pod.
 func TestYAMLBlocksAreValid(t *testing.T) {
 	conformer, err := chart.NewConformer(chart.KubernetesVersions()[0], t.TempDir())
 	if errors.Is(err, chart.ErrNoKubeconform) {
@@ -140,7 +140,7 @@ func TestYAMLBlocksAreValid(t *testing.T) {
 	}
 }
 
-// What a text in YAML may be.
+// The kinds of YAML block.
 const (
 	settings = "settings of tombolo"
 	values   = "values of the chart"

@@ -26,14 +26,14 @@ const (
 	fewPods = 30
 	// burstTimeout is for many pods to start, to end, and to be removed.
 	burstTimeout = 10 * time.Minute
-	// late is how long after the runtime has stopped a pod the API may tell its end, when the machine has time for it.
+	// late is the maximum delay between the runtime stopping a pod and the API reporting it, on a machine that is not overloaded.
 	late = time.Second
 	// hanging is how long the probe takes, in seconds: longer than every burst.
 	hanging = 3600
 )
 
-// TestHangingProbeDoesNotDelayPodCompletion: the probe takes an hour, so whoever waits for it is late by far. A pod counts as late
-// from when containerd says that its sandbox is stopped, since how long that takes is up to containerd: minutes if there are hundreds.
+// TestHangingProbeDoesNotDelayPodCompletion uses a probe that takes an hour, so any wait for it is obvious. The delay counts from when
+// containerd logs that the sandbox is stopped, because containerd can take minutes to stop hundreds of sandboxes.
 func TestHangingProbeDoesNotDelayPodCompletion(t *testing.T) {
 	s := require(t).squall
 	t.Run("few", func(t *testing.T) {
@@ -69,7 +69,7 @@ func countLate(after []time.Duration) int {
 	return len(after) - sort.Search(len(after), func(i int) bool { return after[i] > late })
 }
 
-// createHangingProbePod makes a pod with a probe that hangs.
+// createHangingProbePod creates a pod with a probe that hangs.
 func createHangingProbePod(k *tester) *v1.Pod {
 	k.Helper()
 	never := probe(1, execHandler(`touch /marks/hanging; exec sleep 1d`))
@@ -91,7 +91,7 @@ func runBurst(k *tester, n int) []time.Duration {
 		must(k.T, err)
 		return f
 	}
-	writer := open() // so that nobody who reads from it gets anything, not even its end
+	writer := open() // so that a reader blocks instead of getting EOF
 	var mu sync.Mutex
 	told := map[string]time.Time{} // by UID
 	stop := watchPods(k, func(p *v1.Pod) {
@@ -110,7 +110,7 @@ func runBurst(k *tester, n int) []time.Duration {
 	for _, pod := range pods {
 		k.await(pod, burstTimeout, "is Ready", ready)
 	}
-	time.Sleep(2 * time.Second) // Ready is told a moment before the script begins to read
+	time.Sleep(2 * time.Second) // Ready is reported shortly before the script starts to read
 	opened := time.Now()
 	must(k.T, writer.Close())
 	eventually(k.T, burstTimeout, "all have succeeded", func() error {
@@ -135,10 +135,10 @@ func runBurst(k *tester, n int) []time.Duration {
 	return after
 }
 
-// madeSandbox is what containerd says when it has made a sandbox.
+// madeSandbox matches containerd's log line for a created sandbox.
 var madeSandbox = regexp.MustCompile(`RunPodSandbox for name:.*uid:\\"([^\\]+)\\".* returns sandbox id \\"([0-9a-f]+)\\"`)
 
-// stoppedSandbox is what containerd says when it has stopped a sandbox, whose network is gone then.
+// stoppedSandbox matches containerd's log line for a stopped sandbox, whose network is torn down by then.
 var stoppedSandbox = regexp.MustCompile(`time="([^"]+)" .*StopPodSandbox for \\"([0-9a-f]+)\\" returns successfully`)
 
 // sandboxStops are when the sandbox of each pod was first stopped, by the UID of the pod.

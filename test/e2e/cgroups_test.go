@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// podCgroups returns the directories of the pod's control group in every hierarchy of the host.
+// podCgroups returns the directories of the pod's cgroup in every hierarchy of the host.
 func podCgroups(k *tester, pod *v1.Pod) []string {
 	k.Helper()
 	// find complains of groups of others that vanish meanwhile.
@@ -44,7 +44,7 @@ func limits(cpu, memory string) v1.ResourceList {
 	return v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu), v1.ResourceMemory: resource.MustParse(memory)}
 }
 
-// TestPodCgroupHoldsContainersAndIsRemovedWithPod: of each class.
+// TestPodCgroupHoldsContainersAndIsRemovedWithPod covers each QoS class.
 func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -150,7 +150,7 @@ func TestPodLevelResourceLimits(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestHugePagesCapacityAndAdmission: the node tells how many it has, and takes no pod that asks for more.
+// TestHugePagesCapacityAndAdmission checks that the node reports its huge pages, and rejects a pod that requests more.
 func TestHugePagesCapacityAndAdmission(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -180,7 +180,7 @@ func TestHugePagesCapacityAndAdmission(t *testing.T) {
 	})
 }
 
-// TestOOMKillIsDistinguishedFromSIGKILL: for want of memory, or by a signal of the same kind.
+// TestOOMKillIsDistinguishedFromSIGKILL compares an OOM kill with a plain SIGKILL.
 func TestOOMKillIsDistinguishedFromSIGKILL(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

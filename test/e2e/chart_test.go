@@ -44,8 +44,8 @@ func (e *environment) apply(ctx context.Context, o *unstructured.Unstructured, f
 	return nil
 }
 
-// TestAPIServerAcceptsChartManifests: strictly, so that an unknown or misplaced field is an error, and with the pods in
-// a namespace that takes only restricted ones.
+// TestAPIServerAcceptsChartManifests uses strict validation, so that an unknown or misplaced field is an error, and a namespace that
+// enforces the restricted Pod Security Standard.
 func TestAPIServerAcceptsChartManifests(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -79,7 +79,7 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 	}
 }
 
-// tryPod asks the API server whether it would take the pods of a Deployment.
+// tryPod checks that the API server would admit the pods of a Deployment.
 func (e *environment) tryPod(t *testing.T, namespace string, o *unstructured.Unstructured) {
 	t.Helper()
 	var d appsv1.Deployment

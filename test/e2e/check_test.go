@@ -31,7 +31,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// checked is what one run of tombolo check told.
+// checked is the output of one run of tombolo check.
 type checked struct {
 	*testing.T
 	code   int
@@ -77,7 +77,7 @@ func (c *checked) fine(checks ...string) {
 	}
 }
 
-// found fails the test unless a check found what is wrong and said what to do.
+// found fails the test unless a check reported the problem and its remedy.
 func (c *checked) found(name string, status check.Status, message, remedy string) {
 	c.Helper()
 	if !c.has(name, status, message, remedy) {
@@ -91,10 +91,10 @@ func (c *checked) has(name string, status check.Status, message, remedy string) 
 	})
 }
 
-// machineChecks are fine on the testbed. How full its disk is, and what controllers it has, is left to the machine.
+// machineChecks must pass on the testbed. The checks of disk usage and cgroup controllers depend on the machine.
 var machineChecks = []string{"link", "versions", "clock", "runtime", "images", "network"}
 
-// mayAll fails the test if a right is missing that the node cannot do without.
+// mayAll fails the test if a required RBAC permission is missing.
 func (c *checked) mayAll() {
 	c.Helper()
 	rights := 0
@@ -111,7 +111,7 @@ func (c *checked) mayAll() {
 	}
 }
 
-// TestCheckReportsFailuresWithRemedies: over TLS, beside a node that runs.
+// TestCheckReportsFailuresWithRemedies runs over TLS while the node is running.
 func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("pilot")
@@ -194,7 +194,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	must(t, s.awaitReady(t.Context()))
 }
 
-// TestCheckDoesNotDisturbRunningNode: on the same machine, and over SSH.
+// TestCheckDoesNotDisturbRunningNode covers a host on the same machine and one over SSH.
 func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("mole")
@@ -266,13 +266,13 @@ func TestCheckNetwork(t *testing.T) {
 	look().found("network", check.Failed, "missing from "+s.host.CNIBinDir()+": loopback, bridge", "install the plugins")
 }
 
-// ahead is a clock that goes an hour ahead.
+// ahead is a clock that is one hour ahead.
 type ahead struct{ clock.RealClock }
 
 // Now is an hour later.
 func (a ahead) Now() time.Time { return a.RealClock.Now().Add(time.Hour) }
 
-// TestCheckDetectsClockSkew: of a host whose clock goes ahead.
+// TestCheckDetectsClockSkew uses a host whose clock is ahead.
 func TestCheckDetectsClockSkew(t *testing.T) {
 	t.Parallel()
 	s := require(t).calm
@@ -302,7 +302,7 @@ func TestCheckDetectsClockSkew(t *testing.T) {
 	c.fine("link", "runtime")
 }
 
-// linkPair writes a certificate of the link's authority and its key to files.
+// linkPair writes a certificate from the link's CA and its key to files.
 func linkPair(t *testing.T, s *site, issue func(*pki.CA) (*pki.Pair, error)) (cert, key string) {
 	t.Helper()
 	var pems [2][]byte

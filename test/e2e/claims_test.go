@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// createPVAndPVC makes a PersistentVolume with a claim that is bound to it, both of that name and for this test alone.
+// createPVAndPVC creates a PersistentVolume and a PVC that is bound to it. Both have the given name and are private to this test.
 func createPVAndPVC(k *tester, name string, source v1.PersistentVolumeSource, mode v1.PersistentVolumeMode, change ...func(*v1.PersistentVolume)) {
 	k.Helper()
 	class, size := k.namespace, v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Gi")}
@@ -113,8 +113,8 @@ func TestLocalAndHostPathPVCsAreMounted(t *testing.T) {
 	}
 }
 
-// TestReadWriteOncePodLocalVolumeWithMountOptions has one that a second pod gets only when the first one is gone. Its options are those of the mount
-// on the host; what runc makes of them in the container is its own business, with a kubelet as well.
+// TestReadWriteOncePodLocalVolumeWithMountOptions checks that a second pod gets the volume only after the first is deleted. It checks the
+// options of the mount on the host, because those in the container are up to runc, as with a kubelet.
 func TestReadWriteOncePodLocalVolumeWithMountOptions(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -145,7 +145,7 @@ func TestReadWriteOncePodLocalVolumeWithMountOptions(t *testing.T) {
 	}
 }
 
-// TestRawBlockPVC passes a block device into a container. No program serves this one.
+// TestRawBlockPVC passes a block device into a container. No driver backs the device.
 func TestRawBlockPVC(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -160,7 +160,7 @@ func TestRawBlockPVC(t *testing.T) {
 	k.saw("device", "7:fa", usual)
 }
 
-// TestGenericEphemeralVolumeLifecycle has a claim made from a pod.
+// TestGenericEphemeralVolumeLifecycle covers a PVC that is created from the pod's template.
 func TestGenericEphemeralVolumeLifecycle(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -188,8 +188,8 @@ func TestGenericEphemeralVolumeLifecycle(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestPVCErrorsAreReported has pods with claims that are missing, not bound, somebody else's, and bound to what the node
-// cannot mount. One of them starts when its claim is bound.
+// TestPVCErrorsAreReported covers PVCs that are missing, unbound, owned by another pod, or bound to a volume that the node cannot mount.
+// One of the pods starts once its PVC is bound.
 func TestPVCErrorsAreReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

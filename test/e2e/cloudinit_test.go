@@ -43,12 +43,12 @@ type cloudConfig struct {
 var (
 	// fetched is a line of the script that downloads: name, address, checksum.
 	fetched = regexp.MustCompile(`fetch (\S+) "(.*)" "<sha256>"`)
-	// placeholder is what a user replaces.
+	// placeholder matches the values that a user must replace.
 	placeholder = regexp.MustCompile(`<[^<>\n]+>`)
 )
 
-// TestCloudInitExample does what cloud-init does with the example, in a tree of its own: it writes the files and runs the commands, with
-// programs of the testbed in place of downloads. What comes out must be a machine that can run the units.
+// TestCloudInitExample emulates cloud-init in a separate file tree: it writes the example's files and runs its commands, with the testbed's
+// binaries in place of downloads. The resulting machine must be able to run the units.
 func TestCloudInitExample(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -123,7 +123,8 @@ func TestCloudInitExample(t *testing.T) {
 	})
 }
 
-// cloudMachine is a tree in which the example is tried: the programs of this machine, and /etc, /opt, /run, /usr/local and /var/lib of its own.
+// cloudMachine is the file tree in which the example runs. It has this machine's binaries and its own /etc, /opt, /run, /usr/local and
+// /var/lib.
 type cloudMachine struct {
 	*testing.T
 	env             *environment
@@ -139,7 +140,7 @@ func newCloudMachine(t *testing.T, e *environment) *cloudMachine {
 	for _, program := range []string{"systemctl", "sysctl"} {
 		m.write("tombolo-stubs/"+program, "#!/bin/sh\necho \""+program+" $*\" >> \"$COMMANDS\"\n", "0755")
 	}
-	// curl is not on every machine that runs the tests. What it is asked for lies there by its name.
+	// Not every test machine has curl. The stand-in serves each download from a local file of the same name.
 	m.write("tombolo-stubs/curl", "#!/bin/sh\n[ \"$1 $2 $3 $4\" = '-fsSL --retry 5 -o' ] && cp \"${6#file://}\" \"$5\"\n", "0755")
 	return m
 }
@@ -207,7 +208,7 @@ func (m *cloudMachine) invitation() string {
 	return strings.TrimSpace(string(token)) + "@" + address
 }
 
-// archive packs programs as a release does.
+// archive packs binaries as a release does.
 func (m *cloudMachine) archive(dir string, names ...string) []byte {
 	m.Helper()
 	var b bytes.Buffer

@@ -144,7 +144,7 @@ func (d *csiDriver) describePod(spec *v1.PodSpec, socketDir string) {
 	}}
 }
 
-// attach takes the place of the external-attacher. Its errors pass with the next call.
+// attach stands in for the external-attacher. Its errors are transient: the next call retries.
 func (d *csiDriver) attach(ctx context.Context) {
 	client := d.k.client().StorageV1().VolumeAttachments()
 	list, err := client.List(ctx, metav1.ListOptions{})
@@ -211,7 +211,7 @@ func (d *csiDriver) wantContent(path string, want ...string) {
 	}
 }
 
-// grow does what a resizer does in the controller, and makes the node sync the pod.
+// grow emulates the external-resizer, and makes the node sync the pod.
 func (d *csiDriver) grow(pod *v1.Pod, claimName string, size resource.Quantity) {
 	d.k.Helper()
 	core := d.k.client().CoreV1()

@@ -63,7 +63,7 @@ func TestCSICallsSurviveOutages(t *testing.T) {
 	})
 }
 
-// TestForceDeletedPodsLoseNoVolumeData also deletes a pod that only its record knows, because the node died during its publish.
+// TestForceDeletedPodsLoseNoVolumeData also deletes a pod that exists only in the host's record, because the node died during its publish.
 func TestForceDeletedPodsLoseNoVolumeData(t *testing.T) {
 	onEachLink(t, "csi-force", func(k *tester) {
 		d := startCSIDriver(k)

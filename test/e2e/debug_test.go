@@ -20,7 +20,7 @@ func addDebugContainer(k *tester, pod, stdin, script string) (string, error) {
 		"-c", "debugger", "--", "sh", "-c", script)
 }
 
-// awaitDebugContainer waits until the debug container has ended.
+// awaitDebugContainer waits until the debug container has exited.
 func awaitDebugContainer(k *tester, pod *v1.Pod, code int32) *v1.Pod {
 	k.Helper()
 	return k.await(pod, usual, "shows the end of its debug container", func(p *v1.Pod) error {
@@ -45,7 +45,7 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	if err := ready(pod); err != nil || pod.Status.Phase != v1.PodRunning {
 		t.Errorf("the end of a debug container changed its pod: %v", err)
 	}
-	// kubectl shows what comes while it is attached and leaves when its input has ended; the log has all.
+	// kubectl shows output only while it is attached and exits at the end of its input; the log is complete.
 	if got := k.kubectl("logs", pod.Name, "-c", "debugger"); !strings.Contains(got, "sleep 12345") || !strings.Contains(got, "read word from outside") {
 		t.Errorf("its log is %q", got)
 	}
@@ -58,7 +58,7 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 			must(t, err)
 		}
 	}
-	time.Sleep(3 * time.Second) // for what must not happen
+	time.Sleep(3 * time.Second) // time for an unwanted change to show
 	for _, c := range k.containers(t, pod.UID) {
 		if c.GetMetadata().GetName() == "debugger" {
 			t.Errorf("it was made again: %v", c)
@@ -70,7 +70,8 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	}
 }
 
-// TestPrivilegedEphemeralContainerInUnprivilegedPod: the runtime allows it only if the configuration of the sandbox does, which was made without.
+// TestPrivilegedEphemeralContainerInUnprivilegedPod covers a sandbox that was created unprivileged. The runtime allows a privileged
+// container only if the sandbox configuration does.
 func TestPrivilegedEphemeralContainerInUnprivilegedPod(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -82,7 +83,7 @@ func TestPrivilegedEphemeralContainerInUnprivilegedPod(t *testing.T) {
 	awaitDebugContainer(k, pod, 4)
 }
 
-// TestContainerRestartsAfterItsSecretWasDeleted has a debug container join, which makes the volumes be looked at anew.
+// TestContainerRestartsAfterItsSecretWasDeleted adds an ephemeral container, which makes the node sync the volumes again.
 func TestContainerRestartsAfterItsSecretWasDeleted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -105,7 +106,7 @@ func TestContainerRestartsAfterItsSecretWasDeleted(t *testing.T) {
 	k.saw("kept", "word", usual)
 }
 
-// TestEphemeralContainerWithTTY is kubectl debug -it. This side has no terminal, so what it wrote is read from the log.
+// TestEphemeralContainerWithTTY runs kubectl debug -it. The test has no terminal, so it reads the output from the log.
 func TestEphemeralContainerWithTTY(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -13,14 +13,14 @@ import (
 )
 
 const (
-	// slack is what the end of a container may come after its budget.
+	// slack is how long after its grace period a container may exit.
 	slack = 2 * time.Second
-	// teardown is what may pass between the end of the last container and that of the object: the runtime takes down the
-	// pod's network, and the status is written. It is much more than an idle machine needs.
+	// teardown is the time allowed between the exit of the last container and the deletion of the Pod object, for the network teardown and
+	// the status update. An idle machine needs much less.
 	teardown = 15 * time.Second
 )
 
-// deletion is what was seen while a pod was deleted.
+// deletion holds the observations during a pod's deletion.
 type deletion struct {
 	began, gone time.Time
 	// last is the last version of the pod before its object vanished.
@@ -69,8 +69,8 @@ func (k *tester) requireStopped(d deletion) {
 	}
 }
 
-// TestGracePeriodCoversPreStopHookAndSIGTERM: the main container ignores SIGTERM, so it is killed when the grace period
-// ends, which began with the hook. Like every test that measures seconds it has the machine to itself.
+// TestGracePeriodCoversPreStopHookAndSIGTERM uses a main container that ignores SIGTERM, so it is killed at the end of the grace period,
+// which started with the hook. Like every test that measures seconds, it is not parallel.
 func TestGracePeriodCoversPreStopHookAndSIGTERM(t *testing.T) {
 	k := on(t, require(t).calm)
 	const budget = 10 * time.Second
@@ -105,7 +105,7 @@ func TestGracePeriodCoversPreStopHookAndSIGTERM(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestDeletionDuringInitIsGraceful: an init container that cleans up when it is told to stop.
+// TestDeletionDuringInitIsGraceful uses an init container that cleans up on SIGTERM.
 func TestDeletionDuringInitIsGraceful(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -126,7 +126,7 @@ func TestDeletionDuringInitIsGraceful(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestSecondDeletionShortensGracePeriod: a user loses patience. It has the machine to itself.
+// TestSecondDeletionShortensGracePeriod measures seconds, so it is not parallel.
 func TestSecondDeletionShortensGracePeriod(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("patience", `trap "" TERM; touch /marks/up; sleep 1d & while :; do wait; done`, grace(300))))
@@ -148,7 +148,7 @@ func TestSecondDeletionShortensGracePeriod(t *testing.T) {
 	}
 }
 
-// TestNaturalExitSkipsPreStopHook: preStop is for containers that are stopped.
+// TestNaturalExitSkipsPreStopHook checks that preStop runs only for containers that the node stops.
 func TestNaturalExitSkipsPreStopHook(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -161,8 +161,8 @@ func TestNaturalExitSkipsPreStopHook(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestPodRecreatedWithSameNameAfterForceDeletion: the old pod's containers are stopped although its object is gone, and the
-// new pod is not taken for the old one.
+// TestPodRecreatedWithSameNameAfterForceDeletion checks that the old pod's containers are stopped although its object is gone, and that the
+// new pod is not mistaken for the old one.
 func TestPodRecreatedWithSameNameAfterForceDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -174,7 +174,7 @@ func TestPodRecreatedWithSameNameAfterForceDeletion(t *testing.T) {
 	k.requireUntouched(successor)
 }
 
-// TestPodRecreatedWithSameNameAfterDeletion is what a StatefulSet does.
+// TestPodRecreatedWithSameNameAfterDeletion replaces a pod as a StatefulSet does.
 func TestPodRecreatedWithSameNameAfterDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -265,7 +265,7 @@ func TestInterruptedDevicePluginCalls(t *testing.T) {
 			}
 		}
 
-		// The next node process never sees this pod, so only the record leads to its device.
+		// The next node process never sees this pod, so only the record identifies its device.
 		var deleted *v1.Pod
 		interruptCall(k, pluginFaults[1], &plugin.gate, "Allocate", func() { deleted = widgetPod(k, "deleted") }, func() { k.forceRemove(deleted) })
 		successor := widgetPod(k, "successor")

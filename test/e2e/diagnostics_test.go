@@ -12,14 +12,13 @@ import (
 	"testing"
 )
 
-// diagnosticsFile has what was collected after failures. It is a file so that a run that panics or times out leaves it, too.
+// diagnosticsFile holds the diagnostics of failed tests. A file survives a run that panics or times out.
 func (e *environment) diagnosticsFile() string {
 	return filepath.Join(e.cluster.LogDir(), "diagnostics.log")
 }
 
-// diagnosef keeps what helps to understand a failure. That stays out of the test's own log, which thus ends with the reason of the
-// failure. make e2e repeats those logs at its end, which is often all that is shown of a run on another machine.
-// Tests may call it at the same time.
+// diagnosef records diagnostics for a failure. They stay out of the test's own log, so that the log ends with the reason for the failure.
+// make e2e repeats those logs at its end, which is often all that CI shows. It is safe for concurrent use.
 func diagnosef(t *testing.T, format string, args ...any) {
 	t.Helper()
 	text := fmt.Sprintf(format, args...)
@@ -33,7 +32,7 @@ func diagnosef(t *testing.T, format string, args ...any) {
 	}
 }
 
-// printDiagnostics shows what diagnosef kept.
+// printDiagnostics prints the diagnostics that diagnosef recorded.
 func (e *environment) printDiagnostics() {
 	text, err := os.ReadFile(e.diagnosticsFile())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -1,9 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package e2e tests Tombolo from outside, as its users see it: a real control plane, real containerds on "remote hosts"
-// (package testbed), the tombolo binary as `tombolo host` on each of them and as `tombolo node` beside the control plane,
-// and kubectl.
+// Package e2e tests Tombolo from outside, as its users see it: a real control plane, real containerds on "remote hosts" (package testbed),
+// the tombolo binary as `tombolo host` on each of them and as `tombolo node` next to the control plane, and kubectl.
 //
 // One cluster serves all tests. Tests that only use a node share the node "calm" and run in parallel; tests that kill,
 // cut and restart have the nodes "storm" and "squall" to themselves, one after the other on each; "shore" runs its host part
@@ -11,8 +10,8 @@
 // follows the documents word by word, has a cluster as they presume it. The tests of the pod network have their own clusters too,
 // with a kubelet node, kube-proxy and CoreDNS.
 //
-// The tests must not know anything of the inside of the product: they look at the API, at kubectl's output, at CRI on the
-// host, at files that pods write into hostPath volumes, at /metrics and at log lines made for people.
+// The tests must not depend on the product's internals. They observe the API, kubectl's output, CRI on the host, files that pods write into
+// hostPath volumes, /metrics and user-facing log lines.
 //
 // # Concurrency
 //

@@ -43,7 +43,7 @@ func (g *guide) bootstrapFiles() []string {
 	return g.fromFirstHour("bootstrap.kubeconfig", "cluster-ca.crt")
 }
 
-// setting returns what a document shows as a file with a text in it.
+// setting returns the document's file listing that contains a text.
 func (g *guide) setting(document, text string) string {
 	g.Helper()
 	all, err := docs.All(repository)
@@ -74,7 +74,7 @@ func (g *guide) read(path string) string {
 	return string(data)
 }
 
-// check runs a block that ends with tombolo check. Whether the machine's disk and its control groups are fine is left to the machine.
+// check runs a block that ends with tombolo check. The disk and cgroup checks depend on the machine and may fail.
 func (g *guide) check(at *place, block string) string {
 	g.Helper()
 	out, err := at.command(g.Context(), asScript, block).CombinedOutput()
@@ -100,7 +100,7 @@ func checkedUnderPolicy(g *guide) {
 	}
 }
 
-// fine fails the test unless tombolo check found what does not depend on the machine to be fine.
+// fine fails the test unless all machine-independent checks of tombolo check passed.
 func (g *guide) fine(out string) {
 	g.Helper()
 	for _, name := range machineChecks {
@@ -131,7 +131,7 @@ func behindNAT(g *guide) {
 	must(g.T, g.node.awaitReady(g.Context()))
 }
 
-// sshSetup makes the machine one with an SSH server as it is installed, and a user edge.
+// sshSetup gives the machine a default SSH server installation and the user edge.
 const sshSetup = `set -e
 mkdir -p /run/sshd /etc/sudoers.d
 getent passwd sshd >/dev/null || useradd --system sshd
@@ -142,14 +142,14 @@ useradd --create-home --home-dir /var/lib/edge --password '*' edge
 echo "127.0.1.1 $(hostname)" >> /etc/hosts
 `
 
-// startSSHD runs an SSH server on the host until the subtest ends.
+// startSSHD runs an SSH server on the host until the subtest finishes.
 func (g *guide) startSSHD() {
 	g.Helper()
 	server := g.start(g.edge, "sshd", g.cluster.Bin()+"/sshd -D -e -f /dev/null -o PidFile=none -o UsePAM=no")
 	awaitLog(g.T, server, "Server listening")
 }
 
-// overSSH makes the machine a node by its SSH server, with flags and then with a file of settings.
+// overSSH runs a node for the machine over SSH, first with flags and then with a config file.
 func overSSH(g *guide) {
 	_, err := g.edge.host.Exec(g.Context(), "sh", "-c", sshSetup)
 	must(g.T, err)
@@ -199,7 +199,7 @@ func withSettings(g *guide) {
 	g.says(g.check(g.desk, g.block(checkGuide, "tombolo check --config")), `"kind": "CheckReport"`, "ssh://root@"+edgeAddress, `"node": "edge-1"`)
 }
 
-// withHelm has a pod of the cluster make the machine a node, and then one to which the machine would connect.
+// withHelm runs the machine's node as a pod, and then a node for a reverse link.
 func withHelm(g *guide) {
 	g.startWorker()
 	g.linkCharts()
@@ -219,7 +219,7 @@ func withHelm(g *guide) {
 	must(g.T, host.Kill())
 	g.run(g.desk, "kubectl delete namespace tombolo")
 
-	// A reader has something that makes volumes for claims. There is no way from the machine to a Service here, so it joins above.
+	// The document assumes a volume provisioner. The testbed has no route from the machine to a Service, so the join is tested above.
 	g.values(g.replaced(g.setting(reverseGuide, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
 	g.says(g.run(g.desk, g.block(chartGuide, "helm install shore")), "STATUS: deployed")
 	g.says(g.retried(g.desk, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+deskName+":8470")
@@ -247,7 +247,7 @@ func (g *guide) linkCharts() {
 	must(g.T, os.Symlink(charts, g.desk.file("charts")))
 }
 
-// startWorker makes the desk a node of the cluster as well, on which pods have the network of the testbed and the image of the program.
+// startWorker also makes the workstation a node, whose pods have the testbed's network and the tombolo image.
 func (g *guide) startWorker() {
 	g.Helper()
 	const worker = "desk"
@@ -261,7 +261,7 @@ func (g *guide) startWorker() {
 	must(g.T, s.awaitReady(g.Context()))
 }
 
-// unitCommand is what the unit of tombolo host starts, with the program where it is here.
+// unitCommand is the command of the tombolo host unit, with the binary's path in the testbed.
 func (g *guide) unitCommand() string {
 	g.Helper()
 	_, after, found := strings.Cut(g.read(unitFile), "ExecStart=/usr/local/bin/")
@@ -272,7 +272,7 @@ func (g *guide) unitCommand() string {
 	return command
 }
 
-// values writes nodes.yaml, with what the testbed lacks: a registry with the image, a route to the addresses of Services.
+// values writes nodes.yaml, with workarounds for what the testbed lacks: a registry with the image, and a route to ClusterIPs.
 func (g *guide) values(shown string) {
 	g.Helper()
 	server, err := url.Parse(g.cluster.Server())

@@ -196,7 +196,7 @@ func TestDRACallsSurviveOutages(t *testing.T) {
 			d.awaitPrepared("bystander")
 		}
 
-		// Only the record knows of a claim whose pod was force-deleted before the node learned that the claim was prepared.
+		// Only the record lists a claim whose pod was force-deleted before the node learned that the claim was prepared.
 		var pod *v1.Pod
 		interruptCall(k, killNodeFault, &d.gate, "NodePrepareResources", func() { pod = d.createPod("forced") }, func() { k.forceRemove(pod) })
 		d.awaitPrepared("bystander")

@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// networkProbe needs what the network of TestDualStackPodNetworkSettings is made of, in a namespace that goes with it.
+// networkProbe tries the kernel features that TestDualStackPodNetworkSettings needs, in a temporary network namespace.
 const networkProbe = `test -e /proc/net/if_inet6 && ip link add probe type ifb && tc qdisc add dev probe root tbf rate 1mbit burst 9k latency 9ms`
 
 // resolved gives a host the files of systemd-resolved, whose own server pods do not reach.
@@ -37,12 +37,12 @@ func TestDualStackPodNetworkSettings(t *testing.T) {
 	must(t, s.startNode())
 	must(t, s.awaitReady(t.Context()))
 	k := on(t, s)
-	t.Run("name servers", func(t *testing.T) { testNameServers(k.part(t)) }) // whose pods make the bridge
+	t.Run("name servers", func(t *testing.T) { testNameServers(k.part(t)) }) // its pods create the bridge
 	t.Run("addresses", func(t *testing.T) { testBothFamilies(k.part(t)) })
 }
 
-// testBothFamilies has a pod that knows both its addresses, answers at the second one, and is as slow as it says. That its host is the
-// gateway of the second family gives the host no address by which others know it.
+// testBothFamilies checks that a pod has both its addresses, responds on the second, and is limited to its annotated bandwidth. The host's
+// gateway address in the second family must not become a node address.
 func testBothFamilies(k *tester) {
 	pod := k.awaitPodReady(k.create(k.pod("both", `echo "$PODS on $HOSTS" > /marks/told; cat /etc/hosts > /marks/hosts
 		echo here > /tmp/page; exec httpd -f -p 8080 -h /tmp`, func(p *v1.Pod) {

@@ -26,8 +26,8 @@ func fromResource(name, of, divisor string) v1.EnvVar {
 	return v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{ResourceFieldRef: ref}}
 }
 
-// TestContainerEnvironmentSources: from objects, which the node may read as its pod refers to them, from the pod, from
-// the node and from Services.
+// TestContainerEnvironmentSources covers variables from objects, which the node may read because its pod refers to them, and from the pod,
+// the node and Services.
 func TestContainerEnvironmentSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -87,7 +87,7 @@ func TestContainerEnvironmentSources(t *testing.T) {
 	}
 }
 
-// TestPodWaitsForMissingEnvSources: in the kubelet's words, and without a restart.
+// TestPodWaitsForMissingEnvSources expects the kubelet's messages, and a start without a restart once the objects exist.
 func TestPodWaitsForMissingEnvSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -21,7 +21,7 @@ func sized(name, size string, medium v1.StorageMedium) func(*v1.Pod) {
 	return volumes(map[string]v1.VolumeSource{name: {EmptyDir: &v1.EmptyDirVolumeSource{Medium: medium, SizeLimit: ptr.To(resource.MustParse(size))}}})
 }
 
-// storage limits what a container may take of the host's disk.
+// storage sets a container's ephemeral storage limit.
 func storage(container int, limit string) func(*v1.Pod) {
 	return func(p *v1.Pod) {
 		p.Spec.Containers[container].Resources.Limits = v1.ResourceList{v1.ResourceEphemeralStorage: resource.MustParse(limit)}

@@ -14,10 +14,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// onExit asks for preStop hooks after a natural end.
+// onExit enables preStop hooks after a natural exit.
 func onExit(p *v1.Pod) { p.Annotations = map[string]string{"tombolo.dev/prestop-on-exit": "true"} }
 
-// cleaned is a job whose hook marks that it runs, takes some seconds and says what it finds.
+// cleaned is a job whose hook marks its start, runs for some seconds and records what it observes.
 func cleaned(k *tester, name string, edit ...func(*v1.Pod)) *v1.Pod {
 	hook := fmt.Sprintf(`echo x >> /marks/%[1]s-hook; echo "cleaning up after $JOB"; sleep 3; echo x >> /marks/%[1]s-cleaned`, name)
 	edits := append([]func(*v1.Pod){restart(v1.RestartPolicyNever), grace(30), preStop(hook), func(p *v1.Pod) {
@@ -26,7 +26,7 @@ func cleaned(k *tester, name string, edit ...func(*v1.Pod)) *v1.Pod {
 	return k.pod(name, fmt.Sprintf(`echo x >> /marks/%s-main; echo working; exit 3`, name), edits...)
 }
 
-// requireCleaned checks a job that has ended: its hook ran once, and its status and log are those of its own container.
+// requireCleaned checks a job that has finished: its hook ran once, and its status and log are those of its own container.
 func requireCleaned(k *tester, pod *v1.Pod, hooks int) {
 	k.Helper()
 	pod = k.awaitPhase(pod, v1.PodFailed)

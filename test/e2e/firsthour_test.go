@@ -41,7 +41,7 @@ func TestFirstHour(t *testing.T) {
 		})
 	}
 	if followed < len(documents) || t.Failed() {
-		return // only some were asked for, or one failed
+		return // only some subtests were selected, or one failed
 	}
 	for _, b := range g.left {
 		t.Errorf("%s: %q was not run", b.Name(), b.First())
@@ -89,7 +89,7 @@ func firstHour(g *guide) {
 	g.Logf("THE FIRST HOUR TOOK %.1f s", time.Since(began).Seconds())
 }
 
-// build makes the program in the repository, and copies it to both places.
+// build builds the binary in the repository, and copies it to both places.
 func (g *guide) build() {
 	g.Helper()
 	block := g.block(manualGuide, "make build")
@@ -101,7 +101,7 @@ func (g *guide) build() {
 	}
 }
 
-// says fails the test unless an output has each of the texts, in this order.
+// says fails the test unless an output contains each of the texts, in this order.
 func (g *guide) says(output string, texts ...string) {
 	g.Helper()
 	rest := output
@@ -115,7 +115,7 @@ func (g *guide) says(output string, texts ...string) {
 	}
 }
 
-// helloPod is what must not change of the pod hello.
+// helloPod returns the properties of the pod hello that must not change.
 type helloPod struct {
 	uid, container string
 	restarts       int32

@@ -28,7 +28,7 @@ const (
 	memoryWindow = 65 * time.Second
 )
 
-// TestFootprintOnTheHost measures the figures in docs/conformance.md, and logs them.
+// TestFootprintOnTheHost measures the values in docs/conformance.md, and logs them.
 func TestFootprintOnTheHost(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -101,7 +101,7 @@ type hostMemory struct{ host, holder, fallback int64 }
 
 func (m hostMemory) total() int64 { return m.host + m.holder + m.fallback }
 
-// String formats the figures in MB.
+// String formats the values in MB.
 func (m hostMemory) String() string {
 	return fmt.Sprintf("%.1f MB (host process %.1f, connection holder %.1f, DNS fallback %.1f)",
 		megabytes(m.total()), megabytes(m.host), megabytes(m.holder), megabytes(m.fallback))

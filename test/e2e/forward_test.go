@@ -22,14 +22,14 @@ import (
 
 var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+)`)
 
-// webServer is a pod that answers HTTP on port 8080.
+// webServer is a pod that serves HTTP on port 8080.
 func webServer(k *tester, name string) *v1.Pod {
 	k.Helper()
 	pod := k.awaitPodReady(k.create(k.pod(name, "", func(p *v1.Pod) {
 		p.Spec.Containers[0].Image, p.Spec.Containers[0].Command = images.Agnhost, nil
 		p.Spec.Containers[0].Args = []string{"netexec", "--http-port=8080", "--udp-port=-1"}
 	})))
-	eventually(k.T, usual, "the web server listens", func() error { // there is no probe to tell
+	eventually(k.T, usual, "the web server listens", func() error { // the pod has no readiness probe
 		_, err := k.tryKubectl(nil, "exec", name, "--", "wget", "-q", "-O", "/dev/null", "http://127.0.0.1:8080/echo?msg=x")
 		return err
 	})
@@ -43,11 +43,11 @@ func portForward(ctx context.Context, k *tester, pod string) string {
 	pipe, err := cmd.StdoutPipe()
 	must(k.T, err)
 	must(k.T, cmd.Start())
-	k.Cleanup(func() { _ = cmd.Wait() }) // it ends with ctx
+	k.Cleanup(func() { _ = cmd.Wait() }) // it exits when ctx is canceled
 	lines := bufio.NewScanner(pipe)
 	for lines.Scan() {
 		if m := forwarding.FindStringSubmatch(lines.Text()); m != nil {
-			go func() { _, _ = io.Copy(io.Discard, pipe) }() // it prints a line for each connection; ends with it
+			go func() { _, _ = io.Copy(io.Discard, pipe) }() // it prints a line per connection; the copy stops when it exits
 			return m[1]
 		}
 	}
@@ -55,7 +55,7 @@ func portForward(ctx context.Context, k *tester, pod string) string {
 	return ""
 }
 
-// fetch asks for an echo of the text.
+// fetch requests an echo of the text.
 func fetch(ctx context.Context, address, text string) error {
 	ctx, cancel := context.WithTimeout(ctx, usual)
 	defer cancel()
@@ -76,7 +76,7 @@ func fetch(ctx context.Context, address, text string) error {
 	return nil
 }
 
-// TestPortForwardResetAffectsOnlyOneConnection: the reset takes no other connection down.
+// TestPortForwardResetAffectsOnlyOneConnection resets one of ten concurrent connections.
 func TestPortForwardResetAffectsOnlyOneConnection(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -122,7 +122,7 @@ func TestPortForwardResetAffectsOnlyOneConnection(t *testing.T) {
 	must(t, fetch(ctx, address, "last"))
 }
 
-// TestPortForwardToClosedPort: that connection ends, and others can follow.
+// TestPortForwardToClosedPort checks that the connection is closed, and that later connections still work.
 func TestPortForwardToClosedPort(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

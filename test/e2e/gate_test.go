@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// gate is a node's way to the API server, which can be closed without anybody else losing theirs.
+// gate is a proxy between one node and the API server, which a test can close without affecting other clients.
 type gate struct {
 	listener net.Listener
 	server   string
@@ -24,7 +24,7 @@ type gate struct {
 	conns  map[net.Conn]bool
 }
 
-// gateAPI makes a gate, open until the test ends, and returns it with a kubeconfig of the site's node that goes through it.
+// gateAPI starts a gate, which runs until the test finishes, and returns it with a node kubeconfig that points to it.
 func gateAPI(k *tester) (g *gate, kubeconfig string) {
 	k.Helper()
 	file, err := k.env.cluster.NodeKubeconfig(k.name)
@@ -87,7 +87,7 @@ func (g *gate) leave(conns ...net.Conn) {
 	}
 }
 
-// set closes or opens the gate. Nothing gets through a closed one, and what went through it breaks.
+// set closes or opens the gate. A closed gate passes nothing and breaks existing connections.
 func (g *gate) set(closed bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// What every document calls the machine, and the addresses that they give to it and to where tombolo node runs. The testbed has them.
+// The machine's name in all documents, and their addresses for it and for tombolo node. The testbed provides them.
 const (
 	edgeName    = "edge-1"
 	edgeAddress = "192.0.2.10"
@@ -29,7 +29,7 @@ const (
 // repository is the root of the source tree.
 const repository = "../.."
 
-// guide follows documents word by word: it runs their blocks of commands as they stand, each where the document says.
+// guide follows documents literally: it runs their shell blocks unchanged, each on the machine that the document specifies.
 type guide struct {
 	*testing.T
 	cluster *testbed.Cluster
@@ -49,7 +49,7 @@ type place struct {
 	env  []string
 }
 
-// newGuide makes a cluster for a reader of the documents and the two machines. test is the one that test/docs names.
+// newGuide creates the reader's cluster and the two machines. test is the name under which test/docs registers the blocks.
 func newGuide(t *testing.T, test string) *guide {
 	t.Helper()
 	left, err := docs.RunBy(repository, test)
@@ -70,8 +70,8 @@ func newGuide(t *testing.T, test string) *guide {
 	return g
 }
 
-// edgeSetup makes the machine one of the documents: containerd's socket at its usual path, a home of its own, addresses. What shells read that sshd
-// starts stays out: it is of whoever runs the tests, and may take its time.
+// edgeSetup sets up the machine as the documents assume: containerd's socket at its default path, its own home directory, and addresses. It
+// excludes the startup files of sshd's shells, which belong to the user who runs the tests and may be slow.
 const edgeSetup = `set -e
 mkdir /run/containerd
 ln -s "$CONTAINERD_ADDRESS" /run/containerd/containerd.sock
@@ -91,7 +91,7 @@ ip route change "$network" dev eth0 src ` + deskAddress + `
 ip route add ` + edgeAddress + ` via "$EDGE"
 `
 
-// prepareMachines gives the machines what the documents presume.
+// prepareMachines installs the documents' prerequisites on the machines.
 func (g *guide) prepareMachines() {
 	g.Helper()
 	edge, desk := g.edge.host, g.desk.host
@@ -126,12 +126,12 @@ func (g *guide) part(t *testing.T) *guide {
 	return &guide{T: t, cluster: g.cluster, edge: g.edge, desk: g.desk, node: g.node, left: g.left, started: g.started}
 }
 
-// open begins a document, in new working directories, on a cluster that does not know the node.
+// open starts a document, in new working directories, on a cluster without the Node.
 func (g *guide) open(name string) {
 	g.Helper()
 	_, err := g.cluster.Kubectl(g.Context(), "delete", "node", edgeName, "--ignore-not-found")
 	must(g.T, err)
-	_, err = g.desk.host.Exec(g.Context(), "rm", "-rf", "/var/lib/tombolo-node") // each document has the node ask for its identity
+	_, err = g.desk.host.Exec(g.Context(), "rm", "-rf", "/var/lib/tombolo-node") // each document bootstraps the node's identity
 	must(g.T, err)
 	for _, p := range []*place{g.edge, g.desk} {
 		p.dir = p.workDir(name)
@@ -161,7 +161,7 @@ func (g *guide) replaced(text, old, by string) string {
 	return strings.ReplaceAll(text, old, by)
 }
 
-// programs is the directory to which a reader copies the program.
+// programs is the directory to which a reader copies the binary.
 func (p *place) programs() string { return filepath.Join(p.host.Dir(), "programs") }
 
 // workDir is the working directory for a document.
@@ -170,10 +170,10 @@ func (p *place) workDir(document string) string { return filepath.Join(p.host.Di
 // file is the path of a file in the working directory.
 func (p *place) file(name string) string { return filepath.Join(p.dir, name) }
 
-// enterPlace begins the script of a place: $1 is the working directory, $2 that of the program, $3 the block.
+// enterPlace is the prefix of a place's script: $1 is the working directory, $2 the binary's directory, and $3 the block.
 const enterPlace = `cd "$1" && export HOME="$1" PATH="$2:$PATH" && `
 
-// command runs a block; the first command that fails ends it.
+// command runs a block, and stops at the first command that fails.
 func (p *place) command(ctx context.Context, run, block string) *exec.Cmd {
 	cmd := p.host.Command(ctx, "bash", "-euc", enterPlace+run, "place", p.dir, p.programs(), block)
 	cmd.Env = append(cmd.Env, "KUBECACHEDIR="+filepath.Join(p.host.Dir(), "kubectl-cache"))
@@ -207,7 +207,7 @@ func (g *guide) retried(at *place, block string) (out string) {
 	return out
 }
 
-// typed is run at a terminal, where a reader types something once a command asks for it.
+// typed runs on a terminal, and types the reader's input when a command prompts for it.
 func (g *guide) typed(at *place, block, input string) string {
 	g.Helper()
 	cmd := at.command(g.Context(), atTerminal, block)
@@ -215,7 +215,7 @@ func (g *guide) typed(at *place, block, input string) string {
 	return g.finish(cmd, block)
 }
 
-// finish waits for the end of a block, and of what it left running.
+// finish waits for a block and its background processes to exit.
 func (g *guide) finish(cmd *exec.Cmd, block string) string {
 	g.Helper()
 	var out bytes.Buffer
@@ -252,17 +252,17 @@ func prompted(block string) string {
 	return "$ " + strings.ReplaceAll(strings.TrimSpace(block), "\n", "\n> ")
 }
 
-// startNode runs a block that starts tombolo node, and does what its log asks for.
+// startNode runs a block that starts tombolo node, and follows the instructions in its log.
 func (g *guide) startNode(block string) {
 	g.Helper()
 	g.node.nodeProc = g.start(g.desk, "tombolo-node", block)
 	g.approve()
 }
 
-// approval is what the log of tombolo node tells the reader to do.
+// approval matches the approval command in the log of tombolo node.
 var approval = regexp.MustCompile(`kubectl certificate approve tombolo-` + edgeName + `-client-\w+`)
 
-// approve waits for the log of tombolo node to say what has to be approved, and does so.
+// approve waits until tombolo node logs a pending CSR, and approves it.
 func (g *guide) approve() {
 	g.Helper()
 	var command string

@@ -35,9 +35,9 @@ const (
 	heldPods = 20
 	// helmTimeout is for a node to be Ready from nothing.
 	helmTimeout = "5m"
-	// hostEnds is for a host process to end with its connection: less than it would take to notice silence.
+	// hostEnds is how soon a host process must exit after its connection closes. It is shorter than the idle timeout.
 	hostEnds = 10 * time.Second
-	// shownMemory is what the values say that the machine has.
+	// shownMemory is the memory capacity that the chart values set.
 	shownMemory = "3Gi"
 	// linkSecret is the Secret of the link.
 	linkSecret = "link"
@@ -55,8 +55,8 @@ type release struct {
 	env *environment
 }
 
-// TestHelmRelease follows releases from their installation to their end, as docs/install-helm.md tells it: with the image that
-// make image makes, in a namespace that takes restricted pods only.
+// TestHelmRelease follows releases from install to uninstall as docs/install-helm.md describes, with the image from make image, in a
+// namespace that enforces the restricted Pod Security Standard.
 func TestHelmRelease(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -76,7 +76,7 @@ func TestHelmRelease(t *testing.T) {
 	})
 }
 
-// follow installs a release whose pod runs on one site and makes the machine of another a node, changes it and removes it.
+// follow installs, upgrades and uninstalls a release whose pod runs on one site and is the node for another site's machine.
 func follow(t *testing.T, from, to *site) {
 	to.closeAfter(t)
 	must(t, to.startMachine(t.Context()))
@@ -168,7 +168,7 @@ func follow(t *testing.T, from, to *site) {
 	})
 }
 
-// inventory is what there is on the machine but for what containerd and its plugins keep themselves: files and mounts.
+// inventory lists the machine's files and mounts, except those of containerd and its plugins.
 func inventory(t *testing.T, s *site) map[string]bool {
 	t.Helper()
 	theirs := []string{filepath.Join(s.host.Dir(), "containerd"), filepath.Join(s.host.Dir(), "cni"), filepath.Join(s.host.Changes(), "var/lib/cni")}
@@ -191,8 +191,8 @@ func inventory(t *testing.T, s *site) map[string]bool {
 	return there
 }
 
-// requireNothingNew fails the test if there is more on the machine than before, besides the program that was put there, the root directory and
-// the empty ones for logs and for links to them.
+// requireNothingNew fails the test if the machine has new files or mounts, other than the uploaded binary, the root directory and the empty
+// directories for logs and log symlinks.
 func requireNothingNew(t *testing.T, s *site, before map[string]bool) {
 	t.Helper()
 	program, logs := filepath.Join(s.host.Changes(), cacheDir(s)), filepath.Dir(s.logsDir())
@@ -208,7 +208,7 @@ func requireNothingNew(t *testing.T, s *site, before map[string]bool) {
 // everywhere lets a pod onto nodes with taints.
 func everywhere(p *v1.Pod) { p.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}} }
 
-// newRelease prepares what a user makes before the installation: a namespace, the secret of the link and the values.
+// newRelease creates what a user needs before the installation: a namespace, the link's Secret and the values.
 func newRelease(t *testing.T, from, to *site) *release {
 	t.Helper()
 	secret, link := linkValues(t, to)
@@ -236,7 +236,7 @@ func releaseOf(t *testing.T, from *site, name, values string) *release {
 	e.awaitAccount(t, r.Namespace)
 	server, err := url.Parse(e.cluster.Server())
 	must(t, err)
-	// The addresses of Services lead nowhere on the testbed. The API server verifies serving certificates there.
+	// ClusterIPs are unreachable on the testbed. The API server verifies serving certificates there.
 	values = fmt.Sprintf(`
 image: {tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: %s}
@@ -251,7 +251,7 @@ extraEnv:
 	return r
 }
 
-// linkValues are what the Secret of the link to the site is made from, and the rest of the node's entry in the values.
+// linkValues returns the inputs of the Secret for the site's link, and the rest of the node's entry in the values.
 func linkValues(t *testing.T, s *site) (secret []string, values string) {
 	t.Helper()
 	if s.sshUser == "" {
@@ -322,7 +322,7 @@ func (r *release) dialService(ctx context.Context, service string) (net.Conn, er
 	return nil, errNotYet
 }
 
-// pipe copies both ways until either end closes, or ctx ends.
+// pipe copies both ways until either end closes, or ctx is done.
 func pipe(ctx context.Context, a, b net.Conn) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -340,7 +340,7 @@ func pipe(ctx context.Context, a, b net.Conn) {
 	both.Wait()
 }
 
-// nothingLeft says what of the release is in the cluster.
+// nothingLeft reports the release's objects that remain in the cluster.
 func (r *release) nothingLeft() error {
 	left, err := r.env.cluster.Kubectl(r.Context(), "get", everyKind, "-A", "-l", "app.kubernetes.io/instance="+r.Name, "-o", "name")
 	if err != nil || left != "" {
@@ -351,7 +351,7 @@ func (r *release) nothingLeft() error {
 
 func (r *release) part(t *testing.T) *release { return &release{T: t, Release: r.Release, env: r.env} }
 
-// helm runs helm on the cluster and returns what it says.
+// helm runs helm on the cluster and returns its output.
 func (r *release) helm(command string, args ...string) string {
 	r.Helper()
 	out, err := chart.Helm(r.Context(), append([]string{command, "--kubeconfig", r.env.cluster.Kubeconfig()}, args...)...)
@@ -367,7 +367,7 @@ func (r *release) pods(selector string) string {
 	return strings.TrimSpace(out)
 }
 
-// report keeps what helps to understand a failure.
+// report records diagnostics for a failure.
 func (r *release) report(from *site) {
 	for _, args := range [][]string{
 		{"get", "pods", "-o", "yaml"}, {"get", "events", "--sort-by=.lastTimestamp"},

@@ -30,7 +30,7 @@ import (
 
 const (
 	pollInterval = 100 * time.Millisecond
-	// usual is the deadline for what takes a second or two on an idle machine; tests may share the machine with a build.
+	// usual is the timeout for steps that take a second or two on an idle machine; tests may share the machine with a build.
 	usual = 3 * time.Minute
 )
 
@@ -62,11 +62,11 @@ type tester struct {
 	*testing.T
 	*site
 	namespace string
-	// dir is a folder of the host for the test's pods.
+	// dir is a directory on the host for the test's pods.
 	dir string
 }
 
-// on makes a namespace and a folder for the test. When the test has failed, it keeps what became of its pods.
+// on creates a namespace and a directory for the test. If the test fails, it records the state of the test's pods.
 func on(t *testing.T, s *site) *tester {
 	t.Helper()
 	client := s.env.cluster.Client()
@@ -100,7 +100,7 @@ func (k *tester) part(t *testing.T) *tester {
 	return &tester{T: t, site: k.site, namespace: k.namespace, dir: k.dir}
 }
 
-// report keeps what helps to understand a failure.
+// report records diagnostics for a failure.
 func (k *tester) report() {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
@@ -119,10 +119,10 @@ func (k *tester) report() {
 
 func (k *tester) client() kubernetes.Interface { return k.env.cluster.Client() }
 
-// mark is the path of a file that the test's pods write to tell the test something.
+// mark returns the path of a marker file through which the test's pods signal the test.
 func (k *tester) mark(name string) string { return filepath.Join(k.dir, name) }
 
-// marked returns when a pod made the mark, the zero time if it has not.
+// marked returns when a pod created the mark, or the zero time if none has.
 func (k *tester) marked(name string) time.Time {
 	info, err := os.Stat(k.mark(name))
 	if err != nil {
@@ -140,7 +140,7 @@ func (k *tester) awaitMark(name string) {
 	})
 }
 
-// awaitLines waits until a mark has so many lines: a container runs a moment before its program does anything.
+// awaitLines waits until a mark has the given number of lines, because a container is running shortly before its process does anything.
 func (k *tester) awaitLines(name string, n int) {
 	k.Helper()
 	eventually(k.T, usual, fmt.Sprintf("%d lines of the mark %s", n, name), func() error {
@@ -160,13 +160,13 @@ func (k *tester) lines(name string) int {
 	return bytes.Count(data, []byte("\n"))
 }
 
-// put makes a mark for a pod.
+// put creates a mark for a pod.
 func (k *tester) put(name string) {
 	k.Helper()
 	must(k.T, os.WriteFile(k.mark(name), nil, 0o666))
 }
 
-// pod is a pod for the test's site with one container "main" that runs the shell script. /marks is the test's folder.
+// pod is a pod for the test's site with one container "main" that runs the shell script. /marks is the test's directory.
 func (k *tester) pod(name, script string, edit ...func(*v1.Pod)) *v1.Pod {
 	no, grace := false, int64(1)
 	pod := &v1.Pod{
@@ -390,7 +390,7 @@ func (k *tester) kubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return k.env.cluster.KubectlCommand(ctx, append([]string{"-n", k.namespace}, args...)...)
 }
 
-// awaitOutput waits until kubectl logs shows just this text: the runtime writes a log a moment after the program did.
+// awaitOutput waits until kubectl logs shows exactly this text, because the runtime writes the log shortly after the process's output.
 func (k *tester) awaitOutput(want string, args ...string) {
 	k.Helper()
 	eventually(k.T, usual, "kubectl logs "+strings.Join(args, " "), func() error {
@@ -422,10 +422,10 @@ func (k *tester) awaitEvent(pod *v1.Pod, reason, text string) {
 	})
 }
 
-// errNotYet is a check's answer when there is nothing more to say.
+// errNotYet is the error of a check that has not succeeded yet and has no details.
 var errNotYet = errors.New("not yet")
 
-// goroutines asks tombolo host and tombolo node how many goroutines they have.
+// goroutines returns the goroutine counts of tombolo host and tombolo node.
 func (k *tester) goroutines() (host, node int) {
 	k.Helper()
 	const metric = "go_goroutines "
@@ -447,13 +447,13 @@ func (k *tester) goroutines() (host, node int) {
 	return host, find(k.nodeMetrics())
 }
 
-// nodeMetrics are what tombolo node tells, by way of the API server.
+// nodeMetrics returns the metrics of tombolo node, through the API server.
 func (k *tester) nodeMetrics() string {
 	k.Helper()
 	return k.kubectl("get", "--raw", "/api/v1/nodes/"+k.name+"/proxy/metrics")
 }
 
-// hostMetrics are what tombolo host tells.
+// hostMetrics returns the metrics of tombolo host.
 func (k *tester) hostMetrics() string {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), usual)

@@ -37,7 +37,7 @@ func answers(mark, stop string) string {
 chmod +x /www/cgi-bin/hook; httpd -f -p %[2]d -h /www & trap "touch /marks/web-term; %[3]s; exit 0" TERM; sleep 1d & while :; do wait; done`, mark, httpPort, stop)
 }
 
-// web adds a container, first of all, that answers. The next is started when it listens.
+// web adds an HTTP server as the first container. The next container starts once it listens.
 func web(mark, stop string) func(*v1.Pod) {
 	return func(p *v1.Pod) {
 		c := shell("web", answers(mark, stop))
@@ -47,7 +47,7 @@ func web(mark, stop string) func(*v1.Pod) {
 	}
 }
 
-// TestPostStartHookRunsOnceBeforeTheContainerIsReady: each kind.
+// TestPostStartHookRunsOnceBeforeTheContainerIsReady covers each kind of handler.
 func TestPostStartHookRunsOnceBeforeTheContainerIsReady(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -74,7 +74,7 @@ func TestPostStartHookRunsOnceBeforeTheContainerIsReady(t *testing.T) {
 			must(t, err)
 			looked := time.Now()
 			pod = k.awaitPodReady(pod)
-			// The mark may come long after the start, since its program has to get a processor; the API has whole seconds.
+			// The mark may appear long after the start, because the process must wait for CPU, and API timestamps have whole seconds.
 			status := pod.Status.ContainerStatuses[len(pod.Status.ContainerStatuses)-1]
 			state := status.State.Running
 			if state == nil || time.Since(state.StartedAt.Time) < tc.takes {
@@ -104,7 +104,7 @@ func TestFailedPostStartHookRestartsContainer(t *testing.T) {
 	}
 }
 
-// TestPreStopHookReachesSlowSiblingContainer: the network is there until all have ended.
+// TestPreStopHookReachesSlowSiblingContainer checks that the pod network stays up until all containers have exited.
 func TestPreStopHookReachesSlowSiblingContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -150,7 +150,7 @@ func TestContainerExitDuringPreStopHookCompletesStop(t *testing.T) {
 	pod := k.awaitPodReady(k.create(k.pod("hasty", `until [ -e /marks/hook ]; do sleep 0.1; done; sleep 3; exit 0`, grace(100), preStop(`touch /marks/hook; sleep 90`))))
 	d := k.watchDeletion(pod, usual)
 	k.requireStopped(d)
-	if took := d.gone.Sub(d.began); took < 3*time.Second || took > 45*time.Second { // half of what the hook takes
+	if took := d.gone.Sub(d.began); took < 3*time.Second || took > 45*time.Second { // half of the hook's duration
 		t.Errorf("the deletion took %v", took)
 	}
 	if state := d.last.Status.ContainerStatuses[0].State.Terminated; state == nil || state.ExitCode != 0 || state.Reason != "Completed" {
@@ -162,12 +162,12 @@ func TestContainerExitDuringPreStopHookCompletesStop(t *testing.T) {
 	k.awaitCollected(pod)
 }
 
-// TestActiveDeadlineFailsPodAfterContainersStop: one that ignores its stop signal.
+// TestActiveDeadlineFailsPodAfterContainersStop uses a container that ignores its stop signal.
 func TestActiveDeadlineFailsPodAfterContainersStop(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	k := on(t, require(t).calm)
-	const deadline = time.Minute // counts from before the sandbox is made
+	const deadline = time.Minute // counts from before the sandbox is created
 	pod := k.create(k.pod("overdue", `trap "touch /marks/term" TERM; sleep 1d & while :; do wait; done`, grace(10), func(p *v1.Pod) {
 		p.Spec.ActiveDeadlineSeconds = new(int64(deadline.Seconds()))
 	}))

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// createProtectedDir makes a directory of the host that no pod of the test is given, and returns its path.
+// createProtectedDir creates a host directory that no pod of the test may access, and returns its path.
 func createProtectedDir(k *tester) string {
 	k.Helper()
 	dir := filepath.Join(k.marks(), "treasure-"+k.namespace)
@@ -27,7 +27,7 @@ func createProtectedDir(k *tester) string {
 	return dir
 }
 
-// requireProtectedDirUntouched checks that the directory is as it was made.
+// requireProtectedDirUntouched checks that the directory is unchanged.
 func requireProtectedDirUntouched(k *tester, dir string) {
 	k.Helper()
 	entries, err := os.ReadDir(dir)
@@ -64,7 +64,7 @@ func hostilePod(k *tester, name, sidecar, hand string, parts ...v1.VolumeMount) 
 	})
 }
 
-// grab is what a container does with what it was given.
+// grab is the script with which a container accesses its mounts.
 const grab = `if [ -e /loot/gold ]; then echo "$HOSTNAME" >> /marks/breach; fi; echo x > /loot/touched; `
 
 // TestHostilePodCannotEscapeItsVolumes has a pod whose volume is full of ways out of it.

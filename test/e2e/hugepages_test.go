@@ -14,11 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// hugePages is where the kernel is told how many pages of 2 MiB to set aside.
+// hugePages is the sysctl for the number of reserved 2 MiB pages.
 const hugePages = "/sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages"
 
-// reserveHugePages has the kernel set two more pages aside until done is called. All hosts have the same kernel, and their nodes tell
-// less memory for it: so it is for all tests together.
+// reserveHugePages reserves two more pages until done is called. All hosts share the kernel, and their nodes report less memory as a
+// result, so the reservation covers the whole suite.
 func reserveHugePages() (done func() error, err error) {
 	before, err := os.ReadFile(hugePages)
 	if err != nil {

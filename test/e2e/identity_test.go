@@ -34,8 +34,8 @@ import (
 // minutes back, and they are renewed when 70 to 90 percent are over: within 78 seconds, and 42 before they expire.
 const certificateLife = 2 * time.Minute
 
-// TestNodeTLSBootstrap: a node that begins with a service account, and with the rights of the chart's
-// service account, gets its own identity and keeps it; with that identity pods are run with all that they refer to.
+// TestNodeTLSBootstrap starts a node with a service account that has the chart's RBAC permissions. The node obtains and keeps its own
+// identity, with which it runs pods and reads all objects that they refer to.
 func TestNodeTLSBootstrap(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("newcomer")
@@ -73,7 +73,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 		if account := "system:serviceaccount:" + s.account + ":" + s.serviceAccount; !slices.Contains(requesters, account) {
 			t.Errorf("certificates were asked for by %q, want %s first", requesters, account)
 		}
-		// What the API server saw: the service account asks for certificates and does nothing else.
+		// The API server's audit log must show that the service account only requests certificates.
 		node, err := k.client().CoreV1().Nodes().Get(k.Context(), s.name, metav1.GetOptions{})
 		must(t, err)
 		for _, f := range node.ManagedFields {
@@ -149,7 +149,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 	})
 }
 
-// TestNodeLogsPendingCSR: without the right to be approved by itself, a node waits for somebody.
+// TestNodeLogsPendingCSR denies the node automatic approval, so it waits for an administrator.
 func TestNodeLogsPendingCSR(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -269,7 +269,7 @@ func verifyServing(s *site, k *tester) error {
 	return conn.Close()
 }
 
-// getFromMetricsAddress asks the address of --metrics-address.
+// getFromMetricsAddress sends a GET request to --metrics-address.
 func getFromMetricsAddress(t *testing.T, s *site, path string) (code int, body string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+s.metricsAddress+path, nil)
@@ -284,7 +284,7 @@ func getFromMetricsAddress(t *testing.T, s *site, path string) (code int, body s
 
 func certDir(s *site) string { return filepath.Join(s.env.cluster.StateDir(), "certs-"+s.name) }
 
-// bootstrapFlags let the node begin with a service account that has the chart's rights.
+// bootstrapFlags let the node bootstrap with a service account that has the chart's RBAC permissions.
 func bootstrapFlags(ctx context.Context, s *site) ([]string, error) {
 	c := s.env.cluster
 	s.account = "account-" + s.name
@@ -318,7 +318,7 @@ func bootstrapFlags(ctx context.Context, s *site) ([]string, error) {
 	}, nil
 }
 
-// applyAccount makes the service account and the rights that it and the node need: those of the chart, and no others.
+// applyAccount creates the service account and the RBAC permissions that it and the node need: those of the chart, and no others.
 func applyAccount(ctx context.Context, s *site) error {
 	objects, err := s.env.render(ctx, chart.Release{Name: "shore", Namespace: s.account, Set: []string{
 		"nodes[0].name=" + s.name, "nodes[0].link=tls://192.0.2.1:8470", "nodes[0].tls.existingSecret=link",

@@ -20,7 +20,7 @@ import (
 // joinValidity is that of the certificates that hosts get for a token, the shortest there is.
 const joinValidity = 3 * time.Minute
 
-// prepareJoining adds to the command line of tombolo node what lets its host join.
+// prepareJoining adds the flags that let the host join to the command line of tombolo node.
 func prepareJoining(s *site) (err error) {
 	if s.listen, err = s.env.cluster.FreePort(); err != nil {
 		return err
@@ -32,7 +32,7 @@ func prepareJoining(s *site) (err error) {
 
 func joinDir(s *site) string { return filepath.Join(s.env.cluster.StateDir(), "join-"+s.name) }
 
-// runTokenCommand runs tombolo token beside the node, and returns what it printed.
+// runTokenCommand runs tombolo token next to the node, and returns its output.
 func runTokenCommand(ctx context.Context, s *site, args ...string) (string, error) {
 	out, err := s.env.cluster.Command(ctx, cmp.Or(s.nodeBinary, s.env.binary), append(append([]string{"token"}, args...), "--join-dir", joinDir(s))...).CombinedOutput()
 	if err != nil {
@@ -41,7 +41,7 @@ func runTokenCommand(ctx context.Context, s *site, args ...string) (string, erro
 	return strings.TrimSpace(string(out)), nil
 }
 
-// createJoinToken makes a token for the host, once the node is there.
+// createJoinToken creates a join token for the host, once the node is running.
 func createJoinToken(ctx context.Context, s *site) (string, error) {
 	for {
 		printed, err := runTokenCommand(ctx, s, "create", "--endpoint", s.listenAddress())
@@ -78,8 +78,8 @@ func runJoinCommand(ctx context.Context, s *site) error {
 	return joinHost(ctx, s, invitation)
 }
 
-// TestHostJoinsWithToken: the host makes its key, gets a certificate for its own name, renews it while streams go on, and is
-// locked out when it is revoked.
+// TestHostJoinsWithToken checks that the host generates its key, gets a certificate for its own name, renews it without breaking streams,
+// and is rejected after revocation.
 func TestHostJoinsWithToken(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -98,7 +98,7 @@ func TestHostJoinsWithToken(t *testing.T) {
 		must(t, follow.Start())
 		ended := make(chan error, 1)
 		go func() { ended <- follow.Wait() }()
-		// Each renewal comes 20 s after the one before it or later. So the certificate has expired with which the host connected.
+		// Renewals are at least 20 s apart, so the certificate with which the host connected has expired.
 		const renewals = joinValidity/(20*time.Second) + 2
 		eventually(t, 2*usual, "the host's certificate was renewed again and again", func() error {
 			log, err := os.ReadFile(s.hostProc.LogFile())
@@ -136,7 +136,7 @@ func TestHostJoinsWithToken(t *testing.T) {
 		}
 		refused("another's name", invitation, "host name mismatch", "--name", "mainland")
 		must(t, joinHost(t.Context(), s, invitation))
-		must(t, joinHost(t.Context(), s, invitation)) // as who did not see the answer
+		must(t, joinHost(t.Context(), s, invitation)) // like a host that lost the response
 		refused("a replayed token", invitation, "the token was already used", "--root", s.rootDir()+"-other")
 		brief, err := runTokenCommand(t.Context(), s, "create", "--endpoint", s.listenAddress(), "--validity", "1ns")
 		must(t, err)

@@ -26,7 +26,7 @@ done
 exec "$marks/runc" "$@"
 `
 
-// holdStarts puts heldRunc in place on the host until the test ends.
+// holdStarts puts heldRunc in place on the host until the test finishes.
 func holdStarts(k *tester) {
 	k.Helper()
 	runc := filepath.Join(k.env.cluster.Bin(), "runc")

@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestHostIsOwnedByOneNode: a second node that is led to a host is refused and says by whom, and the first one notices nothing. Another
-// process of the first one need not wait, not even if the host starts anew while there is none.
+// TestHostIsOwnedByOneNode checks that a host rejects a second node and names its owner, without any effect on the first node. A new
+// process of the first node need not wait, even if the host restarted while no node was running.
 func TestHostIsOwnedByOneNode(t *testing.T) {
 	t.Parallel()
 	e := require(t)

@@ -190,7 +190,7 @@ func TestUnsupportedFieldsAreRejectedByName(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestUnsupportedPodUpdateIsReportedWithoutRestart has a debug container with a field that is refused.
+// TestUnsupportedPodUpdateIsReportedWithoutRestart adds an ephemeral container with an unsupported field.
 func TestUnsupportedPodUpdateIsReportedWithoutRestart(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -234,7 +234,7 @@ func TestChangedImageRestartsItsContainerOnly(t *testing.T) {
 	}
 }
 
-// TestHangingPullIsIsolatedAndCanceledOnDeletion has a registry that accepts connections and never answers.
+// TestHangingPullIsIsolatedAndCanceledOnDeletion uses a registry that accepts connections and never responds.
 func TestHangingPullIsIsolatedAndCanceledOnDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -267,7 +267,7 @@ func TestPodReportsAndWaitsForMissingHostPath(t *testing.T) {
 	k.awaitPodReady(pod)
 }
 
-// TestHostPathTypes, or is made so where that is asked for.
+// TestHostPathTypes checks that a hostPath has the declared type, or is created if the type says so.
 func TestHostPathTypes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -290,7 +290,7 @@ func TestHostPathTypes(t *testing.T) {
 		"hostPath type check failed: "+k.dir+" is not a file")
 }
 
-// TestDeploymentAndJobRunOnNode: what a Deployment and a Job need of a node.
+// TestDeploymentAndJobRunOnNode checks the node behavior on which the Deployment and Job controllers depend.
 func TestDeploymentAndJobRunOnNode(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -16,7 +16,7 @@ import (
 // reverse or unix. A pod must not notice which it is, so the whole suite has to pass with each of them.
 const linkVariable = "TOMBOLO_E2E_LINK"
 
-// reachBy says how a site's node reaches its host.
+// reachBy selects how a site's node reaches its host.
 func (s *site) reachBy(kind string) error {
 	switch kind {
 	case "", "tls":
@@ -61,7 +61,7 @@ func (k *tester) requireHostProcess() {
 	}
 }
 
-// ownAddress is the address by which the host knows itself.
+// ownAddress is the host's address as the host itself sees it.
 func (s *site) ownAddress() string {
 	if s.reverse {
 		return testbed.InsideAddress
@@ -69,11 +69,11 @@ func (s *site) ownAddress() string {
 	return s.host.Address().String()
 }
 
-// hostHasMetrics says whether tombolo host has an address for its metrics that the test reaches.
+// hostHasMetrics reports whether the test can reach the metrics address of tombolo host.
 func (s *site) hostHasMetrics() bool { return !s.inProcess && s.sshUser == "" && !s.reverse }
 
-// killHost ends tombolo host with SIGKILL, until reviveHost. Where the node itself starts it over SSH the server and the
-// connection end, too, or it would be there again at once.
+// killHost kills tombolo host with SIGKILL until reviveHost is called. Over SSH it also kills the server and the connection, because the
+// node would otherwise restart the host process immediately.
 func (s *site) killHost(t *testing.T) {
 	t.Helper()
 	if s.sshUser == "" {
@@ -90,7 +90,7 @@ func (s *site) killHost(t *testing.T) {
 	}
 }
 
-// stopHost ends tombolo host in order, where that is not up to the node.
+// stopHost stops tombolo host gracefully, on links where the node does not start it.
 func (k *tester) stopHost() {
 	k.Helper()
 	if k.sshUser != "" {

@@ -23,7 +23,7 @@ func TestLogOptions(t *testing.T) {
 	k := on(t, require(t).calm)
 	pod := k.awaitPodReady(k.create(k.pod("talker", `for i in 1 2 3 4 5; do echo line $i; done; until [ -e /marks/go ]; do sleep 0.1; done; echo line 6; exec sleep 1d`)))
 	k.awaitOutput("line 1\nline 2\nline 3\nline 4\nline 5\n", "talker")
-	time.Sleep(3 * time.Second) // so that --since can tell the last line from the others
+	time.Sleep(3 * time.Second) // so that --since can distinguish the last line from the others
 	since := time.Now()
 	k.put("go")
 	k.awaitOutput("line 6\n", "talker", "--tail=1")
@@ -75,7 +75,7 @@ func TestPreviousContainerLogs(t *testing.T) {
 	}
 }
 
-// TestLogFollowStreamsUntilContainerExits.
+// TestLogFollowStreamsUntilContainerExits also checks that lines arrive without delay.
 func TestLogFollowStreamsUntilContainerExits(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

@@ -19,18 +19,18 @@ import (
 )
 
 const (
-	// silence is within what a cut that nothing tells of is noticed, as promised.
+	// silence is the documented time within which a silent link cut is detected.
 	silence = 15 * time.Second
 	// toTell is for writing to the API and for finding it there, on a machine that is busy with tests.
 	toTell = 2 * time.Second
 	// atOnce is how much longer kubectl may take to fail than it took to succeed: much less than any deadline of the link.
 	atOnce = 2 * time.Second
-	// insisting is for how long kubectl logs -f is told to ask again. It is the deadline of its first request, too.
+	// insisting is how long kubectl logs -f retries. It is also the timeout of its first request.
 	insisting = 3 * time.Second
 )
 
-// TestLinkLossIsDetectedAndReported: on every kind of link a cut that nothing tells of is noticed within 15 s. Condition, event and metrics say
-// so, since when and why, and who wants something of the host gets the same words at once.
+// TestLinkLossIsDetectedAndReported checks that a silent cut is detected within 15 s on every kind of link. The condition, the event and
+// the metrics report it with its start time and cause, and requests for the host fail immediately with the same message.
 func TestLinkLossIsDetectedAndReported(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -84,7 +84,7 @@ func lostLink(k *tester) {
 	if out, err := command(); err == nil || !strings.Contains(out, "closed before the command's exit status was received") {
 		k.Errorf("a command that ran then: %v, %q", err, out)
 	}
-	if out, _ := log(); !strings.Contains(out, "\nerror: log stream interrupted: ") { // the API server takes the end of an answer for a good one
+	if out, _ := log(); !strings.Contains(out, "\nerror: log stream interrupted: ") { // the API server treats a truncated response as complete
 		k.Errorf("a log that was followed then: %q", out)
 	}
 	for _, args := range asked {
@@ -136,8 +136,8 @@ func startKubectl(k *tester, text string, args ...string) (end func() (string, e
 	}
 }
 
-// requireSince fails unless the message says since when there is no link, which is when a request was not answered for the first time,
-// and returns its words up to there.
+// requireSince fails unless the message states when the link was lost, which is the time of the first request without a response. It
+// returns the message up to that point.
 func requireSince(k *tester, message string, cut time.Time) string {
 	k.Helper()
 	found := regexp.MustCompile(`^(link to host \S+ is down since (\S+)): .`).FindStringSubmatch(message)

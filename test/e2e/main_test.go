@@ -22,25 +22,25 @@ import (
 const (
 	setUpTimeout    = 15 * time.Minute // building tombolo without a cache takes most of it
 	tearDownTimeout = time.Minute
-	// parallelTests is how many tests run at the same time. Most of the time they wait, but more would wait for the processor.
+	// parallelTests is how many tests run at the same time. Most of the time they wait, but more tests would compete for CPU.
 	parallelTests = 5
 )
 
-// suite is what all tests share; nil if end-to-end tests were not asked for.
+// suite is the environment that all tests share, or nil if end-to-end tests are disabled.
 var suite *environment
 
 // environment is the cluster with its sites.
 type environment struct {
 	cluster *testbed.Cluster
 	binary  string
-	pki     string // folder of the link's authority and certificates
+	pki     string // directory of the link's CA and certificates
 
 	calm, storm, squall, shore *site
 
-	// returnHugePages gives back what was reserved, and noHugePages says why it is not there.
+	// returnHugePages releases the reserved huge pages, and noHugePages is the reason if none could be reserved.
 	returnHugePages func() error
 	noHugePages     error
-	// returnInotify gives back what many containers need.
+	// returnInotify restores the inotify limit.
 	returnInotify func() error
 }
 
@@ -57,7 +57,7 @@ func TestMain(m *testing.M) {
 
 func run(m *testing.M) int {
 	if os.Getenv("TOMBOLO_E2E") == "" {
-		return m.Run() // each test says how it is run and skips
+		return m.Run() // each test skips with a hint on how to run it
 	}
 	if os.Geteuid() != 0 {
 		fmt.Println("TOMBOLO_E2E is set, but the end-to-end tests make network namespaces and run containerd: run them as root")
@@ -96,7 +96,7 @@ func run(m *testing.M) int {
 	return 0
 }
 
-// setUp starts the cluster and the sites. What it started is returned with an error, too.
+// setUp starts the cluster and the sites. After an error it also returns what it has started.
 func setUp() (*environment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
 	defer cancel()
@@ -149,7 +149,7 @@ func setUp() (*environment, error) {
 // binaryVariable names a binary to test instead of one built for the occasion.
 const binaryVariable = "TOMBOLO_E2E_BINARY"
 
-// buildTombolo builds the program under test, in the way of a release.
+// buildTombolo builds the binary under test like a release.
 func buildTombolo(ctx context.Context, cluster *testbed.Cluster) (string, error) {
 	if binary := os.Getenv(binaryVariable); binary != "" {
 		return filepath.Abs(binary)
@@ -165,7 +165,7 @@ func buildTombolo(ctx context.Context, cluster *testbed.Cluster) (string, error)
 	return binary, nil
 }
 
-// tombolo runs a sub-command that ends by itself.
+// tombolo runs a subcommand that exits by itself.
 func (e *environment) tombolo(ctx context.Context, args ...string) error {
 	return e.runBinary(ctx, e.binary, args...)
 }

@@ -58,13 +58,12 @@ func getPage(k *tester, url string) (string, error) {
 	return string(body), err
 }
 
-// bound binds a pod to the node without the scheduler, which would keep back what cannot run there.
+// bound binds a pod to the node without the scheduler, which would hold back a pod that cannot run there.
 func bound(node string) func(*v1.Pod) {
 	return func(p *v1.Pod) { p.Spec.NodeName, p.Spec.NodeSelector = node, nil }
 }
 
-// TestPodEtcHosts: the pod knows its own name, with its domain, and the aliases; a change of its own lasts until a
-// container starts.
+// TestPodEtcHosts checks that /etc/hosts has the pod's name, FQDN and aliases, and that the pod's own edits last until a container starts.
 func TestPodEtcHosts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -167,7 +166,7 @@ func TestHostPortReachesPod(t *testing.T) {
 	}
 }
 
-// TestPodSysctls: a safe one is set, another one is refused.
+// TestPodSysctls checks that a safe sysctl is set and an unsafe one is rejected.
 func TestPodSysctls(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -189,7 +188,7 @@ func TestPodSysctls(t *testing.T) {
 	}
 }
 
-// TestRuntimeClassSelectsHandler of the host's containerd, and one that it does not have is told of.
+// TestRuntimeClassSelectsHandler also checks that a handler that the host's containerd lacks is reported.
 func TestRuntimeClassSelectsHandler(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -208,7 +207,7 @@ func TestRuntimeClassSelectsHandler(t *testing.T) {
 	if boxes := k.sandboxes(good); len(boxes) != 1 || boxes[0].GetRuntimeHandler() != "runc" {
 		t.Errorf("sandboxes %v, want one of handler runc", boxes)
 	}
-	// The overhead is beside what the container may have.
+	// The overhead is added to the container's resources.
 	requireOneOf(k, []string{"memory.limit_in_bytes=41943040", "memory.max=41943040"}, cgroupFile(k, good, "", "memory.limit_in_bytes", "memory.max"))
 	requireOneOf(k, []string{"cpu.cfs_quota_us=15000", "cpu.max=15000 100000"}, cgroupFile(k, good, "", "cpu.cfs_quota_us", "cpu.max"))
 	k.awaitEvent(k.create(k.pod("bad", `sleep 1d`, classed("nosuch"))), "FailedCreatePodSandBox", `no runtime for "nosuch" is configured`)

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestNodeStatusDescribesHost: what `kubectl get nodes -o wide` and `kubectl describe node` tell is the remote host's.
+// TestNodeStatusDescribesHost checks that `kubectl get nodes -o wide` and `kubectl describe node` show the remote host's data.
 func TestNodeStatusDescribesHost(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -80,7 +80,7 @@ func hasCondition(node *v1.Node, wanted v1.NodeConditionType) bool {
 	return false
 }
 
-// TestKubeletAPIRejectsUnauthenticatedClients: without credentials nothing but a refusal comes back, and the health check needs them, too.
+// TestKubeletAPIRejectsUnauthenticatedClients checks that a request without credentials gets only a denial, including the health check.
 func TestKubeletAPIRejectsUnauthenticatedClients(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -98,7 +98,8 @@ func TestKubeletAPIRejectsUnauthenticatedClients(t *testing.T) {
 	}
 }
 
-// TestPodResourceUsageIsReported: kubectl top and autoscalers read the resource metrics, dashboards those of cAdvisor, agents the summary.
+// TestPodResourceUsageIsReported covers the resource metrics (kubectl top, autoscalers), the cAdvisor metrics (dashboards) and the summary
+// API (agents).
 func TestPodResourceUsageIsReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -142,7 +143,7 @@ func TestPodResourceUsageIsReported(t *testing.T) {
 	k.forceRemove(pod)
 }
 
-// TestPodRunsWithInProcessHost: the same, with --host unix://.
+// TestPodRunsWithInProcessHost uses --host unix://.
 func TestPodRunsWithInProcessHost(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).shore)

@@ -24,7 +24,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// podSigner answers the PodCertificateRequests of a test's namespace: it issues certificates, or denies them if it has no key.
+// podSigner signs the PodCertificateRequests of a test's namespace: it issues certificates, or denies them if it has no key.
 type podSigner struct {
 	name string
 	cert *x509.Certificate
@@ -46,7 +46,7 @@ func newPodSigner(t *testing.T, name string) *podSigner {
 	return &podSigner{name: name, cert: cert, key: key}
 }
 
-// serve answers requests until the test ends.
+// serve handles requests until the test finishes.
 func (s *podSigner) serve(k *tester) {
 	ctx, cancel := context.WithCancel(k.Context())
 	var wg sync.WaitGroup
@@ -104,7 +104,7 @@ func (s *podSigner) answer(r *certificatesv1.PodCertificateRequest) error {
 	return nil
 }
 
-// TestPodCertificateProjection from a signer of the cluster, and are told why if it refuses.
+// TestPodCertificateProjection gets pod certificates from a signer in the cluster, and checks that a denial is reported with its reason.
 func TestPodCertificateProjection(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

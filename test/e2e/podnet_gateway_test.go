@@ -127,7 +127,7 @@ func (m *mesh) testClusterToHost() {
 	m.awaitSource(from6, m.frontend("nat-ipv6"), m.natPod)
 }
 
-// testExpose checks that a node's port leads only to the backends on its own host.
+// testExpose checks that a node's port forwards only to the backends on its own host.
 func (m *mesh) testExpose() {
 	for _, to := range []party{m.natPod, m.sshPod} {
 		m.awaitSource(m.machine, endpoint(to.site.nodeIP.String(), exposedByNumber), to)

@@ -107,7 +107,7 @@ func (m *mesh) requireAbort(c peerCaller, source, destination string, reason net
 	}
 }
 
-// testPeerAuthentication checks that the node refuses each kind of wrong credentials, for the right reason.
+// testPeerAuthentication checks that the node rejects each kind of wrong credentials, for the right reason.
 func (m *mesh) testPeerAuthentication() {
 	must(m.T, m.gatewayCaller().connect(m.remote.ip, m.natPod.backend()))
 	identity := m.newIdentity()

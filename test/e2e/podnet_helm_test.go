@@ -103,7 +103,7 @@ func testLoad(k *tester, worker *tester, releaseNamespace string, client *v1.Pod
 		k.awaitGone(pod, usual)
 	}
 	if len(k.running(k.T, load.UID)) > 0 {
-		// The signal ends the load, and with it possibly this command.
+		// The signal stops the load, and with it possibly this command.
 		_, _ = k.host.Crictl(k.Context(), "exec", k.running(k.T, load.UID)["main"], "kill", "1")
 	}
 	load = k.await(load, usual, "has terminated", func(p *v1.Pod) error {

@@ -34,7 +34,7 @@ const (
 	closedPort   = 81 // a Service port on whose target port nothing listens
 )
 
-// netprobe is the path of the program in a pod.
+// netprobe is the path of the binary in a pod.
 const netprobe = "/marks/netprobe"
 
 // startNetwork starts a cluster with a kubelet node, kube-proxy and CoreDNS. It returns a tester for that node, which runs the pods

@@ -51,7 +51,7 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 		m.awaitPath(m.remote, m.natPod)
 		m.nat.switchHost(m.T, m.env.binary)
 		m.awaitPath(m.remote, m.natPod)
-		// A connection that is open at the restart breaks, but none is refused.
+		// A connection that is open at the restart breaks, but no new connection is refused.
 		for _, sampler := range outside {
 			lost := m.lostRequests(sampler, restarted, time.Now())
 			if m.Logf("%s lost %q", sampler, lost); slices.ContainsFunc(lost, func(line string) bool { return strings.Contains(line, "dial tcp") }) {
@@ -104,7 +104,7 @@ func (m *mesh) startSampler(s *site, address string) string {
 	return name
 }
 
-// lostRequests waits until every request that a sampler started between two times has ended, and returns those that failed.
+// lostRequests waits until every request that a sampler started between two times has finished, and returns those that failed.
 func (m *mesh) lostRequests(sampler string, from, to time.Time) (lost []string) {
 	m.Helper()
 	const sampleTimeout = 20 * time.Second

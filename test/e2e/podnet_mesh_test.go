@@ -189,7 +189,7 @@ func (m *mesh) awaitResponse(from party, args, want string) {
 	eventually(m.T, usual, args+" from "+from.name, func() error { return m.check(from, args, want) })
 }
 
-// awaitSource waits until an address leads to a server over TCP and UDP, and the server sees the client's own address.
+// awaitSource waits until an address reaches a server over TCP and UDP, and the server sees the client's own address.
 func (m *mesh) awaitSource(from party, address string, to party) {
 	m.Helper()
 	for _, protocol := range bothProtocols() {

@@ -19,11 +19,11 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// reconnectLimit is how soon after the start of a new host process a client that reconnects by name must get an answer. It is
-// the goal of 3 s with a margin for a loaded machine, and less than the 5 s that a lost DNS query costs.
+// reconnectLimit is how soon after the start of a new host process a client that reconnects by name must get a response. It is the goal of
+// 3 s with a margin for a loaded machine, and less than the 5 s that a lost DNS query costs.
 const reconnectLimit = 4 * time.Second
 
-// withMachinePrograms gives a pod this machine's programs and their libraries.
+// withMachinePrograms gives a pod this machine's binaries and their libraries.
 func withMachinePrograms(p *v1.Pod) {
 	for _, dir := range []string{"usr", "lib", "lib64"} {
 		if _, err := os.Stat("/" + dir); err == nil {

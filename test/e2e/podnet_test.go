@@ -80,7 +80,9 @@ func testBareHost(t *testing.T, cluster *tester) {
 		{"DNS and API server", testDNSAndAPIServer},
 		{"connection semantics", testConnectionSemantics},
 		{"local backends", testLocalBackends},
-		{"metrics", func(k *tester, _, _ *v1.Pod) { awaitMetrics(k, func() string { return scrapeNode(k) }, networkSeries()...) }},
+		{"metrics", func(k *tester, _, _ *v1.Pod) {
+			awaitMetrics(k, func() string { return scrapeNode(k) }, networkSeries()...)
+		}},
 		{"outages", testOutages},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.test(k.part(t), client.pod, local.pod) })
@@ -255,7 +257,7 @@ func testOutages(k *tester, client, local *v1.Pod) {
 	} {
 		k.Run(outage.name, func(t *testing.T) {
 			k := k.part(t)
-			// The pod uses the Service's name for the first time during the outage, so the answer cannot come from a cache.
+			// The pod uses the Service's name for the first time during the outage, so the response cannot come from a cache.
 			awaitProbe(k, client, "name tcp "+endpoint(createService(k, outage.name, "bare-local"), servicePort)+" 1", local.Name)
 			func() {
 				begin := time.Now()
@@ -277,7 +279,7 @@ func testOutages(k *tester, client, local *v1.Pod) {
 	}
 }
 
-// testHostReset checks that the command refuses while pods run, and that --force restores the host's pristine network state.
+// testHostReset checks that the command fails while pods run, and that --force restores the host's pristine network state.
 func testHostReset(k *tester, client *v1.Pod, pristine string) {
 	must(k.T, k.nodeProc.Stop(k.Context()))
 	awaitNoHostProcess(k.T, k.site, usual)

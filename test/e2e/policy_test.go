@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// TestHostPolicyDeniesDisallowedPods: on a host of its own.
+// TestHostPolicyDeniesDisallowedPods uses a dedicated host.
 func TestHostPolicyDeniesDisallowedPods(t *testing.T) {
 	t.Parallel()
 	rules := filepath.Join(t.TempDir(), "policy.yaml")

@@ -229,7 +229,7 @@ func (f *fleetTest) kubeletAPI(t *testing.T) {
 	}))
 }
 
-// tenure is what a release or a container restart would change.
+// tenure is the state that a slot release or a container restart would change.
 type tenure struct {
 	Claim      string
 	Node       types.UID

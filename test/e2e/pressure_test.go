@@ -74,7 +74,7 @@ func TestNodePressureEviction(t *testing.T) {
 		t.Errorf("/configz lacks %s: %s", want, config)
 	}
 
-	// In each round the largest pod stays within its request, and the middle one goes.
+	// In each round the largest pod stays within its request, and the middle one is evicted.
 	round := func(name v1.ResourceName, condition string, medium v1.StorageMedium, unit int) {
 		var pods []*v1.Pod
 		for i, load := range []struct{ request, use int }{{9, 8}, {1, 7}, {1, 3}} {

@@ -21,7 +21,7 @@ import (
 // httpPort is where web servers of pods listen.
 const httpPort = 8080
 
-// probe is made every second and counts from the given number of failures on.
+// probe runs every second, with the given failure threshold.
 func probe(failures int32, handler v1.ProbeHandler) *v1.Probe {
 	return &v1.Probe{ProbeHandler: handler, PeriodSeconds: 1, TimeoutSeconds: 1, FailureThreshold: failures}
 }
@@ -63,11 +63,11 @@ func notReady(pod *v1.Pod) error {
 	return nil
 }
 
-// TestFailedLivenessProbeRestartsTheContainer: each kind of probe, and what a kubelet says when it fails.
+// TestFailedLivenessProbeRestartsTheContainer covers each kind of probe, and expects the kubelet's failure messages.
 func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	// Each container serves while its mark is there and makes the mark anew when it starts.
+	// Each container serves while its mark exists, and recreates the mark when it starts.
 	serve := func(name string) string {
 		return fmt.Sprintf(`touch /marks/%[1]s; httpd -f -p %[2]d -h /marks & while [ -e /marks/%[1]s ]; do sleep 0.1; done; kill $!; exec sleep 1d`, name, httpPort)
 	}
@@ -82,7 +82,7 @@ func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			k := k.part(t)
-			// A web server needs a moment to listen, and nobody calls it broken for that.
+			// A web server needs a moment to start listening, which must not count as a failure.
 			pod := k.awaitPodReady(k.create(k.pod(tc.name, tc.script, liveness(probe(2, tc.handler)), startup(probe(60, tc.handler)))))
 			must(t, os.Remove(k.mark(tc.name)))
 			begin := time.Now()
@@ -97,7 +97,7 @@ func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
 		handler := v1.ProbeHandler{GRPC: &v1.GRPCAction{Port: 5000}}
 		pod := k.awaitPodReady(k.create(k.pod("grpc", "", liveness(probe(2, handler)), startup(probe(60, handler)), func(p *v1.Pod) {
 			p.Spec.Containers[0].Image, p.Spec.Containers[0].Command = images.Agnhost, nil
-			p.Spec.Containers[0].Args = []string{"grpc-health-checking"} // on port 5000, told over HTTP on 8080
+			p.Spec.Containers[0].Args = []string{"grpc-health-checking"} // on port 5000, controlled over HTTP on 8080
 		})))
 		_, err := getPage(k, fmt.Sprintf("http://%s:%d/make-not-serving", pod.Status.PodIP, httpPort))
 		must(t, err)
@@ -118,7 +118,7 @@ func requireKilledByProbe(k *tester, pod *v1.Pod, kind, output string) {
 	}
 }
 
-// TestReadinessProbeTogglesPodReadiness, and does nothing else.
+// TestReadinessProbeTogglesPodReadiness also checks that the probe has no other effect.
 func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -146,7 +146,7 @@ func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
 	}
 }
 
-// TestStartupProbeGatesOtherProbes: until it has succeeded the container is not asked whether it lives, and is not ready.
+// TestStartupProbeGatesOtherProbes checks that a container gets no liveness probe and is not ready until its startup probe has succeeded.
 func TestStartupProbeGatesOtherProbes(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -186,8 +186,7 @@ func TestFailedStartupProbeRestartsTheContainer(t *testing.T) {
 	k.awaitPodReady(pod)
 }
 
-// TestHangingExecProbesAreIsolatedAndBounded: one is a program that ignores its time, one leaves a child that holds its output
-// open.
+// TestHangingExecProbesAreIsolatedAndBounded uses one probe that ignores its timeout, and one that leaves a child holding its output open.
 func TestHangingExecProbesAreIsolatedAndBounded(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()

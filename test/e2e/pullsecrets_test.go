@@ -19,15 +19,15 @@ import (
 )
 
 const (
-	// privateVariable makes the test binary a registry that serves an archive to who has a login. The runtime speaks plain
-	// HTTP to a registry on its own loopback, so the binary has to run on the host.
+	// privateVariable makes the test binary a registry that serves an archive to authenticated clients. The runtime speaks plain HTTP to a
+	// registry on its own loopback, so the binary has to run on the host.
 	privateVariable = "TOMBOLO_E2E_PRIVATE_REGISTRY"
 	privateRegistry = "127.0.0.1:5998"
 	privateUser     = "ferry"
 	privatePassword = "low tide at nine"
 )
 
-// servePrivately is the registry. It ends with the process.
+// servePrivately runs the registry until the process exits.
 func servePrivately(archive string) {
 	registry, err := images.OpenRegistry(archive)
 	if err != nil {
@@ -69,7 +69,7 @@ func startPrivateRegistry(k *tester) {
 	})
 }
 
-// applyPullSecret makes or changes a pull secret.
+// applyPullSecret creates or updates a pull secret.
 func applyPullSecret(k *tester, name, password string) {
 	k.Helper()
 	secret := &v1.Secret{
@@ -85,8 +85,8 @@ func applyPullSecret(k *tester, name, password string) {
 	must(k.T, err)
 }
 
-// TestPullSecrets: a registry that wants a login gets that of the pod, and what was pulled with it is for nobody else. It has a
-// host of its own: the record of a private pull is of the image's content, which pods of other tests use by another name.
+// TestPullSecrets checks that a private registry gets the pod's credentials, and that no other pod can use the pulled image. It uses a
+// dedicated host, because the pull record is keyed by image content, which other tests use under another name.
 func TestPullSecrets(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).ownSite(t, "private"))

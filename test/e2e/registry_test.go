@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// deafVariable makes the test binary a registry that accepts connections on the port it holds and never answers. The
-	// runtime speaks plain HTTP to a registry on its own loopback, so the binary has to run on the host.
+	// deafVariable makes the test binary a registry that accepts connections on the port in the variable and never responds. The runtime
+	// speaks plain HTTP to a registry on its own loopback, so the binary has to run on the host.
 	deafVariable = "TOMBOLO_E2E_DEAF_REGISTRY"
 	deafPort     = "5999"
 )
@@ -38,7 +38,7 @@ func startHangingRegistry(k *tester) {
 	})
 }
 
-// listenDeafly is the registry. It ends with the process.
+// listenDeafly runs the registry until the process exits.
 func listenDeafly(port string) {
 	l, err := (&net.ListenConfig{}).Listen(context.Background(), "tcp", net.JoinHostPort("127.0.0.1", port))
 	if err != nil {

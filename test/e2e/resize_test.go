@@ -54,7 +54,7 @@ func resizing(kind v1.PodConditionType, reason string) func(*v1.Pod) error {
 	}
 }
 
-// resized is a pod whose container has what it asks for, as its status says, and of which no change is under way.
+// resized matches a pod whose status reports the requested resources and no resize in progress.
 func resized(container int) func(*v1.Pod) error {
 	return func(p *v1.Pod) error {
 		for _, c := range p.Status.Conditions {
@@ -71,8 +71,7 @@ func resized(container int) func(*v1.Pod) error {
 	}
 }
 
-// given is what the kernel gives to a container: its part of the processors in thousandths, its memory in bytes, and its
-// weight among others, which has no unit.
+// given holds a container's cgroup settings: its CPU quota in millicores, its memory limit in bytes, and its relative CPU weight.
 type given struct{ cpu, memory, weight int64 }
 
 // readContainerCgroup reads the files of a container's cgroup, of version 2 or 1.
@@ -99,7 +98,7 @@ func readContainerCgroup(k *tester, pod *v1.Pod, container string) given {
 
 const mebi = 1 << 20
 
-// TestResizeChangesTheCgroupOfARunningContainer, up and down.
+// TestResizeChangesTheCgroupOfARunningContainer resizes up and down.
 func TestResizeChangesTheCgroupOfARunningContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -123,7 +122,7 @@ func TestResizeChangesTheCgroupOfARunningContainer(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestResizeBelowMemoryUsageIsReportedWithoutKill: the kernel would kill the program.
+// TestResizeBelowMemoryUsageIsReportedWithoutKill requests a limit at which the kernel would OOM-kill the process.
 func TestResizeBelowMemoryUsageIsReportedWithoutKill(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -150,7 +149,7 @@ func TestResizeBelowMemoryUsageIsReportedWithoutKill(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// TestResizePolicyRestartsContainer, and no other, and only for the resource they ask it for.
+// TestResizePolicyRestartsContainer checks that a resize restarts only the containers whose policy requires it for the resized resource.
 func TestResizePolicyRestartsContainer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -184,7 +183,7 @@ func TestResizePolicyRestartsContainer(t *testing.T) {
 	}
 }
 
-// TestDeferredResizeIsReportedAndRevertible: it would fit if nothing else were on the node.
+// TestDeferredResizeIsReportedAndRevertible requests resources that would fit only on an otherwise empty node.
 func TestDeferredResizeIsReportedAndRevertible(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -203,7 +202,7 @@ func TestDeferredResizeIsReportedAndRevertible(t *testing.T) {
 	k.requireUntouched(pod)
 }
 
-// nodeKilledDuringResize: the next process knows what was allocated, and what of it was done.
+// nodeKilledDuringResize checks that the next node process recovers the allocated resources and knows which of them were applied.
 func nodeKilledDuringResize(k *tester) {
 	held := k.hold(k.create(k.pod("elastic", `exec sleep 1d`, resources(0, amounts("20m", "32Mi"), amounts("200m", "64Mi")))))
 	for i := range 3 {

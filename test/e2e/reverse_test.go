@@ -124,8 +124,8 @@ func TestHostBehindNAT(t *testing.T) {
 	})
 }
 
-// startImpostor starts a tombolo host that connects to the site's node, with a certificate of its own, as if the authority had
-// been used twice.
+// startImpostor starts a tombolo host that connects to the site's node, with a certificate of its own, as if the CA had issued a second
+// one.
 func startImpostor(t *testing.T, s *site, process, name string) *testbed.Process {
 	t.Helper()
 	read := func(name string) []byte {

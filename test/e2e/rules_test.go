@@ -33,7 +33,7 @@ func TestRestartRuleMatchesOnlyItsExitCode(t *testing.T) {
 	}
 }
 
-// TestRestartAllContainersRule, with its init containers and in the same sandbox.
+// TestRestartAllContainersRule checks that the restart includes the init containers and keeps the sandbox.
 func TestRestartAllContainersRule(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

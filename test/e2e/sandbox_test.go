@@ -10,8 +10,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestPodCompletesAfterExternalSandboxStop: the runtime kills the containers before the sandbox has ended, and
-// work that was cut short, or a restart between the two, is not the end of it.
+// TestPodCompletesAfterExternalSandboxStop covers a runtime that kills the containers before the sandbox has stopped. Neither the
+// interrupted run nor a restart in between may finish the pod.
 func TestPodCompletesAfterExternalSandboxStop(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

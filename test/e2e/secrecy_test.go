@@ -30,8 +30,8 @@ func tokenVolume(secret string) v1.VolumeSource {
 	}}}
 }
 
-// TestSecretsAreInMemoryOnly looks for what pods were given in secret, in every way there is, wherever it must not be, with logs
-// at the highest level. It has a host of its own for that.
+// TestSecretsAreInMemoryOnly passes secrets to pods in every supported way, and searches for them wherever they must not appear, with the
+// most verbose logging. It uses a dedicated host.
 func TestSecretsAreInMemoryOnly(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("secretive")
@@ -91,7 +91,7 @@ func requireSecret(k *tester, secrets ...[]byte) {
 			if err == nil && d.Type().IsRegular() && !strings.Contains(path, "kubernetes.io~configmap") {
 				files = append(files, path)
 			}
-			return nil // what goes away meanwhile is not there
+			return nil // a file that vanishes meanwhile holds no secret
 		}))
 	}
 	lines, err := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -125,8 +125,8 @@ func requireSecret(k *tester, secrets ...[]byte) {
 	}
 }
 
-// TestTokensAndSecretsAreRefreshedAfterLinkOutage: the node changes processes, and with them its tokens, while the host is out of
-// reach. What is new comes when it is back, and no container is restarted for it.
+// TestTokensAndSecretsAreRefreshedAfterLinkOutage restarts the node process, which renews its tokens, while the host is unreachable. The
+// new data arrives after the reconnect, without a container restart.
 func TestTokensAndSecretsAreRefreshedAfterLinkOutage(t *testing.T) {
 	t.Parallel()
 	s := require(t).ownSite(t, "islet")

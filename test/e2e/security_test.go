@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestSecurityContextIsApplied: a pod of the restricted kind looks at itself.
+// TestSecurityContextIsApplied runs a restricted pod that inspects itself.
 func TestSecurityContextIsApplied(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -47,7 +47,7 @@ touch /written 2>/dev/null && echo writable >> /marks/status; true`, restart(v1.
 	}
 }
 
-// TestPrivilegedContainerHasHostDevices: a device that only the host has.
+// TestPrivilegedContainerHasHostDevices uses a device that only the host has.
 func TestPrivilegedContainerHasHostDevices(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -89,7 +89,7 @@ func TestRunAsNonRootRejectsRootImage(t *testing.T) {
 	k.awaitGone(pod, usual)
 }
 
-// TestShareProcessNamespace: one sees the other's program.
+// TestShareProcessNamespace checks that one container sees the other's process.
 func TestShareProcessNamespace(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -101,7 +101,7 @@ func TestShareProcessNamespace(t *testing.T) {
 	k.awaitPhase(pod, v1.PodSucceeded)
 }
 
-// TestRunAsGroupKeepsImageUser: the runtime takes no group without a user.
+// TestRunAsGroupKeepsImageUser exists because the runtime rejects a group without a user.
 func TestRunAsGroupKeepsImageUser(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -113,7 +113,8 @@ func TestRunAsGroupKeepsImageUser(t *testing.T) {
 	}
 }
 
-// TestNonRootUserCanWriteTerminationMessage, not only root. This one has a group by its image, unless the pod is strict about groups.
+// TestNonRootUserCanWriteTerminationMessage also checks that the user gets its supplemental group from the image, unless the pod's policy
+// is Strict.
 func TestNonRootUserCanWriteTerminationMessage(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -133,7 +134,7 @@ func TestNonRootUserCanWriteTerminationMessage(t *testing.T) {
 	}
 }
 
-// TestSeccompProfileIsCopiedFromNodeToHost: the pod names a profile that nobody has put on the host.
+// TestSeccompProfileIsCopiedFromNodeToHost uses a profile that is not installed on the host.
 func TestSeccompProfileIsCopiedFromNodeToHost(t *testing.T) {
 	t.Parallel()
 	profiles := t.TempDir()

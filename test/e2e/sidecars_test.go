@@ -37,7 +37,7 @@ func startedBy(script string) func(*v1.Container) {
 	return func(c *v1.Container) { c.StartupProbe = probe(60, execHandler(script)) }
 }
 
-// requireOrder fails unless the marks were all made, in this order.
+// requireOrder fails unless the marks were all created, in this order.
 func requireOrder(k *tester, marks ...string) {
 	k.Helper()
 	var last time.Time
@@ -54,7 +54,7 @@ func requireOrder(k *tester, marks ...string) {
 	}
 }
 
-// createJob makes a Job of the pod and returns the pod that the controller made of it.
+// createJob creates a Job with the pod as its template, and returns the pod that the controller created.
 func createJob(k *tester, pod *v1.Pod) *v1.Pod {
 	k.Helper()
 	_, err := k.client().BatchV1().Jobs(k.namespace).Create(k.Context(), &batchv1.Job{
@@ -74,7 +74,8 @@ func createJob(k *tester, pod *v1.Pod) *v1.Pod {
 	return made
 }
 
-// TestJobSidecarsStartFirstAndStopLast, each when the one before it has started, and the last first.
+// TestJobSidecarsStartFirstAndStopLast checks that each sidecar starts after the previous one has started, and that they stop in reverse
+// order.
 func TestJobSidecarsStartFirstAndStopLast(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -93,7 +94,8 @@ func TestJobSidecarsStartFirstAndStopLast(t *testing.T) {
 	}
 }
 
-// TestExitedSidecarIsRestarted: its status goes back from terminated to running, and main is left alone.
+// TestExitedSidecarIsRestarted checks that the sidecar's status returns from terminated to running, and that the main container is
+// unaffected.
 func TestExitedSidecarIsRestarted(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -141,7 +143,7 @@ func TestExitedSidecarIsRestarted(t *testing.T) {
 	if starts := k.lines("starts"); starts != 3 || int(restarts) != starts-1 {
 		t.Errorf("%d starts, %d restarts are told", starts, restarts)
 	}
-	// A start after no pause may be told together with the end before it.
+	// A restart without backoff may be reported together with the preceding exit.
 	if got := strings.Join(states, " "); strings.Count(got, "running") < 2 {
 		t.Errorf("states of the sidecar: %s", got)
 	}
@@ -159,7 +161,7 @@ func TestDeletionStopsSidecarsLastInReverse(t *testing.T) {
 	d := k.watchDeletion(pod, usual)
 	k.requireStopped(d)
 	requireOrder(k, "main-term", "main-end", "two-term", "two-end", "one-term", "one-end")
-	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period: nobody waited for its end
+	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period, so the node did not wait it out
 		t.Errorf("the deletion took %v", took)
 	}
 	k.awaitCollected(pod)
@@ -174,7 +176,7 @@ func TestSidecarIsStoppedWhenNextSidecarNeverStarted(t *testing.T) {
 	d := k.watchDeletion(pod, usual)
 	k.requireStopped(d)
 	requireOrder(k, "one-term", "one-end")
-	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period: nobody waited for its end
+	if took := d.gone.Sub(d.began); took > time.Minute { // half the grace period, so the node did not wait it out
 		t.Errorf("the deletion took %v", took)
 	}
 	for _, name := range []string{"two", "main"} {

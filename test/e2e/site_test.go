@@ -33,13 +33,13 @@ const (
 	readyTimeout = 90 * time.Second
 )
 
-// site is a node: a remote host, tombolo host on it and tombolo node beside the control plane. The node has its name.
+// site is a node: a remote host, tombolo host on it and tombolo node next to the control plane. The node has its name.
 type site struct {
 	env  *environment
 	name string
 	// inProcess sites run tombolo node alone, on the host, with the host part in-process.
 	inProcess bool
-	// sshUser makes it a site whose host has an SSH server instead of tombolo host: the user who logs in.
+	// sshUser, if set, gives the host an SSH server instead of tombolo host. It is the login user.
 	sshUser string
 	// reverse sites have a host behind NAT, which connects to the port listen of tombolo node.
 	reverse bool
@@ -55,15 +55,15 @@ type site struct {
 	joins bool
 	// hostArgs and nodeArgs are further arguments of tombolo host and tombolo node.
 	hostArgs, nodeArgs []string
-	// hostRights is a command that runs tombolo host with less than all rights.
+	// hostRights is a wrapper command that runs tombolo host with reduced capabilities.
 	hostRights []string
-	// bootstrap sites get their identity from the cluster, beginning with the serviceAccount in the namespace account. Nobody
-	// approves their requests if they are unapproved.
+	// bootstrap sites get their identity from the cluster, starting with the serviceAccount in the namespace account. If unapproved is set,
+	// their CSRs are not approved automatically.
 	bootstrap, unapproved bool
 	account               string
 	serviceAccount        string
 	metricsAddress        string
-	// hostBinary and nodeBinary are what runs instead of the binary under test.
+	// hostBinary and nodeBinary replace the binary under test.
 	hostBinary, nodeBinary string
 	// pki is the site's own directory of link certificates. By default the site uses the shared one.
 	pki string
@@ -94,7 +94,7 @@ func (s *site) startFor(t *testing.T) {
 	must(t, s.start(t.Context()))
 }
 
-// closeAfter ends the site's node and removes its host after the test. Another host may get the address next, to which the node would
+// closeAfter stops the site's node and removes its host after the test. Another host may get the address next, to which the node would
 // connect.
 func (s *site) closeAfter(t *testing.T) {
 	t.Helper()
@@ -130,7 +130,7 @@ func (s *site) start(ctx context.Context) error {
 	return s.awaitReady(ctx)
 }
 
-// startMachine brings up the host with what runs on it.
+// startMachine starts the host and its processes.
 func (s *site) startMachine(ctx context.Context) error {
 	var err error
 	options := testbed.HostOptions{BehindNAT: s.reverse, DualStack: s.dualStack, Bare: s.bare, Isolated: s.isolated}
@@ -167,7 +167,7 @@ func (s *site) attach() (err error) {
 	return nil
 }
 
-// prepareNode makes certificates and assembles the command line of tombolo node.
+// prepareNode creates certificates and assembles the command line of tombolo node.
 func (s *site) prepareNode(ctx context.Context) error {
 	c := s.env.cluster
 	address := c.Address()
@@ -239,7 +239,7 @@ func (s *site) addNodeIP(ctx context.Context) error {
 	return nil
 }
 
-// identityFlags say who the node is, and how it shows itself and knows callers.
+// identityFlags returns the flags for the node's identity, its serving certificate and its client authentication.
 func (s *site) identityFlags(ctx context.Context, address netip.Addr) ([]string, error) {
 	if s.bootstrap {
 		return bootstrapFlags(ctx, s)
@@ -272,7 +272,7 @@ func (s *site) listenAddress() string {
 	return net.JoinHostPort(s.env.cluster.Address().String(), strconv.Itoa(s.listen))
 }
 
-// marks is a folder that is the same on the host and for the test, for files that pods write.
+// marks is a directory that the host and the test share, for files that pods write.
 func (s *site) marks() string { return filepath.Join(s.host.Dir(), "marks") }
 
 // startHost starts tombolo host.
@@ -345,7 +345,7 @@ func (s *site) readyCondition(ctx context.Context) (v1.NodeCondition, error) {
 	return v1.NodeCondition{}, errors.New("the node has no condition Ready")
 }
 
-// killNode ends tombolo node with SIGKILL.
+// killNode kills tombolo node with SIGKILL.
 func (s *site) killNode(t *testing.T) {
 	t.Helper()
 	must(t, s.nodeProc.Kill())

@@ -16,13 +16,13 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// farVersion is that of a program that is too far from the one under test.
+// farVersion is the version of a binary that is outside the supported skew.
 const farVersion = "v99.0.0"
 
-// spoken are the lines of the source that say which protocols a program speaks.
+// spoken matches the source lines that define the supported protocol range.
 var spoken = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
 
-// farBinary builds the program as it may be one day, when it speaks no protocol any more that today's knows. All else is the same.
+// farBinary builds a future binary whose protocol range does not overlap the current one. It is otherwise identical.
 func (e *environment) farBinary(t *testing.T) string {
 	t.Helper()
 	source, err := filepath.Abs(filepath.Join(repository, "host/remote/protocol.go"))
@@ -46,8 +46,8 @@ func (e *environment) farBinary(t *testing.T) string {
 	return binary
 }
 
-// TestUnsupportedVersionSkewIsRejected: either end may be the one that is too old. Both name it, and what to replace it by, and go
-// on once that is done; pods run on meanwhile.
+// TestUnsupportedVersionSkewIsRejected lets either end be the one that is too old. Both ends name it and the required version, and
+// reconnect after the upgrade. Pods keep running meanwhile.
 func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()

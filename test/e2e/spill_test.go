@@ -21,11 +21,11 @@ import (
 // pool is a label of the nodes of this test: a Deployment elsewhere in the suite's cluster would show nothing.
 const pool = "tombolo.dev/pool"
 
-// ordinaryRoom is how many pods the ordinary node takes.
+// ordinaryRoom is the pod capacity of the ordinary node.
 const ordinaryRoom = 4
 
-// TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull applies what docs/burst.md says to a node that is ordinary, as far as the
-// scheduler knows, and to one that is not.
+// TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull applies docs/burst.md to one node that the scheduler sees as ordinary, and one that
+// it does not.
 func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	t.Parallel()
 	e := require(t)

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// sshArgs lead tombolo node to the site's host over SSH.
+// sshArgs connect tombolo node to the site's host over SSH.
 func sshArgs(s *site) []string {
 	return []string{
 		"--host", "ssh://" + s.sshUser + "@" + s.host.Address().String(), "--host-ssh-key-file", s.ssh.KeyFile,
@@ -50,7 +50,7 @@ func hostProcesses(t *testing.T, s *site) []int {
 	return pids
 }
 
-// awaitNoHostProcess waits until all of hostProcesses have ended.
+// awaitNoHostProcess waits until all of hostProcesses have exited.
 func awaitNoHostProcess(t *testing.T, s *site, within time.Duration) {
 	t.Helper()
 	eventually(t, within, "the end of what ran on the host", func() error {
@@ -122,8 +122,8 @@ func awaitLinkLog(t *testing.T, s *site, says ...string) {
 	})
 }
 
-// TestSSHHostNeedsOnlySSHAndContainerd becomes a node, stays one when its connection breaks, and has nothing of ours running
-// on it afterwards.
+// TestSSHHostNeedsOnlySSHAndContainerd checks that the host becomes a node, recovers from a broken connection, and runs no Tombolo process
+// afterwards.
 func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -250,7 +250,7 @@ func sshWays(t *testing.T, s *site) {
 			t.Fatalf("%s: %v: %s", name, err, out)
 		}
 	}
-	// A key that the host does not know, but a certificate that it trusts.
+	// The host does not know the key, but trusts its certificate.
 	stranger := filepath.Join(dir, "key")
 	run("", "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", stranger)
 	run("", "ssh-keygen", "-q", "-s", s.ssh.AuthorityFile, "-I", "e2e", "-n", "root", "-V", "+1h", stranger+".pub")

@@ -81,7 +81,7 @@ func awaitMirror(k *tester, name string, but types.UID) staticPod {
 	return s
 }
 
-// requireStaticPodUnchanged fails if a static pod was started more than once, told to stop, or is shown as if it had been.
+// requireStaticPodUnchanged fails if a static pod was started more than once, was signaled to stop, or its status shows either.
 func requireStaticPodUnchanged(k *tester, s staticPod, version string) {
 	k.Helper()
 	k.awaitLines(s.name+"-"+version, 1)
@@ -98,7 +98,7 @@ func requireStaticPodUnchanged(k *tester, s staticPod, version string) {
 	}
 }
 
-// awaitNoMirror waits until a static pod has ended: nothing of it is on the host, and the API does not show it.
+// awaitNoMirror waits until a static pod is removed from both the host and the API.
 func awaitNoMirror(k *tester, s staticPod) {
 	k.Helper()
 	k.awaitCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, UID: s.uid}})
@@ -209,7 +209,7 @@ func awaitRead(k *tester, p *manifestPage) {
 	})
 }
 
-// staticPodLivesAsItsPageDoes: a page that cannot be read says nothing.
+// staticPodLivesAsItsPageDoes checks that a static pod follows its manifest URL, and that an unreadable URL changes nothing.
 func staticPodLivesAsItsPageDoes(k *tester) {
 	page := &manifestPage{}
 	page.set(http.StatusOK, string(staticManifest(k, "paged", "one")))
@@ -228,7 +228,7 @@ func staticPodLivesAsItsPageDoes(k *tester) {
 	k.killNode(k.T)
 	k.restartNode(k.T)
 	awaitRead(k, page)
-	time.Sleep(3 * time.Second) // for what must not happen
+	time.Sleep(3 * time.Second) // time for an unwanted change to show
 	requireStaticPodUnchanged(k, paged, "one")
 
 	page.set(http.StatusOK, string(staticManifest(k, "paged", "two"))) // read within 20 s
@@ -238,7 +238,7 @@ func staticPodLivesAsItsPageDoes(k *tester) {
 		k.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
 	page.set(http.StatusOK, `{"apiVersion": "v1", "kind": "PodList", "items": []}`)
-	k.killNode(k.T) // the next one knows of the pod from the host and from the API only
+	k.killNode(k.T) // the next process learns of the pod only from the host and the API
 	k.restartNode(k.T)
 	awaitNoMirror(k, changed)
 	if n := k.lines("paged-term"); n != 2 {

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// TestContainerWithAnUnknownStopSignalIsKilled: containerd refuses to stop one in an orderly way.
+// TestContainerWithAnUnknownStopSignalIsKilled exists because containerd fails to stop such a container gracefully.
 func TestContainerWithAnUnknownStopSignalIsKilled(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

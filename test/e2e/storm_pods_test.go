@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// These make tests longer than every run can bear.
+// These variables scale the tests beyond what a regular run can afford.
 const (
 	// cutVariable is how long the link is cut, such as 5m.
 	cutVariable = "TOMBOLO_E2E_CUT"
@@ -28,12 +28,12 @@ const (
 	// restartsVariable is how many times containerd is restarted.
 	restartsVariable = "TOMBOLO_E2E_RESTARTS"
 	usualRestarts    = 3
-	// killsVariable is how many pods come and go while processes are killed.
+	// killsVariable sets how many pods are created and deleted while processes are killed.
 	killsVariable = "TOMBOLO_E2E_KILLS"
 	usualKills    = 5
 )
 
-// setting is what the variable says, else the usual value.
+// setting returns the variable's value, or the default.
 func setting[T any](k *tester, variable string, usual T, parse func(string) (T, error)) T {
 	k.Helper()
 	text := os.Getenv(variable)
@@ -134,7 +134,7 @@ func linkCutInTheMiddle(k *tester) {
 	k.awaitCollected(ending)
 }
 
-// watchPods watches the pods of the namespace until stop is called, which returns what was seen.
+// watchPods watches the pods of the namespace until stop is called, which returns the observations.
 func watchPods(k *tester, seen func(*v1.Pod)) (stop func()) {
 	k.Helper()
 	w, err := k.client().CoreV1().Pods(k.namespace).Watch(k.Context(), metav1.ListOptions{TimeoutSeconds: new(int64(3600))})
@@ -204,14 +204,14 @@ func debugContainerAndNewNode(k *tester) {
 	k.killNode(k.T)
 	k.restartNode(k.T)
 	must(k.T, k.awaitReady(k.Context()))
-	time.Sleep(3 * time.Second) // for what must not happen
+	time.Sleep(3 * time.Second) // time for an unwanted change to show
 	if n := k.lines("debugged"); n != 1 {
 		k.Errorf("the debug container ran %d times", n)
 	}
 	awaitDebugContainer(k, pod, 3)
 }
 
-// bothKilledWhilePodsComeAndGo kills tombolo node, tombolo host or both, twice for each pod that comes and each that goes.
+// bothKilledWhilePodsComeAndGo kills tombolo node, tombolo host or both, twice for each pod creation and deletion.
 func bothKilledWhilePodsComeAndGo(k *tester) {
 	rounds := setting(k, killsVariable, usualKills, strconv.Atoi)
 	seed := uint64(time.Now().UnixNano())
@@ -312,7 +312,7 @@ func containerdComesAndGoes(k *tester) {
 	}
 	k.Logf("%d restarts in %.1f s", restarts, time.Since(begin).Seconds())
 	must(k.T, k.awaitReady(k.Context()))
-	// It works as before: a new pod starts and ends.
+	// The node still works: a new pod starts and finishes.
 	last := k.awaitPodReady(k.create(fullFeaturedPod(k, "last")))
 	d := k.watchDeletion(last, usual)
 	k.requireStopped(d)
@@ -334,8 +334,8 @@ func containerdComesAndGoes(k *tester) {
 	}
 }
 
-// lostContainer is what containerd says of a container whose shim does not answer within ten seconds of its start, as on a
-// machine that is far too busy. Its state is unknown from then on, and a kubelet replaces it.
+// lostContainer matches containerd's log line for a container whose shim does not respond within ten seconds of its start, as on an
+// overloaded machine. Its state is unknown from then on, and a kubelet replaces it.
 var lostContainer = regexp.MustCompile(`Failed to load container status for \\"([0-9a-f]+)\\"`)
 
 // lostByContainerd are the ids of the containers that containerd lost when it started.

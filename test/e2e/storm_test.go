@@ -23,7 +23,7 @@ type disturbance struct {
 	run  func(*tester)
 }
 
-// runAlone runs tests one after the other on a site that nobody else uses meanwhile.
+// runAlone runs tests serially on a site that no other test uses meanwhile.
 func runAlone(t *testing.T, s *site, tests []disturbance) {
 	t.Helper()
 	for _, tc := range tests {
@@ -32,7 +32,7 @@ func runAlone(t *testing.T, s *site, tests []disturbance) {
 			tc.run(on(t, s))
 		})
 		if t.Failed() {
-			return // the next one would only tell of the same
+			return // the next subtest would only repeat the failure
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestPodsSurviveProcessRestartsAndLinkOutages(t *testing.T) {
 	})
 }
 
-// TestManyPodsSurviveFaults is not run beside others: the pods that it starts at once take all of the processor for minutes.
+// TestManyPodsSurviveFaults is not parallel, because starting its pods saturates the CPU for minutes.
 func TestManyPodsSurviveFaults(t *testing.T) {
 	testbed.Long(t)
 	runAlone(t, require(t).squall, []disturbance{
@@ -82,7 +82,7 @@ func (k *tester) hold(pod *v1.Pod) unchanged {
 	return unchanged{pod: pod, running: k.running(k.T, pod.UID)}
 }
 
-// requireUnchanged fails if a container of the pod was restarted, or is told of as if it had been.
+// requireUnchanged fails if a container of the pod was restarted, or its status shows a restart.
 func (k *tester) requireUnchanged(u unchanged) {
 	k.Helper()
 	pod := k.awaitPodReady(u.pod)
@@ -222,7 +222,7 @@ func killedHost(k *tester) {
 	if running := k.running(k.T, held.pod.UID); len(running) != 1 {
 		k.Errorf("running containers without tombolo host: %v", running)
 	}
-	// What is wanted meanwhile happens afterwards.
+	// Changes that are requested during the outage take effect afterwards.
 	k.remove(deleted)
 	wanted := k.create(k.pod("wanted", `exec sleep 1d`, func(p *v1.Pod) {
 		p.Spec.NodeName = k.name // the scheduler would wait for the node
@@ -289,14 +289,14 @@ func clientsGoAway(k *tester) {
 			must(k.T, cmd.Start())
 			ends = append(ends, cmd.Wait)
 			flows = append(flows, func() error {
-				_, written := io.WriteString(in, "x\n") // of which cat makes output
+				_, written := io.WriteString(in, "x\n") // cat echoes this input
 				_, read := io.ReadFull(out, make([]byte, 1))
 				return errors.Join(written, read)
 			})
 		}
 		address := portForward(ctx, k, "web")
 		must(k.T, fetch(ctx, address, "x"))
-		// Containerd leaves a command running whose client goes away while it is being started, which can take seconds.
+		// Containerd leaves a command running whose client disconnects while it is being started, which can take seconds.
 		for _, flow := range flows {
 			must(k.T, flow())
 		}
@@ -305,7 +305,7 @@ func clientsGoAway(k *tester) {
 			_ = wait()
 		}
 	}
-	streams() // makes whatever is made once
+	streams() // warm-up, for one-time allocations
 	time.Sleep(3 * time.Second)
 	hostBefore, nodeBefore := k.goroutines()
 	for range rounds {

@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 )
 
-// bulk is the size of what is sent through kubectl exec and kubectl cp.
+// bulk is the amount of data that is sent through kubectl exec and kubectl cp.
 const bulk = 100 << 20
 
 func TestExecReturnsOutputErrorsAndExitCodes(t *testing.T) {
@@ -68,7 +68,7 @@ func (s sizes) Next() *remotecommand.TerminalSize {
 	return &size
 }
 
-// lookout collects what is written and tells when a text has come.
+// lookout collects output and signals when a text appears.
 type lookout struct {
 	lines chan string
 	all   bytes.Buffer
@@ -79,7 +79,7 @@ func (l *lookout) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// await reads until the text has come.
+// await reads until the text appears.
 func (l *lookout) await(t *testing.T, text string) {
 	t.Helper()
 	deadline := time.After(usual)
@@ -132,7 +132,7 @@ func TestTTYResize(t *testing.T) {
 	}
 }
 
-// bulkFile makes a file of random bytes and returns its checksum.
+// bulkFile creates a file of random bytes and returns its checksum.
 func bulkFile(k *tester) (name, checksum string) {
 	k.Helper()
 	name = filepath.Join(k.TempDir(), "bulk")

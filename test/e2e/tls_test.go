@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// kubeletAPI asks the node's kubelet API directly, without credentials, and returns the status.
+// kubeletAPI calls the node's kubelet API directly, without credentials, and returns the status.
 func kubeletAPI(k *tester, path string) int {
 	k.Helper()
 	node, err := k.client().CoreV1().Nodes().Get(k.Context(), k.name, metav1.GetOptions{})
@@ -52,7 +52,7 @@ type clientCertificates struct {
 	right, expired, foreign, wrongUsage, otherNode tls.Certificate
 }
 
-// makeCertificates makes certificates by the link's own authority and by another one of the same name.
+// makeCertificates issues certificates from the link's CA and from another CA with the same name.
 func (e *environment) makeCertificates(t *testing.T) clientCertificates {
 	t.Helper()
 	read := func(name string) []byte {
@@ -84,7 +84,7 @@ func (e *environment) makeCertificates(t *testing.T) clientCertificates {
 	return c
 }
 
-// TestHostRejectsUntrustedClients: the connection ends without an answer, and the host's log says why.
+// TestHostRejectsUntrustedClients checks that the host closes the connection without a response, and logs the reason.
 func TestHostRejectsUntrustedClients(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -136,8 +136,7 @@ func (s *site) hostLog(t *testing.T) string {
 	return string(data)
 }
 
-// callHost connects to the host, says hello as HTTP/2 clients do, and returns the beginning of what the host answers once the
-// connection is secure.
+// callHost connects to the host, sends the HTTP/2 client preface, and returns the first bytes of the response after the TLS handshake.
 func callHost(t *testing.T, s *site, config *tls.Config, roots *x509.CertPool) ([]byte, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -162,7 +161,7 @@ func callHost(t *testing.T, s *site, config *tls.Config, roots *x509.CertPool) (
 	if err := secure.HandshakeContext(ctx); err != nil {
 		return nil, err
 	}
-	// In TLS 1.3 the client has finished before the server looked at its certificate.
+	// In TLS 1.3 the client completes the handshake before the server verifies its certificate.
 	if _, err := io.WriteString(secure, hello); err != nil {
 		return nil, err
 	}
@@ -171,7 +170,7 @@ func callHost(t *testing.T, s *site, config *tls.Config, roots *x509.CertPool) (
 	return answer[:n], err
 }
 
-// TestNodeReportsWhyHostIsUnreachable: the other end of the same.
+// TestNodeReportsWhyHostIsUnreachable covers the same failures on the node's side.
 func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 	t.Parallel()
 	e := require(t)
@@ -181,7 +180,7 @@ func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 	for _, tc := range []struct {
 		name, says string
 		node       tls.Certificate
-		stranger   bool // the node trusts another authority than the host's
+		stranger   bool // the node trusts a different CA than the host's
 	}{
 		{name: "expired", says: "expired", node: certs.expired},
 		{name: "foreign", says: "certificate", node: certs.foreign},

@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// tlsRegistry is a registry with TLS and basic authentication beside the control plane, as hosts reach it over the network.
+// tlsRegistry is a registry with TLS and basic authentication next to the control plane, which hosts reach over the network.
 type tlsRegistry struct {
 	*tester
 	address   string
@@ -32,9 +32,9 @@ type tlsRegistry struct {
 	content   *images.Registry
 
 	mu sync.Mutex
-	// logins are the passwords it takes, by user.
+	// logins are the accepted passwords, by user.
 	logins map[string]string
-	// refused are when it refused each user.
+	// refused holds the times at which each user was denied.
 	refused map[string][]time.Time
 	// held delays the content of every blob until it is closed, unless it is nil.
 	held chan struct{}
@@ -43,7 +43,7 @@ type tlsRegistry struct {
 	served sync.WaitGroup
 }
 
-// startTLSRegistry makes a registry and has the containerd of the test's host trust its certificate.
+// startTLSRegistry starts a registry and makes the host's containerd trust its certificate.
 func startTLSRegistry(k *tester) *tlsRegistry {
 	k.Helper()
 	archive, err := k.env.cluster.ImageArchive(k.Context())
@@ -78,7 +78,7 @@ func (r *tlsRegistry) up() {
 	r.served.Go(func() { _ = r.server.ServeTLS(l, r.cert, r.key) })
 }
 
-// down ends it.
+// down stops the registry.
 func (r *tlsRegistry) down() {
 	if r.server != nil {
 		_ = r.server.Close()
@@ -101,7 +101,7 @@ func (r *tlsRegistry) hold() (release func()) {
 	return sync.OnceFunc(func() { close(held) })
 }
 
-// refusals are the times at which the user was refused.
+// refusals are the times at which the user was denied.
 func (r *tlsRegistry) refusals(user string) []time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -146,7 +146,7 @@ func (w heldWriter) Write(p []byte) (int, error) {
 	}
 }
 
-// secret makes or changes a pull secret with a login for each address.
+// secret creates or updates a pull secret with credentials for each address.
 func (r *tlsRegistry) secret(name, user, password string, addresses ...string) {
 	r.Helper()
 	var auths []string
@@ -189,8 +189,8 @@ func awaitWaiting(k *tester, pod *v1.Pod, reason, text string) {
 	})
 }
 
-// TestRegistryWithTLSAndAuthentication: what a pod sees of a registry that wants TLS and a login, that changes its mind, and that goes
-// away. It has a host of its own, whose records of pulls no other test sees.
+// TestRegistryWithTLSAndAuthentication covers a registry that requires TLS and credentials, changes its credentials, and becomes
+// unavailable. It uses a dedicated host, so that no other test sees its pull records.
 func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -241,7 +241,7 @@ func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 
 	t.Run("a pull that takes minutes", func(t *testing.T) {
 		k := k.part(t)
-		_, err := k.host.Crictl(k.Context(), "rmi", images.Agnhost) // what is there is not pulled again
+		_, err := k.host.Crictl(k.Context(), "rmi", images.Agnhost) // an image that is present is not pulled again
 		must(t, err)
 		release := r.hold()
 		defer release()
@@ -250,7 +250,7 @@ func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 		release()
 		k.awaitEvent(slow, "Pulled", "Successfully pulled image")
 	})
-	// A pull makes some requests, and the next one comes after ten seconds, then twenty.
+	// A pull sends several requests. The next pull follows after ten seconds, then after twenty.
 	const most = 5
 	tries := r.refusals("wreck")
 	if len(tries) < most {

@@ -17,7 +17,7 @@ import (
 // unitFile is the systemd unit of tombolo host.
 const unitFile = "../../deploy/systemd/tombolo-host.service"
 
-// unitRights is the command that gives a program the rights of root that the unit leaves it, and no others.
+// unitRights returns the wrapper command that runs a binary with only the capabilities that the unit grants.
 func unitRights(t *testing.T) []string {
 	t.Helper()
 	data, err := os.ReadFile(unitFile)
@@ -35,8 +35,8 @@ func unitRights(t *testing.T) []string {
 	return nil
 }
 
-// TestHostRunsWithSystemdUnitCapabilities runs a pod that has the host do everything it does for pods: mounts, volumes of
-// others, control groups, logs, and taking it all away.
+// TestHostRunsWithSystemdUnitCapabilities runs a pod that uses every privileged operation of the host: mounts, volumes of other users,
+// cgroups, logs, and their cleanup.
 func TestHostRunsWithSystemdUnitCapabilities(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("confined")

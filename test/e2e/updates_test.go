@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// updatesVariable says how often the large ConfigMap is updated; updatesByDefault is for the usual run.
+	// updatesVariable sets how often the large ConfigMap is updated; updatesByDefault is its default.
 	updatesVariable  = "TOMBOLO_E2E_UPDATES"
 	updatesByDefault = 200
 	// Each of the four files of the ConfigMap has that many lines of that many bytes: a mebibyte with everything around it.
@@ -26,7 +26,7 @@ const (
 	linesPerKey = 250
 )
 
-// generation is the content of the large ConfigMap: each line of each file says which one it is.
+// generation is the content of the large ConfigMap: each line of each file names the generation.
 func generation(n int) map[string]string {
 	line := fmt.Sprintf("%08d", n)
 	file := strings.Repeat(line+strings.Repeat(".", lineBytes-len(line)-1)+"\n", linesPerKey)
@@ -52,7 +52,7 @@ func TestLargeConfigMapUpdatesAreAtomic(t *testing.T) {
 	configMaps := k.client().CoreV1().ConfigMaps(k.namespace)
 	object, err := configMaps.Create(t.Context(), &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "tide"}, Data: generation(0)}, metav1.CreateOptions{})
 	must(t, err)
-	// Each file is copied by one open descriptor. A whole one has the right size and one kind of line; no file goes back.
+	// Each file is copied through one descriptor. A complete file has the right size and lines of one generation, which never decreases.
 	script := fmt.Sprintf(`last=0; while :; do for f in a b c d; do
 			cat /config/$f > /dev/shm/copy 2> /dev/shm/error || { echo "missing $f: $(cat /dev/shm/error)" >> /marks/torn; continue; }
 			size=$(stat -c %%s /dev/shm/copy); kinds=$(uniq /dev/shm/copy | wc -l); now=$(head -c 8 /dev/shm/copy)
@@ -62,7 +62,7 @@ func TestLargeConfigMapUpdatesAreAtomic(t *testing.T) {
 		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "tide"}}}}))))
 	begin := time.Now()
 	for n := 1; n <= updates; n++ {
-		// One that etcd answers too late may have been made all the same.
+		// An update that times out in etcd may still have been applied.
 		eventually(t, usual, "an update", func() error {
 			object.ResourceVersion, object.Data = "", generation(n)
 			_, err := configMaps.Update(t.Context(), object, metav1.UpdateOptions{})

@@ -77,7 +77,7 @@ func TestUpgradeWithPlugins(t *testing.T) {
 		switchTo func(*testing.T, string)
 	}{{"new-host", s.switchHost}, {"new-node", s.switchNode}} {
 		step.switchTo(t, e.binary)
-		// The plugin prefers the device b, so only the record leads to a.
+		// The plugin prefers the device b, so only the record explains a.
 		newClaimant, newWidget := dra.createPod(step.name+"-claimant"), widgetPod(k, step.name+"-widget")
 		if dra.awaitDevice(newClaimant, 1) == taken {
 			t.Errorf("pod %s got %s, which is in use", newClaimant.Name, taken)

@@ -288,7 +288,7 @@ func TestUpgradeOverSSH(t *testing.T) {
 	}
 }
 
-// voyage is what has to outlive the replacement of processes.
+// voyage is the workload that must survive the replacement of processes.
 type voyage struct {
 	*tester
 	held []unchanged
@@ -297,7 +297,7 @@ type voyage struct {
 	passenger *v1.Pod
 }
 
-// waits is a script that ends when it is told to.
+// waits is a script that exits on request.
 const waits = `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`
 
 // board starts the pods.
@@ -308,7 +308,7 @@ func board(t *testing.T, s *site) *voyage {
 	must(t, err)
 	crew := v.create(v.pod("crew", waits, initContainer("init", `echo x >> /marks/init`), inEveryWay, everywhere))
 	probed := v.create(v.pod("probed", waits, everywhere, func(p *v1.Pod) {
-		// Fails at once if a file is gone, so it must not be tried in vain.
+		// This fails immediately if a file is gone, so it must not be attempted needlessly.
 		p.Spec.Containers[0].LivenessProbe = &v1.Probe{FailureThreshold: 1, PeriodSeconds: 1, TimeoutSeconds: 30, ProbeHandler: v1.ProbeHandler{
 			Exec: &v1.ExecAction{Command: []string{"true"}},
 		}}
@@ -386,7 +386,7 @@ func (v *voyage) replace(process func()) {
 	v.takePassenger()
 }
 
-// stream is a kubectl that runs until its stream ends.
+// stream is a kubectl that runs until its stream closes.
 type stream struct {
 	cmd   *exec.Cmd
 	in    io.WriteCloser
@@ -407,7 +407,7 @@ func (v *voyage) stream(ctx context.Context, args ...string) *stream {
 		defer close(s.ended)
 		_ = s.cmd.Wait()
 	}()
-	v.Cleanup(func() { <-s.ended }) // the context has ended by then
+	v.Cleanup(func() { <-s.ended }) // the context is canceled by then
 	return s
 }
 
@@ -435,7 +435,7 @@ func (v *voyage) requireStreams(line string) {
 	}
 }
 
-// requireEnd ends a pod that was started under other versions: by itself, or with its hook.
+// requireEnd terminates a pod that other versions started, by a natural exit or with its hook.
 func (v *voyage) requireEnd(pod *v1.Pod) {
 	v.Helper()
 	hooks := 0

@@ -18,14 +18,14 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// idMap is the mapping of users that a pod's container has, as the kernel says it: inside, on the host, how many.
+// idMap returns the UID mapping of a pod's container in the kernel's format: container ID, host ID, length.
 func idMap(k *tester, pod *v1.Pod) string {
 	k.Helper()
 	return strings.Join(strings.Fields(k.kubectl("exec", pod.Name, "--", "cat", "/proc/self/uid_map")), " ")
 }
 
-// TestPodsWithUserNamespaces: root in a pod is somebody else on the host, volumes belong to who they should, and no two pods are
-// the same users, also after a restart of everything of ours. It has a host of its own, which is restarted.
+// TestPodsWithUserNamespaces checks that root in a pod maps to another user on the host, that volumes have the right owners, and that no
+// two pods share IDs, even after all Tombolo processes restart. It uses a dedicated host, which it restarts.
 func TestPodsWithUserNamespaces(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("users")
@@ -93,8 +93,8 @@ sleep 1d & while :; do wait; done`
 	must(t, s.startHost())
 	s.restartNode(t)
 	must(t, s.awaitReady(t.Context()))
-	eventually(t, usual, "the program of pod a is told to end", func() error { // what the API says of the node may be of before
-		_, err := k.tryKubectl(nil, "exec", "a", "--", "sh", "-c", "{ sleep 1; kill 1; } </dev/null >/dev/null 2>&1 &") // an answer that is lost would have it killed twice
+	eventually(t, usual, "the program of pod a is told to end", func() error { // the Node's status may be stale
+		_, err := k.tryKubectl(nil, "exec", "a", "--", "sh", "-c", "{ sleep 1; kill 1; } </dev/null >/dev/null 2>&1 &") // a lost response would cause a second kill
 		return err
 	})
 	k.await(a, usual, "was restarted", func(p *v1.Pod) error {

@@ -28,10 +28,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// refreshed is how soon a pod must see a change of what its volumes show.
+// refreshed is how soon a pod must see a change to the sources of its volumes.
 const refreshed = 10 * time.Second
 
-// objects makes a ConfigMap and a Secret of that name with the same content.
+// objects creates a ConfigMap and a Secret of that name with the same content.
 func (k *tester) objects(name, content string) {
 	k.Helper()
 	_, err := k.client().CoreV1().ConfigMaps(k.namespace).Create(k.Context(), &v1.ConfigMap{
@@ -82,8 +82,8 @@ func (k *tester) saw(mark, want string, within time.Duration) {
 	})
 }
 
-// TestConfigMapAndSecretVolumesAreUpdated changes a ConfigMap and a Secret under a pod that watches them, looks for the secret on
-// the host's disk, and takes the volumes away with the pod.
+// TestConfigMapAndSecretVolumesAreUpdated changes a ConfigMap and a Secret under a pod that watches them, searches the host's disk for the
+// secret, and checks that the volumes are removed with the pod.
 func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -114,7 +114,8 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	must(t, err)
 	k.saw("labels", `tide="high"`, refreshed)
 
-	// Memory is mounted on the host, so that its disk is what this side sees below the same paths: files of ConfigMaps and no others.
+	// The tmpfs mounts exist only in the host's namespace, so the test sees the underlying disk at the same paths. It must hold only
+	// ConfigMap files.
 	notOnDisk(k, string(pod.UID), second)
 	k.remove(pod)
 	k.awaitGone(pod, usual)
@@ -125,7 +126,7 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	}
 }
 
-// notOnDisk looks for a secret's bytes in the directories of the pod's Secret volumes, below the mounts.
+// notOnDisk searches for a secret's bytes in the directories of the pod's Secret volumes, below the mounts.
 func notOnDisk(k *tester, uid, secret string) {
 	k.Helper()
 	script := `set -e; top=$(grep -o "[^ ]*/pods/` + uid + `" /proc/self/mounts | head -n 1); root=${top%/pods/*}
@@ -139,7 +140,7 @@ func notOnDisk(k *tester, uid, secret string) {
 	}
 }
 
-// TestPodWaitsForMissingVolumeSources has a pod that names a ConfigMap before it is made.
+// TestPodWaitsForMissingVolumeSources creates a pod before its ConfigMap.
 func TestPodWaitsForMissingVolumeSources(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -170,7 +171,7 @@ func TestVolumeIsMountedOverFileInAnotherVolume(t *testing.T) {
 	k.saw("list", "a/\nb@\n", usual)
 }
 
-// TestServiceAccountTokenAuthenticatesToAPIServer asks the API server with what a program in a pod finds where every program looks for it.
+// TestServiceAccountTokenAuthenticatesToAPIServer calls the API server with the credentials at the standard path in a pod.
 func TestServiceAccountTokenAuthenticatesToAPIServer(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -194,7 +195,7 @@ func TestServiceAccountTokenAuthenticatesToAPIServer(t *testing.T) {
 	}
 }
 
-// TestSubPathMounts mounts parts of several kinds of volumes, and none that leads elsewhere.
+// TestSubPathMounts mounts subpaths of several kinds of volumes, and checks that none escapes its volume.
 func TestSubPathMounts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -256,7 +257,7 @@ func TestImageVolumes(t *testing.T) {
 	k.awaitEvent(pod, "ErrImageNeverPull", `Container image "registry.invalid/none:1" is not present with pull policy of Never`)
 }
 
-// TestRecursiveReadOnlyMounts has a mount of the host below what a pod mounts.
+// TestRecursiveReadOnlyMounts uses a host mount below a pod's read-only mount.
 func TestRecursiveReadOnlyMounts(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -297,7 +298,7 @@ func TestRecursiveReadOnlyMounts(t *testing.T) {
 	}
 }
 
-// TestUnavailableHugePageSizeIsReported has a pod that wants what no host of the tests has.
+// TestUnavailableHugePageSizeIsReported requests a page size that no test host has.
 func TestUnavailableHugePageSizeIsReported(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -334,8 +335,8 @@ func TestClusterTrustBundleProjectionIsUpdated(t *testing.T) {
 	k.saw("count", "2", refreshed)
 }
 
-// TestMountPropagation: what the host mounts in a volume is seen by the containers that ask for it, and what a container mounts
-// there by the host and them, if it asks for that. The pod leaves none of it behind.
+// TestMountPropagation checks that the host's mounts in a volume propagate to the containers that request it, and that a Bidirectional
+// container's mounts propagate to the host and to them. No mount outlives the pod.
 func TestMountPropagation(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
@@ -348,7 +349,7 @@ func TestMountPropagation(t *testing.T) {
 			}
 		}))
 	k.awaitPodReady(pod)
-	k.put("all") // a container that starts later would begin with what is mounted by then
+	k.put("all") // a container that starts later would inherit the mounts that exist by then
 	k.awaitMark("mounted")
 	volume := filepath.Join(k.rootDir(), "pods", string(pod.UID), "volumes/kubernetes.io~empty-dir/bay")
 	out, err := k.host.Exec(t.Context(), "sh", "-c", `cd "$1" && ls pod && mount -t tmpfs tmpfs host && touch host/seen`, "sh", volume)
@@ -372,7 +373,7 @@ func TestMountPropagation(t *testing.T) {
 	}
 }
 
-// TestConfigMapVolumePreservesContent: nearly a mebibyte in two hundred files, half of them binary, with names of every kind.
+// TestConfigMapVolumePreservesContent uses nearly a mebibyte in two hundred files, half of them binary, with names of every kind.
 func TestConfigMapVolumePreservesContent(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

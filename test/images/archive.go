@@ -17,7 +17,7 @@ import (
 	"strings"
 )
 
-// Version changes when the content of the images changes without one of their programs changing.
+// Version changes when the content of the images changes without a change to one of their binaries.
 const Version = "3"
 
 // A Set is a choice of images for a purpose.
@@ -45,9 +45,8 @@ func (s Set) images(p Programs) ([]Image, error) {
 	}
 }
 
-// Archive returns the path of an OCI archive with the images of a set, assembling it under the folder cache unless it is
-// there. parts is the folder with pause and agnhost; busybox must be on the PATH, statically linked, and for the conformance
-// images bash-static too.
+// Archive returns the path of an OCI archive with the images of a set, assembling it under the directory cache if it is missing. parts is
+// the directory with pause and agnhost; busybox must be on the PATH, statically linked, and for the conformance images bash-static too.
 func Archive(ctx context.Context, set Set, parts, cache string) (string, error) {
 	programs, done, err := findPrograms(ctx, set, parts, cache)
 	if err != nil {
@@ -71,7 +70,7 @@ func assemble(cache, key string, images func() ([]Image, error)) (string, error)
 	if err != nil {
 		return "", err
 	}
-	// A temporary name and a rename: an archive that exists is whole, whoever made it.
+	// The atomic rename ensures that an existing archive is complete, whichever process wrote it.
 	f, err := os.CreateTemp(filepath.Dir(archive), key+".*.part")
 	if err != nil {
 		return "", fmt.Errorf("assembling images: %w", err)
@@ -94,7 +93,7 @@ func assemble(cache, key string, images func() ([]Image, error)) (string, error)
 	return archive, nil
 }
 
-// findPrograms finds or makes the programs of a set. done removes those that were made.
+// findPrograms finds or builds the binaries of a set. done removes those that it built.
 func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs, done func(), err error) {
 	if err := os.MkdirAll(filepath.Join(cache, "images"), 0o755); err != nil {
 		return p, nil, fmt.Errorf("assembling images: %w", err)
@@ -134,7 +133,7 @@ func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs
 	return p, func() { os.RemoveAll(dir) }, nil
 }
 
-// key is a hash of the programs' content.
+// key is a hash of the binaries' content.
 func (p Programs) key() (string, error) {
 	h := sha256.New()
 	fmt.Fprintln(h, Version, strings.Join(p.Applets, " "))

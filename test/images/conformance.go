@@ -50,7 +50,7 @@ func Conformance(p Programs) ([]Image, error) {
 	}, nil
 }
 
-// conformanceAgnhost is agnhost with the programs and the certificate tests use in it.
+// conformanceAgnhost is agnhost with the binaries and the certificate that tests use in it.
 func conformanceAgnhost(p Programs, base Layer) (Image, error) {
 	cert, key, err := localhostCertificate()
 	if err != nil {
@@ -66,7 +66,7 @@ func conformanceAgnhost(p Programs, base Layer) (Image, error) {
 	return image, nil
 }
 
-// petImage is agnhost with a picture, which tests tell from another by its name only.
+// petImage is agnhost with a picture, which tests identify only by its name.
 func petImage(agnhost Image, name string) Image {
 	settings := agnhost.Settings
 	settings.Cmd = []string{"test-webserver"}
@@ -75,14 +75,14 @@ func petImage(agnhost Image, name string) Image {
 		Layers: append(append([]Layer{}, agnhost.Layers...), Layer{
 			{Path: "/" + name + ".jpg", Mode: 0o644, Data: "not a picture\n"},
 			{Path: "/data.json", Mode: 0o644, Data: fmt.Sprintf("{\n  \"image\": %q\n}\n", name+".jpg")},
-			// What the original is based on; a test looks for it.
+			// A test checks for the original's base image.
 			{Path: "/etc/os-release", Mode: 0o644, Data: "NAME=\"Alpine Linux\"\nID=alpine\n"},
 		}),
 		Settings: settings,
 	}
 }
 
-// localhostCertificate makes the certificate of agnhost's TLS servers, which clients do not verify. It is the same each time.
+// localhostCertificate creates the certificate of agnhost's TLS servers, which clients do not verify. It is deterministic.
 func localhostCertificate() (cert, key string, err error) {
 	private := ed25519.NewKeyFromSeed([]byte("a key that is not meant to be se")) // of 32 bytes
 	template := &x509.Certificate{
@@ -91,7 +91,7 @@ func localhostCertificate() (cert, key string, err error) {
 		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
-	// An Ed25519 signature takes nothing from the source of randomness.
+	// Ed25519 signatures do not read from the random source.
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
 	if err != nil {
 		return "", "", fmt.Errorf("making the certificate of agnhost: %w", err)

@@ -69,7 +69,7 @@ func TestConformanceSetIsReproducible(t *testing.T) {
 	}
 }
 
-// TestEveryAppletIsInBin: tests of the suite name programs by their paths in the original images.
+// TestEveryAppletIsInBin exists because the suite's tests refer to binaries by their paths in the original images.
 func TestEveryAppletIsInBin(t *testing.T) {
 	p := conformancePrograms(t)
 	p.Applets = []string{"bin/cat", "sbin/sysctl", "usr/bin/cat"}
@@ -135,7 +135,7 @@ func registryOf(t *testing.T) *httptest.Server {
 	return server
 }
 
-// answer is what is left of a response whose body has been read.
+// answer is an HTTP response whose body has been read.
 type answer struct {
 	StatusCode int
 	Status     string

@@ -1,8 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package images assembles the container images tests and demos run, from programs that are on this machine anyway, and
-// writes them as one OCI archive that containerd can import. No registry and no image builder takes part.
+// Package images assembles the container images for tests and demos from local binaries, and writes them as one OCI archive that containerd
+// can import. It needs no registry or image builder.
 //
 // The images carry the names of the originals they stand for, so manifests and Kubernetes' own tests work unchanged:
 //
@@ -13,9 +13,10 @@
 // For Kubernetes' own suite there is a larger set, and a [Registry] that serves an archive to those tests that pull.
 // [PluginArchive] has the images of device plugins, CSI drivers and CSI sidecars, some of which are stand-ins.
 //
-// The same input gives the same bytes: files are in order, times are fixed, nothing of the machine goes in but the programs.
+// The output is reproducible: files are sorted, timestamps are fixed, and the binaries are the only input from the machine.
 //
 // # Concurrency
 //
-// Functions have no shared state, a Registry says what it allows. Archive may be called by several processes at once with one cache folder.
+// The functions share no state, and Registry documents its own concurrency rules. Several processes may call Archive concurrently with one
+// cache directory.
 package images

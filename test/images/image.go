@@ -23,7 +23,7 @@ type Image struct {
 	Names []string
 	// Layers are applied in order. Images that share a leading layer share its bytes in the archive.
 	Layers []Layer
-	// Settings are what a container gets that does not say otherwise.
+	// Settings are the image's defaults for a container.
 	Settings Settings
 }
 
@@ -46,7 +46,7 @@ const (
 	mediaTypeLayer    = "application/vnd.oci.image.layer.v1.tar"
 )
 
-// annotationName is what containerd's import takes an image's full name from.
+// annotationName is the annotation from which containerd's import reads an image's full name.
 const annotationName = "io.containerd.image.name"
 
 // created is the creation time of every image and file: a fixed one, so that equal input gives equal digests.

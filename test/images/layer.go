@@ -13,10 +13,10 @@ import (
 	"strings"
 )
 
-// A Layer is a set of files. Missing parent folders are added, entries are written in order of their paths.
+// A Layer is a set of files. Missing parent directories are added, and entries are written in order of their paths.
 type Layer []File
 
-// A File is one entry of a layer. Exactly one of Source, Data, Link and Folder says what it is; with none it is an empty file.
+// A File is one entry of a layer. Exactly one of Source, Data, Link and Folder defines its type; with none it is an empty file.
 type File struct {
 	// Path is absolute in the image.
 	Path string
@@ -26,7 +26,7 @@ type File struct {
 	Data string
 	// Link is the target of a symbolic link.
 	Link string
-	// Folder makes an empty folder.
+	// Folder makes the entry an empty directory.
 	Folder bool
 	// Mode are the permission bits as in a tar header, with 0o1000 for the sticky bit; 0 means 0o755.
 	Mode int64
@@ -57,7 +57,7 @@ func (l Layer) write(w io.Writer) error {
 	return t.Close()
 }
 
-// complete returns the files with their parent folders, ordered so that a folder comes before what is in it.
+// complete returns the files with their parent directories, each directory before its content.
 func (l Layer) complete() ([]File, error) {
 	byPath := map[string]File{}
 	for _, f := range l {

@@ -15,8 +15,8 @@ import (
 
 const storageRepository = "registry.k8s.io/sig-storage/"
 
-// Images of unmodified upstream programs, at the versions in tools/parts, under the names that manifests use. No registry
-// has them, so a container of GenericDevicePlugin needs an imagePullPolicy other than the default for its tag.
+// Images of unmodified upstream binaries, at the versions in tools/parts, under the names that manifests use. No registry has them, so a
+// container of GenericDevicePlugin needs an imagePullPolicy other than the default for its tag.
 const (
 	GenericDevicePlugin = "docker.io/squat/generic-device-plugin:latest"
 	SampleDevicePlugin  = e2eRepository + "sample-device-plugin:1.8.0"

@@ -14,11 +14,11 @@ import (
 	"strings"
 )
 
-// A Registry serves the images of an archive to containerd, so that pulls work as from the registries the images are named
-// after. It is the half of the distribution protocol that a pull needs, and read-only. It is meant to stand behind the
-// hosts.toml of containerd, which tells it in each request for which registry it stands.
+// A Registry serves the images of an archive to containerd, so that pulls work as from the registries the images are named after. It
+// implements the read-only pull part of the distribution protocol. It is meant to be a mirror in containerd's hosts.toml, so each request
+// names the upstream registry.
 //
-// Requests may come at once. Close must come after the last of them.
+// It serves requests concurrently. Call Close after the last request has finished.
 type Registry struct {
 	file    *os.File
 	entries map[string]*io.SectionReader // by name in the archive
@@ -27,7 +27,7 @@ type Registry struct {
 
 var _ http.Handler = (*Registry)(nil)
 
-// OpenRegistry reads the index of an archive that Archive made.
+// OpenRegistry reads the index of an archive that Archive wrote.
 func OpenRegistry(archive string) (*Registry, error) {
 	f, err := os.Open(archive)
 	if err != nil {
@@ -53,7 +53,7 @@ func (r *Registry) read() error {
 		if err != nil {
 			return err
 		}
-		// The reader takes from the file no more than the header, so the content starts where the file is now.
+		// The tar reader consumes only the header, so the content starts at the current file offset.
 		offset, err := r.file.Seek(0, io.SeekCurrent)
 		if err != nil {
 			return err
@@ -74,8 +74,8 @@ func (r *Registry) read() error {
 	return nil
 }
 
-// ServeHTTP answers GET and HEAD of /v2/<repository>/manifests/<tag or digest> and /v2/<repository>/blobs/<digest>; the
-// parameter ns is the registry the repository belongs to.
+// ServeHTTP serves GET and HEAD of /v2/<repository>/manifests/<tag or digest> and /v2/<repository>/blobs/<digest>; the parameter ns is the
+// registry the repository belongs to.
 func (r *Registry) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	if request.Method != http.MethodGet && request.Method != http.MethodHead {
 		http.Error(w, "this registry is read-only", http.StatusMethodNotAllowed)
@@ -116,7 +116,7 @@ func (r *Registry) manifest(repository, reference string) (descriptor, bool) {
 	return d, ok
 }
 
-// split takes <repository>/<kind>/<reference> apart; a repository may have slashes.
+// split parses <repository>/<kind>/<reference>. A repository may contain slashes.
 func split(path string) (repository, kind, reference string) {
 	i := strings.LastIndexByte(path, '/')
 	if i < 0 {

@@ -17,17 +17,17 @@ const (
 
 const defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-// Programs are the programs on this machine that images are made of.
+// Programs are the local binaries from which the images are assembled.
 type Programs struct {
-	// Parts is the folder with the programs pause and agnhost.
+	// Parts is the directory with the binaries pause and agnhost.
 	Parts string
-	// Busybox is a static busybox, and Applets the absolute paths of the links to make to it.
+	// Busybox is a static busybox, and Applets the absolute paths of the symlinks to it.
 	Busybox string
 	Applets []string
-	// Bash is a static bash, and Userland the program of the sub-package of that name. Only the conformance images have them.
+	// Bash is a static bash, and Userland the binary of the sub-package of that name. Only the conformance images have them.
 	Bash     string
 	Userland string
-	// Tools are dynamically linked programs and their libraries. Only the network images have them.
+	// Tools are dynamically linked binaries and their libraries. Only the network images have them.
 	Tools Layer
 }
 
@@ -77,8 +77,8 @@ const (
 	groupList = "root:x:0:\nnobody:x:65534:\n"
 )
 
-// userland is busybox with its applets and the few files programs expect; the shell is bash if there is one. Every applet
-// is in /bin, as in the image that busybox's own authors make, and also where Debian has it.
+// userland is busybox with its applets and the few files that binaries expect; the shell is bash if there is one. Every applet is in /bin,
+// as in the official busybox image, and also where Debian has it.
 func userland(p Programs) Layer {
 	l := Layer{
 		{Path: "/bin/busybox", Source: p.Busybox},

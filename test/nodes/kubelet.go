@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// kubeletConfig leaves the kubelet's defaults alone but for what this environment asks for: no cgroup v2, no systemd, files
-// in the host's folder, and a disk that is the machine's and as full as that is.
+// kubeletConfig keeps the kubelet's defaults, except where this environment requires a change: it has no cgroup v2 and no systemd, files
+// are in the host's directory, and the disk is the machine's and may be nearly full.
 const kubeletConfig = `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 address: {{.Address}}

@@ -78,7 +78,7 @@ func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.Hos
 	n.Processes = append(n.Processes, dns, proxy)
 	var last error
 	if wait.PollUntilContextTimeout(ctx, pollInterval, readyTimeout, true, func(ctx context.Context) (bool, error) {
-		// A query that is sent before kube-proxy has programmed its rules is never answered.
+		// A query that is sent before kube-proxy has programmed its rules gets no response.
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		_, last = host.Exec(ctx, "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local", ClusterDNS(cluster).String())

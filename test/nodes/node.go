@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// Kind is what makes a node of a host.
+// Kind is the node agent that runs for a host.
 type Kind string
 
 // The kinds.
@@ -39,7 +39,7 @@ const (
 type Node struct {
 	Kind Kind
 	Host *testbed.Host
-	// Processes are those that make the node.
+	// Processes are the node's processes.
 	Processes []*testbed.Process
 
 	cluster *testbed.Cluster
@@ -51,8 +51,8 @@ type Node struct {
 	relay func(host string) (string, error)
 }
 
-// Start makes a node of a host and returns when it is Ready. It has no taint. binary is tombolo; the kubelet is taken from
-// the parts. args are additional flags of the kubelet or of tombolo node.
+// Start starts a node for a host and returns when it is Ready. It has no taint. binary is tombolo; the kubelet is taken from the parts.
+// args are additional flags of the kubelet or of tombolo node.
 func Start(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, kind Kind, binary string, args ...string) (*Node, error) {
 	n := &Node{Kind: kind, Host: host, cluster: cluster, args: args}
 	if err := n.start(ctx, binary); err != nil {
@@ -92,7 +92,7 @@ func (n *Node) start(ctx context.Context, binary string) error {
 // Name is the name of the node and of its host.
 func (n *Node) Name() string { return n.Host.Name() }
 
-// Stop stops the processes of the node. Pods go on, the node object stays.
+// Stop stops the node's processes. Pods keep running, and the Node object remains.
 func (n *Node) Stop(ctx context.Context) error {
 	var failed []error
 	for _, p := range n.Processes {

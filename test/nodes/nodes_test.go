@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestKubeletRegistersNode shows that the real kubelet runs on a host of the testbed and is gone with it.
+// TestKubeletRegistersNode checks that the real kubelet runs on a testbed host and exits when the host is removed.
 func TestKubeletRegistersNode(t *testing.T) {
 	testbed.RequireE2E(t)
 	cluster := testbed.StartT(t, testbed.Options{})

@@ -64,7 +64,7 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 	return nil
 }
 
-// keepImages keeps the images of tests that are to come, however full the machine's disk is.
+// keepImages keeps the images for later tests, however full the machine's disk is.
 const keepImages = "--image-gc-high-threshold=100"
 
 // RootDir is the root directory of the kubelet or of Tombolo, as the host sees it.
@@ -104,7 +104,7 @@ func (n *Node) tomboloArguments() ([]string, error) {
 	}, nil
 }
 
-// linkFiles makes certificates for both ends of the link and returns where they are by name.
+// linkFiles creates certificates for both ends of the link, and returns their paths by name.
 func (n *Node) linkFiles(ctx context.Context, binary string) (func(name string) string, error) {
 	dir := filepath.Join(n.Host.Dir(), "link")
 	for _, args := range [][]string{

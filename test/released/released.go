@@ -46,7 +46,8 @@ func Build(ctx context.Context, dir, commit, cache string) (string, error) {
 		return "", fmt.Errorf("reading commit %s: %w", commit, err)
 	}
 	built := filepath.Join(sources, "bin", "tombolo")
-	// What is the same in both versions comes from the cache of the go command, since -trimpath leaves the folder out of it.
+	// Packages that are identical in both versions come from the Go build cache, because -trimpath removes the directory from the cache
+	// key.
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-X main.version=released-"+commit, "-o", built, "./cmd/tombolo")
 	cmd.Dir = sources
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
@@ -112,7 +113,7 @@ func exists(name string) bool {
 	return err == nil
 }
 
-// git runs a git command in a folder and returns what it prints.
+// git runs a git command in a directory and returns its output.
 func git(ctx context.Context, dir string, args ...string) (string, error) {
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, args...)...)

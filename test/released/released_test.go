@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// repository is a git repository made for one test.
+// repository is a git repository created for one test.
 type repository struct {
 	*testing.T
 	dir string
@@ -20,7 +20,7 @@ type repository struct {
 
 func newRepository(t *testing.T) *repository {
 	t.Helper()
-	for _, variable := range os.Environ() { // a hook of git that runs the tests must not lead them to its own repository
+	for _, variable := range os.Environ() { // a git hook that runs the tests must not redirect them to its own repository
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "GIT_") {
 			t.Setenv(name, "")
 			must(t, os.Unsetenv(name))

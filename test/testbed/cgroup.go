@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// systemCgroup is where a host's own processes are. In cgroup v2 a group with members cannot give its controllers to
-// children, so the group that looks like the root from inside must be empty.
+// systemCgroup contains a host's own processes. In cgroup v2, a cgroup with processes cannot delegate controllers to its children, so the
+// root of the host's cgroup namespace must be empty.
 const systemCgroup = "system"
 
 // A hierarchy is one mounted cgroup tree: one of several in v1 and hybrid set-ups, the only one in v2.
@@ -61,7 +61,7 @@ func hierarchies() ([]hierarchy, error) {
 // runCgroup is the name, in each hierarchy, of the group that holds the hosts of a testbed.
 func runCgroup(id string) string { return "tombolo-testbed-" + id }
 
-// makeHostCgroup makes the groups of a host in every hierarchy, with the controllers and CPUs of their parents.
+// makeHostCgroup creates a host's cgroups in every hierarchy, with the controllers and CPUs of their parents.
 func makeHostCgroup(id, host string) error {
 	all, err := hierarchies()
 	if err != nil {
@@ -89,7 +89,7 @@ func makeHostCgroup(id, host string) error {
 	return nil
 }
 
-// delegate enables in the children of a v2 group every controller it has. Besides a v1 set-up some may be refused.
+// delegate enables all controllers of a v2 cgroup for its children. In a hybrid hierarchy the kernel may reject some.
 func delegate(group string) error {
 	data, err := os.ReadFile(filepath.Join(group, "cgroup.controllers"))
 	if err != nil {
@@ -103,8 +103,8 @@ func delegate(group string) error {
 	return nil
 }
 
-// inheritCPUs fills the v1 cpuset of a new group, which takes no process while it is empty. In v2 an empty one is that of the parent, and
-// the root has none.
+// inheritCPUs fills the v1 cpuset of a new cgroup, which accepts no process while it is empty. In v2, an empty cpuset inherits the
+// parent's, and the root has none.
 func inheritCPUs(parent, child string) error {
 	for _, name := range []string{"cpuset.cpus", "cpuset.mems"} {
 		data, err := os.ReadFile(filepath.Join(child, name))
@@ -153,11 +153,11 @@ func removeCgroup(ctx context.Context, path string) error {
 	}
 }
 
-// removeCgroupTimeout is long for a machine that is busy: what is killed has to be scheduled to end.
+// removeCgroupTimeout allows for a busy machine, because a killed process must be scheduled before it can exit.
 const removeCgroupTimeout = time.Minute
 
-// groupsBelow are a cgroup and all below it in each hierarchy, children after parents. What is killed may still have made one
-// since the last time.
+// groupsBelow returns a cgroup and its descendants in each hierarchy, parents first. A dying process may have created one since the last
+// call.
 func groupsBelow(path string) ([]string, error) {
 	all, err := hierarchies()
 	if err != nil {
@@ -170,7 +170,7 @@ func groupsBelow(path string) ([]string, error) {
 			if err == nil && d.IsDir() {
 				groups = append(groups, name)
 			}
-			return nil // what vanishes while walking is what we want
+			return nil // a cgroup that vanishes during the walk needs no removal
 		})
 		if err != nil {
 			return nil, fmt.Errorf("listing cgroup %s: %w", top, err)
@@ -179,7 +179,7 @@ func groupsBelow(path string) ([]string, error) {
 	return groups, nil
 }
 
-// killMembers kills what is in the groups and returns how many processes it found.
+// killMembers kills the processes in the cgroups and returns how many it found.
 func killMembers(groups []string) int {
 	pids := map[int]bool{}
 	for _, g := range groups {
@@ -206,7 +206,7 @@ func killMembers(groups []string) int {
 	return len(pids)
 }
 
-// removeGroups removes groups, children first. The kernel may hold one for a moment after its last process has gone.
+// removeGroups removes cgroups, children first. The kernel may hold one for a moment after its last process has exited.
 func removeGroups(groups []string) error {
 	for _, g := range slices.Backward(groups) {
 		if err := syscall.Rmdir(g); err != nil && !errors.Is(err, syscall.ENOENT) {

@@ -18,11 +18,11 @@ import (
 	"time"
 )
 
-// tempPrefix starts the names of state folders in the folder for temporary files.
+// tempPrefix is the name prefix of state directories in the temporary directory.
 const tempPrefix = "tombolo-testbed-"
 
-// Clean removes a testbed whose process is gone, whatever state it was left in, with its state folder. It is no error if
-// the folder holds no testbed. Do not call it for a testbed another process is still using.
+// Clean removes a testbed whose process has exited, in any state, with its state directory. A directory without a testbed is not an error.
+// Do not call it for a testbed that another process still uses.
 func Clean(ctx context.Context, stateDir string, log io.Writer) error {
 	c, err := Open(stateDir)
 	if isNotState(err) {
@@ -46,7 +46,7 @@ func Clean(ctx context.Context, stateDir string, log io.Writer) error {
 // startTime is how long a testbed may have no etcd yet.
 const startTime = time.Minute
 
-// CleanAbandoned removes every testbed that nobody uses any more, and says so.
+// CleanAbandoned removes every abandoned testbed, and logs each removal.
 func CleanAbandoned(ctx context.Context, log io.Writer) error {
 	dirs, err := Abandoned()
 	if err != nil {
@@ -60,8 +60,8 @@ func CleanAbandoned(ctx context.Context, log io.Writer) error {
 	return errors.Join(append(failed, CleanOrphans(ctx, log))...)
 }
 
-// Abandoned returns the state folders, among the temporary files, of testbeds that nobody uses any more. In one that is
-// used etcd runs: it is the first to be started and the last to be stopped, and ends with the process that started it.
+// Abandoned returns the state directories of unused testbeds in the temporary directory. A testbed is in use while its etcd runs: etcd
+// starts first, stops last, and exits with the process that started it.
 func Abandoned() ([]string, error) {
 	matches, err := filepath.Glob(filepath.Join(os.TempDir(), tempPrefix+"*", stateFile))
 	if err != nil {
@@ -86,8 +86,8 @@ func Abandoned() ([]string, error) {
 	return abandoned, nil
 }
 
-// CleanOrphans removes what is left of testbeds that have hosts but neither a running etcd nor, any more, a state folder that
-// [Abandoned] would find.
+// CleanOrphans removes the remains of testbeds that have hosts but neither a running etcd nor a state directory that [Abandoned] would
+// find.
 func CleanOrphans(ctx context.Context, log io.Writer) error {
 	all, err := hierarchies()
 	if err != nil {
@@ -118,13 +118,13 @@ func CleanOrphans(ctx context.Context, log io.Writer) error {
 	return errors.Join(failed...)
 }
 
-// removeMarked kills and removes everything on the machine, outside the state folder, that carries the identifier.
+// removeMarked kills and removes everything on the machine, outside the state directory, that carries the identifier.
 func removeMarked(ctx context.Context, id string) error {
 	return errors.Join(killMarked(ctx, id), removeCgroup(ctx, runCgroup(id)), removeLinks(ctx, bridgeName(id)))
 }
 
-// teardown stops and removes everything but the logs. Each step works on what is found and not on what should be there, and
-// a failed one does not keep the later ones from being tried.
+// teardown stops and removes everything but the logs. Each step acts on the observed state, not the expected one, and a failed step does
+// not prevent later ones.
 func (c *Cluster) teardown(ctx context.Context) error {
 	failed := []error{
 		c.stopOthers(ctx),
@@ -139,7 +139,7 @@ func (c *Cluster) teardown(ctx context.Context) error {
 	return c.removeFiles()
 }
 
-// stopOthers stops, last started first, what is neither the control plane's nor on a host: node processes, mostly.
+// stopOthers stops, in reverse start order, the processes that belong neither to the control plane nor to a host. Most are node processes.
 func (c *Cluster) stopOthers(ctx context.Context) error {
 	var failed []error
 	for _, p := range slices.Backward(c.store.get().Processes) {
@@ -174,8 +174,8 @@ func (c *Cluster) stopControlPlane(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// unmountBelow unmounts what is mounted in a folder. Hosts mount in namespaces of their own, so there is nothing unless
-// something went wrong; but what removes the folder's files must not walk into a mount.
+// unmountBelow unmounts everything below a directory. Hosts have their own mount namespaces, so it normally finds nothing, but the removal
+// of the directory must never descend into a mount.
 func unmountBelow(dir string) error {
 	data, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
@@ -190,8 +190,8 @@ func unmountBelow(dir string) error {
 	return errors.Join(failed...)
 }
 
-// mountsBelow returns the mount points in a folder in the order of the mount table. The kernel writes blanks in paths as
-// octal escapes; state folders have none.
+// mountsBelow returns the mount points below a directory in the order of the mount table. The kernel writes spaces in paths as octal
+// escapes; state directories have none.
 func mountsBelow(mountinfo, dir string) []string {
 	var points []string
 	for line := range strings.Lines(mountinfo) {
@@ -202,7 +202,7 @@ func mountsBelow(mountinfo, dir string) []string {
 	return points
 }
 
-// removeFiles removes all files but the logs. The state goes last: while it is there, a clean-up can be tried again.
+// removeFiles removes all files but the logs. It removes the state file last, so that a failed cleanup can be retried.
 func (c *Cluster) removeFiles() error {
 	entries, err := os.ReadDir(c.StateDir())
 	if err != nil {

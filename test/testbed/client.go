@@ -35,7 +35,7 @@ func (c *Cluster) RESTConfig() *rest.Config {
 
 // Client returns a client of the user who may do everything. Connections are shared between clients.
 func (c *Cluster) Client() kubernetes.Interface {
-	// The configuration is made of constants and files that Start wrote: an error is one of this package.
+	// The configuration consists of constants and files that Start wrote, so an error is a bug in this package.
 	return kubernetes.NewForConfigOrDie(c.RESTConfig())
 }
 
@@ -55,7 +55,7 @@ func (c *Cluster) KubectlCommand(ctx context.Context, args ...string) *exec.Cmd 
 	return cmd
 }
 
-// Kubectl runs kubectl and returns what it wrote to standard output; the error has what it wrote to standard error.
+// Kubectl runs kubectl and returns its stdout. The error includes its stderr.
 func (c *Cluster) Kubectl(ctx context.Context, args ...string) (string, error) {
 	return output(c.KubectlCommand(ctx, args...))
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// containerdConfig keeps all of containerd in the host's folder and otherwise differs from the defaults only where this
-// environment asks for it.
+// containerdConfig keeps all of containerd's files in the host's directory and otherwise differs from the defaults only where this
+// environment requires it.
 const containerdConfig = `version = 4
 root = "{{.Dir}}/containerd/root"
 state = "{{.Dir}}/containerd/state"
@@ -99,14 +99,14 @@ func (c *Cluster) hasContainerd1(ctx context.Context) (bool, error) {
 	return strings.Contains(string(out), " 1.") || strings.Contains(string(out), " v1."), nil
 }
 
-// registryConfig has containerd ask a registry of the test's for images of registry.k8s.io.
+// registryConfig makes containerd pull registry.k8s.io images from the test's registry.
 const registryConfig = `server = "https://registry.k8s.io"
 
 [host."{{.Registry}}"]
   capabilities = ["pull", "resolve"]
 `
 
-// writeRegistryConfig tells containerd of the registry at the URL.
+// writeRegistryConfig configures containerd to use the registry at the URL.
 func (h *Host) writeRegistryConfig(url string) error {
 	file := filepath.Join(h.Dir(), "registries", "registry.k8s.io", "hosts.toml")
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
@@ -161,7 +161,8 @@ func (h *Host) writeContainerdConfig(ctx context.Context) (string, error) {
 	} else if old {
 		template = containerd1Config
 	}
-	// Root of a pod's own user namespace, who is somebody else here, gets to its files this way; containerd would close it.
+	// Root in a pod's user namespace maps to another UID and reaches its files through this directory, which containerd would create
+	// inaccessible.
 	if err := os.MkdirAll(filepath.Join(h.Dir(), "containerd"), 0o711); err != nil {
 		return "", fmt.Errorf("configuring containerd: %w", err)
 	}
@@ -179,7 +180,7 @@ func (h *Host) writeContainerdConfig(ctx context.Context) (string, error) {
 
 func (h *Host) containerdName() string { return h.name + "-containerd" }
 
-// StartContainerd starts containerd and returns when it answers CRI requests. It is an error if it runs.
+// StartContainerd starts containerd and returns when it serves CRI requests. It returns an error if containerd is already running.
 func (h *Host) StartContainerd(ctx context.Context) error {
 	if _, running := h.containerd(); running {
 		return fmt.Errorf("starting containerd on %s: it runs already", h.name)
@@ -218,7 +219,8 @@ func (h *Host) containerd() (recorded, bool) {
 	return processes[i], true
 }
 
-// StopContainerd sends containerd SIGTERM and returns when it has ended. Containers go on. Nothing happens if it does not run.
+// StopContainerd sends SIGTERM to containerd and waits for it to exit. Containers keep running. It does nothing if containerd is not
+// running.
 func (h *Host) StopContainerd(ctx context.Context) error {
 	p, running := h.containerd()
 	if !running {
@@ -230,7 +232,7 @@ func (h *Host) StopContainerd(ctx context.Context) error {
 	return h.cluster.store.removeProcess(p)
 }
 
-// KillContainerd sends containerd SIGKILL and returns when it is gone. Containers go on.
+// KillContainerd sends SIGKILL to containerd and waits for it to exit. Containers keep running.
 func (h *Host) KillContainerd() error {
 	p, running := h.containerd()
 	if !running {
@@ -262,7 +264,7 @@ func (h *Host) ImportImages(ctx context.Context, archive string) error {
 	return nil
 }
 
-// importImages gives the host the test images and returns when CRI knows them, which is a moment after the import.
+// importImages imports the test images and waits until CRI lists them, which is shortly after the import.
 func (h *Host) importImages(ctx context.Context) error {
 	archive, err := h.cluster.ImageArchive(ctx)
 	if err != nil {
@@ -274,7 +276,7 @@ func (h *Host) importImages(ctx context.Context) error {
 	return h.awaitImages(ctx, images.Pause, images.Busybox, images.Agnhost)
 }
 
-// ImportPluginImages gives the host images of [images.PluginArchive], and returns when CRI knows them.
+// ImportPluginImages imports images of [images.PluginArchive], and waits until CRI lists them.
 func (h *Host) ImportPluginImages(ctx context.Context, names ...string) error {
 	if len(names) == 0 {
 		return nil

@@ -27,7 +27,7 @@ const (
 	frontProxyUser    = "front-proxy-client"
 )
 
-// readyTimeout is how long a part may take to become ready. The API server takes 4 s on an idle machine.
+// readyTimeout is how long a component may take to become ready. The API server takes 4 s on an idle machine.
 const readyTimeout = 60 * time.Second
 
 // controlPlane are the names of its processes in the order in which they have to be stopped.
@@ -70,7 +70,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 		"--listen-peer-urls="+peerURL, "--initial-advertise-peer-urls="+peerURL, "--initial-cluster=testbed="+peerURL,
 		// Nothing here has to survive the machine.
 		"--unsafe-no-fsync",
-		// Tests that write much come to its default before old versions are dropped.
+		// Write-heavy tests reach the default quota before compaction.
 		"--quota-backend-bytes=8589934592",
 	))
 	if err != nil {
@@ -127,7 +127,7 @@ func (c *Cluster) APIServerPID() (int, error) {
 	return 0, errors.New("kube-apiserver is not running")
 }
 
-// FeatureGateFlags are what opens the testbed's feature gates in a program of Kubernetes, empty if there are none.
+// FeatureGateFlags returns the flags that set the testbed's feature gates on a Kubernetes component. It is empty if there are none.
 func (c *Cluster) FeatureGateFlags() []string {
 	if len(c.opts.FeatureGates) == 0 {
 		return nil
@@ -135,7 +135,7 @@ func (c *Cluster) FeatureGateFlags() []string {
 	return []string{"--feature-gates=" + strings.Join(c.opts.FeatureGates, "=true,") + "=true"}
 }
 
-// startManagers starts the controller manager and the scheduler. Both serve nothing: what they do shows that they work.
+// startManagers starts the controller manager and the scheduler. Neither serves an endpoint, so their effects show that they work.
 func (c *Cluster) startManagers() error {
 	ca := c.pair("ca")
 	arguments := map[string][]string{
@@ -160,7 +160,7 @@ func (c *Cluster) startManagers() error {
 	return nil
 }
 
-// bindKubeletClient lets the API server do what kubectl logs, exec and the like ask of it.
+// bindKubeletClient authorizes the API server's kubelet client for kubectl logs, exec and similar requests.
 func (c *Cluster) bindKubeletClient(ctx context.Context) error {
 	_, err := c.Client().RbacV1().ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "tombolo-testbed:kubelet-client"},
@@ -189,7 +189,7 @@ func (c *Cluster) awaitDefaultServiceAccount(ctx context.Context) error {
 	return nil
 }
 
-// awaitHTTP waits until url answers 200, but not longer than the process lives.
+// awaitHTTP waits until url returns 200 or the process exits.
 func (c *Cluster) awaitHTTP(ctx context.Context, p *Process, client *http.Client, url string) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
@@ -209,7 +209,7 @@ func (c *Cluster) awaitHTTP(ctx context.Context, p *Process, client *http.Client
 	}
 }
 
-// ask returns nil if the URL answers 200.
+// ask returns nil if the URL returns 200.
 func ask(ctx context.Context, client *http.Client, url string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

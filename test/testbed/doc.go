@@ -14,10 +14,9 @@
 //	└──────────────────────────────┘            │ pods 10.x.(y+4).0/22          │
 //	                                            └───────────────────────────────┘
 //
-// A host is a set of network, mount, cgroup and UTS namespaces held by one sleeping process. It has its own /run, its own
-// changes to /etc and /var, and a cgroup that looks like the root from inside. So two hosts, or two testbeds, may use the
-// same paths, and what a program does to its host can be seen in one place. A [Port] is a place beside them for a machine of
-// another kind.
+// A host is a set of network, mount, cgroup and UTS namespaces held by one sleeping process. It has its own /run, its own overlays of /etc
+// and /var, and a cgroup that is the root of its cgroup namespace. So two hosts, or two testbeds, may use the same paths, and a process's
+// changes to its host are visible in one place. A [Port] attaches another kind of machine to their network.
 //
 // For tests of the pod network, a host can be bare (no CNI) and isolated (no route to or from the cluster's pods and Services); see
 // [HostOptions]. The default gateway and resolver of such a host are the testbed's own internet, so none of its traffic leaves this
@@ -25,13 +24,12 @@
 //
 // # Leaving nothing behind
 //
-// What a host makes (mounts, CNI bridge, iptables rules, pod network namespaces, containers) lives in its namespaces and
-// cgroup and goes with them: killing what is in the cgroup and removing it is a complete clean-up. What stays is named
-// after the run's identifier, which the state folder holds before anything is made: the bridge tb-<id>, the cgroup
-// tombolo-testbed-<id>, and processes with TOMBOLO_TESTBED=<id> in their environment. So [Clean] needs nothing but the state
-// folder, also after the process that made it was killed. A process is only ever killed if it is in that cgroup or carries
-// that mark. One thing is not undone: the root of cgroup v2 goes on giving all its controllers to the groups below it, since
-// others may count on them by then.
+// Everything that a host creates (mounts, CNI bridge, iptables rules, pod network namespaces, containers) is confined to its namespaces and
+// cgroup, so killing the cgroup's processes and removing it is a complete cleanup. Everything else is named after the run's identifier,
+// which is written to the state directory first: the bridge tb-<id>, the cgroup tombolo-testbed-<id>, and processes with
+// TOMBOLO_TESTBED=<id> in their environment. [Clean] therefore needs only the state directory, even after the creating process was killed.
+// A process is killed only if it is in that cgroup or has that variable. One change is not reverted: the cgroup v2 root keeps delegating
+// all its controllers, because other software may depend on them by then.
 //
 // # Concurrency
 //

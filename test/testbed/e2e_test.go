@@ -297,7 +297,7 @@ func testRemove(t *testing.T, c *Cluster) {
 	}
 }
 
-// helperVariable makes this test binary a process that starts a testbed in the folder it names and waits to be killed.
+// helperVariable makes this test binary start a testbed in the named directory and wait to be killed.
 const helperVariable = "TOMBOLO_TESTBED_HELPER"
 
 func TestMain(m *testing.M) {
@@ -382,7 +382,7 @@ func testKilled(t *testing.T) {
 	}
 }
 
-// traces returns everything on the machine that carries the identifier of a testbed or lies in its folder.
+// traces returns everything on the machine that carries the identifier of a testbed or is in its directory.
 func traces(t *testing.T, id, dir string) []string {
 	t.Helper()
 	var found []string
@@ -431,7 +431,7 @@ func traces(t *testing.T, id, dir string) []string {
 	return found
 }
 
-// TestPortConnectsToHostNetwork and goes with its addresses.
+// TestPortConnectsToHostNetwork also checks that the port is removed together with its addresses.
 func TestPortConnectsToHostNetwork(t *testing.T) {
 	c := StartT(t, Options{})
 	p, err := c.AddPort(t.Context(), "beyond")

@@ -25,24 +25,23 @@ type Host struct {
 	name    string
 	index   uint32
 	opts    HostOptions
-	gateway *Host // the internet, or nil if the default route leads to this side
+	gateway *Host // the internet, or nil if the default route points to the test's network namespace
 }
 
-// HostOptions say how a host differs from others.
+// HostOptions configure a host.
 type HostOptions struct {
 	// WithoutContainerd leaves containerd stopped, as on a machine that has just booted. Images are imported all the same.
 	WithoutContainerd bool
 	// WithoutImages skips the import of the images, for a host that runs no pod.
 	WithoutImages bool
-	// Registry is the URL of a registry that containerd asks for images of registry.k8s.io, or "" for none. The images are
-	// imported all the same; it is for pods that want a pull in any case.
+	// Registry is the URL of a mirror for registry.k8s.io, or "" for none. The images are imported regardless; the mirror serves pods that
+	// always pull.
 	Registry string
 	// BehindNAT puts a router between the host and everybody else, which lets connections out and none in. Address is that of
 	// the router.
 	BehindNAT bool
-	// DualStack gives pods an address of IPv6 as well, to which only the host has a route, and a network that is as slow as their
-	// annotations ask for. The kernel needs IPv6, ifb and tbf.
-	// In a cluster with Options.DualStack, this side has a route to these addresses too.
+	// DualStack gives pods an additional IPv6 address, to which only the host has a route, and applies their bandwidth annotations. The
+	// kernel needs IPv6, ifb and tbf. In a cluster with Options.DualStack, the test's network namespace has a route to these addresses too.
 	DualStack bool
 	// Internet makes the testbed's internet the host's default gateway and resolver, in place of this machine's. Bare and
 	// Isolated imply it.
@@ -56,10 +55,10 @@ type HostOptions struct {
 	Fleet bool
 }
 
-// hostName is what a host may be called: a label, since it is a host name, the name of a cgroup and usually of a node.
+// hostName matches a valid host name. It must be a DNS label, because it names the host, a cgroup and usually a node.
 var hostName = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$`)
 
-// AddHost makes a host and returns when its containerd answers and has the test images.
+// AddHost creates a host and returns when its containerd is ready and has the test images.
 func (c *Cluster) AddHost(ctx context.Context, name string, opts HostOptions) (*Host, error) {
 	begin := time.Now()
 	if err := requireRoom(c.StateDir()); err != nil {
@@ -174,8 +173,8 @@ func (h *Host) CNIBinDir() string {
 	return h.cluster.Bin()
 }
 
-// Dir is a folder for whatever belongs to the host; it has the same path on the host and here. Mounts made there on the host
-// are not seen here.
+// Dir is the directory for the host's files. It has the same path on the host and in the test, but the host's mounts in it are not visible
+// to the test.
 func (h *Host) Dir() string { return filepath.Join(h.cluster.StateDir(), "hosts", h.name) }
 
 // ContainerdSocket is the path of containerd's socket, on the host and here.
@@ -184,22 +183,21 @@ func (h *Host) ContainerdSocket() string { return filepath.Join(h.Dir(), "contai
 // EnterScript is the path of a script that runs a command on the host: EnterScript() CMD ARGS...
 func (h *Host) EnterScript() string { return filepath.Join(h.Dir(), "enter") }
 
-// Changes is a folder with the files that were written to /etc (sub-folder etc) or /var (sub-folder var) on the host.
+// Changes is a directory with the files that were written to /etc (subdirectory etc) or /var (subdirectory var) on the host.
 func (h *Host) Changes() string { return filepath.Join(h.Dir(), "changes") }
 
-// Command returns a command that runs on the host. The process id of the started command is that of the program itself. It
-// is in the host's cgroup and dies with the host.
+// Command returns a command that runs on the host. The started command's PID is that of the binary itself, not of a wrapper. It runs in the
+// host's cgroup and dies with the host.
 func (h *Host) Command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	return h.cluster.Command(ctx, h.EnterScript(), append([]string{name}, args...)...)
 }
 
-// Run starts a command made by Command that runs until it is stopped, with its output in <LogDir>/<host>-<name>.log.
+// Run starts a long-running command from Command, with its output in <LogDir>/<host>-<name>.log.
 func (h *Host) Run(name string, cmd *exec.Cmd) (*Process, error) {
 	return h.cluster.run(h.name, h.name+"-"+name, cmd)
 }
 
-// Exec runs a command on the host and returns what it wrote to standard output; the error has what it wrote to standard
-// error.
+// Exec runs a command on the host and returns its stdout. The error includes its stderr.
 func (h *Host) Exec(ctx context.Context, name string, args ...string) (string, error) {
 	return output(h.Command(ctx, name, args...))
 }
@@ -213,7 +211,7 @@ func (h *Host) ExecInNetwork(ctx context.Context, name string, args ...string) (
 	return output(h.cluster.Command(ctx, "nsenter", append([]string{"--target", strings.TrimSpace(string(pid)), "--net", "--", name}, args...)...))
 }
 
-// Disconnect pulls the host's network cable. Connections are not reset: nothing answers any more.
+// Disconnect cuts the host off the network. Packets are dropped, and connections are not reset.
 func (h *Host) Disconnect(ctx context.Context) error {
 	return ip(ctx, "link set "+vethName(h.cluster.id, h.index)+" down")
 }
@@ -255,7 +253,7 @@ func (h *Host) Remove(ctx context.Context) error {
 	})
 }
 
-// create makes the host's cgroup, namespaces and network.
+// create sets up the host's cgroup, namespaces and network.
 func (h *Host) create(ctx context.Context) error {
 	if err := os.MkdirAll(h.Dir(), 0o755); err != nil {
 		return fmt.Errorf("making the host's folder: %w", err)

@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	// inotifyLimit is where the kernel is told how many inotify instances a user may have. Its default is 128.
+	// inotifyLimit is the sysctl that limits the inotify instances per user. Its default is 128.
 	inotifyLimit = "/proc/sys/fs/inotify/max_user_instances"
 	// manyInstances are enough for every test.
 	manyInstances = 8192
 )
 
-// AllowManyContainers has the kernel give root enough inotify instances until done is called. On cgroup v2 each running container
-// takes one, on all hosts together, and a containerd that starts when none is left has no CRI. By default that is so from about
-// a hundred containers on.
+// AllowManyContainers raises the inotify instance limit until done is called. On cgroup v2 each running container uses one instance, all
+// hosts share the limit, and a containerd that starts when it is exhausted serves no CRI. The default is exhausted at about a hundred
+// containers.
 func AllowManyContainers() (done func() error, err error) {
 	return raiseLimit(inotifyLimit, manyInstances)
 }
 
-// raiseLimit writes a number to a file that has a smaller one. done puts back what was there.
+// raiseLimit raises the number in a file if it is lower. done restores the previous value.
 func raiseLimit(file string, limit int) (done func() error, err error) {
 	before, err := os.ReadFile(file)
 	if err != nil {

@@ -14,11 +14,11 @@ import (
 	"text/template"
 )
 
-// Two scripts stand between this side and a host. They are shell because all they do is call util-linux, and because the
-// second one is also for people. Both end in exec, so the process started is the program itself.
+// Two scripts create and enter a host. They are shell scripts because they only call util-linux, and because developers also run the second
+// one. Both end in exec, so the started process is the binary itself.
 
-// bootScript makes the namespaces and then sleeps in them. It begins outside, as a member of the host's cgroup, so that the
-// new cgroup namespace has that group as its root.
+// bootScript creates the namespaces and then sleeps in them. It starts outside them, as a member of the host's cgroup, so that the new
+// cgroup namespace has that cgroup as its root.
 const bootScript = `#!/bin/sh
 set -e
 if [ "$1" != inside ]; then
@@ -96,7 +96,7 @@ type scriptValues struct {
 	StateDir, Changes, PIDFile, Enter, Socket, MachineID string
 	Cgroup, System                                       string // relative to a hierarchy's mount, to Cgroup
 	Hierarchies                                          []hierarchy
-	Several                                              bool // cgroup v1, whose mounts need a folder above them
+	Several                                              bool // cgroup v1, whose mounts need a parent directory
 }
 
 func (h *Host) scriptValues() (scriptValues, error) {
@@ -114,7 +114,7 @@ func (h *Host) scriptValues() (scriptValues, error) {
 	return v, nil
 }
 
-// machineID is what systemd would put into /etc/machine-id: 32 hexadecimal digits that no other host has.
+// machineID returns the content of /etc/machine-id in systemd's format: 32 hexadecimal digits that are unique to the host.
 func machineID(id string, index uint32) string { return fmt.Sprintf("%s%0*x", id, 32-len(id), index) }
 
 func writeScript(name, text string, values scriptValues) error {

@@ -14,12 +14,12 @@ import (
 	"strings"
 )
 
-// The network between a host behind NAT and its router. Nobody else sees it, so every such host has the same.
+// The network between a host behind NAT and its router. It is private to them, so all such hosts use the same addresses.
 const (
 	routerInside = "192.168.77.1"
 	insideBits   = 24
 
-	// InsideAddress is what a host behind NAT takes for its address.
+	// InsideAddress is the private address of a host behind NAT.
 	InsideAddress = "192.168.77.2"
 )
 
@@ -137,12 +137,12 @@ func (h *Host) StartProxy(ctx context.Context, to uint16) (p *Process, address s
 	return p, net.JoinHostPort(routerInside, strconv.Itoa(proxyPort)), err
 }
 
-// Reject has the router of a host behind NAT answer everything on TCP connections with a reset, until Accept.
+// Reject makes the router of a host behind NAT reset all TCP connections until Accept is called.
 func (h *Host) Reject(ctx context.Context) error {
 	return h.inRouter(ctx, "iptables", "-I", "FORWARD", "1", "-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset")
 }
 
-// Accept ends what Reject began.
+// Accept undoes Reject.
 func (h *Host) Accept(ctx context.Context) error {
 	return h.inRouter(ctx, "iptables", "-D", "FORWARD", "1")
 }

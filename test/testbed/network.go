@@ -30,8 +30,8 @@ const (
 	maxFleetHosts = 250
 )
 
-// pools are where blocks come from, in order. Others use these addresses too, so a block is taken only if nothing on the
-// machine knows any address of it.
+// pools returns the CIDRs from which blocks are allocated, in order. Other software uses them too, so a block is chosen only if no address
+// or route on the machine overlaps it.
 func pools() []netip.Prefix {
 	return []netip.Prefix{
 		netip.MustParsePrefix("10.192.0.0/10"), netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("198.18.0.0/15"),
@@ -41,8 +41,8 @@ func pools() []netip.Prefix {
 // TomboloPool is the default of tombolo node --pod-network-pool. No testbed's block overlaps it.
 func TomboloPool() netip.Prefix { return netip.MustParsePrefix("10.251.0.0/16") }
 
-// bypassProxy has this process, and those that it starts, reach testbeds without the proxy of this machine. Call it before the first request: its
-// answer to which proxies there are is kept.
+// bypassProxy makes this process and its children reach testbeds without the machine's HTTP proxy. Call it before the first request,
+// because net/http caches the proxy settings.
 func bypassProxy() error {
 	list := strings.FieldsFunc(cmp.Or(os.Getenv("NO_PROXY"), os.Getenv("no_proxy")), func(r rune) bool { return r == ',' })
 	for _, pool := range pools() {
@@ -54,8 +54,8 @@ func bypassProxy() error {
 	return errors.Join(os.Setenv("NO_PROXY", all), os.Setenv("no_proxy", all))
 }
 
-// chooseBlock returns a block that overlaps none of those used. Where it starts to look depends on the identifier, so that
-// testbeds made at the same time on machines that can reach each other rarely take the same.
+// chooseBlock returns a block that overlaps none of those used. The start of the search depends on the identifier, so that concurrent
+// testbeds on machines that can reach each other rarely choose the same block.
 func chooseBlock(id string, used []netip.Prefix) (netip.Prefix, error) {
 	h := fnv.New32a()
 	h.Write([]byte(id))
@@ -115,8 +115,8 @@ func (c *Cluster) AddAddress(ctx context.Context) (netip.Addr, error) {
 func bridgeName(id string) string             { return "tb-" + id }
 func vethName(id string, index uint32) string { return fmt.Sprintf("tb-%s-%d", id, index) }
 
-// makeBridge chooses a block, records it, and makes the bridge that carries it. The lock keeps another testbed from
-// choosing the same between the look and the making.
+// makeBridge chooses a block, records it, and creates its bridge. The lock keeps another testbed from choosing the same block between the
+// check and the creation.
 func makeBridge(ctx context.Context, st *store) error {
 	unlock, err := lockNetwork(ctx)
 	if err != nil {
@@ -146,8 +146,8 @@ func makeBridge(ctx context.Context, st *store) error {
 	)
 }
 
-// lockNetwork takes a lock that every testbed of this network namespace sees. An abstract socket is one that leaves no file
-// and ends with its owner.
+// lockNetwork takes a lock that all testbeds in this network namespace share. It is an abstract socket, which leaves no file and is
+// released when its owner exits.
 func lockNetwork(ctx context.Context) (unlock func(), err error) {
 	var l net.Listener
 	waited := poll(ctx, func() bool {

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// programs are the parts a testbed needs in its bin folder.
+// programs are the parts that a testbed needs in its bin directory.
 func programs() []string {
 	return []string{
 		"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "containerd", "containerd-shim-runc-v2",
@@ -21,8 +21,8 @@ func programs() []string {
 	}
 }
 
-// findBin returns the folder of the programs and makes sure that it has all of them: one taken from elsewhere on the PATH
-// would have an unknown version.
+// findBin returns the directory of the binaries and checks that it has all of them, because a binary from elsewhere on the PATH would have
+// an unknown version.
 func findBin(ctx context.Context, bin string) (string, error) {
 	if bin == "" {
 		if found, err := exec.LookPath("kube-apiserver"); err == nil {
@@ -43,7 +43,7 @@ func findBin(ctx context.Context, bin string) (string, error) {
 	return bin, nil
 }
 
-// askParts asks the builder of the repository that the working directory is in.
+// askParts runs the parts builder of the repository that contains the working directory.
 func askParts(ctx context.Context) (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -62,7 +62,7 @@ func askParts(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// CacheDir is the folder tools/cmd/parts keeps its results in; assembled images go there too.
+// CacheDir returns the cache directory of tools/cmd/parts, which also holds the assembled images.
 func CacheDir() (string, error) {
 	if dir := os.Getenv("TOMBOLO_CACHE"); dir != "" {
 		return dir, nil

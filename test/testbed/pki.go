@@ -29,7 +29,7 @@ const (
 	certificateSkew = time.Hour
 )
 
-// An authority signs certificates. It is read from files each time it is needed, so that a testbed can be opened again.
+// An authority is a CA. It is read from files each time it is needed, so that a testbed can be reopened.
 type authority struct {
 	cert *x509.Certificate
 	key  crypto.Signer
@@ -51,7 +51,7 @@ func (c *Cluster) pair(name string) keyPair {
 	return keyPair{cert: filepath.Join(dir, name+".crt"), key: filepath.Join(dir, name+".key")}
 }
 
-// createAuthority makes a self-signed authority and writes it to files.
+// createAuthority creates a self-signed CA and writes it to files.
 func createAuthority(name string, files keyPair) error {
 	key, err := newKey(files.key)
 	if err != nil {
@@ -89,7 +89,7 @@ func readAuthority(files keyPair) (authority, error) {
 	return authority{cert: cert, key: key}, nil
 }
 
-// issue makes a key and a certificate for it and writes both to files.
+// issue creates a key and a certificate for it and writes both to files.
 func (a authority) issue(s subject, files keyPair) error {
 	key, err := newKey(files.key)
 	if err != nil {
@@ -155,7 +155,7 @@ func writePEM(file, kind string, der []byte, mode os.FileMode) error {
 	return nil
 }
 
-// createPKI makes all authorities and the control plane's certificates.
+// createPKI creates all CAs and the control plane's certificates.
 func (c *Cluster) createPKI() error {
 	for name, file := range map[string]string{"tombolo-testbed": "ca", "tombolo-testbed-front-proxy": "front-proxy-ca"} {
 		if err := createAuthority(name, c.pair(file)); err != nil {
@@ -191,8 +191,8 @@ func (c *Cluster) createPKI() error {
 	}, c.pair("kube-apiserver"))
 }
 
-// UserKubeconfig returns the path of a kubeconfig with a client certificate of the user and groups, making it unless it
-// exists. The groups count when it is made.
+// UserKubeconfig returns the path of a kubeconfig with a client certificate for the user and groups, and creates it if it is missing. The
+// groups apply only on creation.
 func (c *Cluster) UserKubeconfig(user string, groups ...string) (string, error) {
 	name := fileName(user)
 	file := filepath.Join(c.StateDir(), "kubeconfig", name+".yaml")
@@ -224,8 +224,8 @@ func (c *Cluster) NodeKubeconfig(node string) (string, error) {
 	return c.UserKubeconfig("system:node:"+node, "system:nodes")
 }
 
-// ServingCert makes a certificate for a server that the API server connects to as a kubelet, valid for the name and the
-// addresses, and returns the files of certificate and key.
+// ServingCert issues a certificate for a server that the API server connects to as a kubelet, valid for the name and the addresses, and
+// returns the certificate and key files.
 func (c *Cluster) ServingCert(name string, ips ...netip.Addr) (certFile, keyFile string, err error) {
 	ca, err := readAuthority(c.pair("ca"))
 	if err != nil {
@@ -239,7 +239,7 @@ func (c *Cluster) ServingCert(name string, ips ...netip.Addr) (certFile, keyFile
 	return files.cert, files.key, nil
 }
 
-// fileName makes a file name of a user or node name.
+// fileName converts a user or node name to a file name.
 func fileName(name string) string {
 	out := []byte(name)
 	for i, b := range out {

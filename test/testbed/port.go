@@ -10,13 +10,13 @@ import (
 	"net/netip"
 )
 
-// A Port is a place on the network of the hosts for a machine that is none of them, such as a virtual one. What is at the
-// other end of its tap device gives itself the port's address.
+// A Port attaches another machine, such as a VM, to the hosts' network. The machine at the other end of the tap device configures the
+// port's address itself.
 type Port struct {
 	host *Host // which has an address and nothing else
 }
 
-// AddPort makes a port. Its name is one of those that hosts have.
+// AddPort creates a port. Ports and hosts share one set of names.
 func (c *Cluster) AddPort(ctx context.Context, name string) (*Port, error) {
 	h, err := c.reserveHost(name)
 	if err != nil {

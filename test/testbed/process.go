@@ -14,7 +14,7 @@ import (
 	"syscall"
 )
 
-// A Process is a program that runs until it is stopped, with its output in a log file.
+// A Process is a long-running process whose output goes to a log file.
 type Process struct {
 	record  recorded
 	logFile string
@@ -27,16 +27,16 @@ type Process struct {
 // Name is the name the process was started under.
 func (p *Process) Name() string { return p.record.Name }
 
-// PID is the process id of the program itself, also for programs on a host.
+// PID is the PID of the binary itself, even if it runs on a host.
 func (p *Process) PID() int { return p.record.PID }
 
 // LogFile is the file with everything the process wrote.
 func (p *Process) LogFile() string { return p.logFile }
 
-// Done is closed when the process has ended.
+// Done is closed when the process has exited.
 func (p *Process) Done() <-chan struct{} { return p.done }
 
-// Err is how the process ended, as [exec.Cmd.Wait] says it; nil before Done.
+// Err is the result of [exec.Cmd.Wait], or nil before Done is closed.
 func (p *Process) Err() error {
 	select {
 	case <-p.done:
@@ -46,7 +46,7 @@ func (p *Process) Err() error {
 	}
 }
 
-// Signal sends a signal to the process alone. A process that has ended is no error.
+// Signal sends a signal to the process, but not to its group. An exited process is not an error.
 func (p *Process) Signal(sig syscall.Signal) error {
 	if !p.record.alive() {
 		return nil
@@ -57,7 +57,7 @@ func (p *Process) Signal(sig syscall.Signal) error {
 	return nil
 }
 
-// Kill sends SIGKILL to the process and its group and waits for the process to be gone.
+// Kill sends SIGKILL to the process and its group and waits for the process to exit.
 func (p *Process) Kill() error {
 	if err := p.record.kill(); err != nil {
 		return err
@@ -66,8 +66,7 @@ func (p *Process) Kill() error {
 	return p.store.removeProcess(p.record)
 }
 
-// Stop sends SIGTERM to the process and its group, after 5 s or at the end of the context SIGKILL, and waits for the
-// process to be gone.
+// Stop sends SIGTERM to the process and its group, then SIGKILL after 5 s or when the context is done, and waits for the process to exit.
 func (p *Process) Stop(ctx context.Context) error {
 	if err := p.record.stop(ctx); err != nil {
 		return err
@@ -79,7 +78,7 @@ func (p *Process) Stop(ctx context.Context) error {
 // LogTail returns the last n lines of the log.
 func (p *Process) LogTail(n int) string { return tail(p.logFile, n) }
 
-// failure describes what went wrong with a process so that nobody has to look for its log.
+// failure describes a process's failure, including the tail of its log.
 func (p *Process) failure(what string) error {
 	return fmt.Errorf("%s %s, log: %s, last lines:\n%s", p.Name(), what, p.logFile, p.LogTail(15))
 }
@@ -93,10 +92,10 @@ func tail(name string, n int) string {
 	return string(bytes.Join(lines[max(0, len(lines)-n):], []byte("\n")))
 }
 
-// Command returns a command that runs on this side, outside all hosts, with the programs of the testbed first on its PATH.
-// It carries the testbed's mark, so that [Clean] finds it.
+// Command returns a command that runs outside all hosts, with the testbed's binaries first on its PATH. It carries the testbed's marker
+// variable, so that [Clean] finds it.
 func (c *Cluster) Command(ctx context.Context, name string, args ...string) *exec.Cmd {
-	// exec.Command looks in the PATH of this process, not in that of the command.
+	// exec.Command searches the PATH of this process, not that of the command.
 	if inBin := filepath.Join(c.Bin(), name); filepath.Base(name) == name && exists(inBin) {
 		name = inBin
 	}
@@ -106,9 +105,9 @@ func (c *Cluster) Command(ctx context.Context, name string, args ...string) *exe
 	return cmd
 }
 
-// processAttributes put a process in a group of its own. Unless the testbed is to outlive this process, the kernel kills the
-// process when this one ends, however it ends. To be exact, when the thread that started it ends; Go ends a thread early
-// only under a goroutine that has locked it, and nothing here does.
+// processAttributes put a process in its own process group. Unless the testbed is detached, the kernel kills the process when this one
+// exits for any reason. Strictly, it does so when the starting thread exits, but Go terminates a thread early only if a goroutine has
+// locked it, and none here does.
 func (c *Cluster) processAttributes() *syscall.SysProcAttr {
 	if c.opts.Detach {
 		return &syscall.SysProcAttr{Setsid: true}
@@ -116,8 +115,8 @@ func (c *Cluster) processAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// Run starts a command made by [Cluster.Command] or [Host.Command] that runs until it is stopped. Its output is appended to
-// <LogDir>/<name>.log. Stop of the cluster stops it. A name may be used again when the earlier process has ended.
+// Run starts a long-running command from [Cluster.Command] or [Host.Command]. Its output is appended to <LogDir>/<name>.log. Stopping the
+// cluster stops it. A name may be reused after the earlier process has exited.
 func (c *Cluster) Run(name string, cmd *exec.Cmd) (*Process, error) { return c.run("", name, cmd) }
 
 // run is Run for a process on a host, or on this side if host is empty.
@@ -133,7 +132,7 @@ func (c *Cluster) run(host, name string, cmd *exec.Cmd) (*Process, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("starting %s: %w", name, err)
 	}
-	// The process cannot be gone from /proc before Wait is called.
+	// The process stays in /proc until Wait is called.
 	r, err := record(name, cmd.Process.Pid)
 	r.Host = host
 	if err == nil {
@@ -145,7 +144,7 @@ func (c *Cluster) run(host, name string, cmd *exec.Cmd) (*Process, error) {
 		return nil, err
 	}
 	p := &Process{record: r, logFile: logFile, store: c.store, done: make(chan struct{})}
-	go func() { // ends with the process
+	go func() { // returns when the process exits
 		defer close(p.done)
 		p.err = cmd.Wait()
 	}()

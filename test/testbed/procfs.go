@@ -16,11 +16,11 @@ import (
 	"time"
 )
 
-// markVariable is the environment variable whose value is the testbed's identifier. Children inherit it, so it finds
-// processes whose parent is gone.
+// markVariable is the environment variable whose value is the testbed's identifier. Children inherit it, so it also identifies orphaned
+// processes.
 const markVariable = "TOMBOLO_TESTBED"
 
-// pollInterval is how often something that has no event is looked at.
+// pollInterval is the polling period for conditions that have no event.
 const pollInterval = 20 * time.Millisecond
 
 // recorded names a process beyond doubt: a process id is used again, but not with the same start time.
@@ -39,13 +39,13 @@ func record(name string, pid int) (recorded, error) {
 	return recorded{Name: name, PID: pid, Start: start}, nil
 }
 
-// alive tells whether the process runs. A zombie does not.
+// alive reports whether the process is running. A zombie is not.
 func (r recorded) alive() bool {
 	status, start, err := readStat(r.PID)
 	return err == nil && start == r.Start && status != 'Z' && status != 'X'
 }
 
-// signal signals the process and the rest of its group; a process that is gone is no error.
+// signal signals the process and the rest of its group. An exited process is not an error.
 func (r recorded) signal(sig syscall.Signal) error {
 	if !r.alive() {
 		return nil
@@ -60,7 +60,7 @@ func (r recorded) signal(sig syscall.Signal) error {
 // longer does not help.
 const stopGrace = 5 * time.Second
 
-// stop sends SIGTERM, and SIGKILL after stopGrace or when the context ends. It returns when the process is gone.
+// stop sends SIGTERM, and SIGKILL after stopGrace or when the context is done. It returns when the process has exited.
 func (r recorded) stop(ctx context.Context) error {
 	if err := r.signal(syscall.SIGTERM); err != nil {
 		return err
@@ -73,7 +73,7 @@ func (r recorded) stop(ctx context.Context) error {
 	return r.kill()
 }
 
-// kill sends SIGKILL and returns when the process is gone.
+// kill sends SIGKILL and returns when the process has exited.
 func (r recorded) kill() error {
 	if err := r.signal(syscall.SIGKILL); err != nil {
 		return err
@@ -122,7 +122,7 @@ func markedProcesses(id string) ([]recorded, error) {
 			continue
 		}
 		environment, err := os.ReadFile(filepath.Join("/proc", e.Name(), "environ"))
-		if err != nil { // gone meanwhile
+		if err != nil { // exited in the meantime
 			continue
 		}
 		if !slices.ContainsFunc(bytes.Split(environment, []byte{0}), func(v []byte) bool { return bytes.Equal(v, mark) }) {
@@ -148,7 +148,7 @@ func killMarked(ctx context.Context, id string) error {
 		}
 		left = slices.DeleteFunc(found, func(r recorded) bool { return !r.alive() })
 		for _, r := range left {
-			// Not the group: a stray may have joined one that is not ours.
+			// Kill only the process, because a stray one may have joined an unrelated process group.
 			_ = syscall.Kill(r.PID, syscall.SIGKILL)
 		}
 		return len(left) == 0
@@ -159,7 +159,7 @@ func killMarked(ctx context.Context, id string) error {
 	return nil
 }
 
-// poll calls done until it returns true or the context ends.
+// poll calls done until it returns true or the context is done.
 func poll(ctx context.Context, done func() bool) error {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()

@@ -10,7 +10,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// requireRoom refuses a disk so full that nodes whose images are on it are under DiskPressure: pods would wait for them, and nobody would know why.
+// requireRoom rejects a disk so full that its nodes would be under DiskPressure, which would leave pods pending for no visible reason.
 func requireRoom(dir string) error {
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(dir, &disk); err != nil {

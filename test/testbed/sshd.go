@@ -25,7 +25,7 @@ type SSHServer struct {
 	// KeyFile is the private key, KnownHosts a file that has the key of the host.
 	KeyFile    string
 	KnownHosts string
-	// AuthorityFile is the private key of the authority whose certificates log users in.
+	// AuthorityFile is the private key of the SSH CA that signs user certificates.
 	AuthorityFile string
 	// Fingerprint is that of the host's key, SHA256:...
 	Fingerprint string
@@ -33,7 +33,7 @@ type SSHServer struct {
 	host *Host
 }
 
-// sshConfig is the server's configuration. Keys are where other users can read them, which the state folder is not.
+// sshConfig is the server's configuration. The keys are outside the state directory, which other users cannot read.
 const sshConfig = `ListenAddress %s
 HostKey /etc/ssh/testbed_host_key
 AuthorizedKeysFile /etc/ssh/testbed_authorized_keys
@@ -47,8 +47,8 @@ PermitRootLogin prohibit-password
 LogLevel VERBOSE
 `
 
-// sshSetup makes what the server needs, with the configuration and the keys from the folder $1. What it writes is on the
-// host only: /etc, /var and /run are its own.
+// sshSetup prepares the server with the configuration and the keys from the directory $1. Its writes stay on the host, which has its own
+// /etc, /var and /run.
 const sshSetup = `set -e
 mkdir -p /run/sshd
 getent passwd sshd >/dev/null || useradd --system sshd
@@ -103,7 +103,7 @@ func (h *Host) StartSSH(ctx context.Context) (*SSHServer, error) {
 	return s, s.Start(ctx)
 }
 
-// Start starts the server again after it was killed, and waits until it answers.
+// Start restarts the server after it was killed, and waits until it responds.
 func (s *SSHServer) Start(ctx context.Context) (err error) {
 	s.Process, err = s.host.Run("sshd", s.host.Command(context.WithoutCancel(ctx), filepath.Join(s.host.cluster.Bin(), "sshd"), "-D", "-e", "-f", "/etc/ssh/testbed_config"))
 	if err != nil {
@@ -112,7 +112,7 @@ func (s *SSHServer) Start(ctx context.Context) (err error) {
 	return s.host.awaitSSH(ctx, s.Process)
 }
 
-// awaitSSH waits until the server answers.
+// awaitSSH waits until the server responds.
 func (h *Host) awaitSSH(ctx context.Context, p *Process) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()

@@ -18,19 +18,19 @@ import (
 	"syscall"
 )
 
-// stateFile is the file in a state folder that makes it one.
+// stateFile is the file that marks a state directory.
 const stateFile = "testbed.json"
 
-// state is what has to be known about a testbed to use it from another process and to remove it. It is on disk before what
-// it names is made.
+// state is the data that another process needs to use or remove a testbed. It is written to disk before the resources that it names are
+// created.
 type state struct {
-	// ID marks everything the testbed makes.
+	// ID marks everything that the testbed creates.
 	ID string `json:"id"`
 	// Block is the address block; zero until it was chosen.
 	Block netip.Prefix `json:"block,omitzero"`
 	// Server is the URL of the API server; empty until its port was chosen.
 	Server string `json:"server,omitempty"`
-	// Bin is the folder of the programs.
+	// Bin is the directory of the binaries.
 	Bin       string      `json:"bin"`
 	Hosts     []hostState `json:"hosts,omitempty"`
 	Processes []recorded  `json:"processes,omitempty"`
@@ -42,7 +42,7 @@ type hostState struct {
 	PID   int    `json:"pid"`   // of the process that holds the namespaces; 0 before it was started
 }
 
-// idPattern is what newID makes.
+// idPattern matches the results of newID.
 var idPattern = regexp.MustCompile(`^[0-9a-f]{6}$`)
 
 func newID() string {
@@ -51,7 +51,7 @@ func newID() string {
 	return hex.EncodeToString(b[:])
 }
 
-// store keeps the state of one folder. Its methods may be called by several goroutines.
+// store holds the state of one directory. It is safe for concurrent use.
 type store struct {
 	dir string
 
@@ -59,7 +59,7 @@ type store struct {
 	state state
 }
 
-// createStore makes the folder a state folder. It is an error if it is one already.
+// createStore initializes a state directory. It returns an error if the directory is one already.
 func createStore(dir string, s state) (*store, error) {
 	if _, err := os.Stat(filepath.Join(dir, stateFile)); err == nil {
 		return nil, fmt.Errorf("state folder %s holds a testbed already: stop or clean it first", dir)
@@ -68,7 +68,7 @@ func createStore(dir string, s state) (*store, error) {
 	return st, st.update(func(*state) {})
 }
 
-// openStore reads the state of a folder; the error wraps os.ErrNotExist if it is not a state folder.
+// openStore reads the state of a directory. The error wraps os.ErrNotExist if it is not a state directory.
 func openStore(dir string) (*store, error) {
 	data, err := os.ReadFile(filepath.Join(dir, stateFile))
 	if err != nil {
@@ -81,7 +81,7 @@ func openStore(dir string) (*store, error) {
 	if err := json.Unmarshal(data, &st.state); err != nil {
 		return nil, fmt.Errorf("opening testbed: %s: %w", stateFile, err)
 	}
-	// Root kills and removes what has this id.
+	// This ID selects what is killed and removed as root.
 	if !idPattern.MatchString(st.state.ID) {
 		return nil, fmt.Errorf("opening testbed: %s has no good id", filepath.Join(dir, stateFile))
 	}

@@ -21,21 +21,21 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// maxStateDir keeps the paths of sockets below a state folder within the 107 bytes the kernel allows.
+// maxStateDir keeps the paths of sockets below a state directory within the 107 bytes the kernel allows.
 const maxStateDir = 60
 
-// Options say how to start a testbed. The zero value is usable.
+// Options configure a testbed. The zero value is usable.
 type Options struct {
-	// StateDir is the folder for everything the testbed writes; it must not hold a testbed. Empty means a new temporary folder.
+	// StateDir is the directory for everything that the testbed writes. It must not hold a testbed. Empty means a new temporary directory.
 	StateDir string
-	// Bin is the folder with the programs. Empty means the folder on the PATH that has kube-apiserver, else the one that
+	// Bin is the directory of the binaries. Empty means the directory on the PATH that has kube-apiserver, else the one that
 	// tools/cmd/parts names.
 	Bin string
-	// Log receives lines that say what is started and how long it took. Nil discards them.
+	// Log receives progress messages with durations. Nil discards them.
 	Log io.Writer
-	// Detach lets everything outlive this process. Otherwise the kernel kills what was started here when this process ends.
+	// Detach lets everything outlive this process. Otherwise the kernel kills the testbed's processes when this process exits.
 	Detach bool
-	// Images are what the hosts have. The zero value is enough for most.
+	// Images is the image set of the hosts. The zero value suits most tests.
 	Images images.Set
 	// APIServerFlags are added to those of kube-apiserver, where a later one wins.
 	APIServerFlags []string
@@ -97,8 +97,8 @@ func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	return c, nil
 }
 
-// Open returns the testbed of a state folder that another process started with Detach. The error wraps os.ErrNotExist if
-// there is none. Processes of the testbed stay children of others; Stop and the methods of hosts work all the same.
+// Open returns the testbed of a state directory that another process started with Detach. The error wraps os.ErrNotExist if there is none.
+// The testbed's processes are not children of this one, but Stop and the methods of Host still work.
 func Open(stateDir string) (*Cluster, error) {
 	dir, err := filepath.Abs(stateDir)
 	if err != nil {
@@ -127,7 +127,7 @@ func makeStateDir(dir string) (string, error) {
 	if dir == "" {
 		made, err := os.MkdirTemp("", tempPrefix)
 		if err == nil {
-			err = os.Chmod(made, 0o711) // root of a pod's own user namespace is somebody else here, and its files are below
+			err = os.Chmod(made, 0o711) // root in a pod's user namespace maps to another UID, and its files are below this directory
 		}
 		if err != nil {
 			return "", fmt.Errorf("making state folder: %w", err)
@@ -186,13 +186,13 @@ func (c *Cluster) Stop(ctx context.Context) error {
 	return nil
 }
 
-// StateDir is the folder with everything the testbed writes.
+// StateDir is the directory with everything that the testbed writes.
 func (c *Cluster) StateDir() string { return c.store.dir }
 
-// LogDir is the folder with a log file for each process, which stays after Stop.
+// LogDir is the directory with a log file for each process, which stays after Stop.
 func (c *Cluster) LogDir() string { return filepath.Join(c.StateDir(), "logs") }
 
-// Bin is the folder of the programs: kubectl, crictl, ctr and the others.
+// Bin is the directory of the binaries: kubectl, crictl, ctr and the others.
 func (c *Cluster) Bin() string { return c.store.get().Bin }
 
 // Server is the URL of the API server. Hosts and their pods reach it too.
@@ -204,7 +204,7 @@ func (c *Cluster) Address() netip.Addr { return c.addresses().bridge() }
 // ServiceCIDR is the range of the cluster addresses of Services. Only a host that runs kube-proxy translates these addresses.
 func (c *Cluster) ServiceCIDR() netip.Prefix { return c.addresses().services() }
 
-// CAFile is the authority that signs the API server's certificate, all clients' and, with ServingCert, the kubelets'.
+// CAFile is the CA that signs the API server's certificate, all clients' and, with ServingCert, the kubelets'.
 func (c *Cluster) CAFile() string { return c.pair("ca").cert }
 
 // FreePort returns a TCP port that nothing listens on at the moment, at any address of this side.

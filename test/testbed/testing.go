@@ -9,11 +9,11 @@ import (
 	"testing"
 )
 
-// enableVariable turns end-to-end tests on. They need root and parts that take minutes to build, so go test ./... alone
-// leaves them out; make e2e sets it.
+// enableVariable enables the end-to-end tests. They need root and parts that take minutes to build, so go test ./... alone skips them; make
+// e2e sets it.
 const enableVariable = "TOMBOLO_E2E"
 
-// RequireE2E skips the test, saying how to run it, unless end-to-end tests were asked for.
+// RequireE2E skips the test, with a hint on how to run it, unless end-to-end tests are enabled.
 func RequireE2E(t testing.TB) {
 	t.Helper()
 	if os.Getenv(enableVariable) == "" {
@@ -29,7 +29,7 @@ func Long(t testing.TB) {
 	}
 }
 
-// StartT starts a testbed for a test and stops it when the test ends. If the test failed, its logs are kept and named.
+// StartT starts a testbed for a test and stops it when the test finishes. If the test failed, its logs are kept and their path is printed.
 func StartT(t testing.TB, opts Options) *Cluster {
 	t.Helper()
 	RequireE2E(t)
@@ -41,7 +41,7 @@ func StartT(t testing.TB, opts Options) *Cluster {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		// The test's own context has ended by now.
+		// The test's own context is already canceled.
 		if err := c.Stop(context.Background()); err != nil {
 			t.Error(err)
 		}

@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestHostOnVM has all that the machine is booted for, one after the other: its processor is slow.
+// TestHostOnVM runs all its subtests serially on one VM, because the emulated CPU is slow.
 func TestHostOnVM(t *testing.T) {
 	e := startEdge(t)
 	for _, tt := range []struct {
@@ -69,10 +69,10 @@ func (e *edge) memory(name string) int64 {
 	return kib * 1024
 }
 
-// maxExposure is what systemd-analyze may say of the unit: 0 is locked up, 10 is free.
+// maxExposure is the highest systemd-analyze exposure score that the unit may have: 0 is fully confined, 10 is unconfined.
 const maxExposure = 7.0
 
-// confinedUnit looks at the unit of deploy/systemd with the eyes of systemd.
+// confinedUnit checks the unit in deploy/systemd with systemd's own tools.
 func confinedUnit(e *edge) {
 	report := e.on("systemd-analyze security --no-pager tombolo-host.service")
 	lines := strings.Split(report, "\n")
@@ -92,7 +92,7 @@ func confinedUnit(e *edge) {
 	e.requireUnhindered()
 }
 
-// requireUnhindered fails if the unit takes a right from tombolo host that it needs.
+// requireUnhindered fails if the unit denies tombolo host a privilege that it needs.
 func (e *edge) requireUnhindered() {
 	e.Helper()
 	out := e.on(`journalctl --no-pager --boot --unit tombolo-host --grep "not permitted|permission denied|not implemented|read-only file system" || true`)
@@ -138,10 +138,10 @@ func appArmor(e *edge) {
 	e.remove(missing)
 }
 
-// group is the first container of a pod with what files of control groups should say.
+// group is the first container of a pod, with the expected content of the cgroup files.
 type group struct{ pod, container map[string]string }
 
-// podSlices shows the control groups of a pod of each class, and that they go with it.
+// podSlices checks the cgroups of a pod of each QoS class, and that they are removed with the pod.
 func podSlices(e *edge) {
 	const request = 16 << 20
 	// A container that requests less memory than it may use gets a share of the machine's swap, in pages.
@@ -198,7 +198,7 @@ func podSlices(e *edge) {
 	e.requireFiles(top+"/tombolo-kubepods-burstable.slice", map[string]string{"memory.max": "max", "pids.max": "max"})
 }
 
-// resizedContainer changes what a container has while it runs.
+// resizedContainer resizes a running container.
 func resizedContainer(e *edge) {
 	resources := func(cpu, memory string) func(*v1.Pod) {
 		return func(p *v1.Pod) {
@@ -209,7 +209,7 @@ func resizedContainer(e *edge) {
 	e.resizeAndBack(resources, map[string]string{"cpu.max": "50000 100000", "memory.max": "67108864"})
 }
 
-// resizedPod changes what a pod has as a whole, which its container leaves to it.
+// resizedPod resizes the pod-level resources of a pod whose container sets none.
 func resizedPod(e *edge) {
 	whole := func(cpu, memory string) func(*v1.Pod) {
 		return func(p *v1.Pod) {
@@ -219,7 +219,8 @@ func resizedPod(e *edge) {
 	e.resizeAndBack(whole, map[string]string{"cpu.max": "50000 100000", "memory.max": "67108864"})
 }
 
-// resizeAndBack makes a pod with 500m and 64Mi, gives it more, and takes it back. Pod and container have the files each time.
+// resizeAndBack creates a pod with 500m and 64Mi, resizes it up and back down, and checks the cgroup files of the pod and the container
+// each time.
 func (e *edge) resizeAndBack(resources func(cpu, memory string) func(*v1.Pod), files map[string]string) {
 	e.Helper()
 	pod := e.run("elastic", "exec sleep 1d", resources("500m", "64Mi"))
@@ -246,7 +247,7 @@ func (e *edge) requireSame(pod *v1.Pod) {
 	}
 }
 
-// underPressure shows that the kernel counts how long a pod waits for what its control group keeps from it.
+// underPressure checks that the kernel reports pressure stall information (PSI) for a pod that its cgroup throttles.
 func underPressure(e *edge) {
 	pod := e.run("busy", "while :; do :; done", func(p *v1.Pod) {
 		p.Spec.Containers[0].Resources = v1.ResourceRequirements{Requests: amounts("50m", "16Mi"), Limits: amounts("100m", "16Mi")}
@@ -279,7 +280,7 @@ func stalled(text string) (int64, error) {
 	return 0, fmt.Errorf("no line of it says for how long some waited: %q", text)
 }
 
-// outOfMemory tells a kill for want of memory, which takes the whole container, from an exit that looks like one.
+// outOfMemory distinguishes an OOM kill, which kills the whole container, from an exit with the same code.
 //
 // containerd reads the mark of such a kill in the container's group, which systemd removes as soon as no process is in it.
 // Which of them is first is up to chance, here as with a kubelet. So a process of the machine stays in the group.
@@ -319,7 +320,7 @@ func outOfMemory(e *edge) {
 	e.remove(pod)
 }
 
-// killed ends both halves of the product with SIGKILL, and starts more processes than a pod may have.
+// killed sends SIGKILL to the node and host processes, and exceeds a pod's PID limit.
 func killed(e *edge) {
 	pod := e.run("lasting", "echo running; exec sleep 1d", func(*v1.Pod) {})
 	requireUsable := func() {
@@ -356,19 +357,19 @@ func killed(e *edge) {
 	if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "--", "sh", "-c", script); err == nil || !strings.Contains(err.Error(), "fork") {
 		e.Errorf("it started %d processes: %q, %v", 2*podPIDs, out, err)
 	}
-	// The kernel counts that where it is refused, not where the limit is.
+	// The kernel counts the event in the cgroup whose fork failed, not in the one that has the limit.
 	if out := e.on("cat " + containerScope(pod) + "/pids.events"); !strings.HasPrefix(out, "max ") || out == "max 0" {
 		e.Errorf("the kernel refused it no process: %s", out)
 	}
 	e.requireSame(pod)
 }
 
-// groupsWithoutSystemd has containerd make control groups itself, as it does unless it is told otherwise, and Tombolo with it.
+// groupsWithoutSystemd switches containerd to its default cgroupfs driver, which Tombolo must follow.
 func groupsWithoutSystemd(e *edge) {
 	bySystemd := func(yes bool) {
 		e.on(fmt.Sprintf("sed -i 's/SystemdCgroup = .*/SystemdCgroup = %t/' /etc/containerd/config.toml && systemctl restart containerd", yes))
 	}
-	e.requireNone("control groups of earlier pods", podGroups) // those that systemd made are not looked for afterwards
+	e.requireNone("control groups of earlier pods", podGroups) // cgroups that systemd created are not found after the switch
 	bySystemd(false)
 	defer bySystemd(true)
 	pod := e.run("plain", "exec sleep 1d", func(p *v1.Pod) {
@@ -384,7 +385,7 @@ func groupsWithoutSystemd(e *edge) {
 	e.requireNone("control group of the pod", "ls -d "+dir+" 2> /dev/null || true")
 }
 
-// nothingLeft looks for what pods were made of once all are gone, and for what went wrong on the way.
+// nothingLeft checks that the deleted pods leaked nothing, and that no errors occurred meanwhile.
 func nothingLeft(e *edge) {
 	list, err := e.cluster.Client().CoreV1().Pods(v1.NamespaceDefault).List(e.Context(), metav1.ListOptions{})
 	must(e.T, err)
@@ -405,7 +406,7 @@ func nothingLeft(e *edge) {
 	e.requireUnhindered()
 }
 
-// podGroups lists the control groups of pods that systemd made.
+// podGroups lists the pod cgroups that systemd created.
 const podGroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'cri-containerd-*'"
 
 // requireNone waits until a script prints nothing.

@@ -26,7 +26,7 @@ const (
 	enableVariable = "TOMBOLO_E2E_VM"
 	nodeName       = "edge-vm"
 	linkPort       = "8470"
-	// usual is the deadline for what takes half a minute on an idle machine, since the processor is made of software.
+	// usual is the timeout for steps that take half a minute on an idle machine, because the CPU is emulated.
 	usual = 10 * time.Minute
 	// podPIDs is how many processes a pod may have.
 	podPIDs = 64
@@ -71,7 +71,7 @@ type edge struct {
 	node *nodeProcess
 }
 
-// startEdge boots the machine, installs tombolo host there in the way of docs/install-helm.md, and makes a node of it.
+// startEdge boots the machine, installs tombolo host there as docs/install-helm.md describes, and starts its node.
 func startEdge(t *testing.T) *edge {
 	t.Helper()
 	e := bootEdge(t, Options{})
@@ -115,7 +115,7 @@ func bootMachine(t *testing.T, o Options) *edge {
 	return e
 }
 
-// report keeps what the machine has to say.
+// report saves the machine's diagnostics.
 func (e *edge) report() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -139,10 +139,10 @@ func (e *edge) on(script string) string {
 	return strings.TrimSpace(out)
 }
 
-// pki is the folder of the link's certificates.
+// pki is the directory of the link's certificates.
 func (e *edge) pki(name string) string { return filepath.Join(e.cluster.StateDir(), "link", name) }
 
-// installHost does what docs/install-helm.md says, and gives the machine swap.
+// installHost follows docs/install-helm.md, and gives the machine swap.
 func (e *edge) installHost() {
 	e.Helper()
 	for _, args := range [][]string{
@@ -172,7 +172,7 @@ func (e *edge) installHost() {
 	e.on("systemctl enable --now tombolo-host")
 }
 
-// startNode starts tombolo node beside the control plane, with additional flags, and waits until the node is Ready.
+// startNode starts tombolo node next to the control plane, with additional flags, and waits until the node is Ready.
 func (e *edge) startNode(flags ...string) {
 	e.Helper()
 	if e.node.command == nil {

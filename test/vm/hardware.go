@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// What a machine has. More processors than that would only wait for those of the machine it runs on.
+// The VM's size. More vCPUs would only compete for the physical CPUs.
 const (
 	processors   = 2
 	memoryMiB    = 2048
@@ -18,7 +18,7 @@ const (
 	kernelOutput = "ttyS0"
 )
 
-// hardware says what a machine is made of.
+// hardware describes a machine's virtual hardware.
 type hardware struct {
 	name    string
 	image   image
@@ -29,8 +29,8 @@ type hardware struct {
 	reboots bool
 }
 
-// command is the command line of the emulator. The console is its standard output. Unless reboots is set, a reboot or a
-// kernel panic ends the emulator.
+// command is the command line of the emulator. The console is its standard output. Unless reboots is set, a reboot or a kernel panic
+// terminates the emulator.
 func (h hardware) command() []string {
 	onReboot := "shutdown"
 	if h.reboots {
@@ -40,7 +40,7 @@ func (h hardware) command() []string {
 		// Others have the machine first.
 		"nice", "-n", "10", emulator,
 		"-name", h.name, "-machine", "q35", "-accel", "tcg,thread=multi",
-		// Five levels of page tables cost a software processor a fifth more of every look-up.
+		// Five-level paging makes each lookup a fifth slower on an emulated CPU.
 		"-cpu", "max,la57=off", "-smp", strconv.Itoa(processors), "-m", strconv.Itoa(memoryMiB),
 		"-no-user-config", "-nodefaults", "-action", "reboot=" + onReboot, "-display", "none", "-monitor", "none", "-serial", "stdio",
 		"-kernel", h.image.kernel(), "-initrd", h.image.initrd(), "-append", h.kernelArguments(),
@@ -52,7 +52,7 @@ func (h hardware) command() []string {
 	}
 }
 
-// kernelArguments are read by the kernel, by systemd, and, those that begin with vm., by the first program.
+// kernelArguments are read by the kernel, by systemd, and, if they begin with vm., by the init script.
 func (h hardware) kernelArguments() string {
 	return strings.Join([]string{
 		"console=" + kernelOutput, "panic=-1", "mitigations=off", "nokaslr",

@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// containerdConfig is that of a machine with systemd: it makes the control groups. What it does not say is containerd's default.
+// containerdConfig selects the systemd cgroup driver. All settings that it omits keep containerd's defaults.
 const containerdConfig = `version = 4
 
 [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
@@ -52,15 +52,15 @@ WantedBy=multi-user.target
 // imagesFile is where the machine has the archive of the test images.
 const imagesFile = payloadDir + "/images.tar"
 
-// containerdFiles are those of a machine that runs containerd: the parts from the folder bin, their configuration, and a network
-// for pods. What is read-only appears below payloadDir.
+// containerdFiles returns the files of a machine that runs containerd: the parts from the directory bin, their configuration, and a pod
+// network. The read-only files appear below payloadDir.
 func containerdFiles(bin, archive string, pods netip.Prefix) (files, readOnly []File, err error) {
 	network, err := podNetwork(pods)
 	if err != nil {
 		return nil, nil, err
 	}
 	files = []File{
-		// A machine without one takes this start for its first and enables every service there is.
+		// Without a machine ID, systemd treats this as the first boot and enables every service.
 		{Path: "/etc/machine-id", Data: machineID(pods) + "\n"},
 		{Path: "/etc/containerd/config.toml", Data: containerdConfig},
 		{Path: "/etc/systemd/system/containerd.service", Data: containerdUnit},

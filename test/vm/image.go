@@ -27,22 +27,22 @@ var buildScript string
 //go:embed image/init.sh
 var initScript string
 
-// packages are those that the machine has beside Debian's essential ones. Of a host's own there are none: containerd and the
-// rest are parts.
+// packages returns the packages that are installed in addition to Debian's essential ones. containerd and the other host software come from
+// the parts.
 func packages() []string {
 	return []string{
 		"systemd-sysv", "dbus", "apparmor", "kmod", "iproute2", "iptables", "mount", "openssh-server", "procps", "util-linux",
 	}
 }
 
-// image is what a machine boots.
+// image is a machine's boot image.
 type image struct{ dir string }
 
 func (i image) disk() string   { return filepath.Join(i.dir, "disk.ext4") }
 func (i image) kernel() string { return filepath.Join(i.dir, "vmlinuz") }
 func (i image) initrd() string { return filepath.Join(i.dir, "initrd") }
 
-// imageKey names what an image is made of.
+// imageKey is a hash of an image's inputs.
 func imageKey(suite, arch string) string {
 	h := sha256.New()
 	for _, field := range []string{suite, arch, strings.Join(packages(), ","), buildScript, initScript} {
@@ -51,10 +51,10 @@ func imageKey(suite, arch string) string {
 	return hex.EncodeToString(h.Sum(nil))[:12]
 }
 
-// buildTimeout bounds the making of an image. It takes two or three minutes on an idle machine.
+// buildTimeout bounds an image build, which takes two or three minutes on an idle machine.
 const buildTimeout = 30 * time.Minute
 
-// provideImage returns the image in the cache folder and makes it unless it is there. Each step is a line in log.
+// provideImage returns the image from the cache directory, and builds it if it is missing. It writes each step to log.
 func provideImage(ctx context.Context, cache string, log io.Writer) (image, error) {
 	suite, files, err := sources("/")
 	if err != nil {
@@ -69,7 +69,7 @@ func provideImage(ctx context.Context, cache string, log io.Writer) (image, erro
 			return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
 		}
 	}
-	// A temporary name and a rename: an image that exists is whole, whoever made it.
+	// The atomic rename ensures that an existing image is complete, whichever process built it.
 	work, err := os.MkdirTemp(filepath.Dir(img.dir), filepath.Base(img.dir)+".*.part")
 	if err != nil {
 		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
@@ -87,7 +87,7 @@ func provideImage(ctx context.Context, cache string, log io.Writer) (image, erro
 	return img, nil
 }
 
-// build runs the script in namespaces of its own: what it mounts and starts ends with it, however it ends.
+// build runs the script in new namespaces, so that its mounts and processes never outlive it.
 func build(ctx context.Context, work, logFile, suite string, files []string, progress io.Writer) error {
 	begin := time.Now()
 	scripts := map[string]string{"build.sh": buildScript, "init.sh": initScript}

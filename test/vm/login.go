@@ -19,17 +19,17 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// loginTimeout is how long a connection may take to be made.
+// loginTimeout bounds the setup of a connection.
 const loginTimeout = 60 * time.Second
 
-// login is how root gets onto a machine: each of the two knows the other by its key.
+// login is root's SSH access to a machine. Client and server authenticate each other by public key.
 type login struct {
 	address netip.Addr
 	user    ssh.Signer
 	host    ssh.PublicKey
 }
 
-// newLogin makes the keys of a machine and the files that it needs of them.
+// newLogin generates the SSH keys for a machine, and the files that install them.
 func newLogin(address netip.Addr) (login, []File, error) {
 	user, _, err := newKey()
 	if err != nil {
@@ -62,7 +62,7 @@ func newKey() (ssh.Signer, string, error) {
 	return signer, string(pem.EncodeToMemory(block)), nil
 }
 
-// connect makes a connection.
+// connect opens an SSH connection.
 func (l login) connect(ctx context.Context) (*ssh.Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -82,8 +82,7 @@ func (l login) connect(ctx context.Context) (*ssh.Client, error) {
 	return ssh.NewClient(secure, channels, requests), nil
 }
 
-// Run runs a script of the shell as root on the machine and returns what it wrote to standard output; the error has what it
-// wrote to standard error.
+// Run runs a shell script as root on the machine and returns its stdout. The error includes its stderr.
 func (m *Machine) Run(ctx context.Context, script string) (string, error) {
 	return m.run(ctx, script, nil)
 }
@@ -112,7 +111,7 @@ func (m *Machine) run(ctx context.Context, script string, stdin io.Reader) (stri
 	return stdout.String(), nil
 }
 
-// session begins a session on the one connection, which is made again if it is broken.
+// session opens a session on the shared connection, and reconnects if that is broken.
 func (m *Machine) session(ctx context.Context) (*ssh.Session, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -131,7 +130,7 @@ func (m *Machine) session(ctx context.Context) (*ssh.Session, error) {
 	return client.NewSession()
 }
 
-// drop ends the connection.
+// drop closes the connection.
 func (m *Machine) drop() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -22,15 +22,15 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// How long a machine may take, with a processor in software that shares two real ones with others.
+// The timeouts allow for an emulated CPU that shares two physical CPUs with other work.
 const (
 	bootTimeout  = 10 * time.Minute
 	pollInterval = 500 * time.Millisecond
 )
 
-// Options say what a machine is.
+// Options configure a machine.
 type Options struct {
-	// Name is the name of the machine and its host name; what hosts of a testbed may be called.
+	// Name is the machine's name and hostname. It must be a valid name for a testbed host.
 	Name string
 	// Files are files that it only reads: they appear below /opt/vm.
 	Files []File
@@ -38,7 +38,7 @@ type Options struct {
 	NoCNI bool
 	// Reboots lets the machine reboot. Otherwise a reboot, which also follows a kernel panic, powers it off.
 	Reboots bool
-	// Log receives lines that say what is done and how long it took.
+	// Log receives progress messages with durations.
 	Log io.Writer
 }
 
@@ -53,7 +53,7 @@ type Machine struct {
 	client *ssh.Client
 }
 
-// Start boots a machine and returns when root can log in and its containerd answers and has the test images. It ends with the
+// Start boots a machine and returns when root can log in and its containerd is ready and has the test images. The machine stops with the
 // cluster.
 func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, error) {
 	if _, err := exec.LookPath(emulator); err != nil {
@@ -115,7 +115,7 @@ func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, img image,
 		reboots: o.Reboots,
 	}.command()
 	cmd := cluster.Command(context.WithoutCancel(ctx), line[0], line[1:]...)
-	cmd.Env = append(cmd.Env, "TMPDIR="+dir) // what the machine writes
+	cmd.Env = append(cmd.Env, "TMPDIR="+dir) // the overlay that takes the machine's writes
 	if m.process, err = cluster.Run(m.name+"-console", cmd); err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (m *Machine) Name() string { return m.name }
 // Address is its address on the network of the hosts.
 func (m *Machine) Address() netip.Addr { return m.port.Address().Addr() }
 
-// ConsoleFile is the file with what the machine writes to its console.
+// ConsoleFile is the file with the machine's console output.
 func (m *Machine) ConsoleFile() string { return m.process.LogFile() }
 
 // Stop switches the machine off, as if its power failed, and removes it.

@@ -26,14 +26,14 @@ type File struct {
 	Data string
 	// Source is a file of this side.
 	Source string
-	// Link is what a symbolic link points to.
+	// Link is the target of a symlink.
 	Link string
 }
 
 // payloadDir is where the disk with the files is on the machine.
 const payloadDir = "/opt/vm"
 
-// makePayload makes a disk in the folder dir: of files that the machine copies from it, and of others that it reads there.
+// makePayload creates a disk in the directory dir, with files that the machine copies and files that it reads in place.
 func makePayload(ctx context.Context, dir string, files, readOnly []File) (disk string, err error) {
 	tree, size := filepath.Join(dir, "payload"), int64(0)
 	for below, some := range map[string][]File{"files": files, ".": readOnly} {
@@ -53,10 +53,10 @@ func makePayload(ctx context.Context, dir string, files, readOnly []File) (disk 
 	return disk, os.RemoveAll(tree)
 }
 
-// payloadKiB is how large a disk for so many bytes of files is: with room for what the file system needs itself.
+// payloadKiB returns the disk size for this many bytes of files, including the filesystem's overhead.
 func payloadKiB(bytes int64) int64 { return (bytes+bytes/8)/1024 + 32<<10 }
 
-// place writes the file below a folder and returns its size.
+// place writes the file below a directory and returns its size.
 func (f File) place(below string) (int64, error) {
 	if !filepath.IsAbs(f.Path) || strings.HasSuffix(f.Path, "/") {
 		return 0, fmt.Errorf("%q is no absolute path of a file", f.Path)

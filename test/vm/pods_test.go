@@ -29,7 +29,7 @@ func amounts(cpu, memory string) v1.ResourceList {
 	return v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu), v1.ResourceMemory: resource.MustParse(memory)}
 }
 
-// start makes a pod of one container that runs the script, removes it after the test, and waits for nothing.
+// start creates a single-container pod that runs the script, and deletes it after the test. It does not wait for the pod.
 func (e *edge) start(name, script string, edit func(*v1.Pod)) *v1.Pod {
 	e.Helper()
 	no, grace := false, int64(1)
@@ -41,7 +41,7 @@ func (e *edge) start(name, script string, edit func(*v1.Pod)) *v1.Pod {
 		},
 	}
 	edit(pod)
-	e.eventually("pod "+name+" is made", func() (err error) { // its service account is made by a controller
+	e.eventually("pod "+name+" is made", func() (err error) { // a controller creates its service account asynchronously
 		pod, err = e.cluster.Client().CoreV1().Pods(pod.Namespace).Create(e.Context(), pod, metav1.CreateOptions{})
 		return err
 	})
@@ -81,7 +81,7 @@ func ready(pod *v1.Pod) error {
 	return fmt.Errorf("it is %s, with containers %+v", pod.Status.Phase, pod.Status.ContainerStatuses)
 }
 
-// resize changes the pod through its subresource and waits until its status says that it has what it asks for.
+// resize changes the pod through its subresource and waits until its status reports the requested resources.
 func (e *edge) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 	e.Helper()
 	pod = e.await(pod, "is there", func(*v1.Pod) error { return nil })
@@ -122,7 +122,7 @@ func (e *edge) remove(pod *v1.Pod) {
 	})
 }
 
-// podSlice is the directory of a pod's control group.
+// podSlice is the directory of a pod's cgroup.
 func podSlice(pod *v1.Pod) string {
 	const top = "/sys/fs/cgroup/tombolo.slice/tombolo-kubepods.slice/"
 	name := "pod" + strings.ReplaceAll(string(pod.UID), "-", "_") + ".slice"
@@ -133,13 +133,13 @@ func podSlice(pod *v1.Pod) string {
 	return top + class + ".slice/" + class + "-" + name
 }
 
-// containerScope is the directory of the control group of a pod's first container.
+// containerScope is the cgroup directory of a pod's first container.
 func containerScope(pod *v1.Pod) string {
 	id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 	return podSlice(pod) + "/cri-containerd-" + id + ".scope"
 }
 
-// requireFiles compares files of a control group with what they should say.
+// requireFiles compares the files of a cgroup with their expected content.
 func (e *edge) requireFiles(dir string, want map[string]string) {
 	e.Helper()
 	got := e.on("cd " + dir + ` && for f in *.*; do echo "$f=$(cat $f 2> /dev/null | head -n 1)"; done`)

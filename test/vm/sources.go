@@ -14,8 +14,8 @@ import (
 	"strings"
 )
 
-// sources returns the suite of the Debian below root and the files that say where apt gets its packages from: the machine is
-// made of the same. Files of other archives, which have suites of other names, are left out.
+// sources returns the suite of the Debian system below root and its apt sources files, from which the machine is built. It omits the files
+// of other archives, whose suites have other names.
 func sources(root string) (suite string, files []string, err error) {
 	release, err := os.ReadFile(filepath.Join(root, "etc/os-release"))
 	if err != nil {
@@ -57,7 +57,7 @@ func assigned(data []byte, name string) string {
 	return ""
 }
 
-// names says whether a list of sources, in either of apt's formats, has the suite.
+// names reports whether a list of sources, in either of apt's formats, has the suite.
 func names(data []byte, suite string) bool {
 	scanner := bufio.NewScanner(bytes.NewReader(data))
 	for scanner.Scan() {

@@ -30,7 +30,7 @@ func TestQEMUCommandLine(t *testing.T) {
 		return values
 	}
 	for flag, want := range map[string][]string{
-		// What is cached stays as it is, and nothing of the machine reaches another network than that of the hosts.
+		// The cached disk must not change, and the machine must reach only the hosts' network.
 		"-drive":  {"if=virtio,format=raw,snapshot=on,file=/cache/vm/1/disk.ext4", "if=virtio,format=raw,readonly=on,file=/state/payload.ext4"},
 		"-netdev": {"tap,id=net,script=no,downscript=no,ifname=tb-1-2"},
 		"-device": {"virtio-net-pci,netdev=net,romfile=,mac=52:54:00:c0:00:03", "virtio-rng-pci"},

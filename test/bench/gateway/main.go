@@ -27,7 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// The first arguments with which this program runs itself.
+// The subcommands with which this binary re-executes itself.
 const (
 	serverCommand = "server"
 	clientCommand = "client"
@@ -90,7 +90,7 @@ func (o *options) measure(ctx context.Context, out io.Writer) (err error) {
 			err = os.RemoveAll(cluster.StateDir())
 		}
 	}()
-	// Each host has its own /var and /run, so the program must be in the directory that they share.
+	// Each host has its own /var and /run, so the binary must be in the directory that they share.
 	program := filepath.Join(cluster.StateDir(), "gateway-bench")
 	if output, err := cluster.Command(ctx, "install", self, program).CombinedOutput(); err != nil {
 		return fmt.Errorf("copying this program: %w: %s", err, output)

@@ -1,17 +1,17 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command links measures what one connection for everything costs: how long small calls take on a link that a log or a forwarded port
-// fills at the same time, compared with the same link when nothing else is on it. The link is shaped, as one over the internet: it has a
-// rate, a delay and a router in the middle that keeps some bytes back before it lets the sender wait.
+// Command links measures head-of-line blocking on the single multiplexed connection: the latency of small calls while a log stream or a
+// port-forward saturates the link, compared with the idle link. The link is shaped like a WAN: it has a rate, a delay, and a router that
+// buffers some bytes before it blocks the sender.
 //
-// Both ends are the product's, and what they serve is made up. They are in one process, but for ssh://: there the node starts this program
-// anew by way of OpenSSH's server, whose buffers are what matters. It never judges: there is no ratio at which it fails.
+// Both ends are product code that serves synthetic data. They run in one process, except with ssh://, where the node re-executes this
+// binary through the OpenSSH server, whose buffers dominate the result. No ratio makes the command fail.
 //
 // With -pod-network, the load is a pod's traffic to a Service, through the real CNI plugin, network agent, tunnels and dialer. Each link
 // then runs in new network, mount and PID namespaces.
 //
 // # Concurrency
 //
-// One call is in flight at a time, beside at most one stream or one set of flows. A relay has two goroutines per connection.
+// One call is in flight at a time, together with at most one stream or one set of flows. A relay has two goroutines per connection.
 package main

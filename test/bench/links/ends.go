@@ -23,10 +23,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// version is that of both ends.
+// version is the version of both ends.
 const version = "bench"
 
-// certificates makes the files of both ends.
+// certificates creates the certificate files of both ends.
 func certificates(dir string) (host, node link.Files, err error) {
 	store := pki.NewStore(dir, false)
 	day := pki.Lifetime{From: time.Now().Add(-time.Hour), Validity: 24 * time.Hour}
@@ -40,7 +40,7 @@ func certificates(dir string) (host, node link.Files, err error) {
 		link.Files{CAFile: store.AuthorityFile(), CertFile: nodeFiles.CertFile, KeyFile: nodeFiles.KeyFile}, nil
 }
 
-// ends are both ends of a link of one kind, with a shape in between, until ctx ends.
+// ends runs both ends of a shaped link of one kind until ctx is done.
 func ends(ctx context.Context, group *sync.WaitGroup, kind string, s shape, dir string) (*hostconn.Connection, error) {
 	if kind == link.SchemeSSH {
 		return connectSSH(ctx, group, s, dir)
@@ -99,7 +99,7 @@ func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *
 	})
 }
 
-// answers waits until a host does.
+// answers waits until the host responds.
 func answers(ctx context.Context, conn *hostconn.Connection) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -112,7 +112,7 @@ func answers(ctx context.Context, conn *hostconn.Connection) error {
 	}
 }
 
-// freeAddress is one that nobody listens on.
+// freeAddress returns an address that has no listener.
 func freeAddress(ctx context.Context) (string, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {

@@ -18,18 +18,18 @@ import (
 // line is one of an endless log.
 var line = append(bytes.Repeat([]byte("x"), 127), '\n')
 
-// endless is a host whose logs and ports have more than anybody can take. Only what is measured is there.
+// endless is a fake host with infinite logs and port streams. It implements only the methods that are measured.
 type endless struct {
 	host.Host
 	group *sync.WaitGroup
 }
 
-// ListPods answers as a host with some pods does.
+// ListPods returns a typical list of pods.
 func (endless) ListPods(context.Context) ([]types.UID, error) {
 	return []types.UID{"6a0f6f3c-6d0f-4d57-8d3a-0d8b3c1e7a01", "6a0f6f3c-6d0f-4d57-8d3a-0d8b3c1e7a02"}, nil
 }
 
-// ReadLog writes lines until nobody wants them.
+// ReadLog writes lines until the reader stops.
 func (endless) ReadLog(ctx context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 	block := bytes.Repeat(line, 512)
 	for ctx.Err() == nil {
@@ -40,7 +40,7 @@ func (endless) ReadLog(ctx context.Context, _ host.LogRequest, stdout, _ io.Writ
 	return ctx.Err()
 }
 
-// DialStreaming returns a connection on which bytes come without end, and any are taken.
+// DialStreaming returns a connection that sends an infinite stream and discards its input.
 func (e endless) DialStreaming(context.Context, string) (net.Conn, error) {
 	near, far := net.Pipe()
 	block := bytes.Repeat(line, 512)

@@ -42,7 +42,7 @@ const (
 // isolated reports whether this process is the first one of a PID namespace, as it is after runIsolated.
 func isolated() bool { return os.Getpid() == 1 }
 
-// runIsolated runs this program in new network, mount and PID namespaces, which take the pod network with them when it exits.
+// runIsolated runs this binary in new network, mount and PID namespaces, so that the pod network is removed when it exits.
 func runIsolated(ctx context.Context, args []string, out io.Writer) error {
 	if os.Geteuid() != 0 {
 		return errors.New("-pod-network creates namespaces: run it as root")

@@ -11,13 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// load is what is on the link beside the calls. It runs until ctx ends or limit bytes have gone, which it counts.
+// load is the background traffic on the link. It counts its bytes, and runs until ctx is done or it has transferred limit bytes.
 type load struct {
 	name string
 	run  func(ctx context.Context, node host.Host, limit int64, gone *atomic.Int64) error
 }
 
-// loads are what is measured. The first has nothing.
+// loads are the measured loads. The first is the idle link.
 var loads = []load{
 	{"nothing", func(ctx context.Context, _ host.Host, _ int64, _ *atomic.Int64) error { <-ctx.Done(); return nil }},
 	{"log", func(ctx context.Context, node host.Host, limit int64, gone *atomic.Int64) error {

@@ -145,7 +145,7 @@ func (o *options) measureKind(ctx context.Context, kind string, out io.Writer) (
 	return nil
 }
 
-// measure returns how long each call took beside a load, in milliseconds, by the sort of call, and how many bytes per second the load had.
+// measure returns the latency of each call under a load, in milliseconds by kind of call, and the load's throughput in bytes per second.
 func (o *options) measure(ctx context.Context, conn *hostconn.Connection, l load) (took [2][]float64, rate float64, err error) {
 	runtime := cri.NewClient(conn.CRI, cri.ClientOptions{})
 	calls := [2]func(context.Context) error{

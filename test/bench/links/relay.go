@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// packet is how much a relay takes at once.
+	// packet is the size of a relay's reads.
 	packet = 4 << 10
 	// socketBuffer keeps the kernel from being a larger router than the one that is meant.
 	socketBuffer = 32 << 10
@@ -35,7 +35,7 @@ func buffer(option, size int) func(network, address string, raw syscall.RawConn)
 	}
 }
 
-// relay forwards connections to an address over a link of a shape, until ctx ends. It returns its own address.
+// relay forwards connections to an address over a shaped link until ctx is done. It returns its own address.
 func (s shape) relay(ctx context.Context, group *sync.WaitGroup, to string) (string, error) {
 	small := buffer(syscall.SO_RCVBUF, socketBuffer)
 	listener, err := (&net.ListenConfig{Control: small}).Listen(ctx, "tcp", "127.0.0.1:0")
@@ -62,7 +62,7 @@ func (s shape) relay(ctx context.Context, group *sync.WaitGroup, to string) (str
 	return listener.Addr().String(), nil
 }
 
-// piece is what is on its way.
+// piece is a chunk of data in flight.
 type piece struct {
 	bytes []byte
 	due   time.Time

@@ -22,10 +22,10 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// hostCommand is the first argument with which a node starts this program on the host of an ssh:// link.
+// hostCommand is the first argument with which a node starts this binary on the host of an ssh:// link.
 const hostCommand = "host"
 
-// serveStdio is what runs there.
+// serveStdio is the host's end of an ssh:// link.
 func serveStdio(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -38,7 +38,7 @@ func serveStdio(ctx context.Context) error {
 	return newServer(&group, nil).Serve(ctx, listener)
 }
 
-// connectSSH connects by way of OpenSSH's server, which runs until ctx ends.
+// connectSSH connects through an OpenSSH server, which runs until ctx is done.
 func connectSSH(ctx context.Context, group *sync.WaitGroup, s shape, dir string) (*hostconn.Connection, error) {
 	login, err := user.Current()
 	if err != nil {
@@ -52,7 +52,7 @@ func connectSSH(ctx context.Context, group *sync.WaitGroup, s shape, dir string)
 	if o.SSH, err = startSSH(ctx, group, address, dir); err != nil {
 		return nil, err
 	}
-	// The program gets there before there is a shape, which it would take long with.
+	// The binary is uploaded before the link is shaped, because the upload would be slow afterwards.
 	first, err := hostconn.Connect(o)
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func connectSSH(ctx context.Context, group *sync.WaitGroup, s shape, dir string)
 	return hostconn.Connect(o)
 }
 
-// startSSH starts a server that lets this user log in with the key it makes.
+// startSSH generates a key, and starts a server that lets the current user log in with it.
 func startSSH(ctx context.Context, group *sync.WaitGroup, address, dir string) (login hostconn.SSH, err error) {
 	hostKey, loginKey := filepath.Join(dir, "host_key"), filepath.Join(dir, "login_key")
 	fingerprint, err := makeKey(hostKey)

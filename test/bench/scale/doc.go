@@ -6,5 +6,5 @@
 //
 // The control plane, the pool's pods and "tombolo host" are real. The hosts' runtime is package fakecri, served by this process.
 //
-// No figure makes the command fail.
+// No result makes the command fail.
 package main

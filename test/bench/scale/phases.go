@@ -17,7 +17,7 @@ import (
 // settleTime lets the tail of a burst pass before an idle window starts.
 const settleTime = 10 * time.Second
 
-// bench runs the phases. Each one starts from the state that the previous one leaves, and prints its figures.
+// bench runs the phases. Each one starts from the state that the previous one leaves, and prints its results.
 type bench struct {
 	options
 	out     io.Writer

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// usage is what a process uses, and the CPU time that it has used.
+// usage is the current resource usage of a process and its cumulative CPU time.
 type usage struct {
 	pss, anonymous, rss, peakRSS float64 // MiB
 	cpu                          time.Duration
