@@ -3,6 +3,8 @@
 
 package link
 
+import "time"
+
 // FirstWords is the minimum number of bytes passed to Options.Recognize.
 //
 // Deprecated: Use MinRecognizeBytes.
@@ -17,3 +19,8 @@ var ErrStranger = ErrUnexpectedPeer
 //
 // Deprecated: Use PeerError.
 func (l *Link) Hopeless() error { return l.PeerError() }
+
+// Heard returns when the peer last sent any data.
+//
+// Deprecated: Use LastSeen.
+func (l *Link) Heard() time.Time { return l.LastSeen() }

@@ -47,7 +47,8 @@ func newHaven(t *testing.T, validity time.Duration) *haven {
 	}
 	h.Link, err = New(Options{
 		Target: Target{Scheme: SchemeReverse, Address: "edge-1"}, Certificates: certificates, Listen: "127.0.0.1:0",
-		Desk:  join.NewServer(join.ServerOptions{Ledger: ledger, Validity: validity, Logger: h.log.logger(), Registerer: h.metrics}),
+		// The deprecated field must still take effect.
+		Desk:  join.NewServer(join.ServerOptions{Store: ledger, Validity: validity, Logger: h.log.logger(), Registerer: h.metrics}),
 		Clock: clock.RealClock{}, Logger: h.log.logger(), Registerer: h.metrics,
 	})
 	if err != nil {

@@ -38,9 +38,11 @@ type Options struct {
 	SSH *sshlink.Options
 	// Listen is the address:port to which the host connects. Required for SchemeReverse.
 	Listen string
-	// Desk serves join requests on the listen port of a SchemeReverse link. If it is nil, hosts cannot join.
+	// JoinServer serves join requests on the listen port of a SchemeReverse link. If it is nil, hosts cannot join.
+	JoinServer *join.Server
+	// Deprecated: Use JoinServer, which takes precedence.
 	Desk *join.Server
-	// Acceptor, if set, provides the connections of a SchemeReverse link, and replaces Certificates, Listen and Desk.
+	// Acceptor, if set, provides the connections of a SchemeReverse link, and replaces Certificates, Listen and JoinServer.
 	Acceptor Acceptor
 	// Recognize receives the first bytes from the peer, at least MinRecognizeBytes, and returns an error if the peer is not the
 	// expected kind of server. By default, every peer is accepted.
@@ -68,6 +70,7 @@ type Link struct {
 // New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
 func New(o Options) (*Link, error) {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	o.JoinServer = cmp.Or(o.JoinServer, o.Desk)
 	if (o.Target.Scheme == SchemeTLS || o.Target.Scheme == SchemeReverse && o.Acceptor == nil) && o.Certificates == nil {
 		return nil, fmt.Errorf("target %s requires certificates: %w", o.Target, errdefs.ErrInvalidArgument)
 	}
@@ -84,7 +87,7 @@ func New(o Options) (*Link, error) {
 		serverName: o.ServerName,
 		tracker:    newTracker(o.Target.String(), o.Clock, o.Logger),
 		refused:    newRefused(),
-		joins:      o.Desk != nil || o.Acceptor != nil,
+		joins:      o.JoinServer != nil || o.Acceptor != nil,
 	}
 	l.tracker.recognize, l.tracker.hint = o.Recognize, peerHint(o.Target.Scheme)
 	var err error
@@ -126,8 +129,8 @@ func (l *Link) Target() Target { return l.target }
 // State returns the link's current state.
 func (l *Link) State() State { return l.tracker.get() }
 
-// Heard returns when the peer last sent any data, including stream data such as logs, or the zero time if it never has.
-func (l *Link) Heard() time.Time {
+// LastSeen returns when the peer last sent any data, including stream data such as logs, or the zero time if it never has.
+func (l *Link) LastSeen() time.Time {
 	if at := l.tracker.lastSeen.Load(); at != nil {
 		return *at
 	}

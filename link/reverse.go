@@ -46,11 +46,12 @@ func newReverse(o Options, t *tracker) (Acceptor, error) {
 	}
 	t.setWaiting(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
 	options := reverse.Options{
-		Listener: listener, Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.Desk), Explain: o.Certificates.explainHost,
+		Listener: listener, Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.JoinServer), Explain: o.Certificates.explainHost,
 		Refused: t.refused, Logger: o.Logger, Registerer: o.Registerer,
 	}
-	if o.Desk != nil {
-		options.Check, options.Until, options.Others = o.Desk.Check, o.Desk.Until, map[string]func(context.Context, *tls.Conn){join.Protocol: o.Desk.Serve}
+	if o.JoinServer != nil {
+		options.Check, options.Until = o.JoinServer.Check, o.JoinServer.Until
+		options.Others = map[string]func(context.Context, *tls.Conn){join.Protocol: o.JoinServer.Serve}
 	}
 	return reverse.Listen(options), nil
 }

@@ -26,6 +26,9 @@ var errNoCredential = errors.New("the host presented neither a token nor a certi
 
 // ServerOptions configures a Server.
 type ServerOptions struct {
+	// Store holds the CA, the tokens and the issued certificates.
+	Store *Store
+	// Deprecated: Use Store, which takes precedence.
 	Ledger *Store
 	// Validity is the lifetime of issued certificates.
 	Validity time.Duration
@@ -45,18 +48,19 @@ type Server struct {
 // NewServer returns a Server.
 func NewServer(o ServerOptions) *Server {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	return &Server{o: o, requests: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Ledger.clock)}
+	o.Store = cmp.Or(o.Store, o.Ledger)
+	return &Server{o: o, requests: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Store.clock)}
 }
 
 // Check calls Store.Check.
-func (s *Server) Check(cert *x509.Certificate) (string, error) { return s.o.Ledger.Check(cert) }
+func (s *Server) Check(cert *x509.Certificate) (string, error) { return s.o.Store.Check(cert) }
 
 // Until calls Store.Until.
-func (s *Server) Until(lineage string) (time.Time, error) { return s.o.Ledger.Until(lineage) }
+func (s *Server) Until(lineage string) (time.Time, error) { return s.o.Store.Until(lineage) }
 
 // Introduce appends the CA certificate to the node's chain, because a joining host knows only the CA's hash.
 func (s *Server) Introduce(own tls.Certificate) tls.Certificate {
-	own.Certificate = append(slices.Clip(own.Certificate), s.o.Ledger.ca.Certificate().Raw)
+	own.Certificate = append(slices.Clip(own.Certificate), s.o.Store.ca.Certificate().Raw)
 	return own
 }
 
@@ -80,7 +84,7 @@ func (s *Server) Serve(ctx context.Context, conn *tls.Conn) {
 	s.requests.WithLabelValues(result).Inc()
 	s.o.Logger.Info("Issued host certificate", "result", result, "peer", conn.RemoteAddr().String(), "host", cert.Subject.CommonName,
 		"token", message.TokenID, "serial", serialOf(cert), "not_after", cert.NotAfter)
-	ca := s.o.Ledger.ca.Certificate()
+	ca := s.o.Store.ca.Certificate()
 	if err := joinproto.Send(conn, joinproto.Response{Certificate: pki.EncodeCertificate(cert), Authority: pki.EncodeCertificate(ca)}); err != nil {
 		s.o.Logger.Warn("Failed to send the certificate; the host can retry", "peer", conn.RemoteAddr().String(), "error", err)
 	}
@@ -92,7 +96,7 @@ func (s *Server) handle(ctx context.Context, message joinproto.Request, presente
 	if message.TokenID != "" {
 		result = resultJoined
 	}
-	cert, err = s.o.Ledger.issue(ctx, message, presented, s.o.Validity, peer)
+	cert, err = s.o.Store.issue(ctx, message, presented, s.o.Validity, peer)
 	return cert, result, err
 }
 

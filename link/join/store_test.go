@@ -59,7 +59,7 @@ func newKey(t *testing.T) []byte {
 // join uses a token as a host would.
 func (l *Store) join(t *testing.T, token Token, name string) (*x509.Certificate, error) {
 	t.Helper()
-	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour}) // the deprecated field must still take effect
 	cert, _, err := d.handle(t.Context(), joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Request: request(t, name)}, nil, "192.0.2.1:1")
 	return cert, err
 }
@@ -181,7 +181,7 @@ func TestConcurrentTokenUseSucceedsOnce(t *testing.T) {
 
 func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
 	l, clk := testStore(t)
-	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 	first, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -248,7 +248,7 @@ func TestRevocationInvalidatesExistingConnections(t *testing.T) {
 
 func TestRenewalRequiresACertificateAndKeepsTheName(t *testing.T) {
 	l, _ := testStore(t)
-	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -271,7 +271,7 @@ func TestCertificateOfAnotherHostIsNotRenewed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 	if _, _, err := d.handle(t.Context(), joinproto.Request{Request: request(t, "")}, other, ""); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
 		t.Errorf("got %v", err)
 	}
@@ -281,7 +281,7 @@ func TestInvalidCSRsAreRejectedWithoutConsumingTheToken(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	for _, asked := range [][]byte{nil, []byte("x"), request(t, "")[:200]} {
-		d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour})
+		d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 		if _, _, err := d.handle(t.Context(), joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Request: asked}, nil, ""); !errdefs.IsInvalidArgument(err) || resultOf(err) != resultFailed {
 			t.Errorf("%q: %v", asked, err)
 		}

@@ -147,7 +147,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 		}
 	}
 	to, err := link.New(link.Options{
-		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, Desk: joinServer, Acceptor: o.Acceptor,
+		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, JoinServer: joinServer, Acceptor: o.Acceptor,
 		Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
 	})
 	if err != nil {
@@ -211,7 +211,7 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 func (c *Connection) Introduce(node string) { c.node.Store(&node) }
 
 // LastSeen returns when data was last received from the host, or the zero time if none has been.
-func (c *Connection) LastSeen() time.Time { return c.link.Heard() }
+func (c *Connection) LastSeen() time.Time { return c.link.LastSeen() }
 
 // State returns the state of the connection. The connection also counts as down while the host's version is incompatible.
 func (c *Connection) State() link.State {
