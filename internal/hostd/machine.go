@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const lockPollPeriod = 200 * time.Millisecond
@@ -54,11 +55,7 @@ func openHost(ctx context.Context, o local.Options, timeout time.Duration) (*loc
 		if first {
 			o.Logger.Info("Waiting for the previous host process to exit", "error", err)
 		}
-		timer := o.Clock.NewTimer(lockPollPeriod)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, o.Clock, lockPollPeriod) {
 			return nil, ctx.Err()
 		}
 	}

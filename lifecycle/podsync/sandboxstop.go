@@ -13,6 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // The runtime kills a stopping sandbox's containers first and reports the sandbox as ready until it has stopped.
@@ -40,10 +41,7 @@ func (s *starter) sandboxStopped(ctx context.Context, c *v1.Container, why error
 		if errdefs.IsNotFound(err) || err == nil && status.GetState() != runtimeapi.PodSandboxState_SANDBOX_READY {
 			return true
 		}
-		select {
-		case <-timed.Done():
-		case <-s.opts.Clock.After(sandboxPollInterval):
-		}
+		backoff.Sleep(timed, s.opts.Clock, sandboxPollInterval)
 	}
 	s.sandboxStillReady = true
 	return false

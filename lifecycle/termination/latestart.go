@@ -11,6 +11,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -47,10 +48,8 @@ func (t *Terminator) awaitStart(ctx context.Context, v target, deadline time.Tim
 		if err != nil || cs.State != cri.ContainerCreated || left <= 0 {
 			return &cs, err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, t.clock, min(left, startPollInterval)) {
 			return nil, ctx.Err()
-		case <-t.clock.After(min(left, startPollInterval)):
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -139,11 +140,7 @@ func (o *Options) fetchFacts(ctx context.Context, conn *hostconn.Connection, out
 		case state.Err != nil && !state.Waiting:
 			return state.Err
 		}
-		timer := o.Clock.NewTimer(retryInterval)
-		select {
-		case <-timer.C():
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, o.Clock, retryInterval) {
 			return fmt.Errorf("no response within %s: %w", o.Timeout, cmp.Or(state.Err, out.MachineErr))
 		}
 	}

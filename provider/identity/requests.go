@@ -27,6 +27,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -171,14 +173,10 @@ func (r *requests) awaitBackoff(ctx context.Context) error {
 	if deniedAt.IsZero() {
 		return nil
 	}
-	timer := r.clock.NewTimer(deniedBackoff - r.clock.Since(deniedAt))
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
+	if !backoff.Sleep(ctx, r.clock, deniedBackoff-r.clock.Since(deniedAt)) {
 		return ctx.Err()
-	case <-timer.C():
-		return nil
 	}
+	return nil
 }
 
 // failed records an API error as the state and returns it. The certificate manager logs it.

@@ -13,6 +13,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // statusError is an error with an HTTP status code. Its text is the entire response body.
@@ -90,10 +91,8 @@ func retryDuringStartup[T any](ctx context.Context, o *Options, call func() (T, 
 		if !errors.Is(err, errJustStarted) || !o.Clock.Now().Before(limit) {
 			return out, err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, o.Clock, startupPollInterval) {
 			return out, err
-		case <-o.Clock.After(startupPollInterval):
 		}
 	}
 }

@@ -86,12 +86,8 @@ func (c *Controller) register(ctx context.Context) {
 		}
 		delay := retry.Step()
 		c.logger.Error("Failed to register the node, will retry", "node", c.opts.Config.Name, "after", delay, "error", err)
-		timer := c.opts.Clock.NewTimer(delay)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, c.opts.Clock, delay) {
 			return
-		case <-timer.C():
 		}
 	}
 }

@@ -131,9 +131,7 @@ func (t *tokens) requestWithRetry(ctx context.Context, k *token) error {
 		if !errdefs.IsPermissionDenied(err) || t.clock.Since(k.since) >= syncTimeout {
 			return err
 		}
-		select {
-		case <-t.clock.After(forbiddenRetryInterval):
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, t.clock, forbiddenRetryInterval) {
 			return err
 		}
 	}

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -208,12 +209,8 @@ func (f *feed) restoreOwners(ctx context.Context, candidates map[types.Namespace
 		f.log.Info("Waiting for the host, to match its static pods with their manifests", "error", err)
 	}
 	for err != nil {
-		timer := f.clock.NewTimer(retryPeriod)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, f.clock, retryPeriod) {
 			return false
-		case <-timer.C():
 		}
 		existing, err = f.existing(ctx)
 	}

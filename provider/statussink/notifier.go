@@ -20,6 +20,7 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
@@ -90,10 +91,8 @@ func (n *Notifier) await(ctx context.Context, name types.NamespacedName, uid typ
 		if done(pod) {
 			return pod
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, n.clock, cachePollInterval) {
 			return nil
-		case <-n.clock.After(cachePollInterval):
 		}
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // Conn wraps conn so that RunPodSandbox and StartContainer continue if this process exits. If the runtime is still running or
@@ -97,12 +98,8 @@ func (c durableConn) awaitName(ctx context.Context, call func() error) (id strin
 
 // sleep waits for pollInterval. If ctx is done first, it returns a gRPC status error.
 func (c durableConn) sleep(ctx context.Context) error {
-	timer := c.holder.clock.NewTimer(pollInterval)
-	defer timer.Stop()
-	select {
-	case <-timer.C():
+	if backoff.Sleep(ctx, c.holder.clock, pollInterval) {
 		return nil
-	case <-ctx.Done():
 	}
 	if errors.Is(context.Cause(ctx), host.ErrStopping) {
 		return errStopping

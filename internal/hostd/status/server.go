@@ -21,6 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/remote"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // SocketName is the Server's socket in the root directory.
@@ -116,10 +117,8 @@ func (s *Server) accept(ctx context.Context) {
 			s.group.Go(func() { s.serve(ctx, conn) })
 			continue
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, s.opts.Clock, acceptRetryDelay) {
 			return
-		case <-s.opts.Clock.After(acceptRetryDelay):
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -96,12 +97,8 @@ func (m *Manager) Run(ctx context.Context) {
 		if m.terminated() {
 			m.stopTermination()
 		}
-		timer := m.opts.Clock.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, m.opts.Clock, wait) {
 			return
-		case <-timer.C():
 		}
 	}
 }
