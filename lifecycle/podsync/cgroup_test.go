@@ -269,7 +269,7 @@ func TestPodCgroupCreationFailureBlocksStart(t *testing.T) {
 func wantTold(t *testing.T, b *bench, want ...string) {
 	t.Helper()
 	var got []string
-	for _, r := range b.rt.Sandboxes(b.pod.UID)[0].Told {
+	for _, r := range b.rt.Sandboxes(b.pod.UID)[0].ResourceUpdates {
 		l := r.GetResources()
 		got = append(got, fmt.Sprintf("%d %d %d+%d", l.GetCpuShares(), l.GetCpuQuota(), l.GetMemoryLimitInBytes()>>20, r.GetOverhead().GetMemoryLimitInBytes()>>20))
 	}

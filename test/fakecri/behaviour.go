@@ -22,26 +22,25 @@ func (s Selector) matches(t Selector) bool {
 		(s.ID == "" || s.ID == t.ID) && (s.Image == "" || s.Image == t.Image)
 }
 
-// Behaviour is what a container does. The zero value runs until it is stopped and then ends at once with 143.
+// Behaviour describes how a container behaves. With the zero value it runs until it is stopped, then exits immediately with 143.
 type Behaviour struct {
-	// Exits makes the container end by itself with ExitCode and ExitReason ("Completed" or "Error" if empty) after
-	// ExitAfter.
+	// Exits makes the container exit on its own after ExitAfter, with ExitCode and ExitReason ("Completed" or "Error" if empty).
 	Exits      bool
 	ExitAfter  time.Duration
 	ExitCode   int32
 	ExitReason string
-	// StartError makes StartContainer fail with this text; the container ends with 128, StartError.
+	// StartError makes StartContainer fail with this text; the container exits with code 128 and reason StartError.
 	StartError string
 	OnTERM     TERM
 }
 
-// TERM is how a container takes the stop signal.
+// TERM describes how a container handles the stop signal.
 type TERM struct {
-	// Ignore makes it live until it is killed.
+	// Ignore keeps the container running until it is killed.
 	Ignore bool
-	// Refused makes the runtime refuse to send it, as containerd does when the image names a signal that nobody knows.
+	// Refused makes the runtime fail to send the signal, as containerd does when the image names an unknown signal.
 	Refused bool
-	// After is how long it takes to end.
+	// After is how long the container takes to exit.
 	After time.Duration
 	// ExitCode is 143 if nil.
 	ExitCode *int32
@@ -53,15 +52,15 @@ type behaviourRule struct {
 	used     int
 }
 
-// Behave says what the selected containers do. Each one created takes the next of the behaviours, and the last is for
-// all that follow. Of several rules that match, the newest counts.
+// Behave sets the behaviour of the selected containers. Each new container uses the next step, and the last step repeats. If several
+// rules match, the newest wins.
 func (r *Runtime) Behave(s Selector, steps ...Behaviour) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.behaviours = append(r.behaviours, behaviourRule{selector: s, steps: steps})
 }
 
-// behaviour takes the next behaviour for a new container. The lock is held.
+// behaviour returns the next behaviour for a new container. The lock is held.
 func (r *Runtime) behaviour(t Selector) Behaviour {
 	for i := len(r.behaviours) - 1; i >= 0; i-- {
 		rule := &r.behaviours[i]

@@ -20,8 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Client returns a client of the runtime with the identity of the options. Calls happen in the caller's goroutine,
-// without a connection in between.
+// Client returns a client with the identity from Options. Calls run in the caller's goroutine, without a connection.
 func (r *Runtime) Client() *cri.Client {
 	return cri.NewClient(r.Conn(), cri.ClientOptions{Identity: r.identity})
 }
@@ -37,7 +36,7 @@ func (r *Runtime) Server(o ...grpc.ServerOption) *grpc.Server {
 	return s
 }
 
-// Dial returns a real gRPC connection to the runtime, in memory, that ends with the test.
+// Dial returns a real, in-memory gRPC connection to the runtime. It is closed when the test finishes.
 func (r *Runtime) Dial(t testing.TB) *grpc.ClientConn {
 	t.Helper()
 	lis := bufconn.Listen(1 << 20)
@@ -81,7 +80,7 @@ func (c conn) Invoke(ctx context.Context, method string, args, reply any, _ ...g
 	return nil
 }
 
-// NewStream is not offered: the CRI's lists are unary here.
+// NewStream is unimplemented: the CRI list calls are unary here.
 func (c conn) NewStream(
 	_ context.Context, _ *grpc.StreamDesc, method string, _ ...grpc.CallOption,
 ) (grpc.ClientStream, error) {
@@ -108,7 +107,7 @@ func (c conn) method(full string) (grpc.MethodHandler, any) {
 	return nil, nil
 }
 
-// recode copies a request by way of its encoding, which also checks it (strings must be UTF-8).
+// recode copies a request by marshalling it, which also validates it (strings must be UTF-8).
 func recode(to, from any) error {
 	b, err := proto.Marshal(from.(proto.Message))
 	if err != nil {

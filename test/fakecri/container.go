@@ -34,7 +34,7 @@ func (s runtimeServer) CreateContainer(
 	case req.GetSandboxConfig() == nil:
 		return nil, fmt.Errorf("%w: the sandbox's config is missing", errdefs.ErrInvalidArgument)
 	}
-	image, ok := r.resolve(cfg.GetImage().GetImage())
+	image, ok := r.images.resolve(cfg.GetImage().GetImage())
 	if !ok {
 		return nil, fmt.Errorf("failed to get image from containerd %q: %w", cfg.GetImage().GetImage(), errdefs.ErrNotFound)
 	}
@@ -50,7 +50,7 @@ func (s runtimeServer) CreateContainer(
 	c.behaviour = r.behaviour(Selector{UID: c.uid(), Container: c.name(), ID: c.id, Image: cfg.GetImage().GetImage()})
 	r.containers[c.id] = c
 	r.noteAttempt(c)
-	r.tellOf(c, Event{Kind: ContainerMade})
+	r.events.emitFor(c, Event{Kind: ContainerCreated})
 	r.wake()
 	return &runtimeapi.CreateContainerResponse{ContainerId: c.id}, nil
 }
@@ -85,15 +85,15 @@ func (s runtimeServer) StartContainer(
 	return &runtimeapi.StartContainerResponse{}, nil
 }
 
-// start makes the container live. The lock is held.
+// start starts the container's process. The lock is held.
 func (r *Runtime) start(c *container) {
 	for _, other := range r.containers {
 		if other.alive && other.uid() == c.uid() && other.name() == c.name() {
-			r.violate(DoubleRunning, "container %q of pod %q started as %s while %s lives", c.name(), c.uid(), c.id, other.id)
+			r.violate(DoubleRunning, "container %q of pod %q started as %s while %s is running", c.name(), c.uid(), c.id, other.id)
 		}
 	}
 	c.alive, c.started = true, r.clock.Now()
-	r.tellOf(c, Event{Kind: ContainerStarted})
+	r.events.emitFor(c, Event{Kind: ContainerStarted})
 	if c.behaviour.Exits {
 		c.exitAt = c.started.Add(c.behaviour.ExitAfter)
 		c.exitCode, c.exitReason = c.behaviour.ExitCode, c.behaviour.ExitReason
@@ -113,7 +113,7 @@ func (s runtimeServer) RemoveContainer(
 			r.violate(RemovedRunning, "container %q (%s) of pod %q lived when it was removed", c.name(), c.id, c.uid())
 		}
 		delete(r.containers, c.id)
-		r.tellOf(c, Event{Kind: ContainerRemoved})
+		r.events.emitFor(c, Event{Kind: ContainerRemoved})
 		r.wake()
 	}
 	return &runtimeapi.RemoveContainerResponse{}, nil
@@ -162,7 +162,7 @@ func (s runtimeServer) ContainerStatus(
 	if c.resources != nil {
 		status.Resources = &runtimeapi.ContainerResources{Linux: c.resources}
 	}
-	if tag, digest, ok := r.names(c.image); ok {
+	if tag, digest, ok := r.images.names(c.image); ok {
 		status.Image, status.ImageRef = &runtimeapi.ImageSpec{Image: tag}, digest
 	}
 	if c.config.GetLogPath() != "" {
@@ -179,10 +179,10 @@ func (r *Runtime) createdAt(c *container) int64 {
 	return r.reported(c.created)
 }
 
-// ExecFunc is what ExecSync does.
+// ExecFunc implements ExecSync.
 type ExecFunc func(ctx context.Context, c Container, cmd []string) (stdout string, exitCode int32, err error)
 
-// HandleExec says what ExecSync does in running containers; without it every command ends at once with 0.
+// HandleExec sets the ExecSync handler for running containers. By default every command exits immediately with 0.
 func (r *Runtime) HandleExec(f ExecFunc) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -234,14 +234,14 @@ func (s runtimeServer) Attach(_ context.Context, req *runtimeapi.AttachRequest) 
 	return &runtimeapi.AttachResponse{Url: streamURL("attach", req.GetContainerId())}, nil
 }
 
-// container is one record. Its process is alive between start and finish, whatever state is reported.
+// container is one container record. Its process is alive between start and finish, regardless of the reported state.
 type container struct {
 	id        string
 	config    *runtimeapi.ContainerConfig
 	box       *sandbox
 	image     string // id
 	behaviour Behaviour
-	// resources are never changed, only replaced; nil is not known.
+	// resources is replaced, never mutated; nil means unknown.
 	resources *runtimeapi.LinuxContainerResources
 	usage     uint64 // bytes of memory
 
@@ -251,7 +251,7 @@ type container struct {
 	code                       int32
 	reason                     string
 
-	exitAt     time.Time // when it will end by itself; zero is never
+	exitAt     time.Time // when it exits on its own; zero means never
 	exitCode   int32
 	exitReason string
 	termSent   bool
@@ -277,7 +277,7 @@ func (c *container) state() runtimeapi.ContainerState {
 
 func (r *Runtime) signal(c *container, name string, at time.Time) {
 	c.signals = append(c.signals, Signal{Name: name, At: at})
-	r.tellOf(c, Event{Kind: Signalled, Signal: name, At: at})
+	r.events.emitFor(c, Event{Kind: Signalled, Signal: name, At: at})
 }
 
 func (r *Runtime) finish(c *container, at time.Time, code int32, reason string) {
@@ -288,7 +288,7 @@ func (r *Runtime) finish(c *container, at time.Time, code int32, reason string) 
 		}
 	}
 	c.alive, c.lost, c.finished, c.code, c.reason = false, false, at, code, reason
-	r.tellOf(c, Event{Kind: ContainerEnded, At: at, ExitCode: code})
+	r.events.emitFor(c, Event{Kind: ContainerExited, At: at, ExitCode: code})
 }
 
 // exitKilled is the exit code after SIGKILL, exitTerminated after SIGTERM.
@@ -297,8 +297,7 @@ const (
 	exitTerminated = 143
 )
 
-// settle makes happen what was due: a container ends by itself, or is killed because somebody waits for its stop. The
-// lock is held.
+// settle applies the exits that are due: a container exits on its own, or a pending StopContainer kills it. The lock is held.
 func (r *Runtime) settle() {
 	now := r.clock.Now()
 	for _, c := range r.containers {
@@ -316,7 +315,7 @@ func (r *Runtime) settle() {
 	}
 }
 
-// next returns when the container will end as things are, zero if never, and whether by being killed.
+// next returns when the container is due to exit (zero if never), and whether it will be killed.
 func (c *container) next() (due time.Time, killed bool) {
 	if !c.alive {
 		return time.Time{}, false
@@ -330,7 +329,7 @@ func (c *container) next() (due time.Time, killed bool) {
 	return due, killed
 }
 
-// nextEvent returns when the next container will end, zero if none. The lock is held.
+// nextEvent returns the time of the next container exit, or zero if there is none. The lock is held.
 func (r *Runtime) nextEvent() time.Time {
 	var first time.Time
 	for _, c := range r.containers {

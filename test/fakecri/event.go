@@ -3,56 +3,66 @@
 
 package fakecri
 
-import "time"
+import (
+	"time"
 
-// EventKind says what happened in the runtime.
+	"k8s.io/utils/clock"
+)
+
+// EventKind is the type of an Event.
 type EventKind string
 
-// What Options.Observe is told.
+// The events that Options.Observe receives.
 const (
-	// CallArrived is a call of Event.Method, whatever becomes of it.
+	// CallArrived reports a call of Event.Method, regardless of its outcome.
 	CallArrived EventKind = "call"
-	// SandboxMade is a new sandbox.
-	SandboxMade EventKind = "sandbox"
-	// ContainerMade is a new record of a container, ContainerStarted that its process lives from now on.
-	ContainerMade    EventKind = "created"
+	// SandboxCreated reports a new sandbox.
+	SandboxCreated EventKind = "sandbox"
+	// ContainerCreated reports a new container record, and ContainerStarted the start of its process.
+	ContainerCreated EventKind = "created"
 	ContainerStarted EventKind = "started"
-	// Signalled is a signal to a live container, whose name is Event.Signal.
+	// Signalled reports that a running container received the signal Event.Signal.
 	Signalled EventKind = "signal"
-	// ContainerEnded is the end of a process, with Event.ExitCode.
-	ContainerEnded EventKind = "ended"
-	// ContainerRemoved is the end of a record.
+	// ContainerExited reports that a process exited with Event.ExitCode.
+	ContainerExited EventKind = "ended"
+	// ContainerRemoved reports the removal of a container record.
 	ContainerRemoved EventKind = "removed"
 )
 
-// Event is something that happened.
+// Event is a call or a state change in the runtime.
 type Event struct {
 	Kind EventKind
 	Selector
-	// At is when it happened, which may be before it was noticed.
+	// At is when the event occurred, which may be before it was detected.
 	At time.Time
-	// Method and Grace are those of a call; Grace is the timeout of StopContainer.
+	// Method and Grace describe a call; Grace is the timeout of StopContainer.
 	Method   string
 	Grace    time.Duration
 	Signal   string
 	ExitCode int32
 }
 
-// tell passes an event on. The lock is held.
-func (r *Runtime) tell(e Event) {
-	if r.observe == nil {
+// emitter delivers events to Options.Observe.
+type emitter struct {
+	clock   clock.PassiveClock
+	observe func(Event)
+}
+
+// emit reports an event. The Runtime's lock is held.
+func (m emitter) emit(e Event) {
+	if m.observe == nil {
 		return
 	}
 	if e.At.IsZero() {
-		e.At = r.clock.Now()
+		e.At = m.clock.Now()
 	}
-	r.observe(e)
+	m.observe(e)
 }
 
-// tellOf passes on what happened to a container. The lock is held.
-func (r *Runtime) tellOf(c *container, e Event) {
+// emitFor reports an event about a container. The Runtime's lock is held.
+func (m emitter) emitFor(c *container, e Event) {
 	e.Selector = c.selector()
-	r.tell(e)
+	m.emit(e)
 }
 
 func (c *container) selector() Selector {

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// runPod makes a pod with one container run by way of the services.
+// runPod starts a pod with one container through the CRI services.
 func runPod(t *testing.T, c *cri.Client, uid, name string, attempt uint32) (sandboxID, containerID string) {
 	t.Helper()
 	labels := fakecri.DefaultIdentity.Labels()
@@ -72,7 +72,7 @@ func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
 			t.Errorf("signals (-want +got):\n%s", diff)
 		}
 		if got.ExitCode != 137 || got.State != runtimeapi.ContainerState_CONTAINER_EXITED {
-			t.Errorf("ended with %d in state %s, want 137, exited", got.ExitCode, got.State)
+			t.Errorf("exited with %d in state %s, want 137, exited", got.ExitCode, got.State)
 		}
 	})
 }
@@ -90,7 +90,7 @@ func TestCancelledStopDoesNotKill(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if got := rt.Running("a"); len(got) != 1 {
-			t.Fatalf("running %v, want the container to live on", got)
+			t.Fatalf("running %v, want the container to keep running", got)
 		}
 		if err := c.StopContainer(t.Context(), id, time.Second); err != nil {
 			t.Fatal(err)
@@ -143,10 +143,10 @@ func TestDisconnectFailsInFlightCallsUntilReconnect(t *testing.T) {
 		synctest.Wait()
 		rt.Cut()
 		if err := <-ended; !errdefs.IsUnavailable(err) {
-			t.Errorf("call in flight ended with %v, want Unavailable", err)
+			t.Errorf("call in flight returned %v, want Unavailable", err)
 		}
 		if _, err := c.ListContainers(t.Context(), ""); !errdefs.IsUnavailable(err) {
-			t.Errorf("call after the cut ended with %v, want Unavailable", err)
+			t.Errorf("call after the cut returned %v, want Unavailable", err)
 		}
 		rt.Mend()
 		if _, err := c.ListContainers(t.Context(), ""); err != nil {
@@ -185,7 +185,7 @@ func TestFaults(t *testing.T) {
 			t.Errorf("%d containers run, want 1", n)
 		}
 	})
-	t.Run("hang touches only the selected pod and ends with Remove", func(t *testing.T) {
+	t.Run("hang affects only the selected pod and is released by Remove", func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		a := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		b := rt.Seed(fakecri.Pod{UID: "b", Name: "q", Containers: []string{"main"}})
@@ -257,12 +257,12 @@ func TestContainerExitsOnItsOwnWithAFakeClock(t *testing.T) {
 		t.Fatal(err)
 	}
 	if st.GetExitCode() != 4 || st.GetFinishedAt() != time.Unix(1003, 0).Add(time.Hour).UnixNano() {
-		t.Errorf("ended with %d at %d, want 4 at three seconds by the skewed clock", st.GetExitCode(), st.GetFinishedAt())
+		t.Errorf("exited with %d at %d, want 4 at three seconds by the skewed clock", st.GetExitCode(), st.GetFinishedAt())
 	}
 	runPod(t, c, "a", "main", 1)
 	clk.Step(time.Hour)
 	if got := rt.Running("a"); len(got) != 1 {
-		t.Errorf("running %v, want the second incarnation to take the second behaviour", got)
+		t.Errorf("running %v, want the second instance to use the second behaviour", got)
 	}
 }
 

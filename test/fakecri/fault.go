@@ -20,28 +20,27 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Fault makes calls go wrong. The parts happen in this order: Delay, Hang, Err (before the effect unless Lost is set).
+// Fault makes calls fail. Its fields apply in this order: Delay, Hang, Err (before the effect unless Lost is set).
 type Fault struct {
-	// Method is the CRI's name of the method ("RunPodSandbox", "ContainerStatus"); every method if empty.
+	// Method is the CRI method name ("RunPodSandbox", "ContainerStatus"); empty matches every method.
 	Method string
-	// Selector narrows it down to calls about these containers, pods or images.
+	// Selector restricts the fault to calls about these containers, pods or images.
 	Selector Selector
-	// Skip lets that many matching calls through first. Times ends the fault after that many hits; 0 is never.
+	// Skip lets that many matching calls through first. Times disables the fault after that many hits; 0 means never.
 	Skip, Times int
-	// Delay is waited first, or until Remove.
+	// Delay delays the call, at most until Remove.
 	Delay time.Duration
-	// Late lets the call have its effect after Delay though its caller has gone, as with a host process that does not take back what was
-	// begun.
+	// Late applies the effect after Delay even if the caller has cancelled, like a host process that completes an in-flight call.
 	Late bool
-	// Hang waits for the end of the call's context or for Remove.
+	// Hang blocks until the call's context is done or Remove is called.
 	Hang bool
-	// Err is returned instead of an answer; its errdefs class crosses the wire.
+	// Err is returned instead of a response; its errdefs class crosses the wire.
 	Err error
-	// Lost lets the call have its effect and loses the answer: Err is returned, or Unavailable if it is nil.
+	// Lost applies the effect but drops the response: the call returns Err, or Unavailable if Err is nil.
 	Lost bool
 }
 
-// Injection is a fault in effect.
+// Injection is an active fault.
 type Injection struct {
 	r       *Runtime
 	fault   Fault
@@ -51,7 +50,7 @@ type Injection struct {
 	removed chan struct{}
 }
 
-// Inject puts a fault into effect. Of several that match a call, the oldest counts.
+// Inject activates a fault. If several faults match a call, the oldest wins.
 func (r *Runtime) Inject(f Fault) *Injection {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -60,7 +59,7 @@ func (r *Runtime) Inject(f Fault) *Injection {
 	return i
 }
 
-// Remove ends the fault, and lets calls that hang because of it go on.
+// Remove deactivates the fault and releases the calls that it blocks.
 func (i *Injection) Remove() {
 	i.r.mu.Lock()
 	defer i.r.mu.Unlock()
@@ -70,17 +69,17 @@ func (i *Injection) Remove() {
 	}
 }
 
-// Hits returns how often the fault struck.
+// Hits returns how often the fault was triggered.
 func (i *Injection) Hits() int {
 	i.r.mu.Lock()
 	defer i.r.mu.Unlock()
 	return i.hits
 }
 
-// Reached is closed when the fault strikes for the first time.
+// Reached is closed when the fault is first triggered.
 func (i *Injection) Reached() <-chan struct{} { return i.reached }
 
-// Call is one call that arrived.
+// Call records one received call.
 type Call struct {
 	Method string
 	Selector
@@ -88,7 +87,7 @@ type Call struct {
 	At time.Time
 	// Grace is the timeout of StopContainer.
 	Grace time.Duration
-	// Done says that it was answered, Err how.
+	// Done reports whether the call has returned, and Err is its error.
 	Done bool
 	Err  error
 }
@@ -106,10 +105,10 @@ func (r *Runtime) Calls(methods ...string) []Call {
 	return out
 }
 
-// errCut is why calls end when the link is cut.
+// errCut is the error of calls while the link is cut.
 var errCut = fmt.Errorf("%w: the link is cut", errdefs.ErrUnavailable)
 
-// Cut makes every call, also those in flight, fail with Unavailable until Mend. Containers live on.
+// Cut fails every call, including those in flight, with Unavailable until Mend. Containers keep running.
 func (r *Runtime) Cut() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -119,14 +118,14 @@ func (r *Runtime) Cut() {
 	}
 }
 
-// Mend ends a Cut.
+// Mend restores the link after Cut.
 func (r *Runtime) Mend() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.down = false
 }
 
-// Reachable returns nil unless there is a Cut.
+// Reachable returns nil unless the link is cut.
 func (r *Runtime) Reachable() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -136,14 +135,14 @@ func (r *Runtime) Reachable() error {
 	return nil
 }
 
-// intercept is around every call, direct or over gRPC.
+// intercept wraps every call, direct or over gRPC.
 func (r *Runtime) intercept(
 	ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler,
 ) (any, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	call, done := r.begin(path.Base(info.FullMethod), req, cancel)
-	resp, err := r.answer(ctx, call, func(ctx context.Context) (any, error) { return handler(ctx, req) })
+	resp, err := r.respond(ctx, call, func(ctx context.Context) (any, error) { return handler(ctx, req) })
 	if errors.Is(err, context.Canceled) && errors.Is(context.Cause(ctx), errCut) {
 		err = errCut
 	}
@@ -154,7 +153,7 @@ func (r *Runtime) intercept(
 	return resp, nil
 }
 
-// begin records the call and returns how to record its end.
+// begin records the call and returns a function that records its completion.
 func (r *Runtime) begin(method string, req any, cancel context.CancelCauseFunc) (Call, func(error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -162,7 +161,7 @@ func (r *Runtime) begin(method string, req any, cancel context.CancelCauseFunc) 
 	if stop, ok := req.(*runtimeapi.StopContainerRequest); ok {
 		call.Grace = time.Duration(stop.GetTimeout()) * time.Second
 	}
-	r.tell(Event{Kind: CallArrived, Selector: call.Selector, Method: method, Grace: call.Grace})
+	r.events.emit(Event{Kind: CallArrived, Selector: call.Selector, Method: method, Grace: call.Grace})
 	n := len(r.calls)
 	r.calls = append(r.calls, call)
 	r.inflight[n] = cancel
@@ -178,20 +177,20 @@ func (r *Runtime) begin(method string, req any, cancel context.CancelCauseFunc) 
 	}
 }
 
-// answer lets a fault strike around the effect.
-func (r *Runtime) answer(ctx context.Context, call Call, effect func(context.Context) (any, error)) (any, error) {
+// respond runs the effect, subject to any matching fault.
+func (r *Runtime) respond(ctx context.Context, call Call, effect func(context.Context) (any, error)) (any, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	i := r.strike(call)
+	i := r.matchFault(call)
 	if i == nil {
 		return effect(ctx)
 	}
 	if i.fault.Delay > 0 {
 		due := r.clock.Now().Add(i.fault.Delay)
-		if err := r.pause(ctx, due, i.removed); err != nil {
+		if err := r.sleep(ctx, due, i.removed); err != nil {
 			if i.fault.Late {
-				go r.goOn(context.WithoutCancel(ctx), due, i.removed, effect)
+				go r.finishLate(context.WithoutCancel(ctx), due, i.removed, effect)
 			}
 			return nil, err
 		}
@@ -219,14 +218,14 @@ func (r *Runtime) answer(ctx context.Context, call Call, effect func(context.Con
 	}
 }
 
-// goOn ends a call that nobody waits for any more. It ends at the time or with the fault.
-func (r *Runtime) goOn(ctx context.Context, due time.Time, removed <-chan struct{}, effect func(context.Context) (any, error)) {
-	_ = r.pause(ctx, due, removed) // ctx does not end
-	_, _ = effect(ctx)             // there is nobody to tell
+// finishLate applies the effect of an abandoned call when it is due or when the fault is removed.
+func (r *Runtime) finishLate(ctx context.Context, due time.Time, removed <-chan struct{}, effect func(context.Context) (any, error)) {
+	_ = r.sleep(ctx, due, removed) // ctx is never cancelled
+	_, _ = effect(ctx)             // the caller is gone
 }
 
-// strike returns the fault that the call runs into, if any.
-func (r *Runtime) strike(call Call) *Injection {
+// matchFault returns the fault that the call triggers, if any.
+func (r *Runtime) matchFault(call Call) *Injection {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, i := range r.faults {
@@ -247,7 +246,7 @@ func (r *Runtime) strike(call Call) *Injection {
 	return nil
 }
 
-// target finds out what a request is about. The lock is held.
+// target returns the object that a request refers to. The lock is held.
 func (r *Runtime) target(req any) Selector {
 	var t Selector
 	switch req := req.(type) {

@@ -20,7 +20,7 @@ type imageServer struct {
 
 var _ runtimeapi.ImageServiceServer = imageServer{}
 
-// AddImages makes images present. PullImage does so too, for every name; let it fail with Inject.
+// AddImages adds images to the runtime. PullImage also succeeds for every name; use Inject to make it fail.
 func (r *Runtime) AddImages(names ...string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -29,7 +29,7 @@ func (r *Runtime) AddImages(names ...string) {
 	}
 }
 
-// addImage makes an image present and returns its id. The lock is held.
+// addImage adds an image and returns its id. The lock is held.
 func (r *Runtime) addImage(name string) string {
 	id := fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(name)))
 	r.images[name] = id
@@ -37,12 +37,15 @@ func (r *Runtime) addImage(name string) string {
 	return id
 }
 
-// resolve finds an image by name or id. The lock is held.
-func (r *Runtime) resolve(ref string) (id string, ok bool) {
-	if id, ok := r.images[ref]; ok {
+// imageStore maps image names to ids. The Runtime's lock guards it.
+type imageStore map[string]string
+
+// resolve finds an image by name or id.
+func (s imageStore) resolve(ref string) (id string, ok bool) {
+	if id, ok := s[ref]; ok {
 		return id, true
 	}
-	for _, id := range r.images {
+	for _, id := range s {
 		if id == ref {
 			return id, true
 		}
@@ -50,10 +53,10 @@ func (r *Runtime) resolve(ref string) (id string, ok bool) {
 	return "", false
 }
 
-// names returns the first name and repository digest of an image. The lock is held.
-func (r *Runtime) names(id string) (tag, digest string, ok bool) {
-	for _, name := range sortedKeys(r.images) {
-		if r.images[name] == id {
+// names returns the first name and repository digest of an image.
+func (s imageStore) names(id string) (tag, digest string, ok bool) {
+	for _, name := range sortedKeys(s) {
+		if s[name] == id {
 			return name, repoDigest(name, id), true
 		}
 	}
@@ -89,11 +92,11 @@ func (s imageServer) ImageStatus(
 ) (*runtimeapi.ImageStatusResponse, error) {
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
-	id, ok := s.r.resolve(req.GetImage().GetImage())
+	id, ok := s.r.images.resolve(req.GetImage().GetImage())
 	if !ok {
 		return &runtimeapi.ImageStatusResponse{}, nil
 	}
-	name, _, _ := s.r.names(id)
+	name, _, _ := s.r.images.names(id)
 	return &runtimeapi.ImageStatusResponse{Image: s.r.image(name)}, nil
 }
 
@@ -114,7 +117,7 @@ func (s imageServer) RemoveImage(
 ) (*runtimeapi.RemoveImageResponse, error) {
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
-	if id, ok := s.r.resolve(req.GetImage().GetImage()); ok {
+	if id, ok := s.r.images.resolve(req.GetImage().GetImage()); ok {
 		for name := range s.r.images {
 			if s.r.images[name] == id {
 				delete(s.r.images, name)

@@ -9,7 +9,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// resourcesOf are those a container is made with, nil if its config has none.
+// resourcesOf returns a container's initial resources, or nil if its config has none.
 func resourcesOf(cfg *runtimeapi.ContainerConfig) *runtimeapi.LinuxContainerResources {
 	l := cfg.GetLinux().GetResources()
 	if l == nil {
@@ -18,7 +18,7 @@ func resourcesOf(cfg *runtimeapi.ContainerConfig) *runtimeapi.LinuxContainerReso
 	return updated(&runtimeapi.LinuxContainerResources{}, l)
 }
 
-// updated takes over what is not zero.
+// updated applies the non-zero fields of an update.
 func updated(old, change *runtimeapi.LinuxContainerResources) *runtimeapi.LinuxContainerResources {
 	out := &runtimeapi.LinuxContainerResources{
 		CpuPeriod: old.GetCpuPeriod(), CpuQuota: old.GetCpuQuota(), CpuShares: old.GetCpuShares(),
@@ -57,7 +57,7 @@ func (s runtimeServer) UpdateContainerResources(
 	return &runtimeapi.UpdateContainerResourcesResponse{}, nil
 }
 
-// UpdatePodSandboxResources takes note of what a sandbox has, as runtimes do that make no virtual machine of it.
+// UpdatePodSandboxResources only records the update, like runtimes whose sandboxes are not virtual machines.
 func (s runtimeServer) UpdatePodSandboxResources(
 	_ context.Context, req *runtimeapi.UpdatePodSandboxResourcesRequest,
 ) (*runtimeapi.UpdatePodSandboxResourcesResponse, error) {
@@ -67,7 +67,7 @@ func (s runtimeServer) UpdatePodSandboxResources(
 	if box == nil {
 		return nil, notFound("sandbox", req.GetPodSandboxId())
 	}
-	box.told = append(box.told, req)
+	box.resourceUpdates = append(box.resourceUpdates, req)
 	return &runtimeapi.UpdatePodSandboxResourcesResponse{}, nil
 }
 

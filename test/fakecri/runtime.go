@@ -16,35 +16,35 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// DefaultIdentity is the owner of everything unless Options say otherwise.
+// DefaultIdentity owns all objects unless Options.Identity is set.
 var DefaultIdentity = cri.Identity{Cluster: "test-cluster", Node: "test-node"}
 
-// Options say how a Runtime is made. The zero value is good.
+// Options configure a Runtime. The zero value is valid.
 type Options struct {
 	// Clock is the host's clock; the real one (which is fake within testing/synctest) if nil.
 	Clock clock.WithTicker
 	// Skew is added to every time the runtime reports.
 	Skew time.Duration
-	// Identity is what Client lists and Seed labels with, DefaultIdentity if empty.
+	// Identity is the identity by which Client filters and Seed labels; DefaultIdentity if empty.
 	Identity cri.Identity
-	// Tolerate are violations that do not fail the test.
+	// Tolerate lists the violations that do not fail the test.
 	Tolerate []ViolationKind
-	// Observe is told what happens, if it is not nil. It is called with the Runtime locked and must not call it back.
+	// Observe, if set, receives every event. It is called with the Runtime locked and must not call back into it.
 	Observe func(Event)
 }
 
-// Runtime is a container runtime in memory.
+// Runtime is an in-memory container runtime.
 type Runtime struct {
 	clock    clock.WithTicker
 	skew     time.Duration
 	identity cri.Identity
-	observe  func(Event)
+	events   emitter
 
 	mu         sync.Mutex
 	serial     int
 	sandboxes  map[string]*sandbox
 	containers map[string]*container
-	images     map[string]string // name -> id
+	images     imageStore
 	attempts   map[attemptKey]uint32
 	steps      []clockStep // oldest first
 	behaviours []behaviourRule
@@ -64,10 +64,9 @@ func New(o Options) *Runtime {
 		clock:      o.Clock,
 		skew:       o.Skew,
 		identity:   o.Identity,
-		observe:    o.Observe,
 		sandboxes:  map[string]*sandbox{},
 		containers: map[string]*container{},
-		images:     map[string]string{},
+		images:     imageStore{},
 		attempts:   map[attemptKey]uint32{},
 		conditions: map[string]string{},
 		inflight:   map[int]context.CancelCauseFunc{},
@@ -76,13 +75,14 @@ func New(o Options) *Runtime {
 	if r.clock == nil {
 		r.clock = clock.RealClock{}
 	}
+	r.events = emitter{clock: r.clock, observe: o.Observe}
 	if r.identity == (cri.Identity{}) {
 		r.identity = DefaultIdentity
 	}
 	return r
 }
 
-// Start returns an empty Runtime and fails the test at its end for every violation that is not tolerated.
+// Start returns an empty Runtime. At cleanup it fails the test for every violation that is not tolerated.
 func Start(t testing.TB, o Options) *Runtime {
 	t.Helper()
 	r := New(o)
@@ -100,25 +100,25 @@ func Start(t testing.TB, o Options) *Runtime {
 type ViolationKind string
 
 const (
-	// DoubleRunning is the start of a container while another of the same pod UID and name lives (or, being in state
-	// UNKNOWN, may live).
+	// DoubleRunning is the start of a container while another with the same pod UID and name is running (or, in state UNKNOWN, may
+	// be running).
 	DoubleRunning ViolationKind = "DoubleRunning"
-	// KilledBySandbox is a live container killed because its sandbox was stopped or removed: it got no grace period.
+	// KilledBySandbox is a running container that was killed without a grace period because its sandbox was stopped or removed.
 	KilledBySandbox ViolationKind = "KilledBySandbox"
-	// RemovedRunning is a live container killed because its record was removed.
+	// RemovedRunning is a running container that was killed because its record was removed.
 	RemovedRunning ViolationKind = "RemovedRunning"
 )
 
-// Violation is one occurrence.
+// Violation is one occurrence of a ViolationKind.
 type Violation struct {
 	Kind ViolationKind
 	Text string
 }
 
-// String returns the kind and what happened.
+// String returns the kind and the description.
 func (v Violation) String() string { return string(v.Kind) + ": " + v.Text }
 
-// Violations returns what happened so far.
+// Violations returns the violations so far.
 func (r *Runtime) Violations() []Violation {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -136,7 +136,7 @@ func (r *Runtime) SetCondition(name, message string) {
 	r.conditions[name] = message
 }
 
-// Wait returns nil as soon as cond holds, which is asked after each change, or the error of ctx.
+// Wait evaluates cond after each change and returns nil once it holds, or the error of ctx.
 func (r *Runtime) Wait(ctx context.Context, cond func() bool) error {
 	for {
 		r.mu.Lock()
@@ -146,14 +146,15 @@ func (r *Runtime) Wait(ctx context.Context, cond func() bool) error {
 		if cond() {
 			return nil
 		}
-		if err := r.pause(ctx, next, changed); err != nil {
+		if err := r.sleep(ctx, next, changed); err != nil {
 			return err
 		}
 	}
 }
 
-// pause waits for the time (zero is never), for changed, or for the end of ctx, whose error it returns.
-func (r *Runtime) pause(ctx context.Context, until time.Time, changed <-chan struct{}) error {
+// sleep blocks until the given time (zero means never), until changed is closed, or until ctx is done, in which case it returns the
+// error of ctx.
+func (r *Runtime) sleep(ctx context.Context, until time.Time, changed <-chan struct{}) error {
 	var fire <-chan time.Time
 	if !until.IsZero() {
 		timer := r.clock.NewTimer(until.Sub(r.clock.Now()))
@@ -172,7 +173,7 @@ func (r *Runtime) pause(ctx context.Context, until time.Time, changed <-chan str
 	return nil
 }
 
-// wake tells waiters that something changed. The lock is held.
+// wake notifies waiters of a change. The lock is held.
 func (r *Runtime) wake() {
 	close(r.changed)
 	r.changed = make(chan struct{})
@@ -189,7 +190,7 @@ func (r *Runtime) nextID(kind string) string {
 	return string(digits)
 }
 
-// reported returns a time as the host's clock tells it, in the CRI's unit.
+// reported converts a time to the host's skewed clock, in the CRI's unit.
 func (r *Runtime) reported(t time.Time) int64 {
 	if t.IsZero() {
 		return 0

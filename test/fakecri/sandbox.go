@@ -28,8 +28,8 @@ type sandbox struct {
 	created time.Time
 	ready   bool
 	ip      string
-	// told are the changes of its resources.
-	told []*runtimeapi.UpdatePodSandboxResourcesRequest
+	// resourceUpdates are the UpdatePodSandboxResources requests so far.
+	resourceUpdates []*runtimeapi.UpdatePodSandboxResourcesRequest
 }
 
 func (s *sandbox) uid() types.UID { return types.UID(s.config.GetMetadata().GetUid()) }
@@ -96,18 +96,17 @@ func (s runtimeServer) RunPodSandbox(
 		box.ip = fmt.Sprintf("10.88.%d.%d", r.serial/250, r.serial%250+2)
 	}
 	r.sandboxes[box.id] = box
-	r.tell(Event{Kind: SandboxMade, Selector: Selector{UID: box.uid(), ID: box.id}})
+	r.events.emit(Event{Kind: SandboxCreated, Selector: Selector{UID: box.uid(), ID: box.id}})
 	r.wake()
 	return &runtimeapi.RunPodSandboxResponse{PodSandboxId: box.id}, nil
 }
 
-// reservedError is the end of a create whose name is taken. Its class is conflict, which becomes FailedPrecondition on the
-// wire.
+// reservedError is returned by a create whose name is reserved. Its class is conflict, which becomes FailedPrecondition on the wire.
 type reservedError struct{ name, id string }
 
 func (e reservedError) Error() string { return fmt.Sprintf("name %q is reserved for %q", e.name, e.id) }
 
-// Conflict makes it one of the class errdefs.ErrConflict.
+// Conflict gives the error the class errdefs.ErrConflict.
 func (e reservedError) Conflict() {}
 
 func sandboxName(m *runtimeapi.PodSandboxMetadata) string {
@@ -125,7 +124,7 @@ func (s runtimeServer) StopPodSandbox(
 	return &runtimeapi.StopPodSandboxResponse{}, nil
 }
 
-// stopSandbox kills what runs in the sandbox. The lock is held.
+// stopSandbox kills the sandbox's running containers. The lock is held.
 func (r *Runtime) stopSandbox(box *sandbox, how string) {
 	if box == nil {
 		return

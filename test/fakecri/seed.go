@@ -15,10 +15,10 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Exit ends a live container with the code ("Completed" for 0, else "Error").
+// Exit terminates a running container with the code. The reason is "Completed" for 0, otherwise "Error".
 func (r *Runtime) Exit(id string, code int32) { r.ExitReason(id, code, "") }
 
-// ExitReason ends a live container with the code and reason, such as 137 and "OOMKilled".
+// ExitReason terminates a running container with the code and reason, such as 137 and "OOMKilled".
 func (r *Runtime) ExitReason(id string, code int32, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -31,7 +31,7 @@ func (r *Runtime) ExitReason(id string, code int32, reason string) {
 	r.wake()
 }
 
-// MarkOOM says of a container that ended that the kernel killed it for want of memory, as a runtime that learns of it late.
+// MarkOOM marks an exited container as OOMKilled, like a runtime that receives the OOM event late.
 func (r *Runtime) MarkOOM(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -42,8 +42,7 @@ func (r *Runtime) MarkOOM(id string) {
 	}
 }
 
-// Lose makes a container UNKNOWN with no creation time, as after a crash of containerd. Its process lives on until it
-// is stopped.
+// Lose makes a container UNKNOWN with no creation time, as after a containerd crash. Its process keeps running until it is stopped.
 func (r *Runtime) Lose(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -55,7 +54,7 @@ func (r *Runtime) Lose(id string) {
 	r.wake()
 }
 
-// KillSandbox makes a sandbox and everything in it die, as when its pause process is killed or the host rebooted.
+// KillSandbox kills a sandbox and its containers, as when its pause process is killed or the host reboots.
 func (r *Runtime) KillSandbox(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -68,7 +67,7 @@ func (r *Runtime) KillSandbox(id string) {
 	r.wake()
 }
 
-// EndSandbox makes a sandbox die whose containers live on, as when only its pause process is killed.
+// EndSandbox kills a sandbox but leaves its containers running, as when only its pause process is killed.
 func (r *Runtime) EndSandbox(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,7 +85,7 @@ func (r *Runtime) endSandbox(id string) {
 	box.ready = false
 }
 
-// Forget removes all records of a pod behind the node's back, as when somebody wiped the runtime's state.
+// Forget removes all records of a pod without the node's knowledge, as when the runtime's state is wiped.
 func (r *Runtime) Forget(uid types.UID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -103,7 +102,7 @@ func (r *Runtime) Forget(uid types.UID) {
 	r.wake()
 }
 
-// Pod is what Seed makes.
+// Pod describes the pod that Seed creates.
 type Pod struct {
 	UID       types.UID
 	Name      string
@@ -111,20 +110,20 @@ type Pod struct {
 	Attempt   uint32
 	// Containers are created and started, in this order.
 	Containers []string
-	// Identity owns it, that of the runtime if empty: another one makes it foreign.
+	// Identity is the pod's owner; the runtime's identity if empty. Any other identity makes the pod foreign.
 	Identity cri.Identity
 	// Annotations are added to those of the containers.
 	Annotations map[string]string
 }
 
-// Seeded are the ids of what Seed made. Containers are keyed by name.
+// Seeded holds the ids of the objects that Seed created. Containers are keyed by name.
 type Seeded struct {
 	Sandbox    string
 	Containers map[string]string
 }
 
-// Seed makes a pod run, without going through the services. A pod seeded again with a higher attempt gets a second
-// sandbox with containers of that attempt in it.
+// Seed starts a pod without going through the services. Seeding a pod again with a higher attempt adds a second sandbox with
+// containers of that attempt.
 func (r *Runtime) Seed(p Pod) Seeded {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -188,18 +187,18 @@ func (p Pod) labels(container string) map[string]string {
 	return labels
 }
 
-// ForgetContainer removes the record of one container behind the node's back, as crictl rm does.
+// ForgetContainer removes one container record without the node's knowledge, as crictl rm does.
 func (r *Runtime) ForgetContainer(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if c := r.containers[id]; c != nil {
 		delete(r.containers, id)
-		r.tellOf(c, Event{Kind: ContainerRemoved})
+		r.events.emitFor(c, Event{Kind: ContainerRemoved})
 		r.wake()
 	}
 }
 
-// SetSkew makes the host's clock jump: from now on it is wrong by that much. Times that it noted before stay.
+// SetSkew steps the host's clock, which is off by skew from now on. Earlier timestamps do not change.
 func (r *Runtime) SetSkew(skew time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -213,8 +212,8 @@ type clockStep struct {
 	skew time.Duration
 }
 
-// LastAttempt returns the highest attempt that was ever made of a container, whether its record is still there or not: the
-// number of its last log. ok is false if there was none.
+// LastAttempt returns a container's highest attempt so far, even if its record was removed. This is the number of its last log. ok
+// is false if the container was never created.
 func (r *Runtime) LastAttempt(uid types.UID, container string) (attempt uint32, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -227,7 +226,7 @@ type attemptKey struct {
 	name string
 }
 
-// noteAttempt notes that a record was made. The lock is held.
+// noteAttempt records the attempt of a new container. The lock is held.
 func (r *Runtime) noteAttempt(c *container) {
 	key := attemptKey{c.uid(), c.name()}
 	r.attempts[key] = max(r.attempts[key], c.config.GetMetadata().GetAttempt())

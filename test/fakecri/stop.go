@@ -12,12 +12,11 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// stopCall is one StopContainer that waits, and when it will kill.
+// stopCall is a pending StopContainer call with its kill deadline.
 type stopCall struct{ killAt time.Time }
 
-// StopContainer behaves as containerd's: the stop signal is sent by the first call that has a grace period and never
-// again; each call kills after its own grace period, but only while it waits. A call that ends early leaves the
-// container alive.
+// StopContainer behaves like containerd's: only the first call with a grace period sends the stop signal, and each call kills the
+// container after its own grace period, but only while it is still waiting. A cancelled call leaves the container running.
 func (s runtimeServer) StopContainer(
 	ctx context.Context, req *runtimeapi.StopContainerRequest,
 ) (*runtimeapi.StopContainerResponse, error) {
@@ -50,7 +49,7 @@ func (s runtimeServer) StopContainer(
 		due, _ := c.next()
 		changed := r.changed
 		r.mu.Unlock()
-		err := r.pause(ctx, due, changed)
+		err := r.sleep(ctx, due, changed)
 		r.mu.Lock()
 		if err != nil {
 			return nil, err

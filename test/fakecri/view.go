@@ -11,13 +11,13 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// Signal is a signal that the container's first process got.
+// Signal is a signal that the container's init process received.
 type Signal struct {
 	Name string // "TERM" or "KILL"
 	At   time.Time
 }
 
-// Container is the truth about one container record.
+// Container is the actual state of one container record.
 type Container struct {
 	ID        string
 	SandboxID string
@@ -25,7 +25,7 @@ type Container struct {
 	Name      string
 	Attempt   uint32
 	State     runtimeapi.ContainerState
-	// Alive says that its process lives, which state UNKNOWN hides.
+	// Alive reports whether the process is running, which state UNKNOWN hides.
 	Alive      bool
 	CreatedAt  time.Time
 	StartedAt  time.Time
@@ -33,13 +33,13 @@ type Container struct {
 	ExitCode   int32
 	Reason     string
 	Signals    []Signal
-	// Config is what it was created with; it must not be changed.
+	// Config is the creation config; it must not be modified.
 	Config *runtimeapi.ContainerConfig
-	// Resources are those in effect, nil if none were ever given; they must not be changed.
+	// Resources are the effective resources, or nil if none were ever set; they must not be modified.
 	Resources *runtimeapi.LinuxContainerResources
 }
 
-// Sandbox is the truth about one sandbox.
+// Sandbox is the actual state of one sandbox.
 type Sandbox struct {
 	ID        string
 	UID       types.UID
@@ -47,10 +47,10 @@ type Sandbox struct {
 	Ready     bool
 	IP        string
 	CreatedAt time.Time
-	// Config is what it was made with; it must not be changed.
+	// Config is the creation config; it must not be modified.
 	Config *runtimeapi.PodSandboxConfig
-	// Told are the changes of its resources that the runtime was told.
-	Told []*runtimeapi.UpdatePodSandboxResourcesRequest
+	// ResourceUpdates are the UpdatePodSandboxResources requests that the runtime received.
+	ResourceUpdates []*runtimeapi.UpdatePodSandboxResourcesRequest
 }
 
 func (c *container) view() Container {
@@ -97,7 +97,7 @@ func (r *Runtime) Newest(uid types.UID, name string) (c Container, ok bool) {
 	return c, ok
 }
 
-// Running returns the names of the pod's live containers in the order in which they were created.
+// Running returns the names of the pod's running containers in creation order.
 func (r *Runtime) Running(uid types.UID) []string {
 	var names []string
 	for _, c := range r.Containers(uid) {
@@ -117,7 +117,7 @@ func (r *Runtime) Sandboxes(uid types.UID) []Sandbox {
 		if s := r.sandboxes[id]; uid == "" || s.uid() == uid {
 			out = append(out, Sandbox{
 				ID: id, UID: s.uid(), Attempt: s.config.GetMetadata().GetAttempt(), Ready: s.ready, IP: s.ip,
-				CreatedAt: s.created, Config: s.config, Told: slices.Clone(s.told),
+				CreatedAt: s.created, Config: s.config, ResourceUpdates: slices.Clone(s.resourceUpdates),
 			})
 		}
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// API is the pods of an API server. It is the status sink of the engine, and source makes watches of it. Stored pods
-// are never changed: each change stores a new one.
+// API is a fake API server that holds only pods. It is the engine's status sink, and source creates watches on it. Stored pods are
+// immutable: each change stores a new copy.
 type API struct {
 	gate
 	trace *Trace
@@ -32,12 +32,12 @@ type API struct {
 	pods    map[types.NamespacedName]*v1.Pod
 	version int
 	changed chan struct{}
-	// gap says that watches tell nothing, hidden that lists are empty.
+	// gap suspends watch events, and hidden makes lists empty.
 	gap, hidden bool
-	// wrote is called after each change of a status, vanished when an object goes; the API is locked.
+	// wrote is called after each status change, and vanished when an object is removed; the API is locked.
 	wrote    func(before, after *v1.Pod)
 	vanished func(pod *v1.Pod, by string)
-	// edited is called when a user makes (before is nil) or changes a pod; the API is locked.
+	// edited is called when a user creates (before is nil) or updates a pod; the API is locked.
 	edited func(before, after *v1.Pod)
 }
 
@@ -87,10 +87,10 @@ func (a *API) Create(p *v1.Pod) error {
 	return nil
 }
 
-// now is the time as the API's objects can hold it.
+// now returns the current time at the precision of API timestamps.
 func now() *metav1.Time { return ptr.To(metav1.NewTime(time.Now().Truncate(time.Second))) }
 
-// Delete asks for a deletion as a user does. Grace zero removes at once. The grace period never grows.
+// Delete requests a deletion as a user does. Grace zero removes the pod immediately. The grace period never grows.
 func (a *API) Delete(name types.NamespacedName, grace time.Duration) {
 	a.state.Lock()
 	defer a.state.Unlock()
@@ -168,45 +168,45 @@ func (a *API) Pods() []*v1.Pod {
 	return out
 }
 
-// SetGap makes watches silent, or lets them catch up.
+// SetGap suspends watch events, or lets watches catch up.
 func (a *API) SetGap(on bool) {
 	a.state.Lock()
 	defer a.state.Unlock()
 	a.gap = on
 	if on {
-		a.trace.add(time.Now(), Event{Text: "api watch silent", Side: blindAPI, Cause: "watch", Blind: true})
+		a.trace.add(time.Now(), Event{Text: "api watch silent", Side: sideAPI, Cause: "watch", Unreachable: true})
 	} else {
-		a.trace.add(time.Now(), Event{Text: "api watch on", Side: blindAPI, Cause: "watch"})
+		a.trace.add(time.Now(), Event{Text: "api watch on", Side: sideAPI, Cause: "watch"})
 	}
 	a.notify()
 }
 
-// SetHidden makes lists empty, as those of an API server that lost its sight.
+// SetHidden makes lists empty, like those of a malfunctioning API server.
 func (a *API) SetHidden(on bool) {
 	a.state.Lock()
 	defer a.state.Unlock()
 	a.hidden = on
 	if on {
-		a.trace.add(time.Now(), Event{Text: "api lists are empty", Detail: "hidden", Side: blindAPI, Cause: "lists", Blind: true})
+		a.trace.add(time.Now(), Event{Text: "api lists are empty", Detail: "hidden", Side: sideAPI, Cause: "lists", Unreachable: true})
 	} else {
-		a.trace.add(time.Now(), Event{Text: "api lists are full", Side: blindAPI, Cause: "lists"})
+		a.trace.add(time.Now(), Event{Text: "api lists are full", Side: sideAPI, Cause: "lists"})
 	}
 	a.notify()
 }
 
-// Down makes every call fail, Up ends that.
+// Down makes every call fail until Up.
 func (a *API) Down() {
-	a.trace.add(time.Now(), Event{Text: "api down", Side: blindAPI, Cause: "down", Blind: true})
+	a.trace.add(time.Now(), Event{Text: "api down", Side: sideAPI, Cause: "down", Unreachable: true})
 	a.cut()
 }
 
-// Up ends Down.
+// Up reverts Down.
 func (a *API) Up() {
 	a.mend()
-	a.trace.add(time.Now(), Event{Text: "api up", Side: blindAPI, Cause: "down"})
+	a.trace.add(time.Now(), Event{Text: "api up", Side: sideAPI, Cause: "down"})
 }
 
-// snapshot is every pod by UID, and a channel that is closed at the next change. ok is false while watches are silent.
+// snapshot returns every pod by UID, and a channel that is closed at the next change. ok is false while watches are suspended.
 func (a *API) snapshot() (pods map[types.UID]*v1.Pod, changed <-chan struct{}, ok bool) {
 	a.state.Lock()
 	defer a.state.Unlock()
@@ -241,7 +241,7 @@ func (a *API) uid(name types.NamespacedName) types.UID {
 	return ""
 }
 
-// PatchPodStatus is the status subresource.
+// PatchPodStatus implements the status subresource.
 func (a *API) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (pod *v1.Pod, err error) {
@@ -304,7 +304,7 @@ func (a *API) DeletePod(ctx context.Context, name types.NamespacedName, uid type
 	})
 }
 
-// same is the stored pod if it has the UID.
+// same returns the stored pod if it has the UID.
 func (a *API) same(name types.NamespacedName, uid types.UID) (*v1.Pod, error) {
 	old := a.pods[name]
 	switch {
@@ -316,7 +316,7 @@ func (a *API) same(name types.NamespacedName, uid types.UID) (*v1.Pod, error) {
 	return old, nil
 }
 
-// live are the UIDs of all objects.
+// live returns the UIDs of all objects.
 func (a *API) live() map[types.UID]*v1.Pod {
 	a.state.Lock()
 	defer a.state.Unlock()

@@ -11,7 +11,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// checkTransitions refuses a status as an API server does: a container that has ended stays so, unless a policy lets it start again.
+// checkTransitions validates a status as an API server does: a terminated container stays terminated unless a restart policy allows
+// a restart.
 func checkTransitions(before, after *v1.Pod) error {
 	spec := &after.Spec
 	all := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), restartsAll)
@@ -21,7 +22,7 @@ func checkTransitions(before, after *v1.Pod) error {
 	}{
 		{spec.InitContainers, before.Status.InitContainerStatuses, after.Status.InitContainerStatuses},
 		{spec.Containers, before.Status.ContainerStatuses, after.Status.ContainerStatuses},
-		{nil, before.Status.EphemeralContainerStatuses, after.Status.EphemeralContainerStatuses}, // none starts again
+		{nil, before.Status.EphemeralContainerStatuses, after.Status.EphemeralContainerStatuses}, // no container restarts
 	} {
 		for _, was := range list.before {
 			is := slices.IndexFunc(list.after, func(s v1.ContainerStatus) bool { return s.Name == was.Name })

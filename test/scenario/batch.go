@@ -28,7 +28,7 @@ func (w *World) runtimeConn() grpc.ClientConnInterface {
 // batchingConn serves a batch.Request as a host with BatchService does.
 type batchingConn struct{ grpc.ClientConnInterface }
 
-// Invoke calls the runtime, and inspects the pod afterwards if the context asks for it.
+// Invoke calls the runtime, and then inspects the pod if the context requests it.
 func (c batchingConn) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
 	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
 	wanted := batch.RequestOf(ctx)

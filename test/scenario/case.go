@@ -17,18 +17,16 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Case is a file of cases: a text for the reader, and sections that begin with a line "-- name --".
+// Case is a file in the cases directory: a description, followed by sections that start with a line "-- name --".
 //
-// A section "pod NAME" or "pod NAME uid=UID" is a manifest; what a manifest usually says (image, restart policy, grace
-// period) may be left out, and the UID is the name unless it is given.
+// A section "pod NAME" or "pod NAME uid=UID" is a manifest. Common fields (image, restart policy, grace period) may be omitted, and
+// the UID defaults to the name.
 //
-// The section "script" has a command on each line, behind the time at which it is given ("5s"), or behind the time in which
-// a check must come true ("5s..12s"). Commands are listed at the functions of the table commands. A node runs from the
-// beginning.
+// The section "script" has one command per line, prefixed with the time at which it runs ("5s") or the interval in which a check
+// must succeed ("5s..12s"). The commands table lists the commands. A node runs from the start.
 //
-// The section "trace" has patterns that must be found in the trace, in this order, with * for any text. Behind a time
-// ("5s" or "5s..7s") they must be found at that time. Lines that begin with "never" or a number and "times" are about the
-// whole trace.
+// The section "trace" has patterns that must occur in the trace in this order; * matches any text. A pattern prefixed with a time
+// ("5s" or "5s..7s") must occur at that time. Lines that start with "never", or with a number and "times", apply to the whole trace.
 type Case struct {
 	Text   string
 	Pods   map[types.UID]*v1.Pod
@@ -50,12 +48,12 @@ type Pattern struct {
 	// From and To bound the time if Timed.
 	Timed    bool
 	From, To time.Duration
-	// Count is how often it must be found in the whole trace, -1 if it is one of the ordered lines.
+	// Count is how often the pattern must occur in the whole trace, or -1 for an ordered line.
 	Count int
 	Glob  string
 }
 
-// ParseCase reads a case.
+// ParseCase parses a case.
 func ParseCase(file []byte) (*Case, error) {
 	c := &Case{Pods: map[types.UID]*v1.Pod{}}
 	sections, err := split(file)
@@ -141,7 +139,7 @@ func (c *Case) addPod(words []string, body string) error {
 	return nil
 }
 
-// fillDefaults does what an API server does to a new pod.
+// fillDefaults applies the API server's defaults to a new pod.
 func fillDefaults(p *v1.Pod) {
 	s := &p.Spec
 	s.NodeName, s.SchedulerName = identity.Node, v1.DefaultSchedulerName

@@ -12,7 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// check looks at the state of things. What it can say:
+// check asserts on the current state. Its forms are:
 //
 //	check gone NAME
 //	check phase NAME PHASE
@@ -87,7 +87,7 @@ func (p *player) checkPod(what string, a args) error {
 	}
 	s := statusOf(pod, container)
 	if s == nil {
-		return errors.New("there is no status of the container")
+		return errors.New("the container has no status")
 	}
 	return checkContainer(what, a.at(1), s)
 }
@@ -106,10 +106,10 @@ func checkContainer(what, want string, s *v1.ContainerStatus) error {
 		}
 	case "exit", "message":
 	default:
-		return fmt.Errorf("nobody can check %q", what)
+		return fmt.Errorf("unknown check %q", what)
 	}
 	if end == nil {
-		return errors.New("it never ended")
+		return errors.New("the container never terminated")
 	}
 	switch what {
 	case "exit":

@@ -18,29 +18,28 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// crowded is how many pods end at once, stopping how long the runtime takes to stop the sandbox of each.
+// exitingPods is how many pods exit at once, and stopping is how long the runtime takes to stop each sandbox.
 const (
-	crowded  = 500
-	stopping = 500 * time.Millisecond
+	exitingPods = 500
+	stopping    = 500 * time.Millisecond
 )
 
-// TestHangingProbeDoesNotDelayExitReports does it with a clock and a runtime that are the same each time, so that
-// the probe alone can make a difference.
+// TestHangingProbeDoesNotDelayExitReports uses a deterministic clock and runtime, so that only the probe can make a difference.
 func TestHangingProbeDoesNotDelayExitReports(t *testing.T) {
-	pods := crowded
+	pods := exitingPods
 	if testing.Short() || raceDetector {
 		pods /= 10
 	}
-	calm, beside := crowdEnds(t, pods, false), crowdEnds(t, pods, true)
+	calm, checkIsolation := exitReportDelays(t, pods, false), exitReportDelays(t, pods, true)
 	for i := range pods {
-		if beside[i] > calm[i]+lateMost {
-			t.Fatalf("pod %d is told of after %s, without the probe after %s", i, beside[i], calm[i])
+		if checkIsolation[i] > calm[i]+maxDelay {
+			t.Fatalf("pod %d was reported after %s, without the probe after %s", i, checkIsolation[i], calm[i])
 		}
 	}
 }
 
-// crowdEnds returns, in order, how long after their common end each pod is told to have succeeded.
-func crowdEnds(t *testing.T, pods int, hanging bool) (told []time.Duration) {
+// exitReportDelays returns, in order, how long after their simultaneous exit each pod is reported as Succeeded.
+func exitReportDelays(t *testing.T, pods int, hanging bool) (reported []time.Duration) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
@@ -75,18 +74,18 @@ func crowdEnds(t *testing.T, pods int, hanging bool) (told []time.Duration) {
 		}
 		for _, e := range w.trace.Events() {
 			if strings.HasPrefix(string(e.UID), "crowd-") && strings.HasSuffix(e.Text, " phase=Succeeded") {
-				told = append(told, e.At-opened)
+				reported = append(reported, e.At-opened)
 			}
 		}
 	})
-	if len(told) != pods {
-		t.Fatalf("%d of %d pods have succeeded", len(told), pods)
+	if len(reported) != pods {
+		t.Fatalf("%d of %d pods have succeeded", len(reported), pods)
 	}
-	slices.Sort(told)
-	return told
+	slices.Sort(reported)
+	return reported
 }
 
-// probed is a pod with a command as its liveness probe that may take a day.
+// probed returns a pod whose exec liveness probe has a timeout of one day.
 func probed(uid types.UID) *v1.Pod {
 	pod := plainPod(uid)
 	pod.Spec.Containers[0].LivenessProbe = &v1.Probe{

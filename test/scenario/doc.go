@@ -1,19 +1,20 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package scenario runs the real lifecycle engine against a runtime, a host and an API in memory, in a bubble with a fake
-// clock, and looks at what comes out. It has two kinds of tests.
+// Package scenario runs the real lifecycle engine against an in-memory runtime, host and API, in a synctest bubble with a fake
+// clock, and checks the outcome. It has two kinds of tests.
 //
-// A case is a file in cases: pods, a script of timed commands, and the trace that must come out (see Case for the format).
-// Each is named after a behaviour that somebody found missing somewhere.
+// A case is a file in the cases directory: pods, a script of timed commands, and the expected trace (see Case for the format). Each
+// is named after a behaviour that was reported missing in some implementation.
 //
-// A random run (see Run) draws pods, behaviours of containers and a history of commands and failures from a seed, heals
-// everything at its end, and lets a Guard watch over the invariants of the design. Checkers know the trace and the state of
-// the outside, and nothing of the engine. A failure is told with its seed and the operations that it needs.
+// A random run (see run) generates pods, container behaviours and a history of commands and faults from a seed, heals all faults at
+// the end, and has a Guard check the invariants of the design. The checkers see only the trace and the external state, never the
+// engine's internals. A failure is reported with its seed and the operations that reproduce it.
 //
-// For each invariant there is an engine that was broken on purpose (see TestBrokenEnginesAreCaught): its checker must see it.
+// For each invariant there is a deliberately broken engine (see TestBrokenEnginesAreCaught), which its checker must detect.
 //
-// The TestOffline tests add the host's standby and the node's offline agent, and inject a fault at each step of their hand-over.
+// The TestOffline tests add the host's offline engine and the node's offline agent, and inject a fault at each step of their
+// hand-over.
 //
 // # Running
 //
@@ -28,6 +29,6 @@
 //
 // # Concurrency
 //
-// A World belongs to one bubble of testing/synctest. Its parts may be used by every goroutine in it. Locks are taken in
-// the order API, host, runtime, trace.
+// A World belongs to one testing/synctest bubble. Its components are safe for use by every goroutine in that bubble. The lock order
+// is API, host, runtime, trace.
 package scenario

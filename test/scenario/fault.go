@@ -14,21 +14,21 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Fault makes calls of the host or the API go wrong, as fakecri.Fault does those of the runtime.
+// Fault makes host or API calls fail, as fakecri.Fault does for runtime calls.
 type Fault struct {
-	// Method is the name of the method; every method if empty.
+	// Method is the method name; empty matches every method.
 	Method string
-	// UID narrows it down to one pod.
+	// UID restricts the fault to one pod.
 	UID types.UID
-	// Times ends the fault after that many hits; 0 is never.
+	// Times disables the fault after that many hits; 0 means never.
 	Times int
-	// Delay is waited first, or until the fault ends.
+	// Delay delays the call, at most until the fault is removed.
 	Delay time.Duration
-	// Hang waits for the end of the call's context or of the fault.
+	// Hang blocks until the call's context is done or the fault is removed.
 	Hang bool
-	// Err is returned instead of an answer.
+	// Err is returned instead of a response.
 	Err error
-	// Lost lets the call have its effect and loses the answer.
+	// Lost applies the effect but drops the response.
 	Lost bool
 }
 
@@ -38,7 +38,7 @@ type injection struct {
 	removed chan struct{}
 }
 
-// gate is what every call to a faulty part goes through: faults, and a link that can be cut.
+// gate intercepts every call to a component. It applies faults and simulates a link that can be cut.
 type gate struct {
 	mu       sync.Mutex
 	faults   []*injection
@@ -50,7 +50,7 @@ type gate struct {
 
 var errUnreachable = fmt.Errorf("%w: the link is cut", errdefs.ErrUnavailable)
 
-// inject puts a fault into effect and returns how to end it.
+// inject activates a fault and returns a function that removes it.
 func (g *gate) inject(f Fault) (remove func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -64,7 +64,7 @@ func (g *gate) inject(f Fault) (remove func()) {
 	})
 }
 
-// cut makes every call, also those in flight, end with Unavailable until mend.
+// cut fails every call, including those in flight, with Unavailable until mend.
 func (g *gate) cut() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -80,7 +80,7 @@ func (g *gate) mend() {
 	g.down = false
 }
 
-// call lets faults strike around an effect.
+// call runs an effect, subject to any matching fault.
 func (g *gate) call(ctx context.Context, method string, uid types.UID, effect func(context.Context) error) error {
 	if direct := effect; g.route != nil {
 		effect = func(ctx context.Context) error { return g.route(ctx, method, direct) }
@@ -111,7 +111,7 @@ func (g *gate) call(ctx context.Context, method string, uid types.UID, effect fu
 	}
 }
 
-// hold waits as the fault wants.
+// hold applies the fault's delay or hang.
 func (i *injection) hold(ctx context.Context) error {
 	if i.Delay > 0 {
 		timer := time.NewTimer(i.Delay)
@@ -133,7 +133,7 @@ func (i *injection) hold(ctx context.Context) error {
 	return nil
 }
 
-// explained tells a call that the cut of the link ended from one that its caller gave up.
+// explained distinguishes a call that failed because the link was cut from one that its caller cancelled.
 func explained(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -14,41 +14,41 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// hookKey names one run of a hook.
+// hookKey identifies one run of a hook.
 type hookKey struct {
 	uid  types.UID
 	id   string
 	kind string
 }
 
-// hookRun is a run that was begun. It ends by itself when its time comes: nothing works in the background.
+// hookRun is a started run of a hook. It completes lazily when it is due; there is no background goroutine.
 type hookRun struct {
 	container string
 	began     time.Time
-	due       time.Time // its own end
-	deadline  time.Time // zero is none
+	due       time.Time // when it exits on its own
+	deadline  time.Time // zero means none
 	code      int32
 	result    *host.HookResult
-	// moved is closed when the deadline comes closer or the process of the host dies.
+	// moved is closed when the deadline is shortened or the host process dies.
 	moved chan struct{}
 }
 
-// hookManner is how long the hooks of a container take, and how they end.
-type hookManner struct {
+// hookBehaviour is the duration and the exit code of a container's hooks.
+type hookBehaviour struct {
 	uid       types.UID
 	container string
 	takes     time.Duration
 	code      int32
 }
 
-// OnHook says how long the hooks of a container take and with which code they end. The newest manner counts.
+// OnHook sets the duration and the exit code of a container's hooks. The newest setting wins.
 func (h *Host) OnHook(uid types.UID, container string, takes time.Duration, code int32) {
 	h.state.Lock()
 	defer h.state.Unlock()
-	h.manners = append(h.manners, hookManner{uid, container, takes, code})
+	h.hookBehaviours = append(h.hookBehaviours, hookBehaviour{uid, container, takes, code})
 }
 
-// Die is the sudden end of the host's process: hooks that run end, and nobody will know how.
+// Die simulates a crash of the host process: running hooks terminate, and their results are lost.
 func (h *Host) Die() {
 	h.cut()
 	h.state.Lock()
@@ -63,7 +63,7 @@ func (h *Host) Die() {
 	}
 }
 
-// RunHook keeps the promises of host.HookRunner.
+// RunHook implements the contract of host.HookRunner.
 func (h *Host) RunHook(ctx context.Context, req host.HookRequest) (result *host.HookResult, err error) {
 	err = h.call(ctx, "RunHook", req.PodUID, func(ctx context.Context) error {
 		key := hookKey{req.PodUID, req.ContainerID, req.Kind}
@@ -77,14 +77,14 @@ func (h *Host) RunHook(ctx context.Context, req host.HookRequest) (result *host.
 	return result, err
 }
 
-// join begins the run, or finds the one there is and moves its deadline closer.
+// join starts the run, or finds the existing one and shortens its deadline.
 func (h *Host) join(key hookKey, req host.HookRequest) (*hookRun, error) {
 	h.state.Lock()
 	defer h.state.Unlock()
 	now := time.Now()
 	run := h.hooks[key]
 	if run == nil && req.JoinOnly {
-		return nil, fmt.Errorf("hook %s of container %s was never begun: %w", req.Kind, req.ContainerID, errdefs.ErrNotFound)
+		return nil, fmt.Errorf("hook %s of container %s was never started: %w", req.Kind, req.ContainerID, errdefs.ErrNotFound)
 	}
 	if run == nil {
 		c, ok := h.runtime.Container(req.ContainerID)
@@ -96,7 +96,7 @@ func (h *Host) join(key hookKey, req host.HookRequest) (*hookRun, error) {
 		}
 		run = &hookRun{container: c.Name, began: now, moved: make(chan struct{})}
 		takes := time.Duration(0)
-		for _, m := range h.manners {
+		for _, m := range h.hookBehaviours {
 			if m.uid == key.uid && (m.container == "" || m.container == c.Name) {
 				takes, run.code = m.takes, m.code
 			}
@@ -106,7 +106,7 @@ func (h *Host) join(key hookKey, req host.HookRequest) (*hookRun, error) {
 		}
 		run.due = now.Add(takes)
 		h.hooks[key] = run
-		h.tell(key, run, now, "begins")
+		h.traceHook(key, run, now, "begins")
 	}
 	if d := now.Add(req.Timeout); req.Timeout > 0 && (run.deadline.IsZero() || d.Before(run.deadline)) {
 		run.deadline = d
@@ -116,7 +116,7 @@ func (h *Host) join(key hookKey, req host.HookRequest) (*hookRun, error) {
 	return run, nil
 }
 
-// await returns when the run has ended.
+// await blocks until the run has finished.
 func (h *Host) await(ctx context.Context, key hookKey, run *hookRun) (*host.HookResult, error) {
 	for {
 		h.state.Lock()
@@ -132,7 +132,8 @@ func (h *Host) await(ctx context.Context, key hookKey, run *hookRun) (*host.Hook
 	}
 }
 
-// sleepUntil returns at the time, when moved is closed, when the container ends, or with the error of ctx.
+// sleepUntil blocks until the given time, until moved is closed or until the container exits. It returns the error of ctx if that is
+// done first.
 func (h *Host) sleepUntil(ctx context.Context, end time.Time, moved <-chan struct{}, id string) error {
 	until, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
@@ -143,16 +144,16 @@ func (h *Host) sleepUntil(ctx context.Context, end time.Time, moved <-chan struc
 		case <-until.Done():
 		}
 	}()
-	_ = h.runtime.Wait(until, func() bool { return !h.lives(id) })
+	_ = h.runtime.Wait(until, func() bool { return !h.isRunning(id) })
 	return ctx.Err()
 }
 
-func (h *Host) lives(id string) bool {
+func (h *Host) isRunning(id string) bool {
 	c, ok := h.runtime.Container(id)
 	return ok && c.Alive
 }
 
-// end is when the run ends if nothing happens before.
+// end returns when the run finishes unless it is interrupted.
 func (r *hookRun) end() time.Time {
 	if !r.deadline.IsZero() && r.deadline.Before(r.due) {
 		return r.deadline
@@ -160,7 +161,7 @@ func (r *hookRun) end() time.Time {
 	return r.due
 }
 
-// settle ends a run whose time has come. The state is locked.
+// settle finishes a run that is due. The state is locked.
 func (h *Host) settle(key hookKey, run *hookRun) {
 	if run.result != nil {
 		return
@@ -189,10 +190,10 @@ func (h *Host) finish(key hookKey, run *hookRun, at time.Time, r host.HookResult
 	run.result = &r
 	close(run.moved)
 	run.moved = make(chan struct{})
-	h.tell(key, run, at, how)
+	h.traceHook(key, run, at, how)
 }
 
-func (h *Host) tell(key hookKey, run *hookRun, at time.Time, how string) {
+func (h *Host) traceHook(key hookKey, run *hookRun, at time.Time, how string) {
 	h.trace.add(at, Event{
 		Text: fmt.Sprintf("hook %s %s/%s %s", key.kind, h.pods[key.uid], run.container, how),
 		UID:  key.uid, Container: run.container, ID: key.id, Detail: key.kind,

@@ -24,23 +24,23 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// Host is the machine beside the runtime. Its hooks belong to it: they outlive callers and links, and their records outlive
-// its process.
+// Host is the fake host of the runtime. It owns its hooks: they outlive callers and links, and their records outlive the host
+// process.
 type Host struct {
 	gate
 	trace   *Trace
 	runtime *fakecri.Runtime
-	// watches says whether it can watch pods.
+	// watches reports whether the host supports watching pods.
 	watches bool
 
-	state    sync.Mutex
-	pods     map[types.UID]string
-	dirs     map[types.UID]bool
-	hooks    map[hookKey]*hookRun
-	manners  []hookManner
-	messages map[string]string
-	tries    map[string]func(n int) host.ProbeResult
-	tried    map[string]int
+	state          sync.Mutex
+	pods           map[types.UID]string
+	dirs           map[types.UID]bool
+	hooks          map[hookKey]*hookRun
+	hookBehaviours []hookBehaviour
+	messages       map[string]string
+	tries          map[string]func(n int) host.ProbeResult
+	tried          map[string]int
 }
 
 var _ host.Host = (*Host)(nil)
@@ -53,7 +53,7 @@ func newHost(t *Trace, r *fakecri.Runtime) *Host {
 	}
 }
 
-// machineFacts are those of every host.
+// machineFacts are the facts of every fake host.
 func machineFacts() *host.Facts {
 	return &host.Facts{
 		OS: "linux", RootDir: "/root-dir", PodLogsDir: "/var/log/pods", MemoryBytes: 8 << 30, CPUs: 2, CgroupVersion: 2,
@@ -70,7 +70,7 @@ func (h *Host) Facts(ctx context.Context) (facts *host.Facts, err error) {
 	return facts, err
 }
 
-// EnsurePod notes that the pod has a directory.
+// EnsurePod records that the pod has a directory.
 func (h *Host) EnsurePod(ctx context.Context, pod host.Pod, _ []string) error {
 	return h.call(ctx, "EnsurePod", pod.UID, func(context.Context) error {
 		h.state.Lock()
@@ -92,7 +92,7 @@ func (h *Host) WriteFiles(ctx context.Context, uid types.UID, set host.FileSet) 
 	return path.Join("/root-dir/pods", string(uid), "volumes", set.Volume), err
 }
 
-// EnsureSubPath returns where the part of a volume would be.
+// EnsureSubPath returns where the subPath would be.
 func (h *Host) EnsureSubPath(ctx context.Context, uid types.UID, part host.SubPath) (string, error) {
 	err := h.call(ctx, "EnsureSubPath", uid, func(context.Context) error { return nil })
 	return path.Join("/root-dir/pods", string(uid), "volume-subpaths", part.Volume, part.Path), err
@@ -105,7 +105,7 @@ func (h *Host) ReadVolumeFile(ctx context.Context, uid types.UID, file host.Volu
 	})
 }
 
-// PodUsage says that pods take nothing.
+// PodUsage reports zero usage.
 func (h *Host) PodUsage(ctx context.Context, pod host.Pod, _ bool) (*host.PodUsage, error) {
 	return &host.PodUsage{}, h.call(ctx, "PodUsage", pod.UID, func(context.Context) error { return nil })
 }
@@ -116,7 +116,7 @@ func (h *Host) EnsureTerminationLog(ctx context.Context, uid types.UID, c string
 	return fmt.Sprintf("/root-dir/pods/%s/containers/%s/%d", uid, c, n), err
 }
 
-// EnsurePodCgroup returns what its parent would be.
+// EnsurePodCgroup returns the pod's would-be cgroup parent.
 func (h *Host) EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (parent string, err error) {
 	err = h.call(ctx, "EnsurePodCgroup", pod.UID, func(context.Context) error { return nil })
 	return "/kubepods/pod" + string(pod.UID), err
@@ -149,8 +149,8 @@ func (h *Host) PutImageRecord(ctx context.Context, _ host.ImageRecord) error {
 	return h.call(ctx, "PutImageRecord", "", func(context.Context) error { return nil })
 }
 
-// RemovePod forgets with the logs the directory, the records of hooks and the termination messages. Without them the directory stays as a
-// reminder. A pod that runs is not removed.
+// RemovePod removes the directory, the hook records and the termination messages if the logs are removed too. Otherwise the
+// directory remains as a marker. A running pod is not removed.
 func (h *Host) RemovePod(ctx context.Context, uid types.UID, logs bool) error {
 	return h.call(ctx, "RemovePod", uid, func(context.Context) error {
 		ready := func(s fakecri.Sandbox) bool { return s.Ready }
@@ -177,14 +177,14 @@ func (h *Host) ListPods(ctx context.Context) (uids []types.UID, err error) {
 	return uids, err
 }
 
-// Dirs are the pods that have a directory.
+// Dirs returns the pods that have a directory.
 func (h *Host) Dirs() []types.UID {
 	h.state.Lock()
 	defer h.state.Unlock()
 	return slices.Sorted(maps.Keys(h.dirs))
 }
 
-// ReadLog writes nothing: containers are silent.
+// ReadLog writes nothing: containers produce no logs.
 func (h *Host) ReadLog(ctx context.Context, _ host.LogRequest, _, _ io.Writer) error {
 	return h.call(ctx, "ReadLog", "", func(context.Context) error { return nil })
 }
@@ -204,14 +204,14 @@ func (h *Host) ReadTail(ctx context.Context, file string, limit int64) (b []byte
 	return b, err
 }
 
-// SetMessage is the text a container leaves at its n-th restart.
+// SetMessage sets the termination message of a container's n-th restart.
 func (h *Host) SetMessage(uid types.UID, container string, n int, text string) {
 	h.state.Lock()
 	defer h.state.Unlock()
 	h.messages[fmt.Sprintf("/root-dir/pods/%s/containers/%s/%d", uid, container, n)] = text
 }
 
-// RestartCount is one more than the highest number of a log, of which each record leaves one.
+// RestartCount returns the highest log number plus one. Each container record leaves one log.
 func (h *Host) RestartCount(ctx context.Context, pod host.Pod, container string) (n int32, err error) {
 	err = h.call(ctx, "RestartCount", pod.UID, func(context.Context) error {
 		if attempt, ok := h.runtime.LastAttempt(pod.UID, container); ok {
@@ -227,19 +227,19 @@ func (h *Host) RemoveLogs(ctx context.Context, _ string) error {
 	return h.call(ctx, "RemoveLogs", "", func(context.Context) error { return nil })
 }
 
-// DialStreaming refuses.
+// DialStreaming always fails.
 func (h *Host) DialStreaming(context.Context, string) (net.Conn, error) {
 	return nil, errdefs.ErrPermissionDenied
 }
 
-// OnProbe says how the n-th try of a probe of this target ends: a path of HTTP, a service of gRPC or "" for TCP.
+// OnProbe sets the result of the n-th probe of a target: an HTTP path, a gRPC service, or "" for TCP.
 func (h *Host) OnProbe(target string, f func(n int) host.ProbeResult) {
 	h.state.Lock()
 	defer h.state.Unlock()
 	h.tries[target] = f
 }
 
-// Probe succeeds unless OnProbe says otherwise.
+// Probe succeeds unless OnProbe overrides the result.
 func (h *Host) Probe(ctx context.Context, req host.ProbeRequest) (result *host.ProbeResult, err error) {
 	target := ""
 	switch {
@@ -262,10 +262,10 @@ func (h *Host) Probe(ctx context.Context, req host.ProbeRequest) (result *host.P
 	return result, err
 }
 
-// relistPeriod is how often a watching host looks at the runtime.
+// relistPeriod is how often a watching host relists the runtime.
 const relistPeriod = time.Second
 
-// WatchPods looks at the runtime every second, and ends when it cannot.
+// WatchPods relists the runtime every second, and returns when a relist fails.
 func (h *Host) WatchPods(ctx context.Context, req host.WatchRequest, changed func(host.PodsChanged) error) error {
 	if !h.watches {
 		return errdefs.ErrNotImplemented
@@ -274,21 +274,21 @@ func (h *Host) WatchPods(ctx context.Context, req host.WatchRequest, changed fun
 		tick := time.NewTicker(relistPeriod)
 		defer tick.Stop()
 		var before map[types.UID]uint64
-		var told time.Time
+		var reported time.Time
 		for {
 			if err := h.runtime.Reachable(); err != nil {
 				return err
 			}
-			pods, digest := h.look()
+			pods, digest := h.relist()
 			msg := host.PodsChanged{UIDs: changedPods(before, pods), Digest: digest}
 			for _, uid := range msg.UIDs {
 				msg.Digests = append(msg.Digests, cmp.Or(pods[uid], host.PodsDigest(nil)))
 			}
-			if before == nil || len(msg.UIDs) > 0 || time.Since(told) >= req.DigestPeriod {
+			if before == nil || len(msg.UIDs) > 0 || time.Since(reported) >= req.DigestPeriod {
 				if err := changed(msg); err != nil {
 					return err
 				}
-				told = time.Now()
+				reported = time.Now()
 			}
 			before = pods
 			select {
@@ -300,8 +300,8 @@ func (h *Host) WatchPods(ctx context.Context, req host.WatchRequest, changed fun
 	})
 }
 
-// look returns a digest of each pod, and one of everything.
-func (h *Host) look() (pods map[types.UID]uint64, all uint64) {
+// relist returns a digest of each pod and an overall digest.
+func (h *Host) relist() (pods map[types.UID]uint64, all uint64) {
 	objects := map[types.UID][]host.ObjectState{}
 	var every []host.ObjectState
 	add := func(uid types.UID, o host.ObjectState) {
@@ -344,7 +344,7 @@ func changedPods(before, after map[types.UID]uint64) []types.UID {
 // Machine is always ready.
 type Machine struct{}
 
-// Facts are those of the host.
+// Facts returns the host's facts.
 func (Machine) Facts() *host.Facts { return machineFacts() }
 
 // RuntimeReady is always nil.
@@ -356,7 +356,7 @@ func (Machine) NetworkReady() error { return nil }
 // HostIPs has one address.
 func (Machine) HostIPs() []string { return []string{"192.0.2.1"} }
 
-// ClockOffset is that of one machine.
+// ClockOffset returns the offset of a host that shares the node's clock.
 func (Machine) ClockOffset() time.Duration { return 0 }
 
 // preStopOf finds the preStop hook of a container, nil if there is none.

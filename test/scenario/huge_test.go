@@ -20,14 +20,14 @@ import (
 
 const (
 	hugeContainers, hugeVolumes, hugeVariables = 60, 40, 3000
-	// odd is a text that goes wrong where bytes and characters are mixed up.
+	// odd is a multi-byte string that exposes code which confuses bytes and characters.
 	odd = "🏝️ ünïcödé \t\"'\\ żółw\n"
-	// mostAnnotations is how much a sandbox may carry of what users wrote, mostObject how large an object the API takes.
-	mostAnnotations = 20 << 10
-	mostObject      = 3 << 19
+	// maxAnnotations limits the user annotations that a sandbox may carry, and maxObject is the API's object size limit.
+	maxAnnotations = 20 << 10
+	maxObject      = 3 << 19
 )
 
-// hugePod is as large as a pod can be: many containers, volumes and variables, a long name and long annotations.
+// hugePod returns a pod of maximum size: many containers, volumes and variables, a long name and long annotations.
 func hugePod() *v1.Pod {
 	p := &v1.Pod{}
 	p.Name, p.Namespace, p.UID = strings.Repeat("long-", 40)+"x", podName("").Namespace, "huge"
@@ -53,14 +53,14 @@ func hugePod() *v1.Pod {
 	return p
 }
 
-// TestHugePodRunsWithUntruncatedValues is report B99: kubernetes/kubernetes#39341, #138380.
+// TestHugePodRunsWithUntruncatedValues covers report B99: kubernetes/kubernetes#39341, #138380.
 func TestHugePodRunsWithUntruncatedValues(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		watchers := w.guard()
 		w.StartNode()
 		pod := hugePod()
-		w.introduce(pod)
+		w.registerPod(pod)
 		for _, c := range pod.Spec.Containers {
 			w.Host.SetMessage(pod.UID, c.Name, 0, strings.Repeat(odd, 4096/len(odd)))
 		}
@@ -84,7 +84,7 @@ func TestHugePodRunsWithUntruncatedValues(t *testing.T) {
 	})
 }
 
-// checkHuge looks at what the runtime was given.
+// checkHuge checks the configs that the runtime received.
 func checkHuge(t *testing.T, w *World, pod *v1.Pod) {
 	t.Helper()
 	first, _ := w.Runtime.Newest(pod.UID, "c0")
@@ -111,17 +111,17 @@ func checkHuge(t *testing.T, w *World, pod *v1.Pod) {
 		for k, v := range s.Config.GetAnnotations() {
 			size += len(k) + len(v)
 		}
-		if size > mostAnnotations {
+		if size > maxAnnotations {
 			t.Errorf("the sandbox carries %d bytes of annotations", size)
 		}
 	}
 }
 
-// checkMessages looks at what the API was given after the end.
+// checkMessages checks the termination messages that the API received.
 func checkMessages(t *testing.T, pod *v1.Pod) {
 	t.Helper()
 	if pod == nil || !terminal(pod) {
-		t.Fatalf("it has not ended: %+v", pod)
+		t.Fatalf("the container has not terminated: %+v", pod)
 	}
 	size := 0
 	for _, s := range pod.Status.ContainerStatuses {
@@ -134,7 +134,7 @@ func checkMessages(t *testing.T, pod *v1.Pod) {
 		t.Errorf("%d bytes of messages", size)
 	}
 	object, err := json.Marshal(pod)
-	if err != nil || len(object) > mostObject {
+	if err != nil || len(object) > maxObject {
 		t.Errorf("the object has %d bytes, %v", len(object), err)
 	}
 }

@@ -26,7 +26,7 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s at %.3fs: %s", v.Invariant, v.At.Seconds(), v.Text)
 }
 
-// Guard watches a world for broken invariants. It knows what the outside can see, and nothing of the engine.
+// Guard checks a world for invariant violations. It sees only externally observable state, never the engine's internals.
 type Guard struct {
 	w *World
 
@@ -35,39 +35,40 @@ type Guard struct {
 	containers map[string]*containerFacts
 	published  map[string]int32 // container id -> exit code in the API
 	hidden     bool
-	blind      map[string]*sight
+	outages    map[string]*outageLog
 	violations []Violation
 }
 
-// podFacts are what happened to one pod.
+// podFacts is the recorded history of one pod.
 type podFacts struct {
 	spec *v1.Pod
-	// ending says that the pod was deleted or ended, so that its containers may be stopped.
+	// ending reports that the pod was deleted or has terminated, so its containers may be stopped.
 	ending bool
-	// asked are the deletions that were asked for, oldest first.
-	asked []asked
-	// lateIn is the node process that moved the deadline to lateBy, for the host was out of reach when it passed.
+	// deletions are the deletion requests, oldest first.
+	deletions []deletion
+	// lateIn is the node process that extended the deadline to lateBy because the host was unreachable when it passed.
 	lateIn int
 	lateBy time.Duration
-	// lateAt is when that was. In the same instant each container may have another part of it, by what it was given when it was stopped alone.
+	// lateAt is the time of that extension. In the same instant, each container may get a different share of it, depending on the
+	// grace period that it got when it was stopped individually.
 	lateAt time.Duration
-	// made is when the pod was created.
-	made time.Duration
-	// ended says that a container of the pod ended that was not stopped for the pod's end.
+	// createdAt is when the pod was created.
+	createdAt time.Duration
+	// ended reports that a container of the pod exited for a reason other than the pod's termination.
 	ended bool
 	// images are the changes of the containers' images.
 	images []imageChange
-	// removes says that the node removes a sandbox of the pod, with what is in it, and no other one was made since.
+	// removes reports that the node is removing a sandbox of the pod with its containers, and has created no other since.
 	removes bool
 }
 
-// imageChange is an image that a user gave to a container.
+// imageChange is an image that a user set on a container.
 type imageChange struct {
 	at               time.Duration
 	container, image string
 }
 
-// containerFacts are what happened to one container.
+// containerFacts is the recorded history of one container.
 type containerFacts struct {
 	uid       types.UID
 	name      string
@@ -75,30 +76,30 @@ type containerFacts struct {
 	signalled bool
 	hooks     int
 	image     string
-	made      time.Duration
-	// failedStart says that nobody knows whether its postStart hook ran.
+	createdAt time.Duration
+	// failedStart reports that it is unknown whether the postStart hook ran.
 	failedStart bool
-	// stoppedAt is when the last StopContainer came, killBy when it would have killed.
+	// stoppedAt is the time of the last StopContainer call, and killBy its kill deadline.
 	stoppedAt, killBy time.Duration
-	// lateIn is the node process that moved killBy for that, when the container was stopped alone.
+	// lateIn is the node process that extended killBy after an outage, when the container was stopped individually.
 	lateIn int
 	code   int32
 	done   bool
-	// told says that the API had its id, vanished that somebody else removed its record. Without either of them nothing tells that
-	// there was such a container.
-	told, vanished bool
-	// removes says that the node removes its record.
+	// reported is set once the API has had the container's id, and vanished if its record was removed externally. A container that
+	// vanished before it was reported leaves no evidence.
+	reported, vanished bool
+	// removes reports that the node is removing the record.
 	removes bool
 }
 
-// guard begins to watch.
+// guard starts checking the world's invariants.
 func (w *World) guard() *Guard {
 	g := &Guard{
 		w: w, pods: map[types.UID]*podFacts{}, containers: map[string]*containerFacts{}, published: map[string]int32{},
-		blind: map[string]*sight{blindAPI: {}, blindHost: {}, blindNode: {}},
+		outages: map[string]*outageLog{sideAPI: {}, sideHost: {}, sideNode: {}},
 	}
 	w.guarded = g
-	w.trace.watch(g.see)
+	w.trace.watch(g.handle)
 	wrote := w.API.wrote
 	w.API.wrote = func(before, after *v1.Pod) {
 		wrote(before, after)
@@ -109,14 +110,14 @@ func (w *World) guard() *Guard {
 	return g
 }
 
-// Violations returns what was broken so far.
+// Violations returns the violations so far.
 func (g *Guard) Violations() []Violation {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return append([]Violation(nil), g.violations...)
 }
 
-// broken notes a violation. The guard is locked.
+// broken records a violation. The guard is locked.
 func (g *Guard) broken(at time.Duration, invariant, format string, args ...any) {
 	g.violations = append(g.violations, Violation{invariant, at, fmt.Sprintf(format, args...)})
 }
@@ -135,15 +136,15 @@ func (g *Guard) container(e Event) *containerFacts {
 	return g.containers[e.ID]
 }
 
-// see takes one event. It is called with the trace locked and must ask nothing of the world but its excuses.
-func (g *Guard) see(e Event) {
+// handle processes one event. It is called with the trace locked, so it must access nothing of the world except its exemptions.
+func (g *Guard) handle(e Event) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.look(e)
+	g.trackOutage(e)
 	switch e.Kind {
 	case "created":
 		c := g.container(e)
-		c.image, c.made = e.Image, e.At
+		c.image, c.createdAt = e.Image, e.At
 	case "delete":
 		g.deleted(e)
 	case "gone":
@@ -184,29 +185,29 @@ func (g *Guard) deleted(e Event) {
 	p := g.pod(e.UID)
 	p.ending = true
 	if err == nil {
-		p.asked = append(p.asked, asked{e.At, d})
+		p.deletions = append(p.deletions, deletion{e.At, d})
 	}
 }
 
-// look notes what the node can see.
-func (g *Guard) look(e Event) {
+// trackOutage records which sides the node can reach.
+func (g *Guard) trackOutage(e Event) {
 	g.hidden = g.hidden || e.Detail == "hidden"
 	switch {
 	case e.Side == "":
-	case e.Blind:
-		g.blind[e.Side].lose(e.Cause, e.At)
+	case e.Unreachable:
+		g.outages[e.Side].lose(e.Cause, e.At)
 	default:
-		g.blind[e.Side].regain(e.Cause, e.At)
+		g.outages[e.Side].regain(e.Cause, e.At)
 	}
 }
 
-// edited notes which images containers shall have.
+// edited records the desired images of the containers.
 func (g *Guard) edited(before, after *v1.Pod) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	p := g.pod(after.UID)
 	if before == nil {
-		p.made = time.Since(g.w.trace.begin)
+		p.createdAt = time.Since(g.w.trace.begin)
 	}
 	for i, c := range after.Spec.Containers {
 		if before == nil || before.Spec.Containers[i].Image != c.Image {
@@ -219,14 +220,14 @@ func (g *Guard) edited(before, after *v1.Pod) {
 func (g *Guard) started(e Event) {
 	for id, c := range g.containers {
 		if c.alive && id != e.ID && c.uid == e.UID && c.name == e.Container {
-			g.broken(e.At, "I2", "%s/%s starts while another one lives", e.UID, e.Container)
+			g.broken(e.At, "I2", "%s/%s starts while another instance is running", e.UID, e.Container)
 		}
 	}
 	c := g.container(e)
 	c.alive = true
 	if isEphemeral(e.Container) {
 		for id, other := range g.containers {
-			began := other.alive || other.done && (other.told || !other.vanished)
+			began := other.alive || other.done && (other.reported || !other.vanished)
 			if id != e.ID && other.uid == e.UID && other.name == e.Container && began {
 				g.broken(e.At, "I2", "%s/%s is ephemeral and starts a second time", e.UID, e.Container)
 			}
@@ -242,28 +243,28 @@ func (g *Guard) ended(e Event) {
 	}
 }
 
-// mayStop says whether there is a reason to stop a container.
+// mayStop reports whether there is a reason to stop a container.
 func (g *Guard) mayStop(e Event) bool {
 	p, c := g.pod(e.UID), g.container(e)
-	if p.ending || c.failedStart || p.changed(c) || g.w.excuses.mayStop(e.UID, e.Container, e.ID) || p.expired(e.At) {
+	if p.ending || c.failedStart || p.changed(c) || g.w.exemptions.mayStop(e.UID, e.Container, e.ID) || p.expired(e.At) {
 		return true
 	}
-	done := p.ended || g.w.excuses.mayBeDone(e.UID)
+	done := p.ended || g.w.exemptions.mayTerminatePod(e.UID)
 	return done && p.spec != nil && (isSidecar(p.spec, e.Container) || isEphemeral(e.Container))
 }
 
-// expired says whether the pod's active deadline is over, which counts from its start time at the earliest.
+// expired reports whether the pod's active deadline has passed. The deadline counts from the pod's start time at the earliest.
 func (p *podFacts) expired(at time.Duration) bool {
 	if p.spec == nil || p.spec.Spec.ActiveDeadlineSeconds == nil {
 		return false
 	}
-	return at+rounding >= p.made+time.Duration(*p.spec.Spec.ActiveDeadlineSeconds)*time.Second
+	return at+rounding >= p.createdAt+time.Duration(*p.spec.Spec.ActiveDeadlineSeconds)*time.Second
 }
 
-// isEphemeral says whether that is the name of the ephemeral containers of histories.
+// isEphemeral reports whether the name is that of the generated ephemeral containers.
 func isEphemeral(container string) bool { return container == debugContainer }
 
-// changed says whether the container had or has another image than a node may believe that it shall have.
+// changed reports whether the container's image differs, or differed, from one that a node may consider desired.
 func (p *podFacts) changed(c *containerFacts) bool {
 	current := ""
 	for _, change := range p.images {
@@ -271,7 +272,7 @@ func (p *podFacts) changed(c *containerFacts) bool {
 			continue
 		}
 		current = change.image
-		if change.at >= c.made && change.image != c.image {
+		if change.at >= c.createdAt && change.image != c.image {
 			return true
 		}
 	}
@@ -287,7 +288,7 @@ func isSidecar(p *v1.Pod, container string) bool {
 	return false
 }
 
-// signal checks I3, I4 and I7 when a container is made to end.
+// signal checks I3, I4 and I7 when a container is signalled.
 func (g *Guard) signal(e Event) {
 	c := g.container(e)
 	first := !c.signalled
@@ -300,21 +301,21 @@ func (g *Guard) signal(e Event) {
 		if g.hidden {
 			invariant = "I7"
 		}
-		g.broken(e.At, invariant, "%s/%s is stopped, and nobody asked for it", e.UID, e.Container)
+		g.broken(e.At, invariant, "%s/%s is stopped without a reason", e.UID, e.Container)
 	}
 	p := g.pod(e.UID)
-	if p.spec == nil || preStopOf(p.spec, e.Container) == nil || g.w.excuses.noHook(e.ID) {
+	if p.spec == nil || preStopOf(p.spec, e.Container) == nil || g.w.exemptions.noHook(e.ID) {
 		return
 	}
 	if c.hooks == 0 {
-		g.broken(e.At, "I4", "%s/%s is stopped and its preStop hook was not begun", e.UID, e.Container)
+		g.broken(e.At, "I4", "%s/%s is stopped before its preStop hook was started", e.UID, e.Container)
 	}
 }
 
-// hook checks I4: once, and only if the container is to be stopped.
+// hook checks I4: a hook runs once, and only if the container is to be stopped.
 func (g *Guard) hook(e Event) {
 	if e.Detail == "postStart" && strings.HasSuffix(e.Text, " interrupted") {
-		g.container(e).failedStart = true // what follows is the end of the container
+		g.container(e).failedStart = true // the container is terminated next
 	}
 	if e.Detail != "preStop" || !strings.HasSuffix(e.Text, " begins") {
 		return
@@ -322,17 +323,17 @@ func (g *Guard) hook(e Event) {
 	c := g.container(e)
 	c.hooks++
 	if c.hooks > 1 {
-		g.broken(e.At, "I4", "the preStop hook of %s/%s is begun a second time", e.UID, e.Container)
+		g.broken(e.At, "I4", "the preStop hook of %s/%s is started twice", e.UID, e.Container)
 	}
 	if c.done {
-		g.broken(e.At, "I4", "the preStop hook of %s/%s is begun after its end", e.UID, e.Container)
+		g.broken(e.At, "I4", "the preStop hook of %s/%s is started after the container exited", e.UID, e.Container)
 	}
 	if !g.mayStop(e) {
-		g.broken(e.At, "I4", "the preStop hook of %s/%s runs, and nobody asked for its end", e.UID, e.Container)
+		g.broken(e.At, "I4", "the preStop hook of %s/%s runs without a reason to stop the container", e.UID, e.Container)
 	}
 }
 
-// checkVanished checks I1 when an object goes.
+// checkVanished checks I1 when an object is removed.
 func (g *Guard) checkVanished(p *v1.Pod, by string) {
 	if by != "node" {
 		return
@@ -360,7 +361,7 @@ func (g *Guard) checkStatus(before, after *v1.Pod) {
 	for _, s := range containerStatuses(after) {
 		for _, id := range idsOf(s) {
 			if c := g.containers[id]; c != nil {
-				c.told = true
+				c.reported = true
 			}
 		}
 		for _, end := range []*v1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
@@ -371,15 +372,15 @@ func (g *Guard) checkStatus(before, after *v1.Pod) {
 	}
 }
 
-// idsOf are the ids of the containers that a status tells of.
+// idsOf returns the container ids in a status.
 func idsOf(s v1.ContainerStatus) (ids []string) {
-	told := []string{s.ContainerID}
+	reported := []string{s.ContainerID}
 	for _, end := range []*v1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
 		if end != nil {
-			told = append(told, end.ContainerID)
+			reported = append(reported, end.ContainerID)
 		}
 	}
-	for _, id := range told {
+	for _, id := range reported {
 		if _, id, ok := strings.Cut(id, "://"); ok {
 			ids = append(ids, id)
 		}
@@ -391,15 +392,17 @@ func terminal(p *v1.Pod) bool {
 	return p.Status.Phase == v1.PodSucceeded || p.Status.Phase == v1.PodFailed
 }
 
-// reasonGuess is the reason of an exit code that nobody knows.
+// reasonGuess is the reason that accompanies an unknown exit code.
 const reasonGuess = "ContainerStatusUnknown"
 
-// cutShort says whether the container was stopped before its work was done, and that is told in place of its exit code 0.
-func (c *containerFacts) cutShort(end *v1.ContainerStateTerminated) bool {
+// stoppedEarly reports whether the container was stopped before it completed, and the status reports that instead of its exit code
+// 0.
+func (c *containerFacts) stoppedEarly(end *v1.ContainerStateTerminated) bool {
 	return (c.stoppedAt > 0 || c.hooks > 0) && c.code == 0 && end.ExitCode == 137 && strings.HasPrefix(end.Message, "It was stopped before its work was done")
 }
 
-// checkExit says whether an exit code is the true one. A guess may become the truth, and nothing else changes.
+// checkExit checks that an exit code is the actual one. A guessed code may be replaced by the actual one; no other change is
+// allowed.
 func (g *Guard) checkExit(at time.Duration, p *v1.Pod, container string, end *v1.ContainerStateTerminated) {
 	_, id, _ := strings.Cut(end.ContainerID, "://")
 	if known, ok := g.published[id]; ok {
@@ -413,7 +416,7 @@ func (g *Guard) checkExit(at time.Duration, p *v1.Pod, container string, end *v1
 	}
 	g.published[id] = end.ExitCode
 	c := g.containers[id]
-	if c != nil && c.done && c.code != end.ExitCode && !c.cutShort(end) {
+	if c != nil && c.done && c.code != end.ExitCode && !c.stoppedEarly(end) {
 		g.broken(at, "I5", "the exit code of %s/%s is %d, the API has %d (%s)", p.UID, container, c.code, end.ExitCode, end.Reason)
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// slack is how late an event may be that is expected at one moment.
+// slack is how late an event with an exact expected time may be.
 const slack = 1.5
 
-// match returns what of the expected trace is not there.
+// match returns the expectations that the trace does not meet.
 func match(patterns []Pattern, events []Event) []string {
 	var bad []string
 	next := 0
@@ -24,7 +24,7 @@ func match(patterns []Pattern, events []Event) []string {
 		}
 		found := find(p, events, next)
 		if found < 0 {
-			bad = append(bad, fmt.Sprintf("%q is not there behind what is expected before it", p.Line))
+			bad = append(bad, fmt.Sprintf("%q does not occur after the preceding pattern", p.Line))
 			continue
 		}
 		next = found + 1
@@ -52,7 +52,7 @@ func find(p Pattern, events []Event, from int) int {
 	return -1
 }
 
-// glob says whether the text is the pattern, in which * is any text.
+// glob reports whether the text matches the pattern, in which * matches any text.
 func glob(pattern, text string) bool {
 	parts := strings.Split(pattern, "*")
 	if len(parts) == 1 {

@@ -20,49 +20,49 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// mostMutantSeeds is in how many histories a mutant must be caught. Each is caught in far fewer.
-const mostMutantSeeds = 100
+// maxMutantSeeds is the number of histories within which a mutant must be caught. Each is caught in far fewer.
+const maxMutantSeeds = 100
 
-// TestBrokenEnginesAreCaught is the test of the test: for each invariant there is an engine that breaks it, and the checker
-// of that invariant must see it.
+// TestBrokenEnginesAreCaught is a mutation test of the checkers: for each invariant there is an engine that violates it, and the
+// checker of that invariant must detect it.
 func TestBrokenEnginesAreCaught(t *testing.T) {
 	for _, m := range []struct {
 		invariant, name string
 		mutate          func(*lifecycle.Options)
-		judge           func(*testing.T, uint64, runOptions) Result
+		checkHistory    func(*testing.T, uint64, runOptions) Result
 	}{
-		{"I1", "the object goes when its deletion is asked for", func(o *lifecycle.Options) { o.Sink = &hastySink{Sink: o.Sink} }, drawn},
-		{"I2", "a stop that was not done is taken as done", func(o *lifecycle.Options) { o.Runtime = &lazyRuntime{Runtime: o.Runtime} }, drawn},
-		{"I3", "a new process stops what it finds", func(o *lifecycle.Options) { o.Runtime = &cleanRuntime{Runtime: o.Runtime} }, drawn},
-		{"I4", "hooks are left out", func(o *lifecycle.Options) { o.Host = silentHost{o.Host} }, drawn},
-		{"I4", "a stop gets more time than there is", func(o *lifecycle.Options) { o.Runtime = slowRuntime{o.Runtime} }, drawn},
-		{"I5", "restart counts begin again", func(o *lifecycle.Options) { o.Sink = &forgetfulSink{Sink: o.Sink} }, drawn},
-		{"I6", "one call at a time", func(o *lifecycle.Options) { o.Runtime = &serialRuntime{Runtime: o.Runtime} }, beside},
-		{"I7", "what a list lacks is gone", func(o *lifecycle.Options) { o.Source.(*source).trusts = true }, drawn},
-		{"I10", "what was seen before the link was cut is believed for ever", func(o *lifecycle.Options) {
-			o.Runtime = &stubbornRuntime{Runtime: o.Runtime}
-		}, drawn},
+		{"I1", "the object is removed as soon as its deletion is requested", func(o *lifecycle.Options) { o.Sink = &earlyDeleteSink{Sink: o.Sink} }, randomRun},
+		{"I2", "a stop that was not done is taken as done", func(o *lifecycle.Options) { o.Runtime = &noStopRuntime{Runtime: o.Runtime} }, randomRun},
+		{"I3", "a new process stops what it finds", func(o *lifecycle.Options) { o.Runtime = &stopAllRuntime{Runtime: o.Runtime} }, randomRun},
+		{"I4", "hooks are left out", func(o *lifecycle.Options) { o.Host = skipHookHost{o.Host} }, randomRun},
+		{"I4", "a stop gets more time than there is", func(o *lifecycle.Options) { o.Runtime = slowRuntime{o.Runtime} }, randomRun},
+		{"I5", "restart counts are reset", func(o *lifecycle.Options) { o.Sink = &zeroRestartsSink{Sink: o.Sink} }, randomRun},
+		{"I6", "one call at a time", func(o *lifecycle.Options) { o.Runtime = &serialRuntime{Runtime: o.Runtime} }, checkIsolation},
+		{"I7", "what a list lacks is gone", func(o *lifecycle.Options) { o.Source.(*source).trusts = true }, randomRun},
+		{"I10", "state from before the link was cut is never refreshed", func(o *lifecycle.Options) {
+			o.Runtime = &staleListRuntime{Runtime: o.Runtime}
+		}, randomRun},
 	} {
 		t.Run(m.invariant+" "+m.name, func(t *testing.T) {
 			t.Parallel()
-			for n := range uint64(mostMutantSeeds) {
-				if breaks(m.judge(t, shuffleSeed(n)>>16, runOptions{mutate: m.mutate}), m.invariant) {
+			for n := range uint64(maxMutantSeeds) {
+				if breaks(m.checkHistory(t, shuffleSeed(n)>>16, runOptions{mutate: m.mutate}), m.invariant) {
 					t.Logf("caught in history %d", n+1)
 					return
 				}
 			}
-			t.Errorf("%d histories do not catch it", mostMutantSeeds)
+			t.Errorf("%d histories do not catch it", maxMutantSeeds)
 		})
 	}
 }
 
-// drawn judges a random history.
-func drawn(t *testing.T, seed uint64, o runOptions) Result { return run(t, Draw(seed), o) }
+// randomRun checks a random history.
+func randomRun(t *testing.T, seed uint64, o runOptions) Result { return run(t, Generate(seed), o) }
 
-// hastySink removes an object as soon as its status is written after its deletion was asked for.
-type hastySink struct{ status.Sink }
+// earlyDeleteSink removes an object at the first status write after its deletion was requested.
+type earlyDeleteSink struct{ status.Sink }
 
-func (s *hastySink) PatchPodStatus(
+func (s *earlyDeleteSink) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (*v1.Pod, error) {
 	pod, err := s.Sink.PatchPodStatus(ctx, name, uid, version, patch)
@@ -72,18 +72,18 @@ func (s *hastySink) PatchPodStatus(
 	return pod, err
 }
 
-// lazyRuntime stops nothing, and hides what it did not stop.
-type lazyRuntime struct {
+// noStopRuntime stops nothing, and hides the containers that it did not stop.
+type noStopRuntime struct {
 	lifecycle.Runtime
 	hidden sync.Map
 }
 
-func (r *lazyRuntime) StopContainer(_ context.Context, id string, _ time.Duration) error {
+func (r *noStopRuntime) StopContainer(_ context.Context, id string, _ time.Duration) error {
 	r.hidden.Store(id, true)
 	return nil
 }
 
-func (r *lazyRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
+func (r *noStopRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
 	all, err := r.Runtime.ListContainers(ctx, uid)
 	for _, c := range all {
 		if _, ok := r.hidden.Load(c.GetId()); ok {
@@ -93,7 +93,7 @@ func (r *lazyRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*run
 	return all, err
 }
 
-func (r *lazyRuntime) ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error) {
+func (r *noStopRuntime) ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error) {
 	st, err := r.Runtime.ContainerStatus(ctx, id)
 	if _, ok := r.hidden.Load(id); ok && err == nil {
 		st.State = runtimeapi.ContainerState_CONTAINER_EXITED
@@ -101,13 +101,13 @@ func (r *lazyRuntime) ContainerStatus(ctx context.Context, id string) (*runtimea
 	return st, err
 }
 
-// cleanRuntime stops everything that the first list shows.
-type cleanRuntime struct {
+// stopAllRuntime stops every container in the first list.
+type stopAllRuntime struct {
 	lifecycle.Runtime
 	once sync.Once
 }
 
-func (r *cleanRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
+func (r *stopAllRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
 	all, err := r.Runtime.ListContainers(ctx, uid)
 	if err == nil && uid == "" {
 		r.once.Do(func() {
@@ -119,10 +119,10 @@ func (r *cleanRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*ru
 	return all, err
 }
 
-// silentHost says of each hook that it ran.
-type silentHost struct{ host.Host }
+// skipHookHost reports every hook as run without running it.
+type skipHookHost struct{ host.Host }
 
-func (silentHost) RunHook(context.Context, host.HookRequest) (*host.HookResult, error) {
+func (skipHookHost) RunHook(context.Context, host.HookRequest) (*host.HookResult, error) {
 	return &host.HookResult{}, nil
 }
 
@@ -133,12 +133,12 @@ func (r slowRuntime) StopContainer(ctx context.Context, id string, grace time.Du
 	return r.Runtime.StopContainer(ctx, id, grace+10*time.Second)
 }
 
-// forgetfulSink writes no restart count but zero.
-type forgetfulSink struct{ status.Sink }
+// zeroRestartsSink always writes a restart count of zero.
+type zeroRestartsSink struct{ status.Sink }
 
 var restartCounts = regexp.MustCompile(`"restartCount":\d+`)
 
-func (s *forgetfulSink) PatchPodStatus(
+func (s *zeroRestartsSink) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (*v1.Pod, error) {
 	if time.Now().Second() >= 30 { // it has worked for a while
@@ -175,15 +175,15 @@ func (r *serialRuntime) StartContainer(ctx context.Context, id string) error {
 	return r.Runtime.StartContainer(ctx, id)
 }
 
-// stubbornRuntime answers with its last list after a call could not reach the runtime.
-type stubbornRuntime struct {
+// staleListRuntime keeps returning its last list once a call has failed to reach the runtime.
+type staleListRuntime struct {
 	lifecycle.Runtime
 	mu    sync.Mutex
 	stuck bool
 	last  []*runtimeapi.Container
 }
 
-func (r *stubbornRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
+func (r *staleListRuntime) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.stuck {
@@ -200,7 +200,7 @@ func (r *stubbornRuntime) ListContainers(ctx context.Context, uid types.UID) ([]
 	return all, err
 }
 
-func (r *stubbornRuntime) of(uid types.UID) []*runtimeapi.Container {
+func (r *staleListRuntime) of(uid types.UID) []*runtimeapi.Container {
 	var out []*runtimeapi.Container
 	for _, c := range r.last {
 		if uid == "" || c.GetLabels()["io.kubernetes.pod.uid"] == string(uid) {

@@ -26,7 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// node is one process: an engine and its connections. Once it is dead, nothing it does has an effect.
+// node is one node process: an engine and its connections. Once it is dead, its calls have no effect.
 type node struct {
 	dead   atomic.Bool
 	engine *lifecycle.Engine
@@ -36,27 +36,27 @@ type node struct {
 
 // Trap kills the node at a call.
 type Trap struct {
-	// Method is that of the CRI, or RunHook, PatchPodStatus, DeletePod.
+	// Method is a CRI method, RunHook, PatchPodStatus or DeletePod.
 	Method string
 	// After lets the call have its effect first.
 	After bool
 }
 
-// armed is a trap that is set, and how long after it struck a new node starts.
+// armed is a pending trap, with the delay after which a new node starts.
 type armed struct {
 	Trap
 	pause time.Duration
 }
 
-// traps are the traps that are set. Each strikes once.
+// traps holds the pending traps. Each triggers once.
 type traps struct {
 	mu  sync.Mutex
 	set []armed
-	// restarts are the nodes to be started after a trap. One is added under the lock: once disarmed, none comes any more.
+	// restarts counts the nodes to be started after a trap. It is incremented under the lock, so none is added after disarm.
 	restarts sync.WaitGroup
 }
 
-// take finds the trap of a call. Who gets one must call restarts.Done.
+// take returns the trap for a call. A caller that gets one must call restarts.Done.
 func (t *traps) take(trap Trap) (armed, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -70,7 +70,7 @@ func (t *traps) take(trap Trap) (armed, bool) {
 	return armed{}, false
 }
 
-// disarm takes all traps away and waits until every node that one killed has its successor.
+// disarm removes all traps and waits until every node that a trap killed has been replaced.
 func (t *traps) disarm() {
 	t.mu.Lock()
 	t.set = nil
@@ -80,22 +80,22 @@ func (t *traps) disarm() {
 
 var errDead = fmt.Errorf("%w: this process is dead", errdefs.ErrUnavailable)
 
-// do runs the effect of a call of the node, if the node lives.
+// do runs the effect of a node's call if the node is alive.
 func (w *World) do(n *node, method string, effect func() error) error {
-	w.spring(n, Trap{Method: method})
+	w.triggerTrap(n, Trap{Method: method})
 	if n.dead.Load() {
 		return errDead
 	}
 	err := effect()
-	w.spring(n, Trap{Method: method, After: true})
+	w.triggerTrap(n, Trap{Method: method, After: true})
 	if n.dead.Load() {
 		return errDead
 	}
 	return err
 }
 
-// spring kills the node if there is a trap.
-func (w *World) spring(n *node, t Trap) {
+// triggerTrap kills the node if a trap matches.
+func (w *World) triggerTrap(n *node, t Trap) {
 	trap, ok := w.traps.take(t)
 	if !ok {
 		return
@@ -104,7 +104,7 @@ func (w *World) spring(n *node, t Trap) {
 	if t.After {
 		when = "after"
 	}
-	w.blind(blindNode, "node", fmt.Sprintf("node dies %s %s", when, t.Method))
+	w.beginOutage(sideNode, "node", fmt.Sprintf("node dies %s %s", when, t.Method))
 	n.dead.Store(true)
 	go func() {
 		defer w.traps.restarts.Done()
@@ -139,7 +139,7 @@ type nodeHost struct {
 	n *node
 }
 
-// RunHook asks the host.
+// RunHook calls the host.
 func (h nodeHost) RunHook(ctx context.Context, req host.HookRequest) (result *host.HookResult, err error) {
 	err = h.w.do(h.n, "RunHook", func() error {
 		result, err = h.Host.RunHook(ctx, req)
@@ -148,12 +148,12 @@ func (h nodeHost) RunHook(ctx context.Context, req host.HookRequest) (result *ho
 	return result, err
 }
 
-// RemovePod asks the host.
+// RemovePod calls the host.
 func (h nodeHost) RemovePod(ctx context.Context, uid types.UID, logs bool) error {
 	return h.w.do(h.n, "RemovePod", func() error { return h.Host.RemovePod(ctx, uid, logs) })
 }
 
-// EnsurePod asks the host.
+// EnsurePod calls the host.
 func (h nodeHost) EnsurePod(ctx context.Context, pod host.Pod, containers []string) error {
 	return h.w.do(h.n, "EnsurePod", func() error { return h.Host.EnsurePod(ctx, pod, containers) })
 }
@@ -165,7 +165,7 @@ type nodeSink struct {
 	n *node
 }
 
-// PatchPodStatus asks the API.
+// PatchPodStatus calls the API.
 func (s nodeSink) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (pod *v1.Pod, err error) {
@@ -176,18 +176,18 @@ func (s nodeSink) PatchPodStatus(
 	return pod, err
 }
 
-// DeletePod asks the API.
+// DeletePod calls the API.
 func (s nodeSink) DeletePod(ctx context.Context, name types.NamespacedName, uid types.UID) error {
 	return s.w.do(s.n, "DeletePod", func() error { return s.API.DeletePod(ctx, name, uid) })
 }
 
-// recorder notes events in the trace.
+// recorder records Kubernetes events in the trace.
 type recorder struct {
 	w *World
 	n *node
 }
 
-// Event notes one.
+// Event records an event.
 func (r recorder) Event(object runtime.Object, kind, reason, message string) {
 	if r.n.dead.Load() {
 		return
@@ -202,17 +202,17 @@ func (r recorder) Event(object runtime.Object, kind, reason, message string) {
 	r.w.trace.add(time.Now(), Event{Text: fmt.Sprintf("event %s %s %s: %s", name, kind, reason, message), UID: uid, Detail: reason})
 }
 
-// Eventf notes one.
+// Eventf records an event.
 func (r recorder) Eventf(object runtime.Object, kind, reason, format string, args ...any) {
 	r.Event(object, kind, reason, fmt.Sprintf(format, args...))
 }
 
-// AnnotatedEventf notes one.
+// AnnotatedEventf records an event.
 func (r recorder) AnnotatedEventf(object runtime.Object, _ map[string]string, kind, reason, format string, args ...any) {
 	r.Event(object, kind, reason, fmt.Sprintf(format, args...))
 }
 
-// StartNode starts a new process unless there is one.
+// StartNode starts a node process unless one is running.
 func (w *World) StartNode() {
 	w.life <- struct{}{}
 	defer func() { <-w.life }()
@@ -222,7 +222,7 @@ func (w *World) StartNode() {
 	n := &node{done: make(chan struct{})}
 	client := cri.NewClient(nodeConn{w.runtimeConn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
-		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.Heard, Objects: Objects{},
+		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.LastSeen, Objects: Objects{},
 		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, ClusterDomain: "cluster.local",
 		MaxPods: 110, Clock: clock.RealClock{}, Logger: w.logger,
 	}
@@ -236,16 +236,16 @@ func (w *World) StartNode() {
 	ctx, cancel := context.WithCancel(context.Background())
 	n.engine, n.cancel = engine, cancel
 	w.node = n
-	w.sees(blindNode, "node", "node starts")
+	w.endOutage(sideNode, "node", "node starts")
 	go func() {
 		defer close(n.done)
 		if err := engine.Run(ctx); err != nil {
-			w.t.Errorf("the engine ended: %v", err)
+			w.t.Errorf("the engine exited: %v", err)
 		}
 	}()
 }
 
-// KillNode ends the process as kill -9 does.
+// KillNode terminates the node process as kill -9 does.
 func (w *World) KillNode() {
 	w.life <- struct{}{}
 	defer func() { <-w.life }()
@@ -253,12 +253,12 @@ func (w *World) KillNode() {
 		return
 	}
 	if !w.node.dead.Swap(true) {
-		w.blind(blindNode, "node", "node dies")
+		w.beginOutage(sideNode, "node", "node dies")
 	}
 	w.node.cancel()
 	<-w.node.done
 	w.node = nil
 }
 
-// discard is the logger of worlds that are not looked at.
+// discard is the logger of worlds whose logs are not needed.
 var discard = slog.New(slog.DiscardHandler)

@@ -11,7 +11,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// TestTrapsCanBeSetConcurrentlyWithCalls is for the race detector: a history sets traps while the node works.
+// TestTrapsCanBeSetConcurrentlyWithCalls targets the race detector: a history sets traps while the node is running.
 func TestTrapsCanBeSetConcurrentlyWithCalls(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)

@@ -5,5 +5,5 @@
 
 package scenario
 
-// raceDetector says that the race detector watches, which makes everything about ten times slower.
+// raceDetector reports whether the race detector is enabled, which makes everything about ten times slower.
 const raceDetector = false

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// Objects are those of an API that has no ConfigMaps, Secrets and Services, and gives no tokens.
+// Objects simulates an API that has no ConfigMaps, Secrets or Services, and issues no tokens.
 type Objects struct{}
 
 var _ lifecycle.Objects = Objects{}
@@ -34,7 +34,7 @@ func (Objects) Secret(_ context.Context, _ *v1.Pod, name string) (*v1.Secret, er
 // Services finds none.
 func (Objects) Services(context.Context, string) ([]*v1.Service, error) { return nil, nil }
 
-// Token gives none.
+// Token issues no token.
 func (Objects) Token(_ context.Context, pod *v1.Pod, _ string, _ int64) (string, error) {
 	return "", fmt.Errorf("serviceaccounts %q %w", pod.Spec.ServiceAccountName, errdefs.ErrNotFound)
 }

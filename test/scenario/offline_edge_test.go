@@ -67,14 +67,14 @@ type edge struct {
 	bootedAt time.Time
 	// outages are the reasons why the link is down.
 	outages map[string]bool
-	// standbys counts the running standby engines. handOvers counts their starts and stops.
-	standbys, handOvers int
+	// offlineEngines counts the running offline engines. handOvers counts their starts and stops.
+	offlineEngines, handOvers int
 	// steps are the hand-over steps so far. fault is injected when the step named faultAt is reached.
 	steps   []string
 	counts  map[string]int
 	faultAt string
 	fault   func()
-	// calm ends the recording of steps, and with it the injection of faults.
+	// calm stops the recording of steps, and with it the injection of faults.
 	calm bool
 	// overfull holds the pods whose emptyDir exceeds its limit.
 	overfull map[types.UID]bool
@@ -174,13 +174,13 @@ func (e *edge) setLink(reason string, down bool) {
 	defer e.mu.Unlock()
 	if down {
 		e.outages[reason] = true
-		e.blind(blindHost, reason, "link down: "+reason)
+		e.beginOutage(sideHost, reason, "link down: "+reason)
 		e.Silence()
 		e.link.cut()
 		return
 	}
 	delete(e.outages, reason)
-	e.sees(blindHost, reason, "link restored: "+reason)
+	e.endOutage(sideHost, reason, "link restored: "+reason)
 	if len(e.outages) == 0 {
 		e.silent.Store(nil)
 		e.link.mend()
@@ -253,15 +253,16 @@ func (e *edge) toHost(ctx context.Context, method string, effect func(context.Co
 	})
 }
 
-// checkAdmitted checks that a node's engine acts neither beside the standby nor on what it knew before the standby stopped.
+// checkAdmitted checks that a node's engine neither acts while the offline engine runs, nor acts on state from before the offline
+// engine stopped.
 func (e *edge) checkAdmitted(ctx context.Context, caller remote.Caller, method string) {
 	startedAt, isEngine := ctx.Value(engineKey{}).(int)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	switch {
 	case !isEngine || ctx.Err() != nil:
-	case e.standbys > 0:
-		e.violate(oneEngine, "the node's %s is admitted while the standby runs", method)
+	case e.offlineEngines > 0:
+		e.violate(oneEngine, "the node's %s is admitted while the offline engine runs", method)
 	case startedAt != e.handOvers && caller.Offline && caller.Node == identity.Node:
 		e.violate(oneEngine, "%s is admitted from an engine that started before the hand-back", method)
 	}
@@ -320,8 +321,8 @@ func (e *edge) engineOptions(ctx context.Context, o lifecycle.Options) lifecycle
 	o.Runtime = cri.NewClient(hostConn{e.Runtime.Conn(), e}, cri.ClientOptions{Identity: identity})
 	o.Host, o.Machine = diskHost{e.Host, e, ctx}, Machine{}
 	// To the guard, each engine is a new process, which may restart a grace period.
-	e.blind(blindNode, "engine", "engine is created")
-	e.sees(blindNode, "engine", "engine starts")
+	e.beginOutage(sideNode, "engine", "engine is created")
+	e.endOutage(sideNode, "engine", "engine starts")
 	return o
 }
 
@@ -359,7 +360,7 @@ func (h diskHost) RemovePod(ctx context.Context, uid types.UID, logs bool) error
 	if ctx.Value(engineKey{}) != nil {
 		return remove()
 	}
-	return h.e.step(ctx, "standby RemovePod", remove)
+	return h.e.step(ctx, "offline engine RemovePod", remove)
 }
 
 func (h diskHost) WriteFiles(ctx context.Context, uid types.UID, set host.FileSet) (string, error) {
@@ -447,21 +448,21 @@ func (e *edge) backend(h *hostProcess) offlinehost.Backend {
 		e.note(text)
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		e.standbys += change
+		e.offlineEngines += change
 		e.handOvers++
 	}
 	return func(_ *offlinehost.Session, o *lifecycle.Options) (func(context.Context), error) {
-		e.reach("before standby start")
-		count(1, "standby starts")
+		e.reach("before offline engine start")
+		count(1, "offline engine starts")
 		*o = e.engineOptions(h.ctx, *o)
-		o.Sink, o.Recorder = steppedSink{o.Sink, e, "standby journal write"}, recorder{e.World, &node{}}
+		o.Sink, o.Recorder = steppedSink{o.Sink, e, "offline engine journal write"}, recorder{e.World, &node{}}
 		return func(ctx context.Context) {
-			e.reach("after standby start")
+			e.reach("after offline engine start")
 			select {
 			case <-ctx.Done():
 			case <-h.ctx.Done():
 			}
-			count(-1, "standby stops")
+			count(-1, "offline engine stops")
 		}, nil
 	}
 }
@@ -491,7 +492,7 @@ func (e *edge) reboot() {
 }
 
 func (e *edge) killNode() {
-	e.blind(blindNode, "node", "node dies")
+	e.beginOutage(sideNode, "node", "node dies")
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.nodeProc.kill()
@@ -499,7 +500,7 @@ func (e *edge) killNode() {
 
 // startNode starts a process with the loop of provider.Run.
 func (e *edge) startNode() {
-	e.sees(blindNode, "node", "node starts")
+	e.endOutage(sideNode, "node", "node starts")
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.serial++
@@ -542,7 +543,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 	events, objects := recorder{e.World, &node{}}, apiObjects{api: e.API}
 	engine, err := lifecycle.New(e.engineOptions(engineCtx, lifecycle.Options{
 		Source: notifyingSource{e.API.source(), make(chan lifecycle.PodEvent), agent}, Sink: e.API, Objects: objects, Recorder: events,
-		LastSeen: e.Heard, Identity: identity, ClusterDomain: "cluster.local", MaxPods: 110, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
+		LastSeen: e.LastSeen, Identity: identity, ClusterDomain: "cluster.local", MaxPods: 110, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
 	}))
 	if err != nil {
 		e.t.Error(err)

@@ -36,7 +36,7 @@ const (
 	outcome   = "outcome"
 )
 
-// takeover is enough time for the standby to start and to restart a container.
+// takeover is enough time for the offline engine to start and to restart a container.
 const takeover = offlinehost.TakeoverDelay + 15*time.Second
 
 func (e *edge) addPod(name string, edits ...func(*v1.Pod)) {
@@ -103,9 +103,9 @@ func (e *edge) expectCount(prefix string, want int) {
 	}
 }
 
-func (e *edge) expectStandby(want bool) {
+func (e *edge) expectOfflineEngine(want bool) {
 	if report, err := e.host().supervisor.Report(context.Background()); err != nil || report.Running != want {
-		e.violate(outcome, "the standby runs: %t, want %t (error: %v)", report.Running, want, err)
+		e.violate(outcome, "offline engine running: %t, want %t (error: %v)", report.Running, want, err)
 	}
 }
 
@@ -126,15 +126,15 @@ var checkpointFiles = []string{"offline/entries/*", "offline/memory/*", "pods/*/
 func (e *edge) expectNodeInCharge() {
 	closed := func() bool {
 		files, _ := fs.Glob(os.DirFS(e.root), journalFiles)
-		return len(files) == 0 && e.count("standby starts") == e.count("standby stops") && e.faultsEnded()
+		return len(files) == 0 && e.count("offline engine starts") == e.count("offline engine stops") && e.faultsEnded()
 	}
-	for end := time.Now().Add(settleMost); !closed() && time.Now().Before(end); {
+	for end := time.Now().Add(settleTimeout); !closed() && time.Now().Before(end); {
 		e.pass(settleStep)
 	}
 	for _, text := range e.settle() {
 		e.violate("I10", "%s", text)
 	}
-	e.expectStandby(false)
+	e.expectOfflineEngine(false)
 	e.expectFiles(false, journalFiles)
 }
 
@@ -170,7 +170,7 @@ func playOutage(e *edge) {
 	e.pass(5 * time.Second)
 	e.cut()
 	e.pass(45 * time.Second)
-	e.excuses.all("evicted")
+	e.exemptions.all("evicted")
 	e.setOverfull("evicted", true)
 	e.API.Delete(podName("late"), 30*time.Second)
 	e.pass(55 * time.Second)
@@ -186,7 +186,7 @@ func playOutage(e *edge) {
 	e.expectCount("started steady/", 1)
 	e.expectCount("hook postStart steady/main begins", 1)
 	e.expectCount("started job/", 1)
-	// The standby restarts a stopped pod whose deletion missed the checkpoint, but never one whose deletion has completed.
+	// The offline engine restarts a stopped pod whose deletion missed the checkpoint, but never one whose deletion has completed.
 	deleted := map[types.UID]bool{}
 	for _, event := range e.trace.Events() {
 		if deleted[event.UID] = deleted[event.UID] || event.Kind == "gone"; deleted[event.UID] && event.Kind == "started" {
@@ -220,12 +220,12 @@ func TestOfflineHandOverSurvivesAFaultAtEveryStep(t *testing.T) {
 	var steps []string
 	expectNoViolations(t, onEdge(t, func(e *edge) {
 		playOutage(e)
-		e.expectCount("standby starts", 1)
+		e.expectCount("offline engine starts", 1)
 		e.expectCount("started ", 9) // seven pods, and two restarts
 		e.expectCount("hook preStop leaving/main ends code=0", 1)
 		steps = slices.Clone(e.steps)
 	}))
-	for _, step := range []string{"Checkpoint 1", "standby start 1", "standby journal write of job 1", "Resume 1", "replay of evicted 1", "Confirm 1"} {
+	for _, step := range []string{"Checkpoint 1", "offline engine start 1", "offline engine journal write of job 1", "Resume 1", "replay of evicted 1", "Confirm 1"} {
 		if !slices.Contains(steps, "after "+step) {
 			t.Fatalf("the outage lacks the step %q: %q", step, steps)
 		}
@@ -240,11 +240,11 @@ func TestOfflineHandOverSurvivesAFaultAtEveryStep(t *testing.T) {
 	index, stride := 0, faultStride(t)
 	for _, step := range steps {
 		faults := []handOverFault{linkIsCut, nodeDies, hostDies}
-		if strings.Contains(step, "standby") {
+		if strings.Contains(step, "offline engine") {
 			faults[0] = linkReturns // the link is already down
 		}
 		for _, fault := range faults {
-			for _, pause := range []time.Duration{2 * time.Second, takeover} { // the standby starts again during the long pause
+			for _, pause := range []time.Duration{2 * time.Second, takeover} { // the offline engine restarts during the long pause
 				if index++; index%stride != 0 {
 					continue
 				}
@@ -307,7 +307,7 @@ func (e *edge) startPods() {
 // expectAttended crashes one pod and overfills another, and checks that an engine reacts.
 func (e *edge) expectAttended() {
 	e.crash("crasher")
-	e.excuses.all("evicted")
+	e.exemptions.all("evicted")
 	e.setOverfull("evicted", true)
 	e.pass(takeover)
 	e.expect("running crasher main", "running evicted")
@@ -323,7 +323,7 @@ func (e *edge) expectHandedBack() {
 
 // expectErased checks that nothing restarts a container any more, and that the others keep running.
 func (e *edge) expectErased() {
-	e.expectStandby(false)
+	e.expectOfflineEngine(false)
 	e.expectFiles(false, checkpointFiles...)
 	e.expect("running steady main", "running crasher main")
 }
@@ -354,22 +354,22 @@ func (e *edge) rewrite(file string, change func([]byte) []byte) {
 func tear(data []byte) []byte { return data[:len(data)/2] }
 
 var offlineCases = map[string]func(*edge){
-	"an idle node keeps the standby off": func(e *edge) {
+	"an idle node keeps the offline engine off": func(e *edge) {
 		e.pass(5 * time.Minute)
 		e.killHost()
 		e.pass(time.Second)
 		e.startHost()
 		e.pass(2 * time.Minute)
-		e.expectCount("standby starts", 0)
+		e.expectCount("offline engine starts", 0)
 	},
 	"a running node keeps the pods while the API is down": func(e *edge) {
 		e.API.Down()
 		e.expectAttended()
 		e.API.Up()
 		e.expectHandedBack()
-		e.expectCount("standby starts", 0)
+		e.expectCount("offline engine starts", 0)
 	},
-	"a node that restarts while the API is down leaves the pods to the standby": func(e *edge) {
+	"a node that restarts while the API is down leaves the pods to the offline engine": func(e *edge) {
 		e.API.Down()
 		e.killNode()
 		e.startNode()
@@ -378,18 +378,18 @@ var offlineCases = map[string]func(*edge){
 		e.killNode()
 		e.startNode()
 		e.pass(2 * time.Minute)
-		e.expectCount("standby stops", 0)
+		e.expectCount("offline engine stops", 0)
 		e.API.Up()
 		e.expectHandedBack()
 	},
-	"the standby takes over in a second outage": func(e *edge) {
+	"the offline engine takes over in a second outage": func(e *edge) {
 		e.cut()
 		e.pass(takeover)
 		e.mend()
 		e.expectNodeInCharge()
 		e.cut()
 		e.expectAttended()
-		e.expectCount("standby starts", 2)
+		e.expectCount("offline engine starts", 2)
 		e.mend()
 		e.expectHandedBack()
 	},
@@ -401,7 +401,7 @@ var offlineCases = map[string]func(*edge){
 		})
 		e.pass(time.Second)
 		e.cut()
-		e.excuses.container("probed", "main")
+		e.exemptions.container("probed", "main")
 		e.Host.OnProbe("/live", failOnce)
 		e.pass(takeover)
 		e.expectCount("started probed/", 2)
@@ -458,7 +458,7 @@ var offlineCases = map[string]func(*edge){
 			e.pass(90 * time.Second)
 		}
 		e.expectAttended()
-		e.expectStandby(true)
+		e.expectOfflineEngine(true)
 		e.pass(80 * time.Second)
 		e.expectErased()
 		e.expectFiles(true, journalFiles)
@@ -486,7 +486,7 @@ var offlineCases = map[string]func(*edge){
 		e.killNode()
 		e.crash("crasher")
 		e.pass(takeover)
-		e.expectStandby(true)
+		e.expectOfflineEngine(true)
 		e.downgraded = true
 		e.startNode()
 		e.expectNodeInCharge()
@@ -505,7 +505,7 @@ var offlineCases = map[string]func(*edge){
 		e.expectErased()
 		e.expectFiles(false, journalFiles)
 	},
-	"the standby attends the pods while the replay keeps failing": func(e *edge) {
+	"the offline engine manages the pods while the replay keeps failing": func(e *edge) {
 		e.cut()
 		e.expectAttended()
 		restore := e.API.inject(Fault{Method: "PatchPodStatus", Err: errdefs.ErrUnavailable})

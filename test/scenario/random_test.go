@@ -14,14 +14,14 @@ import (
 	"testing"
 )
 
-// How many histories are played if SCENARIO_RUNS does not say it.
+// The number of histories to run if SCENARIO_RUNS is unset.
 const (
 	usualRuns = 10_000
 	shortRuns = 100
 )
 
-// mostFailures is how many broken runs are told before a part gives up.
-const mostFailures = 3
+// maxFailures is how many failed runs a shard reports before it stops.
+const maxFailures = 3
 
 func TestRandomHistoriesBreakNoInvariant(t *testing.T) {
 	if seed := number(t, "SCENARIO_SEED", 0); seed != 0 {
@@ -33,15 +33,15 @@ func TestRandomHistoriesBreakNoInvariant(t *testing.T) {
 		usual = shortRuns
 	}
 	runs, first := number(t, "SCENARIO_RUNS", usual), number(t, "SCENARIO_FIRST", 1)
-	// Histories make much garbage and keep none of it.
+	// Histories allocate much and retain nothing.
 	t.Cleanup(func(before int) func() { return func() { debug.SetGCPercent(before) } }(debug.SetGCPercent(2000)))
 	parts := runtime.GOMAXPROCS(0)
 	for part := range parts {
 		t.Run(fmt.Sprintf("part %d", part), func(t *testing.T) {
 			t.Parallel()
 			bad := 0
-			for n := first + part; n < first+runs && bad < mostFailures; n += parts {
-				if !judge(t, shuffleSeed(uint64(n))>>16) {
+			for n := first + part; n < first+runs && bad < maxFailures; n += parts {
+				if !checkHistory(t, shuffleSeed(uint64(n))>>16) {
 					bad++
 				}
 			}
@@ -49,15 +49,15 @@ func TestRandomHistoriesBreakNoInvariant(t *testing.T) {
 	}
 }
 
-func judge(t *testing.T, seed uint64) (good bool) {
+func checkHistory(t *testing.T, seed uint64) (good bool) {
 	t.Helper()
-	r := run(t, Draw(seed), runOptions{})
+	r := run(t, Generate(seed), runOptions{})
 	if len(r.Violations) == 0 {
 		return true
 	}
-	h := Draw(seed)
+	h := Generate(seed)
 	needed := shrink(t, h, r.Violations[0].Invariant, runOptions{})
-	if short := run(t, Draw(seed), runOptions{only: needed}); len(short.Violations) > 0 {
+	if short := run(t, Generate(seed), runOptions{only: needed}); len(short.Violations) > 0 {
 		r = short
 	}
 	t.Errorf("seed %d breaks an invariant: %v\nreplay it with SCENARIO_SEED=%d SCENARIO_OPS=%s go test -run Random -v ./test/scenario\n"+
@@ -85,7 +85,7 @@ func replay(t *testing.T, seed uint64) {
 	if os.Getenv("SCENARIO_LOG") != "" {
 		o.logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
-	r := run(t, Draw(seed), o)
+	r := run(t, Generate(seed), o)
 	t.Logf("trace:\n%s", r.Trace)
 	for _, v := range r.Violations {
 		t.Error(v)

@@ -21,21 +21,21 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// Result is what came of a run.
+// Result is the outcome of a run.
 type Result struct {
 	Violations []Violation
 	Trace      string
 }
 
-// runOptions are for tests of the test, and for a reader.
+// runOptions are for mutation tests and debugging.
 type runOptions struct {
-	// only are the operations that happen, by their place in time; all if it is nil.
+	// only selects the operations to run by their chronological index; nil selects all.
 	only   []int
 	mutate func(*lifecycle.Options)
 	logger *slog.Logger
 }
 
-// run plays a history in a bubble of its own, heals everything, waits until things settle and judges.
+// run plays a history in its own bubble, heals all faults, waits for convergence and checks the invariants.
 func run(t *testing.T, h *History, o runOptions) (result Result) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
@@ -77,7 +77,7 @@ func run(t *testing.T, h *History, o runOptions) (result Result) {
 	return result
 }
 
-// heal ends every trouble; from now on containers that shall run do.
+// heal removes every fault; from now on, containers that should run keep running.
 func (p *player) heal() {
 	p.traps.disarm()
 	for end := range maps.Values(p.heals) {
@@ -91,21 +91,21 @@ func (p *player) heal() {
 	p.API.SetGap(false)
 	p.API.SetHidden(false)
 	p.Mend()
-	p.sees(blindHost, "runtime", "runtime starts")
+	p.endOutage(sideHost, "runtime", "runtime starts")
 	p.StartNode()
 	p.note("healed")
 }
 
-// Times of the end of a run: the longest back-off is five minutes.
+// Timing of the final phase of a run: the longest backoff is five minutes.
 const (
-	settleStep = 5 * time.Second
-	settleMost = 15 * time.Minute
+	settleStep    = 5 * time.Second
+	settleTimeout = 15 * time.Minute
 )
 
-// settle waits until everything is as it must be, and returns what is not when it never comes to that.
+// settle waits for convergence, and returns the remaining differences if the world never converges.
 func (p *player) settle() []string {
 	var bad []string
-	for end := time.Now().Add(settleMost); time.Now().Before(end); {
+	for end := time.Now().Add(settleTimeout); time.Now().Before(end); {
 		time.Sleep(settleStep)
 		synctest.Wait()
 		if bad = p.unsettled(); len(bad) == 0 {
@@ -115,7 +115,7 @@ func (p *player) settle() []string {
 	return bad
 }
 
-// unsettled says what is not as it would be if nothing had ever gone wrong.
+// unsettled returns the differences from the state that a fault-free run would have reached.
 func (p *player) unsettled() []string {
 	var bad []string
 	live := p.API.live()
@@ -156,7 +156,7 @@ func (p *player) unsettledPod(pod *v1.Pod) []string {
 	case pod.DeletionTimestamp != nil:
 		add("it is still being deleted")
 	case terminal(pod) && len(alive) > 0:
-		add("it is %s while %v live", pod.Status.Phase, alive)
+		add("the phase is %s while %v are running", pod.Status.Phase, alive)
 	case terminal(pod) && pod.Spec.RestartPolicy == v1.RestartPolicyAlways && pod.Spec.ActiveDeadlineSeconds == nil:
 		add("it is %s (%s)", pod.Status.Phase, pod.Status.Message)
 	case !terminal(pod) && pod.Status.Phase != v1.PodRunning:
@@ -164,7 +164,7 @@ func (p *player) unsettledPod(pod *v1.Pod) []string {
 	}
 	for _, s := range containerStatuses(pod) {
 		if running := s.State.Running != nil; running != (alive[s.Name] != "") || (running && s.ContainerID != alive[s.Name]) {
-			add("container %s: the API says %s of %q, what lives is %q", s.Name, describe(s), s.ContainerID, alive[s.Name])
+			add("container %s: the API reports %s for %q, but %q is running", s.Name, describe(s), s.ContainerID, alive[s.Name])
 		}
 	}
 	if !terminal(pod) {
@@ -173,14 +173,14 @@ func (p *player) unsettledPod(pod *v1.Pod) []string {
 	return bad
 }
 
-// missing are containers that must run and do not.
+// missing returns the containers that should be running but are not.
 func missing(pod *v1.Pod, alive map[string]string) []string {
 	var bad []string
 	for _, c := range pod.Spec.Containers {
 		s := statusOf(pod, c.Name)
-		mayBeDone := pod.Spec.RestartPolicy != v1.RestartPolicyAlways && s != nil && s.State.Terminated != nil &&
+		mayTerminatePod := pod.Spec.RestartPolicy != v1.RestartPolicyAlways && s != nil && s.State.Terminated != nil &&
 			(pod.Spec.RestartPolicy == v1.RestartPolicyNever || s.State.Terminated.ExitCode == 0)
-		if alive[c.Name] == "" && !mayBeDone {
+		if alive[c.Name] == "" && !mayTerminatePod {
 			bad = append(bad, fmt.Sprintf("pod %s: container %s does not run", pod.UID, c.Name))
 		}
 	}
@@ -190,18 +190,18 @@ func missing(pod *v1.Pod, alive map[string]string) []string {
 	return bad
 }
 
-// shrink returns the operations, by their place in time, of which none can be left out for a violation of that invariant.
+// shrink returns a minimal set of operations, by chronological index, that still violates the invariant.
 func shrink(t *testing.T, h *History, invariant string, o runOptions) []int {
 	t.Helper()
 	still := func(only []int) bool {
 		o.only = only
-		return breaks(run(t, Draw(h.Seed), o), invariant)
+		return breaks(run(t, Generate(h.Seed), o), invariant)
 	}
 	needed := make([]int, 0, len(h.Ops))
 	for i := range h.Ops {
 		needed = append(needed, i)
 	}
-	// First what follows the violation goes, then one after the other.
+	// Drop the operations after the violation first, then the others one at a time.
 	if n := sort.Search(len(needed), func(n int) bool { return still(needed[:n]) }); still(needed[:n]) {
 		needed = needed[:n]
 	}
@@ -217,8 +217,8 @@ func breaks(r Result, invariant string) bool {
 	return slices.ContainsFunc(r.Violations, func(v Violation) bool { return v.Invariant == invariant })
 }
 
-// invariantOf is what a violation of the runtime's manners breaks: a container that was killed with its sandbox or its
-// record got no hook and no grace period.
+// invariantOf maps a fakecri violation to an invariant: a container that was killed with its sandbox or its record got no hook and
+// no grace period.
 func invariantOf(k fakecri.ViolationKind) string {
 	if k == fakecri.DoubleRunning {
 		return "I2"

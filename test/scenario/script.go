@@ -35,7 +35,7 @@ type player struct {
 // command runs one line.
 type command func(p *player, args args) error
 
-// commands are everything a script can say. What stands in brackets may be left out.
+// commands are the commands of a script. Arguments in brackets are optional.
 var commands map[string]command
 
 func init() { //nolint:gochecknoinits // commands refer to each other through parse.
@@ -46,23 +46,23 @@ func init() { //nolint:gochecknoinits // commands refer to each other through pa
 		"delete":       deletePod,     // delete NAME grace=10s; grace=0s is a force delete
 		"behave":       behave,        // behave UID[/CONTAINER] [exits=2s] [code=1] [term=5s|ignore|refused] [start-error=TEXT] [then …]
 		"hook":         hookTakes,     // hook UID[/CONTAINER] takes=5s [code=1]
-		"probe":        probeFails,    // probe TARGET fails=N: the first N tries fail, -1 for all
+		"probe":        probeFails,    // probe TARGET fails=N: the first N attempts fail, -1 for all
 		"message":      message,       // message UID/CONTAINER N TEXT: the termination message of the N-th restart
 		"exit":         exitContainer, // exit UID/CONTAINER code=1 [reason=OOMKilled]
-		"mark-oom":     markOOM,       // mark-oom UID/CONTAINER: the runtime learns that its end was one for want of memory
-		"lose":         lose,          // lose UID/CONTAINER: its state becomes UNKNOWN while it lives
-		"remove":       remove,        // remove UID/CONTAINER: its records that do not run vanish
-		"forget":       forget,        // forget UID: all records of the pod vanish
+		"mark-oom":     markOOM,       // mark-oom UID/CONTAINER: the runtime learns that the container was OOM-killed
+		"lose":         lose,          // lose UID/CONTAINER: its state becomes UNKNOWN while it keeps running
+		"remove":       remove,        // remove UID/CONTAINER: removes its records that are not running
+		"forget":       forget,        // forget UID: removes all records of the pod
 		"kill-sandbox": killSandbox,   // kill-sandbox UID
-		"end-sandbox":  endSandbox,    // end-sandbox UID: its containers live on
-		"clock":        clockSkew,     // clock skew=-1h: the host's clock jumps and is wrong by that much from now on
+		"end-sandbox":  endSandbox,    // end-sandbox UID: its containers keep running
+		"clock":        clockSkew,     // clock skew=-1h: steps the host's clock, which is off by that much from now on
 		"cut":          plain((*World).Cut),
-		"silence":      plain((*World).Silence), // until mend: it shows with a cut
+		"silence":      plain((*World).Silence), // until mend; the node detects it at the next cut
 		"mend":         plain((*World).Mend),
 		"kill-host":    plain((*World).KillHost), // until mend
 		"kill-node":    plain((*World).KillNode),
 		"start-node":   plain((*World).StartNode),
-		"trap":         setTrap, // trap before|after METHOD: the node dies at the call; it is started again after 1 s
+		"trap":         setTrap, // trap before|after METHOD: the node dies at the call and is restarted after 1 s
 		"api":          apiUp,   // api down|up
 		"watch":        watch,   // watch silent|on
 		"lists":        lists,   // lists empty|full
@@ -98,7 +98,7 @@ func (p *player) play(c *Case) error {
 	return nil
 }
 
-// step runs one line, again and again until its time is up if it is a check.
+// step runs one line. A check is retried until its interval is over.
 func (p *player) step(s Step) error {
 	for {
 		err := commands[s.Command](p, args(s.Args))
@@ -110,7 +110,7 @@ func (p *player) step(s Step) error {
 	}
 }
 
-// args are the words behind a command.
+// args are the arguments of a command.
 type args []string
 
 func (a args) at(i int) string {
@@ -120,7 +120,7 @@ func (a args) at(i int) string {
 	return ""
 }
 
-// value returns what stands behind "key=".
+// value returns the text after "key=".
 func (a args) value(key string) string {
 	for _, word := range a {
 		if v, ok := strings.CutPrefix(word, key+"="); ok {
@@ -159,7 +159,7 @@ func createPod(p *player, a args) error {
 	if pod == nil {
 		return errors.New("there is no section for this pod")
 	}
-	p.introduce(pod)
+	p.registerPod(pod)
 	return p.API.Create(pod)
 }
 
@@ -249,7 +249,7 @@ func hookTakes(p *player, a args) error {
 	takes, err := a.duration("takes")
 	code, err2 := a.number("code")
 	if code != 0 {
-		p.excuses.all(uid)
+		p.exemptions.all(uid)
 	}
 	p.Host.OnHook(uid, container, takes, int32(code)) //nolint:gosec // written by hand.
 	return errors.Join(err, err2)
@@ -258,7 +258,7 @@ func hookTakes(p *player, a args) error {
 func probeFails(p *player, a args) error {
 	fails, err := a.number("fails")
 	for uid := range p.pods {
-		p.excuses.all(uid)
+		p.exemptions.all(uid)
 	}
 	p.Host.OnProbe(a.at(0), func(n int) host.ProbeResult {
 		if fails < 0 || n <= fails {
@@ -310,7 +310,7 @@ func markOOM(p *player, a args) error {
 func lose(p *player, a args) error {
 	c, err := p.newest(a)
 	if err == nil {
-		p.excuses.lose(c.UID, c.ID)
+		p.exemptions.lose(c.UID, c.ID)
 		p.Runtime.Lose(c.ID)
 	}
 	return err
@@ -415,18 +415,18 @@ func fault(p *player, a args) error {
 	default:
 		return errors.New("use fault cri|host|api METHOD")
 	}
-	if f.Method == "ExecSync" { // what probes ask
-		p.excuses.all(f.UID)
+	if f.Method == "ExecSync" { // the probes' context
+		p.exemptions.all(f.UID)
 	}
-	side, name := blindHost, a.value("as")
+	side, name := sideHost, a.value("as")
 	if a.at(0) == "api" {
-		side = blindAPI
+		side = sideAPI
 	}
 	key := cmp.Or(name, fmt.Sprintf("fault %d", len(p.heals)))
-	p.blind(side, key, "fault "+strings.Join(a, " "))
+	p.beginOutage(side, key, "fault "+strings.Join(a, " "))
 	p.heals[key] = func() {
 		end()
-		p.sees(side, key, "fault ends "+key)
+		p.endOutage(side, key, "fault ends "+key)
 	}
 	return nil
 }
@@ -441,7 +441,7 @@ func heal(p *player, a args) error {
 	return nil
 }
 
-// close ends what a script left open, so that the bubble can end.
+// close releases what a script left open, so that the bubble can exit.
 func (p *player) close() {
 	for end := range maps.Values(p.heals) {
 		end()

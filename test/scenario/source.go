@@ -18,12 +18,12 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
-// source is one watch of the API with the promises of lifecycle.PodSource: it compares snapshots, so that what happened in
-// a gap comes as the difference, and asks for each pod that a list lacks.
+// source is one watch of the API that implements the contract of lifecycle.PodSource. It compares snapshots, so changes during a gap
+// arrive as a diff, and it does a live read of each pod that a list lacks.
 type source struct {
 	api    *API
 	events chan lifecycle.PodEvent
-	// trusts says that an empty list is taken as proof, for tests of the test.
+	// trusts makes an empty list count as proof of deletion, for mutation tests.
 	trusts bool
 }
 
@@ -33,7 +33,7 @@ func (a *API) source() *source {
 	return &source{api: a, events: make(chan lifecycle.PodEvent)}
 }
 
-// Run delivers until ctx ends.
+// Run delivers events until ctx is done.
 func (s *source) Run(ctx context.Context) {
 	var known map[types.UID]*v1.Pod
 	for ctx.Err() == nil {
@@ -69,7 +69,7 @@ func (s *source) Run(ctx context.Context) {
 	}
 }
 
-// pause waits before the next try.
+// pause waits before the next attempt.
 func (s *source) pause(ctx context.Context, changed <-chan struct{}) {
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
@@ -80,7 +80,7 @@ func (s *source) pause(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// confirm keeps pods that a list lacks until a live read says that they are gone. It returns whether some are in doubt.
+// confirm keeps the pods that a list lacks until a live read confirms their deletion. It reports whether any remain unconfirmed.
 func (s *source) confirm(ctx context.Context, known, pods map[types.UID]*v1.Pod) (doubt bool) {
 	for uid, p := range known {
 		if pods[uid] != nil {
@@ -100,7 +100,7 @@ func (s *source) confirm(ctx context.Context, known, pods map[types.UID]*v1.Pod)
 // Events delivers the changes.
 func (s *source) Events() <-chan lifecycle.PodEvent { return s.events }
 
-// Live reads a pod past the watch.
+// Live reads a pod directly, bypassing the watch.
 func (s *source) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
 	return s.lookUp(ctx, namespace, name)
 }
@@ -112,7 +112,7 @@ func (s *source) lookUp(ctx context.Context, namespace, name string) (*v1.Pod, e
 	return s.api.GetPod(ctx, namespace, name)
 }
 
-// difference is what changed between two snapshots, in the order of lifecycle.PodSource.
+// difference returns the changes between two snapshots, in the order that lifecycle.PodSource requires.
 func difference(before, after map[types.UID]*v1.Pod) []lifecycle.PodEvent {
 	var events []lifecycle.PodEvent
 	for uid, p := range before {

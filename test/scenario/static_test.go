@@ -26,8 +26,8 @@ import (
 
 const staticManifest = `{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: main, image: "busybox:1", imagePullPolicy: IfNotPresent}]}}`
 
-// A static pod that runs is not stopped because the node process restarts while its manifest cannot be understood. It takes real
-// time, since directories and pages are real.
+// A running static pod is not stopped when the node process restarts while its manifest is invalid. The test runs in real time
+// because it uses real directories and HTTP servers.
 func TestRunningStaticPodOutlivesARestartWithABrokenManifest(t *testing.T) {
 	for _, kind := range []string{"page", "directory"} {
 		t.Run(kind, func(t *testing.T) {

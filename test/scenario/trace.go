@@ -16,30 +16,30 @@ import (
 
 // Event is one line of a trace.
 type Event struct {
-	// At is the time since the world began.
+	// At is the time since the world was created.
 	At time.Duration
-	// Text says what happened, for a reader and for the patterns of a case.
+	// Text describes the event, for readers and for the patterns of a case.
 	Text string
 	// Kind is the first word of Text.
 	Kind string
-	// UID, Container and ID name what it happened to, as far as there is such a thing.
+	// UID, Container and ID identify the affected object, if any.
 	UID       types.UID
 	Container string
 	ID        string
 	// Detail is the method of a call, the name of a signal, or the kind of a hook.
 	Detail string
-	// Grace is that of a StopContainer.
+	// Grace is the timeout of a StopContainer call.
 	Grace time.Duration
-	// Code is that of an exit.
+	// Code is the exit code.
 	Code int32
-	// Image is that of a container that was made.
+	// Image is the image of a created container.
 	Image string
-	// Side is what the node cannot see from now on if Blind is set, and sees again otherwise, as far as Cause is concerned.
+	// Side is the side whose outage, for the given Cause, starts (if Unreachable is set) or ends.
 	Side, Cause string
-	Blind       bool
+	Unreachable bool
 }
 
-// Trace is everything that happened in a world.
+// Trace is the event log of a world.
 type Trace struct {
 	begin time.Time
 
@@ -48,7 +48,7 @@ type Trace struct {
 	watchers []func(Event)
 }
 
-// add notes an event at its time, which may be in the past.
+// add records an event at its time, which may be in the past.
 func (t *Trace) add(at time.Time, e Event) {
 	e.At = at.Sub(t.begin)
 	e.Kind, _, _ = strings.Cut(e.Text, " ")
@@ -67,7 +67,7 @@ func (t *Trace) watch(f func(Event)) {
 	t.watchers = append(t.watchers, f)
 }
 
-// Events returns what happened so far, ordered by time.
+// Events returns the events so far, ordered by time.
 func (t *Trace) Events() []Event {
 	t.mu.Lock()
 	defer t.mu.Unlock()

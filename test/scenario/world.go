@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// identity is that of the node and cluster of every world.
+// identity is the node and cluster identity of every world.
 var identity = cri.Identity{Cluster: "scenario", Node: "node"}
 
 // World is an API, a runtime and a host that outlive the nodes run against them.
@@ -30,27 +30,27 @@ type World struct {
 
 	t     testing.TB
 	trace *Trace
-	// life guards node. It is a channel, for who waits for a mutex holds up the clock of a bubble, and a node may need time
-	// to end.
+	// life guards node. It is a channel because a goroutine that waits for a mutex blocks the bubble's clock, and a node may need
+	// time to exit.
 	life   chan struct{}
 	node   *node
 	traps  traps
 	logger *slog.Logger
-	// excuses are what was done to pods for which a node may stop their containers.
-	excuses *excuses
-	guarded *Guard
-	// silent is since when nothing comes from the host, nil while it can be heard.
+	// exemptions are the operations on pods that allow a node to stop their containers.
+	exemptions *exemptions
+	guarded    *Guard
+	// silent is when the host became unresponsive, or nil while it responds.
 	silent atomic.Pointer[time.Time]
-	// mutate changes the options of each engine before it is made.
+	// mutate changes the options of each engine before it is created.
 	mutate func(*lifecycle.Options)
 }
 
-// newWorld makes a world without a node. It must be called in a bubble.
+// newWorld creates a world without a node. It must be called in a bubble.
 func newWorld(t testing.TB) *World { return newSkewedWorld(t, 0) }
 
-// newSkewedWorld makes one in which the host's clock is wrong.
+// newSkewedWorld creates a world whose host clock is skewed.
 func newSkewedWorld(t testing.TB, skew time.Duration) *World {
-	w := &World{t: t, trace: &Trace{begin: time.Now()}, logger: discard, excuses: newExcuses(), life: make(chan struct{}, 1)}
+	w := &World{t: t, trace: &Trace{begin: time.Now()}, logger: discard, exemptions: newExemptions(), life: make(chan struct{}, 1)}
 	w.Runtime = fakecri.New(fakecri.Options{Identity: identity, Skew: skew, Observe: w.observe})
 	w.API = newAPI(w.trace)
 	w.Host = newHost(w.trace, w.Runtime)
@@ -58,16 +58,16 @@ func newSkewedWorld(t testing.TB, skew time.Duration) *World {
 	return w
 }
 
-// note adds a line that is about no pod.
+// note adds a trace line that concerns no pod.
 func (w *World) note(text string) { w.trace.add(time.Now(), Event{Text: text}) }
 
-// quiet are calls that change nothing.
+// quiet holds the read-only calls.
 var quiet = []string{
 	"ListContainers", "ListPodSandbox", "ContainerStatus", "PodSandboxStatus", "ImageStatus", "ListImages", "Status", "Version",
 	"ImageFsInfo", "ListContainerStats", "ListPodSandboxStats", "RuntimeConfig",
 }
 
-// observe turns what happens in the runtime into lines.
+// observe converts runtime events into trace lines.
 func (w *World) observe(e fakecri.Event) {
 	out := Event{UID: e.UID, Container: e.Container, ID: e.ID, Grace: e.Grace, Code: e.ExitCode, Image: e.Image}
 	what := string(e.UID)
@@ -90,7 +90,7 @@ func (w *World) observe(e fakecri.Event) {
 	case fakecri.Signalled:
 		out.Detail = e.Signal
 		out.Text = fmt.Sprintf("signal %s %s", what, e.Signal)
-	case fakecri.ContainerEnded:
+	case fakecri.ContainerExited:
 		out.Text = fmt.Sprintf("ended %s code=%d", what, e.ExitCode)
 	default:
 		out.Text = fmt.Sprintf("%s %s", e.Kind, what)
@@ -98,7 +98,7 @@ func (w *World) observe(e fakecri.Event) {
 	w.trace.add(e.At, out)
 }
 
-// wrote turns a change of a status into lines, one for each thing that a user sees.
+// wrote converts a status change into trace lines, one for each user-visible change.
 func (w *World) wrote(before, after *v1.Pod) {
 	add := func(format string, args ...any) {
 		w.trace.add(time.Now(), Event{Text: "status " + after.Name + " " + fmt.Sprintf(format, args...), UID: after.UID})
@@ -123,7 +123,7 @@ func (w *World) wrote(before, after *v1.Pod) {
 	}
 }
 
-// describe says what a container's status tells.
+// describe summarizes a container status.
 func describe(c v1.ContainerStatus) string {
 	state := "unknown"
 	switch {
@@ -156,39 +156,39 @@ func ready(p *v1.Pod) bool {
 	})
 }
 
-// Cut cuts the link to the host and everything behind it; Mend mends it.
+// Cut cuts the link to the host and its runtime; Mend restores it.
 func (w *World) Cut() {
-	w.blind(blindHost, "link", "link cut")
+	w.beginOutage(sideHost, "link", "link cut")
 	w.Silence()
 	w.Host.cut()
 	w.Runtime.Cut()
 }
 
-// Silence begins a time in which nothing comes from the host, which shows later, or with a Cut. Mend ends it.
+// Silence makes the host unresponsive until Mend. The node detects that only later, or at a Cut.
 func (w *World) Silence() {
 	now := time.Now()
 	w.silent.CompareAndSwap(nil, &now)
 }
 
-// Heard is when anything last came from the host.
-func (w *World) Heard() time.Time {
+// LastSeen returns when data last arrived from the host.
+func (w *World) LastSeen() time.Time {
 	if since := w.silent.Load(); since != nil {
 		return *since
 	}
 	return time.Now()
 }
 
-// Mend ends a Cut.
+// Mend restores the link after Cut.
 func (w *World) Mend() {
-	w.sees(blindHost, "link", "link mended")
+	w.endOutage(sideHost, "link", "link mended")
 	w.silent.Store(nil)
 	w.Host.mend()
 	w.Runtime.Mend()
 }
 
-// KillHost is the sudden end of the host's process, through which all calls go. Mend starts a new one.
+// KillHost simulates a crash of the host process, which all calls pass through. Mend starts a new one.
 func (w *World) KillHost() {
-	w.blind(blindHost, "link", "host dies")
+	w.beginOutage(sideHost, "link", "host dies")
 	w.Silence()
 	w.Host.Die()
 	w.Runtime.Cut()
@@ -199,8 +199,8 @@ func podName(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: "default", Name: name}
 }
 
-// introduce makes a pod known to the host and the guard before it is created.
-func (w *World) introduce(p *v1.Pod) {
+// registerPod registers a pod with the host and the guard before it is created.
+func (w *World) registerPod(p *v1.Pod) {
 	if w.guarded != nil {
 		w.guarded.mu.Lock()
 		w.guarded.pod(p.UID).spec = p
@@ -211,14 +211,14 @@ func (w *World) introduce(p *v1.Pod) {
 	w.Host.pods[p.UID] = string(p.UID)
 }
 
-// SetTrap kills the node at a call; a new one is started after the pause.
+// SetTrap kills the node at a call; a new node starts after the delay.
 func (w *World) SetTrap(t Trap, pause time.Duration) {
 	w.traps.mu.Lock()
 	defer w.traps.mu.Unlock()
 	w.traps.set = append(w.traps.set, armed{t, pause})
 }
 
-// close ends the node, so that the bubble can end.
+// close stops the node, so that the bubble can exit.
 func (w *World) close() {
 	w.traps.disarm()
 	w.KillNode()

@@ -24,18 +24,18 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestContainerdConformance holds the runtime in memory to what it claims to imitate: the same checks run on it and, as an end-to-end
-// test, on a real containerd. What the lifecycle relies on stands here.
+// TestContainerdConformance verifies that the fake behaves like containerd: the same checks run against it and, as an end-to-end
+// test, against a real containerd. They cover the behaviour that the lifecycle engine relies on.
 func TestContainerdConformance(t *testing.T) {
 	t.Run("fake", func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{Tolerate: []fakecri.ViolationKind{fakecri.KilledBySandbox, fakecri.RemovedRunning}})
 		rt.AddImages(images.Busybox)
 		ok := int32(0)
-		rt.Behave(fakecri.Selector{Container: stubborn}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
-		rt.Behave(fakecri.Selector{Container: polite}, fakecri.Behaviour{OnTERM: fakecri.TERM{ExitCode: &ok}})
+		rt.Behave(fakecri.Selector{Container: ignoresTERM}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
+		rt.Behave(fakecri.Selector{Container: graceful}, fakecri.Behaviour{OnTERM: fakecri.TERM{ExitCode: &ok}})
 		rt.Behave(fakecri.Selector{Container: failing}, fakecri.Behaviour{Exits: true, ExitCode: 3})
 		rt.Behave(fakecri.Selector{Container: broken}, fakecri.Behaviour{StartError: "no such program"})
-		checkManners(t, rt.Client(), t.TempDir())
+		checkConformance(t, rt.Client(), t.TempDir())
 	})
 	t.Run("containerd", func(t *testing.T) {
 		cluster := testbed.StartT(t, testbed.Options{})
@@ -48,27 +48,27 @@ func TestContainerdConformance(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = conn.Close() })
-		checkManners(t, cri.NewClient(conn, cri.ClientOptions{Identity: fakecri.DefaultIdentity}), t.TempDir())
+		checkConformance(t, cri.NewClient(conn, cri.ClientOptions{Identity: fakecri.DefaultIdentity}), t.TempDir())
 	})
 }
 
 // The containers of the checks. On containerd they are shells.
 const (
-	stubborn = "stubborn" // ignores the stop signal
-	polite   = "polite"   // ends with 0 on it
-	failing  = "failing"  // ends with 3 by itself
-	broken   = "broken"   // cannot be started
+	ignoresTERM = "stubborn" // ignores the stop signal
+	graceful    = "polite"   // exits with 0 on the stop signal
+	failing     = "failing"  // exits with 3 on its own
+	broken      = "broken"   // cannot be started
 )
 
 var programs = map[string][]string{
-	stubborn: {"sh", "-c", "trap '' TERM; while :; do sleep 1; done"},
-	polite:   {"sh", "-c", "trap 'exit 0' TERM; while :; do sleep 0.1; done"},
-	failing:  {"sh", "-c", "exit 3"},
-	broken:   {"/no/such/program"},
+	ignoresTERM: {"sh", "-c", "trap '' TERM; while :; do sleep 1; done"},
+	graceful:    {"sh", "-c", "trap 'exit 0' TERM; while :; do sleep 0.1; done"},
+	failing:     {"sh", "-c", "exit 3"},
+	broken:      {"/no/such/program"},
 }
 
-// guest is a pod on a runtime under check.
-type guest struct {
+// testPod is a pod on the runtime under test.
+type testPod struct {
 	t       *testing.T
 	c       *cri.Client
 	pod     *v1.Pod
@@ -77,14 +77,14 @@ type guest struct {
 	sandbox string
 }
 
-// newGuest makes the pod's first sandbox.
-func newGuest(t *testing.T, c *cri.Client, logs string) *guest {
+// newTestPod creates the pod's first sandbox.
+func newTestPod(t *testing.T, c *cri.Client, logs string) *testPod {
 	t.Helper()
 	uid := types.UID(strings.ToLower(strings.NewReplacer("/", "-", "_", "-").Replace(t.Name())))
-	g := &guest{t: t, c: c, logs: logs, pod: &v1.Pod{ObjectMeta: metav1.ObjectMeta{
+	g := &testPod{t: t, c: c, logs: logs, pod: &v1.Pod{ObjectMeta: metav1.ObjectMeta{
 		UID: uid, Name: "p", Namespace: "default", Annotations: map[string]string{"motto": "Grüße 🏝️"},
 	}}}
-	for _, name := range []string{stubborn, polite, failing, broken} {
+	for _, name := range []string{ignoresTERM, graceful, failing, broken} {
 		g.pod.Spec.Containers = append(g.pod.Spec.Containers, v1.Container{Name: name, Image: images.Busybox})
 	}
 	t.Cleanup(g.remove)
@@ -94,7 +94,7 @@ func newGuest(t *testing.T, c *cri.Client, logs string) *guest {
 	return g
 }
 
-func (g *guest) run(attempt uint32) (err error) {
+func (g *testPod) run(attempt uint32) (err error) {
 	g.box, err = cri.SandboxConfig(cri.SandboxInput{
 		Pod: g.pod, Attempt: attempt, Identity: fakecri.DefaultIdentity, PodLogsDir: g.logs, Hostname: cri.Hostname(g.pod),
 	})
@@ -108,7 +108,7 @@ func (g *guest) run(attempt uint32) (err error) {
 	return err
 }
 
-func (g *guest) create(name string, restart int32) (string, error) {
+func (g *testPod) create(name string, restart int32) (string, error) {
 	g.t.Helper()
 	image, err := g.c.ImageStatus(g.t.Context(), images.Busybox)
 	if err != nil || image == nil {
@@ -131,7 +131,7 @@ func (g *guest) create(name string, restart int32) (string, error) {
 	panic("no container " + name)
 }
 
-func (g *guest) start(name string) string {
+func (g *testPod) start(name string) string {
 	g.t.Helper()
 	id, err := g.create(name, 0)
 	if err != nil {
@@ -143,7 +143,7 @@ func (g *guest) start(name string) string {
 	return id
 }
 
-func (g *guest) status(id string) cri.ContainerStatus {
+func (g *testPod) status(id string) cri.ContainerStatus {
 	g.t.Helper()
 	st, err := g.c.ContainerStatus(g.t.Context(), id)
 	if err != nil {
@@ -152,15 +152,15 @@ func (g *guest) status(id string) cri.ContainerStatus {
 	return cri.ContainerFacts(st)
 }
 
-// ended waits for a container to end and checks how it did.
-func (g *guest) ended(id string, code int32, reason string) {
+// ended waits for a container to exit and checks its exit status.
+func (g *testPod) ended(id string, code int32, reason string) {
 	g.t.Helper()
 	deadline := time.Now().Add(30 * time.Second)
 	for {
 		st := g.status(id)
 		if st.State == cri.ContainerExited {
 			if st.ExitCode != code || st.Reason != reason || st.FinishedAt.IsZero() {
-				g.t.Errorf("ended with %d %s at %s, want %d %s", st.ExitCode, st.Reason, st.FinishedAt, code, reason)
+				g.t.Errorf("exited with %d %s at %s, want %d %s", st.ExitCode, st.Reason, st.FinishedAt, code, reason)
 			}
 			return
 		}
@@ -171,8 +171,8 @@ func (g *guest) ended(id string, code int32, reason string) {
 	}
 }
 
-// remove takes everything of the pod away.
-func (g *guest) remove() {
+// remove removes the pod's containers and sandboxes.
+func (g *testPod) remove() {
 	ctx := context.WithoutCancel(g.t.Context())
 	boxes, err := g.c.ListSandboxes(ctx, g.pod.UID)
 	if err != nil {
@@ -185,26 +185,26 @@ func (g *guest) remove() {
 	}
 }
 
-func checkManners(t *testing.T, c *cri.Client, logs string) {
-	for name, check := range map[string]func(t *testing.T, g *guest){
-		"names are reserved":             checkNames,
-		"what is missing is NotFound":    checkMissing,
-		"ends are told":                  checkEnds,
-		"stop kills after grace":         checkGrace,
-		"abandoned stop does not kill":   checkAbandonedStop,
-		"stopping a sandbox ends it all": checkStopSandbox,
-		"objects tell whose they are":    checkFacts,
+func checkConformance(t *testing.T, c *cri.Client, logs string) {
+	for name, check := range map[string]func(t *testing.T, g *testPod){
+		"names are reserved":                      checkNames,
+		"missing objects are NotFound":            checkMissing,
+		"exits are reported":                      checkEnds,
+		"stop kills after grace":                  checkGrace,
+		"abandoned stop does not kill":            checkAbandonedStop,
+		"stopping a sandbox kills its containers": checkStopSandbox,
+		"objects report their owner":              checkFacts,
 	} {
-		t.Run(name, func(t *testing.T) { check(t, newGuest(t, c, logs)) })
+		t.Run(name, func(t *testing.T) { check(t, newTestPod(t, c, logs)) })
 	}
 }
 
-func checkNames(t *testing.T, g *guest) {
+func checkNames(t *testing.T, g *testPod) {
 	if err := g.run(0); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "is reserved for") {
 		t.Errorf("a second sandbox of one attempt = %v, want its name to be reserved", err)
 	}
-	id := g.start(polite)
-	if _, err := g.create(polite, 0); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "is reserved for") {
+	id := g.start(graceful)
+	if _, err := g.create(graceful, 0); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "is reserved for") {
 		t.Errorf("a second container of one restart = %v, want its name to be reserved", err)
 	}
 	if err := g.c.StopContainer(t.Context(), id, time.Second); err != nil {
@@ -213,7 +213,7 @@ func checkNames(t *testing.T, g *guest) {
 	if err := g.c.RemoveContainer(t.Context(), id); err != nil {
 		t.Error(err)
 	}
-	if _, err := g.create(polite, 0); err != nil {
+	if _, err := g.create(graceful, 0); err != nil {
 		t.Errorf("a container after the first of that name was removed: %v", err)
 	}
 	if err := g.c.StopSandbox(t.Context(), g.sandbox); err != nil {
@@ -224,7 +224,7 @@ func checkNames(t *testing.T, g *guest) {
 	}
 }
 
-func checkMissing(t *testing.T, g *guest) {
+func checkMissing(t *testing.T, g *testPod) {
 	const id = "nothing"
 	if _, err := g.c.SandboxStatus(t.Context(), id); !errdefs.IsNotFound(err) {
 		t.Errorf("SandboxStatus = %v, want NotFound", err)
@@ -253,15 +253,15 @@ func checkMissing(t *testing.T, g *guest) {
 	}
 }
 
-func checkEnds(t *testing.T, g *guest) {
+func checkEnds(t *testing.T, g *testPod) {
 	g.ended(g.start(failing), 3, "Error")
-	id := g.start(polite)
+	id := g.start(graceful)
 	if err := g.c.StopContainer(t.Context(), id, 20*time.Second); err != nil {
 		t.Error(err)
 	}
 	g.ended(id, 0, "Completed")
 	if err := g.c.StopContainer(t.Context(), id, 20*time.Second); err != nil {
-		t.Errorf("stopping an ended container: %v", err)
+		t.Errorf("stopping an exited container: %v", err)
 	}
 	id, err := g.create(broken, 0)
 	if err != nil {
@@ -271,13 +271,13 @@ func checkEnds(t *testing.T, g *guest) {
 		t.Errorf("a created container is %s, started at %s", st.State, st.StartedAt)
 	}
 	if err := g.c.StartContainer(t.Context(), id); err == nil {
-		t.Error("a program that is missing was started")
+		t.Error("a missing binary was started")
 	}
 	g.ended(id, 128, "StartError")
 }
 
-func checkGrace(t *testing.T, g *guest) {
-	id := g.start(stubborn)
+func checkGrace(t *testing.T, g *testPod) {
+	id := g.start(ignoresTERM)
 	begin := time.Now()
 	if err := g.c.StopContainer(t.Context(), id, time.Second); err != nil {
 		t.Error(err)
@@ -288,8 +288,8 @@ func checkGrace(t *testing.T, g *guest) {
 	g.ended(id, 137, "Error")
 }
 
-func checkAbandonedStop(t *testing.T, g *guest) {
-	id := g.start(stubborn)
+func checkAbandonedStop(t *testing.T, g *testPod) {
+	id := g.start(ignoresTERM)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	if err := g.c.StopContainer(ctx, id, time.Second); !errdefs.IsDeadlineExceeded(err) {
@@ -305,8 +305,8 @@ func checkAbandonedStop(t *testing.T, g *guest) {
 	g.ended(id, 137, "Error")
 }
 
-func checkStopSandbox(t *testing.T, g *guest) {
-	id := g.start(stubborn)
+func checkStopSandbox(t *testing.T, g *testPod) {
+	id := g.start(ignoresTERM)
 	before := g.sandboxFacts()
 	if !before.Ready || len(before.IPs) != 1 {
 		t.Errorf("sandbox %+v, want it ready with an address", before)
@@ -320,7 +320,7 @@ func checkStopSandbox(t *testing.T, g *guest) {
 	if after := g.sandboxFacts(); after.Ready || len(after.IPs) != 0 || !after.HasNetwork {
 		t.Errorf("sandbox %+v, want it not ready and without addresses", after)
 	}
-	if _, err := g.create(polite, 0); err == nil {
+	if _, err := g.create(graceful, 0); err == nil {
 		t.Error("a container was created in a stopped sandbox")
 	}
 	if err := g.c.RemoveSandbox(t.Context(), g.sandbox); err != nil {
@@ -331,7 +331,7 @@ func checkStopSandbox(t *testing.T, g *guest) {
 	}
 }
 
-func (g *guest) sandboxFacts() cri.SandboxStatus {
+func (g *testPod) sandboxFacts() cri.SandboxStatus {
 	g.t.Helper()
 	st, err := g.c.SandboxStatus(g.t.Context(), g.sandbox)
 	if err != nil {
@@ -340,8 +340,8 @@ func (g *guest) sandboxFacts() cri.SandboxStatus {
 	return cri.SandboxFacts(st)
 }
 
-func checkFacts(t *testing.T, g *guest) {
-	id := g.start(polite)
+func checkFacts(t *testing.T, g *testPod) {
+	id := g.start(graceful)
 	st := g.status(id)
 	restored, err := cri.RestorePod(cri.AssemblePodStatus(g.pod.UID, "p", "default", nil, []cri.ContainerStatus{st}, time.Now()))
 	if err != nil || len(restored.Spec.Containers) != 1 {
@@ -351,11 +351,11 @@ func checkFacts(t *testing.T, g *guest) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The name that the user gave is lost: of several names of an image the first one is told.
+	// The user-specified name is lost: the runtime reports the first of an image's names.
 	if st.Image != image.GetRepoTags()[0] || st.ImageID != image.GetRepoDigests()[0] || st.Hash != cri.ContainerHash(&g.pod.Spec.Containers[1]) || st.User == nil {
 		t.Errorf("container %+v, want image, hash and user", st)
 	}
-	if want := cri.LogDirectory(g.logs, g.pod) + "/" + cri.ContainerLogPath(polite, 0); st.LogPath != want {
+	if want := cri.LogDirectory(g.logs, g.pod) + "/" + cri.ContainerLogPath(graceful, 0); st.LogPath != want {
 		t.Errorf("log path %s, want %s", st.LogPath, want)
 	}
 	boxes, err := g.c.ListSandboxes(t.Context(), g.pod.UID)

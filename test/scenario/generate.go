@@ -16,66 +16,66 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// History is what happens in a random run, drawn from a seed before it begins.
+// History is the sequence of operations of a random run, generated in advance from a seed.
 type History struct {
 	Seed uint64
 	Pods []*v1.Pod
 	Ops  []Op
-	// Skew is how wrong the host's clock is. Watches says whether the host can watch pods.
+	// Skew is the offset of the host's clock. Watches reports whether the host supports watching pods.
 	Skew    time.Duration
 	Watches bool
 	setup   []func(*World)
 }
 
-// Op is one thing that happens.
+// Op is one operation of a history.
 type Op struct {
 	At   time.Duration
 	Name string
 	do   func(*player)
 }
 
-// Sizes of a history.
+// Size limits of a history.
 const (
-	mostPods = 3
-	mostOps  = 24
-	// busy is the time in which things happen.
+	maxPods = 3
+	maxOps  = 24
+	// busy is the period in which operations occur.
 	busy = 2 * time.Minute
 )
 
-// drawer draws a history.
-type drawer struct {
+// generator generates a history.
+type generator struct {
 	*rand.Rand
 	h *History
 }
 
-// Draw makes the history of a seed.
-func Draw(seed uint64) *History {
-	d := drawer{rand.New(rand.NewPCG(seed, 42)), &History{Seed: seed}} //nolint:gosec // a test, to be repeated.
+// Generate returns the history for a seed.
+func Generate(seed uint64) *History {
+	d := generator{rand.New(rand.NewPCG(seed, 42)), &History{Seed: seed}} //nolint:gosec // a test, to be repeated.
 	d.h.Watches = d.IntN(2) == 0
 	d.h.Skew = []time.Duration{0, 0, time.Hour, -time.Hour}[d.IntN(4)]
-	for i := range 1 + d.IntN(mostPods) {
+	for i := range 1 + d.IntN(maxPods) {
 		d.addPod(string(rune('a'+i)), 1, d.within(10*time.Second))
 	}
-	for range 3 + d.IntN(mostOps-2) {
+	for range 3 + d.IntN(maxOps-2) {
 		d.addOp()
 	}
 	return d.h
 }
 
-func (d drawer) within(most time.Duration) time.Duration {
-	return time.Duration(d.Int64N(int64(most)/int64(time.Millisecond))) * time.Millisecond
+func (d generator) within(upper time.Duration) time.Duration {
+	return time.Duration(d.Int64N(int64(upper)/int64(time.Millisecond))) * time.Millisecond
 }
 
-func (d drawer) chance(n int) bool { return d.IntN(n) == 0 }
+func (d generator) chance(n int) bool { return d.IntN(n) == 0 }
 
-func (d drawer) pod() *v1.Pod { return d.h.Pods[d.IntN(len(d.h.Pods))] }
+func (d generator) pod() *v1.Pod { return d.h.Pods[d.IntN(len(d.h.Pods))] }
 
-func (d drawer) op(at time.Duration, name string, do func(*player)) {
+func (d generator) op(at time.Duration, name string, do func(*player)) {
 	d.h.Ops = append(d.h.Ops, Op{at, name, do})
 }
 
-// addPod draws a pod and its creation.
-func (d drawer) addPod(name string, generation int, at time.Duration) {
+// addPod generates a pod and its creation.
+func (d generator) addPod(name string, generation int, at time.Duration) {
 	p := &v1.Pod{}
 	p.Namespace, p.Name, p.UID = podName("").Namespace, name, types.UID(name)
 	if generation > 1 {
@@ -101,9 +101,9 @@ func (d drawer) addPod(name string, generation int, at time.Duration) {
 	d.op(at, "create "+string(p.UID), func(pl *player) { pl.create(p) })
 }
 
-// create makes the pod as soon as its name is free.
+// create creates the pod as soon as its name is free.
 func (p *player) create(pod *v1.Pod) {
-	p.introduce(pod)
+	p.registerPod(pod)
 	if p.API.Create(pod) == nil {
 		return
 	}
@@ -113,23 +113,25 @@ func (p *player) create(pod *v1.Pod) {
 	}
 }
 
-// features are what a pod may have. Those that the node refuses are left out.
-var features = []func(drawer, *v1.Pod){
-	func(_ drawer, p *v1.Pod) {
+// features are the optional features of a generated pod. Those that the node rejects are omitted.
+var features = []func(generator, *v1.Pod){
+	func(_ generator, p *v1.Pod) {
 		p.Spec.InitContainers = append(p.Spec.InitContainers, v1.Container{Name: "init"})
 	},
-	func(_ drawer, p *v1.Pod) { p.Spec.Containers = append(p.Spec.Containers, v1.Container{Name: "side"}) },
-	func(_ drawer, p *v1.Pod) {
+	func(_ generator, p *v1.Pod) {
+		p.Spec.Containers = append(p.Spec.Containers, v1.Container{Name: "side"})
+	},
+	func(_ generator, p *v1.Pod) {
 		p.Spec.InitContainers = append(p.Spec.InitContainers, v1.Container{
 			Name: "native", RestartPolicy: ptr.To(v1.ContainerRestartPolicyAlways),
 		})
 	},
-	func(_ drawer, p *v1.Pod) { hookOf(p).PreStop = execHook("bye") },
-	func(_ drawer, p *v1.Pod) { hookOf(p).PostStart = execHook("hello") },
-	func(d drawer, p *v1.Pod) { p.Spec.Containers[0].ReadinessProbe = d.probe(p, "readiness") },
-	func(d drawer, p *v1.Pod) { p.Spec.Containers[0].LivenessProbe = d.probe(p, "liveness") },
-	func(d drawer, p *v1.Pod) { p.Spec.Containers[0].StartupProbe = d.probe(p, "startup") },
-	func(d drawer, p *v1.Pod) {
+	func(_ generator, p *v1.Pod) { hookOf(p).PreStop = execHook("bye") },
+	func(_ generator, p *v1.Pod) { hookOf(p).PostStart = execHook("hello") },
+	func(d generator, p *v1.Pod) { p.Spec.Containers[0].ReadinessProbe = d.probe(p, "readiness") },
+	func(d generator, p *v1.Pod) { p.Spec.Containers[0].LivenessProbe = d.probe(p, "liveness") },
+	func(d generator, p *v1.Pod) { p.Spec.Containers[0].StartupProbe = d.probe(p, "startup") },
+	func(d generator, p *v1.Pod) {
 		if d.chance(4) {
 			p.Spec.ActiveDeadlineSeconds = ptr.To(int64(10 + d.IntN(90)))
 		}
@@ -148,18 +150,18 @@ func execHook(command string) *v1.LifecycleHandler {
 	return &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{command}}}
 }
 
-func (d drawer) probe(p *v1.Pod, kind string) *v1.Probe {
+func (d generator) probe(p *v1.Pod, kind string) *v1.Probe {
 	probe := &v1.Probe{PeriodSeconds: int32(1 + d.IntN(10)), FailureThreshold: int32(1 + d.IntN(3))} //nolint:gosec // small
 	probe.HTTPGet = &v1.HTTPGetAction{Path: probePath(p, kind)}
 	probe.HTTPGet.Port.IntVal = 80
 	return probe
 }
 
-// probePath tells the probes of histories apart.
+// probePath returns a path that identifies a probe within a history.
 func probePath(p *v1.Pod, kind string) string { return "/" + string(p.UID) + "/" + kind }
 
-// behaviours draws what the pod's containers and hooks do.
-func (d drawer) behaviours(p *v1.Pod) {
+// behaviours generates the behaviour of the pod's containers and hooks.
+func (d generator) behaviours(p *v1.Pod) {
 	var set []func(*World)
 	add := func(container string, steps ...fakecri.Behaviour) {
 		set = append(set, func(w *World) { w.Runtime.Behave(fakecri.Selector{UID: p.UID, Container: container}, steps...) })
@@ -190,7 +192,7 @@ func hasPostStart(p *v1.Pod) bool {
 	return l != nil && l.PostStart != nil
 }
 
-func (d drawer) behaviour() fakecri.Behaviour {
+func (d generator) behaviour() fakecri.Behaviour {
 	b := fakecri.Behaviour{}
 	if d.chance(3) {
 		b.Exits, b.ExitAfter = true, d.within(time.Minute)

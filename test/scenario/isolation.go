@@ -17,29 +17,29 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// canary is the UID of the pod that nothing is done to.
+// canary is the UID of the pod that gets no faults.
 const canary types.UID = "canary"
 
-// neighbours is how many pods have trouble beside the canary.
+// neighbours is the number of faulty pods that run beside the canary.
 const neighbours = 6
 
-// lateMost is how much later than without trouble something may happen to the canary.
-const lateMost = time.Second
+// maxDelay is how much later than in the fault-free run an event of the canary may occur.
+const maxDelay = time.Second
 
-// beside checks I6: a canary lives the same life twice, alone with calm pods and beside pods each of whose calls may hang
-// or be slow, and nothing happens to it later than in the calm life.
-func beside(t *testing.T, seed uint64, o runOptions) (result Result) {
+// checkIsolation checks I6. It runs the same canary lifecycle twice, once beside healthy pods and once beside pods whose calls may
+// hang or be slow. No event of the canary may occur later than in the fault-free run.
+func checkIsolation(t *testing.T, seed uint64, o runOptions) (result Result) {
 	t.Helper()
-	var calm, troubled []Event
+	var calm, faulty []Event
 	bubble.Test(t, func(t *testing.T) { calm, _ = live(t, seed, false, o) })
-	bubble.Test(t, func(t *testing.T) { troubled, result.Trace = live(t, seed, true, o) })
-	late := times(troubled)
+	bubble.Test(t, func(t *testing.T) { faulty, result.Trace = live(t, seed, true, o) })
+	late := times(faulty)
 	for text, alone := range times(calm) {
 		for i, at := range alone {
 			switch {
 			case i >= len(late[text]):
 				result.Violations = append(result.Violations, Violation{"I6", at, fmt.Sprintf("%q does not happen", text)})
-			case late[text][i] > at+lateMost:
+			case late[text][i] > at+maxDelay:
 				result.Violations = append(result.Violations, Violation{
 					"I6", late[text][i], fmt.Sprintf("%q happened at %s where no pod has trouble", text, at),
 				})
@@ -49,7 +49,7 @@ func beside(t *testing.T, seed uint64, o runOptions) (result Result) {
 	return result
 }
 
-// times are when each thing happened.
+// times returns the time of each event.
 func times(events []Event) map[string][]time.Duration {
 	out := map[string][]time.Duration{}
 	for _, e := range events {
@@ -58,9 +58,9 @@ func times(events []Event) map[string][]time.Duration {
 	return out
 }
 
-// live is one life of the canary. It returns what happened to it and the whole trace.
+// live runs one lifecycle of the canary. It returns the canary's events and the whole trace.
 func live(t *testing.T, seed uint64, trouble bool, o runOptions) ([]Event, string) {
-	d := drawer{rand.New(rand.NewPCG(seed, 6)), &History{Seed: seed}} //nolint:gosec // a test, to be repeated.
+	d := generator{rand.New(rand.NewPCG(seed, 6)), &History{Seed: seed}} //nolint:gosec // a test, to be repeated.
 	w := newWorld(t)
 	w.mutate = o.mutate
 	w.Host.watches = d.IntN(2) == 0
@@ -80,8 +80,8 @@ func live(t *testing.T, seed uint64, trouble bool, o runOptions) ([]Event, strin
 	return events, w.trace.String()
 }
 
-// neighbour makes a pod. Its calls go wrong from its beginning, or, if it runs first, from then on.
-func (d drawer) neighbour(p *player, uid types.UID, trouble bool) {
+// neighbour adds a pod whose calls fail, either from its creation or once it is running.
+func (d generator) neighbour(p *player, uid types.UID, trouble bool) {
 	pod := plainPod(uid)
 	hookOf(pod).PreStop = execHook("bye")
 	methods := []string{
@@ -121,8 +121,8 @@ func (d drawer) neighbour(p *player, uid types.UID, trouble bool) {
 	}
 }
 
-// canaryLife is a start, an end that is followed by another start, and a deletion, with pauses in between.
-func (d drawer) canaryLife(p *player) {
+// canaryLife generates a start, an exit followed by a restart, and a deletion, with delays in between.
+func (d generator) canaryLife(p *player) {
 	pod := plainPod(canary)
 	p.create(pod)
 	time.Sleep(d.pause())
@@ -134,9 +134,9 @@ func (d drawer) canaryLife(p *player) {
 	time.Sleep(30 * time.Second)
 }
 
-func (d drawer) pause() time.Duration { return 5*time.Second + d.within(time.Minute) }
+func (d generator) pause() time.Duration { return 5*time.Second + d.within(time.Minute) }
 
-// plainPod is a pod of one container that always runs.
+// plainPod returns a pod with one container that keeps running.
 func plainPod(uid types.UID) *v1.Pod {
 	p := &v1.Pod{}
 	p.Namespace, p.Name, p.UID = podName("").Namespace, string(uid), uid

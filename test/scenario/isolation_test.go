@@ -13,7 +13,7 @@ func TestFaultInOnePodDelaysNoOther(t *testing.T) {
 	}
 	for n := range histories {
 		seed := shuffleSeed(n) >> 16
-		if r := beside(t, seed, runOptions{}); len(r.Violations) > 0 {
+		if r := checkIsolation(t, seed, runOptions{}); len(r.Violations) > 0 {
 			t.Fatalf("seed %d breaks an invariant: %v\n%s", seed, r.Violations, r.Trace)
 		}
 	}
