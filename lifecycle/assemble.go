@@ -101,7 +101,7 @@ func assemble(o Options) *Engine {
 		qosCgroups: &qosCgroups{host: o.Host, noPodCgroups: o.NoPodCgroups, clock: o.Clock, log: o.Logger},
 		refresh:    newRefreshes(), heartbeat: beat, loops: loops,
 		podCleanups: []func(types.UID){
-			steps.publisher.messages.forget, steps.sync.Forget, steps.stopper.term.Forget, steps.exits.Forget, steps.probes.Remove,
+			steps.publisher.messages.byID.Forget, steps.sync.Forget, steps.stopper.term.Forget, steps.exits.Forget, steps.probes.Remove,
 			steps.publisher.published.forget, killer.forget, o.Objects.Forget, steps.publisher.podIPs.forget,
 		},
 	}

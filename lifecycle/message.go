@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -45,8 +45,7 @@ const (
 // status generation can be a pure function.
 type messages struct {
 	logs host.LogReader
-	mu   sync.Mutex
-	byID map[types.UID]map[string]message // by pod UID and container ID
+	byID *containermap.Map[message]
 }
 
 type message struct {
@@ -56,19 +55,19 @@ type message struct {
 }
 
 func newMessages(logs host.LogReader) *messages {
-	return &messages{logs: logs, byID: map[types.UID]map[string]message{}}
+	return &messages{logs: logs, byID: containermap.New[message]()}
 }
 
 // collect reads the messages of newly exited containers and drops those of removed containers. It only returns link errors, after
 // which the caller must retry so that the message is not lost. After messageAttempts timeouts the message is left empty.
 func (m *messages) collect(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) error {
-	m.retain(pod.UID, rs)
+	m.byID.Retain(pod.UID, rs)
 	bounded, cancel := context.WithTimeout(ctx, messageTimeout)
 	defer cancel()
 	var errs []error
 	for i := range rs.Containers {
 		cs := &rs.Containers[i]
-		msg := m.get(pod.UID, cs.ID)
+		msg := m.byID.Get(pod.UID, cs.ID)
 		if cs.State != cri.ContainerExited || msg.final {
 			continue
 		}
@@ -82,7 +81,7 @@ func (m *messages) collect(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) 
 			msg.timeouts++
 			msg.final = msg.timeouts >= messageAttempts
 		}
-		m.put(pod.UID, cs.ID, msg)
+		m.byID.Set(pod.UID, cs.ID, msg)
 		if !msg.final {
 			errs = append(errs, fmt.Errorf("reading the termination message of container %q: %w", cs.Name, err))
 		}
@@ -118,7 +117,7 @@ func (m *messages) readStopped(ctx context.Context, before *cri.PodStatus) map[s
 // putAll caches the result of readStopped.
 func (m *messages) putAll(uid types.UID, texts map[string]string) {
 	for id, text := range texts {
-		m.put(uid, id, message{text: text, final: true})
+		m.byID.Set(uid, id, message{text: text, final: true})
 	}
 }
 
@@ -212,34 +211,4 @@ func onlyLinkErrors(ctx context.Context, err error) error {
 		return err
 	}
 	return nil
-}
-
-func (m *messages) get(uid types.UID, id string) message {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.byID[uid][id]
-}
-
-func (m *messages) put(uid types.UID, id string, msg message) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.byID[uid] == nil {
-		m.byID[uid] = map[string]message{}
-	}
-	m.byID[uid][id] = msg
-}
-
-// retain drops the entries of containers that are not in the runtime status.
-func (m *messages) retain(uid types.UID, rs *cri.PodStatus) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.DeleteFunc(m.byID[uid], func(id string, _ message) bool {
-		return !slices.ContainsFunc(rs.Containers, func(cs cri.ContainerStatus) bool { return cs.ID == id })
-	})
-}
-
-func (m *messages) forget(uid types.UID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.byID, uid)
 }

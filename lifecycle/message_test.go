@@ -57,7 +57,7 @@ func TestTerminationMessageReadTimesOut(t *testing.T) {
 				if wantErr := tt.tries < 0 || i < tt.tries; (err != nil) != wantErr {
 					t.Fatalf("try %d: %v", i, err)
 				}
-				if got := m.get("u", "good").text; got != "left in good" {
+				if got := m.byID.Get("u", "good").text; got != "left in good" {
 					t.Fatalf("the other container's message is %q", got)
 				}
 			}
@@ -75,7 +75,7 @@ func TestInferredExitDoesNotReplaceTerminationMessage(t *testing.T) {
 	if err := m.collect(t.Context(), pod, &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("good")}}); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.get("u", "good").text; got != "left in good" {
+	if got := m.byID.Get("u", "good").text; got != "left in good" {
 		t.Errorf("the message is %q, want what the container left", got)
 	}
 }

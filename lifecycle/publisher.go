@@ -124,7 +124,7 @@ func (p *publisher) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) s
 		WaitingReason: func(container string) (string, string, bool) {
 			return p.sync.WaitingReason(pod.UID, container)
 		},
-		TerminationMessage: func(cs *cri.ContainerStatus) string { return p.messages.get(pod.UID, cs.ID).text },
+		TerminationMessage: func(cs *cri.ContainerStatus) string { return p.messages.byID.Get(pod.UID, cs.ID).text },
 		Resize:             p.resizes.Conditions(pod.UID),
 		Failure:            p.killer.failure(pod.UID),
 		DeviceHealth:       func(c *v1.Container) ([]v1.ResourceStatus, bool) { return p.plugins.deviceHealth(pod, c) },

@@ -114,7 +114,7 @@ func TestMessagesOfRemovedContainersAreForgotten(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if m.get(pod.UID, "1").final || !m.get(pod.UID, "2").final || !m.get(pod.UID, "3").final {
-		t.Errorf("kept %v, want those of the containers that are still there", m.byID[pod.UID])
+	if m.byID.Get(pod.UID, "1").final || !m.byID.Get(pod.UID, "2").final || !m.byID.Get(pod.UID, "3").final {
+		t.Errorf("kept %v, want those of the containers that are still there", m.byID)
 	}
 }

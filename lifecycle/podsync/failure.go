@@ -36,6 +36,6 @@ func (s *starter) reportFailure(c *v1.Container, containerType string, w waiting
 
 // setWaiting caches the container's waiting reason and returns it as an error.
 func (s *starter) setWaiting(c *v1.Container, w waiting, cause error) error {
-	s.syncer.reasons.set(s.pod.UID, c.Name, w)
+	s.syncer.reasons.Set(s.pod.UID, c.Name, w)
 	return &startError{container: c.Name, waiting: w, cause: cause}
 }

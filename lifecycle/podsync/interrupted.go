@@ -36,10 +36,10 @@ func (s *Syncer) Interrupts(pod *v1.Pod) termination.Notice {
 		if err == nil && now.GetState() == runtimeapi.ContainerState_CONTAINER_EXITED || err != nil && !retry {
 			return func(error) {}
 		}
-		s.interrupted.set(pod.UID, instance.ID, true)
+		s.interrupted.Set(pod.UID, instance.ID, true)
 		return func(err error) {
 			if err != nil && (!retry || !cri.OutcomeUnknown(err)) {
-				s.interrupted.set(pod.UID, instance.ID, false)
+				s.interrupted.Set(pod.UID, instance.ID, false)
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Syncer) Interpret(pod *v1.Pod, status *cri.PodStatus) *cri.PodStatus {
 // wasInterrupted reports whether the instance's exit code 0 would be mistaken for successful completion.
 func (s *Syncer) wasInterrupted(pod *v1.Pod, instance *cri.ContainerStatus) bool {
 	return instance.State == cri.ContainerExited && instance.ExitCode == 0 && completesOnSuccess(pod, instance.Name) &&
-		(s.interrupted.get(pod.UID, instance.ID) || publishedAsInterrupted(pod, instance))
+		(s.interrupted.Get(pod.UID, instance.ID) || publishedAsInterrupted(pod, instance))
 }
 
 // completesOnSuccess reports whether exit code 0 completes the container instead of restarting it.

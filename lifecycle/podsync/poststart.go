@@ -32,7 +32,7 @@ var _ HookRunner = host.HookRunner(nil)
 func (s *Syncer) AwaitsPostStart(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	c, _ := podrules.Find(pod, cs.Name)
 	return c != nil && postStartOf(c) != nil && cs.State == cri.ContainerRunning &&
-		!s.hooks.get(pod.UID, cs.ID) && !publishedAsRunning(pod, cs)
+		!s.hooks.Get(pod.UID, cs.ID) && !publishedAsRunning(pod, cs)
 }
 
 func postStartOf(c *v1.Container) *v1.LifecycleHandler {
@@ -88,11 +88,11 @@ func (s *starter) postStart(ctx context.Context, c *v1.Container, instance *cri.
 	if err := hookFailure(postStartOf(c), result); err != nil {
 		return s.postStartFailed(ctx, c, instance, containerType, err)
 	}
-	if s.syncer.hooks.set(s.pod.UID, instance.ID, true) && result.HTTPFallback {
+	if s.syncer.hooks.Set(s.pod.UID, instance.ID, true) && result.HTTPFallback {
 		reason, message := podrules.HTTPFallback(req.HTTPGet)
 		s.containerEvent(c, v1.EventTypeWarning, reason, message)
 	}
-	s.syncer.reasons.clear(s.pod.UID, c.Name)
+	s.syncer.reasons.Clear(s.pod.UID, c.Name)
 	return nil
 }
 
@@ -142,7 +142,7 @@ func hookMessage(pod *v1.Pod, c *v1.Container, cause error) string {
 func (s *starter) postStartFailed(
 	ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string, cause error,
 ) error {
-	if s.syncer.hooks.set(s.pod.UID, instance.ID, false) {
+	if s.syncer.hooks.Set(s.pod.UID, instance.ID, false) {
 		s.containerEvent(c, v1.EventTypeWarning, "FailedPostStartHook", podrules.HookFailed("PostStartHook", cause))
 		s.syncer.metrics.failed.WithLabelValues(containerType, reasonPostStart).Inc()
 	}

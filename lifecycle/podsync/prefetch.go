@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
@@ -59,7 +60,7 @@ type prefetch struct {
 // prefetcher runs the prefetches of one sync, one at a time.
 type prefetcher struct {
 	*scope
-	reasons  *containerMap[waiting]
+	reasons  *containermap.Map[waiting]
 	inFlight *prefetch // may be nil
 }
 
@@ -81,7 +82,7 @@ func (p *prefetcher) begin(ctx context.Context, c *v1.Container, newSandbox bool
 	p.end()
 	images, canFind := p.opts.Images.(imageFinder)
 	volumes, canLog := p.opts.Volumes.(terminationLogs)
-	if c == nil || !canFind || !canLog || p.reasons.get(p.pod.UID, c.Name) != (waiting{}) {
+	if c == nil || !canFind || !canLog || p.reasons.Get(p.pod.UID, c.Name) != (waiting{}) {
 		return
 	}
 	f := &prefetch{container: c.Name}

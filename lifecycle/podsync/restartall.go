@@ -20,7 +20,7 @@ func (p *pass) restartAll(ctx context.Context) error {
 			return fmt.Errorf("removing container %q for RestartAllContainers: %w", instance.Name, err)
 		}
 		p.result.Acted = true
-		p.syncer.reasons.set(p.pod.UID, instance.Name, waiting{podrules.ReasonRestartingAll, podrules.MessageRestartingAll})
+		p.syncer.reasons.Set(p.pod.UID, instance.Name, waiting{podrules.ReasonRestartingAll, podrules.MessageRestartingAll})
 	}
 	if len(p.actions.ToRemove) > 0 {
 		p.result.add(&retryError{until: p.opts.Clock.Now(), why: "all containers were removed for RestartAllContainers"})

@@ -132,7 +132,7 @@ func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) 
 		return err
 	}
 	s.containerEvent(c, v1.EventTypeNormal, "Started", "Container started")
-	s.syncer.reasons.clear(s.pod.UID, c.Name)
+	s.syncer.reasons.Clear(s.pod.UID, c.Name)
 	return nil
 }
 

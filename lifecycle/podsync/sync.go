@@ -49,8 +49,8 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 	if status == nil {
 		status = &cri.PodStatus{UID: pod.UID, Name: pod.Name, Namespace: pod.Namespace}
 	}
-	s.hooks.retain(pod.UID, status)
-	s.interrupted.retain(pod.UID, status)
+	s.hooks.Retain(pod.UID, status)
+	s.interrupted.Retain(pod.UID, status)
 	in := s.input(pod, status)
 	var t *ticket
 	if in.isNew() {

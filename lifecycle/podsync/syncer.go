@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
@@ -223,12 +224,12 @@ type Syncer struct {
 	opts    Options
 	log     *slog.Logger
 	metrics *metrics
-	reasons *containerMap[waiting] // by container name; kept until the container starts
+	reasons *containermap.Map[waiting] // by container name; kept until the container starts
 	loops   *crashLoop
 	// hooks records whether each postStart hook succeeded. It is a cache: the API status and the host's hook records back it.
-	hooks *containerMap[bool]
+	hooks *containermap.Map[bool]
 	// interrupted flags containers that were stopped before completion although their pod was not deleted.
-	interrupted  *containerMap[bool]
+	interrupted  *containermap.Map[bool]
 	cgroups      *cgroupCache
 	startLimiter *startLimiter
 	unstarted    podMap[string] // container IDs; see Unstarted
@@ -238,7 +239,7 @@ type Syncer struct {
 func New(o Options) *Syncer {
 	s := &Syncer{
 		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), loops: newCrashLoop(o.Clock, o.ClockOffset),
-		reasons: newContainerMap[waiting](), hooks: newContainerMap[bool](), interrupted: newContainerMap[bool](),
+		reasons: containermap.New[waiting](), hooks: containermap.New[bool](), interrupted: containermap.New[bool](),
 		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
 	}
 	if s.log == nil {
@@ -249,7 +250,7 @@ func New(o Options) *Syncer {
 
 // WaitingReason returns why the container's last start attempt failed. ok is false if it succeeded or none was made.
 func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message string, ok bool) {
-	w := s.reasons.get(uid, container)
+	w := s.reasons.Get(uid, container)
 	return w.reason, w.message, w != waiting{}
 }
 
@@ -262,11 +263,11 @@ func (s *Syncer) Unstarted(uid types.UID) string {
 
 // Forget drops the cached state of a finished pod.
 func (s *Syncer) Forget(uid types.UID) {
-	s.reasons.forget(uid)
+	s.reasons.Forget(uid)
 	s.loops.forget(uid)
 	s.unstarted.forget(uid)
-	s.hooks.forget(uid)
-	s.interrupted.forget(uid)
+	s.hooks.Forget(uid)
+	s.interrupted.Forget(uid)
 	s.cgroups.forget(uid)
 	s.opts.Images.Forget(uid)
 }

@@ -1,0 +1,5 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package containermap stores per-container state in memory.
+package containermap
