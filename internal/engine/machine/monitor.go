@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -184,12 +185,8 @@ func (m *Monitor) Run(ctx context.Context) {
 		if m.link.failing() || m.runtime.failing() {
 			delay = retryPeriod
 		}
-		timer := m.opts.Clock.NewTimer(delay)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, m.opts.Clock, delay) {
 			return
-		case <-timer.C():
 		}
 	}
 }

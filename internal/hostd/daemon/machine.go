@@ -74,7 +74,7 @@ func (m Machine) resetOptions(client *cri.Client, guessCNI bool) hostreset.Optio
 			if cni.ConfDir == "" && !guessCNI {
 				return nil
 			}
-			return networkhost.Remove(ctx, networkhost.RemoveOptions{RootDir: rootDir, CNI: cni})
+			return networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: cni})
 		},
 	}
 }

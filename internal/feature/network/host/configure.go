@@ -217,7 +217,7 @@ type RemoveOptions struct {
 
 // Remove deletes the built-in pod network and the cluster network of a root directory. It is idempotent. Pods that still run lose
 // their network, and no host process may be running.
-func Remove(_ context.Context, o RemoveOptions) error {
+func Remove(o RemoveOptions) error {
 	if o.CNI.ConfDir == "" {
 		o.CNI = cri.CNIConfig{ConfDir: "/etc/cni/net.d", BinDirs: []string{"/opt/cni/bin", "/usr/lib/cni"}}
 	}
