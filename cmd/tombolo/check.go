@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -252,4 +253,10 @@ func printReport(w io.Writer, r *check.Report) error {
 	fmt.Fprintf(&out, "\n%s: %d ok, %d warnings, %d failed, %d skipped\n", r.Target, r.Summary.OK, r.Summary.Warning, r.Summary.Failed, r.Summary.Skipped)
 	_, err := io.WriteString(w, out.String())
 	return err
+}
+
+// isFile reports whether path is a regular file.
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-func TestReportForPeople(t *testing.T) {
+func TestCheckTextReport(t *testing.T) {
 	var out bytes.Buffer
 	err := printReport(&out, check.NewReport(&check.Observed{
 		Target: link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}, Version: "v1", LinkErr: os.ErrNotExist, Now: time.Unix(0, 0),
@@ -31,7 +31,7 @@ func TestReportForPeople(t *testing.T) {
 	golden(t, "check-report", out.String())
 }
 
-func TestCheckTellsWhatItFindsAndByItsExitCode(t *testing.T) {
+func TestCheckFindingsAndExitCode(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	dir := t.TempDir()
 	socket := filepath.Join(dir, "c.sock")
@@ -61,7 +61,7 @@ func TestCheckTellsWhatItFindsAndByItsExitCode(t *testing.T) {
 	}
 }
 
-func TestCheckTakesTheSettingsOfTheNode(t *testing.T) {
+func TestCheckAcceptsNodeConfig(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: tls://192.0.2.7:8470\nmaxPods: 5\nhostCAFile: ca\n")
 	code, _, errs := execute("check", "--config", path, "--output=xml", "--timeout=0s", "--cluster-network=maybe", "--pod-cidr=x")
 	if code != exitUsage {
@@ -85,7 +85,7 @@ func TestCheckTakesTheSettingsOfTheNode(t *testing.T) {
 	}
 }
 
-func TestCheckLooksAtTheDirectoryForJoiningAndMakesNothingInIt(t *testing.T) {
+func TestCheckDoesNotModifyJoinDir(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	dir := filepath.Join(t.TempDir(), "join")
 	look := func(dir string) string {
@@ -108,7 +108,7 @@ func TestCheckLooksAtTheDirectoryForJoiningAndMakesNothingInIt(t *testing.T) {
 	}
 }
 
-func TestCheckFindsACertificateInPlaceOfItsAuthority(t *testing.T) {
+func TestCheckReportsLeafCertificateAsCA(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	m := newMachine(t)
 	code, out, errs := execute("check", "unix://"+m.socket, "--root-dir", m.dir, "--pod-logs-dir", m.dir, "--client-ca-file", filepath.Join(m.pki, "host-edge-1.crt"))

@@ -80,11 +80,6 @@ func (p *process) apply(cmd *cobra.Command, file *settings.File) (problems []err
 	return problems
 }
 
-// prefixLines prepends prefix to each line of err's message.
-func prefixLines(prefix string, err error) string {
-	return prefix + strings.ReplaceAll(err.Error(), "\n", "\n"+prefix)
-}
-
 func newConfigCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "config",

@@ -27,7 +27,7 @@ func executeIn(env map[string]string, args ...string) (code int, stdout, stderr 
 	return code, out.String(), errs.String()
 }
 
-// settingsFile writes a file of settings, whose first line of settings is line 3.
+// settingsFile writes a config file whose first setting is on line 3.
 func settingsFile(t *testing.T, kind, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "c.yaml")
@@ -37,7 +37,7 @@ func settingsFile(t *testing.T, kind, text string) string {
 	return path
 }
 
-func TestDefaultsAreGolden(t *testing.T) {
+func TestConfigDefaultGolden(t *testing.T) {
 	for _, name := range []string{"node", "host"} {
 		code, out, errs := execute("config", "default", name)
 		if code != exitSuccess || errs != "" {
@@ -54,7 +54,7 @@ func TestDefaultsAreGolden(t *testing.T) {
 	}
 }
 
-func TestFileThatIsRightIsSaidToBeRight(t *testing.T) {
+func TestConfigCheckValidFile(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: unix:///run/containerd/containerd.sock\nname: edge-1\nnodeLabels: {a: b}\nregisterWithTaints: []\n")
 	if code, out, errs := execute("config", "check", path); code != exitSuccess || !strings.Contains(out, "is a valid NodeConfig") {
 		t.Errorf("exit %d, %s%s", code, out, errs)
@@ -65,7 +65,7 @@ func TestFileThatIsRightIsSaidToBeRight(t *testing.T) {
 	}
 }
 
-func TestFileMayNeedFlagsBesideIt(t *testing.T) {
+func TestConfigCheckWithExtraFlags(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "host: unix:///run/containerd/containerd.sock\n")
 	if code, _, errs := execute("config", "check", path); code != exitUsage || !strings.Contains(errs, "--name is required") {
 		t.Errorf("exit %d, %s", code, errs)
@@ -81,8 +81,8 @@ func TestFileMayNeedFlagsBesideIt(t *testing.T) {
 	}
 }
 
-// TestAllProblemsAreReportedAtOnceWithWhereTheyComeFrom: of a file, the environment and the command line.
-func TestAllProblemsAreReportedAtOnceWithWhereTheyComeFrom(t *testing.T) {
+// TestConfigErrorsIncludeOrigins covers the config file, the environment and the command line together.
+func TestConfigErrorsIncludeOrigins(t *testing.T) {
 	path := settingsFile(t, "NodeConfig", "maxPod: 5\nport: 0\nmaxParallelStarts: many\nname: Edge_1\n")
 	env := map[string]string{"TOMBOLO_MAX_PODS": "-4", "TOMBOLO_POD_MAX_PIDS": "few"}
 	code, _, errs := executeIn(env, "node", "--config", path, "--log-level=loud")
@@ -108,7 +108,7 @@ func TestAllProblemsAreReportedAtOnceWithWhereTheyComeFrom(t *testing.T) {
 	}
 }
 
-func TestFileCanBeNamedInTheEnvironment(t *testing.T) {
+func TestConfigPathFromEnvironment(t *testing.T) {
 	path := settingsFile(t, "HostConfig", "root: here\ntlsCertFile: c\ntlsPrivateKeyFile: k\nclientCAFile: ca\n")
 	code, _, errs := executeIn(map[string]string{"TOMBOLO_CONFIG": path}, "host")
 	if want := `Error: --root "here": must be an absolute path (--root comes from root in ` + path + ", line 3)\n"; code != exitUsage || !strings.HasPrefix(errs, want) {
@@ -116,7 +116,7 @@ func TestFileCanBeNamedInTheEnvironment(t *testing.T) {
 	}
 }
 
-func TestFilesThatCannotBeTakenAreNamed(t *testing.T) {
+func TestConfigInvalidFiles(t *testing.T) {
 	host := settingsFile(t, "HostConfig", "")
 	other := settingsFile(t, "Deployment", "")
 	missing := filepath.Join(t.TempDir(), "missing.yaml")
@@ -139,7 +139,7 @@ func TestFilesThatCannotBeTakenAreNamed(t *testing.T) {
 	}
 }
 
-func TestAllWrongFlagsAreReportedAtOnce(t *testing.T) {
+func TestFlagErrorsAreAggregated(t *testing.T) {
 	code, _, errs := execute("node", "--prot=1", "--max-pods", "many", "--nam", "x", "--host-ssh-sudo=perhaps", "--port")
 	want := `Error: unknown flag --prot for "tombolo node"; did you mean --port?
 Error: --max-pods: "many": must be an integer
@@ -156,7 +156,7 @@ Run 'tombolo node --help' for usage.
 	}
 }
 
-func TestUnknownCommandsComeWithASuggestion(t *testing.T) {
+func TestUnknownCommandSuggestion(t *testing.T) {
 	for arg, want := range map[string]string{"hots": `did you mean "tombolo host"?`, "nodes": `did you mean "tombolo node"?`, "zzzzzz": `unknown command "zzzzzz" for "tombolo"` + "\n"} {
 		if code, _, errs := execute(arg); code != exitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit %d, %s", arg, code, errs)
@@ -164,7 +164,7 @@ func TestUnknownCommandsComeWithASuggestion(t *testing.T) {
 	}
 }
 
-func TestLogFlagsHaveTheKubeletsNameToo(t *testing.T) {
+func TestLogFlagKubeletAlias(t *testing.T) {
 	for _, name := range []string{"--log-format", "--logging-format"} {
 		code, _, errs := execute("host", name+"=xml")
 		if code != exitUsage || !strings.Contains(errs, `--log-format "xml": must be text or json`) {
@@ -173,7 +173,7 @@ func TestLogFlagsHaveTheKubeletsNameToo(t *testing.T) {
 	}
 }
 
-func TestVersionInJSONHasAStableForm(t *testing.T) {
+func TestVersionJSONFormat(t *testing.T) {
 	code, out, errs := execute("version", "-o", "json")
 	var got map[string]string
 	if err := json.Unmarshal([]byte(out), &got); code != exitSuccess || err != nil {
@@ -203,7 +203,7 @@ func TestVersionInJSONHasAStableForm(t *testing.T) {
 	}
 }
 
-func TestLinkerKnowsBetterThanTheBuildInformation(t *testing.T) {
+func TestVersionLinkerFlagsOverrideBuildInfo(t *testing.T) {
 	info := &debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}, Settings: []debug.BuildSetting{
 		{Key: "vcs.revision", Value: "abc"}, {Key: "vcs.time", Value: "2026-01-02T03:04:05Z"},
 	}}
@@ -252,7 +252,7 @@ func TestCompletion(t *testing.T) {
 	}
 }
 
-func TestSettingsAreCheckedWithoutTheFilesOfTheHostTheyAreFor(t *testing.T) {
+func TestConfigCheckNeedsNoHostFiles(t *testing.T) {
 	path := settingsFile(t, "HostConfig", "connect: node.example.com:8470\nroot: /nowhere\n")
 	if code, _, errs := execute("config", "check", path); code != exitSuccess {
 		t.Errorf("a host that joins: exit %d, %s", code, errs)

@@ -5,8 +5,9 @@
 // and runs its pods, and "host" runs next to containerd on that machine. "check" runs preflight checks, "pki" and "token" provide
 // the mTLS certificates for the link, and "config" generates and validates config files.
 //
-// This package only converts flags to options and starts the components; each subcommand has its own file. The flags are the
-// single list of settings, and package settings fills them from the environment and config files. See exitCodes for exit codes.
+// This package only converts flags to options, starts the components and prints. A file's name starts with its command, or with
+// cli if the commands share it. The flags are the single list of settings, and package settings fills them from the environment
+// and config files. See exitCodes for exit codes.
 //
 // # Concurrency
 //

@@ -51,8 +51,8 @@ func documents(t *testing.T) map[string]string {
 
 var linkMark = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
-// TestLinksInDocumentsLeadSomewhere: to a file of the repository and, if they say so, to a heading in it.
-func TestLinksInDocumentsLeadSomewhere(t *testing.T) {
+// TestDocsLinksResolve checks that each link names a file of the repository and, if it has an anchor, a heading in it.
+func TestDocsLinksResolve(t *testing.T) {
 	for name, text := range documents(t) {
 		for _, found := range linkMark.FindAllStringSubmatch(text, -1) {
 			target, anchor, _ := strings.Cut(found[1], "#")
@@ -80,7 +80,7 @@ func TestLinksInDocumentsLeadSomewhere(t *testing.T) {
 
 var notInAnchors = regexp.MustCompile("[^a-z0-9 _-]")
 
-// headings are the anchors that a document has, as GitHub makes them.
+// headings returns the anchors that GitHub generates for a document.
 func headings(text string) map[string]bool {
 	out := map[string]bool{}
 	for line := range strings.Lines(text) {
@@ -92,7 +92,7 @@ func headings(text string) map[string]bool {
 	return out
 }
 
-func TestEveryDocumentIsInTheReadme(t *testing.T) {
+func TestDocsAreListedInReadme(t *testing.T) {
 	all := documents(t)
 	for name := range all {
 		if filepath.Dir(name) == "docs" && !strings.Contains(all["README.md"], "("+name+")") {
@@ -101,8 +101,8 @@ func TestEveryDocumentIsInTheReadme(t *testing.T) {
 	}
 }
 
-// TestCommandsInDocumentsAreTaken: each line of a code block that begins with tombolo has a sub-command and flags that are there.
-func TestCommandsInDocumentsAreTaken(t *testing.T) {
+// TestDocsCommandsParse checks that the subcommand and the flags of each tombolo command in a code block exist.
+func TestDocsCommandsParse(t *testing.T) {
 	found := 0
 	for name, text := range documents(t) {
 		for _, line := range commands(text) {
@@ -135,7 +135,7 @@ func commands(text string) (out [][]string) {
 	return out
 }
 
-// parses says what is wrong with the words of a command. Three dots stand for what is left out.
+// parses returns the error in the words of a command. Three dots stand for omitted arguments.
 func parses(words []string) error {
 	var kept []string
 	for _, w := range words {
@@ -167,8 +167,8 @@ func argumentsTaken(cmd *cobra.Command) error {
 	return cmd.Args(cmd, cmd.Flags().Args())
 }
 
-// TestSettingsInDocumentsAreTaken: those of tombolo itself. test/docs looks at what else the documents have in YAML.
-func TestSettingsInDocumentsAreTaken(t *testing.T) {
+// TestDocsConfigFilesAreValid checks tombolo's own config files. test/docs checks the other YAML in the docs.
+func TestDocsConfigFilesAreValid(t *testing.T) {
 	blocks, err := docs.All(repository)
 	if err != nil {
 		t.Fatal(err)
@@ -200,8 +200,8 @@ func TestSettingsInDocumentsAreTaken(t *testing.T) {
 
 var metricName = regexp.MustCompile(`\b(tombolo|kubelet|prober)_[a-z_]*[a-z]`)
 
-// TestMetricsInDocumentsAreThere: the names that docs/operations.md tells to watch are in the code.
-func TestMetricsInDocumentsAreThere(t *testing.T) {
+// TestDocsMetricsExist checks that the code defines the metrics that docs/operations.md names.
+func TestDocsMetricsExist(t *testing.T) {
 	var code strings.Builder
 	err := filepath.WalkDir(repository, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {

@@ -63,10 +63,8 @@ func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.Namespac
 	problems = slices.Concat(problems, o.log.check(),
 		errorIf(o.account == "", "--service-account is required: set namespace/name"), errorIf(err != nil, "--pod-network-pool: %v", err),
 		errorIf(err == nil && len(pool) == 0, "--pod-network-pool is empty: set the pool of the nodes"),
+		checkMetricsAddress(o.metricsAddress),
 	)
-	if o.metricsAddress != "" {
-		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
-	}
 	return networknode.WholePool(pool), account, usage(problems)
 }
 

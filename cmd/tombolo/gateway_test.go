@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestInvalidInboundFlagsNameTheRemedy(t *testing.T) {
+func TestInboundFlagsValidation(t *testing.T) {
 	for args, want := range map[string]string{
 		"--peer-port=70000":                            "must be a port, 0 for a free one",
 		"--gateway-service-account=gateway":            "must be namespace/name",

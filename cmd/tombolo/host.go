@@ -85,19 +85,15 @@ func (o *hostOptions) validate(onHost bool) error {
 // checkServing validates the flags of a host that is reached over the network.
 func (o *hostOptions) checkServing() []error {
 	malformed := func(name string) bool { return name == "" || name != strings.TrimSpace(name) }
-	problems := slices.Concat(
+	return slices.Concat(
 		errorIf(o.inspect, "--inspect requires --stdio: set both or neither"),
 		errorIf(o.files.CertFile == "" && !o.joins(), "--tls-cert-file is required: create a certificate with tombolo pki host"),
 		errorIf(o.files.KeyFile == "" && !o.joins(), "--tls-private-key-file is required: use the key that was created with the certificate"),
 		errorIf(o.files.CAFile == "" && !o.joins(), "--client-ca-file is required: use the ca.crt created by tombolo pki init"),
 		errorIf(slices.ContainsFunc(o.nodes, malformed),
 			"--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.nodes, ",")),
-		checkListenAddress("listen", o.listen),
+		checkListenAddress("listen", o.listen), checkMetricsAddress(o.metricsAddress),
 	)
-	if o.metricsAddress != "" {
-		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
-	}
-	return problems
 }
 
 func newHostCommand(p *process) *cobra.Command {
@@ -154,4 +150,19 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Opti
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
 		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,
 	}
+}
+
+// checkStdio rejects flags that conflict with --stdio.
+func (o *hostOptions) checkStdio() []error {
+	const conflict = "--%s applies only to a host that is reached over the network and conflicts with --stdio: omit one of them"
+	return slices.Concat(
+		errorIf(o.listen != defaultHostListen, conflict, "listen"),
+		errorIf(o.connect.address != "", conflict, "connect"),
+		errorIf(o.connect.proxy != "", conflict, "proxy"),
+		errorIf(o.metricsAddress != "", conflict, "metrics-address"),
+		errorIf(o.files.CertFile != "", conflict, "tls-cert-file"),
+		errorIf(o.files.KeyFile != "", conflict, "tls-private-key-file"),
+		errorIf(o.files.CAFile != "", conflict, "client-ca-file"),
+		errorIf(len(o.nodes) > 0, conflict, "node-name"),
+	)
 }

@@ -59,7 +59,7 @@ func (m *machine) storeCheckpoint(t *testing.T) {
 	noError(t, store.Put(&offlinepb.Entry{Key: checkpoint.NodeKey, Storage: offlinepb.Storage_STORAGE_DISK, Data: []byte("{}")}))
 }
 
-func TestOfflineRejections(t *testing.T) {
+func TestOfflineInvalidInput(t *testing.T) {
 	m := newMachine(t)
 	file := func(name, content string) string {
 		noError(t, os.WriteFile(filepath.Join(m.dir, name), []byte(content), 0o600))
@@ -118,7 +118,7 @@ func TestStatusWithAndWithoutAHostProcess(t *testing.T) {
 	}
 }
 
-func TestStatusOfAHostOnStdio(t *testing.T) {
+func TestHostStatusWithStdio(t *testing.T) {
 	m := newMachine(t)
 	h := m.startStdio(t)
 	_, disconnect := h.connect(t)

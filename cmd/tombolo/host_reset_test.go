@@ -17,7 +17,7 @@ func TestHostResetHelp(t *testing.T) {
 }
 
 // Every case must be rejected, because a reset would act on the network and the cgroups of the machine that runs the test.
-func TestHostResetRejections(t *testing.T) {
+func TestHostResetInvalidInput(t *testing.T) {
 	dir := t.TempDir()
 	socket, root := filepath.Join(dir, "missing.sock"), filepath.Join(dir, "root")
 	config := func(name, kind, more string) string {

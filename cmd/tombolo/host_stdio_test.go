@@ -98,7 +98,7 @@ func (h *stdioHost) connect(t *testing.T) (host.Host, func()) {
 	return remote.NewClient(conn, remote.ClientOptions{}), func() { _ = conn.Close() }
 }
 
-func TestHostServesOneNodeOnStdioAndEndsWithIt(t *testing.T) {
+func TestHostStdioExitsOnDisconnect(t *testing.T) {
 	m := newMachine(t)
 	h := m.startStdio(t)
 	machine, hangUp := h.connect(t)
@@ -114,7 +114,7 @@ func TestHostServesOneNodeOnStdioAndEndsWithIt(t *testing.T) {
 	hangUp()
 }
 
-func TestHostOnStdioEndsWhenItsNodeNeverSpeaks(t *testing.T) {
+func TestHostStdioExitsWithoutHandshake(t *testing.T) {
 	m := newMachine(t)
 	h := m.startStdio(t)
 	_ = h.toHost.Close()
@@ -123,7 +123,7 @@ func TestHostOnStdioEndsWhenItsNodeNeverSpeaks(t *testing.T) {
 	}
 }
 
-func TestHostOnStdioWaitsForTheOneBeforeIt(t *testing.T) {
+func TestHostStdioWaitsForPreviousProcess(t *testing.T) {
 	m := newMachine(t)
 	first := m.startStdio(t)
 	_, hangUp := first.connect(t)
@@ -140,7 +140,7 @@ func TestHostOnStdioWaitsForTheOneBeforeIt(t *testing.T) {
 	}
 }
 
-func TestHostFlagsForTheNetworkAreNoUseOnStdio(t *testing.T) {
+func TestHostStdioRejectsNetworkFlags(t *testing.T) {
 	code, _, errs := execute("host", "--stdio", "--root", "relative", "--listen", ":1", "--metrics-address", ":2", "--tls-cert-file", "c", "--tls-private-key-file", "k", "--client-ca-file", "a")
 	if code != exitUsage {
 		t.Errorf("exit %d", code)

@@ -26,7 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// output is what a process that runs beside the test writes.
+// output collects what a concurrently running command writes.
 type output struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
@@ -123,7 +123,7 @@ func (m *machine) connect(t *testing.T, address string) *hostconn.Connection {
 	return c
 }
 
-func TestHostServesBeforeItsRuntimeIsUpAndWaitsForIt(t *testing.T) {
+func TestHostServesBeforeRuntimeIsUp(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t)
 	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
@@ -160,7 +160,7 @@ func TestHostServesBeforeItsRuntimeIsUpAndWaitsForIt(t *testing.T) {
 	}
 }
 
-func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
+func TestHostLogsNonGRPCSocketOnce(t *testing.T) {
 	m := newMachine(t)
 	listener, err := net.Listen("unix", m.socket)
 	if err != nil {
@@ -193,7 +193,7 @@ func TestSocketThatIsNotContainerdsIsNamedOnce(t *testing.T) {
 	}
 }
 
-func TestStrangersAreRefusedWithOneLineEach(t *testing.T) {
+func TestHostRejectsUnauthenticatedPeers(t *testing.T) {
 	m, strangers := newMachine(t), newMachine(t)
 	log, _ := m.start(t)
 	address := log.await(t, `Serving nodes.* address=(\S+)`)
@@ -209,7 +209,7 @@ func TestStrangersAreRefusedWithOneLineEach(t *testing.T) {
 	log.await(t, `level=WARN msg="Rejected connection" peer=127\.0\.0\.1:\d+ reason="the peer sent plain HTTP`)
 }
 
-func TestSecondHostOnOneRootDirectoryFails(t *testing.T) {
+func TestHostFailsIfRootIsLocked(t *testing.T) {
 	m := newMachine(t)
 	log, _ := m.start(t)
 	log.await(t, "Serving nodes")
@@ -219,7 +219,7 @@ func TestSecondHostOnOneRootDirectoryFails(t *testing.T) {
 	}
 }
 
-func TestMetricsAreServedOnlyWhereAsked(t *testing.T) {
+func TestHostMetricsAddress(t *testing.T) {
 	m := newMachine(t)
 	log, stop := m.start(t, "--metrics-address", "127.0.0.1:0")
 	address := log.await(t, `Serving metrics.* address=(\S+)`)
@@ -243,7 +243,7 @@ func TestMetricsAreServedOnlyWhereAsked(t *testing.T) {
 	}
 }
 
-func TestHostFlagsAreCheckedTogether(t *testing.T) {
+func TestHostFlagErrorsAreAggregated(t *testing.T) {
 	code, _, errs := execute("host", "--root", "relative", "--containerd", "unix://run/x.sock", "--listen", "8470", "--metrics-address", "x", "--pod-logs-dir", "")
 	if code != exitUsage {
 		t.Errorf("exit %d", code)
@@ -258,13 +258,13 @@ func TestHostFlagsAreCheckedTogether(t *testing.T) {
 	}
 }
 
-func TestLookingOnlyIsForStandardInputAndOutput(t *testing.T) {
+func TestHostInspectRequiresStdio(t *testing.T) {
 	if code, _, errs := execute(newMachine(t).args("--inspect")...); code != exitUsage || !strings.Contains(errs, "--inspect requires --stdio") {
 		t.Errorf("exit %d, %s", code, errs)
 	}
 }
 
-func TestHostFailsOnFilesAndAddressesItCannotUse(t *testing.T) {
+func TestHostInvalidFilesAndAddresses(t *testing.T) {
 	m := newMachine(t)
 	code, _, errs := execute(m.args("--client-ca-file", filepath.Join(m.dir, "missing.crt"))...)
 	if code != exitFailure || !strings.Contains(errs, "missing.crt") || !strings.Contains(errs, "--client-ca-file") {
@@ -296,7 +296,7 @@ func TestHostFailsOnFilesAndAddressesItCannotUse(t *testing.T) {
 	}
 }
 
-func TestHelpOfEverySubCommandIsGolden(t *testing.T) {
+func TestSubcommandHelpGolden(t *testing.T) {
 	for _, name := range []string{
 		"host", "host status", "host offline", "host offline clear", "check", "pki", "pki init", "pki host", "pki node", "config", "config default", "config check", "completion", "version",
 	} {
@@ -308,8 +308,8 @@ func TestHelpOfEverySubCommandIsGolden(t *testing.T) {
 	}
 }
 
-// TestGuardWithoutAValueIsNoOpenDoor: a script may have a variable that is not set.
-func TestGuardWithoutAValueIsNoOpenDoor(t *testing.T) {
+// TestHostRejectsEmptySecurityFlags covers a script that passes an unset variable.
+func TestHostRejectsEmptySecurityFlags(t *testing.T) {
 	for _, flag := range []string{"--policy=", "--node-name="} {
 		code, _, errs := execute("host", flag)
 		if want := strings.TrimSuffix(flag, "=") + " is empty: set a value, or omit it"; code != exitUsage || !strings.Contains(errs, want) {

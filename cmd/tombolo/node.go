@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/rest"
@@ -153,4 +154,13 @@ func (o *nodeOptions) checkLinkCertificates() error {
 	}
 	_, err := link.LoadCertificates(o.hostFiles, nil)
 	return err
+}
+
+// keys returns the paths of the files and directories that hold the node's private keys.
+func (o *nodeOptions) keys() []string {
+	paths := []string{o.hostFiles.KeyFile, o.keyFile, o.ssh.keyFile, o.kubeconfig, o.identity.bootstrapKubeconfig}
+	if dir := o.identity.certDir; dir != "" {
+		paths = append(paths, filepath.Join(dir, "client-current.pem"), filepath.Join(dir, "serving-current.pem"))
+	}
+	return append(paths, keysOfJoinDir(o.join.dir)...)
 }

@@ -10,14 +10,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/spf13/pflag"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
@@ -48,23 +46,13 @@ func (o *identityOptions) addFlags(fs *pflag.FlagSet) {
 func (o *identityOptions) check(n *nodeOptions) []error {
 	const exclusive = "%s and %s are mutually exclusive: set only one of them"
 	bootstrap := o.bootstrapKubeconfig != ""
-	problems := slices.Concat(
+	return slices.Concat(
 		errorIf(bootstrap && o.impersonate, exclusive+", or pass the file as --kubeconfig", "--bootstrap-kubeconfig", "--impersonate-node"),
 		errorIf(o.certDir != "" && !filepath.IsAbs(o.certDir), "--cert-dir %q: must be an absolute path", o.certDir),
 		errorIf(o.rotateServing && n.certFile != "", exclusive, "--rotate-server-certificates", "--tls-cert-file"),
 		errorIf(o.clientCAFromCluster && n.clientCAFile != "", exclusive, "--client-ca-from-cluster", "--client-ca-file"),
-		checkServingSigner(o.servingSigner),
+		checkServingSigner(o.servingSigner), checkMetricsAddress(o.metricsAddress),
 	)
-	if o.metricsAddress != "" {
-		problems = append(problems, checkListenAddress("metrics-address", o.metricsAddress)...)
-	}
-	return problems
-}
-
-// checkServingSigner validates --serving-signer-name.
-func checkServingSigner(name string) []error {
-	err := identity.ValidateServingSigner(name)
-	return errorIf(err != nil, "--serving-signer-name %q: %v", name, err)
 }
 
 // restConfig loads the API client configuration. If bootstrap is true, its credentials serve only to request the node's client
@@ -100,37 +88,4 @@ func (o *nodeOptions) loadConfig() (config *rest.Config, bootstrap bool, err err
 		return nil, false, fmt.Errorf("--%s %q: invalid server %q: must be https://host:port, with a port from 1 to 65535", flag, path, config.Host)
 	}
 	return config, flag == "bootstrap-kubeconfig", nil
-}
-
-const (
-	defaultJoinValidity = 30 * 24 * time.Hour
-	// minJoinValidity leaves the host enough time to renew its certificate.
-	minJoinValidity = 3 * time.Minute
-	maxJoinValidity = 365 * 24 * time.Hour
-)
-
-// joinOptions are the flags for hosts that get their certificate from the node with a join token.
-type joinOptions struct {
-	dir      string
-	validity time.Duration
-}
-
-func (o *joinOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.dir, "join-dir", "", "directory for the node's own CA, join tokens and records of issued certificates. Lets hosts join with a token (tombolo token create) and replaces --host-ca-file, --host-cert-file and --host-key-file. Must be persistent and private (reverse://)")
-	fs.DurationVar(&o.validity, "join-validity", defaultJoinValidity, "validity of the certificates issued to joined hosts; a host renews its certificate when a third of this is left (reverse://)")
-}
-
-// check rejects invalid and conflicting flags.
-func (o *joinOptions) check(files link.Files) []error {
-	return slices.Concat(
-		checkAbsolute("join-dir", o.dir),
-		o.checkValidity(),
-		errorIf(files.CAFile != "" || files.CertFile != "" || files.KeyFile != "",
-			"--join-dir provides the link's certificates: omit --host-ca-file, --host-cert-file and --host-key-file"),
-	)
-}
-
-func (o *joinOptions) checkValidity() []error {
-	return errorIf(o.validity < minJoinValidity || o.validity > maxJoinValidity,
-		"--join-validity %s: must be at least %s and at most %s", o.validity, minJoinValidity, maxJoinValidity)
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-func TestIdentityFlagsThatDoNotGoTogetherAreNamed(t *testing.T) {
+func TestIdentityFlagsValidation(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args []string
 		want string
@@ -32,7 +32,7 @@ func TestIdentityFlagsThatDoNotGoTogetherAreNamed(t *testing.T) {
 	}
 }
 
-func TestWhichIdentityIsOnlyForAsking(t *testing.T) {
+func TestRestConfigDetectsBootstrapCredentials(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(file, []byte(`{"clusters":[{"name":"c","cluster":{"server":"https://192.0.2.1:6443"}}],"users":[{"name":"u","user":{"token":"t"}}],"contexts":[{"name":"x","context":{"cluster":"c","user":"u"}}],"current-context":"x"}`), 0o600); err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func TestWhichIdentityIsOnlyForAsking(t *testing.T) {
 	}
 }
 
-func TestImpersonatedNodeIsThatOfTheName(t *testing.T) {
+func TestRestConfigImpersonatesNode(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(file, []byte(`{"clusters":[{"name":"c","cluster":{"server":"https://192.0.2.1:6443"}}],"contexts":[{"name":"x","context":{"cluster":"c"}}],"current-context":"x"}`), 0o600); err != nil {
 		t.Fatal(err)

@@ -4,12 +4,23 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/tombolo-dev/tombolo/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/provider"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
 // linkOptions are the flags that apply to every kind of link between machines.
@@ -26,4 +37,127 @@ func (o *linkOptions) check() []error {
 		return []error{fmt.Errorf("--link-timeout %s: %w", o.timeout, err)}
 	}
 	return nil
+}
+
+func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problems []error) {
+	if o.host == "" {
+		return target, ssh, []error{errors.New("--host is required: set tls://host:port (a tombolo host), ssh://user@host (a machine with an SSH server), reverse://name (a tombolo host that dials this process) or unix:///run/containerd/containerd.sock (this machine)")}
+	}
+	target, err := link.ParseTarget(o.host)
+	if err != nil {
+		return target, ssh, []error{fmt.Errorf("--host: %w", err)}
+	}
+	problems = o.unusedHostFlags(target.Scheme)
+	if target.Scheme == link.SchemeTLS || target.Scheme == link.SchemeReverse {
+		return target, ssh, append(problems, o.checkLinkFiles()...)
+	}
+	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir), o.disk.check(), o.credentials.check())
+	if target.Scheme == link.SchemeSSH {
+		var found []error
+		ssh, found = o.ssh.validate(o.log.verbosity)
+		problems = append(problems, found...)
+	}
+	return target, ssh, problems
+}
+
+// unusedHostFlags rejects flags that are set but apply only to other link types.
+func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
+	const withCertificates, withoutProcess, ssh = "tls:// or reverse://", "unix:// or ssh://", "ssh://"
+	for _, flag := range []struct {
+		name, links string
+		set         bool
+	}{
+		{"host-ca-file", withCertificates, o.hostFiles.CAFile != ""}, {"host-cert-file", withCertificates, o.hostFiles.CertFile != ""},
+		{"host-key-file", withCertificates, o.hostFiles.KeyFile != ""}, {"host-server-name", "tls://", o.serverName != ""},
+		{"listen", "reverse://", o.hostListen != defaultHostListen}, {"join-dir", "reverse://", o.join.dir != ""},
+		{"join-validity", "reverse://", o.join.validity != defaultJoinValidity},
+		{"root-dir", withoutProcess, o.rootDir != "" && o.rootDir != defaultRootDir},
+		{"pod-logs-dir", withoutProcess, o.podLogsDir != "" && o.podLogsDir != defaultPodLogsDir},
+		{"container-log-max-size", withoutProcess, o.disk.logSize() != podlogs.DefaultMaxSize},
+		{"container-log-max-files", withoutProcess, o.disk.logMaxFiles != podlogs.DefaultMaxFiles},
+		{"image-gc-high-threshold", withoutProcess, o.disk.imageHigh != imagegc.DefaultHigh},
+		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
+		{"image-credential-provider-config", withoutProcess, o.credentials.config != ""},
+		{"image-credential-provider-bin-dir", withoutProcess, o.credentials.binDir != ""},
+		{"plugins", withoutProcess, !o.plugins.enabled},
+		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
+		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
+		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},
+		{"host-ssh-binary-dir", ssh, o.ssh.binaryDir != ""}, {"host-ssh-cache-dir", ssh, o.ssh.cacheDir != sshlink.DefaultCacheDir},
+		{"host-ssh-sudo", ssh, o.ssh.sudo}, {"host-containerd", ssh, o.ssh.containerd != defaultContainerdSocket},
+		{"host-policy", ssh, o.ssh.policy != ""},
+	} {
+		if flag.set && !strings.Contains(flag.links, scheme+"://") {
+			problems = append(problems, fmt.Errorf("--%s applies only to %s, but --host is %s: omit it", flag.name, flag.links, cmp.Or(o.host, "reverse:// in a pool")))
+		}
+	}
+	return problems
+}
+
+// checkLinkFiles validates the flags of the mTLS links, tls:// and reverse://.
+func (o *nodeOptions) checkLinkFiles() []error {
+	_, notIP := netip.ParseAddr(o.serverName)
+	problems := slices.Concat(
+		checkListenAddress("listen", o.hostListen),
+		errorIf(notIP != nil && strings.ContainsAny(o.serverName, ":/@ "),
+			"--host-server-name %q: must be a DNS name or an IP address, without a port", o.serverName),
+	)
+	if o.join.dir != "" {
+		return append(problems, o.join.check(o.hostFiles)...)
+	}
+	const required = "%s is required for tls:// and reverse://: %s"
+	return slices.Concat(problems,
+		errorIf(o.hostFiles.CAFile == "", required, "--host-ca-file", "use the ca.crt created by tombolo pki init"),
+		errorIf(o.hostFiles.CertFile == "", required, "--host-cert-file", "create a certificate with tombolo pki node"),
+		errorIf(o.hostFiles.KeyFile == "", required, "--host-key-file", "use the key that was created with the certificate"),
+	)
+}
+
+const (
+	defaultJoinValidity = 30 * 24 * time.Hour
+	// minJoinValidity leaves the host enough time to renew its certificate.
+	minJoinValidity = 3 * time.Minute
+	maxJoinValidity = 365 * 24 * time.Hour
+)
+
+// joinOptions are the flags for hosts that get their certificate from the node with a join token.
+type joinOptions struct {
+	dir      string
+	validity time.Duration
+}
+
+func (o *joinOptions) addFlags(fs *pflag.FlagSet) {
+	fs.StringVar(&o.dir, "join-dir", "", "directory for the node's own CA, join tokens and records of issued certificates. Lets hosts join with a token (tombolo token create) and replaces --host-ca-file, --host-cert-file and --host-key-file. Must be persistent and private (reverse://)")
+	fs.DurationVar(&o.validity, "join-validity", defaultJoinValidity, "validity of the certificates issued to joined hosts; a host renews its certificate when a third of this is left (reverse://)")
+}
+
+// check rejects invalid and conflicting flags.
+func (o *joinOptions) check(files link.Files) []error {
+	return slices.Concat(
+		checkAbsolute("join-dir", o.dir),
+		o.checkValidity(),
+		errorIf(files.CAFile != "" || files.CertFile != "" || files.KeyFile != "",
+			"--join-dir provides the link's certificates: omit --host-ca-file, --host-cert-file and --host-key-file"),
+	)
+}
+
+func (o *joinOptions) checkValidity() []error {
+	return errorIf(o.validity < minJoinValidity || o.validity > maxJoinValidity,
+		"--join-validity %s: must be at least %s and at most %s", o.validity, minJoinValidity, maxJoinValidity)
+}
+
+// nodeOfflineOptions are the offline flags of "tombolo node".
+type nodeOfflineOptions provider.Offline
+
+func (o *nodeOfflineOptions) addFlags(fs *pflag.FlagSet) {
+	fs.BoolVar(&o.Enabled, "offline", false, "store a checkpoint on the host, from which it restarts containers and pods while this node is unreachable; requires tls:// or reverse://, and --offline-max on the host")
+	fs.BoolVar(&o.PersistSecrets, "offline-persist-secrets", false, "allow the host to store the pods' Secrets encrypted on its disk, so that their pods start after an offline reboot; requires --offline-key-file on the host")
+}
+
+func (o *nodeOfflineOptions) check(scheme string) []error {
+	return slices.Concat(
+		errorIf(o.Enabled && (scheme == link.SchemeSSH || scheme == link.SchemeUnix),
+			"--offline needs a host process that outlives the link, but with %s:// that process exits with the node: use tls:// or reverse://, or omit the flag", scheme),
+		errorIf(o.PersistSecrets && !o.Enabled, "--offline-persist-secrets requires --offline: set both or neither"),
+	)
 }

@@ -6,14 +6,17 @@ package main
 import (
 	"fmt"
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/pflag"
 
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/provider"
 )
 
@@ -104,4 +107,17 @@ func parseCIDRs(texts []string, validate func([]netip.Prefix) error) (cidrs []ne
 		return nil, nil
 	}
 	return cidrs, validate(cidrs)
+}
+
+// resolvConfOptions holds --resolv-conf.
+type resolvConfOptions struct{ path string }
+
+func (o *resolvConfOptions) addFlags(fs *pflag.FlagSet) {
+	fs.StringVar(&o.path, "resolv-conf", resolvconfengine.DefaultPath,
+		`resolver configuration file on the host that is the basis for the pods' DNS configuration; "" to inherit nothing. With the default, the upstream servers replace a systemd-resolved stub`)
+}
+
+func (o *resolvConfOptions) check() []error {
+	return errorIf(o.path != "" && (!path.IsAbs(o.path) || !utf8.ValidString(o.path) || strings.ContainsRune(o.path, 0)),
+		`--resolv-conf %q: must be an absolute path on the host, or "" to inherit nothing`, o.path)
 }

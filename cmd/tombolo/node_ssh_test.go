@@ -17,7 +17,7 @@ import (
 
 const somePrint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"
 
-func TestSSHFlagsAmountToSettings(t *testing.T) {
+func TestSSHFlagsParsing(t *testing.T) {
 	got, err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-known-hosts=k1,k2", "--host-ssh-key-file=id", "--host-ssh-cert-file=id-cert.pub",
 		"--host-ssh-jump=a@b,c@[::1]:9", "--host-ssh-sudo", "--host-ssh-binary-dir=bins", "--host-containerd=/c.sock", "--host-policy=/p", "-v=4").validate()
 	if err != nil {
@@ -37,7 +37,7 @@ func TestSSHFlagsAmountToSettings(t *testing.T) {
 	}
 }
 
-func TestWrongSSHFlagsAreNamed(t *testing.T) {
+func TestSSHFlagsValidation(t *testing.T) {
 	right := []string{"--host=ssh://root@edge", "--host-ssh-host-key=" + somePrint, "--host-ssh-agent=/agent"}
 	if _, err := parseNode(t, right...).validate(); err != nil {
 		t.Fatal(err)
@@ -70,14 +70,14 @@ func TestWrongSSHFlagsAreNamed(t *testing.T) {
 	}
 }
 
-func TestHostKeyMustBeGiven(t *testing.T) {
+func TestSSHHostKeyIsRequired(t *testing.T) {
 	_, err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-agent=/agent").validate()
 	if err == nil || !strings.Contains(err.Error(), "--host-ssh-known-hosts or --host-ssh-host-key is required") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("error = %v", err)
 	}
 }
 
-func TestSSHFlagsAreForSSHOnly(t *testing.T) {
+func TestSSHFlagsRequireSSHLink(t *testing.T) {
 	args := []string{
 		"--host-ssh-known-hosts=k", "--host-ssh-host-key=" + somePrint, "--host-ssh-key-file=k", "--host-ssh-cert-file=c", "--host-ssh-agent=/a",
 		"--host-ssh-jump=a@b", "--host-ssh-binary-dir=d", "--host-ssh-cache-dir=/c", "--host-ssh-sudo", "--host-containerd=/c", "--host-policy=/p",

@@ -14,7 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider"
 )
 
-func TestStaticPodFlagsAmountToSettings(t *testing.T) {
+func TestStaticPodFlagsParsing(t *testing.T) {
 	o := parseNode(t, "--pod-manifest-path=/m", "--manifest-url=https://h/p", "--manifest-url-header=A:hello,B: again,A:you")
 	got, problems := o.static.validate()
 	want := provider.StaticPods{Dir: "/m", URL: "https://h/p", Header: http.Header{"A": {"hello", "you"}, "B": {"again"}}}
@@ -23,7 +23,7 @@ func TestStaticPodFlagsAmountToSettings(t *testing.T) {
 	}
 }
 
-func TestWrongStaticPodFlagsAreNamedAndNoHeaderValueIsShown(t *testing.T) {
+func TestStaticPodFlagErrorsRedactHeaders(t *testing.T) {
 	for flag, args := range map[string][]string{
 		"item 2 must be":          {"--manifest-url=http://h", "--manifest-url-header=a:b,Bearer secret"},
 		"--manifest-url ":         {"--manifest-url=ftp://u:secret@h"},

@@ -52,7 +52,7 @@ func parseNode(t *testing.T, args ...string) *nodeOptions {
 	return o
 }
 
-func TestNodeFlagsAmountToSettings(t *testing.T) {
+func TestNodeFlagsParsing(t *testing.T) {
 	taint := v1.Taint{Key: "virtual-kubelet.io/provider", Value: "tombolo", Effect: v1.TaintEffectNoSchedule}
 	unix := link.Target{Scheme: link.SchemeUnix, Address: "/run/containerd/containerd.sock"}
 	for name, tc := range map[string]struct {
@@ -113,7 +113,7 @@ func TestNodeFlagsAmountToSettings(t *testing.T) {
 	}
 }
 
-func TestNodeNamesTheFlagThatIsWrong(t *testing.T) {
+func TestNodeFlagsValidation(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args []string
 		want string
@@ -201,7 +201,7 @@ func TestNodeNamesTheFlagThatIsWrong(t *testing.T) {
 	}
 }
 
-func TestNodeReportsAllThatIsWrongAtOnce(t *testing.T) {
+func TestNodeFlagErrorsAreAggregated(t *testing.T) {
 	code, _, stderr := execute("node", "--port=0", "--max-pods=-1", "--node-labels=kubernetes.io/role=x", "--register-with-taints=a")
 	if code != exitUsage {
 		t.Errorf("exit code %d, want %d", code, exitUsage)
@@ -213,7 +213,7 @@ func TestNodeReportsAllThatIsWrongAtOnce(t *testing.T) {
 	}
 }
 
-func TestNodeSaysWhatIsWrongWithTheKubeconfig(t *testing.T) {
+func TestNodeInvalidKubeconfig(t *testing.T) {
 	broken := filepath.Join(t.TempDir(), "broken")
 	if err := os.WriteFile(broken, []byte("not: [yaml"), 0o600); err != nil {
 		t.Fatal(err)
@@ -263,4 +263,23 @@ func FuzzParseTaints(f *testing.F) {
 			t.Errorf("%q does not survive being written out (-first +second):\n%s", text, d)
 		}
 	})
+}
+
+func TestNodeReportsInvalidFilesAtStartup(t *testing.T) {
+	m := newMachine(t)
+	code, _, errs := execute("node", "--name=edge-1", "--kubeconfig="+filepath.Join(m.dir, "no.kubeconfig"),
+		"--client-ca-file="+filepath.Join(m.pki, "host-edge-1.crt"), "--seccomp-profile-dir="+filepath.Join(m.dir, "none"),
+		"--tls-cert-file="+filepath.Join(m.pki, "host-edge-1.crt"), "--tls-private-key-file="+filepath.Join(m.pki, "node-node-1.key"),
+		"--host=tls://192.0.2.1:8470", "--host-ca-file="+m.dir, "--host-cert-file="+filepath.Join(m.pki, "node-node-1.crt"), "--host-key-file="+filepath.Join(m.dir, "no.key"))
+	if code != exitFailure {
+		t.Errorf("exit %d", code)
+	}
+	for _, want := range []string{
+		"no.kubeconfig", "--client-ca-file " + filepath.Join(m.pki, "host-edge-1.crt") + ": the file contains the certificate ", "--seccomp-profile-dir",
+		"--tls-private-key-file " + filepath.Join(m.pki, "node-node-1.key") + ": tls: private key does not match", "reading --host-ca-file: ", "reading --host-key-file: ",
+	} {
+		if !strings.Contains(errs, want) {
+			t.Errorf("%q is not in:\n%s", want, errs)
+		}
+	}
 }

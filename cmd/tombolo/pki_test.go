@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-func TestPKICommandsMakeALinksCertificates(t *testing.T) {
+func TestPKICreatesLinkCertificates(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "pki")
 	for _, args := range [][]string{
 		{"pki", "init", "--dir", dir},
@@ -51,7 +51,7 @@ func TestPKICommandsMakeALinksCertificates(t *testing.T) {
 	}
 }
 
-func TestPKIErrorsSayWhatToDo(t *testing.T) {
+func TestPKIErrorsIncludeRemedy(t *testing.T) {
 	dir, empty := t.TempDir(), t.TempDir()
 	if code, _, errs := execute("pki", "init", "--dir", dir); code != exitSuccess {
 		t.Fatal(errs)

@@ -297,7 +297,7 @@ func TestPoolCommandsRejectBadInput(t *testing.T) {
 	c.awaitClaimed(0)
 }
 
-func TestJoiningAgainKeepsASlotAndReplacesAReleasedOne(t *testing.T) {
+func TestRejoinKeepsSlotUnlessReleased(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, id := c.token()
 	c.want(exitSuccess, "Joined as burst-0", m.host("join", invitation)...)
@@ -359,7 +359,7 @@ func TestJoinWaitsForASlotThatIsBeingReleased(t *testing.T) {
 	}
 }
 
-func TestHostOfAReleasedSlotRemovesItsPodsAndServesTheNextJoin(t *testing.T) {
+func TestHostRemovesPodsAfterSlotRelease(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, _ := c.token()
 	c.want(exitSuccess, "Joined as burst-0", m.host("join", invitation)...)

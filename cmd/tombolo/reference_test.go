@@ -22,7 +22,7 @@ const referenceFile = "../../docs/cli.md"
 // introductionFile is the part of docs/cli.md that is written by hand.
 const introductionFile = "testdata/cli-introduction.md"
 
-// reference is what docs/cli.md has to be.
+// reference returns the expected content of docs/cli.md.
 func reference(t *testing.T, root *cobra.Command) string {
 	t.Helper()
 	introduction, err := os.ReadFile(introductionFile)
@@ -79,7 +79,7 @@ func testTree() (*process, *cobra.Command) {
 	return p, newRootCommand(p)
 }
 
-func TestReferenceIsWhatTheProgramDoes(t *testing.T) {
+func TestCLIReferenceIsUpToDate(t *testing.T) {
 	_, root := testTree()
 	got := reference(t, root)
 	if *update {
@@ -96,9 +96,9 @@ func TestReferenceIsWhatTheProgramDoes(t *testing.T) {
 	}
 }
 
-// TestEverySettingIsAFlagAVariableAndAKey: no two have the same name, each has a form that a file can have, and the file with
+// TestSettingsHaveFlagEnvAndConfigKey checks that names are unique, that each setting has a config file form, and that the file with
 // all defaults changes nothing.
-func TestEverySettingIsAFlagAVariableAndAKey(t *testing.T) {
+func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 	p, _ := testTree()
 	if len(p.configured) < 2 {
 		t.Fatalf("%d sub-commands take a file", len(p.configured))
@@ -142,7 +142,7 @@ func TestEverySettingIsAFlagAVariableAndAKey(t *testing.T) {
 	}
 }
 
-func TestEveryCommandHasExamplesThatItTakes(t *testing.T) {
+func TestCommandExamplesParse(t *testing.T) {
 	_, root := testTree()
 	var visit func(cmd *cobra.Command)
 	visit = func(cmd *cobra.Command) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestHelpIsASuccessAndNamesEverySubCommand(t *testing.T) {
+func TestRootHelpListsSubcommands(t *testing.T) {
 	for _, args := range [][]string{{}, {"--help"}} {
 		code, out, errs := execute(args...)
 		if code != exitSuccess || errs != "" {
@@ -24,7 +24,7 @@ func TestHelpIsASuccessAndNamesEverySubCommand(t *testing.T) {
 	}
 }
 
-func TestWrongCommandLinesAreUsageErrors(t *testing.T) {
+func TestInvalidCommandLineIsUsageError(t *testing.T) {
 	for _, test := range []struct {
 		args []string
 		want string
@@ -43,7 +43,7 @@ func TestWrongCommandLinesAreUsageErrors(t *testing.T) {
 	}
 }
 
-func TestEnvironmentStandsInForFlagsAndFlagsWin(t *testing.T) {
+func TestFlagsOverrideEnvironment(t *testing.T) {
 	dir, other := t.TempDir(), t.TempDir()
 	env := map[string]string{"TOMBOLO_DIR": dir, "TOMBOLO_VALIDITY": "48h"}
 	lookup := func(name string) (string, bool) {

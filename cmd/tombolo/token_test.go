@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// joinable is a node's end that hosts join.
+// joinable returns the node's end of a link that hosts can join.
 func joinable(t *testing.T) (c *hostconn.Connection, address, dir string) {
 	t.Helper()
 	return joinableHost(t, "edge-1")
@@ -51,7 +51,7 @@ func joinableHost(t *testing.T, name string) (c *hostconn.Connection, address, d
 	return c, address, dir
 }
 
-func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
+func TestHostJoinWithToken(t *testing.T) {
 	c, address, dir := joinable(t)
 	code, out, errs := execute("token", "create", "--join-dir", dir, "--endpoint", address)
 	command := strings.Fields(out)
@@ -87,7 +87,7 @@ func TestHostJoinsByATokenAndServesItsNode(t *testing.T) {
 	}
 }
 
-// joinAgain repeats what a host has joined with: who was killed after it had joined runs the same again, and nobody else may.
+// joinAgain repeats a join, which must succeed for a host that was killed after it had joined, and fail for any other host.
 func joinAgain(t *testing.T, command []string, root string) {
 	t.Helper()
 	code, out, errs := execute(append(command[1:], "--root", root)...)
@@ -98,7 +98,7 @@ func joinAgain(t *testing.T, command []string, root string) {
 	if code != exitFailure || !strings.Contains(errs, "the token was already used") || strings.Contains(errs, command[3]) || strings.Contains(errs, "already joined") {
 		t.Errorf("another host: exit %d, %s", code, errs)
 	}
-	// A host that joined when that was not kept yet.
+	// A host that joined before the token was recorded.
 	if err := os.Remove(filepath.Join(root, "link", "token")); err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +108,7 @@ func joinAgain(t *testing.T, command []string, root string) {
 	}
 }
 
-func TestHostThatJoinedItsNodeIsForNoOther(t *testing.T) {
+func TestJoinedHostRejectsNodeNameFlag(t *testing.T) {
 	_, address, dir := joinable(t)
 	_, token, _ := execute("token", "create", "--join-dir", dir)
 	root := t.TempDir()
@@ -130,7 +130,7 @@ func TestHostThatJoinedItsNodeIsForNoOther(t *testing.T) {
 	}
 }
 
-func TestDamagedFilesOfAHostThatJoinedAreNamedWithTheRemedy(t *testing.T) {
+func TestJoinedHostCorruptCredentials(t *testing.T) {
 	_, address, dir := joinable(t)
 	for name, damage := range map[string]func(path string) error{
 		"ca.crt":   func(path string) error { return os.Truncate(path, 100) },
@@ -156,7 +156,7 @@ func TestDamagedFilesOfAHostThatJoinedAreNamedWithTheRemedy(t *testing.T) {
 	}
 }
 
-func TestWhatKeepsAHostFromJoiningDoesNotUseItsTokenUp(t *testing.T) {
+func TestFailedJoinDoesNotConsumeToken(t *testing.T) {
 	_, address, dir := joinable(t)
 	_, token, _ := execute("token", "create", "--join-dir", dir)
 	invitation := strings.TrimSpace(token) + "@" + address
@@ -171,7 +171,7 @@ func TestWhatKeepsAHostFromJoiningDoesNotUseItsTokenUp(t *testing.T) {
 	if code, out, errs := execute("host", "join", invitation, "--root", root); code != exitSuccess {
 		t.Fatalf("exit %d, %q, %s", code, out, errs)
 	}
-	// A node of another name does not get a host that is somebody already, unless it is told to.
+	// A host that already has a name joins a node with another name only if --name is set.
 	_, token, _ = execute("token", "create", "--join-dir", dir)
 	invitation = strings.TrimSpace(token) + "@" + address
 	if code, out, errs := execute("host", "join", invitation, "--root", root); code != exitSuccess {
@@ -188,7 +188,7 @@ func TestWhatKeepsAHostFromJoiningDoesNotUseItsTokenUp(t *testing.T) {
 	}
 }
 
-func TestTokenOnStandardInputIsNotOnTheCommandLine(t *testing.T) {
+func TestJoinReadsTokenFromStdin(t *testing.T) {
 	_, address, dir := joinable(t)
 	_, token, _ := execute("token", "create", "--join-dir", dir)
 	var out, errs bytes.Buffer
@@ -199,7 +199,7 @@ func TestTokenOnStandardInputIsNotOnTheCommandLine(t *testing.T) {
 	}
 }
 
-func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
+func TestTokenAndJoinFlagsValidation(t *testing.T) {
 	_, address, dir := joinable(t)
 	_, token, _ := execute("token", "create", "--join-dir", dir)
 	token = strings.TrimSpace(token)
@@ -238,7 +238,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 	if code, _, errs := execute("token", "delete", id, "--join-dir", dir); code != exitFailure || !strings.Contains(errs, "no token \""+id) {
 		t.Errorf("again: exit %d, %s", code, errs)
 	}
-	// The whole token will do, and is not repeated.
+	// The whole token is accepted in place of its ID, and is not echoed.
 	_, token, _ = execute("token", "create", "--join-dir", dir)
 	token = strings.TrimSpace(token)
 	id = strings.Split(token, ".")[1]
@@ -247,7 +247,7 @@ func TestTokenAndJoinFlagsAreChecked(t *testing.T) {
 	}
 }
 
-func TestSecretsOnACommandLineThatIsWrongAreNotRepeated(t *testing.T) {
+func TestUsageErrorsRedactSecrets(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	_, address, dir := joinable(t)
 	_, token, _ := execute("token", "create", "--join-dir", dir)
@@ -267,7 +267,7 @@ func TestSecretsOnACommandLineThatIsWrongAreNotRepeated(t *testing.T) {
 	}
 }
 
-func TestHelpOfJoining(t *testing.T) {
+func TestJoinAndTokenHelp(t *testing.T) {
 	for name, args := range map[string][]string{
 		"token-help": {"token", "--help"}, "token-create-help": {"token", "create", "--help"}, "token-revoke-help": {"token", "revoke", "--help"},
 		"host-join-help": {"host", "join", "--help"},

@@ -5,7 +5,7 @@ package settings
 
 import "testing"
 
-func TestNamesFollowFromTheFlag(t *testing.T) {
+func TestNamesDerivedFromFlag(t *testing.T) {
 	for flag, want := range map[string]struct{ key, env string }{
 		"name":                {"name", "TOMBOLO_NAME"},
 		"host-ca-file":        {"hostCAFile", "TOMBOLO_HOST_CA_FILE"},
@@ -27,7 +27,7 @@ func TestNamesFollowFromTheFlag(t *testing.T) {
 	}
 }
 
-func TestNearestIsWhatWasMeant(t *testing.T) {
+func TestNearest(t *testing.T) {
 	candidates := []string{"name", "host", "hostCAFile", "hostCertFile", "port", "maxPods", "nodeLabels", "clusterDNS"}
 	for name, want := range map[string]string{
 		"hostCaFile":   "hostCAFile",

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// values are those of flags of every form.
+// values holds one flag of every type.
 type values struct {
 	Name     string
 	Secret   []string
@@ -63,7 +63,7 @@ func apply(t *testing.T, file string, env map[string]string, args ...string) (va
 	return v, origins, errors.Join(problems...)
 }
 
-func TestFlagsWinOverEnvironmentOverFileOverDefault(t *testing.T) {
+func TestApplyPrecedence(t *testing.T) {
 	file := head + "name: file\nport: 1\nlimit: 2\nurlHeader: [b, 'c, d']\nnodeLabels: {k: v, l: \"1\"}\nvalidity: 2h\n"
 	got, origins, err := apply(t, file, map[string]string{"TOMBOLO_NAME": "env", "TOMBOLO_PORT": "3", "TOMBOLO_HELP": "true"}, "--name=flag")
 	if err != nil {
@@ -85,14 +85,14 @@ func TestFlagsWinOverEnvironmentOverFileOverDefault(t *testing.T) {
 	}
 }
 
-func TestAListOfPairsCanBeWrittenAsAMap(t *testing.T) {
+func TestApplyAcceptsMapForPairList(t *testing.T) {
 	got, _, err := apply(t, head+"urlHeader: {a: b, c: d}\n", nil)
 	if d := cmp.Diff([]string{"a:b", "c:d"}, got.Secret); err != nil || d != "" {
 		t.Errorf("error %v, list (-want +got):\n%s", err, d)
 	}
 }
 
-func TestListsAndMapsOfAFileReplaceDefaults(t *testing.T) {
+func TestApplyListsAndMapsReplaceDefaults(t *testing.T) {
 	got, _, err := apply(t, head+"urlHeader: []\nnodeLabels: {}\n", nil)
 	if err != nil || len(got.Secret) != 0 || len(got.Labels) != 0 {
 		t.Errorf("%+v, %v", got, err)
@@ -103,7 +103,7 @@ func TestListsAndMapsOfAFileReplaceDefaults(t *testing.T) {
 	}
 }
 
-func TestEveryProblemOfTheSourcesIsNamedWithItsLine(t *testing.T) {
+func TestApplyErrorsIncludeLineNumbers(t *testing.T) {
 	file := head + `nam: x
 port: "8"
 limit: 9999999999999999999
@@ -138,7 +138,7 @@ host-name: x
 	}
 }
 
-func TestFilesThatAreNoneOfSettings(t *testing.T) {
+func TestParseRejectsInvalidFiles(t *testing.T) {
 	for name, tc := range map[string]struct{ file, want string }{
 		"nothing":       {"", `x.yaml, line 1: unknown apiVersion "": must be tombolo.dev/v1alpha1`},
 		"version":       {"kind: A\napiVersion: v2\n", `x.yaml, line 2: unknown apiVersion "v2"`},
@@ -157,7 +157,7 @@ func TestFilesThatAreNoneOfSettings(t *testing.T) {
 	}
 }
 
-func TestLargeFilesAreRefused(t *testing.T) {
+func TestReadRejectsLargeFiles(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.yaml")
 	if err := os.WriteFile(path, []byte(head+"#"+strings.Repeat("x", maxFileBytes)), 0o600); err != nil {
 		t.Fatal(err)
@@ -170,7 +170,7 @@ func TestLargeFilesAreRefused(t *testing.T) {
 	}
 }
 
-func TestWhereAValueComesFromIsAddedToWhatIsWrongWithIt(t *testing.T) {
+func TestExplainAddsOrigin(t *testing.T) {
 	o := Origins{"port": "TOMBOLO_PORT", "v": "v in x.yaml, line 3", "host": "host in x.yaml, line 4"}
 	for line, want := range map[string]string{
 		"--port 0: give a port": "--port 0: give a port (--port comes from TOMBOLO_PORT)",
@@ -188,7 +188,7 @@ func TestWhereAValueComesFromIsAddedToWhatIsWrongWithIt(t *testing.T) {
 	}
 }
 
-func TestDefaultsAreAFileThatChangesNothing(t *testing.T) {
+func TestDefaultsRoundTrip(t *testing.T) {
 	var v, w values
 	fs := v.flags()
 	text, err := Defaults("TestConfig", fs)
@@ -234,7 +234,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestOnlyTheFirstProblemsOfALargeFileAreReported(t *testing.T) {
+func TestErrorCountIsBounded(t *testing.T) {
 	var unknown strings.Builder
 	for i := range 90000 {
 		fmt.Fprintf(&unknown, "k%d: 1\n", i)

@@ -13,7 +13,7 @@ import (
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 )
 
-func TestKeyFileSurvivesAnEditor(t *testing.T) {
+func TestLoadOfflineKeyIgnoresWhitespaceAndBOM(t *testing.T) {
 	const text = "q1mJ0c3n7yq8cYbVq3m8oP0r5t2w9x4z6B8D1F3H5J7="
 	for name, tc := range map[string]struct{ written, saved string }{
 		"no newline":      {text + "\n", text},

@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-func TestChecksAnswerWithTheirReason(t *testing.T) {
+func TestHealthCheckResponses(t *testing.T) {
 	server, err := ListenMetrics(t.Context(), "127.0.0.1:0", prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestChecksAnswerWithTheirReason(t *testing.T) {
 	}
 }
 
-func TestWhoConnectsToTheMetricsAndIsSilentIsNotPutUpWithForEver(t *testing.T) {
+func TestMetricsServerTimeouts(t *testing.T) {
 	server, err := ListenMetrics(t.Context(), "127.0.0.1:0", prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestWhoConnectsToTheMetricsAndIsSilentIsNotPutUpWithForEver(t *testing.T) {
 	}
 }
 
-func TestProcessStopsAlthoughACallHangs(t *testing.T) {
+func TestBoundedStopAbandonsHungCall(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	letGo := make(chan struct{})
 	defer close(letGo)

@@ -10,19 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/pflag"
 	netutils "k8s.io/utils/net"
 )
 
 // This file accepts the kubelet's syntax for the flags that have a kubelet flag's name.
-
-// normalizeFlagName treats underscores as hyphens, and maps the kubelet's --logging-format to --log-format.
-func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	if name = strings.ReplaceAll(name, "_", "-"); name == "logging-format" {
-		name = "log-format"
-	}
-	return pflag.NormalizedName(name)
-}
 
 // standardIP removes leading zeros, which the kubelet accepts and reads as decimal. It returns any other text unchanged.
 func standardIP(text string) string {

@@ -49,7 +49,7 @@ func TestErrorOutputIsBounded(t *testing.T) {
 	}
 }
 
-func TestErrorsHideTheCredentialsOfAManifestURL(t *testing.T) {
+func TestErrorsRedactManifestURLCredentials(t *testing.T) {
 	const url = "https://user:s3cret@host/p?token=s3cret"
 	for _, args := range [][]string{
 		{"node", url},

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
 // usage joins problems into a usageError, or returns nil if there are none.
@@ -67,4 +68,18 @@ func parseNamespacedName(flag, text, object string, optional bool) (types.Namesp
 	namespace, name, _ := strings.Cut(text, "/")
 	invalid := (text != "" || !optional) && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0
 	return types.NamespacedName{Namespace: namespace, Name: name}, errorIf(invalid, "--%s %q: must be namespace/name of %s", flag, text, object)
+}
+
+// checkServingSigner validates --serving-signer-name.
+func checkServingSigner(name string) []error {
+	err := identity.ValidateServingSigner(name)
+	return errorIf(err != nil, "--serving-signer-name %q: %v", name, err)
+}
+
+// checkMetricsAddress validates --metrics-address, which is optional.
+func checkMetricsAddress(address string) []error {
+	if address == "" {
+		return nil
+	}
+	return checkListenAddress("metrics-address", address)
 }

@@ -4,12 +4,41 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
-	"path/filepath"
+
+	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
+
+// Values of --output.
+const (
+	outputText = "text"
+	outputJSON = "json"
+)
+
+// outputFormat is the --output flag.
+type outputFormat struct{ name string }
+
+func (o *outputFormat) addFlag(fs *pflag.FlagSet) {
+	fs.StringVarP(&o.name, "output", "o", outputText, "output format: text or json")
+}
+
+func (o *outputFormat) check() []error {
+	return errorIf(o.name != outputText && o.name != outputJSON, "--output %q: must be %s or %s", o.name, outputText, outputJSON)
+}
+
+func (o *outputFormat) json() bool { return o.name == outputJSON }
+
+func printJSON(w io.Writer, value any) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(value)
+}
 
 // warnExposed prints a warning for each of the key files and directories that all users of this machine can access.
 func (p *process) warnExposed(paths ...string) {
@@ -23,15 +52,6 @@ func logExposed(logger *slog.Logger, paths ...string) {
 	for _, exposure := range pki.Exposed(paths...) {
 		logger.Warn("Private key has insecure permissions", "reason", exposure.What, "remedy", exposure.Remedy)
 	}
-}
-
-// keys returns the paths of the files and directories that hold the node's private keys.
-func (o *nodeOptions) keys() []string {
-	paths := []string{o.hostFiles.KeyFile, o.keyFile, o.ssh.keyFile, o.kubeconfig, o.identity.bootstrapKubeconfig}
-	if dir := o.identity.certDir; dir != "" {
-		paths = append(paths, filepath.Join(dir, "client-current.pem"), filepath.Join(dir, "serving-current.pem"))
-	}
-	return append(paths, keysOfJoinDir(o.join.dir)...)
 }
 
 // keysOfJoinDir returns the join directory and the keys in it, or nil if dir is empty.

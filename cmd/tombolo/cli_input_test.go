@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-func TestEveryListAndMapFlagIgnoresSpacesAndEmptyItems(t *testing.T) {
+func TestListFlagsIgnoreSpacesAndEmptyItems(t *testing.T) {
 	checked := 0
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
@@ -44,7 +44,7 @@ func TestEveryListAndMapFlagIgnoresSpacesAndEmptyItems(t *testing.T) {
 	}
 }
 
-func TestConfigCheckParsesFlagsAsTheKubeletDoes(t *testing.T) {
+func TestConfigCheckAcceptsKubeletSyntax(t *testing.T) {
 	path := settingsFile(t, kindNode, "host: unix:///run/containerd/containerd.sock\nname: edge-1\n")
 	for flag, want := range map[string]int{
 		"--node-labels=example.com/worker,example.com/site=north":   exitSuccess,

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// reverseNode is a node's end that the machine's host may connect to.
+// reverseNode returns the node's end of a reverse link that accepts the machine's host.
 func (m *machine) reverseNode(t *testing.T) (c *hostconn.Connection, address string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -52,7 +52,7 @@ func (m *machine) connectArgs(address string, more ...string) []string {
 	return append(slices.Replace(args, i, i+2, "--connect", address), more...)
 }
 
-// awaitFacts waits until the node reaches the host. The host may say a moment earlier that the link is up, and says so of its containerd first.
+// awaitFacts waits until the node reaches the host. The host may log that a link is up earlier, starting with the link to containerd.
 func awaitFacts(t *testing.T, c *hostconn.Connection) {
 	t.Helper()
 	for deadline := time.Now().Add(15 * time.Second); ; time.Sleep(10 * time.Millisecond) {
@@ -67,7 +67,7 @@ func awaitFacts(t *testing.T, c *hostconn.Connection) {
 	}
 }
 
-func TestHostThatConnectsServesItsNode(t *testing.T) {
+func TestHostConnectServesNode(t *testing.T) {
 	m := newMachine(t)
 	c, address := m.reverseNode(t)
 	if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "has not connected to "+address+" yet") {
@@ -86,7 +86,7 @@ func TestHostThatConnectsServesItsNode(t *testing.T) {
 	}
 }
 
-func TestHostConnectsThroughTheProxyOfTheEnvironment(t *testing.T) {
+func TestHostConnectUsesEnvironmentProxy(t *testing.T) {
 	m := newMachine(t)
 	asked := make(chan string, 100)
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -99,7 +99,7 @@ func TestHostConnectsThroughTheProxyOfTheEnvironment(t *testing.T) {
 	log := &output{}
 	code := make(chan int, 1)
 	go func() {
-		// Nobody answers at an address for documentation.
+		// The address is reserved for documentation, and only the proxy is dialed.
 		code <- run(ctx, m.connectArgs("192.0.2.1:8470"), func(name string) (string, bool) { v, ok := env[name]; return v, ok }, nil, nil, log)
 	}()
 	if got := <-asked; got != "CONNECT 192.0.2.1:8470" {
@@ -112,7 +112,7 @@ func TestHostConnectsThroughTheProxyOfTheEnvironment(t *testing.T) {
 	}
 }
 
-func TestProxyOnTheWayToTheNode(t *testing.T) {
+func TestProxyURL(t *testing.T) {
 	for name, tc := range map[string]struct {
 		flag string
 		env  map[string]string
@@ -143,7 +143,7 @@ func TestProxyOnTheWayToTheNode(t *testing.T) {
 	}
 }
 
-func TestFlagsOfAHostThatConnectsAreChecked(t *testing.T) {
+func TestHostConnectFlagsValidation(t *testing.T) {
 	m := newMachine(t)
 	for _, tc := range []struct {
 		args []string
@@ -167,7 +167,7 @@ func TestFlagsOfAHostThatConnectsAreChecked(t *testing.T) {
 	}
 }
 
-func TestHostIsForNodesOfItsNames(t *testing.T) {
+func TestHostNodeNameAllowlist(t *testing.T) {
 	m := newMachine(t)
 	const anybody = "Any node with a certificate from this CA can control this host; restrict it with --node-name"
 	log, stop := m.start(t)

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-func TestFlagsAcceptTheKubeletsSyntax(t *testing.T) {
+func TestNodeFlagsAcceptKubeletSyntax(t *testing.T) {
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

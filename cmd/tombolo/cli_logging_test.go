@@ -10,7 +10,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-func TestLibrariesAreNotLetLogWhatTheAPIAnswers(t *testing.T) {
+func TestKlogVerbosityIsCapped(t *testing.T) {
 	defer klog.CaptureState().Restore()
 	for verbosity, want := range map[int]bool{0: false, 6: false, 7: true, 10: true} {
 		o := logOptions{verbosity: verbosity, format: "text", level: "info"}

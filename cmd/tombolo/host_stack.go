@@ -19,6 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 )
 
+// This file holds the flags of the host stack, which "tombolo node" also has for unix:// and ssh://.
+
 // diskOptions are the flags for container log rotation and image garbage collection. The names match the kubelet's.
 type diskOptions struct {
 	logMaxSize          string
@@ -71,4 +73,30 @@ func (o *diskOptions) check() (problems []error) {
 		problems = append(problems, fmt.Errorf("--image-gc-low-threshold %d: must be a percentage below --image-gc-high-threshold, which is %d", o.imageLow, o.imageHigh))
 	}
 	return problems
+}
+
+// credentialOptions are the flags for image credential providers. The names match the kubelet's.
+type credentialOptions struct {
+	config, binDir string
+}
+
+// addFlags registers the flags and appends suffix to each help text.
+func (o *credentialOptions) addFlags(fs *pflag.FlagSet, suffix string) {
+	fs.StringVar(&o.config, "image-credential-provider-config", "", "CredentialProviderConfig file on the host, or a directory of .yaml, .yml and .json files, that selects the plugins that supply registry credentials"+suffix)
+	fs.StringVar(&o.binDir, "image-credential-provider-bin-dir", "", "directory on the host that contains the credential provider plugins"+suffix)
+}
+
+func (o *credentialOptions) check() []error {
+	return errorIf((o.config == "") != (o.binDir == ""),
+		"--image-credential-provider-config and --image-credential-provider-bin-dir must be used together: set both or neither")
+}
+
+// pluginOptions are the flags for CSI drivers, device plugins and DRA drivers.
+type pluginOptions struct {
+	enabled bool
+}
+
+// addFlags registers the flags and appends suffix to each help text.
+func (o *pluginOptions) addFlags(fs *pflag.FlagSet, suffix string) {
+	fs.BoolVar(&o.enabled, "plugins", true, "run CSI drivers, device plugins and DRA drivers, and map host paths under /var/lib/kubelet to the root directory"+suffix)
 }

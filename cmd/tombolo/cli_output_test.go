@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestKeysThatEverybodyMayUseAreWarnedOfWhereverTheyAreRead(t *testing.T) {
+func TestInsecureKeyPermissionsWarning(t *testing.T) {
 	m := newMachine(t)
 	_, _, dir := joinable(t)
 	expose := func(path string) string {

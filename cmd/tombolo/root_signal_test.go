@@ -17,10 +17,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// argsVariable makes a test the program itself, with these arguments, one a line.
+// argsVariable makes the test binary run as tombolo, with one argument per line of its value.
 const argsVariable = "TOMBOLO_TEST_ARGS"
 
-// openPipe makes a pipe with one byte, after which its reader waits until the end of the test.
+// openPipe creates a pipe with one byte, after which its reader blocks until the test ends.
 func openPipe(t *testing.T) *os.File {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "pipe")
@@ -38,7 +38,7 @@ func openPipe(t *testing.T) *os.File {
 	return pipe
 }
 
-// awaitReader waits until somebody has read the byte.
+// awaitReader waits until the command has read the byte.
 func awaitReader(t *testing.T, pipe *os.File) {
 	t.Helper()
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
@@ -52,7 +52,7 @@ func awaitReader(t *testing.T, pipe *os.File) {
 	}
 }
 
-// freePort is one that nobody listens on.
+// freePort returns an unused port.
 func freePort(t *testing.T) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -67,7 +67,7 @@ func freePort(t *testing.T) string {
 	return port
 }
 
-func TestFirstSignalEndsACommandThatWaitsForAPipe(t *testing.T) {
+func TestSignalStopsCommandBlockedOnPipe(t *testing.T) {
 	if args := os.Getenv(argsVariable); args != "" {
 		os.Args = append(os.Args[:1], strings.Split(args, "\n")...)
 		main()
@@ -95,7 +95,7 @@ func TestFirstSignalEndsACommandThatWaitsForAPipe(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			program := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestFirstSignalEndsACommandThatWaitsForAPipe$")
+			program := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSignalStopsCommandBlockedOnPipe$")
 			program.Env = append(os.Environ(), argsVariable+"="+strings.Join(args, "\n"))
 			errs := &output{}
 			program.Stdin, program.Stdout, program.Stderr = pipe, errs, errs

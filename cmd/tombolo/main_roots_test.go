@@ -12,8 +12,8 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// TestPublicAuthoritiesAreKnownOnAMachineWithoutAny runs itself where the program sees no file of authorities, as in its image.
-func TestPublicAuthoritiesAreKnownOnAMachineWithoutAny(t *testing.T) {
+// TestFallbackRootCAs runs itself in a process that has no CA bundle, as in the container image.
+func TestFallbackRootCAs(t *testing.T) {
 	if os.Getenv("TOMBOLO_TEST_AUTHORITIES") == "" {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$", "-test.v")
 		cmd.Env = append(os.Environ(), "TOMBOLO_TEST_AUTHORITIES=none", "SSL_CERT_FILE=/nowhere/file", "SSL_CERT_DIR=/nowhere/dir")
