@@ -23,7 +23,7 @@ func TestMedianOfEvenCountAveragesMiddleValues(t *testing.T) {
 }
 
 func TestPrintUsesFirstTargetWithMetricAsBaseline(t *testing.T) {
-	f := newFigures([]string{"bare CRI", "kubelet", "tombolo"})
+	f := newResults([]string{"bare CRI", "kubelet", "tombolo"})
 	f.Samples["bare CRI"].sample("start, ms", 100)
 	for _, v := range []float64{240, 260, 250} {
 		f.Samples["tombolo"].sample("start, ms", v)

@@ -60,8 +60,8 @@ func (b *bareCRI) remove(ctx context.Context, names []string) ([]time.Duration, 
 	return each(ctx, names, b.removeOne)
 }
 
-func (b *bareCRI) crash(context.Context, string) (time.Duration, error) { return 0, errNoSuch }
-func (b *bareCRI) usage() (usage, error)                                { return usage{}, errNoSuch }
+func (b *bareCRI) crash(context.Context, string) (time.Duration, error) { return 0, errNotApplicable }
+func (b *bareCRI) usage() (usage, error)                                { return usage{}, errNotApplicable }
 
 // each calls do for all names at once and returns how long after the beginning each was done.
 func each(ctx context.Context, names []string, do func(context.Context, string) error) ([]time.Duration, error) {

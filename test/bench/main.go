@@ -52,7 +52,7 @@ func parseFlags(args []string) (*options, error) {
 	flags.DurationVar(&o.plan.idle, "idle", 30*time.Second, "time to be idle with the pods of the last burst")
 	bursts := flags.String("bursts", "30,100", "numbers of pods started at once, at most 110")
 	all := strings.Join([]string{targetCRI, string(nodes.Kubelet), string(nodes.TomboloUnix), string(nodes.TomboloTLS), targetWAN}, ",")
-	targets := flags.String("targets", all, "what to measure; figures are compared with the first")
+	targets := flags.String("targets", all, "targets to measure; results are compared with the first")
 	flags.IntVar(&o.sandboxes, "sandboxes", 0, "instead of the rounds, start this many sandboxes with the bridge CNI plugin and with the built-in one")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	flags.StringVar(&o.output, "output", filepath.Join(os.TempDir(), "tombolo-bench.json"), "file for all samples")
@@ -134,7 +134,7 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 }
 
 // report writes the results, even if they are incomplete.
-func (o *options) report(f *figures, out io.Writer) error {
+func (o *options) report(f *results, out io.Writer) error {
 	f.order()
 	data, err := json.MarshalIndent(f, "", "  ")
 	if err != nil {
@@ -149,7 +149,7 @@ func (o *options) report(f *figures, out io.Writer) error {
 
 // replot shows the samples of an earlier run.
 func (o *options) replot(out io.Writer) error {
-	f := &figures{}
+	f := &results{}
 	data, err := os.ReadFile(o.input)
 	if err == nil {
 		err = json.Unmarshal(data, f)
@@ -164,7 +164,7 @@ func (o *options) replot(out io.Writer) error {
 }
 
 // show prints the table and writes the plot.
-func (o *options) show(f *figures, out io.Writer) error {
+func (o *options) show(f *results, out io.Writer) error {
 	fmt.Fprintf(out, "plot: %s\n\n", o.plot)
 	return errors.Join(f.print(out), os.WriteFile(o.plot, []byte(f.svg()), 0o644))
 }
@@ -201,12 +201,12 @@ func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *au
 }
 
 // measure runs all rounds. After an error it also returns the results so far. The first pod of each target is a warm-up and is not counted.
-func (o *options) measure(ctx context.Context, targets []target, out io.Writer) (*figures, error) {
+func (o *options) measure(ctx context.Context, targets []target, out io.Writer) (*results, error) {
 	var names []string
 	for _, t := range targets {
 		names = append(names, t.name())
 	}
-	f := newFigures(names)
+	f := newResults(names)
 	for _, t := range targets {
 		if err := singles(ctx, t, 1, "warm", samples{}); err != nil {
 			return f, fmt.Errorf("%s: %w", t.name(), err)

@@ -62,7 +62,7 @@ func singles(ctx context.Context, t target, n int, id string, into samples) erro
 		switch {
 		case err == nil:
 			into.sample("1 pod: crash to restarted, ms", milliseconds(restarted))
-		case !errors.Is(err, errNoSuch):
+		case !errors.Is(err, errNotApplicable):
 			return fmt.Errorf("crashing one pod: %w", err)
 		}
 		removed, err := t.remove(ctx, names)
@@ -82,7 +82,7 @@ func burst(ctx context.Context, t target, n int, idle time.Duration, measureIdle
 		names[i] = fmt.Sprintf("%s-%d", id, i)
 	}
 	before, err := t.usage()
-	hasUsage := !errors.Is(err, errNoSuch)
+	hasUsage := !errors.Is(err, errNotApplicable)
 	if hasUsage && err != nil {
 		return err
 	}

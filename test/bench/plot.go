@@ -27,7 +27,7 @@ const (
 )
 
 // svg draws one bar chart per plotted metric. A bar is a target's median, and a line spans its samples.
-func (f *figures) svg() string {
+func (f *results) svg() string {
 	var metrics []string
 	for _, ending := range plotted {
 		for _, metric := range f.Metrics {
@@ -50,7 +50,7 @@ func (f *figures) svg() string {
 	return b.String()
 }
 
-func (f *figures) panel(b *strings.Builder, metric string) {
+func (f *results) panel(b *strings.Builder, metric string) {
 	fmt.Fprintf(b, `<text y="14" font-size="13" font-weight="bold">%s</text>`+"\n", html.EscapeString(metric))
 	var largest float64
 	for _, name := range f.Targets {

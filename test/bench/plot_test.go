@@ -14,7 +14,7 @@ import (
 )
 
 func TestPlotScalesMediansToTheLargestSample(t *testing.T) {
-	f := newFigures([]string{"bare CRI", "a<b", "none"})
+	f := newResults([]string{"bare CRI", "a<b", "none"})
 	f.Samples["bare CRI"]["1 pod: start, ms"] = []float64{100, 200, 900}
 	f.Samples["a<b"]["1 pod: start, ms"] = []float64{1000}
 	f.Samples["a<b"]["1 pod: start, round trips"] = []float64{4}

@@ -18,7 +18,7 @@ import (
 
 // compareSandboxes starts sandboxes alternately on a host with the bridge CNI plugin and on one with the built-in plugin.
 func (o *options) compareSandboxes(ctx context.Context, cluster *testbed.Cluster, out io.Writer) error {
-	f := newFigures([]string{"bridge", "built-in"})
+	f := newResults([]string{"bridge", "built-in"})
 	var runtimes []runtimeapi.RuntimeServiceClient
 	for i, name := range f.Targets {
 		builtIn := i == 1

@@ -16,15 +16,15 @@ func median[T ~int64 | ~float64](values []T) T {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
-// figures holds the samples by target, and the order of targets and metrics.
-type figures struct {
+// results holds the samples by target, and the order of targets and metrics.
+type results struct {
 	Targets []string           `json:"targets"`
 	Metrics []string           `json:"metrics"`
 	Samples map[string]samples `json:"samples"`
 }
 
-func newFigures(targets []string) *figures {
-	f := &figures{Targets: targets, Samples: map[string]samples{}}
+func newResults(targets []string) *results {
+	f := &results{Targets: targets, Samples: map[string]samples{}}
 	for _, name := range targets {
 		f.Samples[name] = samples{}
 	}
@@ -32,7 +32,7 @@ func newFigures(targets []string) *figures {
 }
 
 // order lists the metrics, those of the first target first.
-func (f *figures) order() {
+func (f *results) order() {
 	f.Metrics = nil
 	for _, name := range f.Targets {
 		for metric := range f.Samples[name] {
@@ -45,7 +45,7 @@ func (f *figures) order() {
 }
 
 // print writes a table: the median of each metric with its spread, and its ratio to that of the first target that has one.
-func (f *figures) print(out io.Writer) error {
+func (f *results) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprint(table, "median [least-most]")
 	for _, name := range f.Targets {

@@ -16,15 +16,15 @@ type target interface {
 	start(ctx context.Context, names []string) ([]time.Duration, error)
 	// remove deletes pods concurrently and returns, unordered, how long each deletion took.
 	remove(ctx context.Context, names []string) ([]time.Duration, error)
-	// crash kills the container of a pod and returns how long it took to be seen running again, or errNoSuch if the target does not restart
+	// crash kills the container of a pod and returns how long it took to be seen running again, or errNotApplicable if the target does not restart
 	// containers.
 	crash(ctx context.Context, name string) (time.Duration, error)
-	// usage returns the cumulative usage of the node's processes, or errNoSuch if there are none.
+	// usage returns the cumulative usage of the node's processes, or errNotApplicable if there are none.
 	usage() (usage, error)
 }
 
-// errNoSuch means that a measurement does not apply to a target.
-var errNoSuch = errors.New("there is no such thing to measure")
+// errNotApplicable means that a measurement does not apply to a target.
+var errNotApplicable = errors.New("there is no such thing to measure")
 
 // usage is the resource usage of a set of processes.
 type usage struct {

@@ -33,7 +33,7 @@ func TestGOMAXPROCSIsRestoredAfterLastRelease(t *testing.T) {
 	for _, want := range []int{1, 3} {
 		l.release()
 		if got := runtime.GOMAXPROCS(0); got != want {
-			t.Errorf("%d processors with %d holders, want %d", got, l.holders, want)
+			t.Errorf("GOMAXPROCS is %d with %d holders, want %d", got, l.holders, want)
 		}
 	}
 }

@@ -24,10 +24,10 @@ import (
 
 var update = flag.Bool("update", false, "rewrite golden files, the chart's README and deploy/kubernetes; read the difference before it is committed")
 
-const folder = "../../charts/tombolo"
+const chartDir = "../../charts/tombolo"
 
 func release(values string, set ...string) Release {
-	r := Release{Chart: folder, Name: "shore", Namespace: "tombolo", Set: set}
+	r := Release{Chart: chartDir, Name: "shore", Namespace: "tombolo", Set: set}
 	if values != "" {
 		r.Values = []string{filepath.Join("testdata", values+".yaml")}
 	}
@@ -92,13 +92,13 @@ func TestNotes(t *testing.T) {
 }
 
 func TestPlainManifestsMatchChart(t *testing.T) {
-	r := Release{Chart: folder, Name: "tombolo", Namespace: "tombolo", Values: []string{"../../deploy/kubernetes/values.yaml"}, WithoutTests: true}
+	r := Release{Chart: chartDir, Name: "tombolo", Namespace: "tombolo", Values: []string{"../../deploy/kubernetes/values.yaml"}, WithoutTests: true}
 	out := template(t, r)
 	golden(t, "../../deploy/kubernetes/tombolo.yaml", "# Generated from charts/tombolo and values.yaml: go test ./test/chart -update\n"+out)
 }
 
 func TestReadmeDocumentsEveryValue(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join(folder, "values.yaml"))
+	data, err := os.ReadFile(filepath.Join(chartDir, "values.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +106,7 @@ func TestReadmeDocumentsEveryValue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	path := filepath.Join(folder, "README.md")
+	path := filepath.Join(chartDir, "README.md")
 	readme, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func TestReadmeDocumentsEveryValue(t *testing.T) {
 func TestHelmLint(t *testing.T) {
 	needHelm(t)
 	for _, values := range []string{"one", "full", "pool"} {
-		out, err := Helm(t.Context(), "lint", "--strict", "--values", filepath.Join("testdata", values+".yaml"), folder)
+		out, err := Helm(t.Context(), "lint", "--strict", "--values", filepath.Join("testdata", values+".yaml"), chartDir)
 		if err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}
@@ -224,7 +224,7 @@ func TestRBACPermissions(t *testing.T) {
 	} {
 		var lines []string
 		for _, o := range objects(t, release(tc.values, tc.set...)) {
-			lines = append(lines, rights(t, o)...)
+			lines = append(lines, permissions(t, o)...)
 		}
 		slices.Sort(lines)
 		golden(t, filepath.Join("testdata", tc.name+".golden"), strings.Join(lines, "\n")+"\n")
@@ -245,7 +245,7 @@ func TestRBACPermissions(t *testing.T) {
 func TestNodeCannotActAsAnotherNode(t *testing.T) {
 	users, accounts := map[string]string{}, map[string]string{} // by the name of the role
 	for _, o := range objects(t, release("one", "nodes[1].name=edge-2", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s")) {
-		for _, line := range rights(t, o) {
+		for _, line := range permissions(t, o) {
 			if role, user, ok := strings.Cut(line, " may impersonate users of [\"\"] "); ok {
 				users[strings.TrimPrefix(role, "ClusterRole ")] = user
 			}
@@ -275,8 +275,8 @@ func objects(t *testing.T, r Release) []*unstructured.Unstructured {
 	return out
 }
 
-// rights returns the lines for an RBAC object: a role with its verbs, or a binding with its subjects.
-func rights(t *testing.T, o *unstructured.Unstructured) (lines []string) {
+// permissions returns the lines for an RBAC object: a role with its verbs, or a binding with its subjects.
+func permissions(t *testing.T, o *unstructured.Unstructured) (lines []string) {
 	t.Helper()
 	decode := func(into any) {
 		t.Helper()

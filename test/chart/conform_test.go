@@ -57,12 +57,12 @@ func TestKubeconformRejectsInvalidManifests(t *testing.T) {
 	c := conformer(t, KubernetesVersions()[0])
 	good := template(t, release("full"))
 	for name, tc := range map[string]struct{ from, to, want string }{
-		"a field that is not there": {"  replicas: 1\n", "  replicas: 1\n  replica: 1\n", "replica"},
-		"a field deep inside":       {"allowPrivilegeEscalation: false", "allowPrivilegesEscalation: false", "allowPrivilegesEscalation"},
-		"another type":              {"  replicas: 1\n", "  replicas: one\n", "replicas"},
-		"something that is missing": {"      serviceAccountName: ", "      containers: []\n      serviceAccountName: ", "containers"},
-		"a version that is gone":    {"apiVersion: policy/v1\n", "apiVersion: policy/v1beta1\n", "PodDisruptionBudget"},
-		"a kind nobody knows":       {"kind: NetworkPolicy\n", "kind: NetworkPolice\n", "NetworkPolice"},
+		"an unknown field":      {"  replicas: 1\n", "  replicas: 1\n  replica: 1\n", "replica"},
+		"a field deep inside":   {"allowPrivilegeEscalation: false", "allowPrivilegesEscalation: false", "allowPrivilegesEscalation"},
+		"another type":          {"  replicas: 1\n", "  replicas: one\n", "replicas"},
+		"a missing field":       {"      serviceAccountName: ", "      containers: []\n      serviceAccountName: ", "containers"},
+		"a removed API version": {"apiVersion: policy/v1\n", "apiVersion: policy/v1beta1\n", "PodDisruptionBudget"},
+		"an unknown kind":       {"kind: NetworkPolicy\n", "kind: NetworkPolice\n", "NetworkPolice"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bad := strings.Replace(good, tc.from, tc.to, 1)
@@ -85,7 +85,7 @@ func TestHelmUnittestSuites(t *testing.T) {
 	if err != nil {
 		prereq.Missing(t, fmt.Errorf("%w: run make unit", err))
 	}
-	out, err := exec.CommandContext(t.Context(), program, "--strict", "--color=false", folder).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), program, "--strict", "--color=false", chartDir).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -17,7 +17,7 @@ import (
 
 func readMonitoringFile(t *testing.T, name string) string {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(folder, "monitoring", name))
+	data, err := os.ReadFile(filepath.Join(chartDir, "monitoring", name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ func TestPoolMayActOnlyOnItsOwnObjects(t *testing.T) {
 	var lines []string
 	// A pool impersonates regardless of identity.impersonate, and must not get the permission to request client certificates.
 	for _, o := range objects(t, release("pool", "gateway.enabled=false", "identity.approver.enabled=false", "identity.impersonate=false")) {
-		lines = append(lines, rights(t, o)...)
+		lines = append(lines, permissions(t, o)...)
 	}
 	slices.Sort(lines)
 	golden(t, filepath.Join("testdata", "rights-pool.golden"), strings.Join(lines, "\n")+"\n")

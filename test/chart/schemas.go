@@ -28,7 +28,7 @@ type Conformer struct {
 }
 
 // NewConformer writes the schemas of a version into a directory, one for each kind.
-func NewConformer(version, folder string) (*Conformer, error) {
+func NewConformer(version, chartDir string) (*Conformer, error) {
 	program, err := exec.LookPath("kubeconform")
 	if err != nil {
 		return nil, ErrNoKubeconform
@@ -37,10 +37,10 @@ func NewConformer(version, folder string) (*Conformer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the API of Kubernetes %s is not beside kubeconform: go run -C tools ./cmd/parts build unit: %w", version, err)
 	}
-	if err := writeSchemas(description, folder); err != nil {
-		return nil, fmt.Errorf("making schemas of Kubernetes %s: %w", version, err)
+	if err := writeSchemas(description, chartDir); err != nil {
+		return nil, fmt.Errorf("generating schemas of Kubernetes %s: %w", version, err)
 	}
-	return &Conformer{program: program, schemas: folder}, nil
+	return &Conformer{program: program, schemas: chartDir}, nil
 }
 
 // Check checks manifests. Kinds that Kubernetes does not have are named in skip, as are those of custom resources. A kind that is
@@ -61,7 +61,7 @@ type definitions map[string]map[string]any
 
 // writeSchemas generates a JSON schema for each kind from the OpenAPI description. Each schema is self-contained and strict, so that an
 // unknown field is an error.
-func writeSchemas(openAPI []byte, folder string) error {
+func writeSchemas(openAPI []byte, chartDir string) error {
 	var description struct {
 		Definitions definitions `json:"definitions"`
 	}
@@ -85,7 +85,7 @@ func writeSchemas(openAPI []byte, folder string) error {
 		if err != nil {
 			return err
 		}
-		if err := os.WriteFile(filepath.Join(folder, kind), data, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(chartDir, kind), data, 0o644); err != nil {
 			return err
 		}
 	}

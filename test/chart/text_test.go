@@ -52,8 +52,8 @@ func lookUp[T runtime.Object](t *testing.T, decoded map[string]runtime.Object, k
 }
 
 func TestStringValuesAreRenderedVerbatim(t *testing.T) {
-	decodeStrictly(t, Release{Chart: folder, Name: "123", Namespace: "2024", Values: []string{"testdata/full.yaml"}})
-	decoded := decodeStrictly(t, Release{Chart: folder, Name: "123", Namespace: "2024", Values: []string{"testdata/text.yaml"}})
+	decodeStrictly(t, Release{Chart: chartDir, Name: "123", Namespace: "2024", Values: []string{"testdata/full.yaml"}})
+	decoded := decodeStrictly(t, Release{Chart: chartDir, Name: "123", Namespace: "2024", Values: []string{"testdata/text.yaml"}})
 	first, second := lookUp[*appsv1.Deployment](t, decoded, "Deployment 1e3-123"), lookUp[*appsv1.Deployment](t, decoded, "Deployment 1e3-null")
 	pod, sshPod := first.Spec.Template, second.Spec.Template
 	gateway := lookUp[*appsv1.DaemonSet](t, decoded, "DaemonSet 1e3--gateway")

@@ -32,7 +32,7 @@ func readYAML(t *testing.T, name string) map[string]any {
 
 func readSchema(t *testing.T) map[string]any {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(folder, "values.schema.json"))
+	data, err := os.ReadFile(filepath.Join(chartDir, "values.schema.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestSchemaIsStrict(t *testing.T) {
 func leaves(t *testing.T) []string {
 	t.Helper()
 	var paths []string
-	defaults := readYAML(t, filepath.Join(folder, "values.yaml"))
+	defaults := readYAML(t, filepath.Join(chartDir, "values.yaml"))
 	properties(readSchema(t), "", func(path string, _ map[string]any) {
 		paths = append(paths, path)
 		if strings.Contains(path, "[]") || strings.HasPrefix(path, "nodeDefaults.resources.") || strings.HasPrefix(path, "poolDefaults.resources.") {
@@ -131,7 +131,7 @@ func lookup(values any, path string) (any, bool) {
 
 // TestSuitesCoverEveryValue sees that the suites set each value to something that is not its default.
 func TestSuitesCoverEveryValue(t *testing.T) {
-	suites, err := filepath.Glob(filepath.Join(folder, "tests", "*_test.yaml"))
+	suites, err := filepath.Glob(filepath.Join(chartDir, "tests", "*_test.yaml"))
 	if err != nil || len(suites) == 0 {
 		t.Fatalf("no suites: %v", err)
 	}
@@ -145,7 +145,7 @@ func TestSuitesCoverEveryValue(t *testing.T) {
 			settings = append(settings, job["set"])
 		}
 	}
-	defaults := readYAML(t, filepath.Join(folder, "values.yaml"))
+	defaults := readYAML(t, filepath.Join(chartDir, "values.yaml"))
 	untried := map[string]bool{}
 	for _, path := range leaves(t) {
 		standard, _ := lookup(defaults, path)

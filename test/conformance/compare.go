@@ -59,16 +59,16 @@ func (d difference) regressions() int { return len(d.kubelet) }
 
 // print writes the difference for people.
 func (d difference) print(out io.Writer, kubelet, tombolo Results) {
-	fmt.Fprintf(out, "\n%4d pass on both\n%4d pass with the kubelet only, because Tombolo refuses a field\n"+
+	fmt.Fprintf(out, "\n%4d pass on both\n%4d pass with the kubelet only, because Tombolo rejects a field\n"+
 		"%4d pass with the kubelet only, for another reason\n%4d fail on both\n%4d pass with Tombolo only\n%4d were run on one side only\n",
 		len(d.both), len(d.refused), len(d.kubelet), len(d.none), len(d.tombolo), len(d.unmatched))
-	section(out, "Pass with the kubelet only, because Tombolo refuses a field", d.refused, func(name string) string {
+	section(out, "Pass with the kubelet only, because Tombolo rejects a field", d.refused, func(name string) string {
 		return strings.Join(tombolo[name].Refused, ", ")
 	})
 	printFields(out, d.refused, tombolo)
 	section(out, "Fail on both", d.none, func(name string) string {
 		if fields := tombolo[name].Refused; len(fields) > 0 {
-			return kubelet[name].Why + "\n    Tombolo refuses: " + strings.Join(fields, ", ")
+			return kubelet[name].Why + "\n    Tombolo rejects: " + strings.Join(fields, ", ")
 		}
 		return kubelet[name].Why
 	})
@@ -118,7 +118,7 @@ func missed(must []string, results Results) map[string]string {
 		case r.Outcome == "":
 			why[name] = "no such test was run: is it named as in the suite, and did it skip itself?"
 		case len(r.Refused) > 0:
-			why[name] = "refused: " + strings.Join(r.Refused, ", ")
+			why[name] = "rejected: " + strings.Join(r.Refused, ", ")
 		default:
 			why[name] = r.Why
 		}
@@ -142,7 +142,7 @@ func (r Results) summary() string {
 			refused++
 		}
 	}
-	return fmt.Sprintf("%d tests, %d passed, %d failed, of these %d with a refused pod", len(r), passed, len(r)-passed, refused)
+	return fmt.Sprintf("%d tests, %d passed, %d failed, of these %d with a rejected pod", len(r), passed, len(r)-passed, refused)
 }
 
 func seconds(d time.Duration) string { return d.Round(100 * time.Millisecond).String() }

@@ -52,7 +52,7 @@ func TestMergedRunsKeepWorstResultPerTest(t *testing.T) {
 	if diff := cmp.Diff(want, worstOf(runs)); diff != "" {
 		t.Errorf("joined (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff([]string{"late", "once"}, unsteady(want, runs)); diff != "" {
+	if diff := cmp.Diff([]string{"late", "once"}, flaky(want, runs)); diff != "" {
 		t.Errorf("not the same in each run (-want +got):\n%s", diff)
 	}
 }
@@ -64,7 +64,7 @@ func TestMissedReportsWhyRequiredTestDidNotPass(t *testing.T) {
 	}
 	got := missed([]string{"passes", "fails", "refused", "gone"}, results)
 	want := map[string]string{
-		"fails": "timed out (pods.go:1)", "refused": "refused: spec.hostPID",
+		"fails": "timed out (pods.go:1)", "refused": "rejected: spec.hostPID",
 		"gone": "no such test was run: is it named as in the suite, and did it skip itself?",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -109,10 +109,10 @@ func TestParseReportReturnsSuiteFailure(t *testing.T) {
 	}
 }
 
-func FuzzRefusedFields(f *testing.F) {
+func FuzzRejectedFields(f *testing.F) {
 	f.Add("Pod was rejected: the pod uses fields that this node does not support: spec.hostPID (remove it)")
 	f.Fuzz(func(t *testing.T, message string) {
-		for _, field := range refusedFields(message) {
+		for _, field := range rejectedFields(message) {
 			if !strings.HasPrefix(field, "spec.") && !strings.HasPrefix(field, "metadata.") {
 				t.Errorf("field %q", field)
 			}
@@ -130,7 +130,7 @@ func TestRejectedFields(t *testing.T) {
 		"metadata.annotations[container.apparmor.security.beta.kubernetes.io/c] (not applied)": {"metadata.annotations[]"},
 		"Node didn't have enough resource: cpu":                                                nil,
 	} {
-		if diff := cmp.Diff(want, refusedFields(message)); diff != "" {
+		if diff := cmp.Diff(want, rejectedFields(message)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", message, diff)
 		}
 	}

@@ -55,19 +55,19 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups dra and csi, whose tests mostly wait")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
-	flags.StringVar(&r.output, "output", filepath.Join(os.TempDir(), "tombolo-conformance"), "folder for reports and logs")
+	flags.StringVar(&r.output, "output", filepath.Join(os.TempDir(), "tombolo-conformance"), "directory for reports and logs")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	kind, ok := map[string]nodes.Kind{"tls": nodes.TomboloTLS, "unix": nodes.TomboloUnix}[*link]
 	if !ok {
-		return fmt.Errorf("-link %q: say tls or unix", *link)
+		return fmt.Errorf("-link %q: must be tls or unix", *link)
 	}
 	if err := r.checkGroup(*group, kind, *gates); err != nil {
 		return err
 	}
 	if r.runs < 1 {
-		return fmt.Errorf("-runs %d: say at least 1", r.runs)
+		return fmt.Errorf("-runs %d: must be at least 1", r.runs)
 	}
 	if err := r.resolve(); err != nil {
 		return err
@@ -189,7 +189,7 @@ func (r *runner) compareWith(ctx context.Context, kubelet Results, kind nodes.Ki
 	d := compare(kubelet, tombolo)
 	d.print(r.out, kubelet, tombolo)
 	if n := d.regressions(); n > 0 {
-		return fmt.Errorf("%d tests pass with the kubelet and not with Tombolo, and no refused field explains it; details are in %s", n, r.output)
+		return fmt.Errorf("%d tests pass with the kubelet and not with Tombolo, and no rejected field explains it; details are in %s", n, r.output)
 	}
 	return nil
 }

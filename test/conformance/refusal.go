@@ -18,16 +18,16 @@ import (
 // reasonUnsupported is the status reason of a pod that was rejected for unsupported fields.
 const reasonUnsupported = "UnsupportedPodSpec"
 
-// refusedField matches one field in the message of such a pod, where a note in parentheses follows it.
-var refusedField = regexp.MustCompile(`((?:spec|metadata)(?:\.[A-Za-z]+(?:\[[^\]]*\])*)+) \(`)
+// rejectedField matches one field in the message of such a pod, where a note in parentheses follows it.
+var rejectedField = regexp.MustCompile(`((?:spec|metadata)(?:\.[A-Za-z]+(?:\[[^\]]*\])*)+) \(`)
 
 // index matches a list index, which is not part of the field's name.
 var listIndex = regexp.MustCompile(`\[[^\]]*\]`)
 
-// refusedFields returns the fields that a message names, without their places in lists.
-func refusedFields(message string) []string {
+// rejectedFields returns the fields that a message names, without their places in lists.
+func rejectedFields(message string) []string {
 	var fields []string
-	for _, match := range refusedField.FindAllStringSubmatch(message, -1) {
+	for _, match := range rejectedField.FindAllStringSubmatch(message, -1) {
 		fields = append(fields, listIndex.ReplaceAllString(match[1], "[]"))
 	}
 	return distinct(fields)
@@ -39,15 +39,15 @@ func distinct(list []string) []string {
 	return slices.Compact(list)
 }
 
-// refusals records which pods were rejected, even after they are deleted. It is safe for concurrent use.
-type refusals struct {
+// rejections records which pods were rejected, even after they are deleted. It is safe for concurrent use.
+type rejections struct {
 	mu          sync.Mutex
 	byNamespace map[string][]string
 }
 
-// watchRefusals watches all pods until ctx is done. wait blocks until the watch has stopped.
-func watchRefusals(ctx context.Context, client kubernetes.Interface) (seen *refusals, wait func(), err error) {
-	seen = &refusals{byNamespace: map[string][]string{}}
+// watchRejections watches all pods until ctx is done. wait blocks until the watch has stopped.
+func watchRejections(ctx context.Context, client kubernetes.Interface) (seen *rejections, wait func(), err error) {
+	seen = &rejections{byNamespace: map[string][]string{}}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	informer := factory.Core().V1().Pods().Informer()
 	_, err = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
@@ -61,18 +61,18 @@ func watchRefusals(ctx context.Context, client kubernetes.Interface) (seen *refu
 	return seen, factory.Shutdown, nil
 }
 
-func (r *refusals) add(object any) {
+func (r *rejections) add(object any) {
 	pod, ok := object.(*v1.Pod)
 	if !ok || pod.Status.Reason != reasonUnsupported {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.byNamespace[pod.Namespace] = distinct(append(r.byNamespace[pod.Namespace], refusedFields(pod.Status.Message)...))
+	r.byNamespace[pod.Namespace] = distinct(append(r.byNamespace[pod.Namespace], rejectedFields(pod.Status.Message)...))
 }
 
 // fields returns the rejected fields by namespace.
-func (r *refusals) fields() map[string][]string {
+func (r *rejections) fields() map[string][]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := make(map[string][]string, len(r.byNamespace))

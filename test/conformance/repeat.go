@@ -29,9 +29,9 @@ func (r *runner) repeat(ctx context.Context, kind nodes.Kind, s selection) (Resu
 	}
 	worst := worstOf(all)
 	if r.runs > 1 {
-		unsteady := unsteady(worst, all)
-		fmt.Fprintf(r.out, "%d runs: %d of %d tests ended in the same way each time\n", r.runs, len(worst)-len(unsteady), len(worst))
-		section(r.out, "Not the same in each run", unsteady, func(name string) string { return worst[name].Why })
+		flaky := flaky(worst, all)
+		fmt.Fprintf(r.out, "%d runs: %d of %d tests had the same result each time\n", r.runs, len(worst)-len(flaky), len(worst))
+		section(r.out, "Not the same in each run", flaky, func(name string) string { return worst[name].Why })
 	}
 	return worst, nil
 }
@@ -59,8 +59,8 @@ func worstOf(runs []Results) Results {
 	return worst
 }
 
-// unsteady are those of all tests that did not end in the same way in each run, by name.
-func unsteady(all Results, runs []Results) []string {
+// flaky are those of all tests that did not end in the same way in each run, by name.
+func flaky(all Results, runs []Results) []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		first := runs[0][name].Outcome

@@ -23,8 +23,8 @@ import (
 
 const (
 	suiteTimeout = 3 * time.Hour
-	// sayInterval is how often a running suite reports its progress.
-	sayInterval = time.Minute
+	// progressInterval is how often a running suite reports its progress.
+	progressInterval = time.Minute
 )
 
 // runSuite runs the selection on a cluster and returns the results. The output of the suite and its reports go to dir.
@@ -34,10 +34,10 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 		return nil, err
 	}
 	watching, stop := context.WithCancel(ctx)
-	seen, wait, err := watchRefusals(watching, cluster.Client())
+	seen, wait, err := watchRejections(watching, cluster.Client())
 	if err != nil {
 		stop()
-		return nil, fmt.Errorf("watching for refused pods: %w", err)
+		return nil, fmt.Errorf("watching for rejected pods: %w", err)
 	}
 	defer func() { stop(); wait() }()
 
@@ -104,7 +104,7 @@ type dots struct {
 // newDots starts saying; the caller must call stop.
 func newDots(log, out io.Writer) *dots {
 	d := &dots{log: log, out: out, begin: time.Now(), quit: make(chan struct{}), done: make(chan struct{})}
-	go d.say()
+	go d.reportProgress()
 	return d
 }
 
@@ -117,16 +117,16 @@ func (d *dots) Write(b []byte) (int, error) {
 	return d.log.Write(b)
 }
 
-func (d *dots) say() {
+func (d *dots) reportProgress() {
 	defer close(d.done)
-	ticker := time.NewTicker(sayInterval)
+	ticker := time.NewTicker(progressInterval)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-d.quit:
 			return
 		case <-ticker.C:
-			fmt.Fprintf(d.out, "  %d tests have ended after %s\n", d.ended.Load(), time.Since(d.begin).Round(time.Second))
+			fmt.Fprintf(d.out, "  %d tests have finished after %s\n", d.ended.Load(), time.Since(d.begin).Round(time.Second))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func main() {
 
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("demo", flag.ContinueOnError)
-	state := flags.String("state-dir", filepath.Join(os.TempDir(), "tombolo-demo"), "folder for everything the demo writes")
+	state := flags.String("state-dir", filepath.Join(os.TempDir(), "tombolo-demo"), "directory for everything that the demo writes")
 	binary := flags.String("tombolo", "bin/tombolo", "the tombolo binary")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -54,7 +54,7 @@ func down(ctx context.Context, state string) error {
 	if err := os.RemoveAll(state); err != nil {
 		return err
 	}
-	say(begin, "removed the demo")
+	progress(begin, "removed the demo")
 	return nil
 }
 
@@ -78,6 +78,6 @@ func up(ctx context.Context, state, binary string) error {
 	return nil
 }
 
-func say(begin time.Time, format string, args ...any) {
+func progress(begin time.Time, format string, args ...any) {
 	fmt.Printf("demo: %s (%.1f s)\n", fmt.Sprintf(format, args...), time.Since(begin).Seconds())
 }

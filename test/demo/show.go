@@ -50,7 +50,7 @@ func (d *demo) create(ctx context.Context, file string, manifest []byte, pod str
 	if err := d.run(ctx, "wait", "--for=condition=Ready", "pod/"+pod, "--timeout=60s"); err != nil {
 		return err
 	}
-	say(begin, "pod %s is Ready", pod)
+	progress(begin, "pod %s is Ready", pod)
 	return nil
 }
 
@@ -60,7 +60,7 @@ func (d *demo) callService(ctx context.Context) error {
 	if err := d.run(ctx, "exec", "demo", "-c", "worker", "--", "wget", "-qO-", "http://greeter"); err != nil {
 		return err
 	}
-	say(begin, "the pod called a Service by name, from a host without a CNI installation or a route to the cluster's pods")
+	progress(begin, "the pod called a Service by name, from a host without a CNI installation or a route to the cluster's pods")
 	return nil
 }
 
@@ -132,12 +132,12 @@ func fetch(ctx context.Context, out io.Reader) error {
 		defer resp.Body.Close()
 		body, err := io.ReadAll(resp.Body)
 		if err != nil || resp.StatusCode != http.StatusOK {
-			return fmt.Errorf("the pod's web server answered %s: %w", resp.Status, err)
+			return fmt.Errorf("the pod's web server returned %s: %w", resp.Status, err)
 		}
 		fmt.Printf("%s\n%s", resp.Status, body)
 		return nil
 	}
-	return fmt.Errorf("kubectl port-forward ended before it forwarded")
+	return fmt.Errorf("kubectl port-forward exited before it forwarded")
 }
 
 // deletePod deletes the pod while its log is followed, so that the preStop hook is seen at work.
@@ -162,7 +162,7 @@ func (d *demo) deletePod(ctx context.Context) error {
 	if !strings.Contains(seen.String(), "preStop hook saves the work") {
 		return fmt.Errorf("the preStop hook was not seen in the log of the pod")
 	}
-	say(begin, "the pod was stopped with its hook, then its object was deleted")
+	progress(begin, "the pod was stopped with its hook, then its object was deleted")
 	return nil
 }
 

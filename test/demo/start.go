@@ -41,7 +41,7 @@ func start(ctx context.Context, state, binary string) (*demo, error) {
 	if _, err := nodes.StartClusterNetwork(ctx, cluster); err != nil {
 		return nil, err
 	}
-	say(begin, "node %s runs a kubelet, kube-proxy and CoreDNS", nodes.Worker)
+	progress(begin, "node %s runs a kubelet, kube-proxy and CoreDNS", nodes.Worker)
 	host, err := cluster.AddHost(ctx, nodeName, testbed.HostOptions{Bare: true, Isolated: true})
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (d *demo) certificates(ctx context.Context) error {
 			return fmt.Errorf("tombolo %v: %w\n%s", args, err, out)
 		}
 	}
-	say(begin, "certificates for the link in %s", d.pki)
+	progress(begin, "certificates for the link in %s", d.pki)
 	return nil
 }
 
@@ -90,7 +90,7 @@ func (d *demo) startHost(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	say(begin, "tombolo host on the remote host, log %s", p.LogFile())
+	progress(begin, "tombolo host on the remote host, log %s", p.LogFile())
 	return nil
 }
 
@@ -129,7 +129,7 @@ func (d *demo) startNode(ctx context.Context) error {
 	if err := d.waitReady(ctx); err != nil {
 		return fmt.Errorf("node %s did not become Ready: %w; log %s", nodeName, err, p.LogFile())
 	}
-	say(begin, "tombolo node is Ready, log %s", p.LogFile())
+	progress(begin, "tombolo node is Ready, log %s", p.LogFile())
 	return nil
 }
 

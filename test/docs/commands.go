@@ -26,7 +26,7 @@ const (
 	firstHour   = "TestFirstHour"
 	demo        = "TestDemo"
 	poolSteps   = "it needs a load balancer; TestPoolWithHelm runs these commands with its own names and address"
-	makeTargets = "it is how tests are run, and what would run this one"
+	makeTargets = "it runs the test suite, which includes this test"
 )
 
 // Run are the blocks that end-to-end tests read from the document and run as they are, each with the test.
@@ -96,7 +96,7 @@ func NotRun() map[Key]string {
 		{readme, "make test"}:                makeTargets,
 		{readme, "make image VERSION=0.1.0"}: "it needs skopeo and a registry; TestFirstHour assembles the image with the same tool and imports it",
 
-		{helmGuide, "systemctl enable --now tombolo-host"}: "it wants systemd: make e2e-vm",
+		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
 		{pools, "helm install shore charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}:                               poolSteps,
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --endpoint pool.example.com:8470 --validity 720h"}: poolSteps,
@@ -112,6 +112,6 @@ func NotRun() map[Key]string {
 		{offline, "tombolo host status"}: "TestHostStatusWithoutOfflineOperation runs the command with its host's root directory",
 		{offline, "(umask 077; head -c 32 /dev/urandom | base64 > /mnt/key/offline.key)"}: "it writes to a medium that only the reader has",
 
-		{identity, "kubectl create clusterrole edge-1 --verb impersonate --resource users --resource-name system:node:edge-1"}: "the chart makes the same roles, and TestHelmRelease installs it",
+		{identity, "kubectl create clusterrole edge-1 --verb impersonate --resource users --resource-name system:node:edge-1"}: "the chart creates the same roles, and TestHelmRelease installs it",
 	}
 }

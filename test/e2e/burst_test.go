@@ -135,21 +135,21 @@ func runBurst(k *tester, n int) []time.Duration {
 	return after
 }
 
-// madeSandbox matches containerd's log line for a created sandbox.
-var madeSandbox = regexp.MustCompile(`RunPodSandbox for name:.*uid:\\"([^\\]+)\\".* returns sandbox id \\"([0-9a-f]+)\\"`)
+// sandboxCreatedLog matches containerd's log line for a created sandbox.
+var sandboxCreatedLog = regexp.MustCompile(`RunPodSandbox for name:.*uid:\\"([^\\]+)\\".* returns sandbox id \\"([0-9a-f]+)\\"`)
 
-// stoppedSandbox matches containerd's log line for a stopped sandbox, whose network is torn down by then.
-var stoppedSandbox = regexp.MustCompile(`time="([^"]+)" .*StopPodSandbox for \\"([0-9a-f]+)\\" returns successfully`)
+// sandboxStoppedLog matches containerd's log line for a stopped sandbox, whose network is torn down by then.
+var sandboxStoppedLog = regexp.MustCompile(`time="([^"]+)" .*StopPodSandbox for \\"([0-9a-f]+)\\" returns successfully`)
 
 // sandboxStops are when the sandbox of each pod was first stopped, by the UID of the pod.
 func sandboxStops(k *tester) map[string]time.Time {
 	k.Helper()
 	log := containerdLog(k)
 	pods, stops := map[string]string{}, map[string]time.Time{}
-	for _, found := range madeSandbox.FindAllSubmatch(log, -1) {
+	for _, found := range sandboxCreatedLog.FindAllSubmatch(log, -1) {
 		pods[string(found[2])] = string(found[1])
 	}
-	for _, found := range stoppedSandbox.FindAllSubmatch(log, -1) {
+	for _, found := range sandboxStoppedLog.FindAllSubmatch(log, -1) {
 		uid := pods[string(found[2])]
 		if _, known := stops[uid]; known {
 			continue

@@ -94,8 +94,8 @@ func (c *checked) has(name string, status check.Status, message, remedy string) 
 // machineChecks must pass on the testbed. The checks of disk usage and cgroup controllers depend on the machine.
 var machineChecks = []string{"link", "versions", "clock", "runtime", "images", "network"}
 
-// mayAll fails the test if a required RBAC permission is missing.
-func (c *checked) mayAll() {
+// requirePermissions fails the test if a required RBAC permission is missing.
+func (c *checked) requirePermissions() {
 	c.Helper()
 	rights := 0
 	for _, f := range c.report.Findings {
@@ -128,7 +128,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	t.Run("nothing", func(t *testing.T) {
 		c := look(t)
 		c.fine(append(machineChecks, "certificates", "api")...)
-		c.mayAll()
+		c.requirePermissions()
 	})
 	t.Run("an expired certificate", func(t *testing.T) {
 		cert, key := linkPair(t, s, func(a *pki.CA) (*pki.Pair, error) {
@@ -139,17 +139,17 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 		c.found("certificates", check.Failed, "--host-cert-file "+cert+" (pilot) expired on", "tombolo pki node")
 		c.found("runtime", check.Skipped, "the host is unreachable", "")
 		c.fine("api")
-		c.mayAll()
+		c.requirePermissions()
 	})
 	t.Run("a certificate of another name", func(t *testing.T) {
 		c := look(t, "--host-server-name", "elsewhere.example.com")
 		c.found("link", check.Failed, "elsewhere.example.com", "see the host certificate below")
 		c.found("certificates", check.Failed, "the host certificate (pilot) is not valid for elsewhere.example.com", "tombolo pki host")
 	})
-	t.Run("nobody at that port", func(t *testing.T) {
+	t.Run("no listener on the port", func(t *testing.T) {
 		look(t, "--host", "tls://"+net.JoinHostPort(s.host.Address().String(), "8479")).found("link", check.Failed, "connection refused", "start tombolo host")
 	})
-	t.Run("missing rights", func(t *testing.T) {
+	t.Run("missing RBAC permissions", func(t *testing.T) {
 		nobody, err := s.env.cluster.UserKubeconfig("stranger")
 		must(t, err)
 		c := look(t, "--kubeconfig", nobody)
@@ -157,7 +157,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 		c.found("api", check.Failed, "authenticates as stranger, but the node must be system:node:pilot", "--bootstrap-kubeconfig")
 		c.fine("link", "runtime")
 	})
-	t.Run("missing rights to ask", func(t *testing.T) {
+	t.Run("missing permission to request certificates", func(t *testing.T) {
 		nobody, err := s.env.cluster.UserKubeconfig("asker")
 		must(t, err)
 		c := look(t, "--kubeconfig", "", "--bootstrap-kubeconfig", nobody)

@@ -64,7 +64,7 @@ func TestCloudInitExample(t *testing.T) {
 	for _, f := range config.Files {
 		m.write(f.Path, f.Content, f.Permissions)
 	}
-	t.Run("cloud-init takes it", func(t *testing.T) {
+	t.Run("cloud-init accepts the example", func(t *testing.T) {
 		program, err := exec.LookPath("cloud-init")
 		if err != nil {
 			t.Skip("cloud-init is not installed, and is not installed for a test: it would set up this machine at its next start")
@@ -102,7 +102,7 @@ func TestCloudInitExample(t *testing.T) {
 			t.Errorf("%q: %v: %s, want %q", tc.command, err, out, tc.want)
 		}
 	}
-	t.Run("systemd takes the units", func(t *testing.T) {
+	t.Run("systemd accepts the units", func(t *testing.T) {
 		if _, err := exec.LookPath("systemd-analyze"); err != nil {
 			t.Skip("systemd-analyze is not installed; test/vm runs the unit with a real systemd")
 		}
@@ -113,7 +113,7 @@ func TestCloudInitExample(t *testing.T) {
 			t.Errorf("%v: %s", err, out)
 		}
 	})
-	t.Run("nothing is installed of what is not as expected", func(t *testing.T) {
+	t.Run("unexpected downloads are not installed", func(t *testing.T) {
 		must(t, os.WriteFile(filepath.Join(m.downloads, "runc"), []byte("of somebody else"), 0o755))
 		must(t, os.Remove(filepath.Join(m.root, "usr/local/bin/containerd")))
 		out, err := m.run("/usr/local/sbin/install-tombolo-host")

@@ -43,7 +43,7 @@ func startWithCredentialProvider(t *testing.T, s *site) (requests string) {
 	must(t, os.WriteFile(config, []byte(credentialProviderConfig), 0o644))
 	must(t, os.WriteFile(plugin, []byte(credentialProviderScript), 0o755))
 	flags := []string{"--image-credential-provider-config", config, "--image-credential-provider-bin-dir", dir}
-	s.hostArgs, s.hostRights = flags, unitRights(t)
+	s.hostArgs, s.hostWrapper = flags, unitCapabilities(t)
 	s.closeAfter(t)
 	must(t, s.startMachine(t.Context()))
 	if s.hostProc == nil {

@@ -33,7 +33,7 @@ const (
 // fromFirstHour are files that the first hour left where the node runs.
 func (g *guide) fromFirstHour(names ...string) (paths []string) {
 	for _, name := range names {
-		paths = append(paths, filepath.Join(g.desk.workDir(manualGuide), name))
+		paths = append(paths, filepath.Join(g.workstation.workDir(manualGuide), name))
 	}
 	return paths
 }
@@ -88,13 +88,13 @@ func (g *guide) check(at *place, block string) string {
 // checkedUnderPolicy starts the host of the first hour with a policy, and checks it on both sides.
 func checkedUnderPolicy(g *guide) {
 	g.carry(g.edge, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/host-edge-1.crt", "tombolo-pki/host-edge-1.key")...)
-	g.carry(g.desk, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/node-edge-1.crt", "tombolo-pki/node-edge-1.key")...)
+	g.carry(g.workstation, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/node-edge-1.crt", "tombolo-pki/node-edge-1.key")...)
 	g.install(g.edge, "/etc/tombolo/policy.yaml", g.setting(policyGuide, "kind: HostPolicy"))
 	host := g.start(g.edge, "tombolo-host", g.block(policyGuide, "tombolo host --policy"))
 	awaitLog(g.T, host, "Serving nodes")
 	for _, out := range []string{
 		g.check(g.edge, g.block(checkGuide, "tombolo check unix://")),
-		g.check(g.desk, g.block(checkGuide, "tombolo check tls://")),
+		g.check(g.workstation, g.block(checkGuide, "tombolo check tls://")),
 	} {
 		g.fine(out)
 	}
@@ -112,10 +112,10 @@ func (g *guide) fine(out string) {
 
 // behindNAT has the machine connect to the node, with certificates and then by a token.
 func behindNAT(g *guide) {
-	keys := g.desk.file("tombolo-pki")
-	g.run(g.desk, g.block(reverseGuide, "tombolo pki init"))
+	keys := g.workstation.file("tombolo-pki")
+	g.run(g.workstation, g.block(reverseGuide, "tombolo pki init"))
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
-	g.carry(g.desk, append(g.bootstrapFiles(), filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))...)
+	g.carry(g.workstation, append(g.bootstrapFiles(), filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))...)
 	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://"))
 	host := g.start(g.edge, "tombolo-host", g.block(reverseGuide, "tombolo host --connect"))
 	must(g.T, g.node.awaitReady(g.Context()))
@@ -123,10 +123,10 @@ func behindNAT(g *guide) {
 	must(g.T, host.Kill())
 
 	g.open(reverseGuide + " by a token")
-	g.carry(g.desk, g.bootstrapFiles()...)
+	g.carry(g.workstation, g.bootstrapFiles()...)
 	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir"))
-	printed := g.retried(g.desk, g.block(reverseGuide, "tombolo token create"))
-	join := g.replaced(g.block(reverseGuide, "tombolo host join"), "tombolo host join tombolo1.….….…@"+deskName+":8470", strings.TrimSpace(printed))
+	printed := g.retried(g.workstation, g.block(reverseGuide, "tombolo token create"))
+	join := g.replaced(g.block(reverseGuide, "tombolo host join"), "tombolo host join tombolo1.….….…@"+workstationName+":8470", strings.TrimSpace(printed))
 	g.start(g.edge, "tombolo-host", join)
 	must(g.T, g.node.awaitReady(g.Context()))
 }
@@ -154,18 +154,18 @@ func overSSH(g *guide) {
 	_, err := g.edge.host.Exec(g.Context(), "sh", "-c", sshSetup)
 	must(g.T, err)
 	g.startSSHD()
-	learnt := g.run(g.desk, g.block(sshGuide, "ssh-keygen -t ed25519"))
+	learnt := g.run(g.workstation, g.block(sshGuide, "ssh-keygen -t ed25519"))
 	shown := g.run(g.edge, g.block(sshGuide, "ssh-keygen -lf /etc/ssh"))
 	if fingerprint := strings.Fields(shown)[1]; !strings.Contains(learnt, " "+fingerprint+" "+edgeAddress) {
 		g.Errorf("the host says it has %s, and at the other end %s was learnt", fingerprint, learnt)
 	}
-	g.carry(g.edge, g.desk.file("tombolo-ssh.pub"))
+	g.carry(g.edge, g.workstation.file("tombolo-ssh.pub"))
 	g.run(g.edge, g.block(sshGuide, "mkdir -p -m 700 /root/.ssh"))
 	g.run(g.edge, g.block(sshGuide, "echo 'edge ALL"))
 	if id := g.run(g.edge, "runuser -u edge -- sudo -n id -un"); id != "root\n" {
 		g.Errorf("edge becomes %q", id)
 	}
-	g.carry(g.desk, g.bootstrapFiles()...)
+	g.carry(g.workstation, g.bootstrapFiles()...)
 	g.startNode(g.block(sshGuide, "tombolo node --name edge-1"))
 	must(g.T, g.node.awaitReady(g.Context()))
 	must(g.T, g.node.nodeProc.Kill())
@@ -174,17 +174,17 @@ func overSSH(g *guide) {
 
 // withSettings has the node of overSSH read its settings from a file, and checks them.
 func withSettings(g *guide) {
-	key, known := g.read(g.desk.file("tombolo-ssh")), g.read(g.desk.file("known_hosts"))
+	key, known := g.read(g.workstation.file("tombolo-ssh")), g.read(g.workstation.file("known_hosts"))
 	g.open(cliGuide)
-	g.run(g.desk, g.block(cliGuide, "tombolo config default node"))
-	g.says(g.read(g.desk.file("node.yaml")), "kind: NodeConfig", "clusterDomain")
+	g.run(g.workstation, g.block(cliGuide, "tombolo config default node"))
+	g.requireOutputInOrder(g.read(g.workstation.file("node.yaml")), "kind: NodeConfig", "clusterDomain")
 	settings := g.setting(cliGuide, "kind: NodeConfig")
-	must(g.T, os.WriteFile(g.desk.file("node.yaml"), []byte(settings), 0o600))
+	must(g.T, os.WriteFile(g.workstation.file("node.yaml"), []byte(settings), 0o600))
 	bootstrap := g.bootstrapFiles()
 	for path, content := range map[string]string{
 		"id_ed25519": key, "known_hosts": known, "bootstrap.kubeconfig": g.read(bootstrap[0]), "cluster-ca.crt": g.read(bootstrap[1]), "node.yaml": settings,
 	} {
-		g.install(g.desk, filepath.Join("/etc/tombolo", path), content)
+		g.install(g.workstation, filepath.Join("/etc/tombolo", path), content)
 	}
 	g.startNode(g.block(cliGuide, "tombolo config check node.yaml"))
 	must(g.T, g.node.awaitReady(g.Context()))
@@ -195,8 +195,8 @@ func withSettings(g *guide) {
 	}
 	identity, err := g.cluster.NodeKubeconfig(edgeName)
 	must(g.T, err)
-	g.put(identity, g.desk.file("node.kubeconfig"))
-	g.says(g.check(g.desk, g.block(checkGuide, "tombolo check --config")), `"kind": "CheckReport"`, "ssh://root@"+edgeAddress, `"node": "edge-1"`)
+	g.put(identity, g.workstation.file("node.kubeconfig"))
+	g.requireOutputInOrder(g.check(g.workstation, g.block(checkGuide, "tombolo check --config")), `"kind": "CheckReport"`, "ssh://root@"+edgeAddress, `"node": "edge-1"`)
 }
 
 // withHelm runs the machine's node as a pod, and then a node for a reverse link.
@@ -204,26 +204,26 @@ func withHelm(g *guide) {
 	g.startWorker()
 	g.linkCharts()
 
-	g.run(g.desk, g.block(helmGuide, "tombolo pki init"))
+	g.run(g.workstation, g.block(helmGuide, "tombolo pki init"))
 	for name, installed := range map[string]string{"ca.crt": "ca.crt", "host-edge-1.crt": "host.crt", "host-edge-1.key": "host.key"} {
-		g.install(g.edge, filepath.Join("/etc/tombolo", installed), g.read(g.desk.file(filepath.Join("tombolo-pki", name))))
+		g.install(g.edge, filepath.Join("/etc/tombolo", installed), g.read(g.workstation.file(filepath.Join("tombolo-pki", name))))
 	}
 	host := g.start(g.edge, "tombolo-host", g.unitCommand())
-	g.run(g.desk, g.block(helmGuide, "kubectl create namespace tombolo"))
+	g.run(g.workstation, g.block(helmGuide, "kubectl create namespace tombolo"))
 	g.values(g.setting(helmGuide, "# nodes.yaml"))
-	g.says(g.run(g.desk, g.block(helmGuide, "helm install shore")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
-	g.run(g.desk, g.block(helmGuide, "kubectl drain edge-1"))
-	if left := g.run(g.desk, "kubectl -n tombolo get pods -o name -l "+processes+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
+	g.requireOutputInOrder(g.run(g.workstation, g.block(helmGuide, "helm install shore")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
+	g.run(g.workstation, g.block(helmGuide, "kubectl drain edge-1"))
+	if left := g.run(g.workstation, "kubectl -n tombolo get pods -o name -l "+processes+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
 		g.Fatalf("the Node was deleted before its process was gone; there is %s", left)
 	}
 	must(g.T, host.Kill())
-	g.run(g.desk, "kubectl delete namespace tombolo")
+	g.run(g.workstation, "kubectl delete namespace tombolo")
 
 	// The document assumes a volume provisioner. The testbed has no route from the machine to a Service, so the join is tested above.
 	g.values(g.replaced(g.setting(reverseGuide, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
-	g.says(g.run(g.desk, g.block(chartGuide, "helm install shore")), "STATUS: deployed")
-	g.says(g.retried(g.desk, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+deskName+":8470")
-	g.run(g.desk, "helm uninstall shore --namespace tombolo\nkubectl delete namespace tombolo")
+	g.requireOutputInOrder(g.run(g.workstation, g.block(chartGuide, "helm install shore")), "STATUS: deployed")
+	g.requireOutputInOrder(g.retried(g.workstation, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+workstationName+":8470")
+	g.run(g.workstation, "helm uninstall shore --namespace tombolo\nkubectl delete namespace tombolo")
 	withHelmOverSSH(g)
 }
 
@@ -232,11 +232,11 @@ func withHelmOverSSH(g *guide) {
 	g.open(readme)
 	g.linkCharts()
 	g.startSSHD()
-	g.carry(g.desk, filepath.Join(g.desk.workDir(sshGuide), "tombolo-ssh"))
+	g.carry(g.workstation, filepath.Join(g.workstation.workDir(sshGuide), "tombolo-ssh"))
 	g.values("")
 	install := g.replaced(g.block(readme, "ssh-keyscan"), "--set image.registry=registry.example.com,image.repository=tombolo", "--values nodes.yaml")
-	g.says(g.run(g.desk, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
-	g.run(g.desk, "helm uninstall shore --namespace tombolo")
+	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
+	g.run(g.workstation, "helm uninstall shore --namespace tombolo")
 }
 
 // linkCharts makes charts/ available in the working directory, as in a checkout.
@@ -244,20 +244,20 @@ func (g *guide) linkCharts() {
 	g.Helper()
 	charts, err := filepath.Abs(filepath.Join(repository, "charts"))
 	must(g.T, err)
-	must(g.T, os.Symlink(charts, g.desk.file("charts")))
+	must(g.T, os.Symlink(charts, g.workstation.file("charts")))
 }
 
 // startWorker also makes the workstation a node, whose pods have the testbed's network and the tombolo image.
 func (g *guide) startWorker() {
 	g.Helper()
 	const worker = "desk"
-	must(g.T, g.desk.host.StartContainerd(g.Context()))
-	s := &site{env: g.node.env, name: worker, host: g.desk.host}
+	must(g.T, g.workstation.host.StartContainerd(g.Context()))
+	s := &site{env: g.node.env, name: worker, host: g.workstation.host}
 	must(g.T, s.env.importImage(g.T, s))
 	identity, err := g.cluster.NodeKubeconfig(worker)
 	must(g.T, err)
-	s.nodeProc = g.start(g.desk, "worker", fmt.Sprintf("tombolo node --name %s --kubeconfig %s --host unix://%s --client-ca-file %s --register-with-taints=",
-		worker, identity, g.desk.host.ContainerdSocket(), g.cluster.CAFile()))
+	s.nodeProc = g.start(g.workstation, "worker", fmt.Sprintf("tombolo node --name %s --kubeconfig %s --host unix://%s --client-ca-file %s --register-with-taints=",
+		worker, identity, g.workstation.host.ContainerdSocket(), g.cluster.CAFile()))
 	must(g.T, s.awaitReady(g.Context()))
 }
 
@@ -277,7 +277,7 @@ func (g *guide) values(shown string) {
 	g.Helper()
 	server, err := url.Parse(g.cluster.Server())
 	must(g.T, err)
-	must(g.T, os.WriteFile(g.desk.file("nodes.yaml"), []byte(fmt.Sprintf(`%s
+	must(g.T, os.WriteFile(g.workstation.file("nodes.yaml"), []byte(fmt.Sprintf(`%s
 image: {tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: desk}
 extraEnv:

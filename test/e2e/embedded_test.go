@@ -157,7 +157,7 @@ func embeddedTerminal(k *tester, pod *v1.Pod) {
 	must(k.T, err)
 	in, typed := io.Pipe()
 	defer typed.Close()
-	out, size, ended := &lookout{lines: make(chan string, 100)}, make(sizes, 1), make(chan error, 1)
+	out, size, ended := &outputWatcher{lines: make(chan string, 100)}, make(sizes, 1), make(chan error, 1)
 	defer close(size)
 	go func() {
 		ended <- executor.StreamWithContext(k.Context(), remotecommand.StreamOptions{Stdin: in, Stdout: out, Tty: true, TerminalSizeQueue: size})

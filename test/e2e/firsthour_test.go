@@ -54,25 +54,25 @@ func firstHour(g *guide) {
 	g.build()
 	g.Logf("1. Build: %.1f s", time.Since(began).Seconds())
 
-	g.run(g.desk, g.block(manualGuide, "tombolo pki init"))
-	keys := g.desk.file("tombolo-pki")
+	g.run(g.workstation, g.block(manualGuide, "tombolo pki init"))
+	keys := g.workstation.file("tombolo-pki")
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
 	startHost := g.block(manualGuide, "tombolo host --tls-cert-file")
 	host := g.start(g.edge, "tombolo-host", startHost)
-	g.run(g.desk, g.block(manualGuide, "umask 077"))
-	g.carry(g.desk, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))
+	g.run(g.workstation, g.block(manualGuide, "umask 077"))
+	g.carry(g.workstation, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))
 	startNode := g.block(manualGuide, "tombolo node --name edge-1")
 	g.startNode(startNode)
 	must(g.T, g.node.awaitReady(g.Context()))
-	g.says(g.run(g.desk, "kubectl get nodes -o wide\n"), edgeName, "Ready", deskAddress, "containerd://2.")
+	g.requireOutputInOrder(g.run(g.workstation, "kubectl get nodes -o wide\n"), edgeName, "Ready", workstationAddress, "containerd://2.")
 	g.Logf("until the node was Ready: %.1f s", time.Since(began).Seconds())
 
-	g.says(g.typed(g.desk, g.block(manualGuide, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
+	g.requireOutputInOrder(g.typed(g.workstation, g.block(manualGuide, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
 	was := g.hello()
 	g.Logf("until the pod was seen from inside: %.1f s", time.Since(began).Seconds())
 
 	must(g.T, g.node.nodeProc.Kill())
-	g.node.nodeProc = g.start(g.desk, "tombolo-node", startNode)
+	g.node.nodeProc = g.start(g.workstation, "tombolo-node", startNode)
 	g.node.awaitLog(g.T, "Link is up")
 	must(g.T, host.Kill())
 	awaitLinkDown(g.T, g.node)
@@ -81,11 +81,11 @@ func firstHour(g *guide) {
 	if now := g.hello(); now != was {
 		g.Errorf("the pod is %+v, was %+v", now, was)
 	}
-	end := g.run(g.desk, g.block(manualGuide, "kubectl get pod hello"))
+	end := g.run(g.workstation, g.block(manualGuide, "kubectl get pod hello"))
 	if !regexp.MustCompile(`hello +1/1 +Running +0 `).MatchString(end) {
 		g.Errorf("the pod is not as it was")
 	}
-	g.says(end, "up\n", "saving\n", "bye\n")
+	g.requireOutputInOrder(end, "up\n", "saving\n", "bye\n")
 	g.Logf("THE FIRST HOUR TOOK %.1f s", time.Since(began).Seconds())
 }
 
@@ -96,13 +96,13 @@ func (g *guide) build() {
 	cmd := exec.CommandContext(g.Context(), "bash", "-euc", block)
 	cmd.Dir = repository
 	g.finish(cmd, block)
-	for _, p := range []*place{g.edge, g.desk} {
-		g.put(filepath.Join(repository, "bin/tombolo"), filepath.Join(p.programs(), "tombolo"))
+	for _, p := range []*place{g.edge, g.workstation} {
+		g.put(filepath.Join(repository, "bin/tombolo"), filepath.Join(p.binDir(), "tombolo"))
 	}
 }
 
-// says fails the test unless an output contains each of the texts, in this order.
-func (g *guide) says(output string, texts ...string) {
+// requireOutputInOrder fails the test unless an output contains each of the texts, in this order.
+func (g *guide) requireOutputInOrder(output string, texts ...string) {
 	g.Helper()
 	rest := output
 	for _, text := range texts {

@@ -20,10 +20,10 @@ import (
 
 // The machine's name in all documents, and their addresses for it and for tombolo node. The testbed provides them.
 const (
-	edgeName    = "edge-1"
-	edgeAddress = "192.0.2.10"
-	deskAddress = "198.51.100.5"
-	deskName    = "node.example.com"
+	edgeName           = "edge-1"
+	edgeAddress        = "192.0.2.10"
+	workstationAddress = "198.51.100.5"
+	workstationName    = "node.example.com"
 )
 
 // repository is the root of the source tree.
@@ -34,7 +34,7 @@ type guide struct {
 	*testing.T
 	cluster *testbed.Cluster
 	// edge is the machine with containerd, desk the place from which it and the cluster are reached.
-	edge, desk *place
+	edge, workstation *place
 	// node is the machine as a node of the cluster.
 	node *site
 	// left are the blocks that have yet to be run, started how often each process was.
@@ -56,14 +56,14 @@ func newGuide(t *testing.T, test string) *guide {
 	must(t, err)
 	// Like those of kubeadm, its API server does not verify the certificates of kubelets.
 	c := testbed.StartT(t, testbed.Options{Log: os.Stdout, APIServerFlags: []string{"--kubelet-certificate-authority="}})
-	g := &guide{T: t, cluster: c, left: left, started: map[string]int{}, edge: &place{}, desk: &place{}}
+	g := &guide{T: t, cluster: c, left: left, started: map[string]int{}, edge: &place{}, workstation: &place{}}
 	g.edge.host, err = c.AddHost(t.Context(), edgeName, testbed.HostOptions{})
 	must(t, err)
-	g.desk.host, err = c.AddHost(t.Context(), "desk", testbed.HostOptions{WithoutContainerd: true})
+	g.workstation.host, err = c.AddHost(t.Context(), "desk", testbed.HostOptions{WithoutContainerd: true})
 	must(t, err)
-	g.desk.env = []string{"KUBECONFIG=" + c.Kubeconfig()}
-	for _, p := range []*place{g.edge, g.desk} {
-		must(t, os.Mkdir(p.programs(), 0o755))
+	g.workstation.env = []string{"KUBECONFIG=" + c.Kubeconfig()}
+	for _, p := range []*place{g.edge, g.workstation} {
+		must(t, os.Mkdir(p.binDir(), 0o755))
 	}
 	g.prepareMachines()
 	g.node = &site{env: &environment{cluster: c}, name: edgeName, host: g.edge.host}
@@ -79,36 +79,36 @@ mkdir "$HOME_CHANGES" "$HOME_CHANGES.work"
 mount -t overlay -o lowerdir=/root,upperdir="$HOME_CHANGES",workdir="$HOME_CHANGES.work" overlay /root
 rm -f /root/.bashrc
 ip address add ` + edgeAddress + `/32 dev eth0
-ip route add ` + deskAddress + ` via "$DESK"
-echo ` + deskAddress + ` ` + deskName + ` >> /etc/hosts
+ip route add ` + workstationAddress + ` via "$DESK"
+echo ` + workstationAddress + ` ` + workstationName + ` >> /etc/hosts
 `
 
-// deskSetup gives the place its address, from which it also reaches the cluster.
-const deskSetup = `set -e
+// workstationSetup gives the place its address, from which it also reaches the cluster.
+const workstationSetup = `set -e
 network=$(ip -4 route show dev eth0 scope link | cut -d ' ' -f 1)
-ip address add ` + deskAddress + `/32 dev eth0
-ip route change "$network" dev eth0 src ` + deskAddress + `
+ip address add ` + workstationAddress + `/32 dev eth0
+ip route change "$network" dev eth0 src ` + workstationAddress + `
 ip route add ` + edgeAddress + ` via "$EDGE"
 `
 
 // prepareMachines installs the documents' prerequisites on the machines.
 func (g *guide) prepareMachines() {
 	g.Helper()
-	edge, desk := g.edge.host, g.desk.host
+	edge, workstation := g.edge.host, g.workstation.host
 	for _, setup := range []struct {
 		host   *testbed.Host
 		script string
 		env    []string
 	}{
-		{edge, edgeSetup, []string{"HOME_CHANGES=" + filepath.Join(edge.Dir(), "home"), "DESK=" + desk.Address().String()}},
-		{desk, deskSetup, []string{"EDGE=" + edge.Address().String()}},
+		{edge, edgeSetup, []string{"HOME_CHANGES=" + filepath.Join(edge.Dir(), "home"), "DESK=" + workstation.Address().String()}},
+		{workstation, workstationSetup, []string{"EDGE=" + edge.Address().String()}},
 	} {
 		_, err := setup.host.Exec(g.Context(), "env", append(setup.env, "sh", "-c", setup.script)...)
 		must(g.T, err)
 	}
 	// The API server calls the node there. Another run of the tests on this machine may have the address at the moment.
-	route := []string{deskAddress, "via", desk.Address().String()}
-	eventually(g.T, usual, "a route to "+deskAddress, func() error {
+	route := []string{workstationAddress, "via", workstation.Address().String()}
+	eventually(g.T, usual, "a route to "+workstationAddress, func() error {
 		if out, err := exec.CommandContext(g.Context(), "ip", append([]string{"route", "add"}, route...)...).CombinedOutput(); err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
@@ -123,7 +123,7 @@ func (g *guide) prepareMachines() {
 
 // part is the guide for a subtest.
 func (g *guide) part(t *testing.T) *guide {
-	return &guide{T: t, cluster: g.cluster, edge: g.edge, desk: g.desk, node: g.node, left: g.left, started: g.started}
+	return &guide{T: t, cluster: g.cluster, edge: g.edge, workstation: g.workstation, node: g.node, left: g.left, started: g.started}
 }
 
 // open starts a document, in new working directories, on a cluster without the Node.
@@ -131,9 +131,9 @@ func (g *guide) open(name string) {
 	g.Helper()
 	_, err := g.cluster.Kubectl(g.Context(), "delete", "node", edgeName, "--ignore-not-found")
 	must(g.T, err)
-	_, err = g.desk.host.Exec(g.Context(), "rm", "-rf", "/var/lib/tombolo-node") // each document bootstraps the node's identity
+	_, err = g.workstation.host.Exec(g.Context(), "rm", "-rf", "/var/lib/tombolo-node") // each document bootstraps the node's identity
 	must(g.T, err)
-	for _, p := range []*place{g.edge, g.desk} {
+	for _, p := range []*place{g.edge, g.workstation} {
 		p.dir = p.workDir(name)
 		must(g.T, os.MkdirAll(p.dir, 0o755))
 	}
@@ -161,8 +161,8 @@ func (g *guide) replaced(text, old, by string) string {
 	return strings.ReplaceAll(text, old, by)
 }
 
-// programs is the directory to which a reader copies the binary.
-func (p *place) programs() string { return filepath.Join(p.host.Dir(), "programs") }
+// binDir is the directory to which a reader copies the binary.
+func (p *place) binDir() string { return filepath.Join(p.host.Dir(), "programs") }
 
 // workDir is the working directory for a document.
 func (p *place) workDir(document string) string { return filepath.Join(p.host.Dir(), "work", document) }
@@ -175,7 +175,7 @@ const enterPlace = `cd "$1" && export HOME="$1" PATH="$2:$PATH" && `
 
 // command runs a block, and stops at the first command that fails.
 func (p *place) command(ctx context.Context, run, block string) *exec.Cmd {
-	cmd := p.host.Command(ctx, "bash", "-euc", enterPlace+run, "place", p.dir, p.programs(), block)
+	cmd := p.host.Command(ctx, "bash", "-euc", enterPlace+run, "place", p.dir, p.binDir(), block)
 	cmd.Env = append(cmd.Env, "KUBECACHEDIR="+filepath.Join(p.host.Dir(), "kubectl-cache"))
 	cmd.Env = append(cmd.Env, p.env...)
 	return cmd
@@ -255,7 +255,7 @@ func prompted(block string) string {
 // startNode runs a block that starts tombolo node, and follows the instructions in its log.
 func (g *guide) startNode(block string) {
 	g.Helper()
-	g.node.nodeProc = g.start(g.desk, "tombolo-node", block)
+	g.node.nodeProc = g.start(g.workstation, "tombolo-node", block)
 	g.approve()
 }
 
@@ -274,7 +274,7 @@ func (g *guide) approve() {
 		}
 		return errNotYet
 	})
-	g.run(g.desk, command)
+	g.run(g.workstation, command)
 }
 
 // carry copies files to a working directory, under their own names.

@@ -35,10 +35,10 @@ const (
 	heldPods = 20
 	// helmTimeout is for a node to be Ready from nothing.
 	helmTimeout = "5m"
-	// hostEnds is how soon a host process must exit after its connection closes. It is shorter than the idle timeout.
-	hostEnds = 10 * time.Second
-	// shownMemory is the memory capacity that the chart values set.
-	shownMemory = "3Gi"
+	// hostExitTimeout is how soon a host process must exit after its connection closes. It is shorter than the idle timeout.
+	hostExitTimeout = 10 * time.Second
+	// reportedMemory is the memory capacity that the chart values set.
+	reportedMemory = "3Gi"
 	// linkSecret is the Secret of the link.
 	linkSecret = "link"
 	// processes selects the pods of nodes' processes.
@@ -91,8 +91,8 @@ func follow(t *testing.T, from, to *site) {
 	if condition, err := to.readyCondition(t.Context()); err != nil || condition.Status != v1.ConditionTrue {
 		t.Errorf("after helm install --wait the node's condition is %+v, %v", condition, err)
 	}
-	if memory := k.kubectl("get", "node", to.name, "-o", "jsonpath={.status.capacity.memory}"); memory != shownMemory {
-		t.Errorf("the node has %s of memory, and the values say %s", memory, shownMemory)
+	if memory := k.kubectl("get", "node", to.name, "-o", "jsonpath={.status.capacity.memory}"); memory != reportedMemory {
+		t.Errorf("the node has %s of memory, and the values say %s", memory, reportedMemory)
 	}
 	held := make([]unchanged, heldPods)
 	for i := range held {
@@ -161,7 +161,7 @@ func follow(t *testing.T, from, to *site) {
 		must(t, err)
 		k.kubectl("delete", "node", to.name)
 		eventually(t, usual, "nothing of the release is in the cluster", r.nothingLeft)
-		awaitNoHostProcess(t, to, hostEnds)
+		awaitNoHostProcess(t, to, hostExitTimeout)
 		if to.sshUser != "" {
 			requireNothingNew(t, to, before)
 		}
@@ -212,7 +212,7 @@ func everywhere(p *v1.Pod) { p.Spec.Tolerations = []v1.Toleration{{Operator: v1.
 func newRelease(t *testing.T, from, to *site) *release {
 	t.Helper()
 	secret, link := linkValues(t, to)
-	r := releaseOf(t, from, to.name, fmt.Sprintf("nodes:\n  - name: %s\n    capacity: {memory: %s}\n", to.name, shownMemory)+link)
+	r := releaseOf(t, from, to.name, fmt.Sprintf("nodes:\n  - name: %s\n    capacity: {memory: %s}\n", to.name, reportedMemory)+link)
 	_, err := r.env.cluster.Kubectl(t.Context(), append([]string{"create", "secret", "generic", linkSecret, "-n", r.Namespace}, secret...)...)
 	must(t, err)
 	return r

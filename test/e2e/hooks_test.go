@@ -31,8 +31,8 @@ func sleepHook(seconds int64) v1.LifecycleHandler {
 	return v1.LifecycleHandler{Sleep: &v1.SleepAction{Seconds: seconds}}
 }
 
-// answers is a script that serves HTTP and marks each request of /cgi-bin/hook. It takes some seconds to stop.
-func answers(mark, stop string) string {
+// hookServerScript is a script that serves HTTP and marks each request of /cgi-bin/hook. It takes some seconds to stop.
+func hookServerScript(mark, stop string) string {
 	return fmt.Sprintf(`mkdir -p /www/cgi-bin; printf '#!/bin/sh\necho x >> /marks/%[1]s\nprintf "Content-Type: text/plain\\r\\n\\r\\nok"\n' > /www/cgi-bin/hook
 chmod +x /www/cgi-bin/hook; httpd -f -p %[2]d -h /www & trap "touch /marks/web-term; %[3]s; exit 0" TERM; sleep 1d & while :; do wait; done`, mark, httpPort, stop)
 }
@@ -40,7 +40,7 @@ chmod +x /www/cgi-bin/hook; httpd -f -p %[2]d -h /www & trap "touch /marks/web-t
 // web adds an HTTP server as the first container. The next container starts once it listens.
 func web(mark, stop string) func(*v1.Pod) {
 	return func(p *v1.Pod) {
-		c := shell("web", answers(mark, stop))
+		c := shell("web", hookServerScript(mark, stop))
 		listens := execHook(fmt.Sprintf(`until grep -qi ':%04x ' /proc/net/tcp*; do sleep 0.1; done`, httpPort))
 		c.Lifecycle = &v1.Lifecycle{PostStart: &listens}
 		p.Spec.Containers = append([]v1.Container{c}, p.Spec.Containers...)

@@ -65,7 +65,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 		})
 	}
 
-	t.Run("who asks", func(t *testing.T) {
+	t.Run("CSR requesters", func(t *testing.T) {
 		var requesters []string
 		for _, r := range listCSRs(t, s, "client") {
 			requesters = append(requesters, r.Spec.Username)

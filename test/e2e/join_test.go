@@ -89,7 +89,7 @@ func TestHostJoinsWithToken(t *testing.T) {
 	k := on(t, s)
 	held := k.hold(k.create(k.pod("settled", `trap "exit 0" TERM; echo running; (while :; do echo tick; sleep 1; done) & while :; do wait; done`)))
 
-	t.Run("the certificate is renewed while a stream goes on", func(t *testing.T) {
+	t.Run("the certificate is renewed while a stream is open", func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		var streamed bytes.Buffer
@@ -124,15 +124,15 @@ func TestHostJoinsWithToken(t *testing.T) {
 		}
 		k.requireUnchanged(held)
 	})
-	t.Run("what is wrong is refused", func(t *testing.T) {
+	t.Run("invalid requests are rejected", func(t *testing.T) {
 		invitation, err := createJoinToken(t.Context(), s)
 		must(t, err)
-		refused := func(what, invitation, says string, args ...string) {
+		refused := func(what, invitation, message string, args ...string) {
 			t.Helper()
-			if err := joinHost(t.Context(), s, invitation, args...); err == nil || !strings.Contains(err.Error(), says) {
-				t.Errorf("%s: %v, want %q", what, err, says)
+			if err := joinHost(t.Context(), s, invitation, args...); err == nil || !strings.Contains(err.Error(), message) {
+				t.Errorf("%s: %v, want %q", what, err, message)
 			}
-			awaitLog(t, s.nodeProc, says)
+			awaitLog(t, s.nodeProc, message)
 		}
 		refused("another's name", invitation, "host name mismatch", "--name", "mainland")
 		must(t, joinHost(t.Context(), s, invitation))
@@ -148,7 +148,7 @@ func TestHostJoinsWithToken(t *testing.T) {
 			}
 		}
 	})
-	t.Run("what was given is revoked", func(t *testing.T) {
+	t.Run("the certificate is revoked", func(t *testing.T) {
 		_, err := runTokenCommand(t.Context(), s, "revoke")
 		must(t, err)
 		awaitLinkDown(t, s, "reverse://"+s.name)

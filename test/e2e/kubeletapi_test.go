@@ -168,7 +168,7 @@ func TestNodeLogsAreSubjectToTheHostPolicy(t *testing.T) {
 			s := require(t).newSite(fmt.Sprint("syslog-", allowed))
 			s.hostArgs, s.nodeArgs = []string{"--policy", policy}, []string{"--enable-system-log-handler"}
 			// The host process gets its own /var/log.
-			s.hostRights = []string{"unshare", "--mount", "sh", "-ec", `mount -t tmpfs tmpfs /var/log; echo a line of the host > /var/log/syslog; exec "$@"`, "sh"}
+			s.hostWrapper = []string{"unshare", "--mount", "sh", "-ec", `mount -t tmpfs tmpfs /var/log; echo a line of the host > /var/log/syslog; exec "$@"`, "sh"}
 			s.startFor(t)
 			k := on(t, s)
 			if body, err := getViaNodeProxy(k, "/logs/syslog"); (err == nil) != allowed || !strings.Contains(body, want) {

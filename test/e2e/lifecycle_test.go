@@ -238,7 +238,7 @@ func TestChangedImageRestartsItsContainerOnly(t *testing.T) {
 func TestHangingPullIsIsolatedAndCanceledOnDeletion(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)
-	const address = "127.0.0.1:" + deafPort
+	const address = "127.0.0.1:" + hangingRegistryPort
 	startHangingRegistry(k)
 	hung := k.create(k.pod("hung", "exit 0", func(p *v1.Pod) { p.Spec.Containers[0].Image = address + "/none:v1" }))
 	k.awaitEvent(hung, "Pulling", `Pulling image "`+address+`/none:v1"`)

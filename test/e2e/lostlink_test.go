@@ -19,14 +19,14 @@ import (
 )
 
 const (
-	// silence is the documented time within which a silent link cut is detected.
-	silence = 15 * time.Second
+	// linkLossTimeout is the documented time within which a silent link cut is detected.
+	linkLossTimeout = 15 * time.Second
 	// toTell is for writing to the API and for finding it there, on a machine that is busy with tests.
 	toTell = 2 * time.Second
-	// atOnce is how much longer kubectl may take to fail than it took to succeed: much less than any deadline of the link.
-	atOnce = 2 * time.Second
-	// insisting is how long kubectl logs -f retries. It is also the timeout of its first request.
-	insisting = 3 * time.Second
+	// failFastMargin is how much longer kubectl may take to fail than it took to succeed: much less than any deadline of the link.
+	failFastMargin = 2 * time.Second
+	// logsRetryTimeout is how long kubectl logs -f retries. It is also the timeout of its first request.
+	logsRetryTimeout = 3 * time.Second
 )
 
 // TestLinkLossIsDetectedAndReported checks that a silent cut is detected within 15 s on every kind of link. The condition, the event and
@@ -43,7 +43,7 @@ func TestLinkLossIsDetectedAndReported(t *testing.T) {
 			t.Parallel()
 			s := e.newSite("islet-" + name)
 			kind(s)
-			s.nodeArgs = []string{"--link-timeout=" + silence.String()}
+			s.nodeArgs = []string{"--link-timeout=" + linkLossTimeout.String()}
 			s.startFor(t)
 			lostLink(on(t, s))
 		})
@@ -54,7 +54,7 @@ func lostLink(k *tester) {
 	held := k.hold(k.create(k.pod("islander", `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`, everlasting)))
 	asked := [][]string{
 		{"exec", "islander", "--", "true"}, {"attach", "islander"}, {"port-forward", "islander", ":80"}, {"logs", "islander"},
-		{"logs", "-f", "--pod-running-timeout=" + insisting.String(), "islander"},
+		{"logs", "-f", "--pod-running-timeout=" + logsRetryTimeout.String(), "islander"},
 	}
 	began := time.Now()
 	k.kubectl(asked[0]...)
@@ -66,7 +66,7 @@ func lostLink(k *tester) {
 	must(k.T, k.host.Disconnect(k.Context()))
 	cut := time.Now()
 	var told v1.NodeCondition
-	eventually(k.T, 2*silence, "the node is NotReady", func() (err error) {
+	eventually(k.T, 2*linkLossTimeout, "the node is NotReady", func() (err error) {
 		if told, err = k.readyCondition(k.Context()); err == nil && told.Status == v1.ConditionTrue {
 			return errNotYet
 		}
@@ -74,7 +74,7 @@ func lostLink(k *tester) {
 	})
 	noticed := time.Since(cut)
 	k.Logf("NotReady after %.1f s of silence: %s", noticed.Seconds(), told.Message)
-	if noticed > silence+toTell {
+	if noticed > linkLossTimeout+toTell {
 		k.Errorf("the node says so after %s", noticed)
 	}
 	if told.Reason != "HostLinkDown" {
@@ -95,9 +95,9 @@ func lostLink(k *tester) {
 		if err == nil || !strings.Contains(err.Error(), words) {
 			k.Errorf("kubectl %s: %v, want %q", args[0], err, words)
 		}
-		limit := success + atOnce
+		limit := success + failFastMargin
 		if slices.Contains(args, "-f") {
-			limit += insisting
+			limit += logsRetryTimeout
 		}
 		if took > limit {
 			k.Errorf("kubectl %s failed after %s, and succeeded after %s", args[0], took, success)
@@ -120,7 +120,7 @@ func lostLink(k *tester) {
 func startKubectl(k *tester, text string, args ...string) (end func() (string, error)) {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), time.Minute)
-	out := &lookout{lines: make(chan string, 100)}
+	out := &outputWatcher{lines: make(chan string, 100)}
 	cmd := k.kubectlCommand(ctx, args...)
 	cmd.Stdout, cmd.Stderr = out, out
 	must(k.T, cmd.Start())
@@ -155,7 +155,7 @@ func requireSince(k *tester, message string, cut time.Time) string {
 // awaitLink waits for the node's metrics of its connection, which is given up 15 s after the last sign of life.
 func awaitLink(k *tester, up, losses int) {
 	k.Helper()
-	eventually(k.T, silence, "metrics of the link", func() error {
+	eventually(k.T, linkLossTimeout, "metrics of the link", func() error {
 		lines := strings.Split(k.nodeMetrics(), "\n")
 		for _, want := range []string{fmt.Sprintf("tombolo_node_link_up %d", up), fmt.Sprintf("tombolo_node_link_losses_total %d", losses)} {
 			if !slices.Contains(lines, want) {

@@ -37,19 +37,19 @@ type environment struct {
 
 	calm, storm, squall, shore *site
 
-	// returnHugePages releases the reserved huge pages, and noHugePages is the reason if none could be reserved.
-	returnHugePages func() error
-	noHugePages     error
-	// returnInotify restores the inotify limit.
-	returnInotify func() error
+	// releaseHugePages releases the reserved huge pages, and noHugePages is the reason if none could be reserved.
+	releaseHugePages func() error
+	noHugePages      error
+	// restoreInotify restores the inotify limit.
+	restoreInotify func() error
 }
 
 func TestMain(m *testing.M) {
-	if port := os.Getenv(deafVariable); port != "" {
-		listenDeafly(port)
+	if port := os.Getenv(hangingRegistryVariable); port != "" {
+		serveHangingRegistry(port)
 	}
 	if archive := os.Getenv(privateVariable); archive != "" {
-		servePrivately(archive)
+		servePrivateRegistry(archive)
 	}
 	flag.Parse()
 	os.Exit(run(m))
@@ -118,10 +118,10 @@ func setUp() (*environment, error) {
 	if err := e.tombolo(ctx, "pki", "init", "--dir", e.pki); err != nil {
 		return e, err
 	}
-	if e.returnInotify, err = testbed.AllowManyContainers(); err != nil {
+	if e.restoreInotify, err = testbed.AllowManyContainers(); err != nil {
 		return e, err
 	}
-	e.returnHugePages, e.noHugePages = reserveHugePages()
+	e.releaseHugePages, e.noHugePages = reserveHugePages()
 	e.calm, e.storm, e.squall, e.shore = e.newSite("calm"), e.newSite("storm"), e.newSite("squall"), e.newSite("shore")
 	e.calm.hostArgs = []string{"--node-name", e.calm.name}
 	e.shore.inProcess = true
@@ -187,11 +187,11 @@ func (e *environment) tearDown() error {
 			errs = append(errs, s.close())
 		}
 	}
-	if e.returnHugePages != nil {
-		errs = append(errs, e.returnHugePages())
+	if e.releaseHugePages != nil {
+		errs = append(errs, e.releaseHugePages())
 	}
-	if e.returnInotify != nil {
-		errs = append(errs, e.returnInotify())
+	if e.restoreInotify != nil {
+		errs = append(errs, e.restoreInotify())
 	}
 	return errors.Join(append(errs, e.cluster.Stop(ctx))...)
 }

@@ -54,7 +54,7 @@ func startMesh(t *testing.T, cluster *tester) *mesh {
 	for _, k := range []*tester{
 		isolatedSite(t, m.tester, "nat", func(s *site) {
 			m.nat, s.bare, s.ownNodeIP, s.reverse = s, true, true, true
-			s.hostArgs, s.hostRights = []string{"--policy", m.hostPolicy}, unitRights(t)
+			s.hostArgs, s.hostWrapper = []string{"--policy", m.hostPolicy}, unitCapabilities(t)
 		}),
 		isolatedSite(t, m.tester, "ssh", func(s *site) { m.ssh, s.bare, s.ownNodeIP, s.sshUser = s, true, true, testbed.SSHUser }),
 	} {

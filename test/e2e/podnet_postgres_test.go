@@ -23,8 +23,8 @@ import (
 // 3 s with a margin for a loaded machine, and less than the 5 s that a lost DNS query costs.
 const reconnectLimit = 4 * time.Second
 
-// withMachinePrograms gives a pod this machine's binaries and their libraries.
-func withMachinePrograms(p *v1.Pod) {
+// withMachineBinaries gives a pod this machine's binaries and their libraries.
+func withMachineBinaries(p *v1.Pod) {
 	for _, dir := range []string{"usr", "lib", "lib64"} {
 		if _, err := os.Stat("/" + dir); err == nil {
 			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: dir, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: "/" + dir}}})
@@ -44,7 +44,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 	bin := filepath.Dir(servers[0])
 	cluster := startNetwork(t, testbed.Options{})
 	cluster.create(cluster.pod("db", bin+`/initdb --no-sync -U postgres -A trust /tmp/db && echo "host all all all trust" >>/tmp/db/pg_hba.conf &&
-		exec `+bin+`/postgres -D /tmp/db -h '*' -k /tmp`, everywhere, behind("db"), withMachinePrograms, func(p *v1.Pod) {
+		exec `+bin+`/postgres -D /tmp/db -h '*' -k /tmp`, everywhere, behind("db"), withMachineBinaries, func(p *v1.Pod) {
 		p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: new(int64(65534))}
 	}))
 	createService(cluster, "db", "db", func(s *v1.ServiceSpec) { s.Ports = []v1.ServicePort{{Port: 5432, TargetPort: intstr.FromInt32(5432)}} })
@@ -55,7 +55,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 		printf '%s\n' 'select (extract(epoch from clock_timestamp()) * 1000)::bigint from pg_sleep(0.2) \watch 0.01' |
 			`+bin+`/psql -h db -U postgres -At >>/marks/answers 2>>/marks/errors
 		echo "psql exited at $(date +%T.%N)" >>/marks/errors; sleep 0.1
-	done`, withMachinePrograms))
+	done`, withMachineBinaries))
 	k.awaitLines("answers", 2)
 
 	for i, kill := range []bool{false, true, false, true} {

@@ -382,7 +382,9 @@ func testNetworkHostPolicy(t *testing.T, cluster *tester) {
 			"apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\nallow: {hostPaths: [{path: %q}], network: {%s}}\n", cluster.dir, network), 0o600))
 	}
 	allow("")
-	k := isolatedSite(t, cluster, "policed", func(s *site) { s.bare, s.hostArgs, s.hostRights = true, []string{"--policy", file}, unitRights(t) })
+	k := isolatedSite(t, cluster, "policed", func(s *site) {
+		s.bare, s.hostArgs, s.hostWrapper = true, []string{"--policy", file}, unitCapabilities(t)
+	})
 	// A host that has legacy iptables rules also has the binary that created them, which the testbed hides on a bare host.
 	_, err := k.host.Exec(t.Context(), "sh", "-ec", `umount "$(readlink -f /usr/sbin/iptables-legacy)"; iptables-legacy -P FORWARD DROP`)
 	must(t, err)

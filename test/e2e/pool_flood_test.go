@@ -56,7 +56,7 @@ func TestPoolUnderBadJoins(t *testing.T) {
 	must(t, err)
 	must(t, f.JoinAll(t.Context(), f.members, f.invitation))
 	f.startPods(t, f.members...)
-	before := f.tenures(t)
+	before := f.slotStates(t)
 
 	requestsInWindow := func() int {
 		start, err := os.ReadFile(log)

@@ -229,18 +229,18 @@ func (f *fleetTest) kubeletAPI(t *testing.T) {
 	}))
 }
 
-// tenure is the state that a slot release or a container restart would change.
-type tenure struct {
+// slotState is the state that a slot release or a container restart would change.
+type slotState struct {
 	Claim      string
 	Node       types.UID
 	Containers string // IDs of all running containers
 }
 
-func (f *fleetTest) tenures(t *testing.T) map[string]tenure {
+func (f *fleetTest) slotStates(t *testing.T) map[string]slotState {
 	t.Helper()
 	slots, err := f.Slots(t.Context())
 	must(t, err)
-	all := map[string]tenure{}
+	all := map[string]slotState{}
 	for _, h := range f.members {
 		claim := slots[h.Slot].Claim
 		if claim == nil || claim.Released != "" {
@@ -252,18 +252,18 @@ func (f *fleetTest) tenures(t *testing.T) map[string]tenure {
 		if err != nil || containers == "" {
 			t.Fatalf("%s runs no container: %v", h.Name(), err)
 		}
-		all[h.Name()] = tenure{Claim: claim.ID, Node: node.UID, Containers: containers}
+		all[h.Name()] = slotState{Claim: claim.ID, Node: node.UID, Containers: containers}
 	}
 	return all
 }
 
 // requireTenures waits until all members are back, and checks that nothing has changed for them.
-func (f *fleetTest) requireTenures(t *testing.T, before map[string]tenure) {
+func (f *fleetTest) requireTenures(t *testing.T, before map[string]slotState) {
 	t.Helper()
 	must(t, fleet.Await(t.Context(), f.members, func(h *fleet.Host) error {
 		return errors.Join(f.NodeReady(t.Context(), h.Node()), f.servesLogs(t.Context(), h))
 	}))
-	if diff := cmp.Diff(before, f.tenures(t)); diff != "" {
+	if diff := cmp.Diff(before, f.slotStates(t)); diff != "" {
 		t.Errorf("hosts (-before +after):\n%s", diff)
 	}
 }
@@ -319,7 +319,7 @@ func (f *fleetTest) busiestForwarder(t *testing.T) *fleet.Host {
 }
 
 func (f *fleetTest) podOutage(t *testing.T) {
-	before := f.tenures(t)
+	before := f.slotStates(t)
 	orphan := f.busiestForwarder(t)
 	others := withoutHost(f.members, orphan)
 	begin := time.Now()
@@ -342,7 +342,7 @@ func (f *fleetTest) podOutage(t *testing.T) {
 
 // apiOutage keeps one host away for the whole outage, which is longer than releaseAfter, and until the API is back.
 func (f *fleetTest) apiOutage(t *testing.T) {
-	before := f.tenures(t)
+	before := f.slotStates(t)
 	absent := f.members[0]
 	apiServer, err := f.cluster.APIServerPID()
 	must(t, err)

@@ -60,7 +60,7 @@ func TestNodePressureEviction(t *testing.T) {
 	must(t, err)
 	usable := calm.Status.Allocatable.Memory().Value() + 100<<20
 	s := require(t).newSite("cramped")
-	s.hostRights = []string{"sh", "-c", `for arg; do [ "$last" = --root ] && root=$arg; last=$arg; done
+	s.hostWrapper = []string{"sh", "-c", `for arg; do [ "$last" = --root ] && root=$arg; last=$arg; done
 		mkdir -p "$root" && mount -t tmpfs -o size=100m,mode=700 tmpfs "$root" && exec "$@"`, "sh"}
 	s.nodeArgs = []string{
 		"--eviction-hard=memory.available<100Mi,nodefs.available<20%", "--eviction-pressure-transition-period=6s",

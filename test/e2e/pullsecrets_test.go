@@ -27,8 +27,8 @@ const (
 	privatePassword = "low tide at nine"
 )
 
-// servePrivately runs the registry until the process exits.
-func servePrivately(archive string) {
+// servePrivateRegistry runs the registry until the process exits.
+func servePrivateRegistry(archive string) {
 	registry, err := images.OpenRegistry(archive)
 	if err != nil {
 		panic(err)

@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	// deafVariable makes the test binary a registry that accepts connections on the port in the variable and never responds. The runtime
+	// hangingRegistryVariable makes the test binary a registry that accepts connections on the port in the variable and never responds. The runtime
 	// speaks plain HTTP to a registry on its own loopback, so the binary has to run on the host.
-	deafVariable = "TOMBOLO_E2E_DEAF_REGISTRY"
-	deafPort     = "5999"
+	hangingRegistryVariable = "TOMBOLO_E2E_DEAF_REGISTRY"
+	hangingRegistryPort     = "5999"
 )
 
 // startHangingRegistry starts such a registry on the host of the test's site.
@@ -24,7 +24,7 @@ func startHangingRegistry(k *tester) {
 	self, err := os.Executable()
 	must(k.T, err)
 	cmd := k.host.Command(context.Background(), self)
-	cmd.Env = append(cmd.Env, deafVariable+"="+deafPort)
+	cmd.Env = append(cmd.Env, hangingRegistryVariable+"="+hangingRegistryPort)
 	p, err := k.host.Run(k.namespace+"-deaf-registry", cmd)
 	must(k.T, err)
 	k.Cleanup(func() {
@@ -38,8 +38,8 @@ func startHangingRegistry(k *tester) {
 	})
 }
 
-// listenDeafly runs the registry until the process exits.
-func listenDeafly(port string) {
+// serveHangingRegistry runs the registry until the process exits.
+func serveHangingRegistry(port string) {
 	l, err := (&net.ListenConfig{}).Listen(context.Background(), "tcp", net.JoinHostPort("127.0.0.1", port))
 	if err != nil {
 		panic(err)

@@ -39,7 +39,7 @@ func TestHostBehindNAT(t *testing.T) {
 		k.requireUnchanged(held)
 	}
 	requireUsable()
-	t.Run("nothing gets in", func(t *testing.T) {
+	t.Run("inbound connections are blocked", func(t *testing.T) {
 		dialer := net.Dialer{Timeout: 2 * time.Second}
 		for _, port := range []string{"22", linkPort, hostMetricsPort} {
 			conn, err := dialer.DialContext(t.Context(), "tcp", net.JoinHostPort(s.host.Address().String(), port))
@@ -49,7 +49,7 @@ func TestHostBehindNAT(t *testing.T) {
 			}
 		}
 	})
-	t.Run("another host wants the name", func(t *testing.T) {
+	t.Run("another host requests the same name", func(t *testing.T) {
 		thief := startImpostor(t, s, "thief", s.name)
 		awaitLog(t, thief, "the node rejected this host: another host has this name")
 		awaitLog(t, s.nodeProc, "another host has this name")
@@ -81,7 +81,7 @@ func TestHostBehindNAT(t *testing.T) {
 		must(t, s.awaitReady(t.Context()))
 		requireUsable()
 	})
-	t.Run("either end starts anew", func(t *testing.T) {
+	t.Run("either end restarts", func(t *testing.T) {
 		must(t, s.hostProc.Kill())
 		must(t, s.startHost())
 		awaitLog(t, s.hostProc, "Link is up")
@@ -92,19 +92,19 @@ func TestHostBehindNAT(t *testing.T) {
 		must(t, s.awaitReady(t.Context()))
 		requireUsable()
 	})
-	t.Run("a proxy is the only way out", func(t *testing.T) {
+	t.Run("egress only through a proxy", func(t *testing.T) {
 		must(t, s.hostProc.Kill())
 		proxy, address, err := s.host.StartProxy(t.Context(), uint16(s.listen))
 		must(t, err)
-		for _, tc := range []struct{ user, says string }{
+		for _, tc := range []struct{ user, message string }{
 			{"", "the proxy requires authentication (407)"},
 			{testbed.ProxyUser + ":wrong@", `the proxy rejected the credentials of user \"` + testbed.ProxyUser + `\"`},
 			{testbed.ProxyUser + ":" + testbed.ProxyPassword + "@", "Link is up"},
 		} {
 			s.hostArgs = []string{"--proxy", "http://" + tc.user + address}
 			must(t, s.startHost())
-			awaitLog(t, s.hostProc, tc.says)
-			if tc.says != "Link is up" {
+			awaitLog(t, s.hostProc, tc.message)
+			if tc.message != "Link is up" {
 				must(t, s.hostProc.Kill())
 			}
 		}

@@ -55,8 +55,8 @@ type site struct {
 	joins bool
 	// hostArgs and nodeArgs are further arguments of tombolo host and tombolo node.
 	hostArgs, nodeArgs []string
-	// hostRights is a wrapper command that runs tombolo host with reduced capabilities.
-	hostRights []string
+	// hostWrapper is a wrapper command that runs tombolo host with reduced capabilities.
+	hostWrapper []string
 	// bootstrap sites get their identity from the cluster, starting with the serviceAccount in the namespace account. If unapproved is set,
 	// their CSRs are not approved automatically.
 	bootstrap, unapproved bool
@@ -277,7 +277,7 @@ func (s *site) marks() string { return filepath.Join(s.host.Dir(), "marks") }
 
 // startHost starts tombolo host.
 func (s *site) startHost() (err error) {
-	command := append(slices.Clone(s.hostRights), cmp.Or(s.hostBinary, s.env.binary))
+	command := append(slices.Clone(s.hostWrapper), cmp.Or(s.hostBinary, s.env.binary))
 	way := []string{"--listen", s.linkAddress(), "--metrics-address", net.JoinHostPort(s.host.Address().String(), hostMetricsPort)}
 	if s.reverse {
 		way = []string{"--connect", s.listenAddress()}

@@ -16,29 +16,29 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// farVersion is the version of a binary that is outside the supported skew.
-const farVersion = "v99.0.0"
+// skewedVersion is the version of a binary that is outside the supported skew.
+const skewedVersion = "v99.0.0"
 
-// spoken matches the source lines that define the supported protocol range.
-var spoken = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
+// protocolRangeLines matches the source lines that define the supported protocol range.
+var protocolRangeLines = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
 
-// farBinary builds a future binary whose protocol range does not overlap the current one. It is otherwise identical.
-func (e *environment) farBinary(t *testing.T) string {
+// skewedBinary builds a future binary whose protocol range does not overlap the current one. It is otherwise identical.
+func (e *environment) skewedBinary(t *testing.T) string {
 	t.Helper()
 	source, err := filepath.Abs(filepath.Join(repository, "host/remote/protocol.go"))
 	must(t, err)
 	text, err := os.ReadFile(source)
 	must(t, err)
-	if n := len(spoken.FindAll(text, -1)); n != 2 {
+	if n := len(protocolRangeLines.FindAll(text, -1)); n != 2 {
 		t.Fatalf("%s has %d lines of protocols that are spoken, want the oldest and the newest", source, n)
 	}
 	dir := t.TempDir()
 	replaced, overlay, binary := filepath.Join(dir, "protocol.go"), filepath.Join(dir, "overlay.json"), filepath.Join(dir, "tombolo")
-	must(t, os.WriteFile(replaced, spoken.ReplaceAll(text, []byte("${1}1000")), 0o600))
+	must(t, os.WriteFile(replaced, protocolRangeLines.ReplaceAll(text, []byte("${1}1000")), 0o600))
 	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{source: replaced}})
 	must(t, err)
 	must(t, os.WriteFile(overlay, replace, 0o600))
-	cmd := e.cluster.Command(t.Context(), "go", "build", "-trimpath", "-overlay", overlay, "-ldflags", "-X main.version="+farVersion, "-o", binary, "./cmd/tombolo")
+	cmd := e.cluster.Command(t.Context(), "go", "build", "-trimpath", "-overlay", overlay, "-ldflags", "-X main.version="+skewedVersion, "-o", binary, "./cmd/tombolo")
 	cmd.Dir, cmd.Env = repository, append(cmd.Env, "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -52,7 +52,7 @@ func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	far := e.farBinary(t)
+	far := e.skewedBinary(t)
 	s := e.ownSite(t, "strait")
 	k := on(t, s)
 	held := k.hold(k.create(k.pod("anchored", `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`, everlasting)))
@@ -61,13 +61,13 @@ func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 		old, remedy string
 		replace     func(t *testing.T, binary string)
 	}{
-		{"host", "upgrade tombolo host to " + farVersion, s.switchNode},
-		{"node", "upgrade tombolo node to " + farVersion, s.switchHost},
+		{"host", "upgrade tombolo host to " + skewedVersion, s.switchNode},
+		{"node", "upgrade tombolo node to " + skewedVersion, s.switchHost},
 	} {
 		t.Run("the "+tc.old+" is too old", func(t *testing.T) {
 			tc.replace(t, far)
 			why := fmt.Sprintf("unsupported version skew, the %s is too old", tc.old)
-			awaitLinkDown(t, s, "tombolo "+farVersion+" with protocol 1000", why, tc.remedy)
+			awaitLinkDown(t, s, "tombolo "+skewedVersion+" with protocol 1000", why, tc.remedy)
 			awaitLog(t, s.nodeProc, why)
 			awaitLog(t, s.hostProc, "Rejected a node with an incompatible version")
 			reason := regexp.MustCompile(regexp.QuoteMeta(why) + ": the node runs .+, the host runs .+; " + regexp.QuoteMeta(tc.remedy))

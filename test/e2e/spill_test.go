@@ -21,8 +21,8 @@ import (
 // pool is a label of the nodes of this test: a Deployment elsewhere in the suite's cluster would show nothing.
 const pool = "tombolo.dev/pool"
 
-// ordinaryRoom is the pod capacity of the ordinary node.
-const ordinaryRoom = 4
+// ordinaryPodCapacity is the pod capacity of the ordinary node.
+const ordinaryPodCapacity = 4
 
 // TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull applies docs/burst.md to one node that the scheduler sees as ordinary, and one that
 // it does not.
@@ -30,7 +30,7 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	ordinary, burst := e.newSite("meadow"), e.newSite("marsh")
-	ordinary.nodeArgs = []string{"--node-labels", pool + "=tide", fmt.Sprintf("--max-pods=%d", ordinaryRoom)}
+	ordinary.nodeArgs = []string{"--node-labels", pool + "=tide", fmt.Sprintf("--max-pods=%d", ordinaryPodCapacity)}
 	burst.nodeArgs = []string{
 		"--node-labels", "type=virtual-kubelet," + pool + "=tide",
 		"--register-with-taints", strings.Join(burstTaints(t), ","),
@@ -42,13 +42,13 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	deployment.Spec.Template.Spec.NodeSelector = map[string]string{pool: "tide"}
 	deployment.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](1)
 
-	deployment.Spec.Replicas = ptr.To[int32](ordinaryRoom)
+	deployment.Spec.Replicas = ptr.To[int32](ordinaryPodCapacity)
 	_, err := k.client().AppsV1().Deployments(k.namespace).Create(t.Context(), deployment, metav1.CreateOptions{})
 	must(t, err)
-	awaitSpread(k, map[string]int{ordinary.name: ordinaryRoom})
+	awaitSpread(k, map[string]int{ordinary.name: ordinaryPodCapacity})
 
-	k.kubectl("scale", "deployment", deployment.Name, fmt.Sprintf("--replicas=%d", ordinaryRoom+2))
-	awaitSpread(k, map[string]int{ordinary.name: ordinaryRoom, burst.name: 2})
+	k.kubectl("scale", "deployment", deployment.Name, fmt.Sprintf("--replicas=%d", ordinaryPodCapacity+2))
+	awaitSpread(k, map[string]int{ordinary.name: ordinaryPodCapacity, burst.name: 2})
 }
 
 // awaitSpread waits until the pods of the test's namespace are Ready, so many on each node.

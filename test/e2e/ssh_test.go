@@ -82,9 +82,9 @@ func sshSession(t *testing.T, s *site) int {
 	return 0
 }
 
-func awaitLinkDown(t *testing.T, s *site, says ...string) {
+func awaitLinkDown(t *testing.T, s *site, messages ...string) {
 	t.Helper()
-	eventually(t, usual, fmt.Sprintf("the node is NotReady and says %q", says), func() error {
+	eventually(t, usual, fmt.Sprintf("the node is NotReady and says %q", messages), func() error {
 		c, err := s.readyCondition(t.Context())
 		if err != nil {
 			return err
@@ -92,7 +92,7 @@ func awaitLinkDown(t *testing.T, s *site, says ...string) {
 		if c.Status == v1.ConditionTrue || c.Reason != "HostLinkDown" {
 			return fmt.Errorf("%s, %s: %s", c.Status, c.Reason, c.Message)
 		}
-		for _, text := range says {
+		for _, text := range messages {
 			if !strings.Contains(c.Message, text) {
 				return fmt.Errorf("it says %s", c.Message)
 			}
@@ -102,16 +102,16 @@ func awaitLinkDown(t *testing.T, s *site, says ...string) {
 }
 
 // awaitLinkLog waits for a line in the node's log that has all of the texts.
-func awaitLinkLog(t *testing.T, s *site, says ...string) {
+func awaitLinkLog(t *testing.T, s *site, messages ...string) {
 	t.Helper()
-	eventually(t, usual, fmt.Sprintf("a line in the node's log with %q", says), func() error {
+	eventually(t, usual, fmt.Sprintf("a line in the node's log with %q", messages), func() error {
 		log, err := os.ReadFile(s.nodeProc.LogFile())
 		if err != nil {
 			return err
 		}
 		for line := range strings.Lines(string(log)) {
 			found := strings.Contains(line, "Failed to establish link")
-			for _, text := range says {
+			for _, text := range messages {
 				found = found && strings.Contains(line, text)
 			}
 			if found {
@@ -195,8 +195,8 @@ func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 			t.Error("the host's log is not in the node's")
 		}
 	})
-	t.Run("what is wrong is told", func(t *testing.T) { sshFailures(t, s) })
-	t.Run("other ways lead there", func(t *testing.T) { sshWays(t, s) })
+	t.Run("errors are reported", func(t *testing.T) { sshFailures(t, s) })
+	t.Run("alternative SSH settings", func(t *testing.T) { sshWays(t, s) })
 }
 
 // sshFailures starts nodes that cannot reach the host of the site.
@@ -217,7 +217,7 @@ func sshFailures(t *testing.T, s *site) {
 		name, user string
 		ssh        *testbed.SSHServer
 		args       []string
-		says       []string
+		messages   []string
 	}{
 		{"hostkey", testbed.SSHUser, &unknown, nil, []string{s.ssh.Fingerprint, "line 1 of " + changed}},
 		{"pinned", testbed.SSHUser, s.ssh, []string{"--host-ssh-host-key=" + strings.TrimSpace(string(public))}, []string{s.ssh.Fingerprint, "not the pinned"}},
@@ -229,7 +229,7 @@ func sshFailures(t *testing.T, s *site) {
 		t.Run(tc.name, func(t *testing.T) {
 			lost := &site{env: s.env, name: "adrift-" + tc.name, host: s.host, ssh: tc.ssh, sshUser: tc.user, nodeArgs: tc.args}
 			startLost(t, lost)
-			awaitLinkLog(t, lost, tc.says...)
+			awaitLinkLog(t, lost, tc.messages...)
 			if c, err := lost.readyCondition(t.Context()); err == nil && c.Status == v1.ConditionTrue {
 				t.Errorf("the node is Ready: %+v", c)
 			}

@@ -111,8 +111,8 @@ func awaitNoMirror(k *tester, s staticPod) {
 	})
 }
 
-// staticPodsLiveAsTheirFilesDo, with the API and without.
-func staticPodsLiveAsTheirFilesDo(k *tester) {
+// staticPodsFollowManifestFiles, with the API and without.
+func staticPodsFollowManifestFiles(k *tester) {
 	dir := k.TempDir()
 	file := func(name string) string { return filepath.Join(dir, name+".json") }
 	write := func(name, version string) {
@@ -209,8 +209,8 @@ func awaitRead(k *tester, p *manifestPage) {
 	})
 }
 
-// staticPodLivesAsItsPageDoes checks that a static pod follows its manifest URL, and that an unreadable URL changes nothing.
-func staticPodLivesAsItsPageDoes(k *tester) {
+// staticPodFollowsManifestURL checks that a static pod follows its manifest URL, and that an unreadable URL changes nothing.
+func staticPodFollowsManifestURL(k *tester) {
 	page := &manifestPage{}
 	page.set(http.StatusOK, string(staticManifest(k, "paged", "one")))
 	listener, err := (&net.ListenConfig{}).Listen(k.Context(), "tcp", net.JoinHostPort(k.env.cluster.Address().String(), "0"))

@@ -211,8 +211,8 @@ func debugContainerAndNewNode(k *tester) {
 	awaitDebugContainer(k, pod, 3)
 }
 
-// bothKilledWhilePodsComeAndGo kills tombolo node, tombolo host or both, twice for each pod creation and deletion.
-func bothKilledWhilePodsComeAndGo(k *tester) {
+// bothKilledDuringPodChurn kills tombolo node, tombolo host or both, twice for each pod creation and deletion.
+func bothKilledDuringPodChurn(k *tester) {
 	rounds := setting(k, killsVariable, usualKills, strconv.Atoi)
 	seed := uint64(time.Now().UnixNano())
 	k.Logf("seed %d", seed)
@@ -271,8 +271,8 @@ func containerdLog(k *tester) []byte {
 	return log
 }
 
-// containerdComesAndGoes stops or kills containerd under pods of which some are probed and have sidecars.
-func containerdComesAndGoes(k *tester) {
+// containerdRestartsRepeatedly stops or kills containerd under pods of which some are probed and have sidecars.
+func containerdRestartsRepeatedly(k *tester) {
 	const count = 30
 	restarts := setting(k, restartsVariable, usualRestarts, strconv.Atoi)
 	var pods []*v1.Pod

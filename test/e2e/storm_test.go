@@ -42,17 +42,17 @@ func TestPodsSurviveProcessRestartsAndLinkOutages(t *testing.T) {
 	t.Parallel()
 	runAlone(t, require(t).storm, []disturbance{
 		{"a killed node process leaves containers alone and catches up", killedNodeCatchesUp},
-		{"a node process that is told to stop leaves pods alone", stoppedNode},
+		{"a graceful stop of the node process leaves pods running", stoppedNode},
 		{"a node process killed at any moment starts each container once", nodeKilledWhilePodsStart},
-		{"a node process killed during a deletion finishes it with one hook", nodeKilledWhilePodEnds},
+		{"a node process killed during a deletion finishes it with one hook", nodeKilledDuringPodDeletion},
 		{"a killed host process makes the node NotReady and nothing else", killedHost},
 		{"a host process may start before containerd", hostBeforeContainerd},
-		{"a node process killed around a hook after a natural end runs it once", nodeKilledDuringHookAfterExit},
+		{"a node process killed around an exit hook runs it once", nodeKilledDuringHookAfterExit},
 		{"a killed node process does not change the readiness of probed pods", nodeKilledWhileProbing},
 		{"a node process killed during a postStart hook runs it once", nodeKilledDuringPostStart},
 		{"a node process killed during a resize finishes it", nodeKilledDuringResize},
 		{"a debug container is not run again by a new node process", debugContainerAndNewNode},
-		{"clients that go away leave nothing behind", clientsGoAway},
+		{"disconnected clients leak nothing", clientsDisconnect},
 	})
 }
 
@@ -61,11 +61,11 @@ func TestManyPodsSurviveFaults(t *testing.T) {
 	testbed.Long(t)
 	runAlone(t, require(t).squall, []disturbance{
 		{"a container whose start outlives the node process and its pod is stopped in order", deletedDuringStartOfKilledNode},
-		{"a link that is cut while pods start, run hooks, are probed and end changes nothing", linkCutInTheMiddle},
-		{"both processes killed again and again while pods come and go", bothKilledWhilePodsComeAndGo},
-		{"containerd restarted again and again under thirty pods", containerdComesAndGoes},
-		{"static pods live as their files do, with the API and without", staticPodsLiveAsTheirFilesDo},
-		{"a static pod lives as its page does", staticPodLivesAsItsPageDoes},
+		{"a link cut during pod starts, hooks, probes and exits changes nothing", linkCutInTheMiddle},
+		{"both processes are killed repeatedly during pod churn", bothKilledDuringPodChurn},
+		{"containerd restarts repeatedly under thirty pods", containerdRestartsRepeatedly},
+		{"static pods follow their manifest files, with and without the API server", staticPodsFollowManifestFiles},
+		{"a static pod follows its manifest URL", staticPodFollowsManifestURL},
 	})
 }
 
@@ -181,7 +181,7 @@ func nodeKilledWhilePodsStart(k *tester) {
 	}
 }
 
-func nodeKilledWhilePodEnds(k *tester) {
+func nodeKilledDuringPodDeletion(k *tester) {
 	pod := k.awaitPodReady(k.create(k.pod("ending", `trap "touch /marks/term; exit 0" TERM; sleep 1d & while :; do wait; done`,
 		grace(20), preStop(`echo x >> /marks/hook; sleep 4; echo x >> /marks/hook-ended`))))
 	begin := time.Now()
@@ -267,8 +267,8 @@ func hostBeforeContainerd(k *tester) {
 	k.requireUnchanged(held)
 }
 
-// clientsGoAway has kubectl killed in the middle of every kind of stream, many times.
-func clientsGoAway(k *tester) {
+// clientsDisconnect has kubectl killed in the middle of every kind of stream, many times.
+func clientsDisconnect(k *tester) {
 	const rounds, tolerance = 5, 8
 	webServer(k, "web")
 	k.awaitPodReady(k.create(k.pod("shell", `while :; do echo tick; sleep 1; done`)))

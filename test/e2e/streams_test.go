@@ -68,19 +68,19 @@ func (s sizes) Next() *remotecommand.TerminalSize {
 	return &size
 }
 
-// lookout collects output and signals when a text appears.
-type lookout struct {
+// outputWatcher collects output and signals when a text appears.
+type outputWatcher struct {
 	lines chan string
 	all   bytes.Buffer
 }
 
-func (l *lookout) Write(p []byte) (int, error) {
+func (l *outputWatcher) Write(p []byte) (int, error) {
 	l.lines <- string(p)
 	return len(p), nil
 }
 
 // await reads until the text appears.
-func (l *lookout) await(t *testing.T, text string) {
+func (l *outputWatcher) await(t *testing.T, text string) {
 	t.Helper()
 	deadline := time.After(usual)
 	for !strings.Contains(l.all.String(), text) {
@@ -112,7 +112,7 @@ func TestTTYResize(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), usual)
 			defer cancel()
 			in, typed := io.Pipe()
-			out := &lookout{lines: make(chan string, 100)}
+			out := &outputWatcher{lines: make(chan string, 100)}
 			size := make(sizes, 1)
 			size <- remotecommand.TerminalSize{Width: 81, Height: 25}
 			ended := make(chan error, 1)

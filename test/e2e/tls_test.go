@@ -91,9 +91,9 @@ func TestHostRejectsUntrustedClients(t *testing.T) {
 	e.calm.requireTLS(t)
 	certs := e.makeCertificates(t)
 	for _, tc := range []struct {
-		name   string
-		config *tls.Config // nil: no TLS
-		says   string      // in the host's log
+		name    string
+		config  *tls.Config // nil: no TLS
+		message string      // in the host's log
 	}{
 		{"no certificate", &tls.Config{}, "didn't provide a certificate"},
 		{"an expired certificate", &tls.Config{Certificates: []tls.Certificate{certs.expired}}, "expired"},
@@ -109,8 +109,8 @@ func TestHostRejectsUntrustedClients(t *testing.T) {
 			if err == nil || len(answer) > 0 {
 				t.Errorf("the host answered %q (%v)", answer, err)
 			}
-			eventually(t, usual, "a line in the host's log that says why: "+tc.says, func() error {
-				if added := e.calm.hostLog(t)[begin:]; !strings.Contains(added, tc.says) {
+			eventually(t, usual, "a line in the host's log that says why: "+tc.message, func() error {
+				if added := e.calm.hostLog(t)[begin:]; !strings.Contains(added, tc.message) {
 					return fmt.Errorf("there is only %q", added)
 				}
 				return nil
@@ -178,13 +178,13 @@ func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 	certs := e.makeCertificates(t)
 	dir := t.TempDir()
 	for _, tc := range []struct {
-		name, says string
-		node       tls.Certificate
-		stranger   bool // the node trusts a different CA than the host's
+		name, message string
+		node          tls.Certificate
+		stranger      bool // the node trusts a different CA than the host's
 	}{
-		{name: "expired", says: "expired", node: certs.expired},
-		{name: "foreign", says: "certificate", node: certs.foreign},
-		{name: "distrust", says: "unknown authority", node: certs.right, stranger: true},
+		{name: "expired", message: "expired", node: certs.expired},
+		{name: "foreign", message: "certificate", node: certs.foreign},
+		{name: "distrust", message: "unknown authority", node: certs.right, stranger: true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s := &site{env: e, name: "lost-" + tc.name, host: e.calm.host}
@@ -212,9 +212,9 @@ func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 					diagnosef(t, "log of tombolo node: %s\n%s", s.nodeProc.LogFile(), s.nodeProc.LogTail(10))
 				}
 			})
-			eventually(t, usual, "a line in the node's log that says why: "+tc.says, func() error {
+			eventually(t, usual, "a line in the node's log that says why: "+tc.message, func() error {
 				data, err := os.ReadFile(s.nodeProc.LogFile())
-				if err == nil && !strings.Contains(string(data), tc.says) {
+				if err == nil && !strings.Contains(string(data), tc.message) {
 					return errNotYet
 				}
 				return err

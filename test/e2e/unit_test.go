@@ -17,8 +17,8 @@ import (
 // unitFile is the systemd unit of tombolo host.
 const unitFile = "../../deploy/systemd/tombolo-host.service"
 
-// unitRights returns the wrapper command that runs a binary with only the capabilities that the unit grants.
-func unitRights(t *testing.T) []string {
+// unitCapabilities returns the wrapper command that runs a binary with only the capabilities that the unit grants.
+func unitCapabilities(t *testing.T) []string {
 	t.Helper()
 	data, err := os.ReadFile(unitFile)
 	must(t, err)
@@ -40,7 +40,7 @@ func unitRights(t *testing.T) []string {
 func TestHostRunsWithSystemdUnitCapabilities(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("confined")
-	s.hostRights = unitRights(t)
+	s.hostWrapper = unitCapabilities(t)
 	s.startFor(t)
 	k := on(t, s)
 	k.objects("settings", "v1")

@@ -43,7 +43,7 @@ func TestUpgradeOfAPool(t *testing.T) {
 // replaceEachProcess restarts the pod of the first member, both hosts, and then the pod of the second member.
 func (f *fleetTest) replaceEachProcess(t *testing.T) {
 	t.Helper()
-	before := f.tenures(t)
+	before := f.slotStates(t)
 	check := func() {
 		t.Helper()
 		f.requireTenures(t, before)

@@ -177,7 +177,7 @@ func testUpgradeInBothOrders(t *testing.T, s *site, old string) {
 
 // requireRoutes checks that the node serves every kubelet API route of the release. The release itself has to pass, too, which
 // validates the list.
-func (v *voyage) requireRoutes() {
+func (v *upgradeWorkload) requireRoutes() {
 	v.Helper()
 	crew, err := v.client().CoreV1().Pods(v.passenger.Namespace).Get(v.Context(), "crew", metav1.GetOptions{})
 	must(v.T, err)
@@ -288,8 +288,8 @@ func TestUpgradeOverSSH(t *testing.T) {
 	}
 }
 
-// voyage is the workload that must survive the replacement of processes.
-type voyage struct {
+// upgradeWorkload is the workload that must survive the replacement of processes.
+type upgradeWorkload struct {
 	*tester
 	held []unchanged
 	// leg counts the replacements, passenger is the pod that began in the last one.
@@ -301,9 +301,9 @@ type voyage struct {
 const waits = `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`
 
 // board starts the pods.
-func board(t *testing.T, s *site) *voyage {
+func board(t *testing.T, s *site) *upgradeWorkload {
 	t.Helper()
-	v := &voyage{tester: on(t, s)}
+	v := &upgradeWorkload{tester: on(t, s)}
 	_, err := v.tryKubectl(nil, "create", "configmap", "chart", "--from-literal=course=north")
 	must(t, err)
 	crew := v.create(v.pod("crew", waits, initContainer("init", `echo x >> /marks/init`), inEveryWay, everywhere))
@@ -345,14 +345,14 @@ func inEveryWay(p *v1.Pod) {
 }
 
 // takePassenger starts a pod under the versions of now, which is to end under the next ones.
-func (v *voyage) takePassenger() {
+func (v *upgradeWorkload) takePassenger() {
 	v.Helper()
 	name := fmt.Sprintf("passenger-%d", v.leg)
 	v.passenger = v.awaitPodReady(v.create(v.pod(name, waits, inEveryWay, everywhere, restart(v1.RestartPolicyNever), grace(30), preStop(`echo x >> /marks/`+name))))
 }
 
 // replace replaces a process, and sees that nothing changes but that streams have to be opened again.
-func (v *voyage) replace(process func()) {
+func (v *upgradeWorkload) replace(process func()) {
 	v.Helper()
 	v.leg++
 	line := fmt.Sprintf("leg %d", v.leg)
@@ -390,14 +390,14 @@ func (v *voyage) replace(process func()) {
 type stream struct {
 	cmd   *exec.Cmd
 	in    io.WriteCloser
-	out   *lookout
+	out   *outputWatcher
 	ended chan struct{}
 }
 
 // stream starts kubectl.
-func (v *voyage) stream(ctx context.Context, args ...string) *stream {
+func (v *upgradeWorkload) stream(ctx context.Context, args ...string) *stream {
 	v.Helper()
-	s := &stream{cmd: v.kubectlCommand(ctx, args...), out: &lookout{lines: make(chan string, 1000)}, ended: make(chan struct{})}
+	s := &stream{cmd: v.kubectlCommand(ctx, args...), out: &outputWatcher{lines: make(chan string, 1000)}, ended: make(chan struct{})}
 	s.cmd.Stdout = s.out
 	var err error
 	s.in, err = s.cmd.StdinPipe()
@@ -412,7 +412,7 @@ func (v *voyage) stream(ctx context.Context, args ...string) *stream {
 }
 
 // requireStreams opens streams again: a command writes to the log that another one follows from its beginning.
-func (v *voyage) requireStreams(line string) {
+func (v *upgradeWorkload) requireStreams(line string) {
 	v.Helper()
 	ctx, cancel := context.WithCancel(v.Context())
 	defer cancel()
@@ -436,7 +436,7 @@ func (v *voyage) requireStreams(line string) {
 }
 
 // requireEnd terminates a pod that other versions started, by a natural exit or with its hook.
-func (v *voyage) requireEnd(pod *v1.Pod) {
+func (v *upgradeWorkload) requireEnd(pod *v1.Pod) {
 	v.Helper()
 	hooks := 0
 	if v.leg%2 == 0 {

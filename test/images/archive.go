@@ -155,12 +155,12 @@ func contentKey(h hash.Hash, names []string) (string, error) {
 		}
 		f, err := os.Open(name)
 		if err != nil {
-			return "", fmt.Errorf("reading a program for the images: %w", err)
+			return "", fmt.Errorf("reading a binary for the images: %w", err)
 		}
 		_, err = io.Copy(h, f)
 		f.Close()
 		if err != nil {
-			return "", fmt.Errorf("reading a program for the images: %w", err)
+			return "", fmt.Errorf("reading a binary for the images: %w", err)
 		}
 	}
 	return hex.EncodeToString(h.Sum(nil))[:12], nil

@@ -94,7 +94,7 @@ func localhostCertificate() (cert, key string, err error) {
 	// Ed25519 signatures do not read from the random source.
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
 	if err != nil {
-		return "", "", fmt.Errorf("making the certificate of agnhost: %w", err)
+		return "", "", fmt.Errorf("creating the certificate of agnhost: %w", err)
 	}
 	pkcs8, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {

@@ -135,14 +135,14 @@ func registryOf(t *testing.T) *httptest.Server {
 	return server
 }
 
-// answer is an HTTP response whose body has been read.
-type answer struct {
+// httpResult is an HTTP response whose body has been read.
+type httpResult struct {
 	StatusCode int
 	Status     string
 	Header     http.Header
 }
 
-func ask(t *testing.T, method, url string) (answer, string) {
+func doRequest(t *testing.T, method, url string) (httpResult, string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	if err != nil {
@@ -157,27 +157,27 @@ func ask(t *testing.T, method, url string) (answer, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return answer{StatusCode: response.StatusCode, Status: response.Status, Header: response.Header}, string(body)
+	return httpResult{StatusCode: response.StatusCode, Status: response.Status, Header: response.Header}, string(body)
 }
 
 func TestRegistryServesManifestsAndBlobs(t *testing.T) {
 	server := registryOf(t)
-	if response, _ := ask(t, http.MethodGet, server.URL+"/v2/"); response.StatusCode != http.StatusOK {
+	if response, _ := doRequest(t, http.MethodGet, server.URL+"/v2/"); response.StatusCode != http.StatusOK {
 		t.Errorf("the protocol is refused: %s", response.Status)
 	}
 	const path = "/v2/e2e-test-images/kitten/manifests/"
-	head, _ := ask(t, http.MethodHead, server.URL+path+"1.8?ns=registry.k8s.io")
+	head, _ := doRequest(t, http.MethodHead, server.URL+path+"1.8?ns=registry.k8s.io")
 	digest := head.Header.Get("Docker-Content-Digest")
 	if head.StatusCode != http.StatusOK || !strings.HasPrefix(digest, "sha256:") || head.Header.Get("Content-Type") != mediaTypeManifest {
 		t.Fatalf("resolving a tag: %s, headers %v", head.Status, head.Header)
 	}
-	byDigest, body := ask(t, http.MethodGet, server.URL+path+digest+"?ns=registry.k8s.io")
+	byDigest, body := doRequest(t, http.MethodGet, server.URL+path+digest+"?ns=registry.k8s.io")
 	if byDigest.StatusCode != http.StatusOK || !strings.Contains(body, mediaTypeConfig) {
 		t.Fatalf("manifest by digest: %s, %s", byDigest.Status, body)
 	}
 	_, config, _ := strings.Cut(body, `"digest":"`)
 	config, _, _ = strings.Cut(config, `"`)
-	if blob, body := ask(t, http.MethodGet, server.URL+"/v2/e2e-test-images/kitten/blobs/"+config+"?ns=registry.k8s.io"); blob.StatusCode != http.StatusOK ||
+	if blob, body := doRequest(t, http.MethodGet, server.URL+"/v2/e2e-test-images/kitten/blobs/"+config+"?ns=registry.k8s.io"); blob.StatusCode != http.StatusOK ||
 		!strings.Contains(body, "test-webserver") {
 		t.Errorf("blob %s: %s, %s", config, blob.Status, body)
 	}
@@ -197,7 +197,7 @@ func TestRegistryRejectsOtherRequests(t *testing.T) {
 		{http.MethodGet, "/v1/", http.StatusNotFound},
 		{http.MethodPost, "/v2/e2e-test-images/kitten/blobs/uploads/", http.StatusMethodNotAllowed},
 	} {
-		if response, _ := ask(t, tc.method, server.URL+tc.path); response.StatusCode != tc.want {
+		if response, _ := doRequest(t, tc.method, server.URL+tc.path); response.StatusCode != tc.want {
 			t.Errorf("%s %s: %s, want %d", tc.method, tc.path, response.Status, tc.want)
 		}
 	}

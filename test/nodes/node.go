@@ -113,7 +113,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 		for _, p := range n.Processes {
 			select {
 			case <-p.Done():
-				return fmt.Errorf("%s ended: %w; log %s:\n%s", p.Name(), p.Err(), p.LogFile(), p.LogTail(10))
+				return fmt.Errorf("%s exited: %w; log %s:\n%s", p.Name(), p.Err(), p.LogFile(), p.LogTail(10))
 			default:
 			}
 		}

@@ -75,7 +75,7 @@ func TestBinaryIsBuiltFromReleasedCommit(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), binary).CombinedOutput()
 	must(t, err)
 	if want := "first released-" + first + "\n"; string(out) != want {
-		t.Errorf("it says %q, want %q", out, want)
+		t.Errorf("it printed %q, want %q", out, want)
 	}
 	must(t, os.WriteFile(binary, []byte("kept"), 0o755))
 	again, err := Build(t.Context(), r.dir, first, cache)

@@ -78,7 +78,7 @@ func makeHostCgroup(id, host string) error {
 			}
 			child := filepath.Join(parent, name)
 			if err := os.Mkdir(child, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("making cgroup: %w", err)
+				return fmt.Errorf("creating cgroup: %w", err)
 			}
 			if err := inheritCPUs(parent, child); err != nil {
 				return err
@@ -134,13 +134,13 @@ func removeCgroup(ctx context.Context, path string) error {
 	var err error
 	removed := poll(ctx, func() bool {
 		var groups []string
-		if groups, err = groupsBelow(path); err != nil {
+		if groups, err = cgroupsBelow(path); err != nil {
 			return false
 		}
 		if members = killMembers(groups); members > 0 {
 			return false
 		}
-		err = removeGroups(groups)
+		err = removeCgroups(groups)
 		return err == nil
 	})
 	switch {
@@ -156,9 +156,9 @@ func removeCgroup(ctx context.Context, path string) error {
 // removeCgroupTimeout allows for a busy machine, because a killed process must be scheduled before it can exit.
 const removeCgroupTimeout = time.Minute
 
-// groupsBelow returns a cgroup and its descendants in each hierarchy, parents first. A dying process may have created one since the last
+// cgroupsBelow returns a cgroup and its descendants in each hierarchy, parents first. A dying process may have created one since the last
 // call.
-func groupsBelow(path string) ([]string, error) {
+func cgroupsBelow(path string) ([]string, error) {
 	all, err := hierarchies()
 	if err != nil {
 		return nil, err
@@ -206,8 +206,8 @@ func killMembers(groups []string) int {
 	return len(pids)
 }
 
-// removeGroups removes cgroups, children first. The kernel may hold one for a moment after its last process has exited.
-func removeGroups(groups []string) error {
+// removeCgroups removes cgroups, children first. The kernel may hold one for a moment after its last process has exited.
+func removeCgroups(groups []string) error {
 	for _, g := range slices.Backward(groups) {
 		if err := syscall.Rmdir(g); err != nil && !errors.Is(err, syscall.ENOENT) {
 			return fmt.Errorf("removing cgroup %s: %w", g, err)

@@ -38,7 +38,7 @@ func Clean(ctx context.Context, stateDir string, log io.Writer) error {
 		return err
 	}
 	if err := os.RemoveAll(c.StateDir()); err != nil {
-		return fmt.Errorf("removing state folder: %w", err)
+		return fmt.Errorf("removing state directory: %w", err)
 	}
 	return nil
 }

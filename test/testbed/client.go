@@ -42,7 +42,7 @@ func (c *Cluster) Client() kubernetes.Interface {
 func (c *Cluster) httpClient() (*http.Client, error) {
 	client, err := rest.HTTPClientFor(c.RESTConfig())
 	if err != nil {
-		return nil, fmt.Errorf("making an API client: %w", err)
+		return nil, fmt.Errorf("creating an API client: %w", err)
 	}
 	return client, nil
 }

@@ -40,7 +40,7 @@ imports = []
   # A machine may lack CAP_SYS_RESOURCE; without it runc cannot lower oom_score_adj and no sandbox starts.
   restrict_oom_score_adj = true
   netns_mounts_under_state_dir = true
-  # Nobody asks for these statistics, and for a hundred pods they take half a processor.
+  # No test reads these stats, and for a hundred pods they cost half a CPU.
   stats_collect_period = "1m"
 
   [plugins.'io.containerd.cri.v1.runtime'.cni]
@@ -204,7 +204,7 @@ func (h *Host) StartContainerd(ctx context.Context) error {
 		return last == nil || !p.record.alive()
 	})
 	if err != nil || last != nil {
-		return p.failure(fmt.Sprintf("did not answer in %s (%v)", readyTimeout, last))
+		return p.failure(fmt.Sprintf("did not respond in %s (%v)", readyTimeout, last))
 	}
 	return nil
 }

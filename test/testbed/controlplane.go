@@ -183,7 +183,7 @@ func (c *Cluster) awaitDefaultServiceAccount(ctx context.Context) error {
 		return err == nil
 	}) != nil {
 		log := filepath.Join(c.LogDir(), "kube-controller-manager.log")
-		return fmt.Errorf("kube-controller-manager did not make the default service account in %s (%w), log: %s, last lines:\n%s",
+		return fmt.Errorf("kube-controller-manager did not create the default service account in %s (%w), log: %s, last lines:\n%s",
 			readyTimeout, err, log, tail(log, 15))
 	}
 	return nil
@@ -195,7 +195,7 @@ func (c *Cluster) awaitHTTP(ctx context.Context, p *Process, client *http.Client
 	defer cancel()
 	var last error
 	err := poll(ctx, func() bool {
-		last = ask(ctx, client, url)
+		last = checkHTTP(ctx, client, url)
 		return last == nil || !p.record.alive()
 	})
 	switch {
@@ -203,14 +203,14 @@ func (c *Cluster) awaitHTTP(ctx context.Context, p *Process, client *http.Client
 		return nil
 	case err == nil:
 		<-p.Done()
-		return p.failure(fmt.Sprintf("ended before it was ready (%v)", p.Err()))
+		return p.failure(fmt.Sprintf("exited before it was ready (%v)", p.Err()))
 	default:
 		return p.failure(fmt.Sprintf("did not become ready in %s (%s: %v)", readyTimeout, url, last))
 	}
 }
 
-// ask returns nil if the URL returns 200.
-func ask(ctx context.Context, client *http.Client, url string) error {
+// checkHTTP returns nil if the URL returns 200.
+func checkHTTP(ctx context.Context, client *http.Client, url string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err

@@ -38,7 +38,7 @@ func TestTestbed(t *testing.T) {
 		}
 	}
 	t.Run("PodRunsAndIsReachableFromThisSide", func(t *testing.T) { testPod(t, c.Host("edge-1")) })
-	t.Run("HostsAreApart", func(t *testing.T) { testHostsAreApart(t, c.Host("edge-1"), c.Host("edge-2")) })
+	t.Run("HostsAreApart", func(t *testing.T) { testHostsAreIsolated(t, c.Host("edge-1"), c.Host("edge-2")) })
 	t.Run("DisconnectAndReconnect", func(t *testing.T) { testDisconnect(t, c.Host("edge-2")) })
 	t.Run("APIServerReachesKubelet", func(t *testing.T) { testKubelet(t, c) })
 	t.Run("NodeIdentityIsConfined", func(t *testing.T) { testNodeIdentity(t, c) })
@@ -96,7 +96,7 @@ func testPod(t *testing.T, h *Host) {
 		return err == nil && body == "hello"
 	}
 	if err := poll(ctx, answer); err != nil {
-		t.Fatalf("no answer of the pod at %s: %v", podIP, err)
+		t.Fatalf("no response from the pod at %s: %v", podIP, err)
 	}
 	running := func() string {
 		out, err := h.Crictl(t.Context(), "ps", "--quiet", "--state", "Running")
@@ -113,7 +113,7 @@ func testPod(t *testing.T, h *Host) {
 			t.Fatal(err)
 		}
 		if !answer() {
-			t.Errorf("the pod does not answer while containerd is %s", name)
+			t.Errorf("the pod does not respond while containerd is %s", name)
 		}
 		if err := h.StartContainerd(t.Context()); err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func testPod(t *testing.T, h *Host) {
 	}
 }
 
-func testHostsAreApart(t *testing.T, first, second *Host) {
+func testHostsAreIsolated(t *testing.T, first, second *Host) {
 	if first.Address() == second.Address() || first.PodCIDR().Overlaps(second.PodCIDR()) {
 		t.Errorf("addresses %v, %v and pod networks %v, %v", first.Address(), second.Address(), first.PodCIDR(), second.PodCIDR())
 	}
@@ -265,7 +265,7 @@ func testRemove(t *testing.T, c *Cluster) {
 		t.Fatal(err)
 	}
 	if _, running := h.containerd(); running {
-		t.Error("containerd runs on a host that was asked for without")
+		t.Error("containerd runs on a host that was created without it")
 	}
 	sleeping, err := h.Run("sleep", h.Command(t.Context(), "sleep", "1000"))
 	if err != nil {

@@ -61,7 +61,7 @@ var hostName = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$`)
 // AddHost creates a host and returns when its containerd is ready and has the test images.
 func (c *Cluster) AddHost(ctx context.Context, name string, opts HostOptions) (*Host, error) {
 	begin := time.Now()
-	if err := requireRoom(c.StateDir()); err != nil {
+	if err := requireDiskSpace(c.StateDir()); err != nil {
 		return nil, err
 	}
 	first, last := uint32(1), uint32(maxHosts)
@@ -256,7 +256,7 @@ func (h *Host) Remove(ctx context.Context) error {
 // create sets up the host's cgroup, namespaces and network.
 func (h *Host) create(ctx context.Context) error {
 	if err := os.MkdirAll(h.Dir(), 0o755); err != nil {
-		return fmt.Errorf("making the host's folder: %w", err)
+		return fmt.Errorf("creating the host's directory: %w", err)
 	}
 	if err := makeHostCgroup(h.cluster.id, h.name); err != nil {
 		return err

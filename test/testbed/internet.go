@@ -53,7 +53,7 @@ func (c *Cluster) internet(ctx context.Context) (*Host, error) {
 		return h, nil
 	}
 	if !exists(filepath.Join(c.Bin(), "coredns")) {
-		return nil, fmt.Errorf("folder %s lacks coredns: run go run -C tools ./cmd/parts build network", c.Bin())
+		return nil, fmt.Errorf("directory %s lacks coredns: run go run -C tools ./cmd/parts build network", c.Bin())
 	}
 	h, err := c.reserveHost(internetHost)
 	if err != nil {

@@ -29,16 +29,16 @@ if [ "$1" != inside ]; then
 fi
 hostname {{.Name}}
 
-# What /etc/resolv.conf leads to may be in the /run of this machine.
+# /etc/resolv.conf may be a symlink into this machine's /run.
 resolv=$(cat /etc/resolv.conf 2>/dev/null) || true
 
-# Its own /run, where what is needed below waits.
+# A private /run, which stages the files that later steps need.
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir /run/testbed
 mount --bind {{.StateDir}} /run/testbed
 
-# cgroups: what the host sees as the root is its own group. Its own processes are in a child, so that the root may delegate.
-# /sys is new, to be that of its own network namespace, and to have no second mount of a cgroup hierarchy.
+# cgroups: the host's own cgroup is its root. Its processes are in a child cgroup, so that the root can delegate controllers.
+# /sys is remounted, so that it shows the host's network namespace and has no second mount of a cgroup hierarchy.
 {{- range .Hierarchies}}
 mkdir -p /run/cgroup{{.Mount}}
 mount --bind {{.Mount}}/{{$.Cgroup}} /run/cgroup{{.Mount}}
@@ -58,7 +58,7 @@ for c in $(cat {{.Mount}}/cgroup.controllers); do echo "+$c" > {{.Mount}}/cgroup
 {{- end}}{{end}}
 rm -r /run/cgroup
 
-# Its own /etc and /var on top of this machine's; the state folder may be below one of them.
+# Overlays on this machine's /etc and /var. The state directory may be below one of them.
 for d in etc var; do
 	mkdir -p {{.Changes}}/$d {{.Changes}}/.work/$d
 	mount -t overlay -o lowerdir=/$d,upperdir={{.Changes}}/$d,workdir={{.Changes}}/.work/$d overlay /$d
@@ -73,7 +73,7 @@ echo {{.MachineID}} > /etc/machine-id
 echo {{.Name}} > /etc/hostname
 printf 'runtime-endpoint: unix://%s\nimage-endpoint: unix://%s\ntimeout: 60\n' {{.Socket}} {{.Socket}} > /etc/crictl.yaml
 
-# As on a booted machine: what is mounted here is seen by containers that ask for it.
+# As on a booted machine: mounts propagate to the containers that request it.
 mount --make-rshared /
 echo $$ > {{.PIDFile}}
 exec sleep infinity
@@ -161,7 +161,7 @@ func (h *Host) startNamespaces(ctx context.Context) (int, error) {
 		err = ended
 	}
 	if err != nil {
-		return 0, p.failure(fmt.Sprintf("did not make the host's namespaces (%v)", err))
+		return 0, p.failure(fmt.Sprintf("did not create the host's namespaces (%v)", err))
 	}
 	return p.PID(), h.cluster.store.update(func(s *state) {
 		for i := range s.Hosts {

@@ -52,7 +52,7 @@ func (h *Host) connectBehindNAT(ctx context.Context, pid int) error {
 	waiting, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	if err := poll(waiting, func() bool { return exists(h.routerPID()) || !p.record.alive() }); err != nil || !p.record.alive() {
-		return p.failure("did not make the router's namespace")
+		return p.failure("did not create the router's namespace")
 	}
 	id := h.cluster.id
 	outer := vethName(id, h.index)

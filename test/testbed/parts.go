@@ -13,8 +13,8 @@ import (
 	"strings"
 )
 
-// programs are the parts that a testbed needs in its bin directory.
-func programs() []string {
+// requiredBinaries are the parts that a testbed needs in its bin directory.
+func requiredBinaries() []string {
 	return []string{
 		"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "containerd", "containerd-shim-runc-v2",
 		"ctr", "runc", "crictl", "bridge", "host-local", "loopback", "portmap", "bandwidth", "pause", "agnhost",
@@ -27,24 +27,24 @@ func findBin(ctx context.Context, bin string) (string, error) {
 	if bin == "" {
 		if found, err := exec.LookPath("kube-apiserver"); err == nil {
 			bin = filepath.Dir(found)
-		} else if bin, err = askParts(ctx); err != nil {
+		} else if bin, err = runPartsBuilder(ctx); err != nil {
 			return "", err
 		}
 	}
 	var missing []string
-	for _, name := range programs() {
+	for _, name := range requiredBinaries() {
 		if !exists(filepath.Join(bin, name)) {
 			missing = append(missing, name)
 		}
 	}
 	if len(missing) > 0 {
-		return "", fmt.Errorf("folder %s lacks %s: run go run -C tools ./cmd/parts build testbed", bin, strings.Join(missing, ", "))
+		return "", fmt.Errorf("directory %s lacks %s: run go run -C tools ./cmd/parts build testbed", bin, strings.Join(missing, ", "))
 	}
 	return bin, nil
 }
 
-// askParts runs the parts builder of the repository that contains the working directory.
-func askParts(ctx context.Context) (string, error) {
+// runPartsBuilder runs the parts builder of the repository that contains the working directory.
+func runPartsBuilder(ctx context.Context) (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
 		return "", fmt.Errorf("finding the parts: %w", err)
@@ -57,7 +57,7 @@ func askParts(ctx context.Context) (string, error) {
 	}
 	out, err := exec.CommandContext(ctx, "go", "run", "-C", filepath.Join(dir, "tools"), "./cmd/parts", "bin").Output()
 	if err != nil {
-		return "", fmt.Errorf("finding the parts: asking tools/cmd/parts: %w", err)
+		return "", fmt.Errorf("finding the parts: running tools/cmd/parts: %w", err)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
@@ -69,7 +69,7 @@ func CacheDir() (string, error) {
 	}
 	dir, err := os.UserCacheDir()
 	if err != nil {
-		return "", fmt.Errorf("finding a cache folder: %w; set TOMBOLO_CACHE", err)
+		return "", fmt.Errorf("finding a cache directory: %w; set TOMBOLO_CACHE", err)
 	}
 	return filepath.Join(dir, "tombolo"), nil
 }

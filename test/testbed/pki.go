@@ -30,7 +30,7 @@ const (
 )
 
 // An authority is a CA. It is read from files each time it is needed, so that a testbed can be reopened.
-type authority struct {
+type certAuthority struct {
 	cert *x509.Certificate
 	key  crypto.Signer
 }
@@ -51,8 +51,8 @@ func (c *Cluster) pair(name string) keyPair {
 	return keyPair{cert: filepath.Join(dir, name+".crt"), key: filepath.Join(dir, name+".key")}
 }
 
-// createAuthority creates a self-signed CA and writes it to files.
-func createAuthority(name string, files keyPair) error {
+// createCA creates a self-signed CA and writes it to files.
+func createCA(name string, files keyPair) error {
 	key, err := newKey(files.key)
 	if err != nil {
 		return err
@@ -61,36 +61,36 @@ func createAuthority(name string, files keyPair) error {
 		Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
 	}
-	return writeCertificate(files.cert, template, authority{cert: template, key: key}, key)
+	return writeCertificate(files.cert, template, certAuthority{cert: template, key: key}, key)
 }
 
-func readAuthority(files keyPair) (authority, error) {
+func readCA(files keyPair) (certAuthority, error) {
 	certPEM, err := os.ReadFile(files.cert)
 	if err != nil {
-		return authority{}, fmt.Errorf("reading authority: %w", err)
+		return certAuthority{}, fmt.Errorf("reading CA: %w", err)
 	}
 	keyPEM, err := os.ReadFile(files.key)
 	if err != nil {
-		return authority{}, fmt.Errorf("reading authority: %w", err)
+		return certAuthority{}, fmt.Errorf("reading CA: %w", err)
 	}
 	certBlock, _ := pem.Decode(certPEM)
 	keyBlock, _ := pem.Decode(keyPEM)
 	if certBlock == nil || keyBlock == nil {
-		return authority{}, fmt.Errorf("reading authority: %s or its key is not PEM", files.cert)
+		return certAuthority{}, fmt.Errorf("reading CA: %s or its key is not PEM", files.cert)
 	}
 	cert, err := x509.ParseCertificate(certBlock.Bytes)
 	if err != nil {
-		return authority{}, fmt.Errorf("reading authority %s: %w", files.cert, err)
+		return certAuthority{}, fmt.Errorf("reading CA %s: %w", files.cert, err)
 	}
 	key, err := x509.ParseECPrivateKey(keyBlock.Bytes)
 	if err != nil {
-		return authority{}, fmt.Errorf("reading the key of authority %s: %w", files.cert, err)
+		return certAuthority{}, fmt.Errorf("reading the key of CA %s: %w", files.cert, err)
 	}
-	return authority{cert: cert, key: key}, nil
+	return certAuthority{cert: cert, key: key}, nil
 }
 
 // issue creates a key and a certificate for it and writes both to files.
-func (a authority) issue(s subject, files keyPair) error {
+func (a certAuthority) issue(s subject, files keyPair) error {
 	key, err := newKey(files.key)
 	if err != nil {
 		return err
@@ -110,16 +110,16 @@ func (a authority) issue(s subject, files keyPair) error {
 	return writeCertificate(files.cert, template, a, key)
 }
 
-func writeCertificate(file string, template *x509.Certificate, by authority, key crypto.Signer) error {
+func writeCertificate(file string, template *x509.Certificate, by certAuthority, key crypto.Signer) error {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return fmt.Errorf("making certificate: %w", err)
+		return fmt.Errorf("creating certificate: %w", err)
 	}
 	now := time.Now()
 	template.SerialNumber, template.NotBefore, template.NotAfter = serial, now.Add(-certificateSkew), now.Add(certificateLife)
 	der, err := x509.CreateCertificate(rand.Reader, template, by.cert, key.Public(), by.key)
 	if err != nil {
-		return fmt.Errorf("making certificate for %s: %w", template.Subject, err)
+		return fmt.Errorf("creating certificate for %s: %w", template.Subject, err)
 	}
 	return writePEM(file, "CERTIFICATE", der, 0o644)
 }
@@ -127,7 +127,7 @@ func writeCertificate(file string, template *x509.Certificate, by authority, key
 func newKey(file string) (crypto.Signer, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("making key: %w", err)
+		return nil, fmt.Errorf("generating key: %w", err)
 	}
 	der, err := x509.MarshalECPrivateKey(key)
 	if err != nil {
@@ -158,7 +158,7 @@ func writePEM(file, kind string, der []byte, mode os.FileMode) error {
 // createPKI creates all CAs and the control plane's certificates.
 func (c *Cluster) createPKI() error {
 	for name, file := range map[string]string{"tombolo-testbed": "ca", "tombolo-testbed-front-proxy": "front-proxy-ca"} {
-		if err := createAuthority(name, c.pair(file)); err != nil {
+		if err := createCA(name, c.pair(file)); err != nil {
 			return err
 		}
 	}
@@ -169,11 +169,11 @@ func (c *Cluster) createPKI() error {
 	if err := writePublicKey(key, c.pair("service-account").cert); err != nil {
 		return err
 	}
-	ca, err := readAuthority(c.pair("ca"))
+	ca, err := readCA(c.pair("ca"))
 	if err != nil {
 		return err
 	}
-	frontProxyCA, err := readAuthority(c.pair("front-proxy-ca"))
+	frontProxyCA, err := readCA(c.pair("front-proxy-ca"))
 	if err != nil {
 		return err
 	}
@@ -199,7 +199,7 @@ func (c *Cluster) UserKubeconfig(user string, groups ...string) (string, error) 
 	if exists(file) {
 		return file, nil
 	}
-	ca, err := readAuthority(c.pair("ca"))
+	ca, err := readCA(c.pair("ca"))
 	if err != nil {
 		return "", err
 	}
@@ -227,7 +227,7 @@ func (c *Cluster) NodeKubeconfig(node string) (string, error) {
 // ServingCert issues a certificate for a server that the API server connects to as a kubelet, valid for the name and the addresses, and
 // returns the certificate and key files.
 func (c *Cluster) ServingCert(name string, ips ...netip.Addr) (certFile, keyFile string, err error) {
-	ca, err := readAuthority(c.pair("ca"))
+	ca, err := readCA(c.pair("ca"))
 	if err != nil {
 		return "", "", err
 	}

@@ -59,7 +59,7 @@ install -m 644 "$1/sshd_config" /etc/ssh/testbed_config
 for user in ` + SSHUser + ` ` + SSHGuest + `; do
 	useradd --create-home --home-dir /var/lib/$user --shell /bin/bash --password '*' $user
 done
-# sudo asks for the address of the host it runs on, and would wait for a server of names.
+# sudo resolves its own hostname, and would otherwise wait for DNS.
 echo "127.0.1.1 $(hostname)" >> /etc/hosts
 mkdir -p /etc/sudoers.d
 echo '` + SSHUser + ` ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/testbed
@@ -125,7 +125,7 @@ func (h *Host) awaitSSH(ctx context.Context, p *Process) error {
 		return conn.Close() == nil
 	}
 	if err := poll(ctx, answers); err != nil || !p.record.alive() {
-		return p.failure("does not answer")
+		return p.failure("does not respond")
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ type store struct {
 // createStore initializes a state directory. It returns an error if the directory is one already.
 func createStore(dir string, s state) (*store, error) {
 	if _, err := os.Stat(filepath.Join(dir, stateFile)); err == nil {
-		return nil, fmt.Errorf("state folder %s holds a testbed already: stop or clean it first", dir)
+		return nil, fmt.Errorf("state directory %s holds a testbed already: stop or clean it first", dir)
 	}
 	st := &store{dir: dir, state: s}
 	return st, st.update(func(*state) {})

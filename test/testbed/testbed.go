@@ -72,7 +72,7 @@ type Cluster struct {
 func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	begin := time.Now()
 	if os.Geteuid() != 0 {
-		return nil, errors.New("starting testbed: it makes namespaces, mounts and cgroups: run as root")
+		return nil, errors.New("starting testbed: it creates namespaces, mounts and cgroups: run as root")
 	}
 	if err := bypassProxy(); err != nil {
 		return nil, err
@@ -130,22 +130,22 @@ func makeStateDir(dir string) (string, error) {
 			err = os.Chmod(made, 0o711) // root in a pod's user namespace maps to another UID, and its files are below this directory
 		}
 		if err != nil {
-			return "", fmt.Errorf("making state folder: %w", err)
+			return "", fmt.Errorf("creating state directory: %w", err)
 		}
 		dir = made
 	}
 	dir, err := filepath.Abs(dir)
 	if err != nil {
-		return "", fmt.Errorf("making state folder: %w", err)
+		return "", fmt.Errorf("creating state directory: %w", err)
 	}
 	if len(dir) > maxStateDir {
-		return "", fmt.Errorf("state folder %s: its path is longer than %d bytes, too long for sockets below it", dir, maxStateDir)
+		return "", fmt.Errorf("state directory %s: its path is longer than %d bytes, too long for sockets below it", dir, maxStateDir)
 	}
 	if strings.ContainsAny(dir, " \t\n,:'\"\\") {
-		return "", fmt.Errorf("state folder %q: blanks, commas, colons, quotes and backslashes do not work in mount options", dir)
+		return "", fmt.Errorf("state directory %q: spaces, commas, colons, quotes and backslashes do not work in mount options", dir)
 	}
 	if err := os.MkdirAll(filepath.Join(dir, "logs"), 0o755); err != nil {
-		return "", fmt.Errorf("making state folder: %w", err)
+		return "", fmt.Errorf("creating state directory: %w", err)
 	}
 	return dir, nil
 }

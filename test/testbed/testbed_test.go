@@ -250,7 +250,7 @@ func TestStateIsPersistedAndNotOverwritten(t *testing.T) {
 		t.Errorf("state read back (-want +got):\n%s", diff)
 	}
 	if _, err := createStore(dir, state{ID: "ffffff"}); err == nil || !strings.Contains(err.Error(), dir) {
-		t.Errorf("a second testbed in the folder: error %v, want one that names it", err)
+		t.Errorf("a second testbed in the directory: error %v, want one that names it", err)
 	}
 	if err := again.removeProcess(p); err != nil || len(again.get().Processes) != 0 {
 		t.Errorf("removing the process: %v, left %v", err, again.get().Processes)
@@ -280,11 +280,11 @@ func TestMakeStateDirRejectsUnusablePaths(t *testing.T) {
 		"with blank": "/tmp/a b",
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, err := makeStateDir(dir); err == nil || !strings.Contains(err.Error(), "state folder") {
+			if _, err := makeStateDir(dir); err == nil || !strings.Contains(err.Error(), "state directory") {
 				t.Errorf("makeStateDir(%q): %v", dir, err)
 			}
 			if exists(dir) {
-				t.Errorf("%s was made", dir)
+				t.Errorf("%s was created", dir)
 			}
 		})
 	}
@@ -381,10 +381,10 @@ func TestNewCgroupBelowV2RootNeedsNoCpuset(t *testing.T) {
 }
 
 func TestFullDiskIsReported(t *testing.T) {
-	if err := checkRoom("/x", 100, 15); err != nil {
+	if err := checkDiskSpace("/x", 100, 15); err != nil {
 		t.Error(err)
 	}
-	if err := checkRoom("/x", 100, 14); err == nil || !strings.Contains(err.Error(), "14% of the disk of /x is free") {
+	if err := checkDiskSpace("/x", 100, 14); err == nil || !strings.Contains(err.Error(), "14% of the disk of /x is free") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -59,7 +59,7 @@ func builtInNetwork(e *edge) {
 	pod := e.run("client", script, func(*v1.Pod) {})
 	e.awaitLog(pod, "connected")
 	e.remove(pod)
-	e.requireUnhindered()
+	e.requireNoDenials()
 }
 
 // memoryEviction lets a pod push the machine below the threshold. It is ranked first although two other pods use more memory.
@@ -100,7 +100,7 @@ func systemOOM(e *edge) {
 	e.awaitNodeEvent(v1.EventTypeWarning, "SystemOOM", "System OOM encountered, victim process: tail, pid: "+pid)
 	e.requireSame(pod)
 	e.remove(pod)
-	e.requireUnhindered()
+	e.requireNoDenials()
 }
 
 const shutdownMessage = "Pod was terminated in response to imminent node shutdown."
@@ -191,7 +191,7 @@ func (e *edge) hookTimes(pod *v1.Pod) (begin, end float64) {
 	e.Helper()
 	exit := pod.Status.ContainerStatuses[0].State.Terminated
 	if exit == nil || exit.ExitCode != 0 {
-		e.Fatalf("pod %s ended with %+v", pod.Name, exit)
+		e.Fatalf("pod %s terminated with %+v", pod.Name, exit)
 	}
 	if _, err := fmt.Sscan(exit.Message, &begin, &end); err != nil {
 		e.Fatalf("the hook of pod %s wrote %q: %v", pod.Name, exit.Message, err)

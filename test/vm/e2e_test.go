@@ -23,25 +23,25 @@ func TestHostOnVM(t *testing.T) {
 		name string
 		test func(*edge)
 	}{
-		{"tells what it is", whatItIs},
+		{"reports its node info", reportsNodeInfo},
 		{"is served by a confined unit", confinedUnit},
 		{"confines containers by AppArmor", appArmor},
 		{"has a slice for each pod", podSlices},
 		{"resizes a container", resizedContainer},
 		{"resizes a pod as a whole", resizedPod},
-		{"counts how long a pod waits", underPressure},
-		{"tells why a container was killed", outOfMemory},
-		{"keeps its pods when both halves are killed", killed},
+		{"reports pressure stall information", underPressure},
+		{"reports OOM kills", outOfMemory},
+		{"keeps its pods when both processes are killed", killed},
 		{"runs pods without pod cgroups", withoutPodCgroups},
-		{"has control groups that systemd does not make", groupsWithoutSystemd},
-		{"is left without a trace of pods", nothingLeft},
+		{"works with the cgroupfs driver", cgroupfsDriver},
+		{"leaks nothing of deleted pods", noLeaks},
 	} {
 		t.Run(tt.name, func(t *testing.T) { tt.test(e.part(t)) })
 	}
 }
 
-// whatItIs shows that it is no part of this machine.
-func whatItIs(e *edge) {
+// reportsNodeInfo shows that it is no part of this machine.
+func reportsNodeInfo(e *edge) {
 	node, err := e.cluster.Client().CoreV1().Nodes().Get(e.Context(), nodeName, metav1.GetOptions{})
 	must(e.T, err)
 	own, err := os.ReadFile("/proc/sys/kernel/osrelease")
@@ -51,10 +51,10 @@ func whatItIs(e *edge) {
 		e.Errorf("the node has kernel %s, the machine %s, this machine %s", info.KernelVersion, kernel, own)
 	}
 	if !strings.HasPrefix(info.OSImage, "Debian") || info.MachineID != e.on("cat /etc/machine-id") || info.BootID != e.on("cat /proc/sys/kernel/random/boot_id") {
-		e.Errorf("the node says %+v", info)
+		e.Errorf("the node reports %+v", info)
 	}
 	capacity := node.Status.Capacity
-	if capacity.Cpu().Value() != processors || capacity.Memory().Value() != e.memory("MemTotal") {
+	if capacity.Cpu().Value() != vCPUs || capacity.Memory().Value() != e.memory("MemTotal") {
 		e.Errorf("its capacity is %v", capacity)
 	}
 	e.on("test -f /sys/fs/cgroup/cgroup.controllers && systemctl is-active systemd-journald dbus containerd tombolo-host")
@@ -89,15 +89,15 @@ func confinedUnit(e *edge) {
 	if n := e.on("systemctl show --property=NRestarts --value tombolo-host"); n != "0" {
 		e.Errorf("tombolo host was restarted %s times", n)
 	}
-	e.requireUnhindered()
+	e.requireNoDenials()
 }
 
-// requireUnhindered fails if the unit denies tombolo host a privilege that it needs.
-func (e *edge) requireUnhindered() {
+// requireNoDenials fails if the unit denies tombolo host a privilege that it needs.
+func (e *edge) requireNoDenials() {
 	e.Helper()
 	out := e.on(`journalctl --no-pager --boot --unit tombolo-host --grep "not permitted|permission denied|not implemented|read-only file system" || true`)
 	if !strings.Contains(out, "No entries") {
-		e.Errorf("tombolo host lacks a right:\n%s", out)
+		e.Errorf("tombolo host lacks a privilege:\n%s", out)
 	}
 }
 
@@ -123,11 +123,11 @@ func appArmor(e *edge) {
 			return nil
 		})
 		if got := strings.TrimSpace(pod.Status.ContainerStatuses[0].State.Terminated.Message); got != want {
-			e.Errorf("the container says %q, want %q", got, want)
+			e.Errorf("the container printed %q, want %q", got, want)
 		}
 		e.remove(pod)
 	}
-	missing := e.await(e.start("missing", "exit 0", profile(v1.AppArmorProfileTypeLocalhost, new("none"))), "says what is missing", func(p *v1.Pod) error {
+	missing := e.await(e.start("missing", "exit 0", profile(v1.AppArmorProfileTypeLocalhost, new("none"))), "reports what is missing", func(p *v1.Pod) error {
 		for _, c := range p.Status.ContainerStatuses {
 			if w := c.State.Waiting; w != nil && strings.Contains(w.Message, "apparmor profile not found none") {
 				return nil
@@ -258,7 +258,7 @@ func underPressure(e *edge) {
 				e.Errorf("%s of pod %s: %v", resource, pod.Name, err)
 			}
 		}
-		e.eventually("it waits for a processor", func() error {
+		e.eventually("it waits for CPU", func() error {
 			text := e.on("cat " + dir + "/cpu.pressure")
 			if stalled, err := stalled(text); err != nil || stalled == 0 {
 				return fmt.Errorf("%q, %w", text, err)
@@ -277,7 +277,7 @@ func stalled(text string) (int64, error) {
 			return strconv.ParseInt(total, 10, 64)
 		}
 	}
-	return 0, fmt.Errorf("no line of it says for how long some waited: %q", text)
+	return 0, fmt.Errorf("no line reports the stall time: %q", text)
 }
 
 // outOfMemory distinguishes an OOM kill, which kills the whole container, from an exit with the same code.
@@ -304,19 +304,19 @@ func outOfMemory(e *edge) {
 	if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "-c", "greedy", "--", "touch", "/go"); err != nil {
 		e.Fatalf("exec: %q, %v", out, err)
 	}
-	e.await(pod, "says how its containers ended", func(p *v1.Pod) error {
+	e.await(pod, "reports how its containers terminated", func(p *v1.Pod) error {
 		for i, want := range []string{"OOMKilled", "Error"} {
 			end := p.Status.ContainerStatuses[i].State.Terminated
 			if end == nil || end.ExitCode != 137 || end.Reason != want {
-				return fmt.Errorf("container %s ended with %+v", p.Status.ContainerStatuses[i].Name, end)
+				return fmt.Errorf("container %s terminated with %+v", p.Status.ContainerStatuses[i].Name, end)
 			}
 		}
 		return nil
 	})
 	if log, _ := e.cluster.Kubectl(e.Context(), "logs", pod.Name, "-c", "greedy"); strings.Contains(log, "lived on") {
-		e.Errorf("only a part of it was killed: %q", log)
+		e.Errorf("only some of its processes were killed: %q", log)
 	}
-	e.Logf("the kernel says of pod %s:\n%s", pod.Name, e.on("cat "+podSlice(pod)+"/memory.events"))
+	e.Logf("the kernel reports for pod %s:\n%s", pod.Name, e.on("cat "+podSlice(pod)+"/memory.events"))
 	e.remove(pod)
 }
 
@@ -359,17 +359,17 @@ func killed(e *edge) {
 	}
 	// The kernel counts the event in the cgroup whose fork failed, not in the one that has the limit.
 	if out := e.on("cat " + containerScope(pod) + "/pids.events"); !strings.HasPrefix(out, "max ") || out == "max 0" {
-		e.Errorf("the kernel refused it no process: %s", out)
+		e.Errorf("no fork hit the PID limit: %s", out)
 	}
 	e.requireSame(pod)
 }
 
-// groupsWithoutSystemd switches containerd to its default cgroupfs driver, which Tombolo must follow.
-func groupsWithoutSystemd(e *edge) {
+// cgroupfsDriver switches containerd to its default cgroupfs driver, which Tombolo must follow.
+func cgroupfsDriver(e *edge) {
 	bySystemd := func(yes bool) {
 		e.on(fmt.Sprintf("sed -i 's/SystemdCgroup = .*/SystemdCgroup = %t/' /etc/containerd/config.toml && systemctl restart containerd", yes))
 	}
-	e.requireNone("control groups of earlier pods", podGroups) // cgroups that systemd created are not found after the switch
+	e.requireNone("cgroups of earlier pods", podCgroups) // cgroups that systemd created are not found after the switch
 	bySystemd(false)
 	defer bySystemd(true)
 	pod := e.run("plain", "exec sleep 1d", func(p *v1.Pod) {
@@ -382,11 +382,11 @@ func groupsWithoutSystemd(e *edge) {
 	want["cpu.weight"] = "17" // of groups of containers, runc draws another line than the kubelet of those of pods
 	e.requireFiles(dir+"/"+strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://"), want)
 	e.remove(pod)
-	e.requireNone("control group of the pod", "ls -d "+dir+" 2> /dev/null || true")
+	e.requireNone("cgroup of the pod", "ls -d "+dir+" 2> /dev/null || true")
 }
 
-// nothingLeft checks that the deleted pods leaked nothing, and that no errors occurred meanwhile.
-func nothingLeft(e *edge) {
+// noLeaks checks that the deleted pods leaked nothing, and that no errors occurred meanwhile.
+func noLeaks(e *edge) {
 	list, err := e.cluster.Client().CoreV1().Pods(v1.NamespaceDefault).List(e.Context(), metav1.ListOptions{})
 	must(e.T, err)
 	for i := range list.Items {
@@ -395,19 +395,19 @@ func nothingLeft(e *edge) {
 		}
 	}
 	for what, script := range map[string]string{
-		"control groups": podGroups,
-		"units":          "systemctl list-units --all --no-legend --plain '*kubepods*pod*.slice' 'cri-containerd-*'",
-		"directories":    "ls /var/lib/tombolo/pods",
-		"sandboxes":      "crictl pods --quiet",
-		"containers":     "crictl ps --all --quiet",
+		"cgroups":     podCgroups,
+		"units":       "systemctl list-units --all --no-legend --plain '*kubepods*pod*.slice' 'cri-containerd-*'",
+		"directories": "ls /var/lib/tombolo/pods",
+		"sandboxes":   "crictl pods --quiet",
+		"containers":  "crictl ps --all --quiet",
 	} {
 		e.requireNone(what+" of pods", script)
 	}
-	e.requireUnhindered()
+	e.requireNoDenials()
 }
 
-// podGroups lists the pod cgroups that systemd created.
-const podGroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'cri-containerd-*'"
+// podCgroups lists the pod cgroups that systemd created.
+const podCgroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'cri-containerd-*'"
 
 // requireNone waits until a script prints nothing.
 func (e *edge) requireNone(what, script string) {

@@ -12,7 +12,7 @@ import (
 
 // The VM's size. More vCPUs would only compete for the physical CPUs.
 const (
-	processors   = 2
+	vCPUs        = 2
 	memoryMiB    = 2048
 	emulator     = "qemu-system-x86_64"
 	kernelOutput = "ttyS0"
@@ -41,7 +41,7 @@ func (h hardware) command() []string {
 		"nice", "-n", "10", emulator,
 		"-name", h.name, "-machine", "q35", "-accel", "tcg,thread=multi",
 		// Five-level paging makes each lookup a fifth slower on an emulated CPU.
-		"-cpu", "max,la57=off", "-smp", strconv.Itoa(processors), "-m", strconv.Itoa(memoryMiB),
+		"-cpu", "max,la57=off", "-smp", strconv.Itoa(vCPUs), "-m", strconv.Itoa(memoryMiB),
 		"-no-user-config", "-nodefaults", "-action", "reboot=" + onReboot, "-display", "none", "-monitor", "none", "-serial", "stdio",
 		"-kernel", h.image.kernel(), "-initrd", h.image.initrd(), "-append", h.kernelArguments(),
 		"-drive", "if=virtio,format=raw,snapshot=on,file=" + h.image.disk(),

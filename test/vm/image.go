@@ -58,7 +58,7 @@ const buildTimeout = 30 * time.Minute
 func provideImage(ctx context.Context, cache string, log io.Writer) (image, error) {
 	suite, files, err := sources("/")
 	if err != nil {
-		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	img := image{dir: filepath.Join(cache, "vm", imageKey(suite, runtime.GOARCH))}
 	if _, err := os.Stat(img.dir); err == nil {
@@ -66,23 +66,23 @@ func provideImage(ctx context.Context, cache string, log io.Writer) (image, erro
 	}
 	for _, dir := range []string{filepath.Dir(img.dir), filepath.Join(cache, "logs")} {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+			return image{}, fmt.Errorf("building the VM image: %w", err)
 		}
 	}
 	// The atomic rename ensures that an existing image is complete, whichever process built it.
 	work, err := os.MkdirTemp(filepath.Dir(img.dir), filepath.Base(img.dir)+".*.part")
 	if err != nil {
-		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	defer os.RemoveAll(work)
 	if err := os.Chmod(work, 0o755); err != nil {
-		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	if err := build(ctx, work, filepath.Join(cache, "logs", "vm-image.log"), suite, files, log); err != nil {
-		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	if err := os.Rename(work, img.dir); err != nil && !errors.Is(err, os.ErrExist) {
-		return image{}, fmt.Errorf("making the image of the virtual machine: %w", err)
+		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	return img, nil
 }
@@ -127,7 +127,7 @@ func build(ctx context.Context, work, logFile, suite string, files []string, pro
 			return err
 		}
 	}
-	fmt.Fprintf(progress, "virtual machine: made (%.0f s)\n", time.Since(begin).Seconds())
+	fmt.Fprintf(progress, "virtual machine: built (%.0f s)\n", time.Since(begin).Seconds())
 	return nil
 }
 

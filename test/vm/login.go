@@ -49,15 +49,15 @@ func newLogin(address netip.Addr) (login, []File, error) {
 func newKey() (ssh.Signer, string, error) {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, "", fmt.Errorf("making a key: %w", err)
+		return nil, "", fmt.Errorf("generating a key: %w", err)
 	}
 	block, err := ssh.MarshalPrivateKey(key, "")
 	if err != nil {
-		return nil, "", fmt.Errorf("making a key: %w", err)
+		return nil, "", fmt.Errorf("generating a key: %w", err)
 	}
 	signer, err := ssh.NewSignerFromKey(key)
 	if err != nil {
-		return nil, "", fmt.Errorf("making a key: %w", err)
+		return nil, "", fmt.Errorf("generating a key: %w", err)
 	}
 	return signer, string(pem.EncodeToMemory(block)), nil
 }

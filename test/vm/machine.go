@@ -144,9 +144,9 @@ func (m *Machine) awaitLogin(ctx context.Context) error {
 		}
 		select {
 		case <-m.process.Done():
-			return m.failure(fmt.Errorf("the machine ended: %w", m.process.Err()))
+			return m.failure(fmt.Errorf("the machine exited: %w", m.process.Err()))
 		case <-ctx.Done():
-			return m.failure(fmt.Errorf("nobody can log in after %s: %w", bootTimeout, err))
+			return m.failure(fmt.Errorf("login still fails after %s: %w", bootTimeout, err))
 		case <-time.After(pollInterval):
 		}
 	}

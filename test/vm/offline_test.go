@@ -129,7 +129,7 @@ func TestOfflineReboot(t *testing.T) {
 		return err
 	})
 	e.awaitOutput("cat /srv/data/runs", "xx")
-	e.requireUnhindered()
+	e.requireNoDenials()
 }
 
 // withOfflineInputs gives a pod each kind of input that the offline engine must restore.

@@ -48,7 +48,7 @@ func makePayload(ctx context.Context, dir string, files, readOnly []File) (disk 
 	disk = filepath.Join(dir, "payload.ext4")
 	format := exec.CommandContext(ctx, "mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-d", tree, disk, strconv.FormatInt(payloadKiB(size), 10))
 	if out, err := format.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("making the disk with the files: %w: %s", err, out)
+		return "", fmt.Errorf("creating the payload disk: %w: %s", err, out)
 	}
 	return disk, os.RemoveAll(tree)
 }

@@ -41,7 +41,7 @@ func (e *edge) start(name, script string, edit func(*v1.Pod)) *v1.Pod {
 		},
 	}
 	edit(pod)
-	e.eventually("pod "+name+" is made", func() (err error) { // a controller creates its service account asynchronously
+	e.eventually("pod "+name+" is created", func() (err error) { // a controller creates its service account asynchronously
 		pod, err = e.cluster.Client().CoreV1().Pods(pod.Namespace).Create(e.Context(), pod, metav1.CreateOptions{})
 		return err
 	})
@@ -88,7 +88,7 @@ func (e *edge) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 	edit(pod)
 	pod, err := e.cluster.Client().CoreV1().Pods(pod.Namespace).UpdateResize(e.Context(), pod.Name, pod, metav1.UpdateOptions{})
 	must(e.T, err)
-	e.await(pod, "has what it asks for", func(p *v1.Pod) error {
+	e.await(pod, "has the requested resources", func(p *v1.Pod) error {
 		for _, c := range p.Status.Conditions {
 			if c.Type == v1.PodResizePending || c.Type == v1.PodResizeInProgress {
 				return fmt.Errorf("condition %+v", c)

@@ -22,7 +22,7 @@ func sources(root string) (suite string, files []string, err error) {
 		return "", nil, fmt.Errorf("finding out which Debian this is: %w", err)
 	}
 	if id := assigned(release, "ID"); id != "debian" {
-		return "", nil, fmt.Errorf("the virtual machine is made of Debian's packages, and this machine is %q: run it on Debian", id)
+		return "", nil, fmt.Errorf("the virtual machine is built from Debian packages, and this machine is %q: run it on Debian", id)
 	}
 	suite = assigned(release, "VERSION_CODENAME")
 	all, err := filepath.Glob(filepath.Join(root, "etc/apt/sources.list.d/*"))

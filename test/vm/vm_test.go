@@ -48,7 +48,7 @@ func TestQEMUCommandLine(t *testing.T) {
 		"systemd.unified_cgroup_hierarchy=1", "systemd.hostname=edge", "vm.address=10.192.0.3/22", "vm.gateway=10.192.0.1", "console=ttyS0",
 	} {
 		if !slices.Contains(kernel, want) {
-			t.Errorf("the kernel is not told %s: %q", want, kernel)
+			t.Errorf("the kernel command line lacks %s: %q", want, kernel)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func TestMachineHasContainerdPrerequisites(t *testing.T) {
 	}
 	for _, name := range []string{"/usr/local/bin/containerd", "/usr/local/bin/runc", "/opt/cni/bin/bridge"} {
 		if !read[there[name].Link] {
-			t.Errorf("%s leads to %q, which is not there", name, there[name].Link)
+			t.Errorf("%s points to %q, which does not exist", name, there[name].Link)
 		}
 	}
 	if !read[imagesFile] {

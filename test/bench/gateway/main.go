@@ -57,8 +57,8 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	var o options
 	flags := flag.NewFlagSet("gateway", flag.ContinueOnError)
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
-	flags.IntVar(&o.rounds, "rounds", 5, "number of times that each figure is measured on each path")
-	flags.IntVar(&o.rate, "rate", 100, "rate in Mbit/s to which the host's uplink is limited for the last figure")
+	flags.IntVar(&o.rounds, "rounds", 5, "number of times that each metric is measured on each path")
+	flags.IntVar(&o.rate, "rate", 100, "rate in Mbit/s to which the host's uplink is limited for the last metric")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (o *options) measure(ctx context.Context, out io.Writer) (err error) {
 	// Each host has its own /var and /run, so the binary must be in the directory that they share.
 	program := filepath.Join(cluster.StateDir(), "gateway-bench")
 	if output, err := cluster.Command(ctx, "install", self, program).CombinedOutput(); err != nil {
-		return fmt.Errorf("copying this program: %w: %s", err, output)
+		return fmt.Errorf("copying this binary: %w: %s", err, output)
 	}
 	if err := nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary}); err != nil {
 		return err
@@ -104,8 +104,8 @@ func (o *options) measure(ctx context.Context, out io.Writer) (err error) {
 	}
 	host := cluster.Host(serverNode)
 	direct, gateway := net.JoinHostPort(host.Address().String(), strconv.Itoa(directPort)), net.JoinHostPort(podIP, strconv.Itoa(gatewayPort))
-	client := func(figures ...string) error {
-		cmd := cluster.Host(nodes.Worker).Command(ctx, program, append([]string{"-rounds", strconv.Itoa(o.rounds), clientCommand, direct, gateway}, figures...)...)
+	client := func(metrics ...string) error {
+		cmd := cluster.Host(nodes.Worker).Command(ctx, program, append([]string{"-rounds", strconv.Itoa(o.rounds), clientCommand, direct, gateway}, metrics...)...)
 		cmd.Stdout, cmd.Stderr = out, os.Stderr
 		return cmd.Run()
 	}

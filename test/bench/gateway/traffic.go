@@ -80,12 +80,12 @@ func handle(conn net.Conn) {
 }
 
 // A figure is measured once per round and path.
-type figure struct {
+type metric struct {
 	title   string
 	measure func(ctx context.Context, address string) (float64, error)
 }
 
-var figures = map[string]figure{
+var metrics = map[string]metric{
 	"connect":  {"new connection and one echo, µs", newConnections},
 	"tcp":      {"TCP round trip, µs", roundTrips("tcp")},
 	"udp":      {"UDP round trip, µs", roundTrips("udp")},
@@ -105,9 +105,9 @@ func compare(ctx context.Context, out io.Writer, rounds int, direct, gateway str
 		}
 	}
 	for _, name := range names {
-		f, known := figures[name]
+		f, known := metrics[name]
 		if !known {
-			return fmt.Errorf("unknown figure %q", name)
+			return fmt.Errorf("unknown metric %q", name)
 		}
 		var base, through, ratios []float64
 		for range rounds {

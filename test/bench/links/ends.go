@@ -99,8 +99,8 @@ func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *
 	})
 }
 
-// answers waits until the host responds.
-func answers(ctx context.Context, conn *hostconn.Connection) error {
+// awaitHost waits until the host responds.
+func awaitHost(ctx context.Context, conn *hostconn.Connection) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {

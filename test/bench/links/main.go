@@ -52,7 +52,7 @@ func parseFlags(args []string) (*options, error) {
 	kinds := flags.String("kinds", "tls,ssh,reverse", "kinds of links")
 	megabits := flags.Float64("rate", 100, "rate of the link in Mbit/s, 0 for no limit")
 	flags.DurationVar(&o.shape.delay, "delay", 10*time.Millisecond, "delay of the link, one way")
-	flags.DurationVar(&o.shape.buffer, "buffer", 5*time.Millisecond, "what the router on the way keeps back, as time at the rate")
+	flags.DurationVar(&o.shape.buffer, "buffer", 5*time.Millisecond, "size of the router's buffer, as transmission time at the link's rate")
 	flags.IntVar(&o.calls, "calls", 300, "number of calls of each sort under each load")
 	flags.DurationVar(&o.pause, "pause", 10*time.Millisecond, "pause between calls")
 	flags.DurationVar(&o.settle, "settle", 3*time.Second, "how long a load runs before calls are measured")
@@ -152,7 +152,7 @@ func (o *options) measure(ctx context.Context, conn *hostconn.Connection, l load
 		func(ctx context.Context) error { _, err := runtime.Version(ctx); return err },
 		func(ctx context.Context) error { _, err := conn.Host.ListPods(ctx); return err },
 	}
-	if err := answers(ctx, conn); err != nil {
+	if err := awaitHost(ctx, conn); err != nil {
 		return took, 0, err
 	}
 	loading, cancel := context.WithCancel(ctx)

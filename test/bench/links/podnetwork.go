@@ -48,7 +48,7 @@ type podBench struct {
 // measurePodNetwork installs the pod network over conn, and measures it from one pod.
 func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, kind string, conn *hostconn.Connection, out io.Writer) error {
 	b := &podBench{kind: kind, out: out}
-	if err := errors.Join(serveBackend(ctx, &b.traffic), answers(ctx, conn)); err != nil {
+	if err := errors.Join(serveBackend(ctx, &b.traffic), awaitHost(ctx, conn)); err != nil {
 		return err
 	}
 	var podIPs atomic.Pointer[[]netip.Addr]

@@ -57,7 +57,7 @@ func connectSSH(ctx context.Context, group *sync.WaitGroup, s shape, dir string)
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(answers(ctx, first), first.Close(ctx)); err != nil {
+	if err := errors.Join(awaitHost(ctx, first), first.Close(ctx)); err != nil {
 		return nil, err
 	}
 	if address, err = s.relay(ctx, group, address); err != nil {

@@ -36,7 +36,7 @@ func command() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	dir := root.PersistentFlags().String("state-dir", filepath.Join(os.TempDir(), "tombolo-testbed-up"), "folder of the testbed")
+	dir := root.PersistentFlags().String("state-dir", filepath.Join(os.TempDir(), "tombolo-testbed-up"), "state directory of the testbed")
 	root.AddCommand(up(dir), down(dir), clean(dir), env(dir))
 	return root
 }
@@ -65,14 +65,14 @@ func up(dir *string) *cobra.Command {
 			return printEnv(cmd, c)
 		},
 	}
-	cmd.Flags().StringSliceVar(&hosts, "hosts", []string{"edge-1"}, "names of the hosts to make")
+	cmd.Flags().StringSliceVar(&hosts, "hosts", []string{"edge-1"}, "names of the hosts to create")
 	return cmd
 }
 
 func down(dir *string) *cobra.Command {
 	return &cobra.Command{
 		Use:   "down",
-		Short: "Stop the testbed of the state folder, keeping its logs",
+		Short: "Stop the testbed of the state directory, keeping its logs",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := testbed.Open(*dir)
