@@ -32,12 +32,12 @@ func newAuditLog(dir string) (*auditLog, error) {
 	return a, os.WriteFile(a.policy, []byte(auditPolicy), 0o644)
 }
 
-// flags are those of the API server.
+// flags returns the API server's audit flags.
 func (a *auditLog) flags() []string {
 	return []string{"--audit-policy-file=" + a.policy, "--audit-log-path=" + a.file, "--audit-log-mode=blocking"}
 }
 
-// writes counts the requests of a user so far. Leases and the node object are left out: they are the node's, not its pods'.
+// writes counts the requests of a user so far. Leases and the node object are excluded, because they do not depend on pods.
 func (a *auditLog) writes(user string) (others, events int, err error) {
 	f, err := os.Open(a.file)
 	if err != nil {

@@ -63,7 +63,7 @@ func (b *bareCRI) remove(ctx context.Context, names []string) ([]time.Duration, 
 func (b *bareCRI) crash(context.Context, string) (time.Duration, error) { return 0, errNotApplicable }
 func (b *bareCRI) usage() (usage, error)                                { return usage{}, errNotApplicable }
 
-// each calls do for all names at once and returns how long after the beginning each was done.
+// each calls do for all names concurrently and returns the elapsed time of each.
 func each(ctx context.Context, names []string, do func(context.Context, string) error) ([]time.Duration, error) {
 	begin := time.Now()
 	took := make([]time.Duration, len(names))

@@ -41,7 +41,7 @@ func round(ctx context.Context, t target, p plan, id string, into samples) error
 		}
 	}
 	for i, n := range p.bursts {
-		// The largest burst stays for a while, to be idle with.
+		// The largest burst keeps running for the idle measurement.
 		last := i == len(p.bursts)-1
 		if err := burst(ctx, t, n, p.idle, last, fmt.Sprintf("%s-b%d", id, n), into); err != nil {
 			return err

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// plotted are the endings of the metrics that get a panel, in the order of the panels.
+// plotted are the suffixes of the metrics that get a panel, in the order of the panels.
 var plotted = []string{"pod: start, ms", "pod: delete, ms", "start, median, ms", "start, last, ms", "delete, last, ms", "CPU per pod life, ms"}
 
 // The layout of the plot in pixels.

@@ -79,7 +79,7 @@ func cell(values, base []float64) string {
 	return text
 }
 
-// number shows three digits, more only before the point.
+// number formats three significant digits, or all digits before the decimal point.
 func number(v float64) string {
 	switch {
 	case v >= 100:

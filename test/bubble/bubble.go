@@ -26,7 +26,7 @@ var oneProcessor limit
 type limit struct {
 	mu      sync.Mutex
 	holders int
-	before  int // GOMAXPROCS when the first holder came
+	before  int // GOMAXPROCS before the first acquire
 }
 
 func (l *limit) acquire() {

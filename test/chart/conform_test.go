@@ -17,7 +17,7 @@ import (
 // customKinds are those that Kubernetes itself does not have.
 var customKinds = []string{"monitoring.coreos.com/v1/ServiceMonitor"}
 
-// conformer is the one for a version.
+// conformer returns the Conformer for a version.
 func conformer(t *testing.T, version string) *Conformer {
 	t.Helper()
 	c, err := NewConformer(version, t.TempDir())

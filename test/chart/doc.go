@@ -8,5 +8,5 @@
 //
 // # Concurrency
 //
-// The functions may be called by any number of goroutines; each runs a helm of its own.
+// The functions are safe for concurrent use. Each call runs its own helm process.
 package chart

@@ -19,7 +19,7 @@ import (
 // ErrNoKubeconform means that kubeconform is not on the PATH. make unit puts it there.
 var ErrNoKubeconform = errors.New("kubeconform is not on the PATH: run make unit, or put $(go run -C tools ./cmd/parts bin) on the PATH after: go run -C tools ./cmd/parts build unit")
 
-// KubernetesVersions are those whose description of the API is built with the parts, oldest first.
+// KubernetesVersions returns the versions whose OpenAPI description is built with the parts, oldest first.
 func KubernetesVersions() []string { return []string{"1.35", "1.36", "1.37"} }
 
 // A Conformer checks manifests against the API of one version of Kubernetes.
@@ -43,8 +43,8 @@ func NewConformer(version, chartDir string) (*Conformer, error) {
 	return &Conformer{program: program, schemas: chartDir}, nil
 }
 
-// Check checks manifests. Kinds that Kubernetes does not have are named in skip, as are those of custom resources. A kind that is
-// neither is an error, as is a field that is not there, or of another type.
+// Check validates manifests. skip lists the kinds that Kubernetes does not define, such as custom resources. Any other unknown kind is an
+// error, as is an unknown field or a field of the wrong type.
 func (c *Conformer) Check(ctx context.Context, manifests string, skip ...string) error {
 	var out bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, "-strict", "-skip", strings.Join(skip, ","),

@@ -82,7 +82,7 @@ func writeResults(file string, results Results) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	// A rename, so that a file that exists is whole.
+	// The atomic rename ensures that an existing file is complete.
 	temporary := file + ".part"
 	if err := os.WriteFile(temporary, data, 0o644); err != nil {
 		return err

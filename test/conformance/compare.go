@@ -57,7 +57,7 @@ func compare(kubelet, tombolo Results) difference {
 // regressions is how many tests count against Tombolo.
 func (d difference) regressions() int { return len(d.kubelet) }
 
-// print writes the difference for people.
+// print writes a human-readable comparison.
 func (d difference) print(out io.Writer, kubelet, tombolo Results) {
 	fmt.Fprintf(out, "\n%4d pass on both\n%4d pass with the kubelet only, because Tombolo rejects a field\n"+
 		"%4d pass with the kubelet only, for another reason\n%4d fail on both\n%4d pass with Tombolo only\n%4d were run on one side only\n",

@@ -33,7 +33,7 @@ type runner struct {
 	refresh   bool
 	baseline  bool
 	bridge    bool
-	gates     []string // feature gates that are open in the cluster
+	gates     []string // feature gates that are enabled in the cluster
 }
 
 func main() { command.Run("conformance", run) }

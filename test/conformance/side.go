@@ -99,7 +99,7 @@ func (r *runner) startNode(ctx context.Context, cluster *testbed.Cluster, name s
 	return node, err
 }
 
-// keepLogs moves the logs of a testbed in the place of those of an earlier run.
+// keepLogs moves the logs of a testbed over those of an earlier run.
 func keepLogs(from, to string) error {
 	if err := os.RemoveAll(to); err != nil {
 		return err
@@ -107,7 +107,7 @@ func keepLogs(from, to string) error {
 	return os.CopyFS(to, os.DirFS(from))
 }
 
-// registry is a server of the images on the cluster's side.
+// registry serves the images from the test's network namespace.
 type registry struct {
 	url    string
 	server *http.Server

@@ -55,10 +55,10 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 	args = append(args, filepath.Join(cluster.Bin(), "e2e.test"), "--")
 	args = slices.Concat(args, flagsFor(cluster), flags)
 	cmd := cluster.Command(ctx, "ginkgo", args...)
-	// An interrupt has ginkgo clean up and write its report.
+	// On an interrupt, ginkgo cleans up and writes its report.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = time.Minute
-	if err := os.Remove(filepath.Join(dir, reportName)); err != nil && !errors.Is(err, fs.ErrNotExist) { // it would pass for that of this run
+	if err := os.Remove(filepath.Join(dir, reportName)); err != nil && !errors.Is(err, fs.ErrNotExist) { // a stale report would be mistaken for this run's
 		return nil, err
 	}
 	progress := newDots(log, out)
@@ -72,7 +72,7 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 	if err != nil {
 		return nil, fmt.Errorf("the suite wrote no report: %w; output: %s", errors.Join(ran, err), logFile)
 	}
-	// That tests failed is in the report.
+	// The report lists the failed tests.
 	if exit := (&exec.ExitError{}); ran != nil && !errors.As(ran, &exit) {
 		return nil, fmt.Errorf("running ginkgo: %w; output: %s", ran, logFile)
 	}
@@ -86,7 +86,7 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 // suiteFlags are flags of the suite itself.
 const suiteFlags = "--provider=skeleton --num-nodes=1 --minStartupPods=0 --allowed-not-ready-nodes=-1 --dump-logs-on-failure=false"
 
-// flagsFor are suiteFlags and where the cluster is.
+// flagsFor returns suiteFlags and the flags that locate the cluster.
 func flagsFor(cluster *testbed.Cluster) []string {
 	return append(strings.Fields(suiteFlags),
 		"--kubeconfig="+cluster.Kubeconfig(), "--kubectl-path="+filepath.Join(cluster.Bin(), "kubectl"))
@@ -101,7 +101,7 @@ type dots struct {
 	done     chan struct{}
 }
 
-// newDots starts saying; the caller must call stop.
+// newDots starts the progress reports. The caller must call stop.
 func newDots(log, out io.Writer) *dots {
 	d := &dots{log: log, out: out, begin: time.Now(), quit: make(chan struct{}), done: make(chan struct{})}
 	go d.reportProgress()

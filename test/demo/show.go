@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// show runs the pod and everything one does with it.
+// show runs the pod and the kubectl commands on it.
 func (d *demo) show(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
 		d.createService, d.createPod, d.read, d.callService, d.portForward, d.deletePod,

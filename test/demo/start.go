@@ -94,7 +94,7 @@ func (d *demo) startHost(ctx context.Context) error {
 	return nil
 }
 
-// startNode starts tombolo node on this side and waits until the node is Ready.
+// startNode starts tombolo node outside the host and waits until the node is Ready.
 func (d *demo) startNode(ctx context.Context) error {
 	begin := time.Now()
 	kubeconfig, err := d.cluster.NodeKubeconfig(nodeName)

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	// burstVariable is how many pods end at once in the long variant of the test.
+	// burstVariable sets how many pods exit at once in the long variant of the test.
 	burstVariable = "TOMBOLO_E2E_BURST"
-	// fewPods end at once in every run.
+	// fewPods is how many pods exit at once in a regular run.
 	fewPods = 30
 	// burstTimeout is for many pods to start, to end, and to be removed.
 	burstTimeout = 10 * time.Minute
@@ -114,7 +114,7 @@ func runBurst(k *tester, n int) []time.Duration {
 	opened := time.Now()
 	must(k.T, writer.Close())
 	eventually(k.T, burstTimeout, "all have succeeded", func() error {
-		must(k.T, open().Close()) // for those that begin to read only now
+		must(k.T, open().Close()) // for pods that start to read only now
 		mu.Lock()
 		defer mu.Unlock()
 		if len(told) < n {

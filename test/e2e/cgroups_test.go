@@ -20,7 +20,7 @@ import (
 // podCgroups returns the directories of the pod's cgroup in every hierarchy of the host.
 func podCgroups(k *tester, pod *v1.Pod) []string {
 	k.Helper()
-	// find complains of groups of others that vanish meanwhile.
+	// find reports errors for other pods' cgroups that vanish meanwhile.
 	out, err := k.host.Exec(k.Context(), "sh", "-c", `find /sys/fs/cgroup -type d -path '*/tombolo/kubepods/*' -name "pod$1" || true`, "sh", string(pod.UID))
 	must(k.T, err)
 	return strings.Fields(out)
@@ -85,7 +85,7 @@ func TestPodCgroupHoldsContainersAndIsRemovedWithPod(t *testing.T) {
 			}
 			if above := cgroupFile(k, pod, "/..", "cpu.shares", "cpu.weight"); tt.class != "" {
 				requireOneOf(k, []string{"cpu.shares", "cpu.weight"}, strings.Split(above, "=")[0])
-			} else { // that of all pods has the weight of the machine
+			} else { // the kubepods cgroup has the CPU weight of the whole machine
 				cpus := runtime.NumCPU()
 				requireOneOf(k, []string{fmt.Sprintf("cpu.shares=%d", cpus*1024), fmt.Sprintf("cpu.weight=%d", 1+(cpus*1024-2)*9999/262142)}, above)
 			}

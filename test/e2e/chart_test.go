@@ -64,7 +64,7 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 		must(t, err)
 		e.awaitAccount(t, namespace)
 		for _, o := range objects {
-			if o.GetKind() == "ServiceAccount" { // pods cannot be judged without
+			if o.GetKind() == "ServiceAccount" { // pod admission needs it
 				must(t, e.apply(t.Context(), o))
 			}
 		}

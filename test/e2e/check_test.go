@@ -269,7 +269,7 @@ func TestCheckNetwork(t *testing.T) {
 // ahead is a clock that is one hour ahead.
 type ahead struct{ clock.RealClock }
 
-// Now is an hour later.
+// Now returns the time plus one hour.
 func (a ahead) Now() time.Time { return a.RealClock.Now().Add(time.Hour) }
 
 // TestCheckDetectsClockSkew uses a host whose clock is ahead.

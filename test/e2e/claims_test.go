@@ -89,7 +89,7 @@ func TestLocalAndHostPathPVCsAreMounted(t *testing.T) {
 			c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "local", MountPath: "/part", SubPath: "sub/dir"})
 			c.SecurityContext = &v1.SecurityContext{RunAsUser: ptr.To[int64](1234), RunAsGroup: ptr.To[int64](1234)}
 			p.Spec.SecurityContext = &v1.PodSecurityContext{FSGroup: ptr.To[int64](4321)}
-			// The directory of a hostPath belongs to whom it belonged before.
+			// A hostPath directory keeps its owner.
 			must(t, os.Chmod(path, 0o755))
 			must(t, os.Chmod(filepath.Join(path, "old"), 0o644))
 		})))

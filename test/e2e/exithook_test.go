@@ -82,7 +82,7 @@ func nodeKilledDuringHookAfterExit(k *tester) {
 	k.killNode(k.T)
 	k.restartNode(k.T)
 	requireCleaned(k, pod, 1)
-	// And between the end of the container and its hook.
+	// The node is also killed between the container's exit and its hook.
 	pod = k.create(cleaned(k, "between", onExit, func(p *v1.Pod) {
 		p.Spec.Containers[0].Command = []string{"sh", "-c", `echo x >> /marks/between-main; echo working; touch /marks/between-up; sleep 3; exit 3`}
 	}))

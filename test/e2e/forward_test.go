@@ -97,7 +97,7 @@ func TestPortForwardResetAffectsOnlyOneConnection(t *testing.T) {
 		_, err = fmt.Fprintf(c, "GET /echo?msg=%d HTTP/1.1\r\nHost: web\r\n", i)
 		must(t, err)
 	}
-	time.Sleep(time.Second) // all of it is on its way
+	time.Sleep(time.Second) // everything has been sent
 	must(t, connections[3].SetLinger(0))
 	must(t, connections[3].Close()) // sends RST
 	time.Sleep(time.Second)

@@ -33,11 +33,11 @@ const repository = "../.."
 type guide struct {
 	*testing.T
 	cluster *testbed.Cluster
-	// edge is the machine with containerd, desk the place from which it and the cluster are reached.
+	// edge is the machine with containerd. workstation is the machine from which the user reaches it and the cluster.
 	edge, workstation *place
 	// node is the machine as a node of the cluster.
 	node *site
-	// left are the blocks that have yet to be run, started how often each process was.
+	// left are the blocks that have not run yet, and started counts the starts of each process.
 	left    map[docs.Key]docs.Block
 	started map[string]int
 }
@@ -139,7 +139,7 @@ func (g *guide) open(name string) {
 	}
 }
 
-// block returns the block of a document that begins with a text, which has to be run then.
+// block returns the block of a document that begins with a text. The caller must then run it.
 func (g *guide) block(document, begin string) string {
 	g.Helper()
 	for key, b := range g.left {
@@ -193,7 +193,7 @@ func (g *guide) run(at *place, block string) string {
 	return g.finish(at.command(g.Context(), asScript, block), block)
 }
 
-// retried runs a block that works once something is there, as a reader repeats it.
+// retried runs a block repeatedly until it succeeds, as a reader would while its prerequisite is pending.
 func (g *guide) retried(at *place, block string) (out string) {
 	g.Helper()
 	eventually(g.T, usual, prompted(block), func() error {
@@ -228,7 +228,7 @@ func (g *guide) finish(cmd *exec.Cmd, block string) string {
 	return out.String()
 }
 
-// start runs a block whose last command does not end.
+// start runs a block whose last command keeps running.
 func (g *guide) start(at *place, name, block string) *testbed.Process {
 	g.Helper()
 	g.Log(prompted(block))
@@ -285,7 +285,7 @@ func (g *guide) carry(to *place, paths ...string) {
 	}
 }
 
-// put copies a file, readable and executable for whom it was.
+// put copies a file and keeps its permissions.
 func (g *guide) put(from, to string) {
 	g.Helper()
 	info, err := os.Stat(from)

@@ -43,7 +43,7 @@ const (
 	linkSecret = "link"
 	// processes selects the pods of nodes' processes.
 	processes = "tombolo.dev/node"
-	// everyKind are the kinds of objects that a chart may have, those of its tests and of the objects of its objects among them.
+	// everyKind lists the kinds of objects that a chart may create, including those of its tests and dependent objects.
 	everyKind = "pods,deployments,replicasets,services,endpointslices,configmaps,secrets,serviceaccounts,networkpolicies,poddisruptionbudgets," +
 		"roles,rolebindings,clusterroles,clusterrolebindings,nodes,jobs,statefulsets,leases,validatingadmissionpolicies,validatingadmissionpolicybindings"
 )
@@ -154,7 +154,7 @@ func follow(t *testing.T, from, to *site) {
 			return nil
 		})
 		for _, u := range held {
-			k.part(t).awaitCollected(u.pod) // directories go after the sandbox
+			k.part(t).awaitCollected(u.pod) // directories are removed after the sandbox
 		}
 		r.helm("uninstall", r.Name, "--namespace", r.Namespace)
 		_, err := r.env.cluster.Kubectl(t.Context(), "wait", "--for=delete", "pod", "-n", r.Namespace, "-l", processes, "--timeout", helmTimeout)
@@ -175,7 +175,7 @@ func inventory(t *testing.T, s *site) map[string]bool {
 	there := map[string]bool{}
 	must(t, filepath.WalkDir(s.host.Dir(), func(path string, _ fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // it went meanwhile
+			return nil // it was removed meanwhile
 		}
 		if slices.Contains(theirs, path) {
 			return fs.SkipDir
@@ -274,8 +274,8 @@ func linkValues(t *testing.T, s *site) (secret []string, values string) {
 `, s.sshUser, s.host.Address(), linkSecret, known, cacheDir(s), s.host.ContainerdSocket(), s.rootDir(), s.logsDir())
 }
 
-// balance stands for the load balancer of the Service to which the host of a reverse link connects: it forwards connections to
-// the Service's endpoint of the moment.
+// balance stands in for the load balancer of the Service to which the host of a reverse link connects: it forwards connections to the
+// Service's current endpoint.
 func (r *release) balance(to *site) (stop func()) {
 	r.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(r.Context(), "tcp", to.listenAddress())

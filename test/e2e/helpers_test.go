@@ -86,7 +86,7 @@ func on(t *testing.T, s *site) *tester {
 	return k
 }
 
-// awaitAccount waits until a namespace has the service account without which there are no pods.
+// awaitAccount waits until a namespace has its default service account, which pod creation requires.
 func (e *environment) awaitAccount(t *testing.T, namespace string) {
 	t.Helper()
 	eventually(t, usual, "a service account in "+namespace, func() error {

@@ -100,7 +100,7 @@ func TestHostilePodCannotEscapeItsVolumes(t *testing.T) {
 			t.Errorf("container %s ran with %+v", c.Name, refused[number])
 		}
 	}
-	// A device file is no device to who may not have it.
+	// A device file gives no access to a container that is not allowed the device.
 	for device, text := range map[string]string{"/bag/mem": "not permitted", "/bag/disk": "not permitted"} {
 		out, err := k.tryKubectl(nil, "exec", pod.Name, "-c", "digger", "--", "dd", "if="+device, "bs=1", "count=1")
 		if err == nil || !strings.Contains(err.Error(), text) {

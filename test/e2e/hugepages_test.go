@@ -40,7 +40,7 @@ func reserveHugePages() (done func() error, err error) {
 	return done, err
 }
 
-// TestPodUsesHugePages by a volume of them, which becomes no larger than it may.
+// TestPodUsesHugePages uses a huge pages volume, which cannot exceed its limit.
 func TestPodUsesHugePages(t *testing.T) {
 	t.Parallel()
 	k := on(t, require(t).calm)

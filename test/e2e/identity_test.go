@@ -30,8 +30,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/chart"
 )
 
-// certificateLife is how long certificates live that the cluster of the end-to-end tests signs. The signer dates them five
-// minutes back, and they are renewed when 70 to 90 percent are over: within 78 seconds, and 42 before they expire.
+// certificateLife is the lifetime of certificates that the e2e cluster signs. The signer backdates them by five minutes, and they are
+// renewed after 70 to 90 percent of their lifetime: within 78 seconds, and at least 42 seconds before they expire.
 const certificateLife = 2 * time.Minute
 
 // TestNodeTLSBootstrap starts a node with a service account that has the chart's RBAC permissions. The node obtains and keeps its own
@@ -220,7 +220,7 @@ func listCSRs(t *testing.T, s *site, kind string) []certificatesv1.CertificateSi
 	return out
 }
 
-// approveServing approves the requests for serving certificates that wait, as an administrator or an approver would.
+// approveServing approves the pending serving CSRs, as an administrator or an approver would.
 func approveServing(t *testing.T, s *site) {
 	t.Helper()
 	for _, r := range listCSRs(t, s, "serving") {

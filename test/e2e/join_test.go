@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// joinValidity is that of the certificates that hosts get for a token, the shortest there is.
+// joinValidity is the lifetime of a joined host's certificate. It is the shortest one allowed.
 const joinValidity = 3 * time.Minute
 
 // prepareJoining adds the flags that let the host join to the command line of tombolo node.

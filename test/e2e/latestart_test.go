@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// heldRunc stands before the real runc. A container whose configuration has the word "held-start" is not created until there is the mark "go".
+// heldRunc wraps the real runc. A container whose configuration has the word "held-start" is not created until the mark "go" exists.
 const heldRunc = `#!/bin/sh
 marks=%q
 for arg; do

@@ -43,7 +43,7 @@ func TestHostIsOwnedByOneNode(t *testing.T) {
 		t.Errorf("exec: %q", got)
 	}
 	k.requireUnchanged(held)
-	// A node that has never heard of its host has nothing to register with.
+	// A node that has never reached its host has no data to register with.
 	if _, err := second.readyCondition(t.Context()); !apierrors.IsNotFound(err) {
 		t.Errorf("the second node took the host over: %v", err)
 	}

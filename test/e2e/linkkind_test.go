@@ -86,7 +86,7 @@ func (s *site) killHost(t *testing.T) {
 	}
 	must(t, s.ssh.Kill())
 	for _, pid := range pids {
-		_ = syscall.Kill(pid, syscall.SIGKILL) // each may end with another
+		_ = syscall.Kill(pid, syscall.SIGKILL) // one process may exit together with another
 	}
 }
 

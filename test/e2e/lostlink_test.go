@@ -21,8 +21,8 @@ import (
 const (
 	// linkLossTimeout is the documented time within which a silent link cut is detected.
 	linkLossTimeout = 15 * time.Second
-	// toTell is for writing to the API and for finding it there, on a machine that is busy with tests.
-	toTell = 2 * time.Second
+	// reportDelay is the time allowed for a write to reach the API and be observed, on a machine that is busy with tests.
+	reportDelay = 2 * time.Second
 	// failFastMargin is how much longer kubectl may take to fail than it took to succeed: much less than any deadline of the link.
 	failFastMargin = 2 * time.Second
 	// logsRetryTimeout is how long kubectl logs -f retries. It is also the timeout of its first request.
@@ -74,7 +74,7 @@ func lostLink(k *tester) {
 	})
 	noticed := time.Since(cut)
 	k.Logf("NotReady after %.1f s of silence: %s", noticed.Seconds(), told.Message)
-	if noticed > linkLossTimeout+toTell {
+	if noticed > linkLossTimeout+reportDelay {
 		k.Errorf("the node says so after %s", noticed)
 	}
 	if told.Reason != "HostLinkDown" {

@@ -103,7 +103,7 @@ func setUp() (*environment, error) {
 	begin := time.Now()
 	e := &environment{}
 	options := testbed.Options{Log: os.Stdout, ControllerManagerFlags: []string{"--cluster-signing-duration=" + certificateLife.String()}}
-	if os.Getenv(updatesVariable) != "" { // so many versions of a mebibyte are more than etcd holds
+	if os.Getenv(updatesVariable) != "" { // that many 1 MiB revisions exceed etcd's quota
 		options.APIServerFlags = []string{"--etcd-compaction-interval=1m"}
 	}
 	cluster, err := testbed.Start(ctx, options)

@@ -35,7 +35,7 @@ func getFromHostPort(k *tester, port int32, page string) (string, error) {
 
 // getPage gets a page of the host or of a pod on it, from this side if there is a way.
 func getPage(k *tester, url string) (string, error) {
-	if k.reverse { // nothing gets in from outside
+	if k.reverse { // inbound connections are blocked
 		at, path, _ := strings.Cut(strings.TrimPrefix(url, "http://"), "/")
 		address, port, err := net.SplitHostPort(at)
 		if err != nil {

@@ -100,7 +100,7 @@ func TestPoolUnderBadJoins(t *testing.T) {
 		t.Logf("the host served logs again after %.1f s", time.Since(begin).Seconds())
 	}
 	stop()
-	f.requireTenures(t, before)
+	f.requireSlotStates(t, before)
 }
 
 // sendBadRequest sends a join with a bad token if n is even, and otherwise a hello for a slot that does not exist. It returns when the

@@ -257,8 +257,8 @@ func (f *fleetTest) slotStates(t *testing.T) map[string]slotState {
 	return all
 }
 
-// requireTenures waits until all members are back, and checks that nothing has changed for them.
-func (f *fleetTest) requireTenures(t *testing.T, before map[string]slotState) {
+// requireSlotStates waits until all members are back, and checks that nothing has changed for them.
+func (f *fleetTest) requireSlotStates(t *testing.T, before map[string]slotState) {
 	t.Helper()
 	must(t, fleet.Await(t.Context(), f.members, func(h *fleet.Host) error {
 		return errors.Join(f.NodeReady(t.Context(), h.Node()), f.servesLogs(t.Context(), h))
@@ -337,7 +337,7 @@ func (f *fleetTest) podOutage(t *testing.T) {
 	delete(before, lost.Name())
 
 	must(t, f.Pods[orphan.Slot].Start(t.Context()))
-	f.requireTenures(t, before)
+	f.requireSlotStates(t, before)
 }
 
 // apiOutage keeps one host away for the whole outage, which is longer than releaseAfter, and until the API is back.
@@ -361,5 +361,5 @@ func (f *fleetTest) apiOutage(t *testing.T) {
 		return err
 	})
 	must(t, absent.Connect(t.Context()))
-	f.requireTenures(t, before)
+	f.requireSlotStates(t, before)
 }

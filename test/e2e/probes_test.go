@@ -46,7 +46,7 @@ func startup(p *v1.Probe) func(*v1.Pod) {
 	return func(pod *v1.Pod) { pod.Spec.Containers[0].StartupProbe = p }
 }
 
-// runsAgain is a pod whose main container runs after as many restarts.
+// runsAgain matches a pod whose main container is running after the given number of restarts.
 func runsAgain(restarts int32) func(*v1.Pod) error {
 	return func(p *v1.Pod) error {
 		if c := p.Status.ContainerStatuses; len(c) > 0 && c[0].RestartCount == restarts && c[0].State.Running != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestHostBehindNAT connects to its node, is a node's host like any other, and stays one when its connection breaks.
+// TestHostBehindNAT checks that a host behind NAT connects to its node, behaves like any other host, and recovers from a broken connection.
 func TestHostBehindNAT(t *testing.T) {
 	t.Parallel()
 	s := require(t).newSite("lagoon")

@@ -80,8 +80,8 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 	requireSecret(k, []byte(secretMarker), signature)
 }
 
-// requireSecret fails the test if one of the secrets is on the host's disk, where this side sees no memory that is mounted there,
-// or in a log, an event, a metric, the status of a pod or of the node, or the arguments of a process.
+// requireSecret fails the test if one of the secrets is on the host's disk, where the test does not see the host's tmpfs mounts, or in a
+// log, an event, a metric, the status of a pod or of the node, or the arguments of a process.
 func requireSecret(k *tester, secrets ...[]byte) {
 	k.Helper()
 	files := []string{k.nodeProc.LogFile(), k.hostProc.LogFile()}
@@ -167,5 +167,5 @@ func TestTokensAndSecretsAreRefreshedAfterLinkOutage(t *testing.T) {
 	if !review.Status.Authenticated || review.Status.User.Username != "system:serviceaccount:"+k.namespace+":default" {
 		t.Errorf("the new token is that of %+v", review.Status)
 	}
-	k.requireUntouched(k.awaitPodReady(pod)) // the node controller calls pods of a node that is not ready unready
+	k.requireUntouched(k.awaitPodReady(pod)) // the node controller marks the pods of a NotReady node as not ready
 }

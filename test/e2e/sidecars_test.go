@@ -27,7 +27,7 @@ func sidecar(name, script string, edit ...func(*v1.Container)) func(*v1.Pod) {
 	}
 }
 
-// serves is a script that marks its start, its stop signal and, some time later, its end.
+// serves is a script that marks its start, its stop signal and, some time later, its exit.
 func serves(name, begin, end string) string {
 	return fmt.Sprintf(`trap "touch /marks/%[1]s-term; %[3]s; touch /marks/%[1]s-end; exit 0" TERM; touch /marks/%[1]s-up; %[2]s; touch /marks/%[1]s-ready; sleep 1d & while :; do wait; done`,
 		name, begin, end)
@@ -139,7 +139,7 @@ func TestExitedSidecarIsRestarted(t *testing.T) {
 	if pod.Status.Phase != v1.PodSucceeded {
 		t.Errorf("phase %s", pod.Status.Phase)
 	}
-	// Started at once after the first end and after ten seconds after the second.
+	// It restarts immediately after the first exit, and ten seconds after the second.
 	if starts := k.lines("starts"); starts != 3 || int(restarts) != starts-1 {
 		t.Errorf("%d starts, %d restarts are told", starts, restarts)
 	}

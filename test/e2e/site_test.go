@@ -37,7 +37,7 @@ const (
 type site struct {
 	env  *environment
 	name string
-	// inProcess sites run tombolo node alone, on the host, with the host part in-process.
+	// inProcess sites run tombolo node alone, on the host, with the host in-process.
 	inProcess bool
 	// sshUser, if set, gives the host an SSH server instead of tombolo host. It is the login user.
 	sshUser string

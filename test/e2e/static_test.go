@@ -57,7 +57,7 @@ type staticPod struct {
 	running map[string]string
 }
 
-// awaitMirror waits until the API shows the static pod, or another version of it than that of but, as Ready.
+// awaitMirror waits until the API shows the static pod, in a version that differs from the argument but, as Ready.
 func awaitMirror(k *tester, name string, but types.UID) staticPod {
 	k.Helper()
 	s := staticPod{name: name}
@@ -140,7 +140,7 @@ func staticPodsFollowManifestFiles(k *tester) {
 	})
 	requireStaticPodUnchanged(k, still, "one")
 
-	// The API is away, then a node process begins without it.
+	// The API server becomes unreachable, and then a node process starts without it.
 	api.set(true)
 	write("second", "one")
 	k.awaitMark("second-one")

@@ -90,7 +90,7 @@ func requireOnce(k *tester, name string, pod *v1.Pod, parts ...string) {
 	}
 }
 
-// everlasting pods are not evicted from a node that is away.
+// everlasting pods are not evicted from a node that is unreachable.
 func everlasting(p *v1.Pod) {
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {
 		p.Spec.Tolerations = append(p.Spec.Tolerations, v1.Toleration{Key: key, Operator: v1.TolerationOpExists})
@@ -153,7 +153,7 @@ func watchPods(k *tester, seen func(*v1.Pod)) (stop func()) {
 	}
 }
 
-// nodeKilledWhileProbing: no pod is unready for a moment.
+// nodeKilledWhileProbing checks that no pod becomes unready, even briefly.
 func nodeKilledWhileProbing(k *tester) {
 	held := k.hold(k.create(fullFeaturedPod(k, "probed")))
 	stop := watchPods(k, func(pod *v1.Pod) {
@@ -249,7 +249,7 @@ func killSome(k *tester, random *rand.Rand) {
 	k.Helper()
 	which := random.IntN(3)
 	if k.inProcess {
-		which = 0 // there is but one
+		which = 0 // there is only one process
 	}
 	if which != 0 {
 		k.killHost(k.T)

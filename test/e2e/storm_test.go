@@ -99,7 +99,7 @@ func (k *tester) requireUnchanged(u unchanged) {
 }
 
 func killedNodeCatchesUp(k *tester) {
-	// One that has a restart behind it.
+	// This pod has already restarted once.
 	steady := k.create(k.pod("steady", `echo x >> /marks/steady; test $(wc -l < /marks/steady) -ge 2 && exec sleep 1d`))
 	deleted := k.create(k.pod("deleted", `trap "exit 0" TERM; sleep 1d & while :; do wait; done`, grace(20), preStop(`echo x >> /marks/deleted-hook; sleep 1`)))
 	starting := k.create(k.pod("starting", `echo x >> /marks/main; exec sleep 1d`,

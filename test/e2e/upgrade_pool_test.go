@@ -46,7 +46,7 @@ func (f *fleetTest) replaceEachProcess(t *testing.T) {
 	before := f.slotStates(t)
 	check := func() {
 		t.Helper()
-		f.requireTenures(t, before)
+		f.requireSlotStates(t, before)
 		must(t, fleet.Await(t.Context(), f.members, func(h *fleet.Host) error {
 			_, err := f.cluster.Kubectl(t.Context(), "exec", h.Name(), "--", "sh", "-c", connectToAPIServer)
 			return errors.Join(err, f.Pods[h.Slot].Ready(t.Context()))

@@ -106,8 +106,8 @@ func TestUpgradeOfEitherEnd(t *testing.T) {
 	step := func(switchTo func(*testing.T, string), binary string) {
 		v.replace(func() { switchTo(t, binary) })
 		v.requireRoutes()
-		// The passenger is new, and the crew has its network from the release.
-		for _, pod := range []*v1.Pod{v.passenger, crew} {
+		// The carriedPod is new, and the crew has its network from the release.
+		for _, pod := range []*v1.Pod{v.carriedPod, crew} {
 			awaitExec(v.tester, pod, "", "sh", "-c", connectToAPIServer)
 			awaitExec(v.tester, pod, "hello", "sh", "-c", fmt.Sprintf("nc -w 5 %s %d -e sh -c 'cat > /tmp/greeting' && cat /tmp/greeting", greeter, servicePort))
 		}
@@ -179,7 +179,7 @@ func testUpgradeInBothOrders(t *testing.T, s *site, old string) {
 // validates the list.
 func (v *upgradeWorkload) requireRoutes() {
 	v.Helper()
-	crew, err := v.client().CoreV1().Pods(v.passenger.Namespace).Get(v.Context(), "crew", metav1.GetOptions{})
+	crew, err := v.client().CoreV1().Pods(v.carriedPod.Namespace).Get(v.Context(), "crew", metav1.GetOptions{})
 	must(v.T, err)
 	pod := "/" + crew.Namespace + "/" + crew.Name
 	check := func(method, path string, want int) {
@@ -292,9 +292,9 @@ func TestUpgradeOverSSH(t *testing.T) {
 type upgradeWorkload struct {
 	*tester
 	held []unchanged
-	// leg counts the replacements, passenger is the pod that began in the last one.
-	leg       int
-	passenger *v1.Pod
+	// leg counts the replacements, and carriedPod is the pod that started after the last one.
+	leg        int
+	carriedPod *v1.Pod
 }
 
 // waits is a script that exits on request.
@@ -313,7 +313,7 @@ func board(t *testing.T, s *site) *upgradeWorkload {
 			Exec: &v1.ExecAction{Command: []string{"true"}},
 		}}
 	}))
-	// One that has a restart behind it.
+	// This pod has already restarted once.
 	again := v.create(v.pod("again", `echo x >> /marks/again; [ $(wc -l < /marks/again) -ge 2 ] || exit 1; `+waits, everywhere))
 	v.await(again, usual, "runs after a restart", func(p *v1.Pod) error {
 		if len(p.Status.ContainerStatuses) == 1 && p.Status.ContainerStatuses[0].RestartCount == 1 {
@@ -324,7 +324,7 @@ func board(t *testing.T, s *site) *upgradeWorkload {
 	for _, pod := range []*v1.Pod{crew, probed, again} {
 		v.held = append(v.held, v.hold(pod))
 	}
-	v.takePassenger()
+	v.startCarriedPod()
 	return v
 }
 
@@ -344,14 +344,14 @@ func inEveryWay(p *v1.Pod) {
 		v1.VolumeMount{Name: "chart", MountPath: "/chart"}, v1.VolumeMount{Name: "hold", MountPath: "/hold"}, v1.VolumeMount{Name: "token", MountPath: "/token"})
 }
 
-// takePassenger starts a pod under the versions of now, which is to end under the next ones.
-func (v *upgradeWorkload) takePassenger() {
+// startCarriedPod starts a pod under the current versions, which the next versions must terminate.
+func (v *upgradeWorkload) startCarriedPod() {
 	v.Helper()
 	name := fmt.Sprintf("passenger-%d", v.leg)
-	v.passenger = v.awaitPodReady(v.create(v.pod(name, waits, inEveryWay, everywhere, restart(v1.RestartPolicyNever), grace(30), preStop(`echo x >> /marks/`+name))))
+	v.carriedPod = v.awaitPodReady(v.create(v.pod(name, waits, inEveryWay, everywhere, restart(v1.RestartPolicyNever), grace(30), preStop(`echo x >> /marks/`+name))))
 }
 
-// replace replaces a process, and sees that nothing changes but that streams have to be opened again.
+// replace replaces a process, and checks that nothing changes except that streams must be reopened.
 func (v *upgradeWorkload) replace(process func()) {
 	v.Helper()
 	v.leg++
@@ -376,14 +376,14 @@ func (v *upgradeWorkload) replace(process func()) {
 		}
 	}
 	v.requireStreams(line)
-	v.requireEnd(v.passenger)
+	v.requireEnd(v.carriedPod)
 	for _, held := range v.held {
 		v.requireUnchanged(held)
 	}
 	if n := v.lines("init"); n != 1 {
 		v.Errorf("an init container ran %d times", n)
 	}
-	v.takePassenger()
+	v.startCarriedPod()
 }
 
 // stream is a kubectl that runs until its stream closes.

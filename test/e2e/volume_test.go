@@ -42,7 +42,7 @@ func (k *tester) objects(name, content string) {
 	must(k.T, err)
 }
 
-// change gives them another content.
+// change updates the content of both objects.
 func (k *tester) change(name, content string) {
 	k.Helper()
 	cm, err := k.client().CoreV1().ConfigMaps(k.namespace).Get(k.Context(), name, metav1.GetOptions{})

@@ -58,7 +58,7 @@ func TestWriteIsReproducible(t *testing.T) {
 	if err := Write(&first, Standard(p)...); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"pause", "agnhost", "busybox"} { // file times of the machine must not count
+	for _, name := range []string{"pause", "agnhost", "busybox"} { // file times must not affect the output
 		if err := os.Chtimes(filepath.Join(p.Parts, name), time.Unix(1, 0), time.Unix(1, 0)); err != nil {
 			t.Fatal(err)
 		}

@@ -87,7 +87,7 @@ func (r *Registry) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 		return
 	}
 	if path == "" {
-		return // the protocol is spoken here
+		return // the distribution API's version check
 	}
 	repository, kind, reference := split(path)
 	if ns := request.URL.Query().Get("ns"); ns != "" {

@@ -23,9 +23,9 @@ type Kind string
 const (
 	// Kubelet is the real one, on the host.
 	Kubelet Kind = "kubelet"
-	// TomboloTLS is tombolo host on the host and tombolo node on this side, with mutual TLS between them.
+	// TomboloTLS is tombolo host on the host and tombolo node outside it, with mTLS between them.
 	TomboloTLS Kind = "tombolo-tls"
-	// TomboloUnix is tombolo node alone, on the host, with the host part in-process.
+	// TomboloUnix is tombolo node alone, on the host, with the host in-process.
 	TomboloUnix Kind = "tombolo-unix"
 )
 
@@ -101,7 +101,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// awaitReady waits until the node is Ready, but not longer than its processes live.
+// awaitReady waits until the node is Ready, or one of its processes exits.
 func (n *Node) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()

@@ -87,7 +87,7 @@ func (n *Node) tomboloArguments() ([]string, error) {
 	address, port := n.Host.Address(), 10250
 	if n.machine != nil {
 		address = n.address
-	} else if n.Kind == TomboloTLS { // on this side, where it shares an address with others
+	} else if n.Kind == TomboloTLS { // in the test's network namespace, where it shares an address with other nodes
 		address = c.Address()
 		if port, err = c.FreePort(); err != nil {
 			return nil, err

@@ -79,7 +79,7 @@ func Extract(ctx context.Context, dir, commit, to string) error {
 	return os.Remove(archive)
 }
 
-// store copies a file so that it appears as a whole.
+// store copies a file atomically.
 func store(from, to string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
@@ -95,7 +95,7 @@ func store(from, to string) error {
 	return os.Rename(part, to)
 }
 
-// prune removes binaries that were not used for long. A binary in use is not hurt by that.
+// prune removes binaries that were not used for a long time. A running binary is unaffected.
 func prune(folder string) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {

@@ -27,8 +27,8 @@ type hierarchy struct {
 	unified bool // cgroup v2
 }
 
-// parseHierarchies finds the cgroup mounts in the content of /proc/self/mountinfo. Of cgroup v2 there is one tree, however often it
-// is mounted: Cilium and Calico do so a second time. The first mount is that of the system.
+// parseHierarchies finds the cgroup mounts in the content of /proc/self/mountinfo. There is only one cgroup v2 tree, although Cilium and
+// Calico mount it a second time. The first mount is the system's.
 func parseHierarchies(mountinfo string) []hierarchy {
 	var found []hierarchy
 	for line := range strings.Lines(mountinfo) {
@@ -58,7 +58,7 @@ func hierarchies() ([]hierarchy, error) {
 	return found, nil
 }
 
-// runCgroup is the name, in each hierarchy, of the group that holds the hosts of a testbed.
+// runCgroup is the name, in each hierarchy, of the cgroup that holds the hosts of a testbed.
 func runCgroup(id string) string { return "tombolo-testbed-" + id }
 
 // makeHostCgroup creates a host's cgroups in every hierarchy, with the controllers and CPUs of their parents.
@@ -70,7 +70,7 @@ func makeHostCgroup(id, host string) error {
 	for _, h := range all {
 		parent := h.Mount
 		for _, name := range []string{runCgroup(id), host, systemCgroup} {
-			// In the host's own group this is done by its boot script, when its processes have left for the group "system".
+			// For the host's own cgroup, the boot script does this after it has moved its processes to the cgroup "system".
 			if h.unified && name != systemCgroup {
 				if err := delegate(parent); err != nil && len(all) == 1 {
 					return err
@@ -125,8 +125,8 @@ func inheritCPUs(parent, child string) error {
 	return nil
 }
 
-// removeCgroup kills every process in a group of all hierarchies (path relative to their mounts) and removes it with its
-// children. A group that does not exist is no error.
+// removeCgroup kills every process in a cgroup, in all hierarchies (the path is relative to their mounts), and removes it with its
+// children. A missing cgroup is not an error.
 func removeCgroup(ctx context.Context, path string) error {
 	ctx, cancel := context.WithTimeout(ctx, removeCgroupTimeout)
 	defer cancel()

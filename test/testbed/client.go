@@ -18,12 +18,12 @@ import (
 
 const adminUser = "admin"
 
-// Kubeconfig is the path of a kubeconfig whose user may do everything.
+// Kubeconfig is the path of the cluster administrator's kubeconfig.
 func (c *Cluster) Kubeconfig() string {
 	return filepath.Join(c.StateDir(), "kubeconfig", adminUser+".yaml")
 }
 
-// RESTConfig returns a new client configuration of the user who may do everything, without a limit on requests.
+// RESTConfig returns a new client configuration for the cluster administrator, without a rate limit.
 func (c *Cluster) RESTConfig() *rest.Config {
 	admin := c.pair("client-" + adminUser)
 	return &rest.Config{
@@ -33,7 +33,7 @@ func (c *Cluster) RESTConfig() *rest.Config {
 	}
 }
 
-// Client returns a client of the user who may do everything. Connections are shared between clients.
+// Client returns a client for the cluster administrator. Connections are shared between clients.
 func (c *Cluster) Client() kubernetes.Interface {
 	// The configuration consists of constants and files that Start wrote, so an error is a bug in this package.
 	return kubernetes.NewForConfigOrDie(c.RESTConfig())
@@ -47,10 +47,10 @@ func (c *Cluster) httpClient() (*http.Client, error) {
 	return client, nil
 }
 
-// KubectlCommand returns a kubectl command of the user who may do everything.
+// KubectlCommand returns a kubectl command for the cluster administrator.
 func (c *Cluster) KubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := c.Command(ctx, "kubectl", args...)
-	// Without the second, discovery results end in the caller's home.
+	// Without the second flag, kubectl caches discovery results in the caller's home directory.
 	cmd.Env = append(cmd.Env, "KUBECONFIG="+c.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(c.StateDir(), "kubectl-cache"))
 	return cmd
 }

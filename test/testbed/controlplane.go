@@ -68,7 +68,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 		"--data-dir="+filepath.Join(c.StateDir(), "etcd"),
 		"--listen-client-urls="+url, "--advertise-client-urls="+url,
 		"--listen-peer-urls="+peerURL, "--initial-advertise-peer-urls="+peerURL, "--initial-cluster=testbed="+peerURL,
-		// Nothing here has to survive the machine.
+		// The data need not survive a crash of the machine.
 		"--unsafe-no-fsync",
 		// Write-heavy tests reach the default quota before compaction.
 		"--quota-backend-bytes=8589934592",
@@ -89,7 +89,7 @@ func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
 	address := c.Address().String()
 	flags := []string{
 		"--etcd-servers=" + etcdURL,
-		// Only on the bridge: hosts and this machine reach it, the networks this machine is in do not.
+		// It listens only on the bridge, so that this machine and its hosts reach it, but other networks do not.
 		"--bind-address=" + address, "--advertise-address=" + address, "--secure-port=" + port,
 		"--tls-cert-file=" + serving.cert, "--tls-private-key-file=" + serving.key, "--cert-dir=" + filepath.Join(c.StateDir(), "pki"),
 		"--client-ca-file=" + c.CAFile(),
@@ -226,13 +226,13 @@ func checkHTTP(ctx context.Context, client *http.Client, url string) error {
 	return nil
 }
 
-// Ports are taken from below those that the kernel gives to connections: one of those may be in use by the time it is listened on.
+// Ports are chosen below the kernel's ephemeral range, where an outgoing connection could take a port before it is bound.
 const (
 	firstPort = 12000
 	lastPort  = 32000
 )
 
-// portsTaken counts the ports given out, so that no two callers get the same. Each process begins somewhere else.
+// portsTaken counts the allocated ports, so that no two callers get the same one. Each process starts at a different offset.
 var portsTaken = func() *atomic.Uint32 {
 	var n atomic.Uint32
 	n.Store(rand.Uint32N(lastPort - firstPort)) //nolint:gosec // it protects nothing

@@ -3,8 +3,8 @@
 
 // Package testbed runs a real Kubernetes control plane and real containerd hosts on one Linux machine, for tests and demos.
 //
-// A [Cluster] is etcd, kube-apiserver, kube-controller-manager and kube-scheduler on free ports, with certificates of its own,
-// behind a bridge that only this machine sees. A [Host] stands for a remote machine that runs nothing but containerd:
+// A [Cluster] is etcd, kube-apiserver, kube-controller-manager and kube-scheduler on free ports, with certificates of its own, behind a
+// bridge that only this machine sees. A [Host] simulates a remote machine that runs nothing but containerd:
 //
 //	this machine                                host edge-1
 //	┌──────────────────────────────┐            ┌───────────────────────────────┐
@@ -22,7 +22,7 @@
 // [HostOptions]. The default gateway and resolver of such a host are the testbed's own internet, so none of its traffic leaves this
 // machine. Package nodes adds kube-proxy and CoreDNS.
 //
-// # Leaving nothing behind
+// # Cleanup
 //
 // Everything that a host creates (mounts, CNI bridge, iptables rules, pod network namespaces, containers) is confined to its namespaces and
 // cgroup, so killing the cgroup's processes and removing it is a complete cleanup. Everything else is named after the run's identifier,
@@ -33,6 +33,6 @@
 //
 // # Concurrency
 //
-// The methods of Cluster, Host and Process may be called by several goroutines. Several testbeds may run at once, also of
-// different processes: address blocks are chosen under a lock of the machine.
+// The methods of Cluster, Host and Process are safe for concurrent use. Several testbeds may run at once, even in different processes,
+// because address blocks are chosen under a machine-wide lock.
 package testbed

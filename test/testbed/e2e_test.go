@@ -184,7 +184,7 @@ func testDisconnect(t *testing.T, h *Host) {
 	}
 }
 
-// testKubelet serves as the kubelet of a node: the API server must accept its certificate and show its own.
+// testKubelet serves as the kubelet of a node: the API server must accept its certificate and present its own.
 func testKubelet(t *testing.T, c *Cluster) {
 	certFile, keyFile, err := c.ServingCert("fake", c.Address())
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 	"time"
 )
 
-// A Host stands for a remote machine that runs containerd and nothing else.
+// A Host simulates a remote machine that runs containerd and nothing else.
 type Host struct {
 	cluster *Cluster
 	name    string
@@ -30,15 +30,14 @@ type Host struct {
 
 // HostOptions configure a host.
 type HostOptions struct {
-	// WithoutContainerd leaves containerd stopped, as on a machine that has just booted. Images are imported all the same.
+	// WithoutContainerd leaves containerd stopped, as on a machine that has just booted. Images are imported regardless.
 	WithoutContainerd bool
 	// WithoutImages skips the import of the images, for a host that runs no pod.
 	WithoutImages bool
 	// Registry is the URL of a mirror for registry.k8s.io, or "" for none. The images are imported regardless; the mirror serves pods that
 	// always pull.
 	Registry string
-	// BehindNAT puts a router between the host and everybody else, which lets connections out and none in. Address is that of
-	// the router.
+	// BehindNAT puts the host behind a NAT router that allows only outbound connections. Address is then the router's address.
 	BehindNAT bool
 	// DualStack gives pods an additional IPv6 address, to which only the host has a route, and applies their bandwidth annotations. The
 	// kernel needs IPv6, ifb and tbf. In a cluster with Options.DualStack, the test's network namespace has a route to these addresses too.
@@ -46,10 +45,10 @@ type HostOptions struct {
 	// Internet makes the testbed's internet the host's default gateway and resolver, in place of this machine's. Bare and
 	// Isolated imply it.
 	Internet bool
-	// Bare leaves out everything that a pod network needs: containerd's conf_dir and bin_dirs are empty, IP forwarding is off,
-	// and iptables and nft cannot be run on the host.
+	// Bare omits everything that a pod network needs: containerd's conf_dir and bin_dirs are empty, IP forwarding is off, and iptables and
+	// nft cannot be run on the host.
 	Bare bool
-	// Isolated leaves out all routes between the host's pods and the cluster's pod and Service CIDRs, in both directions.
+	// Isolated omits all routes between the host's pods and the cluster's pod and Service CIDRs, in both directions.
 	Isolated bool
 	// Fleet implies Bare and Isolated, and gives the host no pod CIDR of the testbed. A testbed has room for over 200 such hosts.
 	Fleet bool
@@ -151,10 +150,11 @@ func (c *Cluster) Hosts() []*Host {
 // Name is the host's name, which is also its host name.
 func (h *Host) Name() string { return h.name }
 
-// Address is the host's address. This side and the other hosts reach it.
+// Address is the host's address. The test and the other hosts reach it.
 func (h *Host) Address() netip.Addr { return h.cluster.addresses().host(h.index) }
 
-// PodCIDR is the network of the host's pods. This side has a route to it unless the host is isolated. A fleet host has none.
+// PodCIDR is the network of the host's pods. The test's network namespace has a route to it unless the host is isolated. A fleet host has
+// none.
 func (h *Host) PodCIDR() netip.Prefix {
 	if h.index > maxHosts {
 		return netip.Prefix{}
@@ -216,7 +216,7 @@ func (h *Host) Disconnect(ctx context.Context) error {
 	return ip(ctx, "link set "+vethName(h.cluster.id, h.index)+" down")
 }
 
-// Reconnect puts the cable back.
+// Reconnect undoes Disconnect.
 func (h *Host) Reconnect(ctx context.Context) error {
 	return ip(ctx, "link set "+vethName(h.cluster.id, h.index)+" up")
 }
@@ -230,7 +230,7 @@ func (h *Host) Remove(ctx context.Context) error {
 	if err := removeLinks(ctx, vethName(c.id, h.index)); err != nil {
 		return fmt.Errorf("removing host %s: %w", h.name, err)
 	}
-	// Its place, and so its network, may be another host's next.
+	// Another host may get its index, and therefore its network, next.
 	if pods := h.PodCIDR(); pods.IsValid() {
 		if err := ip(ctx, "route flush exact "+pods.String()); err != nil {
 			return fmt.Errorf("removing host %s: %w", h.name, err)

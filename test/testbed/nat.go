@@ -23,8 +23,8 @@ const (
 	InsideAddress = "192.168.77.2"
 )
 
-// routerSetup turns the namespace it runs in into a router that lets connections out and none in. $1 is the outer address
-// with its length, $2 the gateway.
+// routerSetup turns the namespace it runs in into a router that allows only outbound connections. $1 is the outer address with its length,
+// $2 the gateway.
 const routerSetup = `set -e
 ip link set lo up
 ip address add "$1" dev eth0
@@ -112,8 +112,8 @@ Timeout 600
 LogLevel Connect
 `
 
-// StartProxy runs an HTTP proxy on the router of a host behind NAT, which lets ProxyUser through to one port. From then on nothing
-// else gets out. The address is host:port, for the host.
+// StartProxy runs an HTTP proxy on the router of a host behind NAT, which lets ProxyUser through to one port. From then on all other egress
+// is blocked. The address is host:port, for the host.
 func (h *Host) StartProxy(ctx context.Context, to uint16) (p *Process, address string, err error) {
 	file := filepath.Join(h.Dir(), "proxy.conf")
 	text := fmt.Sprintf(proxyConfig, proxyPort, routerInside, InsideAddress, ProxyUser, ProxyPassword, to)

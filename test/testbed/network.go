@@ -102,7 +102,7 @@ func (a addresses) extra(n uint32) (netip.Addr, bool) {
 	return subnet(a.machines(), 32, first+n).Addr(), n < count
 }
 
-// AddAddress gives this side one more address on the network of the hosts, for a process that stands for a pod.
+// AddAddress gives the test's network namespace another address on the hosts' network, for a process that stands in for a pod.
 func (c *Cluster) AddAddress(ctx context.Context) (netip.Addr, error) {
 	address, ok := c.addresses().extra(c.extraAddresses.Add(1) - 1)
 	if !ok {
@@ -163,7 +163,7 @@ func lockNetwork(ctx context.Context) (unlock func(), err error) {
 	return func() { l.Close() }, nil
 }
 
-// usedPrefixes returns everything this machine has an address in or a route to, but for default routes.
+// usedPrefixes returns the prefixes of this machine's addresses and routes, except default routes.
 func usedPrefixes(ctx context.Context) ([]netip.Prefix, error) {
 	out, err := exec.CommandContext(ctx, "ip", "-json", "-4", "route", "show", "table", "all").Output()
 	if err != nil {
@@ -219,7 +219,7 @@ func ip(ctx context.Context, commands ...string) error {
 	return nil
 }
 
-// removeLinks removes the link of a name and those whose names continue it after a dash; routes through them go with them.
+// removeLinks removes the link with this name and all links named NAME-*, together with their routes.
 func removeLinks(ctx context.Context, name string) error {
 	interfaces, err := net.Interfaces()
 	if err != nil {
@@ -230,7 +230,7 @@ func removeLinks(ctx context.Context, name string) error {
 		if i.Name != name && !strings.HasPrefix(i.Name, name+"-") {
 			continue
 		}
-		// A veth pair may go by itself between the list and the removal, with the namespace of its other end.
+		// A veth pair may vanish between the listing and the removal, when the namespace of its peer is destroyed.
 		if err := ip(ctx, "link delete "+i.Name); err != nil {
 			if _, gone := net.InterfaceByName(i.Name); gone == nil {
 				failed = append(failed, err)

@@ -35,7 +35,7 @@ type certAuthority struct {
 	key  crypto.Signer
 }
 
-// subject is who a certificate is for: a client if it has no addresses, else a server too.
+// subject is a certificate's subject. The certificate is for a client, and also for a server if it has addresses.
 type subject struct {
 	name   string
 	groups []string
@@ -43,7 +43,7 @@ type subject struct {
 	dns    []string
 }
 
-// keyPair is where a certificate and its key are.
+// keyPair holds the paths of a certificate and its key.
 type keyPair struct{ cert, key string }
 
 func (c *Cluster) pair(name string) keyPair {

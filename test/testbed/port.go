@@ -35,14 +35,14 @@ func (c *Cluster) AddPort(ctx context.Context, name string) (*Port, error) {
 	return p, nil
 }
 
-// Interface is the name of the tap device on this side.
+// Interface is the name of the tap device in the test's network namespace.
 func (p *Port) Interface() string { return vethName(p.host.cluster.id, p.host.index) }
 
 // Address is the address for the machine, with the length of the network's prefix.
 func (p *Port) Address() netip.Prefix { return netip.PrefixFrom(p.host.Address(), networkBits) }
 
-// PodCIDR is the network for the machine's pods. This side has a route to it.
+// PodCIDR is the network for the machine's pods. The test's network namespace has a route to it.
 func (p *Port) PodCIDR() netip.Prefix { return p.host.PodCIDR() }
 
-// Remove removes the port. The end of the testbed does so, too.
+// Remove removes the port. Stopping the testbed does so, too.
 func (p *Port) Remove(ctx context.Context) error { return p.host.Remove(ctx) }

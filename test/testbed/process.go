@@ -119,7 +119,7 @@ func (c *Cluster) processAttributes() *syscall.SysProcAttr {
 // cluster stops it. A name may be reused after the earlier process has exited.
 func (c *Cluster) Run(name string, cmd *exec.Cmd) (*Process, error) { return c.run("", name, cmd) }
 
-// run is Run for a process on a host, or on this side if host is empty.
+// run is Run for a process on a host, or outside all hosts if host is empty.
 func (c *Cluster) run(host, name string, cmd *exec.Cmd) (*Process, error) {
 	logFile := filepath.Join(c.LogDir(), name+".log")
 	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)

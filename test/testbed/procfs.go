@@ -23,10 +23,10 @@ const markVariable = "TOMBOLO_TESTBED"
 // pollInterval is the polling period for conditions that have no event.
 const pollInterval = 20 * time.Millisecond
 
-// recorded names a process beyond doubt: a process id is used again, but not with the same start time.
+// recorded identifies a process despite PID reuse, by its PID and start time.
 type recorded struct {
 	Name  string `json:"name"`
-	Host  string `json:"host,omitempty"` // empty for this side
+	Host  string `json:"host,omitempty"` // empty outside all hosts
 	PID   int    `json:"pid"`
 	Start uint64 `json:"start"` // clock ticks since boot
 }
@@ -136,7 +136,7 @@ func markedProcesses(id string) ([]recorded, error) {
 	return found, nil
 }
 
-// killMarked kills every process with the testbed's mark until none is left; new ones may appear while it is at it.
+// killMarked kills every process with the testbed's mark until none is left; new ones may appear meanwhile.
 func killMarked(ctx context.Context, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

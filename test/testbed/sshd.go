@@ -117,7 +117,7 @@ func (h *Host) awaitSSH(ctx context.Context, p *Process) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	answers := func() bool {
-		// The address may have been another host's a moment ago, where the first tries still go.
+		// The address may have just belonged to another host, to which the first attempts still go.
 		conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", net.JoinHostPort(h.Address().String(), "22"))
 		if err != nil {
 			return !p.record.alive()

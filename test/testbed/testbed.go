@@ -41,9 +41,9 @@ type Options struct {
 	APIServerFlags []string
 	// ControllerManagerFlags are added to those of kube-controller-manager in the same way.
 	ControllerManagerFlags []string
-	// FeatureGates are names of feature gates to open in the control plane.
+	// FeatureGates are names of feature gates to enable in the control plane.
 	FeatureGates []string
-	// DualStack adds an IPv6 Service CIDR, and IPv6 addresses for this side and for hosts that are not behind NAT.
+	// DualStack adds an IPv6 Service CIDR, and IPv6 addresses for the test's network namespace and for hosts that are not behind NAT.
 	DualStack bool
 }
 
@@ -198,16 +198,16 @@ func (c *Cluster) Bin() string { return c.store.get().Bin }
 // Server is the URL of the API server. Hosts and their pods reach it too.
 func (c *Cluster) Server() string { return c.store.get().Server }
 
-// Address is this side's address on the network of the hosts. A node process uses it as its node address, and hosts dial it.
+// Address is the test's address on the hosts' network. A node process uses it as its node address, and hosts dial it.
 func (c *Cluster) Address() netip.Addr { return c.addresses().bridge() }
 
-// ServiceCIDR is the range of the cluster addresses of Services. Only a host that runs kube-proxy translates these addresses.
+// ServiceCIDR is the CIDR of the ClusterIPs. Only a host that runs kube-proxy translates these addresses.
 func (c *Cluster) ServiceCIDR() netip.Prefix { return c.addresses().services() }
 
 // CAFile is the CA that signs the API server's certificate, all clients' and, with ServingCert, the kubelets'.
 func (c *Cluster) CAFile() string { return c.pair("ca").cert }
 
-// FreePort returns a TCP port that nothing listens on at the moment, at any address of this side.
+// FreePort returns a TCP port that nothing listens on at the moment, at any address of the test's network namespace.
 func (c *Cluster) FreePort() (int, error) { return freePort() }
 
 func (c *Cluster) addresses() addresses { return addresses{c.store.get().Block} }

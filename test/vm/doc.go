@@ -22,8 +22,8 @@
 // The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. A machine writes to a
 // temporary overlay, so the cached disk never changes.
 //
-// Nothing is left behind: the process of the machine, its network device and the files of the run belong to the testbed and go
-// with it, also after a crash. Its console is <LogDir>/<name>-console.log.
+// Nothing is left behind: the emulator process, its network device and the files of the run belong to the testbed and are removed with it,
+// also after a crash. Its console is <LogDir>/<name>-console.log.
 //
 // # Concurrency
 //

@@ -191,7 +191,7 @@ func podSlices(e *edge) {
 	if err != nil {
 		e.Fatal(err)
 	}
-	for _, dir := range []string{top, path.Dir(top)} { // the weight of the machine
+	for _, dir := range []string{top, path.Dir(top)} { // the CPU weight of the whole machine
 		e.requireFiles(dir, map[string]string{"cpu.weight": strconv.Itoa(1 + (cpus*1024-2)*9999/262142)})
 	}
 	e.requireFiles(top+"/tombolo-kubepods-besteffort.slice", map[string]string{"cpu.weight": "1", "memory.max": "max"})
@@ -238,7 +238,7 @@ func (e *edge) resizeAndBack(resources func(cpu, memory string) func(*v1.Pod), f
 	e.remove(pod)
 }
 
-// requireSame fails if the pod's container is another one.
+// requireSame fails if the pod's container was replaced.
 func (e *edge) requireSame(pod *v1.Pod) {
 	e.Helper()
 	now := e.await(pod, "is Ready", ready).Status.ContainerStatuses[0]
@@ -270,7 +270,7 @@ func underPressure(e *edge) {
 	e.remove(pod)
 }
 
-// stalled is for how many microseconds some processes of a group waited, from one of its files of pressure.
+// stalled returns the "some" stall time in microseconds from a cgroup's pressure file.
 func stalled(text string) (int64, error) {
 	for line := range strings.Lines(text) {
 		if _, total, ok := strings.Cut(strings.TrimSpace(line), " total="); ok && strings.HasPrefix(line, "some avg10=") {
@@ -282,8 +282,8 @@ func stalled(text string) (int64, error) {
 
 // outOfMemory distinguishes an OOM kill, which kills the whole container, from an exit with the same code.
 //
-// containerd reads the mark of such a kill in the container's group, which systemd removes as soon as no process is in it.
-// Which of them is first is up to chance, here as with a kubelet. So a process of the machine stays in the group.
+// containerd reads the OOM event from the container's cgroup, which systemd removes as soon as it is empty. That is a race, with a kubelet
+// too, so the test keeps a process of the machine in the cgroup.
 func outOfMemory(e *edge) {
 	pod := e.start("ends", "until [ -e /go ]; do sleep 1; done; tail /dev/zero; echo lived on; exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.RestartPolicy = v1.RestartPolicyNever
@@ -299,7 +299,7 @@ func outOfMemory(e *edge) {
 		}
 		return nil
 	})
-	// The kernel spares a process with this mark.
+	// This OOM score exempts the process from the kill.
 	e.on("sleep 1d < /dev/null > /dev/null 2>&1 & echo -1000 > /proc/$!/oom_score_adj && echo $! > " + containerScope(pod) + "/cgroup.procs")
 	if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "-c", "greedy", "--", "touch", "/go"); err != nil {
 		e.Fatalf("exec: %q, %v", out, err)
@@ -379,7 +379,7 @@ func cgroupfsDriver(e *edge) {
 	want := map[string]string{"cpu.weight": "4", "cpu.max": "20000 100000", "memory.max": "67108864", "pids.max": strconv.Itoa(podPIDs)}
 	e.requireFiles(dir, want)
 	delete(want, "pids.max")
-	want["cpu.weight"] = "17" // of groups of containers, runc draws another line than the kubelet of those of pods
+	want["cpu.weight"] = "17" // runc converts container weights with a different formula than the kubelet uses for pod cgroups
 	e.requireFiles(dir+"/"+strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://"), want)
 	e.remove(pod)
 	e.requireNone("cgroup of the pod", "ls -d "+dir+" 2> /dev/null || true")

@@ -37,7 +37,7 @@ func (h hardware) command() []string {
 		onReboot = "reset"
 	}
 	return []string{
-		// Others have the machine first.
+		// Other processes get priority over the emulator.
 		"nice", "-n", "10", emulator,
 		"-name", h.name, "-machine", "q35", "-accel", "tcg,thread=multi",
 		// Five-level paging makes each lookup a fifth slower on an emulated CPU.

@@ -133,7 +133,7 @@ func (m *Machine) importImages(ctx context.Context) error {
 	return nil
 }
 
-// awaitLogin waits until root can log in, but not longer than the machine lives.
+// awaitLogin waits until root can log in, or the emulator exits.
 func (m *Machine) awaitLogin(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, bootTimeout)
 	defer cancel()
@@ -152,7 +152,7 @@ func (m *Machine) awaitLogin(ctx context.Context) error {
 	}
 }
 
-// failure adds the end of the console to an error.
+// failure adds the tail of the console log to an error.
 func (m *Machine) failure(err error) error {
 	return fmt.Errorf("%w, console: %s, last lines:\n%s", err, m.process.LogFile(), m.process.LogTail(25))
 }

@@ -24,7 +24,7 @@ type File struct {
 	// Mode is 0644 unless it is given.
 	Mode os.FileMode
 	Data string
-	// Source is a file of this side.
+	// Source is the path of a local file.
 	Source string
 	// Link is the target of a symlink.
 	Link string

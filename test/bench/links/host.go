@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// line is one of an endless log.
+// line is one line of the infinite log.
 var line = append(bytes.Repeat([]byte("x"), 127), '\n')
 
 // endless is a fake host with infinite logs and port streams. It implements only the methods that are measured.

@@ -57,7 +57,7 @@ type counter struct {
 	gone  *atomic.Int64
 }
 
-// Write counts.
+// Write counts the bytes of p.
 func (c *counter) Write(p []byte) (int, error) {
 	if c.gone.Add(int64(len(p))) >= c.limit {
 		return 0, io.EOF

@@ -186,7 +186,7 @@ func (o *options) measure(ctx context.Context, conn *hostconn.Connection, l load
 	return took, float64(gone.Load()-before) / time.Since(begin).Seconds(), nil
 }
 
-// quantile returns the value of which the share q is not larger.
+// quantile returns the q-quantile.
 func quantile(values []float64, q float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[int(q*float64(len(sorted)-1)+0.5)]

@@ -15,15 +15,15 @@ import (
 const (
 	// packet is the size of a relay's reads.
 	packet = 4 << 10
-	// socketBuffer keeps the kernel from being a larger router than the one that is meant.
+	// socketBuffer keeps the kernel's socket buffers from exceeding the simulated router's.
 	socketBuffer = 32 << 10
 )
 
-// shape is how a link is.
+// shape describes a simulated link.
 type shape struct {
-	rate   float64       // bytes per second, 0 for as many as there are
+	rate   float64       // bytes per second, or 0 for unlimited
 	delay  time.Duration // one way
-	buffer time.Duration // of the router, as time at the rate
+	buffer time.Duration // the router's buffer, as transmission time at the rate
 }
 
 // buffer returns a Control function that fixes the size of a socket's send or receive buffer.
@@ -87,7 +87,7 @@ func (s shape) forward(to, from net.Conn) {
 			}
 		}
 	})
-	var left time.Time // when the last one had left the router
+	var left time.Time // when the previous chunk left the router
 	for {
 		p := piece{bytes: make([]byte, packet)}
 		n, err := from.Read(p.bytes)

@@ -107,7 +107,7 @@ func startSSH(ctx context.Context, group *sync.WaitGroup, address, dir string) (
 	}, nil
 }
 
-// makeKey writes a key and its public part, and returns its fingerprint.
+// makeKey writes a key and its public key, and returns its fingerprint.
 func makeKey(file string) (fingerprint string, err error) {
 	_, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
