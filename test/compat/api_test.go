@@ -23,6 +23,10 @@ var (
 	qualifiedName = regexp.MustCompile(regexp.QuoteMeta(module) + `/[\w/]+\.\w+`)
 )
 
+// The types of the released package movedFrom are aliases of those in movedTo. apidiff reports an alias into another package as a
+// change, and does not compare its fields and methods, so TestGoAPI compares the two packages directly.
+const movedFrom, movedTo = "/provider/machine", "/internal/engine/machine"
+
 func TestGoAPI(t *testing.T) {
 	exported := filepath.Join(t.TempDir(), "released.api")
 	mustRun(t, releasedTree(t), "apidiff", "-m", "-w", exported, module)
@@ -30,10 +34,23 @@ func TestGoAPI(t *testing.T) {
 	// apidiff ignores internal packages itself, and tools is a separate module.
 	for change := range strings.Lines(mustRun(t, currentTree, "apidiff", "-m", "-incompatible", exported, module)) {
 		inTests := strings.HasPrefix(change, "- ./test/") || strings.HasPrefix(change, "- package "+module+"/test/")
-		if !inTests && !onlyRenamesTypes(change, aliases) {
+		if !inTests && !onlyRenamesTypes(change, aliases) && !onlyMovesTypes(change) {
 			t.Errorf("incompatible change; keep the old name in deprecated.go: %s", change)
 		}
 	}
+	mustRun(t, releasedTree(t), "apidiff", "-w", exported, module+movedFrom)
+	if changes := mustRun(t, currentTree, "apidiff", "-allow-internal", "-incompatible", exported, module+movedTo); changes != "" {
+		t.Errorf("incompatible changes of the types that %s exports:\n%s", movedFrom, changes)
+	}
+}
+
+// onlyMovesTypes reports whether the old and the new type in a change differ only by the move from movedFrom to movedTo.
+func onlyMovesTypes(change string) bool {
+	m := typeChange.FindStringSubmatch(change)
+	if m != nil && strings.HasPrefix(change, "- ."+movedFrom+".") {
+		return m[1] == strings.ReplaceAll(m[2], module+movedTo+".", "")
+	}
+	return m != nil && m[1] == m[2] && strings.Contains(m[1], module+movedFrom+".")
 }
 
 // onlyRenamesTypes reports whether the old and the new type in a change are identical once aliases are resolved. apidiff resolves an
