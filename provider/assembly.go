@@ -67,7 +67,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	})
 	sources := a.podSources(host.Runtime, handle, status, recorder)
 	provider := New(sources)
-	provider.changed = hooks.Changed
+	provider.observer = hooks
 	options := &lifecycle.Options{
 		Source: provider, Sink: &staticpods.Sink{Base: o.frontend.statusSink(o, a.clients), Mux: sources},
 		Objects: referenced, RuntimeClasses: newRuntimeClasses(a.clients.general.NodeV1()), Node: status.Node, Recorder: recorder,

@@ -30,8 +30,8 @@ type PodView interface {
 type Provider struct {
 	source lifecycle.PodSource
 	events chan lifecycle.PodEvent
-	// changed, if set, is called after the engine has received an event.
-	changed func()
+	// observer, if set, is notified after the engine has received an event.
+	observer interface{ Changed() }
 
 	mu   sync.RWMutex
 	view PodView
@@ -90,8 +90,8 @@ func (p *Provider) dispatch(ctx context.Context, event lifecycle.PodEvent) error
 func (p *Provider) send(ctx context.Context, event lifecycle.PodEvent) error {
 	select {
 	case p.events <- event:
-		if p.changed != nil {
-			p.changed()
+		if p.observer != nil {
+			p.observer.Changed()
 		}
 		return nil
 	case <-ctx.Done():
