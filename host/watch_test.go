@@ -24,6 +24,6 @@ func TestPodsDigestCoversStatesAndIgnoresOrder(t *testing.T) {
 
 func TestPodsDigestIsStableAcrossVersions(t *testing.T) {
 	if got, want := PodsDigest([]ObjectState{{"a", 0}, {"b", 1}}), uint64(0x126091f156f6706f); got != want {
-		t.Errorf("digest is %#x, was %#x: nodes and hosts of different versions would relist for ever", got, want)
+		t.Errorf("digest is %#x, was %#x: nodes and hosts of different versions would relist forever", got, want)
 	}
 }

@@ -53,13 +53,13 @@ func TestChangedCertificatesAreReloaded(t *testing.T) {
 	if _, err := greet(t, l); err != nil {
 		t.Fatal(err)
 	}
-	// Both sides move to another authority: first the host, which a node of the old one can no longer reach.
+	// Both sides move to another CA. The host moves first, so a node of the old CA can no longer reach it.
 	pair := next.host(valid())
 	write(t, hostFiles.CAFile, next.ca.Pair().CertificatePEM)
 	write(t, hostFiles.CertFile, pair.CertificatePEM)
 	write(t, hostFiles.KeyFile, pair.KeyPEM)
 	if _, err := greet(t, l); err == nil {
-		t.Error("the host still shows its old certificate")
+		t.Error("the host still presents its old certificate")
 	}
 	pair = next.node(valid())
 	write(t, nodeFiles.CAFile, next.ca.Pair().CertificatePEM)
@@ -75,7 +75,7 @@ func TestInvalidCertificateReloadKeepsThePreviousOnes(t *testing.T) {
 	hostFiles := a.files(a.host(valid()))
 	s := serve(t, hostFiles)
 	l := newLink(t, s.target(), a.files(a.node(valid())), &lines{})
-	write(t, hostFiles.KeyFile, other.host(valid()).KeyPEM) // the certificate is still to follow
+	write(t, hostFiles.KeyFile, other.host(valid()).KeyPEM) // the certificate is replaced later
 	for range 3 {
 		if _, err := greet(t, l); err != nil {
 			t.Fatalf("with one file of a pair replaced: %v", err)
@@ -95,8 +95,8 @@ func TestInvalidCertificateReloadKeepsThePreviousOnes(t *testing.T) {
 func TestLoadCertificatesNamesTheBadFile(t *testing.T) {
 	a := newAuthority(t)
 	for name, spoil := range map[string]func(*Files) string{
-		"missing authority":   func(f *Files) string { f.CAFile += "x"; return f.CAFile },
-		"empty authority":     func(f *Files) string { write(t, f.CAFile, nil); return f.CAFile },
+		"missing CA":          func(f *Files) string { f.CAFile += "x"; return f.CAFile },
+		"empty CA":            func(f *Files) string { write(t, f.CAFile, nil); return f.CAFile },
 		"missing certificate": func(f *Files) string { f.CertFile += "x"; return f.CertFile },
 		"missing key":         func(f *Files) string { f.KeyFile += "x"; return f.KeyFile },
 		"other key":           func(f *Files) string { write(t, f.KeyFile, a.node(valid()).KeyPEM); return f.KeyFile },

@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// maxReason bounds what may get into the status of a node.
+// maxReason bounds the text that may appear in a Node's status.
 const maxReason = 2 << 10
 
 func TestLongCertificateNamesAreTruncatedInTheStatus(t *testing.T) {
@@ -41,7 +41,7 @@ func TestLongCertificateNamesAreTruncatedInTheStatus(t *testing.T) {
 	_, err = l.Dial(t.Context())
 	<-s.results
 	if name := (x509.HostnameError{}); !errdefs.IsUnavailable(err) || !errors.As(err, &name) {
-		t.Errorf("its class is lost: %v", err)
+		t.Errorf("the error class is lost: %v", err)
 	}
 	for what, text := range map[string]string{"error": err.Error(), "state": l.State().Err.Error(), "log": log.with("Failed to establish link")[0]} {
 		if len(text) > maxReason+200 || !strings.Contains(text, "dialing "+s.target().String()) || !strings.Contains(text, "not wanted.example.com") {
@@ -50,11 +50,11 @@ func TestLongCertificateNamesAreTruncatedInTheStatus(t *testing.T) {
 	}
 }
 
-// talker is a connection that ends with a long text.
-type talker struct{ net.Conn }
+// longErrorConn is a connection that fails with a long error message.
+type longErrorConn struct{ net.Conn }
 
-func (talker) Read([]byte) (int, error)  { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
-func (talker) Write([]byte) (int, error) { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
+func (longErrorConn) Read([]byte) (int, error)  { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
+func (longErrorConn) Write([]byte) (int, error) { return 0, errors.New(strings.Repeat("x\n", 100<<10)) }
 
 func TestLongDisconnectReasonIsTruncatedInTheStatus(t *testing.T) {
 	for what, use := range map[string]func(*conn) error{
@@ -63,7 +63,7 @@ func TestLongDisconnectReasonIsTruncatedInTheStatus(t *testing.T) {
 	} {
 		for _, established := range []bool{false, true} {
 			tracker := newTracker("tls://host", clock.RealClock{}, (&lines{}).logger())
-			c := &conn{Conn: talker{}, tracker: tracker}
+			c := &conn{Conn: longErrorConn{}, tracker: tracker}
 			if established {
 				if err := c.identifyPeer([]byte("hello")); err != nil {
 					t.Fatal(err)

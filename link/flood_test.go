@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// crowd opens connections to an address that do nothing until the end of the test, and tells of each that the other end closed.
-func crowd(t *testing.T, address string, n int) (sentAway <-chan struct{}) {
+// openIdleConns opens connections that stay idle until the test finishes, and reports each one that the peer closes.
+func openIdleConns(t *testing.T, address string, n int) (sentAway <-chan struct{}) {
 	t.Helper()
 	gone := make(chan struct{}, n)
 	for range n {
@@ -36,15 +36,15 @@ func crowd(t *testing.T, address string, n int) (sentAway <-chan struct{}) {
 
 func TestHostConnectsDuringAnIdleConnectionFlood(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	const strangers, sent = 200, 100
-	sentAway := crowd(t, s.address(), strangers)
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	sentAway := openIdleConns(t, s.address(), strangers)
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	carries(t, dialled(t, s.Link), b.next(t))
 	if n := len(b.log.with("Failed to establish link")); n > 0 {
-		t.Errorf("it was kept out: %s", b.log.with(""))
+		t.Errorf("the legitimate peer was locked out: %s", b.log.with(""))
 	}
-	for range sent { // the kernel may keep some back until there is room for them
+	for range sent { // the kernel may hold some in the backlog
 		<-sentAway
 	}
 	if got := s.refusals(t)["busy"]; got < sent {
@@ -56,10 +56,10 @@ func TestNodeConnectsDuringAnIdleConnectionFlood(t *testing.T) {
 	a := newAuthority(t)
 	s := serve(t, a.files(a.host(valid())))
 	const strangers = 3 * maxHandshakes
-	crowd(t, s.address, strangers)
+	openIdleConns(t, s.address, strangers)
 	for range strangers - maxHandshakes {
 		if err := <-s.results; err == nil {
-			t.Fatal("a stranger was accepted")
+			t.Fatal("an unauthenticated peer was accepted")
 		}
 	}
 	if text, err := greet(t, newLink(t, s.target(), a.files(a.node(valid())), &lines{})); err != nil || text != "hello" {
@@ -72,7 +72,7 @@ func TestNodeConnectsDuringAnIdleConnectionFlood(t *testing.T) {
 
 func TestUnauthenticatedPeerLogsAreRateLimited(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	served := serve(t, a.files(a.host(valid())))
 	const strangers = 100
 	for range strangers {
@@ -89,7 +89,7 @@ func TestUnauthenticatedPeerLogsAreRateLimited(t *testing.T) {
 			}
 		}
 	}
-	s.Close() // joins what is under way
+	s.Close() // waits for the handshakes in flight
 	if got := s.refusals(t)["handshake"]; got != strangers {
 		t.Errorf("counted %v", got)
 	}
@@ -107,7 +107,7 @@ func TestUnauthenticatedPeerTextIsTruncatedAndPrintable(t *testing.T) {
 	}
 }
 
-// resets says nothing and then resets its connection, as some load balancers do to see whether somebody listens.
+// resets connects and resets without sending data, like the health checks of some load balancers.
 func resets(t *testing.T, address string) {
 	t.Helper()
 	raw, err := net.Dial("tcp", address)
@@ -125,11 +125,11 @@ func TestPeerResetIsNotReportedAsARejection(t *testing.T) {
 	served := serve(t, a.files(a.host(valid())))
 	resets(t, served.address)
 	<-served.results
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	resets(t, s.address())
-	b := newBoat(t, s.address(), a.files(a.host(valid()))) // comes after it
+	b := newReverseHost(t, s.address(), a.files(a.host(valid()))) // comes after it
 	carries(t, dialled(t, s.Link), b.next(t))
-	s.Close() // joins what is under way
+	s.Close() // waits for the handshakes in flight
 	for what, log := range map[string]*lines{"node": s.log, "host": served.log} {
 		if got := log.with("Rejected connection"); len(got) > 0 {
 			t.Errorf("log of the %s: %q", what, got)

@@ -24,21 +24,21 @@ import (
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
-// haven is a node that hosts join.
-type haven struct {
-	*shore
+// joinNode is a node that accepts joins.
+type joinNode struct {
+	*reverseNode
 	dir    string
 	ledger *join.Store
 }
 
-func newHaven(t *testing.T, validity time.Duration) *haven {
+func newJoinNode(t *testing.T, validity time.Duration) *joinNode {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "join")
 	ledger, err := join.EnsureStore(dir, "edge-1", clock.RealClock{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &haven{shore: &shore{log: &lines{}, metrics: prometheus.NewRegistry()}, dir: dir, ledger: ledger}
+	h := &joinNode{reverseNode: &reverseNode{log: &lines{}, metrics: prometheus.NewRegistry()}, dir: dir, ledger: ledger}
 	var files Files
 	files.CAFile, files.CertFile, files.KeyFile = join.NodeFiles(dir, "edge-1")
 	certificates, err := LoadCertificates(files, h.log.logger())
@@ -58,7 +58,7 @@ func newHaven(t *testing.T, validity time.Duration) *haven {
 	return h
 }
 
-func (h *haven) token(t *testing.T) join.Token {
+func (h *joinNode) token(t *testing.T) join.Token {
 	t.Helper()
 	token, err := h.ledger.CreateToken(t.Context(), time.Hour)
 	if err != nil {
@@ -67,8 +67,8 @@ func (h *haven) token(t *testing.T) join.Token {
 	return token
 }
 
-// asked is how many hosts asked with a result.
-func (h *haven) asked(t *testing.T, result string) float64 {
+// asked returns the number of join requests with a result.
+func (h *joinNode) asked(t *testing.T, result string) float64 {
 	t.Helper()
 	families, err := h.metrics.Gather()
 	if err != nil {
@@ -102,8 +102,8 @@ func joinAt(t *testing.T, address string, token join.Token) (Files, join.Files) 
 	return Files{CAFile: kept.Authority(), CertFile: kept.Pair(), KeyFile: kept.Pair()}, kept
 }
 
-// wish is for a key of its own.
-func wish(t *testing.T, name string) join.Request {
+// joinRequest returns a join request with a new key.
+func joinRequest(t *testing.T, name string) join.Request {
 	t.Helper()
 	key, err := pki.NewKey()
 	if err != nil {
@@ -113,9 +113,9 @@ func wish(t *testing.T, name string) join.Request {
 }
 
 func TestHostJoinConnectRenewAndRevoke(t *testing.T) {
-	h := newHaven(t, time.Hour)
+	h := newJoinNode(t, time.Hour)
 	files, kept := joinAt(t, h.address(), h.token(t))
-	b := newBoat(t, h.address(), files)
+	b := newReverseHost(t, h.address(), files)
 	host, node := b.next(t), dialled(t, h.Link)
 	carries(t, node, host)
 
@@ -131,7 +131,7 @@ func TestHostJoinConnectRenewAndRevoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after, err := kept.Leaf(); err != nil || after.SerialNumber.Cmp(before.SerialNumber) == 0 || bytes.Equal(after.RawSubjectPublicKeyInfo, before.RawSubjectPublicKeyInfo) {
-		t.Errorf("another certificate with a key of its own: %v, %v", after, err)
+		t.Errorf("another certificate with its own key: %v, %v", after, err)
 	}
 	carries(t, node, host)
 	if h.asked(t, "joined") != 1 || h.asked(t, "renewed") != 1 {
@@ -158,14 +158,14 @@ func TestHostJoinConnectRenewAndRevoke(t *testing.T) {
 	if _, err := b.o.Certificates.Renew(t.Context(), h.address(), nil, "edge-1"); err == nil || !strings.Contains(err.Error(), "the node rejected the request: certificate ") || h.asked(t, "refused_certificate") != 1 {
 		t.Errorf("renewing after the revocation: %v", err)
 	}
-	// The same machine may join anew.
+	// The same host may join again.
 	again, _ := joinAt(t, h.address(), h.token(t))
-	next := newBoat(t, h.address(), again)
+	next := newReverseHost(t, h.address(), again)
 	carries(t, dialled(t, h.Link), next.next(t))
 }
 
 func TestRejectedJoinIsExplainedOnBothEnds(t *testing.T) {
-	h, other := newHaven(t, time.Hour), newHaven(t, time.Hour)
+	h, other := newJoinNode(t, time.Hour), newJoinNode(t, time.Hour)
 	used := h.token(t)
 	joinAt(t, h.address(), used)
 	deleted := h.token(t)
@@ -182,26 +182,26 @@ func TestRejectedJoinIsExplainedOnBothEnds(t *testing.T) {
 		"another name": {h.token(t), "edge-2", "refused_name", `host name mismatch: the CSR is for "edge-2", but this node's host is "edge-1"`},
 	} {
 		before := h.asked(t, tc.result)
-		if _, err := Join(t.Context(), h.address(), nil, tc.token, wish(t, tc.host)); err == nil || !strings.Contains(err.Error(), "the node rejected the request: "+tc.want) {
+		if _, err := Join(t.Context(), h.address(), nil, tc.token, joinRequest(t, tc.host)); err == nil || !strings.Contains(err.Error(), "the node rejected the request: "+tc.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if h.asked(t, tc.result) != before+1 || len(h.log.with(tc.want[:20])) == 0 {
 			t.Errorf("%s: not counted or not logged: %s", name, h.log.with(""))
 		}
 	}
-	// A token of one node leads to no other one, and its secret does not get there.
-	if _, err := Join(t.Context(), h.address(), nil, other.token(t), wish(t, "")); err == nil || !strings.Contains(err.Error(), "CA does not match the token, so the token was not sent") {
+	// A token of one node does not work with another node, which never receives its secret.
+	if _, err := Join(t.Context(), h.address(), nil, other.token(t), joinRequest(t, "")); err == nil || !strings.Contains(err.Error(), "CA does not match the token, so the token was not sent") {
 		t.Errorf("another node: %v", err)
 	}
 	a := newAuthority(t)
-	plain := newShore(t, a.files(a.node(valid())))
-	if _, err := Join(t.Context(), plain.address(), nil, other.token(t), wish(t, "")); err == nil || !strings.Contains(err.Error(), "no application protocol") {
-		t.Errorf("a node without a desk: %v", err)
+	plain := newReverseNode(t, a.files(a.node(valid())))
+	if _, err := Join(t.Context(), plain.address(), nil, other.token(t), joinRequest(t, "")); err == nil || !strings.Contains(err.Error(), "no application protocol") {
+		t.Errorf("a node without a join server: %v", err)
 	}
 }
 
 func TestHostCertificateCannotImpersonateTheNode(t *testing.T) {
-	h := newHaven(t, time.Hour)
+	h := newJoinNode(t, time.Hour)
 	token := h.token(t)
 	files, _ := joinAt(t, h.address(), h.token(t))
 	pair, err := tls.LoadX509KeyPair(files.CertFile, files.KeyFile)
@@ -231,16 +231,16 @@ func TestHostCertificateCannotImpersonateTheNode(t *testing.T) {
 		n, _ := io.Copy(io.Discard, conn)
 		got <- int(n)
 	}()
-	if _, err := Join(t.Context(), listener.Addr().String(), nil, token, wish(t, "")); err == nil || !strings.Contains(err.Error(), "the token was not sent") {
+	if _, err := Join(t.Context(), listener.Addr().String(), nil, token, joinRequest(t, "")); err == nil || !strings.Contains(err.Error(), "the token was not sent") {
 		t.Errorf("got %v", err)
 	}
 	if n := <-got; n != 0 {
-		t.Errorf("it got %d bytes", n)
+		t.Errorf("the impostor received %d bytes", n)
 	}
 }
 
 func TestIdleJoinConnectionIsClosed(t *testing.T) {
-	h := newHaven(t, time.Hour)
+	h := newJoinNode(t, time.Hour)
 	raw, err := net.Dial("tcp", h.address())
 	if err != nil {
 		t.Fatal(err)
@@ -252,25 +252,25 @@ func TestIdleJoinConnectionIsClosed(t *testing.T) {
 	if err := conn.HandshakeContext(ctx); err != nil {
 		t.Fatal(err)
 	}
-	h.Close() // joins what is under way
+	h.Close() // waits for the requests in flight
 	if _, err := conn.Read(make([]byte, 1)); err == nil {
-		t.Error("it was answered")
+		t.Error("the idle host received a response")
 	}
 }
 
 func TestJoinCertificateGrantsNoLinkAccess(t *testing.T) {
-	h := newHaven(t, time.Hour)
+	h := newJoinNode(t, time.Hour)
 	raw, err := net.Dial("tcp", h.address())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer raw.Close()
-	// Both protocols, to get in by the one that needs no certificate.
+	// Offer both protocols, to get in through the one that needs no client certificate.
 	conn := tls.Client(raw, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{reverse.Protocol, join.Protocol}})
 	if err := conn.HandshakeContext(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if got := conn.ConnectionState().NegotiatedProtocol; got != join.Protocol {
-		t.Errorf("it may speak %s", got)
+		t.Errorf("negotiated %s", got)
 	}
 }

@@ -9,9 +9,9 @@ import (
 )
 
 func TestRenewedHostReplacesItsHalfOpenConnection(t *testing.T) {
-	h := newHaven(t, time.Hour)
+	h := newJoinNode(t, time.Hour)
 	files, kept := joinAt(t, h.address(), h.token(t))
-	before := newBoat(t, h.address(), files)
+	before := newReverseHost(t, h.address(), files)
 	carries(t, dialled(t, h.Link), before.next(t))
 	former, err := kept.Leaf()
 	if err != nil {
@@ -24,12 +24,12 @@ func TestRenewedHostReplacesItsHalfOpenConnection(t *testing.T) {
 	if err := kept.Renew(t.Context(), id, former); err != nil {
 		t.Fatal(err)
 	}
-	after := newBoat(t, h.address(), files) // the node does not know yet that the former one is gone
+	after := newReverseHost(t, h.address(), files) // the node does not know yet that the previous connection is gone
 	carries(t, dialled(t, h.Link), after.next(t))
 	if got := h.refusals(t); len(got) > 0 {
-		t.Errorf("refused %v", got)
+		t.Errorf("rejected %v", got)
 	}
-	// Another machine that joined is another one still.
+	// A different machine that joined is still treated as a different host.
 	files, _ = joinAt(t, h.address(), h.token(t))
-	newBoat(t, h.address(), files).log.await(t, "another host has this name")
+	newReverseHost(t, h.address(), files).log.await(t, "another host has this name")
 }

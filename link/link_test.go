@@ -42,7 +42,7 @@ func (l *lines) Write(p []byte) (int, error) {
 	return l.buf.Write(p)
 }
 
-// with returns the lines that have a text.
+// with returns the lines that contain the text.
 func (l *lines) with(text string) []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -57,7 +57,7 @@ func (l *lines) with(text string) []string {
 
 func (l *lines) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
 
-// authority issues certificates as files of a test.
+// authority is a CA that issues certificates as test files.
 type authority struct {
 	t  *testing.T
 	ca *pki.CA
@@ -97,7 +97,7 @@ func (a authority) node(life pki.Lifetime) *pki.Pair {
 	return pair
 }
 
-// files writes a pair and the authority that the other end must come from.
+// files writes a key pair and the CA that must have signed the peer's certificate.
 func (a authority) files(pair *pki.Pair) Files {
 	a.t.Helper()
 	dir := a.t.TempDir()
@@ -115,7 +115,7 @@ func write(t *testing.T, path string, data []byte) {
 	}
 }
 
-// server accepts connections with a host's credentials and says hello on each that it accepted.
+// server accepts connections with a host's credentials and writes a greeting on each accepted one.
 type server struct {
 	address string
 	log     *lines
@@ -198,13 +198,13 @@ tombolo_node_link_up %d
 	if err := testutil.GatherAndCompare(registry, strings.NewReader(want), names...); err != nil {
 		t.Error(err)
 	}
-	// That of the host is known once it was seen.
+	// The host's certificate expiry is known once the certificate was seen.
 	if n, err := testutil.GatherAndCount(registry, "tombolo_node_link_certificate_expiration_timestamp_seconds"); err != nil || n != 1+min(1, up+losses) {
-		t.Errorf("the ends of %d certificates, %v", n, err)
+		t.Errorf("expiry times of %d certificates, %v", n, err)
 	}
 }
 
-// greet dials and reads what the server says first.
+// greet dials and reads the server's greeting.
 func greet(t *testing.T, l *Link) (string, error) {
 	t.Helper()
 	conn, err := l.Dial(t.Context())
@@ -233,7 +233,7 @@ func TestLinkIsUpAfterThePeersFirstBytes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if l.State().Up {
-		t.Error("up before the other end spoke")
+		t.Error("up before the peer sent data")
 	}
 	if _, err := io.ReadFull(conn, make([]byte, 5)); err != nil {
 		t.Fatal(err)
@@ -245,7 +245,7 @@ func TestLinkIsUpAfterThePeersFirstBytes(t *testing.T) {
 	_ = conn.Close()
 	requireMetrics(t, registry, 0, 1)
 	if state := l.State(); state.Up || state.Err == nil || !strings.Contains(state.Err.Error(), s.target().String()) {
-		t.Errorf("after the connection ended: %+v", state)
+		t.Errorf("after the connection closed: %+v", state)
 	}
 	if got := s.log.with("Accepted connection"); len(got) != 1 || !strings.Contains(got[0], "node=node-1") {
 		t.Errorf("log of the host: %q", got)
@@ -272,7 +272,7 @@ func TestClosingAnOlderConnectionKeepsTheLinkUp(t *testing.T) {
 	}
 	_ = conns[0].Close()
 	if !l.State().Up {
-		t.Error("down although the newer connection is there")
+		t.Error("down although the newer connection is open")
 	}
 	_ = conns[1].Close()
 	if l.State().Up {
@@ -298,7 +298,7 @@ func TestFailedDialIsUnavailableAndLoggedOnce(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := l.Dial(ctx); errdefs.IsUnavailable(err) {
-		t.Errorf("a cancelled dial is called a failure: %v", err)
+		t.Errorf("a cancelled dial is reported as a failure: %v", err)
 	}
 }
 

@@ -48,8 +48,8 @@ func TestHostServesOnlyAllowedNodes(t *testing.T) {
 
 func TestReverseHostServesOnlyAllowedNodes(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
-	b := newBoat(t, s.address(), a.files(a.host(valid())), "node-2")
+	s := newReverseNode(t, a.files(a.node(valid())))
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())), "node-2")
 	for _, want := range []string{`the node \"node-1\"`, "only node-2 may control this host", "--node-name", "tombolo pki node --name node-2"} {
 		if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, want) {
 			t.Errorf("log of the host: %q, want %q", line, want)
@@ -59,7 +59,7 @@ func TestReverseHostServesOnlyAllowedNodes(t *testing.T) {
 		t.Errorf("log of the node: %q", line)
 	}
 	_ = b.Close()
-	right := newBoat(t, s.address(), a.files(a.host(valid())), "node-1")
+	right := newReverseHost(t, s.address(), a.files(a.host(valid())), "node-1")
 	carries(t, dialled(t, s.Link), right.next(t))
 	if n := testutil.ToFloat64(b.attempts.WithLabelValues(attemptFailed)); n < 1 {
 		t.Errorf("%v attempts were counted", n)
@@ -68,8 +68,8 @@ func TestReverseHostServesOnlyAllowedNodes(t *testing.T) {
 
 func TestReverseHostServerReceivesThePeerIdentity(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	accepted := b.next(t)
 	conn, info, err := b.Credentials().Clone().ServerHandshake(accepted)
 	if err != nil {
@@ -86,7 +86,7 @@ func TestReverseHostServerReceivesThePeerIdentity(t *testing.T) {
 	defer here.Close()
 	defer there.Close()
 	if _, _, err := b.Credentials().ServerHandshake(here); err == nil {
-		t.Error("a connection of somebody else is believed")
+		t.Error("a connection of another peer is trusted")
 	}
 }
 

@@ -20,8 +20,8 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
-// chatter is a socket that says something to everybody and hangs up.
-func chatter(t *testing.T, says string) (socket string, calls *atomic.Int32) {
+// bannerServer is a socket that writes a message to every client and closes the connection.
+func bannerServer(t *testing.T, says string) (socket string, calls *atomic.Int32) {
 	t.Helper()
 	socket, calls = filepath.Join(t.TempDir(), "s"), &atomic.Int32{}
 	listener, err := net.Listen("unix", socket)
@@ -48,7 +48,7 @@ func chatter(t *testing.T, says string) (socket string, calls *atomic.Int32) {
 }
 
 func TestWrongPeerIsLoggedOnceAndRedialedWithBackoff(t *testing.T) {
-	socket, calls := chatter(t, "HTTP/1.1 400 Bad Request\r\n\r\n")
+	socket, calls := bannerServer(t, "HTTP/1.1 400 Bad Request\r\n\r\n")
 	log, clk := &lines{}, clocktesting.NewFakePassiveClock(time.Now())
 	l, err := New(Options{
 		Target: Target{Scheme: SchemeUnix, Address: socket}, Clock: clk, Logger: log.logger(),
@@ -117,7 +117,7 @@ func TestPeerIsRecognizedFromAFragmentedPreface(t *testing.T) {
 		}
 	}
 	if len(heard) != 1 || heard[0] != "012345678" {
-		t.Errorf("asked about %q", heard)
+		t.Errorf("checked %q", heard)
 	}
 }
 
@@ -138,7 +138,7 @@ func TestFlappingLinkIsLoggedOnceAMinute(t *testing.T) {
 	}
 	cycle(time.Hour)
 	if up, down := len(log.with("Link is up")), len(log.with("Link is down")); up != 2 || down != 2 {
-		t.Errorf("%d times up and %d times down with one that lasted", up, down)
+		t.Errorf("%d times up and %d times down with a stable connection", up, down)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestPeerDisconnectIsLoggedOnceForAnyErrorKind(t *testing.T) {
 		(&conn{tracker: tracked}).end(err)
 	}
 	if l.tracker = tracked; l.PeerError() == nil {
-		t.Error("there seems to be hope")
+		t.Error("no peer error is recorded")
 	}
 	if got := log.with("closes connections without responding"); len(got) != 1 || len(log.with("")) != 1 {
 		t.Errorf("log: %q", log.with(""))
@@ -172,7 +172,7 @@ func TestNonSocketPathIsNamedInTheError(t *testing.T) {
 	}
 }
 
-// brokenPipe takes no word any more, and has some left.
+// brokenPipe fails every write but still has data to read.
 type brokenPipe struct{ net.Conn }
 
 func (brokenPipe) Write([]byte) (int, error)  { return 0, syscall.EPIPE }

@@ -33,7 +33,7 @@ func TestRejectedCertificatesAreReportedOnBothEnds(t *testing.T) {
 		host, node         Files
 		wantHost, wantNode string
 	}{
-		"node of another authority": {
+		"node of another CA": {
 			host: a.files(a.host(valid())), node: trustOther(other.node(valid()), a),
 			wantHost: "unknown authority", wantNode: "refused our certificate: remote error: tls: unknown certificate authority",
 		},
@@ -41,11 +41,11 @@ func TestRejectedCertificatesAreReportedOnBothEnds(t *testing.T) {
 			host: a.files(a.host(valid())), node: a.files(a.node(expired())),
 			wantHost: "certificate has expired", wantNode: "refused our certificate: remote error: tls: expired certificate",
 		},
-		"node shows a host certificate": {
+		"node presents a host certificate": {
 			host: a.files(a.host(valid())), node: a.files(a.host(valid())),
 			wantHost: "incompatible key usage", wantNode: "refused our certificate: remote error: tls: bad certificate",
 		},
-		"host of another authority": {
+		"host of another CA": {
 			host: trustOther(other.host(valid()), a), node: a.files(a.node(valid())),
 			wantHost: "remote error: tls: bad certificate", wantNode: "signed by unknown authority",
 		},
@@ -53,7 +53,7 @@ func TestRejectedCertificatesAreReportedOnBothEnds(t *testing.T) {
 			host: a.files(a.host(expired())), node: a.files(a.node(valid())),
 			wantHost: "remote error: tls: bad certificate", wantNode: "certificate has expired",
 		},
-		"host shows a node certificate": {
+		"host presents a node certificate": {
 			host: a.files(a.node(valid())), node: a.files(a.node(valid())),
 			wantHost: "remote error: tls: bad certificate", wantNode: "",
 		},
@@ -156,7 +156,7 @@ func TestPeersWithoutTLS13OrACertificateAreRejected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := serve(t, a.files(a.host(valid())))
 			if err := test.peer(t, s.address); err == nil {
-				t.Error("the peer got an answer")
+				t.Error("the peer got a response")
 			}
 			if err := <-s.results; err == nil {
 				t.Fatal("accepted")
@@ -181,7 +181,7 @@ func TestRejectionIsReportedWhenAWriteFailsFirst(t *testing.T) {
 		t.Fatal("the host accepted the connection")
 	}
 	deadline := time.Now().Add(10 * time.Second)
-	for err == nil && time.Now().Before(deadline) { // until the host's kernel has answered that nobody is there
+	for err == nil && time.Now().Before(deadline) { // until the host's kernel has responded with a reset
 		_, err = conn.Write([]byte("hello"))
 	}
 	if state := l.State(); err == nil || state.Err == nil || !strings.Contains(state.Err.Error(), "refused our certificate") {

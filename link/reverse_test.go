@@ -25,16 +25,16 @@ import (
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
-// shore is the node's end of a reverse link to edge-1.
-type shore struct {
+// reverseNode is the node's end of a reverse link to edge-1.
+type reverseNode struct {
 	*Link
 	log     *lines
 	metrics *prometheus.Registry
 }
 
-func newShore(t *testing.T, files Files) *shore {
+func newReverseNode(t *testing.T, files Files) *reverseNode {
 	t.Helper()
-	s := &shore{log: &lines{}, metrics: prometheus.NewRegistry()}
+	s := &reverseNode{log: &lines{}, metrics: prometheus.NewRegistry()}
 	certificates, err := LoadCertificates(files, s.log.logger())
 	if err != nil {
 		t.Fatal(err)
@@ -50,10 +50,10 @@ func newShore(t *testing.T, files Files) *shore {
 	return s
 }
 
-func (s *shore) address() string { return s.reverse.(*reverse.Acceptor).Addr().String() }
+func (s *reverseNode) address() string { return s.reverse.(*reverse.Acceptor).Addr().String() }
 
-// refusals are the counts of refused connections by reason, those that are not zero.
-func (s *shore) refusals(t *testing.T) map[string]float64 {
+// refusals returns the non-zero counts of rejected connections by reason.
+func (s *reverseNode) refusals(t *testing.T) map[string]float64 {
 	t.Helper()
 	families, err := s.metrics.Gather()
 	if err != nil {
@@ -70,8 +70,8 @@ func (s *shore) refusals(t *testing.T) map[string]float64 {
 	return out
 }
 
-// boat is a host's end.
-type boat struct {
+// reverseHost is a host's end.
+type reverseHost struct {
 	*Connector
 	log     *lines
 	metrics *prometheus.Registry
@@ -80,9 +80,9 @@ type boat struct {
 	revoked chan struct{}
 }
 
-func newBoat(t *testing.T, address string, files Files, nodes ...string) *boat {
+func newReverseHost(t *testing.T, address string, files Files, nodes ...string) *reverseHost {
 	t.Helper()
-	b := &boat{log: &lines{}, metrics: prometheus.NewRegistry(), conns: make(chan net.Conn, 10), revoked: make(chan struct{})}
+	b := &reverseHost{log: &lines{}, metrics: prometheus.NewRegistry(), conns: make(chan net.Conn, 10), revoked: make(chan struct{})}
 	certificates, err := LoadCertificates(files, b.log.logger())
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +117,7 @@ func newBoat(t *testing.T, address string, files Files, nodes ...string) *boat {
 	return b
 }
 
-func (b *boat) next(t *testing.T) net.Conn {
+func (b *reverseHost) next(t *testing.T) net.Conn {
 	t.Helper()
 	select {
 	case conn := <-b.conns:
@@ -152,7 +152,7 @@ func dialled(t *testing.T, l *Link) net.Conn {
 	return conn
 }
 
-// carries says whether bytes get both ways.
+// carries reports whether data flows in both directions.
 func carries(t *testing.T, node, host net.Conn) {
 	t.Helper()
 	for _, pair := range [][2]net.Conn{{node, host}, {host, node}} {
@@ -168,7 +168,7 @@ func carries(t *testing.T, node, host net.Conn) {
 
 func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	waiting := make(chan net.Conn, 1)
 	go func() {
 		conn, err := s.Dial(t.Context())
@@ -181,9 +181,9 @@ func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	if err := s.State().Err; !strings.Contains(err.Error(), "waiting for reverse://edge-1: the host has not connected to "+s.address()+" yet") {
-		t.Errorf("before the host came: %v", err)
+		t.Errorf("before the host connected: %v", err)
 	}
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	host, node := b.next(t), <-waiting
 	carries(t, node, host)
 	if state := s.State(); !state.Up || state.Err != nil {
@@ -206,8 +206,8 @@ func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 
 func TestHostReconnectsAfterDisconnect(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	host, node := b.next(t), dialled(t, s.Link)
 	carries(t, node, host)
 	_ = node.Close()
@@ -221,30 +221,30 @@ func TestHostReconnectsAfterDisconnect(t *testing.T) {
 	}
 	_ = host.Close()
 	if state := s.State(); state.Up {
-		t.Errorf("after the end: %+v", state)
+		t.Errorf("after the close: %+v", state)
 	}
 	carries(t, dialled(t, s.Link), b.next(t))
 }
 
 func TestNewerConnectionReplacesAHalfOpenOne(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	files := a.files(a.host(valid()))
-	first := newBoat(t, s.address(), files)
+	first := newReverseHost(t, s.address(), files)
 	host, node := first.next(t), dialled(t, s.Link)
 	carries(t, node, host)
-	// The first one never hears of its end, as after a silent cut.
-	second := newBoat(t, s.address(), files)
+	// The first connection never learns that it was closed, as after a silent network failure.
+	second := newReverseHost(t, s.address(), files)
 	later := second.next(t)
 	if _, err := node.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "replaced by a newer connection") {
-		t.Errorf("the former connection: %v", err)
+		t.Errorf("the previous connection: %v", err)
 	}
 	again := dialled(t, s.Link)
 	carries(t, again, later)
 	if got := testutil.CollectAndCount(s.metrics, "tombolo_node_host_takeovers_total"); got != 1 || len(s.refusals(t)) != 0 {
-		t.Errorf("%d, refused %v", got, s.refusals(t))
+		t.Errorf("%d, rejected %v", got, s.refusals(t))
 	}
-	// The end of the former one changes nothing.
+	// Closing the previous connection changes nothing.
 	_ = node.Close()
 	carries(t, again, later)
 	if !s.State().Up {
@@ -254,21 +254,21 @@ func TestNewerConnectionReplacesAHalfOpenOne(t *testing.T) {
 
 func TestNewerConnectionReplacesAnUnclaimedOne(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	files := a.files(a.host(valid()))
-	_ = newBoat(t, s.address(), files).next(t)
+	_ = newReverseHost(t, s.address(), files).next(t)
 	s.log.await(t, "Host connected")
-	later := newBoat(t, s.address(), files).next(t)
+	later := newReverseHost(t, s.address(), files).next(t)
 	carries(t, dialled(t, s.Link), later)
 }
 
 func TestDuplicateHostNameIsRejectedOnBothEnds(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	host, node := b.next(t), dialled(t, s.Link)
 	carries(t, node, host)
-	thief := newBoat(t, s.address(), a.files(a.host(valid())))
+	thief := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	thief.log.await(t, "the node rejected this host: another host has this name and is connected with another certificate")
 	s.log.await(t, "Rejected connection")
 	if got := s.refusals(t)["taken"]; got < 1 {
@@ -304,7 +304,7 @@ func TestForeignHostsAreRejectedWithARemedyOnBothEnds(t *testing.T) {
 			trusting(a.files(named("edge-2")), a), node, "name",
 			"the node expects reverse://edge-1 (--host), but the host's certificate (--tls-cert-file) has the name edge-2", "has the name edge-2",
 		},
-		"another authority": {
+		"another CA": {
 			trusting(other.files(other.host(valid())), a), node, "handshake",
 			"(the host needs a certificate from the CA in --host-ca-file", "refused our certificate: remote error: tls: bad certificate (check that --tls-cert-file",
 		},
@@ -316,19 +316,19 @@ func TestForeignHostsAreRejectedWithARemedyOnBothEnds(t *testing.T) {
 			trusting(a.files(a.node(valid())), a), node, "handshake",
 			"incompatible key usage", "refused our certificate: remote error: tls: bad certificate",
 		},
-		"a node of another authority": {
+		"a node of another CA": {
 			trusting(a.files(a.host(valid())), other), node, "handshake",
 			"check that its --client-ca-file contains the CA of --host-cert-file,", "(the node needs a certificate from the CA in --client-ca-file",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newShore(t, tc.node)
-			b := newBoat(t, s.address(), tc.host)
+			s := newReverseNode(t, tc.node)
+			b := newReverseHost(t, s.address(), tc.host)
 			if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, tc.atHost) {
-				t.Errorf("the host says %s", line)
+				t.Errorf("the host logged %s", line)
 			}
 			if line := s.log.await(t, "Rejected connection"); !strings.Contains(line, tc.atNode) || !strings.Contains(line, "127.0.0.1:") {
-				t.Errorf("the node says %s", line)
+				t.Errorf("the node logged %s", line)
 			}
 			if got := s.refusals(t); got[tc.reason] < 1 || len(got) != 1 {
 				t.Errorf("counted %v", got)
@@ -347,8 +347,8 @@ func TestForeignHostsAreRejectedWithARemedyOnBothEnds(t *testing.T) {
 
 func TestHostRejectsAnUnverifiedNodeCertificate(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.host(valid()))) // as if another host passed for the node
-	b := newBoat(t, s.address(), a.files(a.host(valid())))
+	s := newReverseNode(t, a.files(a.host(valid()))) // as if another host impersonated the node
+	b := newReverseHost(t, s.address(), a.files(a.host(valid())))
 	if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, "incompatible key usage") {
 		t.Error(line)
 	}
@@ -372,7 +372,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 		"a browser":        {nil, "plain HTTP"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newShore(t, a.files(a.node(valid())))
+			s := newReverseNode(t, a.files(a.node(valid())))
 			raw, err := net.Dial("tcp", s.address())
 			if err != nil {
 				t.Fatal(err)
@@ -389,7 +389,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 			if err == nil {
 				var got []byte
 				if got, err = io.ReadAll(answer); len(got) > 0 && tc.config != nil {
-					t.Errorf("it was answered %q", got)
+					t.Errorf("the peer received %q", got)
 				}
 			}
 			if line := s.log.await(t, "Rejected connection"); !strings.Contains(line, tc.want) {
@@ -398,7 +398,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 			if got := s.refusals(t); got["handshake"] != 1 {
 				t.Errorf("counted %v", got)
 			}
-			// Who shows no certificate does not come into the node's condition.
+			// A peer without a certificate does not appear in the Node's condition.
 			if err := s.State().Err; name == "no certificate" && !strings.Contains(err.Error(), "has not connected") {
 				t.Error(err)
 			}
@@ -408,7 +408,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 
 func TestNodeStopsPromptlyDespiteAStalledHandshake(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	raw, err := net.Dial("tcp", s.address())
 	if err != nil {
 		t.Fatal(err)
@@ -416,16 +416,16 @@ func TestNodeStopsPromptlyDespiteAStalledHandshake(t *testing.T) {
 	defer raw.Close()
 	s.Close()
 	if _, err := s.Dial(t.Context()); !errdefs.IsUnavailable(err) || !errors.Is(err, net.ErrClosed) {
-		t.Errorf("after the end: %v", err)
+		t.Errorf("after the shutdown: %v", err)
 	}
 	if _, err := net.Dial("tcp", s.address()); err == nil {
-		t.Error("it still listens")
+		t.Error("the node is still listening")
 	}
 }
 
 func TestPortInUseIsNamedInTheError(t *testing.T) {
 	a := newAuthority(t)
-	s := newShore(t, a.files(a.node(valid())))
+	s := newReverseNode(t, a.files(a.node(valid())))
 	certificates, err := LoadCertificates(a.files(a.node(valid())), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -453,11 +453,11 @@ func TestHostRetriesWithJitteredBackoff(t *testing.T) {
 		}
 		differ[first] = true
 		if first < 500*time.Millisecond || first > time.Second {
-			t.Errorf("the first pause is %s", first)
+			t.Errorf("the first delay is %s", first)
 		}
 	}
 	if longest > 11*time.Second || longest < 7*time.Second || shortest < 500*time.Millisecond || len(differ) < 10 {
-		t.Errorf("from %s to %s, %d different first ones", shortest, longest, len(differ))
+		t.Errorf("from %s to %s, %d distinct first delays", shortest, longest, len(differ))
 	}
 }
 
@@ -469,7 +469,7 @@ func TestConnectorWaitsForTheNodeToListen(t *testing.T) {
 	}
 	address := listener.Addr().String()
 	_ = listener.Close()
-	b := newBoat(t, address, a.files(a.host(valid())))
+	b := newReverseHost(t, address, a.files(a.host(valid())))
 	if line := b.log.await(t, "Failed to establish link"); !strings.Contains(line, "dialing "+address) || !strings.Contains(line, "refused") {
 		t.Error(line)
 	}

@@ -20,8 +20,8 @@ import (
 
 func TestUnresponsiveLinkIsDownButNotLost(t *testing.T) {
 	a := newAuthority(t)
-	node := newShore(t, a.files(a.node(valid())))
-	far := newBoat(t, node.address(), a.files(a.host(valid()))).next(t)
+	node := newReverseNode(t, a.files(a.node(valid())))
+	far := newReverseHost(t, node.address(), a.files(a.host(valid()))).next(t)
 	near, err := node.Dial(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -21,18 +21,18 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 )
 
-// userTimeout is for how long the kernel waits for an acknowledgement.
+// userTimeout returns TCP_USER_TIMEOUT: how long the kernel waits for an acknowledgement.
 func userTimeout(t *testing.T, c net.Conn) time.Duration {
 	t.Helper()
 	return time.Duration(option(t, c, unix.TCP_USER_TIMEOUT)) * time.Millisecond
 }
 
-// option is one of a connection's socket.
+// option reads a socket option of a connection.
 func option(t *testing.T, c net.Conn, name int) int {
 	t.Helper()
 	socket, ok := c.(syscall.Conn)
 	if !ok {
-		t.Fatalf("%T is no socket", c)
+		t.Fatalf("%T is not a socket", c)
 	}
 	raw, err := socket.SyscallConn()
 	if err != nil {
@@ -45,7 +45,7 @@ func option(t *testing.T, c net.Conn, name int) int {
 	return value
 }
 
-// tap shows the connections that a gRPC server has.
+// tap exposes the connections of a gRPC server.
 type tap struct {
 	credentials.TransportCredentials
 	conns chan net.Conn
@@ -63,7 +63,7 @@ func TestTCPUserTimeoutAndUnsentLimitAreSetOnBothEnds(t *testing.T) {
 	}
 	conns := make(chan net.Conn, 1)
 	server := grpc.NewServer(grpc.Creds(tap{insecure.NewCredentials(), conns}),
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute, Timeout: time.Second})) // which gRPC sets on connections of TCP
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute, Timeout: time.Second})) // which gRPC sets on TCP connections
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = server.Serve(l) })
 	t.Cleanup(func() { server.Stop(); wg.Wait() })
@@ -81,21 +81,21 @@ func TestTCPUserTimeoutAndUnsentLimitAreSetOnBothEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = client.Close() })
-	// An answer proves that the server has set up the connection.
+	// A response proves that the server has set up the connection.
 	err = client.Invoke(t.Context(), "/none/None", &emptypb.Empty{}, &emptypb.Empty{})
 	if status.Code(err) != codes.Unimplemented {
 		t.Fatal(err)
 	}
 	served := <-conns
 	if _, ok := served.(*net.TCPConn); ok {
-		t.Fatal("gRPC sees a connection of TCP, and would set its own timeout")
+		t.Fatal("gRPC sees a TCP connection and would set its own timeout")
 	}
 	for end, c := range map[string]net.Conn{"accepted": served, "dialled": dialled} {
 		if got := userTimeout(t, c); got != 15*time.Second {
 			t.Errorf("%s: the kernel waits %s for an acknowledgement", end, got)
 		}
 		if got := option(t, c, unix.TCP_NOTSENT_LOWAT); got != unsentLimit {
-			t.Errorf("%s: the kernel keeps %d bytes to be sent", end, got)
+			t.Errorf("%s: the kernel buffers %d unsent bytes", end, got)
 		}
 	}
 }

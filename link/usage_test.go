@@ -17,7 +17,7 @@ func TestCheckUsageRejectsTheCertificateOfTheOtherRole(t *testing.T) {
 		name   string
 		files  Files
 		usage  x509.ExtKeyUsage
-		remedy string // "" if the certificate will do
+		remedy string // "" if the certificate is acceptable
 	}{
 		{"a host with its own", a.files(a.host(valid())), x509.ExtKeyUsageServerAuth, ""},
 		{"a host with a node's", a.files(a.node(valid())), x509.ExtKeyUsageServerAuth, "tombolo pki host"},

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// fakeCgroups notes which pods have a control group.
+// fakeCgroups records which pods have a cgroup.
 type fakeCgroups struct {
 	mu     sync.Mutex
 	driver string
@@ -78,14 +78,14 @@ func TestPodCgroupIsRemovedWithThePodDirectory(t *testing.T) {
 		t.Fatalf("parent %q, %v", parent, err)
 	}
 	if groups.driver == "" {
-		t.Error("made without the runtime's driver")
+		t.Error("created a cgroup without knowing the runtime's driver")
 	}
 	groups.err = errors.New("busy")
 	if err := h.RemovePod(t.Context(), "u", true); !errors.Is(err, groups.err) {
-		t.Fatalf("removing a busy group: %v", err)
+		t.Fatalf("removing a busy cgroup: %v", err)
 	}
 	if uids, err := h.ListPods(t.Context()); err != nil || len(uids) != 1 {
-		t.Errorf("nothing reminds of the group that is left: %v, %v", uids, err)
+		t.Errorf("the pod of the remaining cgroup is not listed: %v, %v", uids, err)
 	}
 	groups.err = nil
 	if err := h.RemovePod(t.Context(), "u", true); err != nil || groups.has("u") {
@@ -96,7 +96,7 @@ func TestPodCgroupIsRemovedWithThePodDirectory(t *testing.T) {
 	}
 }
 
-// TestRecreatedPodCgroupIsRemoved: the runtime makes it again for a sandbox that it was still starting when the pod was removed.
+// The runtime recreates the cgroup for a sandbox that it was still starting when the pod was removed.
 func TestRecreatedPodCgroupIsRemoved(t *testing.T) {
 	groups := newFakeCgroups()
 	h, rt := newTestHost(t, withCgroups(groups))
@@ -111,11 +111,11 @@ func TestRecreatedPodCgroupIsRemoved(t *testing.T) {
 	}
 	rt.set(func(r *fakeRuntime) { r.sandboxes = nil })
 	if err := h.RemovePod(t.Context(), "u", true); err != nil || groups.has("u") {
-		t.Errorf("it is left, %v", err)
+		t.Errorf("the cgroup remains, %v", err)
 	}
 }
 
-// TestPodWithRecreatedCgroupIsListed: the runtime may have failed to start its sandbox, and so has nothing that reminds of it.
+// The runtime may have failed to start the sandbox, in which case it has no record of the pod.
 func TestPodWithRecreatedCgroupIsListed(t *testing.T) {
 	groups := newFakeCgroups()
 	h, _ := newTestHost(t, withCgroups(groups))
@@ -141,7 +141,7 @@ func TestPodWithRecreatedCgroupIsListed(t *testing.T) {
 		t.Errorf("listed %v", got)
 	}
 	if err := h.RemovePod(t.Context(), "u", true); err != nil || groups.has("u") {
-		t.Errorf("it is left, %v", err)
+		t.Errorf("the cgroup remains, %v", err)
 	}
 	for range listingsAfterRemoval {
 		if got := list(); len(got) != 0 {
@@ -149,7 +149,7 @@ func TestPodWithRecreatedCgroupIsListed(t *testing.T) {
 		}
 	}
 	if len(h.cgroups.removed) != 0 {
-		t.Error("it is looked for for ever")
+		t.Error("the removed cgroup is still tracked")
 	}
 }
 
@@ -177,7 +177,7 @@ func TestUnknownCgroupDriverLeavesCgroupsToTheRuntime(t *testing.T) {
 	}
 	rt.set(func(r *fakeRuntime) { r.err = errdefs.ErrUnavailable })
 	if err := h.RemovePod(t.Context(), "u", true); err != nil {
-		t.Errorf("removing what is gone, without the runtime: %v", err)
+		t.Errorf("removing a missing cgroup without the runtime: %v", err)
 	}
 	if err := h.EnsurePod(t.Context(), host.Pod{UID: "u", Namespace: "ns", Name: "p"}, nil); err != nil {
 		t.Fatal(err)
@@ -194,7 +194,7 @@ func TestCgroupsFollowTheRuntimeCgroupDriver(t *testing.T) {
 		rt.set(func(r *fakeRuntime) { r.driver = driver })
 		_, err := h.EnsurePodCgroup(t.Context(), host.PodCgroup{UID: "u", Class: v1.PodQOSBurstable})
 		if want := strings.ToLower(driver.String()); err != nil || groups.driver != want {
-			t.Errorf("the groups are made for %q, want %q: %v", groups.driver, want, err)
+			t.Errorf("cgroups were created for %q, want %q: %v", groups.driver, want, err)
 		}
 	}
 }
@@ -204,7 +204,7 @@ func TestQoSWeightsFollowTheReportedCgroupDriver(t *testing.T) {
 	h, rt := newTestHost(t, withCgroups(groups))
 	for _, driver := range []runtimeapi.CgroupDriver{runtimeapi.CgroupDriver_CGROUPFS, runtimeapi.CgroupDriver_SYSTEMD} {
 		rt.set(func(r *fakeRuntime) { r.driver = driver })
-		facts, err := h.Facts(t.Context()) // a node asks for them every few seconds
+		facts, err := h.Facts(t.Context()) // a node requests them every few seconds
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// mountSmall mounts a file system of 64 KiB and returns what fills it up.
+// mountSmall mounts a 64 KiB filesystem and returns a function that fills it.
 func mountSmall(t *testing.T, dir string) (fill func()) {
 	t.Helper()
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -29,7 +29,7 @@ func mountSmall(t *testing.T, dir string) (fill func()) {
 	return func() {
 		t.Helper()
 		if err := os.WriteFile(filepath.Join(dir, "filler"), make([]byte, 1<<20), 0o600); err == nil {
-			t.Fatal("it is not full")
+			t.Fatal("the filesystem is not full")
 		}
 	}
 }
@@ -54,11 +54,11 @@ func TestUnsafeRootAndLogDirectoriesAreRejected(t *testing.T) {
 	for name, tc := range map[string]struct {
 		logs, kubelet, want string
 	}{
-		"logs among volumes":       {logs: "root/pods", want: "--pod-logs-dir"},
-		"logs below volumes":       {logs: "root/pods/logs", want: "--pod-logs-dir"},
-		"the root of a kubelet":    {logs: "logs", kubelet: "root/cpu_manager_state", want: "directory of a kubelet"},
-		"logs beside the volumes":  {logs: "root/logs/pods"},
-		"what only looks like one": {logs: "root/podslogs"},
+		"logs among volumes":      {logs: "root/pods", want: "--pod-logs-dir"},
+		"logs below volumes":      {logs: "root/pods/logs", want: "--pod-logs-dir"},
+		"the root of a kubelet":   {logs: "logs", kubelet: "root/cpu_manager_state", want: "directory of a kubelet"},
+		"logs beside the volumes": {logs: "root/logs/pods"},
+		"a lookalike directory":   {logs: "root/podslogs"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -100,7 +100,7 @@ func TestPodDoesNotStartIfAMountShadowsItsVolumes(t *testing.T) {
 	}
 }
 
-// TestHostDirectorySurvivesIncompleteMountInfo, as that of a kernel before 5.8 may.
+// The mount list of a kernel before 5.8 may omit entries.
 func TestHostDirectorySurvivesIncompleteMountInfo(t *testing.T) {
 	system := t.TempDir()
 	list := filepath.Join(system, "proc/self/mountinfo")
@@ -122,6 +122,6 @@ func TestHostDirectorySurvivesIncompleteMountInfo(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); err != nil {
-		t.Errorf("what the host had there: %v", err)
+		t.Errorf("the host's own file: %v", err)
 	}
 }

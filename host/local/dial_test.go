@@ -15,7 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// echo is a server that repeats what it got once the caller has ended its direction.
+// echo is a server that echoes its input once the client has half-closed.
 func echo(t *testing.T) string {
 	t.Helper()
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -43,7 +43,7 @@ func echo(t *testing.T) string {
 	return listener.Addr().String()
 }
 
-// answers is a runtime connection that answers every streaming request with one URL.
+// answers is a runtime connection that responds to every streaming request with one URL.
 type answers struct {
 	grpc.ClientConnInterface
 	url string
@@ -86,7 +86,7 @@ func TestStreamingDialsOnlyTheRuntimeReportedAddress(t *testing.T) {
 	h, _ := newTestHost(t)
 	address := echo(t)
 	if _, err := h.DialStreaming(t.Context(), address); !errdefs.IsPermissionDenied(err) {
-		t.Fatalf("before the runtime said anything: %v", err)
+		t.Fatalf("before the runtime reported an address: %v", err)
 	}
 	for name, call := range map[string]func(runtimeapi.RuntimeServiceClient) error{
 		"exec": func(c runtimeapi.RuntimeServiceClient) error {

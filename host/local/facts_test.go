@@ -152,11 +152,11 @@ func TestFactsWithoutRuntimeOrFiles(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	if got.CgroupDriver != "" || got.CgroupVersion != 1 || got.MachineID != "" || got.Addresses != nil {
-		t.Errorf("made up: %+v", got)
+		t.Errorf("unexpected facts: %+v", got)
 	}
 }
 
-// silentRuntime answers nothing.
+// silentRuntime never responds.
 type silentRuntime struct{ *fakeRuntime }
 
 func (silentRuntime) RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error) {
@@ -169,7 +169,7 @@ func (silentRuntime) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoRe
 	return nil, ctx.Err()
 }
 
-// Who asks gives up after 4 s, and takes a host for lost from which nothing came.
+// The caller times out after 4 s, and considers a host lost if it sent nothing.
 func TestFactsReturnInTimeWithAHungRuntime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h, _ := newTestHost(t, func(o *Options) { o.Runtime = silentRuntime{newFakeRuntime()} })
@@ -236,9 +236,9 @@ func TestFactsReaderHasNoSideEffects(t *testing.T) {
 		t.Fatal(err)
 	}
 	if facts.RootDir != root || len(facts.Filesystems) == 0 || facts.Filesystems[0].CapacityBytes == 0 {
-		t.Errorf("facts of a root directory that is not there: %+v", facts)
+		t.Errorf("facts of a missing root directory: %+v", facts)
 	}
 	if _, err := os.Stat(root); !os.IsNotExist(err) {
-		t.Errorf("the root directory was made: %v", err)
+		t.Errorf("the root directory was created: %v", err)
 	}
 }

@@ -32,7 +32,7 @@ func pause(d, timeout time.Duration) host.HookRequest {
 	return req
 }
 
-// get is a hook that asks a server.
+// get is an HTTP hook.
 func get(t *testing.T, server *httptest.Server) host.HookRequest {
 	t.Helper()
 	name, port, err := net.SplitHostPort(server.Listener.Addr().String())
@@ -55,9 +55,9 @@ func TestSleepHookRunsOnceAndIsJoined(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
 		if _, err := h.RunHook(ctx, pause(10*time.Second, time.Minute)); err == nil {
-			t.Fatal("ended early")
+			t.Fatal("returned early")
 		}
-		for range 2 { // joined, then on record
+		for range 2 { // joined, then read from the record
 			got, err := h.RunHook(t.Context(), pause(10*time.Second, time.Minute))
 			if diff := cmp.Diff(&host.HookResult{}, got); diff != "" || err != nil {
 				t.Errorf("%v %s", err, diff)
@@ -121,7 +121,7 @@ func TestHookKeepsItsTimeoutWhenALaterCallHasNone(t *testing.T) {
 	})
 }
 
-// TestHookIsCancelledWhenItsContainerExits is B07: nobody waits for a hook whose container is gone.
+// TestHookIsCancelledWhenItsContainerExits covers B07: no caller waits for a hook whose container is gone.
 func TestHookIsCancelledWhenItsContainerExits(t *testing.T) {
 	for name, end := range map[string]func(*fakeRuntime){
 		"exited":  func(r *fakeRuntime) { r.state = runtimeapi.ContainerState_CONTAINER_EXITED },
@@ -142,7 +142,7 @@ func TestHookIsCancelledWhenItsContainerExits(t *testing.T) {
 						t.Errorf("took %s", took)
 					}
 					if again, err := h.RunHook(t.Context(), req); err != nil || cmp.Diff(want, again) != "" {
-						t.Errorf("on record: %+v, %v", again, err)
+						t.Errorf("from the record: %+v, %v", again, err)
 					}
 				})
 			})
@@ -233,6 +233,6 @@ func TestHTTPHookReportsWhyTheRequestFailed(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	if again, err := h.RunHook(t.Context(), hook(time.Second)); err != nil || cmp.Diff(got, again) != "" {
-		t.Errorf("on record: %+v, %v", again, err)
+		t.Errorf("from the record: %+v, %v", again, err)
 	}
 }

@@ -57,12 +57,12 @@ func leave(t *testing.T, h *Host) *os.File {
 
 func TestResumeWaitsForAnExecHookOfThePreviousProcess(t *testing.T) {
 	for name, tc := range map[string]struct {
-		answer *runtimeapi.ExecSyncResponse // after three seconds, nil if the lock is given up without one
+		answer *runtimeapi.ExecSyncResponse // after three seconds; nil if the lock is released without a response
 		want   *host.HookResult
 	}{
-		"it ends well":     {&runtimeapi.ExecSyncResponse{}, &host.HookResult{}},
-		"it fails":         {&runtimeapi.ExecSyncResponse{ExitCode: 7, Stderr: []byte("no")}, &host.HookResult{ExitCode: 7, Output: "no"}},
-		"nobody learns it": {nil, &host.HookResult{ExitCode: -1, Interrupted: true}},
+		"it succeeds":        {&runtimeapi.ExecSyncResponse{}, &host.HookResult{}},
+		"it fails":           {&runtimeapi.ExecSyncResponse{ExitCode: 7, Stderr: []byte("no")}, &host.HookResult{ExitCode: 7, Output: "no"}},
+		"its result is lost": {nil, &host.HookResult{ExitCode: -1, Interrupted: true}},
 	} {
 		for _, joinOnly := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestResumeWaitsForAnExecHookOfThePreviousProcess(t *testing.T) {
 						t.Errorf("it took %s", took)
 					}
 					if _, err := h.dirs.Root.Lstat(responseFile); !errors.Is(err, fs.ErrNotExist) || rt.ran() != 0 {
-						t.Errorf("the answer: %v; the command ran %d times", err, rt.ran())
+						t.Errorf("the response: %v; the command ran %d times", err, rt.ran())
 					}
 				})
 			})
@@ -126,8 +126,8 @@ func TestResumeWaitsForAnObservedExecHookDespiteALostResponse(t *testing.T) {
 		answered bool
 		want     *host.HookResult
 	}{
-		"the answer comes after the end": {true, &host.HookResult{ExitCode: 7}},
-		"the runtime was restarted":      {false, &host.HookResult{Output: "exit status is unknown: the runtime restarted while the hook was running"}},
+		"the response arrives after the exit": {true, &host.HookResult{ExitCode: 7}},
+		"the runtime was restarted":           {false, &host.HookResult{Output: "exit status is unknown: the runtime restarted while the hook was running"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
@@ -155,7 +155,7 @@ func TestResumeWaitsForAnObservedExecHookDespiteALostResponse(t *testing.T) {
 	}
 }
 
-// TestResumeReportsAKilledExecHookDespiteOrphans has a shell whose child lives on, as it does if the runtime kills the shell.
+// TestResumeReportsAKilledExecHookDespiteOrphans uses a shell whose child survives, as happens when the runtime kills the shell.
 func TestResumeReportsAKilledExecHookDespiteOrphans(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
@@ -214,7 +214,7 @@ func TestSleepHookContinuesAfterAProcessRestart(t *testing.T) {
 		defer cancel()
 		begin := time.Now()
 		if _, err := h.RunHook(ctx, req); err == nil {
-			t.Fatal("the caller did not go away")
+			t.Fatal("the caller did not return")
 		}
 		closing, stop := context.WithCancel(t.Context())
 		stop()

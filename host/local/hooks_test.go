@@ -30,7 +30,7 @@ func hook(timeout time.Duration) host.HookRequest {
 	return host.HookRequest{PodUID: testUID, ContainerID: testContainer, Kind: "preStop", Command: []string{"sh", "-c", "true"}, Timeout: timeout}
 }
 
-// exits is an exec that ends after a time, or with its context.
+// exits is an exec that exits after a delay, or when its context is done.
 func exits(after time.Duration, code int32, stdout, stderr string) func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 	return func(ctx context.Context) (*runtimeapi.ExecSyncResponse, error) {
 		select {
@@ -42,7 +42,7 @@ func exits(after time.Duration, code int32, stdout, stderr string) func(context.
 	}
 }
 
-// hookTest runs a test in time of its own.
+// hookTest runs a test in a synctest bubble.
 func hookTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestHookResultSurvivesAProcessRestart(t *testing.T) {
 	})
 }
 
-// reopen starts the host process again.
+// reopen restarts the host process.
 func reopen(t *testing.T, h *Host, rt *fakeRuntime) *Host {
 	t.Helper()
 	next, err := New(Options{RootDir: h.dirs.RootDir, PodLogsDir: h.dirs.LogsDir, Runtime: rt})
@@ -100,7 +100,7 @@ func reopen(t *testing.T, h *Host, rt *fakeRuntime) *Host {
 
 func TestStartedHookIsNotRerunAfterACrash(t *testing.T) {
 	for name, crash := range map[string]func(t *testing.T, h *Host){
-		"record says begun": func(t *testing.T, h *Host) {
+		"record is in the started state": func(t *testing.T, h *Host) {
 			put(t, h.dirs.Abs(recordFile), fmt.Sprintf(`{"begunAt":%q}`, time.Now().Format(time.RFC3339Nano)))
 		},
 		"record is garbage": func(t *testing.T, h *Host) {
@@ -184,7 +184,7 @@ func TestHookWithAnUnreadableRecordIsNotStarted(t *testing.T) {
 		}
 		rt.exec = exits(0, 0, "", "")
 		if _, err := h.RunHook(t.Context(), hook(time.Second)); err != nil {
-			t.Errorf("after the disk is well again: %v", err)
+			t.Errorf("after the disk recovered: %v", err)
 		}
 	})
 }
@@ -276,12 +276,12 @@ func TestSecondHookCallOnlyShortensTheTimeout(t *testing.T) {
 		call(30 * time.Second)
 		time.Sleep(time.Second)
 		call(60 * time.Second) // no effect
-		call(10 * time.Second) // ends at 11 s
+		call(10 * time.Second) // times out at 11 s
 		time.Sleep(time.Second)
-		call(2 * time.Second) // ends at 4 s
+		call(2 * time.Second) // times out at 4 s
 		wg.Wait()
 		if took := time.Since(begin); took != 4*time.Second {
-			t.Errorf("ended after %s", took)
+			t.Errorf("returned after %s", took)
 		}
 		if rt.ran() != 1 {
 			t.Errorf("ran %d times", rt.ran())
@@ -344,8 +344,8 @@ func TestExecHookOutcomes(t *testing.T) {
 		err  error
 		want host.HookResult
 	}{
-		"program is missing": {errors.New("exec failed: no such file"), host.HookResult{ExitCode: -1, Output: "exec failed: no such file"}},
-		"runtime died":       {errdefs.ErrUnavailable, host.HookResult{ExitCode: -1, Output: "unavailable", Interrupted: true}},
+		"binary is missing": {errors.New("exec failed: no such file"), host.HookResult{ExitCode: -1, Output: "exec failed: no such file"}},
+		"runtime died":      {errdefs.ErrUnavailable, host.HookResult{ExitCode: -1, Output: "unavailable", Interrupted: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
@@ -402,7 +402,7 @@ func TestHookIsRetriedOnceAfterARuntimeRestart(t *testing.T) {
 	}
 }
 
-// TestHookThatSurvivesARuntimeRestartIsAwaited has a command that goes on for five seconds after containerd was killed.
+// TestHookThatSurvivesARuntimeRestartIsAwaited uses a command that continues for five seconds after containerd was killed.
 func TestHookThatSurvivesARuntimeRestartIsAwaited(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
@@ -424,7 +424,7 @@ func TestHookThatSurvivesARuntimeRestartIsAwaited(t *testing.T) {
 	})
 }
 
-// fakeProcess writes what the kernel tells of a process.
+// fakeProcess writes the /proc files of a process.
 func fakeProcess(t *testing.T, dir string, parent, session int, group string, started time.Duration) {
 	t.Helper()
 	stat := fmt.Sprintf("%s (sh) S %d 1 %d 0 -1 4194560 0 0 0 0 0 0 0 0 20 0 1 0 %d", filepath.Base(dir), parent, session, started/(10*time.Millisecond)) + strings.Repeat(" 0", 30) + "\n"
@@ -444,7 +444,7 @@ func TestHookReportsContainerExit(t *testing.T) {
 		"no answer": func(context.Context) (*runtimeapi.ExecSyncResponse, error) { return nil, errors.New("task is gone") },
 	} {
 		for _, ended := range []bool{true, false} {
-			t.Run(fmt.Sprintf("%s, container ended %t", name, ended), func(t *testing.T) {
+			t.Run(fmt.Sprintf("%s, container exited %t", name, ended), func(t *testing.T) {
 				hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 					rt.exec = func(ctx context.Context) (*runtimeapi.ExecSyncResponse, error) {
 						if ended {

@@ -31,7 +31,7 @@ func TestHostsFileIsUpdatedInPlace(t *testing.T) {
 	if got := mode(t, path); got != 0o644 {
 		t.Errorf("mode %v", got)
 	}
-	mounted, err := os.Open(path) // what a container has
+	mounted, err := os.Open(path) // the file that a container has mounted
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestUnchangedHostsFileIsNotRewritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after, err := os.Stat(path); err != nil || !after.ModTime().Equal(before.ModTime()) {
-		t.Errorf("it was written: %v", err)
+		t.Errorf("the file was rewritten: %v", err)
 	}
 }
 

@@ -93,7 +93,7 @@ func TestImageRecordLimits(t *testing.T) {
 	}
 	got, err := h.ListImageRecords(t.Context())
 	if diff := cmp.Diff([]host.ImageRecord{longest}, got); diff != "" || err != nil {
-		t.Errorf("the longest does not come back: %v", err)
+		t.Errorf("the largest record is not returned: %v", err)
 	}
 }
 
@@ -113,6 +113,6 @@ func TestImageRecordLimitFitsADiskFullOfImages(t *testing.T) {
 	}
 	put(t, filepath.Join(dir, "huge.json"), strings.Repeat("x", host.MaxImageRecordsBytes))
 	if err := h.PutImageRecord(t.Context(), host.ImageRecord{Key: "another", Content: []byte("{}")}); !errdefs.IsResourceExhausted(err) {
-		t.Errorf("with more than fits into an answer: %v", err)
+		t.Errorf("with more than fits into a response: %v", err)
 	}
 }

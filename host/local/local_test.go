@@ -23,7 +23,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	unix.Umask(0o022) // files have the modes that the tests say, whoever runs them
+	unix.Umask(0o022) // files get the modes that the tests specify, regardless of the caller's umask
 	goleak.VerifyTestMain(m)
 }
 
@@ -35,11 +35,11 @@ const (
 
 var testPod = host.Pod{UID: testUID, Namespace: "default", Name: "web"}
 
-// fakeRuntime answers what a test wants. Its containers run unless the test says otherwise.
+// fakeRuntime returns canned responses. Its containers are running unless the test overrides that.
 type fakeRuntime struct {
 	mu        sync.Mutex
 	state     runtimeapi.ContainerState
-	err       error // of every call but ExecSync
+	err       error // returned by every call except ExecSync
 	driver    runtimeapi.CgroupDriver
 	imagePath string
 	execs     int
@@ -49,7 +49,7 @@ type fakeRuntime struct {
 	containers []*runtimeapi.Container
 	stats      []*runtimeapi.ContainerStats
 	lists      int
-	listing    time.Duration // how long a list of sandboxes takes
+	listing    time.Duration // latency of ListPodSandbox
 	events     func(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error
 }
 
@@ -139,7 +139,7 @@ func (r *fakeRuntime) ran() int {
 	return r.execs
 }
 
-// newTestHost returns a host in directories of the test.
+// newTestHost returns a host that uses temporary directories.
 func newTestHost(t *testing.T, change ...func(*Options)) (*Host, *fakeRuntime) {
 	t.Helper()
 	runtime := newFakeRuntime()

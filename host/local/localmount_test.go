@@ -38,7 +38,7 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 	put(t, filepath.Join(dir, "file"), "x")
 	options := []string{"bind", "defaults", "noatime", "nodev", "noexec", "nosuid", "ro"}
 	v := host.Volume{Name: "v", Local: &host.LocalVolume{Path: dir, FSGroup: ptr.To(int64(os.Getegid())), MountOptions: options}}
-	for range 2 { // the second call finds what the first one made
+	for range 2 { // the second call reuses the first one's mount
 		made, err := h.EnsureVolume(t.Context(), testUID, v)
 		if err != nil {
 			t.Fatal(err)
@@ -62,7 +62,7 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 	}
 	rel, err := filepath.Rel(h.dirs.RootDir, part)
 	if err != nil || !slices.Contains(mountedWith(t, h, rel), "noexec") {
-		t.Errorf("a part of it is mounted with %q, %v", mountedWith(t, h, rel), err)
+		t.Errorf("a subPath is mounted with %q, %v", mountedWith(t, h, rel), err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
@@ -71,14 +71,14 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 		t.Errorf("still mounted: %v, %v", mounts, err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "file")); err != nil {
-		t.Errorf("after the pod: %v", err)
+		t.Errorf("after the pod's removal: %v", err)
 	}
 }
 
-// TestFSGroupSkipsSubmountsOfALocalVolume: one that is mounted below the volume is no part of it.
+// A disk that is mounted below the volume is not part of the volume.
 func TestFSGroupSkipsSubmountsOfALocalVolume(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root may give files away")
+		t.Skip("chown requires root")
 	}
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -91,11 +91,11 @@ func TestFSGroupSkipsSubmountsOfALocalVolume(t *testing.T) {
 		t.Errorf("a file of another disk is %s", got)
 	}
 	if got := owned(t, filepath.Join(path, "below/hidden")); !strings.HasSuffix(got, "4321") {
-		t.Errorf("a file that the pod gets is %s", got)
+		t.Errorf("a file in the pod's volume is %s", got)
 	}
 }
 
-// TestLocalVolumeKeepsItsDiskAfterAHostUnmount for a container that starts again after the disk was unmounted from its place.
+// A container may restart after the disk was unmounted from its original mount point.
 func TestLocalVolumeKeepsItsDiskAfterAHostUnmount(t *testing.T) {
 	h := newMountingHost(t)
 	disk := t.TempDir()
@@ -109,11 +109,11 @@ func TestLocalVolumeKeepsItsDiskAfterAHostUnmount(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(ensureVolume(t, h, v), "data")); err != nil {
-		t.Errorf("it gets the empty directory below: %v", err)
+		t.Errorf("the container gets the empty mount point: %v", err)
 	}
 }
 
-// TestLocalVolumeKeepsRestrictiveMountFlags that it is of: options take away and give nothing.
+// Mount options can only add restrictions to those of the source directory.
 func TestLocalVolumeKeepsRestrictiveMountFlags(t *testing.T) {
 	h := newMountingHost(t)
 	first := host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir(), MountOptions: []string{"nosuid", "ro"}}}
@@ -135,7 +135,7 @@ func TestUnknownMountOptionIsRejectedByName(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v")) != nil {
-		t.Error("it is mounted")
+		t.Error("the volume is mounted")
 	}
 }
 
@@ -147,7 +147,7 @@ func TestConflictingMountOptionsDoNotFail(t *testing.T) {
 	}
 }
 
-// TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved, also by another process.
+// The volume stays exclusive across a restart of the host process.
 func TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved(t *testing.T) {
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -166,7 +166,7 @@ func TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved(t *testing.T) {
 	ensure("a", sole, false)
 	ensure("a", sole, false)
 	ensure("b", sole, true)
-	ensure("b", sole, true) // it got nothing by having asked
+	ensure("b", sole, true) // the denied request reserved nothing
 	root := h.dirs.RootDir
 	closeHost(t, h)
 	h = newMountingHost(t, func(o *Options) { o.RootDir = root })

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// owned describes mode and group of a file.
+// owned returns a file's mode and group.
 func owned(t *testing.T, path string) string {
 	t.Helper()
 	info, err := os.Lstat(path)
@@ -38,7 +38,7 @@ func owned(t *testing.T, path string) string {
 
 func TestLocalVolumeGetsTheFSGroup(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root may give files away")
+		t.Skip("chown requires root")
 	}
 	h := newMountingHost(t)
 	dir, outside := t.TempDir(), t.TempDir()
@@ -71,7 +71,7 @@ func TestLocalVolumeGetsTheFSGroup(t *testing.T) {
 
 func TestFSGroupFailureOnSomeFilesDoesNotBlockTheVolume(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root may give files away")
+		t.Skip("chown requires root")
 	}
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -83,13 +83,13 @@ func TestFSGroupFailureOnSomeFilesDoesNotBlockTheVolume(t *testing.T) {
 	put(t, filepath.Join(dir, "z"), "x")
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: dir, InPlace: true, FSGroup: ptr.To[int64](4321)}})
 	if got := owned(t, filepath.Join(dir, "z")); got != "-rw-rw-r-- 4321" {
-		t.Errorf("beside a file system that is read-only: %q", got)
+		t.Errorf("beside a read-only filesystem: %q", got)
 	}
 }
 
 func TestFSGroupIsAppliedOncePerPodAndNotWhileInUse(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root may give files away")
+		t.Skip("chown requires root")
 	}
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -97,7 +97,7 @@ func TestFSGroupIsAppliedOncePerPodAndNotWhileInUse(t *testing.T) {
 	if err := os.Symlink(dir, link); err != nil {
 		t.Fatal(err)
 	}
-	// stays is the group that it stays the one of, which is told once.
+	// stays is the group that the volume keeps, which is reported once.
 	ensure := func(uid types.UID, path string, group *int64, onMismatch bool, stays ...int64) {
 		t.Helper()
 		v := host.Volume{Name: "v", Local: &host.LocalVolume{Path: path, FSGroup: group, OnRootMismatch: onMismatch}}
@@ -153,10 +153,10 @@ func TestFSGroupIsAppliedOncePerPodAndNotWhileInUse(t *testing.T) {
 	is("a pod that is alone", "new", "-rw-rw-r-- 8765")
 }
 
-// TestIncompleteFSGroupChangeIsRetried, as after an end of the process in between.
+// The process may exit in the middle of the ownership change.
 func TestIncompleteFSGroupChangeIsRetried(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root may give files away")
+		t.Skip("chown requires root")
 	}
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -167,16 +167,16 @@ func TestIncompleteFSGroupChangeIsRetried(t *testing.T) {
 		t.Fatal("no error")
 	}
 	if got := owned(t, dir); strings.HasSuffix(got, "4321") {
-		t.Fatalf("it was given: %s", got)
+		t.Fatalf("its ownership was changed: %s", got)
 	}
-	put(t, filepath.Join(h.dirs.RootDir, poddir.Path("torn"), "plugins/kubernetes.io~local-volume/v"), "{") // by a machine that went down
+	put(t, filepath.Join(h.dirs.RootDir, poddir.Path("torn"), "plugins/kubernetes.io~local-volume/v"), "{") // by a host crash
 	ensureVolume(t, h, v)
 	if got := owned(t, dir); !strings.HasSuffix(got, "4321") {
 		t.Errorf("it is %s", got)
 	}
 }
 
-// TestValidatedPathsFollowNoSymlinks, also if somebody puts one there afterwards.
+// This also holds for a symlink that is created after the validation.
 func TestValidatedPathsFollowNoSymlinks(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir, secret := t.TempDir(), t.TempDir()
@@ -200,12 +200,12 @@ func TestValidatedPathsFollowNoSymlinks(t *testing.T) {
 		t.Errorf("part %s", path)
 	}
 	if entries, err := os.ReadDir(secret); err != nil || len(entries) != 1 {
-		t.Errorf("behind the link is %v, %v", entries, err)
+		t.Errorf("the symlink's target is %v, %v", entries, err)
 	}
 	for kind, name := range map[string]string{"DirectoryOrCreate": "a/b", "FileOrCreate": "file"} {
 		v := host.Volume{Name: "v", HostPath: filepath.Join(dir, name), HostPathType: kind, NoLinks: true}
 		if path := ensureVolume(t, h, v); path != v.HostPath {
-			t.Errorf("made at %s", path)
+			t.Errorf("created at %s", path)
 		}
 		if _, err := os.Lstat(v.HostPath); err != nil {
 			t.Error(err)

@@ -31,7 +31,7 @@ const testLog = `2026-05-01T12:00:00.000000001Z stdout F one
 2026-05-01T12:00:02.000000002Z stdout F ee
 `
 
-// safeBuffer is a buffer that one goroutine fills and another looks at.
+// safeBuffer is a buffer that one goroutine writes and another reads.
 type safeBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
@@ -305,8 +305,7 @@ func TestRemoveLogsRemovesOneRestart(t *testing.T) {
 	}
 }
 
-// FuzzReadLog reads files that a runtime or something else has written. Whatever is in them, the reader ends, and what it passes on
-// is in the file.
+// FuzzReadLog reads arbitrary log files. Regardless of their content, the reader terminates and outputs only data from the file.
 func FuzzReadLog(f *testing.F) {
 	for _, seed := range []string{
 		"", "2026-05-01T12:00:00.5Z stdout F hello\n", "2026-05-01T12:00:00.5Z stderr P par\n2026-05-01T12:00:00.5Z stderr F tial\n",

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// TestStaleNetworkMountIsReplaced, or its container would never start again.
+// Unless the stale mount is replaced, its container can never restart.
 func TestStaleNetworkMountIsReplaced(t *testing.T) {
 	for name, mount := range map[string]func(h *Host, dir string) (string, error){
 		"part": func(h *Host, dir string) (string, error) {
@@ -35,7 +35,7 @@ func TestStaleNetworkMountIsReplaced(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newMountingHost(t)
-			shared, _ := shore(t)
+			shared, _ := pinFixture(t)
 			path, err := mount(h, shared)
 			if err == nil {
 				err = unix.Unmount(path, 0)
@@ -54,18 +54,18 @@ func TestStaleNetworkMountIsReplaced(t *testing.T) {
 	}
 }
 
-// withStaleMounts runs do where mount(2) says ESTALE, as it does of a directory that was removed on its server.
+// withStaleMounts runs do on a thread where mount(2) returns ESTALE, as it does for a directory that was removed on its server.
 func withStaleMounts(t *testing.T, do func() error) error {
 	t.Helper()
 	filter := []unix.SockFilter{
-		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS}, // the number of the call
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS}, // the syscall number
 		{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_MOUNT, Jf: 1},
 		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ESTALE)},
 		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW},
 	}
 	done := make(chan error, 1)
 	go func() {
-		runtime.LockOSThread() // for good: the thread ends with the goroutine, and the filter with it
+		runtime.LockOSThread() // never unlocked: the thread exits with the goroutine, which discards the filter
 		program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
 		if err := unix.Prctl(unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program)), 0, 0); err != nil {
 			done <- err
@@ -76,7 +76,7 @@ func withStaleMounts(t *testing.T, do func() error) error {
 	return <-done
 }
 
-// TestRemovePodAfterItsDirectoryWasDeletedOnTheServer, which can be unmounted and nothing else.
+// Unmounting is the only operation that such a directory still supports.
 func TestRemovePodAfterItsDirectoryWasDeletedOnTheServer(t *testing.T) {
 	h := newMountingHost(t)
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: t.TempDir()}})
@@ -88,7 +88,7 @@ func TestRemovePodAfterItsDirectoryWasDeletedOnTheServer(t *testing.T) {
 	}
 }
 
-// TestHungDiskRespectsDeadlinesAndBlocksNoOtherCall, nor what else there is to do for the pod.
+// A hung disk blocks neither callers beyond their deadline nor the pod's other operations.
 func TestHungDiskRespectsDeadlinesAndBlocksNoOtherCall(t *testing.T) {
 	h := newMountingHost(t)
 	dir := t.TempDir()
@@ -103,7 +103,7 @@ func TestHungDiskRespectsDeadlinesAndBlocksNoOtherCall(t *testing.T) {
 		"part": func(ctx context.Context) error {
 			return second(h.EnsureSubPath(ctx, testUID, host.SubPath{Volume: "v", HostPath: dir, Path: "part", Container: "c"}))
 		},
-		"part without links": func(ctx context.Context) error {
+		"subPath without symlinks": func(ctx context.Context) error {
 			return second(h.EnsureSubPath(ctx, testUID, host.SubPath{Volume: "v", HostPath: dir, NoLinks: true, Path: "part", Container: "c"}))
 		},
 		"pinned": func(ctx context.Context) error { return second(h.PinPath(ctx, testUID, pin(dir))) },

@@ -19,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// shore is a directory of the host that a pod may have, "shared", and one that it may not, "secret".
-func shore(t *testing.T) (shared, secret string) {
+// pinFixture creates an allowed host directory, "shared", and a forbidden one, "secret".
+func pinFixture(t *testing.T) (shared, secret string) {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {
@@ -41,7 +41,7 @@ func pin(path string) host.PinnedPath {
 	return host.PinnedPath{Path: path, Container: "c", Mount: 2}
 }
 
-// swap replaces a directory by a link.
+// swap replaces a directory with a symlink.
 func swap(t *testing.T, path, target string) {
 	t.Helper()
 	if err := errors.Join(os.Rename(path, path+"-away"), os.Symlink(target, path)); err != nil {
@@ -51,7 +51,7 @@ func swap(t *testing.T, path, target string) {
 
 func TestPinnedPathKeepsItsOriginalTarget(t *testing.T) {
 	h := newMountingHost(t)
-	shared, secret := shore(t)
+	shared, secret := pinFixture(t)
 	part := filepath.Join(shared, "part")
 	path, err := h.PinPath(t.Context(), testUID, pin(part))
 	if err != nil {
@@ -68,19 +68,19 @@ func TestPinnedPathKeepsItsOriginalTarget(t *testing.T) {
 		t.Errorf("a link: %v", err)
 	}
 	if _, err := h.PinPath(t.Context(), testUID, pin(filepath.Join(part, "gold"))); !errdefs.IsPermissionDenied(err) {
-		t.Errorf("something behind a link: %v", err)
+		t.Errorf("a path behind a symlink: %v", err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(part+"-away", "mine")); err != nil {
-		t.Errorf("what was pinned went with the pod: %v", err)
+		t.Errorf("the pinned directory was deleted with the pod: %v", err)
 	}
 }
 
 func TestReadOnlyPinCoversSubmounts(t *testing.T) {
 	h := newMountingHost(t)
-	shared, _ := shore(t)
+	shared, _ := pinFixture(t)
 	below := filepath.Join(shared, "part")
 	mountUntilEnd(t, below, 0)
 	write := func(readOnly bool) error {
@@ -100,15 +100,15 @@ func TestReadOnlyPinCoversSubmounts(t *testing.T) {
 	}
 }
 
-// TestPinnedPathIsNeverReusedForAnotherTarget: a container that did not start yet finds what was judged for it by that name.
+// A container that has not started yet must find the validated target under the pinned name.
 func TestPinnedPathIsNeverReusedForAnotherTarget(t *testing.T) {
 	h := newMountingHost(t)
-	shared, secret := shore(t)
+	shared, secret := pinFixture(t)
 	first, err := h.PinPath(t.Context(), testUID, pin(filepath.Join(shared, "part")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	other := pin(secret) // the same container, the same place
+	other := pin(secret) // the same container gets the same location
 	other.ReadOnly = true
 	if _, err := h.PinPath(t.Context(), testUID, other); err != nil {
 		t.Fatal(err)
@@ -118,10 +118,10 @@ func TestPinnedPathIsNeverReusedForAnotherTarget(t *testing.T) {
 	}
 }
 
-// TestSwappedDirectoryIsNeverPinned swaps without pause while a path is pinned again and again.
+// TestSwappedDirectoryIsNeverPinned swaps continuously while a path is pinned repeatedly.
 func TestSwappedDirectoryIsNeverPinned(t *testing.T) {
 	h := newMountingHost(t)
-	shared, secret := shore(t)
+	shared, secret := pinFixture(t)
 	part, away, link := filepath.Join(shared, "part"), filepath.Join(shared, "away"), filepath.Join(shared, "link")
 	if err := os.Symlink(secret, link); err != nil {
 		t.Fatal(err)
@@ -155,13 +155,13 @@ func TestSwappedDirectoryIsNeverPinned(t *testing.T) {
 	close(stop)
 	swapping.Wait()
 	if pinned == 0 {
-		t.Error("it was never pinned")
+		t.Error("the path was never pinned")
 	}
 }
 
 func TestPinnedPathIncludesSubmounts(t *testing.T) {
 	h := newMountingHost(t)
-	shared, _ := shore(t)
+	shared, _ := pinFixture(t)
 	mount := func(target, kind string, flags uintptr) {
 		t.Helper()
 		if err := unix.Mount(kind, target, kind, flags, ""); err != nil {
@@ -193,7 +193,7 @@ func TestPinnedPathIncludesSubmounts(t *testing.T) {
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range []string{"before/one", "after/two"} { // still mounted where they come from
+	for _, file := range []string{"before/one", "after/two"} { // still mounted at their source
 		if _, err := os.Stat(filepath.Join(shared, file)); err != nil {
 			t.Error(err)
 		}
@@ -205,7 +205,7 @@ func TestPinnedPathIncludesSubmounts(t *testing.T) {
 
 func TestPinAcceptsFilesAndCreatesMissingDirectories(t *testing.T) {
 	h := newMountingHost(t)
-	shared, _ := shore(t)
+	shared, _ := pinFixture(t)
 	path, err := h.PinPath(t.Context(), testUID, pin(filepath.Join(shared, "part", "mine")))
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// withUmask runs a test with a umask that takes everything from others.
+// withUmask runs a test with a umask that clears all permissions for others.
 func withUmask(t *testing.T) {
 	t.Helper()
 	old := unix.Umask(0o077)
@@ -33,7 +33,7 @@ func withUmask(t *testing.T) {
 func TestEnsurePodCreatesKubeletDirectoriesRegardlessOfUmask(t *testing.T) {
 	h, _ := newTestHost(t)
 	withUmask(t)
-	for range 2 { // the same call again is right
+	for range 2 { // the call is idempotent
 		if err := h.EnsurePod(t.Context(), testPod, []string{"init", "main"}); err != nil {
 			t.Fatal(err)
 		}
@@ -93,13 +93,13 @@ func TestSymlinksCannotEscapeTheRootDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := h.EnsurePod(t.Context(), testPod, nil); err == nil {
-		t.Error("made directories through a link")
+		t.Error("created directories through a symlink")
 	}
 	if _, err := h.EnsureVolume(t.Context(), testUID, host.Volume{Name: "v", EmptyDir: true}); err == nil {
-		t.Error("made a volume through a link")
+		t.Error("created a volume through a symlink")
 	}
 	if _, err := h.EnsureHostsFile(t.Context(), testUID, []byte("x")); err == nil {
-		t.Error("made a hosts file through a link")
+		t.Error("created a hosts file through a symlink")
 	}
 	if err := h.RemovePod(t.Context(), testUID, false); err != nil {
 		t.Error(err)
@@ -232,7 +232,7 @@ func TestRemovePodFailsWhileThePodRuns(t *testing.T) {
 		r.sandboxes, r.containers = []*runtimeapi.PodSandbox{sandbox}, []*runtimeapi.Container{container}
 	})
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
-		t.Errorf("a pod that has ended: %v", err)
+		t.Errorf("a terminated pod: %v", err)
 	}
 }
 
@@ -245,7 +245,7 @@ func TestRemovePodKeepsOtherPods(t *testing.T) {
 		}
 	}
 	put(t, filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod), "main", "0.log"), "x")
-	for range 2 { // what is gone is removed already
+	for range 2 { // removing a missing pod succeeds
 		if err := h.RemovePod(t.Context(), testUID, false); err != nil {
 			t.Fatal(err)
 		}
@@ -276,7 +276,7 @@ func TestRemovePodKeepsOtherPods(t *testing.T) {
 	}
 }
 
-// The runtime knows nothing of a pod that never had a container, so nobody would ask for its logs to be removed later.
+// The runtime has no record of a pod that never had a container, so no later call would remove its logs.
 func TestRemovePodRemovesAnEmptyLogDirectory(t *testing.T) {
 	h, _ := newTestHost(t)
 	dir := filepath.Join(h.dirs.LogsDir, poddir.LogPath(testPod))
@@ -339,9 +339,9 @@ func TestRemovePodFailsWhileAMountRemains(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, "pods", testUID)); err != nil {
 		t.Errorf("removed nevertheless: %v", err)
 	}
-	mountinfo(filepath.Join(h.dirs.RealRoot, "pods", testUID+"x")) // of another pod, whose UID begins the same
+	mountinfo(filepath.Join(h.dirs.RealRoot, "pods", testUID+"x")) // of another pod, whose UID has the same prefix
 	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
-		t.Errorf("a mount of another pod is in the way: %v", err)
+		t.Errorf("a mount of another pod blocks the removal: %v", err)
 	}
 }
 
@@ -351,11 +351,11 @@ func TestRemovePodFailsIfMountsAreUnreadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := h.RemovePod(t.Context(), testUID, false); err == nil {
-		t.Error("removed without knowing what is mounted")
+		t.Error("removed the pod although the mounts are unknown")
 	}
 }
 
-// TestPodStaysListedIfLogRemovalFails: what is interrupted between its logs and its directory is done again.
+// A removal that is interrupted between the logs and the directory is retried.
 func TestPodStaysListedIfLogRemovalFails(t *testing.T) {
 	h := newMountingHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
@@ -380,7 +380,7 @@ func TestPodStaysListedIfLogRemovalFails(t *testing.T) {
 	}
 }
 
-// TestRemovePodUnmountsContainerMountsInVolumes, as a file system in user space whose process was killed. It is not emptied.
+// An example is a FUSE filesystem whose process was killed. The mount's content is not deleted.
 func TestRemovePodUnmountsContainerMountsInVolumes(t *testing.T) {
 	h := newMountingHost(t)
 	kept := t.TempDir()
@@ -417,7 +417,7 @@ func TestRemovePodUnmountsContainerMountsInVolumes(t *testing.T) {
 	}
 }
 
-// TestRemovePodKeepsHostMounts: a part of a shared file system gets what the host mounts there later.
+// A bind mount of a shared filesystem receives the mounts that the host later creates there.
 func TestRemovePodKeepsHostMounts(t *testing.T) {
 	h := newMountingHost(t)
 	shared := t.TempDir()
@@ -448,12 +448,12 @@ func TestRemovePodKeepsHostMounts(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(later, "data")); err != nil {
-		t.Errorf("the host's own mount went with the pod: %v", err)
+		t.Errorf("the host's own mount was removed with the pod: %v", err)
 	}
 }
 
-// The directory of a pod is released before the API knows how the pod ended. A process that starts in between asks for its hooks
-// and its termination message again.
+// A pod's directory is released before the API has the pod's final status. A process that starts in between requests the pod's hook
+// results and termination message again.
 func TestPodWithRetainedLogsKeepsHookAndTerminationRecords(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, _ *fakeRuntime) {
 		if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {

@@ -40,7 +40,7 @@ func nest(t *testing.T, dir string, levels int) {
 	}
 }
 
-// TestRemovePodWithDeeplyNestedDirectories, also if the process can have fewer files open.
+// The depth may exceed the process's limit of open files.
 func TestRemovePodWithDeeplyNestedDirectories(t *testing.T) {
 	h, _ := newTestHost(t)
 	nest(t, ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true}), 1000)

@@ -21,7 +21,7 @@ func partOf(path string) host.SubPath {
 	return host.SubPath{Volume: "v", Kind: host.EmptyDirVolume, Path: path, Container: "c", Mount: 1}
 }
 
-// names are the names in a directory.
+// names returns the names in a directory.
 func names(t *testing.T, dir string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -108,7 +108,7 @@ func TestSubPathOfAFileSetResolvesToTheVersionedFile(t *testing.T) {
 	}
 	writeFiles(t, h, secretFiles("two"))
 	if got, err := os.ReadFile(path); string(got) != "one" || err != nil {
-		t.Errorf("a mounted part changed to %q, %v", got, err)
+		t.Errorf("a mounted subPath changed to %q, %v", got, err)
 	}
 	if _, err := h.EnsureSubPath(t.Context(), testUID, part); err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ func TestSubPathOfAHostPathFollowsInternalSymlinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	put(t, filepath.Join(dir, "real/deep/file"), "x")
-	if err := os.Symlink(filepath.Join(dir, "real"), filepath.Join(dir, "link")); err != nil { // absolute, as a host's own
+	if err := os.Symlink(filepath.Join(dir, "real"), filepath.Join(dir, "link")); err != nil { // absolute, like a symlink on the host
 		t.Fatal(err)
 	}
 	path, err := h.EnsureSubPath(t.Context(), testUID, host.SubPath{Volume: "v", HostPath: dir, Path: "link/deep", Container: "c"})
@@ -159,12 +159,12 @@ func TestSubPathCannotEscapeTheVolume(t *testing.T) {
 		"loop", "loop/x", "dangling", "dangling/x", "chain", "fifo/x", "up/kubernetes.io~empty-dir/other",
 	} {
 		if got, err := h.EnsureSubPath(t.Context(), testUID, partOf(path)); err == nil {
-			t.Errorf("%s leads to %s with %q", path, got, names(t, got))
+			t.Errorf("%s resolves to %s with %q", path, got, names(t, got))
 		}
 	}
 	for path, made := range map[string]bool{"etc": false, "outside/keep": false, "fifo/x": false, "outside/new/deep": true, "other/x": true, "dangling": true, "dangling/x": true} {
 		if _, err := h.EnsureSubPath(t.Context(), testUID, partOf(path)); errdefs.IsAborted(err) != made || errdefs.IsPermissionDenied(err) {
-			t.Errorf("%s: %v; whether it says that something could not be made: want %v", path, err, made)
+			t.Errorf("%s: %v; reports a failed creation: want %v", path, err, made)
 		}
 	}
 	for _, path := range []string{"", "..", "../other", "a/../../other", "/etc", "a\x00b"} {
@@ -180,7 +180,7 @@ func TestSubPathCannotEscapeTheVolume(t *testing.T) {
 	}
 }
 
-// TestSubPathCannotEscapeDuringARenameRace exchanges a directory and a link to the outside as fast as it can.
+// TestSubPathCannotEscapeDuringARenameRace swaps a directory and an escaping symlink as fast as it can.
 func TestSubPathCannotEscapeDuringARenameRace(t *testing.T) {
 	h := newMountingHost(t)
 	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true})
@@ -220,5 +220,5 @@ func TestSubPathCannotEscapeDuringARenameRace(t *testing.T) {
 	if got := names(t, outside); len(got) != 1 {
 		t.Errorf("outside: %q", got)
 	}
-	t.Logf("%d of 300 tries found the directory", found)
+	t.Logf("%d of 300 attempts found the directory", found)
 }

@@ -83,7 +83,7 @@ func TestPodUsageCountsDiskUsage(t *testing.T) {
 	between := func(what string, bytes, low, high int64) {
 		t.Helper()
 		if bytes < low<<10 || bytes > high<<10 {
-			t.Errorf("%s takes %d bytes, want %d to %d KiB", what, bytes, low, high)
+			t.Errorf("%s uses %d bytes, want %d to %d KiB", what, bytes, low, high)
 		}
 	}
 	between("the emptyDir", got.Volumes["cache"], 64, 100)
@@ -100,7 +100,7 @@ func TestPodUsageCountsDiskUsage(t *testing.T) {
 		t.Errorf("side has %+v, want a layer elsewhere", side)
 	}
 	if setup, counted := got.Containers["setup"]; counted {
-		t.Errorf("a container that has ended counts with %+v", setup)
+		t.Errorf("an exited container counts with %+v", setup)
 	}
 	if layers := usageOf(t, h, false); layers.Containers["main"].Layer != 0 {
 		t.Errorf("layers that were not wanted: %+v", layers.Containers)
@@ -110,7 +110,7 @@ func TestPodUsageCountsDiskUsage(t *testing.T) {
 func TestPodUsageOmitsMemoryVolumesAndUnknownPods(t *testing.T) {
 	h := newMountingHost(t)
 	if diff := cmp.Diff(&host.PodUsage{Volumes: map[string]int64{}, Containers: map[string]host.ContainerUsage{}}, usageOf(t, h, true)); diff != "" {
-		t.Errorf("a pod that is not there: %s", diff)
+		t.Errorf("a missing pod: %s", diff)
 	}
 	dir := ensureVolume(t, h, host.Volume{Name: "m", EmptyDir: true, Memory: true, SizeBytes: 1 << 20})
 	put(t, filepath.Join(dir, "file"), string(make([]byte, 64<<10)))
@@ -129,7 +129,7 @@ func TestPodUsageOmitsMemoryVolumesAndUnknownPods(t *testing.T) {
 	put(t, filepath.Join(disk, "inside/file"), string(make([]byte, 256<<10)))
 	got := usageOf(t, h, false).Volumes
 	if _, counted := got["m"]; counted || got["d"] > 64<<10 {
-		t.Errorf("got %v; want nothing of what is in memory", got)
+		t.Errorf("got %v; want no usage for memory-backed volumes", got)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestPodUsageFailsOnCancellationOrRuntimeError(t *testing.T) {
 	}
 }
 
-// TestPodUsageIsALowerBoundWithTooManyFiles, so that it cannot hide behind their number.
+// A pod must not be able to hide its usage behind a large number of files.
 func TestPodUsageIsALowerBoundWithTooManyFiles(t *testing.T) {
 	h, _ := newTestHost(t)
 	if err := h.EnsurePod(t.Context(), testPod, []string{"main"}); err != nil {
@@ -161,7 +161,7 @@ func TestPodUsageIsALowerBoundWithTooManyFiles(t *testing.T) {
 	h.usage.Timeout = 0
 	got := usageOf(t, h, false)
 	if got.Volumes["d"] > 64<<10 {
-		t.Errorf("counted %v although there was no time", got)
+		t.Errorf("counted %v although the deadline had passed", got)
 	}
 	h.usage.Timeout = usage.DefaultTimeout
 	if got := usageOf(t, h, false); got.Volumes["d"] < 64<<10 {
@@ -169,7 +169,7 @@ func TestPodUsageIsALowerBoundWithTooManyFiles(t *testing.T) {
 	}
 }
 
-// TestVolumeWithTooManyFilesDoesNotHideOthers whenever the pod is measured.
+// This holds each time the pod is measured.
 func TestVolumeWithTooManyFilesDoesNotHideOthers(t *testing.T) {
 	h, _ := newTestHost(t)
 	many := ensureVolume(t, h, host.Volume{Name: "a", EmptyDir: true})
@@ -200,6 +200,6 @@ func TestPodUsageCountsHardLinksOnce(t *testing.T) {
 		}
 	}
 	if got := usageOf(t, h, false).Volumes["d"]; got < 1<<20-16 || got > 1<<20+64<<10 {
-		t.Errorf("takes %d bytes, want one file of a MiB", got)
+		t.Errorf("uses %d bytes, want one file of a MiB", got)
 	}
 }

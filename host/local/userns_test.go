@@ -56,24 +56,24 @@ func TestIDRangesPersistAreDisjointAndAreReleasedWithThePod(t *testing.T) {
 		t.Errorf("after a restart the pod has %v instead of %v", again, b)
 	}
 	if c := ids(t, h, "c"); c == a || c == b {
-		t.Errorf("another pod got the range %v of a pod that is there", c)
+		t.Errorf("another pod got the range %v of an existing pod", c)
 	}
 	if err := h.RemovePod(t.Context(), "a", true); err != nil {
 		t.Fatal(err)
 	}
 	if d := ids(t, h, "d"); d != a {
-		t.Errorf("the range %v that became free was not used again, but %v", a, d)
+		t.Errorf("the released range %v was not reused; got %v", a, d)
 	}
 }
 
-// TestIDRangeIsKeptIfPodFileRemovalFails: they belong to those ids.
+// The remaining files are still owned by the IDs of the range.
 func TestIDRangeIsKeptIfPodFileRemovalFails(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can make a file that cannot be removed")
+		t.Skip("only root can create an immutable file")
 	}
 	h, _ := newTestHost(t)
 	a := ids(t, h, "a")
-	for _, name := range []string{"aa", "zz"} { // before and behind the record
+	for _, name := range []string{"aa", "zz"} { // before and after the record
 		put(t, filepath.Join(h.dirs.RootDir, poddir.Path("a"), name, "file"), "x")
 	}
 	immutable := func(on bool) {
@@ -105,7 +105,7 @@ func TestIDRangeIsKeptIfPodFileRemovalFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c := ids(t, h, "c"); c != a {
-		t.Errorf("the range %v that became free was not used again, but %v", a, c)
+		t.Errorf("the released range %v was not reused; got %v", a, c)
 	}
 }
 
@@ -116,7 +116,7 @@ func TestConcurrentIDRangesDoNotOverlap(t *testing.T) {
 	var pods sync.WaitGroup
 	for i := range 40 {
 		pods.Go(func() {
-			uid := fmt.Sprint("pod-", i/2) // each pod asks twice
+			uid := fmt.Sprint("pod-", i/2) // each pod requests its range twice
 			got, err := h.EnsureIDRange(t.Context(), types.UID(uid))
 			if err != nil {
 				t.Error(err)
@@ -193,7 +193,7 @@ func TestUnreadableIDRangeRecordBlocksAllocation(t *testing.T) {
 	kept := ids(t, h, "c")
 	put(t, filepath.Join(h.dirs.RootDir, "pods", "a", "userns"), "{")
 	if got := ids(t, h, "c"); got != kept {
-		t.Errorf("a pod that has a range has %v beside it, had %v", got, kept)
+		t.Errorf("a pod with a range got a second one, %v; had %v", got, kept)
 	}
 	for _, uid := range []types.UID{"a", "b"} {
 		if got, err := h.EnsureIDRange(t.Context(), uid); err == nil || !strings.Contains(err.Error(), "pod a") {
@@ -204,6 +204,6 @@ func TestUnreadableIDRangeRecordBlocksAllocation(t *testing.T) {
 		t.Errorf("a path for a UID: %v", err)
 	}
 	if _, err := os.Stat(filepath.Join(h.dirs.RootDir, "pods", "b", "userns")); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("a record was made: %v", err)
+		t.Errorf("a record was created: %v", err)
 	}
 }

@@ -52,7 +52,7 @@ func TestVolumeFileReadsAreConfinedToVolumes(t *testing.T) {
 		}
 	}
 	if _, err := os.Lstat(filepath.Join(dir, "b")); err == nil {
-		t.Error("reading made a directory")
+		t.Error("reading created a directory")
 	}
 	if _, err := h.ReadVolumeFile(t.Context(), testUID, host.VolumeFile{Volume: "v", Kind: "other", Path: "a"}); !errdefs.IsInvalidArgument(err) {
 		t.Errorf("an unknown kind: %v", err)

@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 )
 
-// newMountingHost returns a host that may mount, whose mounts are gone before its directories are.
+// newMountingHost returns a host that may mount. Its mounts are cleaned up before its directories.
 func newMountingHost(t *testing.T, change ...func(*Options)) *Host {
 	t.Helper()
 	probe := t.TempDir()
@@ -46,7 +46,7 @@ func newMountingHost(t *testing.T, change ...func(*Options)) *Host {
 	return h
 }
 
-// mountUntilEnd mounts a file system in memory for the time of the test.
+// mountUntilEnd mounts a tmpfs for the duration of the test.
 func mountUntilEnd(t *testing.T, at string, flags uintptr) {
 	t.Helper()
 	if err := unix.Mount(tmpfs, at, tmpfs, flags, ""); err != nil {
@@ -59,12 +59,13 @@ func mountUntilEnd(t *testing.T, at string, flags uintptr) {
 	})
 }
 
-// mountSilent mounts a file system whose server never answers, and returns what ends that one. Then there is nothing but errors.
+// mountSilent mounts a FUSE filesystem whose server never responds, and returns a function that stops the server. After that, every
+// operation fails.
 func mountSilent(t *testing.T, at string) (end func()) {
 	t.Helper()
 	server, err := unix.Open("/dev/fuse", unix.O_RDWR|unix.O_CLOEXEC, 0)
 	if err != nil {
-		t.Skipf("this machine has no file systems of programs: %v", err)
+		t.Skipf("this machine does not support FUSE: %v", err)
 	}
 	end = sync.OnceFunc(func() { _ = unix.Close(server) })
 	t.Cleanup(func() {
@@ -95,7 +96,7 @@ func writeFiles(t *testing.T, h *Host, set host.FileSet) string {
 	return path
 }
 
-// describe says what a path is: mode, group and file system.
+// describe returns a path's mode, group and filesystem.
 func describe(t *testing.T, path string) string {
 	t.Helper()
 	info, err := os.Stat(path)
@@ -149,7 +150,7 @@ func TestVolumesHaveTheRequestedPathsAndModes(t *testing.T) {
 	}
 }
 
-// onDisk says whether the tests' own directories are not in memory, where nothing could be told apart.
+// onDisk reports whether the test directories are on disk. On tmpfs, memory volumes would be indistinguishable.
 func onDisk(t *testing.T, path string) bool {
 	return strings.HasSuffix(describe(t, path), "on disk")
 }
@@ -205,7 +206,7 @@ func TestRemovePodUnmountsBusyMountsAndAfterARestart(t *testing.T) {
 		t.Errorf("the pod's directory: %v", err)
 	}
 	if _, err := busy.WriteString("still works"); err != nil {
-		t.Errorf("whoever used the volume: %v", err)
+		t.Errorf("the user of the volume: %v", err)
 	}
 }
 
@@ -263,7 +264,7 @@ func TestInvalidFileSetsAreRejected(t *testing.T) {
 	}
 }
 
-// TestHugePagesAreMounted needs a machine that has reserved some.
+// TestHugePagesAreMounted needs a machine with reserved huge pages.
 func TestHugePagesAreMounted(t *testing.T) {
 	h := newMountingHost(t)
 	if err := h.volumes.CheckHugePages(2 << 20); err != nil {
@@ -285,6 +286,6 @@ func TestHugePagesAreMounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if mounts, err := h.dirs.MountsBelow("."); err != nil || len(mounts) > 0 {
-		t.Errorf("after the pod: %v, %v", mounts, err)
+		t.Errorf("after the pod's removal: %v, %v", mounts, err)
 	}
 }

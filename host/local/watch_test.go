@@ -25,7 +25,7 @@ const testDigestPeriod = 30 * time.Second
 
 var testWatch = host.WatchRequest{Labels: map[string]string{cri.LabelNode: "n"}, DigestPeriod: testDigestPeriod}
 
-// watcher is a watch that goes on, and what it told.
+// watcher is a running watch and the messages that it received.
 type watcher struct {
 	t      *testing.T
 	cancel context.CancelFunc
@@ -57,7 +57,7 @@ func (w *watcher) receive(pods host.PodsChanged) error {
 	return err
 }
 
-// take returns the pods of each message since it was called last.
+// take returns the pods of each message since the previous call.
 func (w *watcher) take() (uids [][]types.UID, digests []uint64) {
 	synctest.Wait()
 	w.mu.Lock()
@@ -72,7 +72,7 @@ func (w *watcher) take() (uids [][]types.UID, digests []uint64) {
 func (w *watcher) expect(what string, want ...[]types.UID) {
 	w.t.Helper()
 	if got, _ := w.take(); cmp.Diff(want, got) != "" {
-		w.t.Errorf("%s: told of %v, want %v", what, got, want)
+		w.t.Errorf("%s: reported %v, want %v", what, got, want)
 	}
 }
 
@@ -80,7 +80,7 @@ func (w *watcher) stop() {
 	w.t.Helper()
 	w.cancel()
 	if err := <-w.ended; !errors.Is(err, context.Canceled) {
-		w.t.Errorf("ended with %v", err)
+		w.t.Errorf("returned %v", err)
 	}
 }
 
@@ -192,7 +192,7 @@ func TestWatchWakesOnExitAndCoalescesEvents(t *testing.T) {
 		time.Sleep(watch.MinRelistGap)
 		synctest.Wait()
 		if n := rt.listed() - before; n != 1 {
-			t.Errorf("%d events made %d lists", 1000, n)
+			t.Errorf("%d events caused %d lists", 1000, n)
 		}
 		time.Sleep(watch.RelistPeriod / 2)
 		before = rt.listed()
@@ -208,7 +208,7 @@ func TestWatchWakesOnExitAndCoalescesEvents(t *testing.T) {
 		}
 		synctest.Wait()
 		if n := rt.listed() - before; n != 0 {
-			t.Errorf("events of somebody else's pod and of what the receiver does itself made %d lists", n)
+			t.Errorf("events of a foreign pod and of the receiver's own calls caused %d lists", n)
 		}
 		w.stop()
 	})
@@ -219,9 +219,9 @@ func TestWatchLimitsRelistsOfASlowRuntimeToAFifthOfTheTime(t *testing.T) {
 		takes time.Duration
 		want  int
 	}{
-		"slow":               {100 * time.Millisecond, 120},
-		"slower than a look": {time.Second, 12},
-		"all but hanging":    {10 * time.Second, 4},
+		"slow":                 {100 * time.Millisecond, 120},
+		"slower than a relist": {time.Second, 12},
+		"all but hanging":      {10 * time.Second, 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
@@ -241,7 +241,7 @@ func TestWatchLimitsRelistsOfASlowRuntimeToAFifthOfTheTime(t *testing.T) {
 				before := rt.listed()
 				time.Sleep(time.Minute)
 				if n := rt.listed() - before; n != tt.want && n != tt.want-1 {
-					t.Errorf("%d looks in a minute that take %s each, want %d", n, tt.takes, tt.want)
+					t.Errorf("%d relists in a minute that take %s each, want %d", n, tt.takes, tt.want)
 				}
 				w.stop()
 			})
@@ -272,19 +272,19 @@ func TestWatchRelistsLessOftenWhileRuntimeEventsWork(t *testing.T) {
 			return rt.listed() - before
 		}
 		if n := looks(10 * watch.RelistPeriod); n != 10 {
-			t.Errorf("%d looks in ten periods before the first event", n)
+			t.Errorf("%d relists in ten periods before the first event", n)
 		}
 		events <- &runtimeapi.ContainerEventResponse{ContainerEventType: runtimeapi.ContainerEventType_CONTAINER_CREATED_EVENT}
 		time.Sleep(watch.RelistPeriod)
 		if n := looks(10 * watch.EventedRelistPeriod); n != 10 {
-			t.Errorf("%d looks in ten long periods after it", n)
+			t.Errorf("%d relists in ten long periods after it", n)
 		}
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		w.take()
 		broken <- errdefs.ErrUnavailable
 		w.expect("as soon as the events break off", []types.UID{"a"})
 		if n := looks(10 * watch.RelistPeriod); n != 10 {
-			t.Errorf("%d looks in ten periods without events", n)
+			t.Errorf("%d relists in ten periods without events", n)
 		}
 		w.stop()
 	})
@@ -310,14 +310,14 @@ func TestWatchBacksOffAndWorksWithoutRuntimeEvents(t *testing.T) {
 		time.Sleep(time.Hour)
 		mu.Lock()
 		if low, high := int(time.Hour/(2*watch.MaxEventBackoff)), int(time.Hour/watch.MaxEventBackoff)+10; opened < low || opened > high {
-			t.Errorf("asked for events %d times in an hour, want %d to %d", opened, low, high)
+			t.Errorf("subscribed to events %d times in an hour, want %d to %d", opened, low, high)
 		}
 		mu.Unlock()
 		w.take()
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		time.Sleep(watch.RelistPeriod)
 		if uids, _ := w.take(); len(uids) == 0 || cmp.Diff([]types.UID{"a"}, uids[len(uids)-1]) != "" {
-			t.Errorf("told of %v", uids)
+			t.Errorf("reported %v", uids)
 		}
 		w.stop()
 	})
@@ -332,7 +332,7 @@ func TestWatchFailsOnAnUnresponsiveRuntimeAndRestarts(t *testing.T) {
 				w.expect("before", []types.UID{"a"})
 				rt.set(func(r *fakeRuntime) { r.err = class })
 				if err := <-w.ended; !errdefs.IsUnavailable(err) {
-					t.Errorf("ended with %v", err)
+					t.Errorf("returned %v", err)
 				}
 				if err := h.WatchPods(t.Context(), testWatch, w.receive); !errdefs.IsUnavailable(err) {
 					t.Errorf("while it is down: %v", err)
@@ -357,7 +357,7 @@ func TestWatchCoalescesChangesForASlowReceiver(t *testing.T) {
 		w.mu.Unlock()
 		rt.run("a", runtimeapi.ContainerState_CONTAINER_RUNNING)
 		time.Sleep(watch.RelistPeriod)
-		synctest.Wait() // the relist of this very instant sees a alone
+		synctest.Wait() // the relist at this instant sees only a
 		for _, uid := range []string{"b", "c"} {
 			rt.run(uid, runtimeapi.ContainerState_CONTAINER_RUNNING)
 			time.Sleep(time.Minute)

@@ -35,12 +35,12 @@ func TestHungLookupIsNotRepeated(t *testing.T) {
 		}
 		time.AfterFunc(time.Second, func() { answer <- "this" })
 		if got, err := ask(t.Context()); got != "this" || err != nil || asked.Load() != 1 {
-			t.Errorf("%q, %v, asked %d times", got, err, asked.Load())
+			t.Errorf("%q, %v, %d lookups", got, err, asked.Load())
 		}
 		synctest.Wait()
 		time.AfterFunc(time.Second, func() { answer <- "that" })
 		if got, err := ask(t.Context()); got != "that" || err != nil || asked.Load() != 2 {
-			t.Errorf("later: %q, %v, asked %d times", got, err, asked.Load())
+			t.Errorf("later: %q, %v, %d lookups", got, err, asked.Load())
 		}
 	})
 }

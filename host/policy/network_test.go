@@ -14,7 +14,7 @@ import (
 func TestNetworkRules(t *testing.T) {
 	m := newMachine(t)
 	if p := m.policy(t, ""); p.AllowsCNIInstall() || len(p.CapturedCIDRs()) > 0 {
-		t.Error("a silent policy allows changes to the network")
+		t.Error("a policy without network rules allows network changes")
 	}
 	p := m.policy(t, `allow: {network: {installCNI: true, capturedCIDRs: [10.96.0.0/12, "fd00:96::/112"]}}`)
 	if got := fmt.Sprint(p.CapturedCIDRs()); !p.AllowsCNIInstall() || got != "[10.96.0.0/12 fd00:96::/112]" {

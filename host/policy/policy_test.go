@@ -21,7 +21,7 @@ import (
 
 const header = "apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\n"
 
-// machine is a host with directories of its own, one that is shared and one that is secret.
+// machine is a host with its own directories, a shared one and a secret one.
 type machine struct{ root, pods, logs, shared, secret string }
 
 func newMachine(t *testing.T) machine {
@@ -48,7 +48,7 @@ func (m machine) policy(t *testing.T, allow string) *Policy {
 func requireRefused(t *testing.T, err error, why ...string) {
 	t.Helper()
 	if !errdefs.IsPermissionDenied(err) {
-		t.Errorf("got %v, want a refusal", err)
+		t.Errorf("got %v, want a denial", err)
 		return
 	}
 	for _, part := range why {
@@ -61,11 +61,11 @@ func requireRefused(t *testing.T, err error, why ...string) {
 func requireAllowed(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
-		t.Errorf("refused: %v", err)
+		t.Errorf("denied: %v", err)
 	}
 }
 
-// plain is a container that asks for nothing.
+// plain returns a container that requests no privileges.
 func plain(change ...func(*runtimeapi.ContainerConfig)) *runtimeapi.ContainerConfig {
 	cfg := &runtimeapi.ContainerConfig{Linux: &runtimeapi.LinuxContainerConfig{SecurityContext: &runtimeapi.LinuxContainerSecurityContext{
 		MaskedPaths: []string{"/proc/kcore"}, ReadonlyPaths: []string{"/proc/sys"},
@@ -81,8 +81,8 @@ func create(p *Policy, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodS
 	return err
 }
 
-// TestContainerMountsAreCheckedAfterSymlinkResolution: what the runtime is told is what was judged, whatever the links become meanwhile. What the
-// host made for pods keeps its name, but only if it is called so.
+// The runtime receives the path that was validated, regardless of later symlink changes. A path that the host created for pods keeps
+// its name, but only if the request uses that name.
 func TestContainerMountsAreCheckedAfterSymlinkResolution(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "allow: {hostPaths: [{path: "+m.shared+"}], devices: ["+m.shared+"]}")
@@ -112,7 +112,7 @@ func TestContainerMountsAreCheckedAfterSymlinkResolution(t *testing.T) {
 	}), nil), toPods)
 }
 
-// TestPathResolutionTimeoutIsNotADenial: a disk that hangs does not tell where a path leads, and may do so later.
+// A path on a hung disk cannot be resolved now, but a retry may succeed.
 func TestPathResolutionTimeoutIsNotADenial(t *testing.T) {
 	m := newMachine(t)
 	p := m.policy(t, "allow: {hostPaths: [{path: "+m.shared+"}]}")
@@ -286,21 +286,21 @@ func TestHostPaths(t *testing.T) {
 		allow, path   string
 		read, written bool
 	}{
-		"nothing is allowed":             {"", m.shared, false, false},
-		"the directory":                  {readWrite, m.shared, true, true},
-		"below it":                       {readWrite, m.shared + "/a/b", true, true},
-		"beside it":                      {readWrite, m.shared + "-2", false, false},
-		"above it":                       {readWrite, m.root, false, false},
-		"the parent of it":               {readWrite, m.shared + "/..", false, false},
-		"through it to another":          {readWrite, m.shared + "/../secret", false, false},
-		"a link in it to another":        {readWrite, into, false, false},
-		"below a link in it to another":  {readWrite, into + "/x", false, false},
-		"a link in it to nothing so far": {readWrite, dangling, false, false},
-		"a link to it":                   {readWrite, alias, true, true},
-		"for reading":                    {readOnly, m.shared, true, false},
-		"through an allowed link":        {"allow: {hostPaths: [{path: " + alias + "}]}", m.shared + "/x", true, true},
-		"everything":                     {"allow: {hostPaths: [{path: /}]}", m.secret, true, true},
-		"no absolute path":               {"allow: {hostPaths: [{path: /}]}", "secret", false, false},
+		"nothing is allowed":                   {"", m.shared, false, false},
+		"the directory":                        {readWrite, m.shared, true, true},
+		"below it":                             {readWrite, m.shared + "/a/b", true, true},
+		"beside it":                            {readWrite, m.shared + "-2", false, false},
+		"above it":                             {readWrite, m.root, false, false},
+		"its parent":                           {readWrite, m.shared + "/..", false, false},
+		"traversal to another directory":       {readWrite, m.shared + "/../secret", false, false},
+		"a symlink in it to another directory": {readWrite, into, false, false},
+		"below a symlink in it to another directory": {readWrite, into + "/x", false, false},
+		"a dangling symlink in it":                   {readWrite, dangling, false, false},
+		"a symlink to it":                            {readWrite, alias, true, true},
+		"for reading":                                {readOnly, m.shared, true, false},
+		"through an allowed symlink":                 {"allow: {hostPaths: [{path: " + alias + "}]}", m.shared + "/x", true, true},
+		"everything":                                 {"allow: {hostPaths: [{path: /}]}", m.secret, true, true},
+		"a relative path":                            {"allow: {hostPaths: [{path: /}]}", "secret", false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := m.policy(t, tt.allow)

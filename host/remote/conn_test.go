@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// slow is a connection from which a byte comes each microsecond.
+// slow is a connection that delivers one byte per microsecond.
 type slow struct{ net.Conn }
 
 func (c slow) Read(p []byte) (int, error) {
@@ -27,7 +27,7 @@ func (c slow) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// What is between the ends takes two megabytes before it lets a writer wait, as an SSH server does.
+// The transport buffers two megabytes before it blocks a writer, as an SSH server does.
 func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		listener := bufconn.Listen(2 << 20)
@@ -61,7 +61,7 @@ func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
 				t.Fatal(err)
 			}
 			if took := time.Since(began); took > 2*window*time.Microsecond {
-				t.Errorf("an answer took %s", took)
+				t.Errorf("a response took %s", took)
 			}
 		}
 	})

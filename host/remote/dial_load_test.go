@@ -38,13 +38,13 @@ func TestStalledStreamBlocksNoOtherStreamOrCall(t *testing.T) {
 	}
 	wg.Wait() // both directions are full
 	for i, n := range written {
-		// Our windows and what the kernel keeps for a socket.
+		// Our flow control windows plus the kernel's socket buffers.
 		if n > 32<<20 {
-			t.Errorf("direction %d took %d bytes that nobody read", i, n)
+			t.Errorf("direction %d accepted %d unread bytes", i, n)
 		}
 	}
 	if _, err := l.client.ListPods(t.Context()); err != nil {
-		t.Errorf("a call beside it: %v", err)
+		t.Errorf("a concurrent call: %v", err)
 	}
 	near, far := stream(t, l, s)
 	say(t, near, "hello")

@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 )
 
-// target is a TCP server whose one connection at a time a test plays.
+// target is a TCP server whose connections the test drives, one at a time.
 type target struct {
 	listener *net.TCPListener
 	conns    chan *net.TCPConn
@@ -62,7 +62,7 @@ func (s *target) dial(ctx context.Context) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "tcp", s.listener.Addr().String())
 }
 
-// halfCloser is what every connection of a host is.
+// halfCloser is the interface that every host connection implements.
 type halfCloser interface {
 	net.Conn
 	CloseWrite() error
@@ -104,7 +104,7 @@ func hear(t *testing.T, r io.Reader, want string) {
 	t.Helper()
 	got := make([]byte, len(want))
 	if _, err := io.ReadFull(r, got); err != nil || string(got) != want {
-		t.Fatalf("heard %q, %v, want %q", got, err, want)
+		t.Fatalf("read %q, %v, want %q", got, err, want)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestClosedStreamIsResetIfTheTargetStaysOpen(t *testing.T) {
 	if _, err := far.Read(make([]byte, 1)); err == nil {
 		t.Fatal("read something")
 	}
-	// The end was seen as such; the reset shows when writing goes on.
+	// The EOF was delivered as an EOF; the reset surfaces on further writes.
 	eventually(t, "writing fails", func() bool {
 		_, err := far.Write([]byte("x"))
 		return err != nil
@@ -227,11 +227,11 @@ func TestTargetResetIsNotReportedAsEOF(t *testing.T) {
 	})
 }
 
-// TestFinalDataArrivesAfterTheTargetStopsReading has a target that closes while it is still being written to, as containerd does when a
-// command ends before its input.
+// TestFinalDataArrivesAfterTheTargetStopsReading uses a target that closes while it is still being written to, as containerd does
+// when a command exits before its input ends.
 func TestFinalDataArrivesAfterTheTargetStopsReading(t *testing.T) {
 	s := newTarget(t)
-	const size = streamWindow + 250<<10 // more than the link takes before anybody reads, by less than the host's end of the connection holds
+	const size = streamWindow + 250<<10 // more than the link buffers without a reader, by less than the host's end of the connection holds
 	l := connect(t, &fakeHost{dial: func(ctx context.Context) (net.Conn, error) {
 		conn, err := s.dial(ctx)
 		if err == nil {
@@ -247,7 +247,7 @@ func TestFinalDataArrivesAfterTheTargetStopsReading(t *testing.T) {
 	_ = far.Close()
 	for range 5 {
 		_, _ = io.WriteString(near, "input")
-		time.Sleep(10 * time.Millisecond) // for the answer that nobody takes it
+		time.Sleep(10 * time.Millisecond) // for the error that reports the closed reader
 	}
 	if got, _ := io.ReadAll(near); len(got) != size {
 		t.Errorf("%d bytes of %d arrived", len(got), size)
@@ -332,7 +332,7 @@ func TestReadDeadlineKeepsTheStreamOpen(t *testing.T) {
 	clk.Step(59 * time.Second)
 	select {
 	case err := <-done:
-		t.Fatalf("ended early: %v", err)
+		t.Fatalf("returned early: %v", err)
 	case <-time.After(20 * time.Millisecond):
 	}
 	clk.Step(2 * time.Second)
@@ -340,7 +340,7 @@ func TestReadDeadlineKeepsTheStreamOpen(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("while it is past: %v", err)
+		t.Errorf("after the deadline: %v", err)
 	}
 	if err := conn.SetDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
@@ -380,7 +380,7 @@ func TestCloseUnblocksReadsAndWrites(t *testing.T) {
 			}
 		}
 	}()
-	time.Sleep(300 * time.Millisecond) // until the write is held up
+	time.Sleep(300 * time.Millisecond) // until the write blocks
 	_ = near.Close()
 	for range 2 {
 		if err := <-done; !errors.Is(err, net.ErrClosed) {

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
 )
 
-// shared is a host that several nodes are led to.
+// shared is a host that several nodes connect to.
 type shared struct {
 	listener *bufconn.Listener
 	clock    *clocktesting.FakeClock
@@ -40,7 +40,7 @@ func share(t *testing.T) *shared {
 	return s
 }
 
-// node is a process that says who it is, "" for one that does not.
+// node is a process that sends its identity; "" sends none.
 func (s *shared) node(t *testing.T, name string) host.Host {
 	t.Helper()
 	conn, err := NewConn(ConnOptions{
@@ -69,7 +69,7 @@ func TestFencingRejectsOtherNodesAndNamesTheOwner(t *testing.T) {
 			t.Errorf("a stream of a second node: %v", err)
 		}
 		if _, err := by.Facts(t.Context()); !errdefs.IsUnavailable(err) {
-			t.Errorf("a second node would say that it is ready: %v", err)
+			t.Errorf("a second node would report Ready: %v", err)
 		}
 	}
 	leads := func(by host.Host) {
@@ -80,7 +80,7 @@ func TestFencingRejectsOtherNodesAndNamesTheOwner(t *testing.T) {
 	}
 	leads(first)
 	refused(second)
-	leads(again) // another process of the same node, at once
+	leads(again) // another process of the same node is admitted immediately
 	s.clock.SetTime(s.clock.Now().Add(fencing.IdleTimeout - time.Second))
 	refused(second)
 	if err := first.SetCgroupTiers(t.Context(), 2); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "a newer process of node a of cluster 1 (connected from ") {
@@ -88,14 +88,14 @@ func TestFencingRejectsOtherNodesAndNamesTheOwner(t *testing.T) {
 	}
 	leads(again)
 	if _, err := looker.Facts(t.Context()); err != nil {
-		t.Errorf("who only looks: %v", err)
+		t.Errorf("a read-only caller: %v", err)
 	}
 	s.clock.SetTime(s.clock.Now().Add(fencing.IdleTimeout))
 	leads(second)
 	if err := again.SetCgroupTiers(t.Context(), 2); !errdefs.IsUnavailable(err) {
-		t.Errorf("the former one: %v", err)
+		t.Errorf("the previous one: %v", err)
 	}
 	if n := strings.Count(s.log.String(), "Rejected a node because another node owns this host"); n != 3 {
-		t.Errorf("%d lines tell of who was refused: %s", n, s.log)
+		t.Errorf("%d log lines report the rejected node: %s", n, s.log)
 	}
 }

@@ -26,12 +26,12 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// backend is a runtime that knows no method by name: it notes each one and answers with empty messages.
+// backend is a runtime that accepts any method: it records each call and responds with empty messages.
 type backend struct {
 	mu     sync.Mutex
 	called []string
 	limits map[string]time.Duration // deadline of each call, 0 if there was none
-	// answer, if set, answers instead.
+	// answer, if set, overrides the response.
 	answer func(method string, stream grpc.ServerStream) error
 }
 
@@ -298,14 +298,14 @@ func TestSlowEventSubscriberDoesNotBlockTheRuntime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Nothing is received, and the runtime is let go all the same.
+	// The subscriber reads nothing, and the runtime must not block.
 	select {
 	case err := <-sent:
 		if err == nil {
-			t.Error("the runtime sent everything into nowhere")
+			t.Error("all events were consumed although the subscriber read none")
 		}
 	case <-time.After(20 * time.Second):
-		t.Fatal("the runtime is held up")
+		t.Fatal("the runtime is blocked")
 	}
 	for err == nil {
 		_, err = stream.Recv()
@@ -358,7 +358,7 @@ func TestServerShutdownIsBoundedWithCallsInFlight(t *testing.T) {
 		t.Errorf("stopped after %s", took)
 	}
 	if err := <-done; status.Code(err) != codes.Unavailable {
-		t.Errorf("the call ended with %v", err)
+		t.Errorf("the call returned %v", err)
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-// noPolicy refuses everything.
+// noPolicy denies everything.
 type noPolicy struct{}
 
 var errRefused = fmt.Errorf("no such thing here: %w", errdefs.ErrPermissionDenied)
@@ -35,7 +35,7 @@ func (noPolicy) Volume(context.Context, host.Volume) (host.Volume, error) {
 	return host.Volume{}, errRefused
 }
 
-// TestDeniedRequestsNeverReachTheHost: there is nothing behind the guard that could be called.
+// The guard has no backend, so any call that passed it would fail the test.
 func TestDeniedRequestsNeverReachTheHost(t *testing.T) {
 	var log bytes.Buffer
 	g := enforce.Guard{Policy: noPolicy{}, Log: ratelog.New(slog.New(slog.NewTextHandler(&log, nil)), clock.RealClock{})}
@@ -72,7 +72,7 @@ func TestDeniedRequestsNeverReachTheHost(t *testing.T) {
 			t.Errorf("%s: %v", what, err)
 		}
 		if !strings.Contains(log.String(), "Denied a request") {
-			t.Errorf("%s: the log does not tell: %s", what, log.String())
+			t.Errorf("%s: missing from the log: %s", what, log.String())
 		}
 	}
 }

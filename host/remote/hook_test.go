@@ -25,7 +25,7 @@ func TestAllHookKindsRoundTrip(t *testing.T) {
 		"command":       func(r *host.HookRequest) { r.Command = []string{"a", "b c"} },
 		"request":       func(r *host.HookRequest) { r.HTTPGet = ptr.To(filled[host.HTTPRequest](t)) },
 		"pause":         func(r *host.HookRequest) { r.Sleep = ptr.To(1700 * time.Millisecond) },
-		"pause of zero": func(r *host.HookRequest) { r.Sleep = new(time.Duration) },
+		"sleep of zero": func(r *host.HookRequest) { r.Sleep = new(time.Duration) },
 		"no limit":      func(r *host.HookRequest) { r.Command, r.Timeout = []string{"a"}, 0 },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -37,7 +37,7 @@ func TestAllHookKindsRoundTrip(t *testing.T) {
 				t.Errorf("answered: %v %s", err, diff)
 			}
 			if diff := cmp.Diff([]any{req}, fake.asked); diff != "" {
-				t.Errorf("asked: %s", diff)
+				t.Errorf("request: %s", diff)
 			}
 		})
 	}
@@ -48,12 +48,12 @@ func TestHookAndProbeDeadlinesIncludeAResponseMargin(t *testing.T) {
 	l := connect(t, h, nil)
 	for name, test := range map[string]struct {
 		call func() error
-		want time.Duration // zero is none
+		want time.Duration // zero means none
 	}{
-		"hook without limit": {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{})) }, 0},
-		"hook":               {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: time.Hour})) }, time.Hour + responseSlack},
-		"hook for ever":      {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: math.MaxInt64})) }, math.MaxInt64},
-		"probe":              {func() error { return second(l.client.Probe(t.Context(), host.ProbeRequest{Timeout: time.Minute})) }, time.Minute + responseSlack},
+		"hook without a timeout":         {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{})) }, 0},
+		"hook":                           {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: time.Hour})) }, time.Hour + responseSlack},
+		"hook with an unbounded timeout": {func() error { return second(l.client.RunHook(t.Context(), host.HookRequest{Timeout: math.MaxInt64})) }, math.MaxInt64},
+		"probe":                          {func() error { return second(l.client.Probe(t.Context(), host.ProbeRequest{Timeout: time.Minute})) }, time.Minute + responseSlack},
 		"watch": {func() error {
 			err := l.client.WatchPods(t.Context(), host.WatchRequest{}, func(host.PodsChanged) error { return nil })
 			if errdefs.IsUnavailable(err) {
@@ -68,13 +68,13 @@ func TestHookAndProbeDeadlinesIncludeAResponseMargin(t *testing.T) {
 				t.Fatal(err)
 			}
 			if h.left > test.want || h.left < test.want-10*time.Second {
-				t.Errorf("ends after %s, want %s", h.left, test.want)
+				t.Errorf("deadline after %s, want %s", h.left, test.want)
 			}
 		})
 	}
 }
 
-// deadlineHost notes how much time the calls have, 0 if there is no end.
+// deadlineHost records the timeout of each call, or 0 if it has no deadline.
 type deadlineHost struct {
 	fakeHost
 	left time.Duration

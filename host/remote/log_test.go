@@ -81,7 +81,7 @@ func TestFollowedLogLineArrivesImmediately(t *testing.T) {
 			if _, err := fmt.Fprintf(stdout, "line %d\n", i); err != nil {
 				return err
 			}
-			<-next // nothing more until the line was seen
+			<-next // send nothing more until the line was read
 		}
 		return nil
 	}}
@@ -160,11 +160,11 @@ func TestSlowReaderBlocksOnlyItsLogStream(t *testing.T) {
 	if _, err := l.client.ListPods(t.Context()); err != nil {
 		t.Error(err)
 	}
-	time.Sleep(300 * time.Millisecond) // until the writer is held up
+	time.Sleep(300 * time.Millisecond) // until the writer blocks
 	cancel()
 	<-ended
 	if wrote > 8<<20 {
-		t.Errorf("%d bytes went ahead of the reader", wrote)
+		t.Errorf("%d bytes were buffered ahead of the reader", wrote)
 	}
 	if err := <-done; !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// slowBackend is a runtime whose calls take until they are released. A call that is cancelled before is counted.
+// slowBackend is a runtime whose calls block until they are released. It counts the calls that are cancelled earlier.
 type slowBackend struct {
 	backend
 	release   chan struct{}
@@ -85,7 +85,7 @@ func effectCalls(runtime runtimeapi.RuntimeServiceClient) map[string]func(contex
 	}
 }
 
-// running is how many calls the server works on.
+// running returns the number of calls in flight on the server.
 func (l *link) running(t *testing.T) float64 {
 	t.Helper()
 	families, err := l.metrics.Gather()
@@ -118,11 +118,11 @@ func TestMutationsOutliveTheirCallersAndAreJoined(t *testing.T) {
 				t.Errorf("the caller sees %v", err)
 			}
 			cancel()
-			eventually(t, "the host gives the first caller up", func() bool { return l.running(t) == 0 })
+			eventually(t, "the host abandons the first caller", func() bool { return l.running(t) == 0 })
 			again := make(chan error, 1)
 			go func() { again <- call(t.Context()) }()
 			eventually(t, "the second call reaches the host", func() bool { return l.running(t) == 1 })
-			time.Sleep(100 * time.Millisecond) // in which a cancellation or a second call would arrive
+			time.Sleep(100 * time.Millisecond) // long enough for a cancellation or a second call to arrive
 			close(b.release)
 			if err := <-again; err != nil {
 				t.Errorf("the second caller sees %v", err)
@@ -235,7 +235,7 @@ func TestNoMutationStartsAfterServerStop(t *testing.T) {
 	}
 }
 
-// TestPullContinuesForAGracePeriodWithoutCallers: a link that was lost is back soon, and whoever asks again joins the pull.
+// A lost link usually returns soon, and a retry joins the pull.
 func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := newMutations(clock.RealClock{})
@@ -260,7 +260,7 @@ func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 			resp, err := performLingering(ctx, e, pullKey(r), r, pull)
 			return resp.GetImageRef(), err
 		}
-		for range 3 { // the link breaks each minute, and comes back after another one
+		for range 3 { // the link breaks every minute and returns a minute later
 			if _, err := ask(time.Minute); status.Code(err) != codes.Canceled {
 				t.Errorf("got %v", err)
 			}
@@ -275,7 +275,7 @@ func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 		time.Sleep(host.PullLinger + time.Second)
 		synctest.Wait()
 		if len(e.running) != 0 {
-			t.Error("it goes on for ever")
+			t.Error("the pull is never cancelled")
 		}
 		e.stop(t.Context())
 	})

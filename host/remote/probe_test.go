@@ -40,7 +40,7 @@ func TestAllProbeKindsAndOutcomesRoundTrip(t *testing.T) {
 				t.Errorf("answered: %v %s", err, diff)
 			}
 			if diff := cmp.Diff([]any{test.req}, fake.asked); diff != "" {
-				t.Errorf("asked: %s", diff)
+				t.Errorf("request: %s", diff)
 			}
 		})
 	}
@@ -59,7 +59,7 @@ func TestLinkLossIsNeverAProbeResult(t *testing.T) {
 	}
 }
 
-// stuckProbeHost has probes that end with their call.
+// stuckProbeHost has probes that block until their call is cancelled.
 type stuckProbeHost struct {
 	fakeHost
 	begun chan struct{}

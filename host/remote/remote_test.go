@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// fakeHost records what it was asked and answers what a test wants.
+// fakeHost records requests and returns canned responses.
 type fakeHost struct {
 	group *int64
 	mu    sync.Mutex
@@ -173,13 +173,13 @@ func (h *fakeHost) DialStreaming(ctx context.Context, address string) (net.Conn,
 	return h.dial(ctx)
 }
 
-// link is a server and a connection to it, in memory.
+// link is an in-memory server and a connection to it.
 type link struct {
 	conn    *grpc.ClientConn
 	client  host.Host
 	metrics *prometheus.Registry
-	cut     func() // breaks the connections that exist
-	stop    func() // stops the server in order and waits for it
+	cut     func() // breaks the existing connections
+	stop    func() // stops the server gracefully and waits for it
 }
 
 // connect serves a host and a runtime and connects to them.

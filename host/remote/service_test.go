@@ -27,7 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
-// fill gives every field of a structure a value of its own.
+// fill sets every field of a struct to a distinct value.
 func fill(t *testing.T, v reflect.Value, n *int) {
 	t.Helper()
 	*n++
@@ -65,7 +65,7 @@ func fill(t *testing.T, v reflect.Value, n *int) {
 			fill(t, field, n)
 		}
 	default:
-		t.Fatalf("a field of type %s is new to this test", v.Type())
+		t.Fatalf("this test does not support a field of type %s", v.Type())
 	}
 }
 
@@ -150,7 +150,7 @@ func TestRequestsAndResponsesRoundTrip(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(test.asked, fake.asked); diff != "" {
-				t.Errorf("asked: %s", diff)
+				t.Errorf("request: %s", diff)
 			}
 			if diff := cmp.Diff(test.answer, answer); diff != "" {
 				t.Errorf("answered: %s", diff)
@@ -170,7 +170,7 @@ func TestHelloReportsVersionAndTime(t *testing.T) {
 	}
 }
 
-// TestWithoutAHostOnlyFactsAreServed: neither pods nor the runtime can be touched.
+// Neither pods nor the runtime are accessible.
 func TestWithoutAHostOnlyFactsAreServed(t *testing.T) {
 	server := NewServer(ServerOptions{Facts: &fakeHost{facts: &host.Facts{MachineID: "m"}}})
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -217,7 +217,7 @@ func TestErrorClassesSurviveTheLink(t *testing.T) {
 		"not implemented":     {errdefs.ErrNotImplemented, errdefs.IsNotImplemented},
 		"aborted":             {errdefs.ErrAborted, errdefs.IsAborted},
 		"exists":              {errdefs.ErrAlreadyExists, errdefs.IsAlreadyExists},
-		"of no class":         {errors.New("disk on fire"), errdefs.IsInternal},
+		"without a class":     {errors.New("disk on fire"), errdefs.IsInternal},
 		"two errors":          {errors.Join(errdefs.ErrNotFound, errors.New("disk on fire")), errdefs.IsNotFound},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -245,7 +245,7 @@ func TestCancellationIsDistinctFromLinkLoss(t *testing.T) {
 	}
 }
 
-// blockingHost reads its facts until the call ends.
+// blockingHost blocks in Facts until the call is cancelled.
 type blockingHost struct {
 	fakeHost
 	begun chan struct{}

@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// cutLink is a node and a host whose connection delivers nothing, in either direction and not even its end, while it is cut.
+// cutLink is a node and a host whose connection drops everything in both directions, including its close, while it is cut.
 type cutLink struct {
 	client host.Host
 	server *Server

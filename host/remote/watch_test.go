@@ -20,7 +20,7 @@ import (
 func TestWatchDeliversPodsInOrder(t *testing.T) {
 	want := []host.PodsChanged{
 		{UIDs: []types.UID{"a", "b"}, Digests: []uint64{math.MaxUint64, 0}, Digest: math.MaxUint64}, {Digest: 0},
-		{UIDs: []types.UID{"c"}, Digest: 1}, // of a host that tells no digests of pods
+		{UIDs: []types.UID{"c"}, Digest: 1}, // from a host that reports no per-pod digests
 	}
 	fake := &fakeHost{watch: func(_ context.Context, changed func(host.PodsChanged) error) error {
 		for _, pods := range want {
@@ -38,17 +38,17 @@ func TestWatchDeliversPodsInOrder(t *testing.T) {
 		return nil
 	})
 	if !errdefs.IsUnavailable(err) {
-		t.Errorf("ended with %v", err)
+		t.Errorf("returned %v", err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
 	if diff := cmp.Diff([]any{req}, fake.asked); diff != "" {
-		t.Errorf("asked: %s", diff)
+		t.Errorf("request: %s", diff)
 	}
 }
 
-// endlessWatch tells once and goes on until its caller is gone.
+// endlessWatch sends one message and blocks until its caller is gone.
 func endlessWatch(ended chan<- struct{}) *fakeHost {
 	return &fakeHost{watch: func(ctx context.Context, changed func(host.PodsChanged) error) error {
 		defer func() { ended <- struct{}{} }()
@@ -93,7 +93,7 @@ func watchUntil(t *testing.T, l *link, ended <-chan struct{}, end func(cancel fu
 		return reached
 	})
 	if !want(err) {
-		t.Errorf("ended with %v", err)
+		t.Errorf("returned %v", err)
 	}
 	<-ended
 }

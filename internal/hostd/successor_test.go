@@ -31,6 +31,6 @@ func TestWaitingProcessIsASuccessor(t *testing.T) {
 	}
 	cancel()
 	if err := <-opened; !errors.Is(err, context.Canceled) || hasSuccessor(o.RootDir) {
-		t.Errorf("after the wait ended with %v, the successor is reported: %t", err, hasSuccessor(o.RootDir))
+		t.Errorf("after the wait returned %v, the successor is reported: %t", err, hasSuccessor(o.RootDir))
 	}
 }

@@ -38,10 +38,10 @@ func TestLostJoinResponseIsReplayedOnlyForTheSameKey(t *testing.T) {
 	}
 	again, err := ask(key)
 	if err != nil || again != first || first == "" {
-		t.Errorf("asking again: %q and %q, %v", first, again, err)
+		t.Errorf("repeated request: %q and %q, %v", first, again, err)
 	}
 	if _, err := ask(newKey(t)); !errors.Is(err, errUsedToken) {
-		t.Errorf("somebody who read the token: %v", err)
+		t.Errorf("another party that read the token: %v", err)
 	}
 	if _, _, err := l.Revoke(t.Context()); err != nil {
 		t.Fatal(err)
@@ -63,9 +63,9 @@ func TestUnauthenticatedRequestsLeakNothingAndAreCheap(t *testing.T) {
 	l, _ := testStore(t)
 	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 	for name, asked := range map[string]joinproto.Request{
-		"another name":          {TokenID: "0123456789ab", Secret: []byte("x"), Request: request(t, "edge-2")},
-		"a request to parse":    {TokenID: "0123456789ab", Secret: []byte("x"), Request: []byte("x")},
-		"the secret of nothing": {TokenID: create(t, l).ID, Request: []byte("x")},
+		"another name":           {TokenID: "0123456789ab", Secret: []byte("x"), Request: request(t, "edge-2")},
+		"a request to parse":     {TokenID: "0123456789ab", Secret: []byte("x"), Request: []byte("x")},
+		"the secret of no token": {TokenID: create(t, l).ID, Request: []byte("x")},
 	} {
 		if _, _, err := d.handle(t.Context(), asked, nil, ""); !errors.Is(err, errUnknownToken) {
 			t.Errorf("%s: %v", name, err)
@@ -76,7 +76,7 @@ func TestUnauthenticatedRequestsLeakNothingAndAreCheap(t *testing.T) {
 	}
 	_, _, err := d.handle(t.Context(), joinproto.Request{TokenID: "0123456789ab"}, nil, "")
 	if err == nil || strings.Contains(publicReason(err), l.dir) {
-		t.Errorf("a stranger is told %q", publicReason(err))
+		t.Errorf("an unauthenticated peer received %q", publicReason(err))
 	}
 }
 
@@ -98,7 +98,7 @@ func TestRepeatedRenewalsKeepTheStoreBounded(t *testing.T) {
 		}
 	}
 	if until, err := l.Until(who); err != nil || !until.Equal(renewed.NotAfter) {
-		t.Errorf("a connection that began with the first of %d certificates is good until %s, %v", 3*maxCertificates, until, err)
+		t.Errorf("a connection opened with the first of %d certificates is valid until %s, %v", 3*maxCertificates, until, err)
 	}
 	cert = renewed
 	for range 3 * maxCertificates {
@@ -128,7 +128,7 @@ func TestTemporaryClockSkewCausesNoLockout(t *testing.T) {
 	clk.SetTime(now.Add(5 * 365 * 24 * time.Hour))
 	create(t, l)
 	if content, err := l.Read(); err != nil || len(content.Good(clk.Now())) != 0 {
-		t.Errorf("what has expired is called good: %v", err)
+		t.Errorf("an expired certificate is accepted: %v", err)
 	}
 	clk.SetTime(now)
 	if _, err := l.Check(cert); err != nil {
@@ -154,7 +154,7 @@ func TestRenewerRenewsPeriodicallyDespiteClockSkew(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			// The node's clock is off by the skew, in the other direction.
+			// The node's clock is skewed in the opposite direction.
 			issue := func() *Identity { return issuedAt(t, ca, time.Now().Add(-skew), validity) }
 			files := Files{Dir: dir, Clock: clock.RealClock{}}
 			if err := files.Write(t.Context(), issue()); err != nil {
@@ -180,7 +180,7 @@ func TestRejectionReasonsAreReportedToTheHost(t *testing.T) {
 		fmt.Errorf("%w, long ago", errUsedToken): true, errNameMismatch: true, errRevoked: true, errNoCredential: true, errors.New("disk full"): false, context.Canceled: false,
 	} {
 		if got := strings.Contains(publicReason(err), err.Error()); got != told {
-			t.Errorf("%v is told: %v", err, got)
+			t.Errorf("%v is reported as: %v", err, got)
 		}
 	}
 }

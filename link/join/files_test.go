@@ -43,20 +43,20 @@ func TestKeyIsReusedUntilItsCertificateIsStored(t *testing.T) {
 	}
 	first := wish()
 	if again := wish(); !bytes.Equal(first, again) {
-		t.Error("who is interrupted asks with another key")
+		t.Error("an interrupted join retries with another key")
 	}
 	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	second := wish()
 	if bytes.Equal(first, second) {
-		t.Error("a key is used for two certificates")
+		t.Error("a key is reused for two certificates")
 	}
 	if err := os.WriteFile(files.requestKeyFile(), second[:20], 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if third := wish(); len(third) < 100 {
-		t.Errorf("half a key is used: %q", third)
+		t.Errorf("a truncated key is used: %q", third)
 	}
 	for path, mode := range map[string]os.FileMode{files.Dir: 0o700, files.Pair(): 0o600, files.requestKeyFile(): 0o600, files.Authority(): 0o600} {
 		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
@@ -167,7 +167,7 @@ func TestJoinResponseIsAcceptedWithASlowHostClock(t *testing.T) {
 	_, other := testFiles(t)
 	said.Authority = other.Pair().CertificatePEM
 	if _, err := newIdentity(said, Request{Key: key}); err == nil {
-		t.Error("another authority")
+		t.Error("a certificate of another CA was accepted")
 	}
 }
 

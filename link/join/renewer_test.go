@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// issued makes what a host gets at a time.
+// issued returns the credentials that a host is issued at a given time.
 func issued(t *testing.T, ca *pki.CA, validity time.Duration) *Identity {
 	t.Helper()
 	return issuedAt(t, ca, time.Now(), validity)
@@ -79,7 +79,7 @@ func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 		time.Sleep(25 * time.Hour)
 		synctest.Wait()
 		if got := times(); len(got) != 1 || got[0] < 19*time.Hour || got[0] > 22*time.Hour {
-			t.Fatalf("asked at %v", got)
+			t.Fatalf("requested at %v", got)
 		}
 		leaf, err := files.Leaf()
 		if err != nil || leaf.NotAfter.Sub(begin) < 48*time.Hour {
@@ -89,7 +89,7 @@ func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 		time.Sleep(24 * time.Hour)
 		synctest.Wait()
 		if n := len(times()); n < 50 || n > 250 {
-			t.Errorf("asked %d times in the hours that were left", n)
+			t.Errorf("%d requests in the remaining hours", n)
 		}
 		cancel()
 		<-done
@@ -99,7 +99,7 @@ func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 	})
 }
 
-// jumping is a clock that is put forward, as that of a machine that was suspended: its timers do not notice.
+// jumping is a clock that jumps forward without firing its timers, like that of a suspended machine.
 type jumping struct {
 	clock.RealClock
 	by *atomic.Int64
@@ -131,23 +131,23 @@ func TestRenewerDetectsAForwardClockJump(t *testing.T) {
 		time.Sleep(5 * time.Hour)
 		synctest.Wait()
 		if n := asked.Load(); n != 0 {
-			t.Errorf("asked %d times before it was time", n)
+			t.Errorf("%d requests before the renewal was due", n)
 		}
 		clk.by.Store(int64(21 * 24 * time.Hour)) // nine days are left
 		time.Sleep(2 * time.Hour)
 		synctest.Wait()
 		if n := asked.Load(); n != 1 {
-			t.Errorf("asked %d times within two hours of the end of a suspension", n)
+			t.Errorf("%d requests within two hours after a suspend", n)
 		}
 		time.Sleep(19 * 24 * time.Hour)
 		synctest.Wait()
 		if n := asked.Load(); n != 1 {
-			t.Errorf("asked %d times while the new one is good", n)
+			t.Errorf("%d requests while the new certificate is valid", n)
 		}
 		time.Sleep(2 * 24 * time.Hour)
 		synctest.Wait()
 		if n := asked.Load(); n != 2 {
-			t.Errorf("asked %d times when two thirds of its time are over", n)
+			t.Errorf("%d requests after two thirds of the lifetime", n)
 		}
 		cancel()
 		<-done

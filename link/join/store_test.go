@@ -84,7 +84,7 @@ func TestStoreIsCreatedOnceWithOwnerOnlyPermissions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after, err := os.ReadFile(ca); err != nil || string(after) != string(before) {
-		t.Errorf("the authority was made anew: %v", err)
+		t.Errorf("the CA was recreated: %v", err)
 	}
 	if _, err := EnsureStore(l.dir, "edge-2", clk); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), `belongs to host "edge-1", not "edge-2"`) {
 		t.Errorf("of another host: %v", err)
@@ -105,7 +105,7 @@ func TestTokenIssuesOneCertificateForTheNodesHost(t *testing.T) {
 	if _, err := l.join(t, token, "edge-2"); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
 		t.Errorf("another name: %v", err)
 	}
-	// That did not use it up.
+	// The failed attempt did not consume the token.
 	cert, err := l.join(t, token, "")
 	if err != nil {
 		t.Fatal(err)
@@ -147,13 +147,13 @@ func TestInvalidExpiredAndDeletedTokensAreRejected(t *testing.T) {
 	clk.Step(tokenRetention)
 	_ = create(t, l)
 	if content, err := l.Read(); err != nil || len(content.Tokens) != 1 {
-		t.Errorf("old tokens stay: %+v, %v", content, err)
+		t.Errorf("old tokens remain: %+v, %v", content, err)
 	}
 }
 
 func TestConcurrentTokenUseSucceedsOnce(t *testing.T) {
 	l, _ := testStore(t)
-	l.clock = clock.RealClock{} // they wait for each other
+	l.clock = clock.RealClock{} // they are serialized
 	token := create(t, l)
 	var wg sync.WaitGroup
 	got := make(chan error, 20)
@@ -236,13 +236,13 @@ func TestRevocationInvalidatesExistingConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	if until, err := l.Until(who); err != nil || !until.Equal(cert.NotAfter) {
-		t.Errorf("a connection of the host is good until %s, %v", until, err)
+		t.Errorf("a connection of the host is valid until %s, %v", until, err)
 	}
 	if _, _, err := l.Revoke(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if until, err := l.Until(who); !errdefs.IsPermissionDenied(err) {
-		t.Errorf("after the revocation it is good until %s, %v", until, err)
+		t.Errorf("after the revocation it is valid until %s, %v", until, err)
 	}
 }
 
@@ -287,7 +287,7 @@ func TestInvalidCSRsAreRejectedWithoutConsumingTheToken(t *testing.T) {
 		}
 	}
 	if _, err := l.join(t, token, ""); err != nil {
-		t.Errorf("they used the token up: %v", err)
+		t.Errorf("the invalid requests consumed the token: %v", err)
 	}
 }
 
@@ -304,7 +304,7 @@ func TestUnreadableStoreRejectsAllRequests(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if _, err := l.CreateToken(t.Context(), time.Hour); err == nil {
-		t.Error("a token was made")
+		t.Error("a token was created")
 	}
 }
 
@@ -360,7 +360,7 @@ func TestDirectoryWithForeignKeysIsNotModified(t *testing.T) {
 		}
 	}
 	if after, err := os.ReadFile(key); err != nil || !bytes.Equal(before, after) {
-		t.Errorf("the authority has another key now, %v", err)
+		t.Errorf("the CA's key changed, %v", err)
 	}
 }
 

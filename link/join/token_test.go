@@ -41,7 +41,7 @@ func TestTokenRoundTripsAndRedactsItsSecret(t *testing.T) {
 		t.Error(text)
 	}
 	if other := testToken(t); other.ID == token.ID || other.secret == token.secret {
-		t.Error("two tokens are alike")
+		t.Error("two tokens are identical")
 	}
 	got, endpoint, err := ParseInvitation(token.Text() + "@node.example.com:8470")
 	if err != nil || got != token || endpoint != "node.example.com:8470" {

@@ -34,7 +34,7 @@ func TestWorldAccessibleKeysAreDetected(t *testing.T) {
 	}
 }
 
-// TestKeyMountedFromASecretIsNotExposed: as the kubelet makes the volume, with its default mode.
+// The volume is laid out as the kubelet creates it, with the default mode.
 func TestKeyMountedFromASecretIsNotExposed(t *testing.T) {
 	volume := t.TempDir()
 	dated := filepath.Join(volume, "..2026_01_02_03_04_05.123456789")
@@ -52,7 +52,7 @@ func TestKeyMountedFromASecretIsNotExposed(t *testing.T) {
 	if found := Exposed(filepath.Join(volume, "tls.key")); len(found) > 0 {
 		t.Error(found)
 	}
-	// The same dots in front of a path mean something else.
+	// The same dots at the start of a path have a different meaning.
 	t.Chdir(dated)
 	if err := os.WriteFile(filepath.Join(volume, "own.key"), nil, 0o644); err != nil {
 		t.Fatal(err)

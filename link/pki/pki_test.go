@@ -71,7 +71,7 @@ func TestHostCertificateIsServerOnlyForItsAddresses(t *testing.T) {
 		}
 	}
 	if err := verify(a, cert, x509.ExtKeyUsageServerAuth, "10.1.2.4"); err == nil {
-		t.Error("serves at an address it was not made for")
+		t.Error("valid for an address that it was not issued for")
 	}
 	if err := verify(a, cert, x509.ExtKeyUsageClientAuth, ""); err == nil {
 		t.Error("a host certificate is accepted from a client")
@@ -120,7 +120,7 @@ func TestIssuedCertificateCannotSignOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := ParseCA(pair.CertificatePEM, pair.KeyPEM); !errdefs.IsInvalidArgument(err) {
-		t.Errorf("a node's certificate is taken for an authority: %v", err)
+		t.Errorf("a node's certificate is accepted as a CA: %v", err)
 	}
 }
 
@@ -135,12 +135,12 @@ func TestInvalidRequestsAreRejectedByName(t *testing.T) {
 		"node name in capitals":      {func() error { _, err := a.IssueNode("Node", testLife); return err }, `node name "Node"`},
 		"address with a port":        {func() error { _, err := a.IssueHost("h", []string{"10.0.0.1:80"}, testLife); return err }, `address "10.0.0.1:80"`},
 		"negative validity":          {func() error { _, err := a.IssueNode("n", Lifetime{From: testTime, Validity: -1}); return err }, "not positive"},
-		"longer than its authority": {func() error {
+		"valid for longer than its CA": {func() error {
 			_, err := a.IssueNode("n", Lifetime{From: testTime, Validity: 1000 * time.Hour})
 			return err
 		}, "after its CA"},
-		"authority without a name": {func() error { _, err := NewCA("", testLife); return err }, "CA name is empty"},
-		"key of another authority": {func() error {
+		"CA without a name": {func() error { _, err := NewCA("", testLife); return err }, "CA name is empty"},
+		"key of another CA": {func() error {
 			_, err := ParseCA(a.Pair().CertificatePEM, other.Pair().KeyPEM)
 			return err
 		}, "does not match"},
@@ -215,13 +215,13 @@ func TestStoreOverwritesFilesOnlyWhenForced(t *testing.T) {
 		t.Errorf("second Init: %v", err)
 	}
 	if after, _ := os.ReadFile(s.AuthorityFile()); !cmp.Equal(before, after) {
-		t.Error("the refused Init changed the authority")
+		t.Error("the rejected Init changed the CA")
 	}
 	if _, err := NewStore(dir, true).Init("test", testLife); err != nil {
 		t.Error(err)
 	}
 	if after, _ := os.ReadFile(s.AuthorityFile()); cmp.Equal(before, after) {
-		t.Error("Init with overwrite kept the old authority")
+		t.Error("Init with overwrite kept the old CA")
 	}
 }
 
@@ -244,7 +244,7 @@ func TestKeyIsReplacedOnlyWithItsCertificate(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if after, err := os.ReadFile(key); err != nil || !cmp.Equal(before, after) {
-		t.Errorf("the key of the former authority is lost (%v)", err)
+		t.Errorf("the key of the previous CA is lost (%v)", err)
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
 		t.Errorf("left behind: %v, %v", entries, err)
@@ -268,14 +268,14 @@ func FuzzParseAuthority(f *testing.F) {
 	f.Fuzz(func(t *testing.T, certPEM, keyPEM []byte) {
 		a, err := ParseCA(certPEM, keyPEM)
 		if (a == nil) == (err == nil) {
-			t.Errorf("authority %v with error %v", a, err)
+			t.Errorf("CA %v with error %v", a, err)
 		}
 	})
 }
 
 func TestFileReplacedByRootKeepsItsOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a file away")
+		t.Skip("chown requires root")
 	}
 	path := filepath.Join(t.TempDir(), "ledger")
 	if err := WriteFile(path, []byte("1")); err != nil {
@@ -305,14 +305,14 @@ func TestExpensiveKeyIsRejectedBeforeSignatureVerification(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	der[len(der)-1]++ // the signature is wrong as well, which nobody is to find out
+	der[len(der)-1]++ // the signature is invalid too, but must never be checked
 	_, err = ParseRequest(pem.EncodeToMemory(&pem.Block{Type: pemRequest, Bytes: der}))
 	if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "not an ECDSA P-256 key") {
 		t.Errorf("got %v", err)
 	}
 }
 
-// TestLeftoversOfAKilledProcessAreRemoved: it may be a key.
+// A leftover file may contain a key.
 func TestLeftoversOfAKilledProcessAreRemoved(t *testing.T) {
 	for name, write := range map[string]func(dir string) error{
 		"store": func(dir string) error {
@@ -332,7 +332,7 @@ func TestLeftoversOfAKilledProcessAreRemoved(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if _, err := os.Lstat(left); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s: it is still there: %v", name, err)
+			t.Errorf("%s: the file still exists: %v", name, err)
 		}
 		if _, err := os.Lstat(other); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -340,7 +340,7 @@ func TestLeftoversOfAKilledProcessAreRemoved(t *testing.T) {
 	}
 }
 
-// TestWritersOfOneDirectoryAreSerialized: none removes what another one is about to rename.
+// No writer removes a file that another one is about to rename.
 func TestWritersOfOneDirectoryAreSerialized(t *testing.T) {
 	dir := t.TempDir()
 	var wg sync.WaitGroup

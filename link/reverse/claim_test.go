@@ -19,14 +19,14 @@ func TestNameYieldsToTheSameHostOrLaterToANewerCertificate(t *testing.T) {
 		connected  bool
 		refused    string
 	}{
-		"nobody has it":                     {claim{}, held, false, ""},
-		"the same connects again":           {held, held, true, ""},
-		"the same with a renewed one":       {held, claim{hostID: held.hostID, issued: noon.Add(time.Hour)}, true, ""},
-		"the same with its former one":      {held, claim{hostID: held.hostID, issued: noon.Add(-time.Hour)}, false, ""},
-		"another while it is there":         {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, true, "is connected with another certificate"},
-		"another one, issued later":         {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, false, ""},
-		"another one, issued earlier":       {held, claim{hostID: "b", issued: noon.Add(-time.Hour)}, false, "issued later"},
-		"another one, issued with the same": {held, claim{hostID: "b", issued: noon}, false, "issued later"},
+		"the name is free":                                  {claim{}, held, false, ""},
+		"the same host reconnects":                          {held, held, true, ""},
+		"the same host with a renewed certificate":          {held, claim{hostID: held.hostID, issued: noon.Add(time.Hour)}, true, ""},
+		"the same host with its previous certificate":       {held, claim{hostID: held.hostID, issued: noon.Add(-time.Hour)}, false, ""},
+		"another host while the first is connected":         {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, true, "is connected with another certificate"},
+		"another host, certificate issued later":            {held, claim{hostID: "b", issued: noon.Add(time.Hour)}, false, ""},
+		"another host, certificate issued earlier":          {held, claim{hostID: "b", issued: noon.Add(-time.Hour)}, false, "issued later"},
+		"another host, certificate issued at the same time": {held, claim{hostID: "b", issued: noon}, false, "issued later"},
 	} {
 		err := tc.holder.yield(tc.to, tc.connected)
 		if (err == nil) != (tc.refused == "") || err != nil && !strings.Contains(err.Error(), tc.refused) {
@@ -40,9 +40,9 @@ func TestNameComesFromTheCertificate(t *testing.T) {
 		cert *x509.Certificate
 		want string
 	}{
-		"the right one":  {&x509.Certificate{DNSNames: []string{"edge-1", "edge-1.example.com"}}, ""},
+		"matching name":  {&x509.Certificate{DNSNames: []string{"edge-1", "edge-1.example.com"}}, ""},
 		"another one":    {&x509.Certificate{DNSNames: []string{"edge-2", "edge-2.example.com"}}, "has the name edge-2, edge-2.example.com"},
-		"none but a CN":  {&x509.Certificate{Subject: pkix.Name{CommonName: "edge-1"}}, "has the name edge-1"},
+		"only a CN":      {&x509.Certificate{Subject: pkix.Name{CommonName: "edge-1"}}, "has the name edge-1"},
 		"part of a name": {&x509.Certificate{DNSNames: []string{"edge-11", "edge"}}, "reverse://edge-1 (--host)"},
 	} {
 		err := checkName(tc.cert, "edge-1")

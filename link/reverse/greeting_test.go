@@ -61,7 +61,7 @@ func FuzzReadGreeting(f *testing.F) {
 		rest, _ := io.ReadAll(r)
 		line, _, found := bytes.Cut(data, []byte("\n"))
 		if err == nil && (!bytes.HasPrefix(line, []byte(greetingPrefix)) || !found || len(rest) != len(data)-len(line)-1) {
-			t.Errorf("%q is a welcome, and %q is left", data, rest)
+			t.Errorf("%q is accepted as a welcome, and %q remains", data, rest)
 		}
 		if err != nil && strings.ContainsAny(err.Error(), "\n\r\x1b") {
 			t.Errorf("%q", err)

@@ -39,7 +39,7 @@ func TestParseProxy(t *testing.T) {
 	}
 }
 
-// fakeProxy answers the first request on a connection.
+// fakeProxy responds to the first request on a connection.
 func fakeProxy(t *testing.T, answer func(r *http.Request, conn net.Conn)) *url.URL {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -114,7 +114,7 @@ func TestProxyRejectionHasARemedyAndHidesThePassword(t *testing.T) {
 			t.Errorf("%.60q: %v, want %q", answer, err, want)
 		}
 		if conn != nil {
-			t.Error("a connection comes with an error")
+			t.Error("returned both a connection and an error")
 		}
 	}
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// review is a connection of a host whose certificate is looked at time and again.
+// review is a host connection whose certificate is rechecked periodically.
 type review struct {
 	acceptor *Acceptor
 	clock    *clocktesting.FakeClock
@@ -79,7 +79,7 @@ func newReview(t *testing.T, until func(string) (time.Time, error)) *review {
 	return r
 }
 
-// pass lets time pass once the acceptor waits for it.
+// pass advances the clock once the acceptor is waiting on it.
 func (r *review) pass(duration time.Duration) {
 	for !r.clock.HasWaiters() {
 		time.Sleep(time.Millisecond)
@@ -87,7 +87,7 @@ func (r *review) pass(duration time.Duration) {
 	r.clock.Step(duration)
 }
 
-// after lets time pass and returns why the connection ended.
+// after lets time pass and returns why the connection was closed.
 func (r *review) after(t *testing.T, pass time.Duration) error {
 	t.Helper()
 	r.pass(pass)
@@ -108,15 +108,15 @@ func TestConnectionOutlivesItsCertificateAfterRenewal(t *testing.T) {
 	})
 	r.pass(90 * time.Minute)
 	if hostID := <-asked; hostID != "a" {
-		t.Errorf("asked for %q", hostID)
+		t.Errorf("looked up %q", hostID)
 	}
-	r.pass(0) // what that answer led to is done when the next pause has begun
+	r.pass(0) // the result has been handled once the next wait has started
 	if r.acceptor.newest() == nil {
-		t.Fatal("it ended with the certificate that it began with")
+		t.Fatal("it was closed when its original certificate expired")
 	}
-	unreadable.Store(true) // what was known holds
+	unreadable.Store(true) // the last known result still applies
 	if err := r.after(t, time.Hour); !errors.Is(err, errExpired) {
-		t.Errorf("it ended with %v", err)
+		t.Errorf("it was closed with %v", err)
 	}
 	r.acceptor.Close()
 	if n := testutil.ToFloat64(r.acceptor.metrics.refused.WithLabelValues(refusedRevoked)); n != 0 || !strings.Contains(r.log.String(), "expired without being renewed") {
@@ -129,7 +129,7 @@ func TestRevokedHostConnectionIsClosed(t *testing.T) {
 		return time.Time{}, fmt.Errorf("gone: %w", errdefs.ErrPermissionDenied)
 	})
 	if err := r.after(t, revalidatePeriod); !errors.Is(err, errRevoked) {
-		t.Errorf("it ended with %v", err)
+		t.Errorf("it was closed with %v", err)
 	}
 	r.acceptor.Close()
 	if n := testutil.ToFloat64(r.acceptor.metrics.refused.WithLabelValues(refusedRevoked)); n != 1 {

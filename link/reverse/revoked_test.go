@@ -18,7 +18,7 @@ func TestOnlyTheGreetingForARevokedCertificateIsRevoked(t *testing.T) {
 	for greeting, want := range map[string]bool{
 		rejected + released + "\n":                               true,
 		rejected + current + "\n":                                true,
-		rejected + current:                                       false, // the connection ended early
+		rejected + current:                                       false, // the connection closed early
 		current + "\n":                                           false,
 		"tombolo-node 1 welcome\n":                               false,
 		rejected + errTaken.Error() + "\n":                       false,

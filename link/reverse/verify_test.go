@@ -15,12 +15,12 @@ import (
 func TestPeerIsTrustedWhenTheLocalClockIsClearlyWrong(t *testing.T) {
 	now, year := time.Now(), 365*24*time.Hour
 	for name, tc := range map[string]struct {
-		own, peer time.Time // when the certificates began
+		own, peer time.Time // the start of the certificates' validity
 		ok        bool
 	}{
-		"a clock that may be right":                                {now.Add(-year), now.Add(-time.Hour), true},
-		"a peer from the future":                                   {now.Add(-year), now.Add(year), false},
-		"a peer that has expired":                                  {now.Add(-3 * year), now.Add(-2 * year), false},
+		"a plausible clock":                                        {now.Add(-year), now.Add(-time.Hour), true},
+		"a peer that is not yet valid":                             {now.Add(-year), now.Add(year), false},
+		"an expired peer":                                          {now.Add(-3 * year), now.Add(-2 * year), false},
 		"a clock that is behind":                                   {now.Add(year), now.Add(year), true},
 		"a clock that is behind, and a newer peer":                 {now.Add(year), now.Add(3 * year), true},
 		"a clock that is behind, and a peer that had expired then": {now.Add(3 * year), now.Add(year), false},

@@ -34,9 +34,9 @@ func TestSanitizedErrorKeepsItsIdentity(t *testing.T) {
 		t.Errorf("%v", got)
 	}
 	if got := ExcerptError(io.EOF); got != io.EOF { //nolint:errorlint // it must be the very same
-		t.Errorf("%v became something else", got)
+		t.Errorf("%v lost its identity", got)
 	}
 	if ExcerptError(nil) != nil || ShortError(nil) != nil {
-		t.Error("nothing became an error")
+		t.Error("nil became an error")
 	}
 }

@@ -44,7 +44,7 @@ func TestRejectedLoginsBackOff(t *testing.T) {
 					p.record(refusal)
 					p.record(other)
 					if got := waited(); got != 0 {
-						t.Errorf("waited %v after %v: it says that the host may be coming back", got, other)
+						t.Errorf("waited %v after %v, which indicates that the host may be returning", got, other)
 					}
 				}
 				p.record(refusal)
@@ -74,7 +74,7 @@ func TestFailedUploadsBackOffLonger(t *testing.T) {
 		}
 		p.record(binaryError{context.Canceled, maxUploadBackoff})
 		if err := p.wait(t.Context()); err != nil || !p.until.IsZero() {
-			t.Errorf("who gave up by itself has to wait until %v, %v", p.until, err)
+			t.Errorf("a caller that cancelled has to wait until %v, %v", p.until, err)
 		}
 	})
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// cached returns the programs in the machine's cache.
+// cached returns the binaries in the host's cache.
 func (m *machine) cached() []string {
 	m.t.Helper()
 	found, err := filepath.Glob(filepath.Join(m.home(), ".cache/tombolo/*/*"))
@@ -51,7 +51,7 @@ func TestBinaryIsUploadedOnceAndStartedPerConnection(t *testing.T) {
 		t.Fatalf("in the cache: %q", files)
 	}
 	if info, err := os.Stat(files[0]); err != nil || info.Mode().Perm() != 0o700 {
-		t.Errorf("program: %v, %v", info, err)
+		t.Errorf("binary: %v, %v", info, err)
 	}
 	if got := log.String(); !strings.Contains(got, "text=serving") || !strings.Contains(got, "it's here") {
 		t.Errorf("log: %s", got)
@@ -70,7 +70,7 @@ func TestRemoteProcessExitsWithItsConnection(t *testing.T) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("the program did not see the end of its input")
+			t.Fatal("the remote process did not see EOF on its input")
 		}
 	}
 }
@@ -84,7 +84,7 @@ func TestCachedBinaryIsNotTrusted(t *testing.T) {
 	write(t, file, "#!/bin/sh\ntouch "+ran+"\n", 0o700)
 	echo(t, connect(t, d), "again")
 	if _, err := os.Stat(ran); err == nil {
-		t.Error("the wrong program was run")
+		t.Error("the wrong binary was run")
 	}
 	if !strings.Contains(log.String(), "reason=differs") {
 		t.Errorf("log: %s", log)
@@ -103,14 +103,14 @@ func TestInterruptedUploadIsRepaired(t *testing.T) {
 	m.set(func(m *machine) { m.cut = 300_000 })
 	refused(t, d, "uploading the binary to the host")
 	m.set(func(m *machine) { m.cut = 0 })
-	// One left by a host that lost power; no process has such an id.
+	// This one was left by a host that lost power; no process has that PID.
 	if _, err := os.Stat(filepath.Join(m.home(), ".cache/tombolo")); err != nil {
 		t.Fatal(err)
 	}
 	stale := write(t, filepath.Join(m.home(), ".cache/tombolo", d.sum(t), "part.99999999"), "half", 0o600)
 	echo(t, connect(t, d), "whole")
 	if _, err := os.Stat(stale); err == nil {
-		t.Error("a part of an old upload is still there")
+		t.Error("a partial old upload remains")
 	}
 }
 
@@ -137,7 +137,7 @@ func TestUploadIsCompressedOnlyIfTheHostCanDecompress(t *testing.T) {
 			}
 			echo(t, connect(t, d), "x")
 			if compressed := sent.Load() < int64(len(program))/10; compressed != tc.compressed {
-				t.Errorf("sent %d bytes for a program of %d", sent.Load(), len(program))
+				t.Errorf("sent %d bytes for a binary of %d", sent.Load(), len(program))
 			}
 			if stored, err := os.ReadFile(m.cached()[0]); err != nil || !strings.Contains(string(stored), program) {
 				t.Errorf("the cache has %d other bytes, %v", len(stored), err)
@@ -156,7 +156,7 @@ func (c countingConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// sum is the checksum of the program.
+// sum is the checksum of the binary.
 func (d *Dialer) sum(t *testing.T) string {
 	t.Helper()
 	program, err := d.o.Binaries.read(d.o.Binaries.own, "")
@@ -177,7 +177,7 @@ func TestOnlyOldBinariesAreRemoved(t *testing.T) {
 		d, _ := newDialer(t, m.options(serving+"\n# "+version))
 		_ = connect(t, d).Close()
 		sums = append(sums, d.sum(t))
-		// Directories are ordered by time; make sure that there is one.
+		// Directories are ordered by modification time, so the times must differ.
 		dir := filepath.Join(m.home(), ".cache/tombolo", sums[i])
 		when := time.Now().Add(time.Duration(i-10) * time.Minute)
 		if err := os.Chtimes(dir, when, when); err != nil {
@@ -199,15 +199,15 @@ func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 		change  func(*machine, *Options)
 		want    []string
 	}{
-		"the program fails": {
+		"the process fails": {
 			"echo 'Error: the root directory /x is in use by another tombolo process (pid 7)' >&2; exit 1", nil,
 			[]string{"exited with status 1", "pid 7", "--root-dir"},
 		},
-		"the program is not root": {"echo 'Error: mkdir /var/lib/tombolo: permission denied' >&2; exit 1", nil, []string{"--host-ssh-sudo"}},
-		"the program is killed":   {"kill -9 $$", nil, []string{"(no output)"}},
-		"another version":         {strings.ReplaceAll(serving, testVersion, "v9"), nil, []string{"v9", testVersion, "--host-ssh-binary-dir"}},
-		"a chatty shell":          {"yes", nil, []string{"startup files", `"y\ny\n`}},
-		"sudo asks": {serving, func(m *machine, o *Options) {
+		"the process is not root":     {"echo 'Error: mkdir /var/lib/tombolo: permission denied' >&2; exit 1", nil, []string{"--host-ssh-sudo"}},
+		"the process is killed":       {"kill -9 $$", nil, []string{"(no output)"}},
+		"another version":             {strings.ReplaceAll(serving, testVersion, "v9"), nil, []string{"v9", testVersion, "--host-ssh-binary-dir"}},
+		"a shell with startup output": {"yes", nil, []string{"startup files", `"y\ny\n`}},
+		"sudo prompts for a password": {serving, func(m *machine, o *Options) {
 			o.Sudo = true
 			m.command("sudo", `test "$1" = -n && echo "sudo: a password is required" >&2; exit 1`)
 		}, []string{"sudo requires a password", "edge ALL=(root) NOPASSWD: ALL"}},
@@ -247,9 +247,9 @@ func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 		"a full disk, with gzip": {serving, func(m *machine, _ *Options) {
 			m.gzipReceiver("echo 'gzip: stdout: No space left on device' >&2; exit 1")
 		}, []string{"free up space"}},
-		"bytes that change in gzip":    {serving, func(m *machine, _ *Options) { m.gzipReceiver("tr a b") }, []string{"checksum mismatch after the upload"}},
-		"bytes that change on the way": {serving, func(m *machine, _ *Options) { m.plainReceiver("tr a b") }, []string{"checksum mismatch after the upload"}},
-		"a program that vanishes":      {serving, func(m *machine, _ *Options) { m.command("touch", `rm -rf "$1"/tombolo`) }, []string{"is still missing or modified"}},
+		"corruption in gzip":       {serving, func(m *machine, _ *Options) { m.gzipReceiver("tr a b") }, []string{"checksum mismatch after the upload"}},
+		"corruption in transit":    {serving, func(m *machine, _ *Options) { m.plainReceiver("tr a b") }, []string{"checksum mismatch after the upload"}},
+		"a binary that disappears": {serving, func(m *machine, _ *Options) { m.command("touch", `rm -rf "$1"/tombolo`) }, []string{"is still missing or modified"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
@@ -283,7 +283,7 @@ func TestShellStartupOutputIsIgnored(t *testing.T) {
 	m.command("uname", "echo Welcome; /bin/uname $@")
 	d, _ := newDialer(t, m.options("printf 'no end of line'; "+serving))
 	if _, err := d.Dial(t.Context()); err == nil || !strings.Contains(err.Error(), "Welcome") {
-		t.Errorf("uname that says something else: %v", err)
+		t.Errorf("unexpected uname output: %v", err)
 	}
 	m.command("uname", "/bin/uname $@")
 	echo(t, connect(t, d), "x")
@@ -305,7 +305,7 @@ func TestHungServerTimesOut(t *testing.T) {
 			d, _ := newDialer(t, m.options(program+incompressible(3<<20))) // larger than an SSH window
 			limit := time.Second
 			if step == "start" || step == "upload" {
-				limit = 5 * time.Second // what comes before has to be done in time
+				limit = 5 * time.Second // the earlier steps must finish within the timeout
 			}
 			d.timeouts = timeouts{step: limit, start: limit, stall: limit}
 			want := []string{"no response within"}
@@ -317,7 +317,7 @@ func TestHungServerTimesOut(t *testing.T) {
 	}
 }
 
-// TestServerThatStallsNewSessionsTimesOut: the program is started in the second one and uploaded in the third.
+// The binary is started in the second session and uploaded in the third.
 func TestServerThatStallsNewSessionsTimesOut(t *testing.T) {
 	for _, sessions := range []int{1, 2} {
 		m := newMachine(t)
@@ -391,7 +391,7 @@ func TestDeadlineClosesTheConnection(t *testing.T) {
 	}
 }
 
-// TestRemoteProcessHangsAfterGreeting: it greets and then says nothing, so it does not serve.
+// The process sends its greeting and nothing else, so it is not serving.
 func TestRemoteProcessHangsAfterGreeting(t *testing.T) {
 	m := newMachine(t)
 	d, _ := newDialer(t, m.options(serving))
@@ -402,18 +402,18 @@ func TestRemoteProcessHangsAfterGreeting(t *testing.T) {
 	}
 }
 
-// TestUploadIsSkippedWithoutDiskSpace: it tells how much is missing instead.
+// The error reports how much space is missing.
 func TestUploadIsSkippedWithoutDiskSpace(t *testing.T) {
 	for name, tc := range map[string]struct {
 		df   string
-		want string // "" if the program is sent
+		want string // "" if the binary is uploaded
 	}{
-		"too little":          {`echo Filesystem; echo "/dev/sda 1 of 2   4000  3900      7      98% /home"`, "7 KiB are free"},
-		"enough":              {`echo Filesystem; echo "/dev/sda 4000000 39000 3961000 1% /home/my 3 5% x"`, ""},
-		"it does not tell":    {"exit 1", ""},
-		"something else":      {"echo no; echo idea", ""},
-		"none at all":         {`echo Filesystem; echo "tmpfs 4 4 0 100% /"`, "0 KiB are free"},
-		"that of this system": {`exec /bin/df "$@"`, ""},
+		"too little":            {`echo Filesystem; echo "/dev/sda 1 of 2   4000  3900      7      98% /home"`, "7 KiB are free"},
+		"enough":                {`echo Filesystem; echo "/dev/sda 4000000 39000 3961000 1% /home/my 3 5% x"`, ""},
+		"free space is unknown": {"exit 1", ""},
+		"something else":        {"echo no; echo idea", ""},
+		"none at all":           {`echo Filesystem; echo "tmpfs 4 4 0 100% /"`, "0 KiB are free"},
+		"that of this system":   {`exec /bin/df "$@"`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
@@ -427,7 +427,7 @@ func TestUploadIsSkippedWithoutDiskSpace(t *testing.T) {
 			}
 			refused(t, d, tc.want, "KiB are missing", "free up space", "--host-ssh-cache-dir")
 			if _, err := os.Stat(read); err == nil {
-				t.Error("the program was sent")
+				t.Error("the binary was uploaded")
 			}
 		})
 	}
@@ -442,9 +442,9 @@ func TestFailedUploadOrStartBacksOff(t *testing.T) {
 		"a full disk": {serving, func(m *machine) {
 			m.plainReceiver("/bin/cat >/dev/null; echo 'cat: write error: No space left on device' >&2; exit 1")
 		}, maxUploadBackoff},
-		"bytes that change on the way": {serving, func(m *machine) { m.plainReceiver("tr a b") }, maxUploadBackoff},
-		"no room":                      {serving, func(m *machine) { m.command("df", `echo F; echo "x 4 4 0 100% /"`) }, maxBackoff},
-		"a program that fails":         {"echo 'Error: no' >&2; exit 1", func(*machine) {}, maxBackoff},
+		"corruption in transit": {serving, func(m *machine) { m.plainReceiver("tr a b") }, maxUploadBackoff},
+		"no room":               {serving, func(m *machine) { m.command("df", `echo F; echo "x 4 4 0 100% /"`) }, maxBackoff},
+		"a binary that fails":   {"echo 'Error: no' >&2; exit 1", func(*machine) {}, maxBackoff},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)

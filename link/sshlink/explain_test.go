@@ -16,7 +16,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// disconnecting is a server that ends each connection with a message before anything is secured.
+// disconnecting is a server that closes each connection with a message before the key exchange.
 func disconnecting(t *testing.T, message string) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -55,8 +55,8 @@ func TestLongServerMessageDoesNotDisplaceTheRemedy(t *testing.T) {
 		message string
 		want    string
 	}{
-		"that it is too much":  {"Too many authentication failures\n" + strings.Repeat("x", 200<<10), "authorized_keys"},
-		"something of its own": {strings.Repeat("x\x1b[2J\n", 40<<10), "logging in as edge@"},
+		"too many attempts": {"Too many authentication failures\n" + strings.Repeat("x", 200<<10), "authorized_keys"},
+		"a custom message":  {strings.Repeat("x\x1b[2J\n", 40<<10), "logging in as edge@"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := m.options(serving)
@@ -74,7 +74,7 @@ func TestLongServerMessageDoesNotDisplaceTheRemedy(t *testing.T) {
 	long := errors.New(strings.Repeat("x", 200<<10))
 	for what, err := range map[string]error{
 		"session": explainSession(long), "jump": explainJump(long, Address{}, Address{}),
-		"jump that forbids": explainJump(&ssh.OpenChannelError{Reason: ssh.Prohibited, Message: strings.Repeat("x", 200<<10)}, Address{}, Address{}),
+		"jump host denies forwarding": explainJump(&ssh.OpenChannelError{Reason: ssh.Prohibited, Message: strings.Repeat("x", 200<<10)}, Address{}, Address{}),
 	} {
 		if len(err.Error()) > 1000 {
 			t.Errorf("%s: %d bytes", what, len(err.Error()))

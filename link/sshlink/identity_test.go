@@ -27,7 +27,7 @@ func known(t *testing.T, text ...string) string {
 	return write(t, filepath.Join(t.TempDir(), "known_hosts"), strings.Join(text, "\n")+"\n", 0o600)
 }
 
-// line is the machine's line in such a file.
+// line returns the host's line in a known_hosts file.
 func (m *machine) line(key ssh.PublicKey) string {
 	return knownhosts.Line([]string{knownhosts.Normalize(m.address)}, key)
 }
@@ -42,13 +42,13 @@ func TestMatchingHostKeyIsAccepted(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, keys := range map[string]HostKeys{
-		"fingerprint":         {Pinned: []string{"SHA256:" + strings.Repeat("A", 43), ssh.FingerprintSHA256(key)}},
-		"public key":          {Pinned: []string{string(ssh.MarshalAuthorizedKey(key))}},
-		"file":                {KnownFiles: []string{known(t, m.line(key))}},
-		"hashed":              {KnownFiles: []string{known(t, knownhosts.Line([]string{knownhosts.HashHostname(knownhosts.Normalize(m.address))}, key))}},
-		"second file":         {KnownFiles: []string{known(t, "# nothing"), known(t, m.line(key))}},
-		"pattern":             {KnownFiles: []string{known(t, "["+host[:3]+"*]:"+port+" "+strings.TrimSpace(string(ssh.MarshalAuthorizedKey(key))))}},
-		"an authority beside": {KnownFiles: []string{known(t, "@cert-authority *.example.com "+strings.TrimSpace(string(ssh.MarshalAuthorizedKey(authoritySigner.PublicKey()))), m.line(key))}},
+		"fingerprint":       {Pinned: []string{"SHA256:" + strings.Repeat("A", 43), ssh.FingerprintSHA256(key)}},
+		"public key":        {Pinned: []string{string(ssh.MarshalAuthorizedKey(key))}},
+		"file":              {KnownFiles: []string{known(t, m.line(key))}},
+		"hashed":            {KnownFiles: []string{known(t, knownhosts.Line([]string{knownhosts.HashHostname(knownhosts.Normalize(m.address))}, key))}},
+		"second file":       {KnownFiles: []string{known(t, "# nothing"), known(t, m.line(key))}},
+		"pattern":           {KnownFiles: []string{known(t, "["+host[:3]+"*]:"+port+" "+strings.TrimSpace(string(ssh.MarshalAuthorizedKey(key))))}},
+		"beside a CA entry": {KnownFiles: []string{known(t, "@cert-authority *.example.com "+strings.TrimSpace(string(ssh.MarshalAuthorizedKey(authoritySigner.PublicKey()))), m.line(key))}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := m.options(serving)
@@ -67,7 +67,7 @@ func TestHostCertificateIsAccepted(t *testing.T) {
 	o := m.options(serving)
 	o.HostKeys = HostKeys{KnownFiles: []string{known(t, line)}}
 	d, _ := newDialer(t, o)
-	refused(t, d, "line 1 of "+o.HostKeys.KnownFiles[0]) // a plain key is not what the file has
+	refused(t, d, "line 1 of "+o.HostKeys.KnownFiles[0]) // the file has no entry for a plain key
 	plain := m.key
 	for name, want := range map[string]string{host: "", "other.example.com": "failed verification against"} {
 		certificate := &ssh.Certificate{
@@ -235,7 +235,7 @@ func TestAgentAuthentication(t *testing.T) {
 	refused(t, d, "no response within")
 }
 
-// through makes a dialer over a chain of jump hosts.
+// through returns a dialer that uses a chain of jump hosts.
 func through(t *testing.T, m *machine, jumps ...*machine) (*Dialer, Options) {
 	t.Helper()
 	o := m.options(serving)
@@ -293,7 +293,7 @@ func TestJumpHostsAreVerifiedAndNamedInErrors(t *testing.T) {
 		jump.set(func(m *machine) { m.hang = "forward" })
 		refused(t, d, "jump host edge@"+jump.address+" does not forward to "+m.address, "AllowTcpForwarding")
 	})
-	t.Run("nobody there", func(t *testing.T) {
+	t.Run("no listener", func(t *testing.T) {
 		m, jump := newMachine(t), newMachine(t)
 		d, _ := through(t, m, jump)
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -322,14 +322,14 @@ func TestInvalidOptionsAreReportedTogether(t *testing.T) {
 		"several": {func(o *Options) {
 			o.HostKeys, o.Identity, o.CacheDir = HostKeys{Pinned: []string{"x"}}, Identity{KeyFile: "/nowhere/key"}, "relative"
 		}, []string{`host key "x" is neither`, "/nowhere/key", `cache directory "relative"`}},
-		"nothing to check with": {func(o *Options) { o.HostKeys = HostKeys{} }, []string{"no known_hosts file to verify host keys with"}},
-		"jump without a file":   {func(o *Options) { o.Jumps = []Address{o.Address} }, []string{"no known_hosts file to verify host keys with"}},
-		"missing file":          {func(o *Options) { o.HostKeys.KnownFiles = []string{"/nowhere/known"} }, []string{"/nowhere/known"}},
-		"broken file":           {func(o *Options) { o.HostKeys.KnownFiles = []string{known(t, "host what ever")} }, []string{"known_hosts:1"}},
-		"passphrase":            {func(o *Options) { o.Identity.KeyFile = locked }, []string{locked, "has a passphrase"}},
-		"public key":            {func(o *Options) { o.Identity.KeyFile = public }, []string{public, "not an SSH private key"}},
-		"key as certificate":    {func(o *Options) { o.Identity.CertFile = public }, []string{public, "-cert.pub"}},
-		"no certificate":        {func(o *Options) { o.Identity.CertFile = m.clientFile }, []string{m.clientFile, "not an OpenSSH certificate"}},
+		"no way to verify the host key": {func(o *Options) { o.HostKeys = HostKeys{} }, []string{"no known_hosts file to verify host keys with"}},
+		"jump without a file":           {func(o *Options) { o.Jumps = []Address{o.Address} }, []string{"no known_hosts file to verify host keys with"}},
+		"missing file":                  {func(o *Options) { o.HostKeys.KnownFiles = []string{"/nowhere/known"} }, []string{"/nowhere/known"}},
+		"broken file":                   {func(o *Options) { o.HostKeys.KnownFiles = []string{known(t, "host what ever")} }, []string{"known_hosts:1"}},
+		"passphrase":                    {func(o *Options) { o.Identity.KeyFile = locked }, []string{locked, "has a passphrase"}},
+		"public key":                    {func(o *Options) { o.Identity.KeyFile = public }, []string{public, "not an SSH private key"}},
+		"key as certificate":            {func(o *Options) { o.Identity.CertFile = public }, []string{public, "-cert.pub"}},
+		"no certificate":                {func(o *Options) { o.Identity.CertFile = m.clientFile }, []string{m.clientFile, "not an OpenSSH certificate"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := m.options(serving)

@@ -75,7 +75,7 @@ func FuzzParseAddress(f *testing.F) {
 	for _, seed := range []string{"root@edge", "me@[::1]:22", "a@b@c:1", "@", "me@[::1", "me@fe80::1%eth0", "me@[fe80::1%eth0]:9"} {
 		f.Add(seed)
 	}
-	f.Add("e@[fe80::1%eth0]:1%eth0]") // a zone with the end of an address in it
+	f.Add("e@[fe80::1%eth0]:1%eth0]") // a zone that contains the closing bracket of an address
 	f.Fuzz(func(t *testing.T, text string) {
 		address, err := ParseAddress(text)
 		if err != nil {
@@ -86,7 +86,7 @@ func FuzzParseAddress(f *testing.F) {
 			t.Errorf("%q is %+v, and that %+v, %v", text, address, again, err)
 		}
 		if strings.ContainsAny(address.HostPort(), " \n/@") {
-			t.Errorf("%q leads to %q", text, address.HostPort())
+			t.Errorf("%q resolves to %q", text, address.HostPort())
 		}
 	})
 }
@@ -154,7 +154,7 @@ func FuzzReadGreeting(f *testing.F) {
 	f.Add("\ntombolo-host 1 v1\nrest")
 	f.Add("noise\ntombolo: absent\n")
 	f.Add(strings.Repeat("x", 5000) + "tombolo-host 1 v1\n")
-	f.Add(strings.Repeat("x", 4096-len("\n"+Greeting("v1")+"aft"))) // the reader's buffer ends in what follows
+	f.Add(strings.Repeat("x", 4096-len("\n"+Greeting("v1")+"aft"))) // the reader's buffer extends into the data that follows
 	f.Fuzz(func(t *testing.T, text string) {
 		reader := bufio.NewReader(strings.NewReader(text + "\n" + Greeting("v1") + "after"))
 		got, err := readGreeting(reader)
@@ -191,7 +191,7 @@ func TestHostLogKeepsLevelsAndFields(t *testing.T) {
 		}
 	}
 	if strings.Contains(out.String(), "quiet") {
-		t.Error("a debug message was made louder")
+		t.Error("a debug message was logged at a higher level")
 	}
 	if got := log.last(); got != "broken\nplain\nError: x" {
 		t.Errorf("last lines %q", got)
@@ -208,7 +208,7 @@ func TestHostLogIsRateLimited(t *testing.T) {
 			_, _ = log.Write([]byte("blah\n"))
 		}
 		if got := log.latestMessage(); got != "blah" {
-			t.Errorf("what it said last is %q", got)
+			t.Errorf("its last output is %q", got)
 		}
 	}
 	if n := strings.Count(out.String(), "text=blah"); n == 0 || n > connections*each/10 {

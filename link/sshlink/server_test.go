@@ -32,10 +32,10 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const testVersion = "v1.2.3"
 
-// serving is a program that greets and then returns what it is sent.
+// serving is a script that sends the greeting and then echoes its input.
 const serving = `printf '\ntombolo-host 1 ` + testVersion + `\n'; echo '{"level":"INFO","msg":"serving","args":"'"$*"'"}' >&2; exec cat`
 
-// machine is a host with an SSH server in this process. Commands run here, with a home and a PATH of their own.
+// machine is a host with an in-process SSH server. Commands run locally, with their own HOME and PATH.
 type machine struct {
 	t       *testing.T
 	address string
@@ -44,18 +44,18 @@ type machine struct {
 	// client is the key that may log in, clientFile its file.
 	client     ssh.Signer
 	clientFile string
-	// authority is of user certificates, nil for none.
+	// authority is the CA for user certificates, or nil for none.
 	authority ssh.PublicKey
 
 	mu       sync.Mutex
 	conns    []net.Conn
 	commands []string
 	forwards int
-	// hang is a step at which the server stops answering.
+	// hang is the step at which the server stops responding.
 	hang string
-	// sessions is how many sessions are opened before it stops answering, zero for any number.
+	// sessions is how many sessions are opened before the server stops responding; zero means unlimited.
 	sessions, opened int
-	// cut ends the connection after so many bytes of an upload.
+	// cut closes the connection after that many bytes of an upload.
 	cut int64
 }
 
@@ -77,7 +77,7 @@ func write(t *testing.T, name, text string, mode os.FileMode) string {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	// No fork may inherit the open file, or it could not be run.
+	// No fork may inherit the open file, or executing it would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(name, []byte(text), mode); err != nil {
@@ -140,7 +140,7 @@ func newMachine(t *testing.T) *machine {
 
 func (m *machine) home() string { return filepath.Join(m.dir, "home") }
 
-// command puts a shell script before the system's own commands.
+// command shadows a system command with a shell script.
 func (m *machine) command(name, script string) {
 	m.t.Helper()
 	write(m.t, filepath.Join(m.dir, "bin", name), "#!/bin/sh\n"+script+"\n", 0o755)
@@ -170,7 +170,7 @@ func incompressible(size int) string {
 	return "\n# " + base64.StdEncoding.EncodeToString(random)
 }
 
-// cutAll ends every connection.
+// cutAll closes every connection.
 func (m *machine) cutAll() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -180,7 +180,7 @@ func (m *machine) cutAll() {
 	m.conns = nil
 }
 
-// set changes the machine while its server may be at work.
+// set modifies the host while its server may be running.
 func (m *machine) set(change func(*machine)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -193,7 +193,7 @@ func (m *machine) hangs(step string) bool {
 	return m.hang == step
 }
 
-// isOneTooMany counts a session.
+// isOneTooMany counts a session and reports whether it exceeds the limit.
 func (m *machine) isOneTooMany() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -201,7 +201,7 @@ func (m *machine) isOneTooMany() bool {
 	return m.sessions > 0 && m.opened > m.sessions
 }
 
-// ran says how many commands had a text in them.
+// ran returns how many commands contained the text.
 func (m *machine) ran(text string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -251,7 +251,7 @@ func (m *machine) serve(ctx context.Context, raw net.Conn) {
 	}
 }
 
-// forward is what a jump host does.
+// forward forwards a connection as a jump host does.
 func (m *machine) forward(channel ssh.NewChannel) {
 	var to struct {
 		Host       string
@@ -315,7 +315,7 @@ func (m *machine) session(ctx context.Context, incoming ssh.NewChannel) {
 	}
 }
 
-// run is the login shell with a command.
+// run runs a command in the login shell.
 func (m *machine) run(ctx context.Context, channel ssh.Channel, line string) int {
 	m.mu.Lock()
 	m.commands = append(m.commands, line)
@@ -350,7 +350,7 @@ func (m *machine) run(ctx context.Context, channel ssh.Channel, line string) int
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		return exit.ExitCode()
 	}
-	// The rest of the input has no reader; the channel is closed by the caller, which ends the copying.
+	// The rest of the input has no reader; the caller closes the channel, which stops the copy.
 	return 0
 }
 
@@ -372,7 +372,7 @@ func (l *lines) String() string {
 	return l.buf.String()
 }
 
-// options lead to the machine and are right.
+// options returns valid options for dialing the host.
 func (m *machine) options(program string) Options {
 	m.t.Helper()
 	address, err := ParseAddress("edge@" + m.address)
@@ -401,7 +401,7 @@ func newDialer(t *testing.T, o Options) (*Dialer, *lines) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.backoff.jitter = func(below time.Duration) time.Duration { return -4 * below } // tests put things right and try again at once
+	d.backoff.jitter = func(below time.Duration) time.Duration { return -4 * below } // tests fix the cause and retry immediately
 	return d, log
 }
 
@@ -416,7 +416,7 @@ func connect(t *testing.T, d *Dialer) net.Conn {
 	return conn
 }
 
-// echo sends a text and wants it back.
+// echo sends a text and expects it back.
 func echo(t *testing.T, conn net.Conn, text string) {
 	t.Helper()
 	if _, err := io.WriteString(conn, text); err != nil {
@@ -428,7 +428,7 @@ func echo(t *testing.T, conn net.Conn, text string) {
 	}
 }
 
-// refused dials and wants an error with each of some texts.
+// refused dials and expects an error that contains each of the texts.
 func refused(t *testing.T, d *Dialer, want ...string) error {
 	t.Helper()
 	conn, err := d.Dial(t.Context())

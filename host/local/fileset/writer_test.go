@@ -33,7 +33,7 @@ func testDir(t *testing.T) (*os.Root, string) {
 	return dir, path
 }
 
-// filesOf makes files 0644 of paths and contents.
+// filesOf builds files with mode 0644 from paths and contents.
 func filesOf(contents map[string]string) []File {
 	var out []File
 	for name, text := range contents {
@@ -42,7 +42,7 @@ func filesOf(contents map[string]string) []File {
 	return out
 }
 
-// seen is what a reader of the directory finds, by path through the visible links.
+// seen returns what a reader finds in the directory through the visible symlinks, by path.
 func seen(t *testing.T, path string) map[string]string {
 	t.Helper()
 	out := map[string]string{}
@@ -74,7 +74,7 @@ func seen(t *testing.T, path string) map[string]string {
 	return out
 }
 
-// own are the names of the writer's own in the directory.
+// own returns the names of the writer's internal entries in the directory.
 func own(t *testing.T, path string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(path)
@@ -107,7 +107,7 @@ func TestWriteCreatesTheKubeletLayout(t *testing.T) {
 	}
 	for link, target := range map[string]string{"a": "..data/a", "deep": "..data/deep"} {
 		if got, err := os.Readlink(filepath.Join(path, link)); got != target || err != nil {
-			t.Errorf("%s leads to %q, %v", link, got, err)
+			t.Errorf("%s resolves to %q, %v", link, got, err)
 		}
 	}
 	if got := own(t, path); len(got) != 2 {
@@ -161,12 +161,12 @@ func TestWriteRepairsExistingContent(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, harm := range map[string]func() error{
-		"a file of the version is gone":    func() error { return os.Remove(filepath.Join(path, version, "a")) },
-		"a visible link is gone":           func() error { return os.Remove(filepath.Join(path, "a")) },
-		"a version is gone":                func() error { return os.RemoveAll(filepath.Join(path, version)) },
-		"..data is gone":                   func() error { return os.Remove(filepath.Join(path, "..data")) },
-		"a visible link leads elsewhere":   func() error { return relink(filepath.Join(path, "a"), "..data/b") },
-		"a link to a file that is no more": func() error { return os.Symlink("..data/zz", filepath.Join(path, "zz")) },
+		"a file of the version is gone":          func() error { return os.Remove(filepath.Join(path, version, "a")) },
+		"a visible link is gone":                 func() error { return os.Remove(filepath.Join(path, "a")) },
+		"a version is gone":                      func() error { return os.RemoveAll(filepath.Join(path, version)) },
+		"..data is gone":                         func() error { return os.Remove(filepath.Join(path, "..data")) },
+		"a visible symlink has the wrong target": func() error { return relink(filepath.Join(path, "a"), "..data/b") },
+		"a symlink to a removed file":            func() error { return os.Symlink("..data/zz", filepath.Join(path, "zz")) },
 	} {
 		if err := harm(); err != nil {
 			t.Fatal(err)
@@ -206,14 +206,14 @@ func TestWriteKeepsForeignEntries(t *testing.T) {
 		t.Errorf("files below which something else is mounted: %v", err)
 	}
 	if info, err := os.Lstat(filepath.Join(path, "mountpoint")); err != nil || !info.IsDir() {
-		t.Errorf("what is mounted over a file has lost its directory: %v, %v", info, err)
+		t.Errorf("a mount over a file lost its directory: %v, %v", info, err)
 	}
 	if data, err := os.ReadFile(filepath.Join(path, "mountpoint2/x")); err != nil || string(data) != "1" {
 		t.Errorf("the other file: %q, %v", data, err)
 	}
 }
 
-// errCrash ends a write as the end of the process would.
+// errCrash aborts a write as a process crash would.
 var errCrash = errors.New("crash")
 
 // TestWriteIsAtomicAndRecoversFromACrashAtAnyStep stops an update between every two changes of the directory.
@@ -238,7 +238,7 @@ func TestWriteIsAtomicAndRecoversFromACrashAtAnyStep(t *testing.T) {
 		err := w.Write(dir, filesOf(after), Keep)
 		if err == nil {
 			if stop < 10 {
-				t.Errorf("an update has %d steps only", stop)
+				t.Errorf("an update has only %d steps", stop)
 			}
 			return
 		}
@@ -259,7 +259,7 @@ func TestWriteIsAtomicAndRecoversFromACrashAtAnyStep(t *testing.T) {
 				t.Errorf("stopped before %q, then written again (-want +got):\n%s", at, diff)
 			}
 			if left := own(t, path); len(left) != 2 {
-				t.Errorf("stopped before %q, then written again: left are %q", at, left)
+				t.Errorf("stopped before %q, then written again: %q remain", at, left)
 			}
 		}
 	}
@@ -321,7 +321,7 @@ func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 				data, err := os.ReadFile(filepath.Join(path, name))
 				fields := bytes.Fields(data)
 				if err != nil || len(fields) != 500 || !bytes.Equal(fields[0], fields[499]) {
-					// A path is looked up in several steps; the version may go between two of them, as with a kubelet.
+					// Path resolution takes several steps, and the version may be removed between two of them, as with a kubelet.
 					if errors.Is(err, fs.ErrNotExist) {
 						if _, err = os.ReadFile(filepath.Join(path, name)); err == nil {
 							continue
@@ -344,7 +344,7 @@ func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 
 func TestWriteAppliesOwnersAndModes(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give files away")
+		t.Skip("chown requires root")
 	}
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
@@ -411,12 +411,12 @@ func TestWriteRejectsMaliciousPathsWithoutChanges(t *testing.T) {
 	}
 }
 
-// FuzzWrite writes a file of any name and looks for anything outside the directory.
+// FuzzWrite writes a file with an arbitrary name and checks that nothing is created outside the directory.
 func FuzzWrite(f *testing.F) {
 	for _, name := range []string{"a", "a/b", "../x", "..", "/x", "a//b", "a/./b", "..data/x", " ", "\xff", "\xff/b", "a/"} {
 		f.Add(name, []byte("x"))
 	}
-	f.Add(strings.Repeat(strings.Repeat("a", 254)+"/", 16)+"a", []byte("x")) // too long for a path with the directory before it
+	f.Add(strings.Repeat(strings.Repeat("a", 254)+"/", 16)+"a", []byte("x")) // too long once the directory is prepended
 	f.Fuzz(func(t *testing.T, name string, data []byte) {
 		outer := t.TempDir()
 		path := filepath.Join(outer, "volume")
@@ -431,7 +431,7 @@ func FuzzWrite(f *testing.F) {
 		refused := Check(name)
 		err = New(clock.RealClock{}).Write(dir, []File{{Path: name, Data: data, Mode: 0o644, UID: Keep}}, Keep)
 		if (refused != nil) != (err != nil) {
-			t.Fatalf("Check says %v, Write says %v", refused, err)
+			t.Fatalf("Check returned %v, Write returned %v", refused, err)
 		}
 		if err == nil {
 			got, err := dir.ReadFile(filepath.Clean(name))

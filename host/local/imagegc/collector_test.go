@@ -19,12 +19,12 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// disk is a runtime on a disk of 1000 bytes, where each image takes 50.
+// disk is a runtime with a disk of 1000 bytes, on which each image uses 50.
 type disk struct {
 	images     []*runtimeapi.Image
 	containers []*runtimeapi.Container
 	mounted    map[string]string // image by container
-	other      uint64            // bytes that are no images
+	other      uint64            // bytes not used by images
 	files      uint64            // inodes of each image, of 100
 	removed    []string
 	stuck      string // image that cannot be removed
@@ -85,7 +85,7 @@ func (d *disk) ContainerStatus(_ context.Context, id string) (*runtimeapi.Contai
 	return status, nil
 }
 
-// pass looks at the disk after some time and returns what it removed.
+// pass runs the collector after some time and returns the removed images.
 func (d *disk) collect(t *testing.T, after time.Duration) []string {
 	t.Helper()
 	d.clock.Step(after)
@@ -110,7 +110,7 @@ func TestImageGCRemovesLeastRecentlyUsedFirst(t *testing.T) {
 	d.use("d")
 	d.add("new-1", "new-2")
 	expect(t, "at 80 percent", d.collect(t, Period))
-	d.other = 560 // 86 percent: 60 bytes are too much
+	d.other = 560 // 86 percent: 60 bytes must be freed
 	expect(t, "when the disk is nearly full", d.collect(t, Period), "b", "c")
 	d.other = 700
 	expect(t, "when it fills again", d.collect(t, Period), "new-1", "new-2")
@@ -125,7 +125,7 @@ func TestImageGCKeepsUsedPinnedMountedAndNewImages(t *testing.T) {
 	d.use("used")
 	d.mounted["of-used"] = "mounted:latest"
 	d.stuck = "stuck"
-	d.collect(t, 0) // so that what comes now is new
+	d.collect(t, 0) // so that images added from here on are new
 	d.other = 700
 	d.add("came")
 	if err := d.collector.Collect(t.Context(), false); !errdefs.IsInternal(err) {

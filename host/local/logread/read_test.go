@@ -67,7 +67,8 @@ func (c *container) print(line string) {
 	c.write("2026-05-01T12:00:00.5Z stdout F " + line + "\n")
 }
 
-// rotate is what a kubelet has the runtime do. The last line before it comes to the old file when the new one is there already.
+// rotate rotates the log as a kubelet and the runtime do. The last line before the rotation reaches the old file after the new one
+// exists.
 func (c *container) rotate(last string) {
 	c.t.Helper()
 	c.files++
@@ -85,7 +86,7 @@ func (c *container) rotate(last string) {
 
 var everything = host.LogRequest{TailLines: -1, LimitBytes: -1}
 
-// slow does something while the reader writes the first line that has the word.
+// slow runs an action while the reader outputs the first line that contains the word.
 type slow struct {
 	bytes.Buffer
 	word string
@@ -112,7 +113,7 @@ func (c *container) follow(out *slow) {
 
 func TestFollowContinuesAfterRotation(t *testing.T) {
 	for name, held := range map[string]string{"from the beginning": "one", "later": "three"} {
-		t.Run("a reader that is held up "+name, func(t *testing.T) {
+		t.Run("a blocked reader "+name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				c := newContainer(t)
 				c.print("one")
@@ -187,14 +188,14 @@ func TestFollowStopsOnCancellationOrClosedReader(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		if err := c.log.Read(ctx, req, &slow{}, nil); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("after its context: %v", err)
+			t.Errorf("after cancellation: %v", err)
 		}
 		if err := c.log.Read(t.Context(), req, gone{}, nil); !errors.Is(err, os.ErrClosed) {
-			t.Errorf("after its reader: %v", err)
+			t.Errorf("after its reader closed: %v", err)
 		}
 		req.LimitBytes = 2
 		if err := c.log.Read(t.Context(), req, &slow{}, nil); err != nil {
-			t.Errorf("after as much as was asked for: %v", err)
+			t.Errorf("after the requested number of bytes: %v", err)
 		}
 	})
 }
@@ -243,7 +244,7 @@ func TestOversizedRecordIsTruncatedWithAnError(t *testing.T) {
 	fits := strings.Repeat("x", maxRecordBytes-header-1)
 	c.print(fits)
 	c.print(fits + strings.Repeat("y", 10000))
-	c.write(strings.Repeat("\x00", maxRecordBytes+1) + "\n") // a hole in the file is no record
+	c.write(strings.Repeat("\x00", maxRecordBytes+1) + "\n") // a hole in the file is not a record
 	c.print("next")
 	var out bytes.Buffer
 	if err := c.log.Read(t.Context(), host.LogRequest{TailLines: -1, LimitBytes: -1}, &out, &out); err != nil {

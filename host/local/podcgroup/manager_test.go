@@ -18,21 +18,21 @@ import (
 
 const uid = "3f1c-9a"
 
-// fakeGroups stands for the control groups of a machine: a directory for each.
+// fakeGroups simulates the cgroups of a host, with a directory for each.
 type fakeGroups struct {
 	dir    string
 	set    map[string]cgroups.Resources
 	pids   map[string][]int
 	killed []int
 	busy   int // how often the next removals fail
-	// noHugetlb and noPIDs say that the machine lacks the controller.
+	// noHugetlb and noPIDs simulate a host that lacks the controller.
 	noHugetlb, noPIDs bool
-	// unified says that a group has one directory for all controllers.
+	// unified gives a cgroup one directory for all controllers.
 	unified bool
 	configs []cgroups.Cgroup
 }
 
-// fakeGroup implements what a Manager uses of a group.
+// fakeGroup implements the cgroup methods that a Manager uses.
 type fakeGroup struct {
 	cgroups.Manager
 	f    *fakeGroups
@@ -60,7 +60,7 @@ func (g fakeGroup) GetPaths() map[string]string {
 	return map[string]string{"cpu": g.path(), "pids": filepath.Join(g.f.dir, "missing")}
 }
 
-// Path is that of the group for the controllers that the machine has.
+// Path returns the cgroup's path for the controllers that the host has.
 func (g fakeGroup) Path(controller string) string {
 	if controller == "hugetlb" && g.f.noHugetlb || controller == "pids" && g.f.noPIDs && !g.f.unified {
 		return ""
@@ -131,7 +131,7 @@ func TestCgroupResources(t *testing.T) {
 		got := f.set["/tombolo/kubepods/pod"+uid]
 		want := cgroups.Resources{
 			CpuShares: uint64(max(r.CPUShares, 2)), CpuPeriod: 100_000, SkipDevices: true, SkipFreezeOnSet: true,
-			CpuQuota: -1, Memory: -1, CpuWeight: 1, PidsLimit: new(int64(-1)), // what is not limited takes back a limit
+			CpuQuota: -1, Memory: -1, CpuWeight: 1, PidsLimit: new(int64(-1)), // an unlimited resource resets an earlier limit
 		}
 		if r.CPUQuota > 0 {
 			want.CpuQuota, want.Memory, want.CpuWeight = r.CPUQuota, r.MemoryBytes, 20
@@ -201,14 +201,14 @@ func TestQoSCgroups(t *testing.T) {
 	}
 	burstable, bestEffort := f.set["/tombolo/kubepods/burstable"], f.set["/tombolo/kubepods/besteffort"]
 	if burstable.PidsLimit != nil || burstable.HugetlbLimit != nil {
-		t.Errorf("pods of a class are limited together: %+v", burstable)
+		t.Errorf("pods of a QoS class share a limit: %+v", burstable)
 	}
 	if burstable.CpuShares != 3000 || bestEffort.CpuShares != 2 {
 		t.Errorf("burstable %+v, best effort %+v", burstable, bestEffort)
 	}
 	for _, name := range []string{"/tombolo", "/tombolo/kubepods"} {
 		if above := f.set[name]; above.CpuShares != 4*1024 || above.PidsLimit != nil || above.Memory != unlimited {
-			t.Errorf("%s, for a machine of four processors: %+v", name, above)
+			t.Errorf("%s, for a host with four CPUs: %+v", name, above)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func TestRemoveKillsRemainingProcessesAndRetries(t *testing.T) {
 	f.pids["/tombolo/kubepods/burstable/pod"+uid] = []int{17, 18}
 	f.busy = 2
 	if !m.Exists(uid) {
-		t.Error("it does not exist")
+		t.Error("the cgroup does not exist")
 	}
 	if err := m.Remove(uid); err != nil {
 		t.Fatal(err)

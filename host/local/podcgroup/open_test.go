@@ -12,14 +12,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestCgroupPathsMatchTheLibrary on the machine of the test, whichever version of control groups it has.
+// TestCgroupPathsMatchTheLibrary runs against the test machine's own cgroups, v1 or v2.
 func TestCgroupPathsMatchTheLibrary(t *testing.T) {
 	open := opener("cgroupfs")
 	for _, g := range []group{{root}, podGroup(v1.PodQOSBurstable, "u1"), podGroup(v1.PodQOSGuaranteed, "u2")} {
 		config := g.config("cgroupfs", &cgroups.Resources{SkipDevices: true})
 		want, err := manager.New(config)
 		if err != nil {
-			t.Skipf("this machine has no control groups: %v", err)
+			t.Skipf("this machine has no cgroups: %v", err)
 		}
 		got, err := open(config)
 		if err != nil {
@@ -33,7 +33,7 @@ func TestCgroupPathsMatchTheLibrary(t *testing.T) {
 			t.Fatal(err)
 		}
 		if paths := some.GetPaths(); len(paths) != 1 && !cgroups.IsCgroup2UnifiedMode() || some.Path("cpu") != want.Path("cpu") {
-			t.Errorf("%v: asked for the controller cpu, got %v", g, paths)
+			t.Errorf("%v: requested the cpu controller, got %v", g, paths)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestSymlinkExistsBeforeTheFirstCheckAndIsRemovedWithTheLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	if target, err := os.Readlink(link); target != m.log("a") {
-		t.Fatalf("the link leads to %q: %v", target, err)
+		t.Fatalf("the symlink points to %q: %v", target, err)
 	}
 	m.containers = nil
 	if err := os.Remove(m.log("a")); err != nil {

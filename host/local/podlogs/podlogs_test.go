@@ -27,7 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// machine is a runtime whose containers write to files of a directory.
+// machine is a runtime whose containers write log files in a directory.
 type machine struct {
 	t          *testing.T
 	dir        string // of pod logs
@@ -132,7 +132,7 @@ func (m *machine) pass() {
 	}
 }
 
-// files are the logs of a container with what is in them.
+// files returns a container's log files with their content.
 func (m *machine) files(id string) map[string]string {
 	m.t.Helper()
 	out := map[string]string{}
@@ -183,7 +183,7 @@ func TestLargeLogsAreRotatedAndTheOldestRemoved(t *testing.T) {
 		"0.log": "05", "0.log.20300102-030505": "04", "0.log.20300102-030455.gz": "03", "0.log.20300102-030445.gz": "02",
 	})
 	if m.asked != 1 {
-		t.Errorf("asked %d times where the log is", m.asked)
+		t.Errorf("the log path was requested %d times", m.asked)
 	}
 }
 
@@ -214,7 +214,7 @@ func TestCompressionLeftoversAreRemoved(t *testing.T) {
 	if err := m.rotator.compress(t.Context(), "shop_web_uid/a/0.log.20290101-000000"); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(zipped, []byte("xx"), 0o600); err != nil { // as if the process had ended before it was removed
+	if err := os.WriteFile(zipped, []byte("xx"), 0o600); err != nil { // as if the process had exited before removing it
 		t.Fatal(err)
 	}
 	m.write("a", strings.Repeat("1", 100))
@@ -271,7 +271,7 @@ func TestLogSymlinksLastUntilTheLogIsRemoved(t *testing.T) {
 	if diff := cmp.Diff(want, links()); diff != "" {
 		t.Errorf("links (-want +got):\n%s", diff)
 	}
-	// A link of somebody else stays, to whatever it leads, and one of a kubelet to a log that is there.
+	// A foreign symlink is kept regardless of its target, and so is a kubelet's symlink to an existing log.
 	want["other.log"], want["web_shop_main-k.log"] = "/nowhere", m.log("a")
 	for name, target := range want {
 		if _, made := links()[name]; !made {
@@ -315,13 +315,13 @@ func TestSymlinksAreCreatedOnlyInTheirDirectory(t *testing.T) {
 		t.Errorf("the file has %q, %v", data, err)
 	}
 	if _, err := os.Lstat(m.rotator.o.LinksDir); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("links were made: %v", err)
+		t.Errorf("symlinks were created: %v", err)
 	}
 }
 
 func TestSymlinkOfAnExistingContainerSurvivesRotation(t *testing.T) {
 	m := newMachine(t, 5)
-	m.run("k", map[string]string{cri.LabelNode: ""}) // a kubelet's, which is between renaming and opening
+	m.run("k", map[string]string{cri.LabelNode: ""}) // a kubelet's log, between the rename and the reopen
 	m.run("a", nil)
 	m.pass()
 	link := filepath.Join(m.rotator.o.LinksDir, "web_shop_main-k.log")
@@ -363,7 +363,7 @@ func TestSymlinksOfARemovedPodAreRemovedOnShutdown(t *testing.T) {
 			m.containers = nil
 			m.pass()
 		},
-		"an earlier process made the link": func(m *machine) { m.rotator = New(m.rotator.o) },
+		"an earlier process created the symlink": func(m *machine) { m.rotator = New(m.rotator.o) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t, 5)

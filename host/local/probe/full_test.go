@@ -12,8 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// fullListener returns the address of a listener that is behind with accepting, so that connections to it are neither
-// accepted nor refused.
+// fullListener returns the address of a listener whose backlog is full, so that connections to it are neither accepted nor refused.
 func fullListener(t testing.TB) string {
 	t.Helper()
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
@@ -39,6 +38,6 @@ func fullListener(t testing.TB) string {
 		}
 		t.Cleanup(func() { _ = conn.Close() })
 	}
-	t.Fatal("the listener takes every connection")
+	t.Fatal("the listener accepts every connection")
 	return ""
 }

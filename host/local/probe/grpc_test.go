@@ -27,7 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// health answers by the name of the service.
+// health responds according to the service name.
 type health struct {
 	grpc_health_v1.UnimplementedHealthServer
 	agent chan string
@@ -54,7 +54,7 @@ func (h health) Check(ctx context.Context, r *grpc_health_v1.HealthCheckRequest)
 	}
 }
 
-// serveGRPC runs a gRPC server as long as the test.
+// serveGRPC runs a gRPC server for the duration of the test.
 func serveGRPC(t testing.TB, register func(*grpc.Server), opts ...grpc.ServerOption) (name string, port int32) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -96,7 +96,7 @@ func TestGRPCProbeSucceedsOnlyIfServing(t *testing.T) {
 }
 
 func TestGRPCProbeWithTLS(t *testing.T) {
-	web := httptest.NewTLSServer(nil) // for its certificate, which nobody knows
+	web := httptest.NewTLSServer(nil) // for its untrusted certificate
 	t.Cleanup(web.Close)
 	name, port := serveGRPC(t, func(s *grpc.Server) { grpc_health_v1.RegisterHealthServer(s, health{}) },
 		grpc.Creds(credentials.NewServerTLSFromCert(&web.TLS.Certificates[0])))
@@ -119,7 +119,7 @@ func TestGRPCProbeOfANonGRPCServerTimesOut(t *testing.T) {
 	t.Cleanup(encrypted.Close)
 	mute, _ := listenMute(t)
 	for name, address := range map[string]string{
-		"nobody listens": freePort(t), "says nothing": mute, "TLS only": encrypted.Listener.Addr().String(),
+		"no listener": freePort(t), "says nothing": mute, "TLS only": encrypted.Listener.Addr().String(),
 	} {
 		t.Run(name, func(t *testing.T) {
 			name, port := target(t, address)
@@ -132,7 +132,7 @@ func TestGRPCProbeOfANonGRPCServerTimesOut(t *testing.T) {
 	}
 }
 
-// answerOnce returns the address of a server that gives its first caller an answer and hangs up.
+// answerOnce returns the address of a server that sends one response to its first client and closes the connection.
 func answerOnce(t testing.TB, answer []byte) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -157,7 +157,7 @@ func answerOnce(t testing.TB, answer []byte) string {
 	return listener.Addr().String()
 }
 
-// checkResult makes a try that must end in a result, or an error that says nothing of the program, that can be told.
+// checkResult runs a probe. It must return a reportable result, or an error that does not count as a probe failure.
 func checkResult(t testing.TB, req host.ProbeRequest) {
 	t.Helper()
 	result, err := Run(t.Context(), req)

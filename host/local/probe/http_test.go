@@ -36,7 +36,7 @@ func TestHTTPProbeUsesTheStatusAndHidesTheFailureBody(t *testing.T) {
 		200: {Outcome: host.ProbeSuccess, Output: "body"},
 		204: {Outcome: host.ProbeSuccess},
 		299: {Outcome: host.ProbeSuccess, Output: "body"},
-		// Without a place to go to these are not followed, and are no ordinary answers either.
+		// Without a Location header these redirects are not followed, and are not ordinary responses either.
 		300: {Outcome: host.ProbeWarning, Output: "Probe terminated redirects, Response body: body"},
 		304: {Outcome: host.ProbeWarning, Output: "Probe terminated redirects, Response body: "},
 		400: failure("HTTP probe failed with statuscode: 400"),
@@ -52,7 +52,7 @@ func TestHTTPProbeUsesTheStatusAndHidesTheFailureBody(t *testing.T) {
 
 func TestHTTPProbeFollowsSameHostRedirects(t *testing.T) {
 	var hops atomic.Int32
-	other := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("the other host was asked") })
+	other := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("the other host received a request") })
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/once":
@@ -106,7 +106,7 @@ func TestHTTPProbePassesAnUnparsablePathThrough(t *testing.T) {
 	var asked string
 	server := serve(t, func(_ http.ResponseWriter, r *http.Request) { asked = r.URL.Path })
 	if result := try(t, host.ProbeRequest{HTTPGet: request(t, server, "/100%")}); result.Outcome != host.ProbeSuccess || asked != "/100%" {
-		t.Errorf("got %+v, asked for %q", result, asked)
+		t.Errorf("got %+v, requested %q", result, asked)
 	}
 }
 
@@ -130,7 +130,7 @@ func TestHTTPProbeWithH2C(t *testing.T) {
 	t.Cleanup(server.Close)
 	req := request(t, server, "/")
 	if result := try(t, host.ProbeRequest{HTTPGet: req}); result.Outcome != host.ProbeFailure {
-		t.Errorf("over HTTP/1.1 the server answers %+v", result)
+		t.Errorf("over HTTP/1.1 the result is %+v", result)
 	}
 	req.Scheme = host.SchemeH2C
 	if result := try(t, host.ProbeRequest{HTTPGet: req}); result.Outcome != host.ProbeSuccess || major != 2 {
@@ -157,7 +157,7 @@ func TestHTTPProbeTruncatedResponseIsUnknown(t *testing.T) {
 			server := serve(t, handle)
 			var result *host.ProbeResult
 			var err error
-			// A busy machine may need long to come to where the answer begins.
+			// A busy machine may need a long time to reach the start of the response.
 			for timeout := 50 * time.Millisecond; err == nil && timeout < longTimeout; timeout *= 3 {
 				result, err = Run(t.Context(), host.ProbeRequest{HTTPGet: request(t, server, "/"), Timeout: timeout})
 			}
@@ -205,14 +205,14 @@ func TestHTTPHookWaitsForTheFullResponse(t *testing.T) {
 		ended = true
 	})
 	if _, err := Hook(t.Context(), request(t, server, "/")); err != nil || !ended {
-		t.Errorf("%v, ended %v", err, ended)
+		t.Errorf("%v, finished %v", err, ended)
 	}
 }
 
 func TestHTTPHookHonorsContextCancellation(t *testing.T) {
 	for name, handle := range map[string]http.HandlerFunc{
 		"no answer": func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
-		"half an answer": func(w http.ResponseWriter, r *http.Request) {
+		"truncated response": func(w http.ResponseWriter, r *http.Request) {
 			w.(http.Flusher).Flush()
 			<-r.Context().Done()
 		},
@@ -235,7 +235,7 @@ func TestHTTPSHookFallsBackToHTTPWithoutCredentials(t *testing.T) {
 		t.Fatalf("%v, %v", fallback, err)
 	}
 	if len(asked) != 1 || asked[0].Get("Authorization") != "" || asked[0].Get("X-Kept") != "1" {
-		t.Errorf("asked with %v", asked)
+		t.Errorf("request had %v", asked)
 	}
 	if len(req.Headers) != 2 || req.Scheme != "https" {
 		t.Errorf("the request was changed: %+v", req)

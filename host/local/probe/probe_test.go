@@ -28,7 +28,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// longTimeout is more than any try takes that ends by itself.
+// longTimeout exceeds the duration of any probe that finishes on its own.
 const longTimeout = 20 * time.Second
 
 // target splits the address of a server.
@@ -45,7 +45,7 @@ func target(t testing.TB, address string) (name string, port int32) {
 	return name, int32(n)
 }
 
-// request asks a server for a path.
+// request returns a probe request for a path on a server.
 func request(t testing.TB, server *httptest.Server, path string, headers ...host.Header) *host.HTTPRequest {
 	t.Helper()
 	u, err := url.Parse(server.URL)
@@ -56,7 +56,7 @@ func request(t testing.TB, server *httptest.Server, path string, headers ...host
 	return &host.HTTPRequest{Scheme: u.Scheme, Host: name, Port: port, Path: path, Headers: headers}
 }
 
-// serve runs an HTTP server as long as the test.
+// serve runs an HTTP server for the duration of the test.
 func serve(t testing.TB, handle http.HandlerFunc) *httptest.Server {
 	t.Helper()
 	server := httptest.NewServer(handle)
@@ -64,7 +64,7 @@ func serve(t testing.TB, handle http.HandlerFunc) *httptest.Server {
 	return server
 }
 
-// listenMute accepts connections and never says anything on them. closed returns how many the other side ended.
+// listenMute accepts connections and never writes to them. closed returns how many of them the peer closed.
 func listenMute(t testing.TB) (address string, closed func() int) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -127,8 +127,8 @@ func try(t testing.TB, req host.ProbeRequest) *host.ProbeResult {
 	return result
 }
 
-// tryLonger tries again and again, with more and more time, until the failure is the wanted one: a busy machine may need long
-// to come to where the server stops.
+// tryLonger retries with growing timeouts until it gets the expected failure: a busy machine may need a long time to reach the point
+// where the server stalls.
 func tryLonger(t testing.TB, req host.ProbeRequest, want func(timeout time.Duration) string) {
 	t.Helper()
 	var got *host.ProbeResult
@@ -208,7 +208,7 @@ func TestCancelledProbeIsNotAFailure(t *testing.T) {
 	}
 }
 
-// TestTimedOutProbesLeakNothing also relies on TestMain, which looks for goroutines.
+// TestTimedOutProbesLeakNothing also relies on TestMain, which checks for leaked goroutines.
 func TestTimedOutProbesLeakNothing(t *testing.T) {
 	const tries, atOnce = 1000, 50
 	address, closed := listenMute(t)
@@ -236,7 +236,7 @@ func TestTimedOutProbesLeakNothing(t *testing.T) {
 	}
 	wg.Wait()
 	if n := closed(); n == 0 {
-		t.Error("no try reached the server")
+		t.Error("no attempt reached the server")
 	}
 	for deadline := time.Now().Add(10 * time.Second); openFiles(t) > before; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {

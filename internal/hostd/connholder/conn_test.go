@@ -18,14 +18,14 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// busyRuntime is a connection to a runtime that is busy with the call of an earlier process for some time.
+// busyRuntime is a connection to a runtime that is temporarily busy with a call of an earlier process.
 type busyRuntime struct {
 	grpc.ClientConnInterface
 	free    time.Time
 	exists  bool
 	sandbox runtimeapi.PodSandboxState
-	created bool                        // a container is, and is being started
-	state   *runtimeapi.ContainerStatus // of it once the runtime is free
+	created bool                        // a container exists and is being started
+	state   *runtimeapi.ContainerStatus // its state once the runtime is idle
 	made    int
 }
 
@@ -64,10 +64,10 @@ func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 		takes  time.Duration
 		made   int
 	}{
-		"it is free":         {0, false, 0, 1},
-		"it is taken back":   {2050 * time.Millisecond, false, 2100 * time.Millisecond, 1},
-		"there is a sandbox": {time.Hour, true, 0, 0},
-		"nothing moves":      {time.Hour, false, reservationTimeout + pollInterval, 0},
+		"the name is free":                {0, false, 0, 1},
+		"the earlier call is rolled back": {2050 * time.Millisecond, false, 2100 * time.Millisecond, 1},
+		"there is a sandbox":              {time.Hour, true, 0, 0},
+		"nothing moves":                   {time.Hour, false, reservationTimeout + pollInterval, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -75,7 +75,7 @@ func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 				begin := time.Now()
 				_, err := runtimeapi.NewRuntimeServiceClient(New(Options{}).Conn(r)).CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
 				if took := time.Since(begin); took != tc.takes || r.made != tc.made || (err == nil) != (tc.made == 1) || err != nil && !errors.Is(err, errTaken) {
-					t.Errorf("after %s: %v, made %d", took, err, r.made)
+					t.Errorf("after %s: %v, %d created", took, err, r.made)
 				}
 			})
 		})
@@ -103,10 +103,10 @@ func TestInFlightStartIsAwaited(t *testing.T) {
 		becomes *runtimeapi.ContainerStatus
 		want    error
 	}{
-		"it runs":           {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING, StartedAt: 1}, nil},
-		"it ran":            {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_EXITED, StartedAt: 1}, nil},
-		"it never ran":      {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_EXITED}, refusal},
-		"it was taken away": {nil, refusal},
+		"it runs":                   {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING, StartedAt: 1}, nil},
+		"it ran":                    {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_EXITED, StartedAt: 1}, nil},
+		"the container never ran":   {&runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_EXITED}, refusal},
+		"the container was removed": {nil, refusal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

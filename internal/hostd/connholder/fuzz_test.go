@@ -11,7 +11,7 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// FuzzReadResponse reads what a runtime may say, or what is left of it once another process has read the beginning.
+// FuzzReadResponse reads an arbitrary runtime response, or its remainder after another process has read the start.
 func FuzzReadResponse(f *testing.F) {
 	var said bytes.Buffer
 	framer := http2.NewFramer(&said, nil)

@@ -27,7 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// These make this program a process that calls the runtime and is killed meanwhile.
+// These variables turn the test binary into a process that calls the runtime and is killed during the call.
 const (
 	socketVariable = "HEIR_TEST_SOCKET"
 	answerVariable = "HEIR_TEST_ANSWER" // without it, a container is started
@@ -51,7 +51,7 @@ func callAndDie(socket, answer string) {
 	} else if file, err := lockedFile(answer); err == nil {
 		_, _ = h.ExecSync(context.Background(), "c", []string{"true"}, file)
 	}
-	panic("the call has ended")
+	panic("the call has returned")
 }
 
 func lockedFile(name string) (*os.File, error) {
@@ -62,13 +62,13 @@ func lockedFile(name string) (*os.File, error) {
 	return file, unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 }
 
-// slowRuntime answers a call when it is told to, and notes whether somebody called it off.
+// slowRuntime responds to a call when it is released, and records whether the call was cancelled.
 type slowRuntime struct {
 	runtimeapi.UnimplementedRuntimeServiceServer
 	socket  string
-	called  chan struct{} // gets a value for each call, as done does
+	called  chan struct{} // receives a value for each call, as done does
 	answers chan *runtimeapi.ExecSyncResponse
-	done    chan error // how each call ended
+	done    chan error // the outcome of each call
 	peers   atomic.Int32
 	stop    func()
 }
@@ -121,7 +121,7 @@ func (r *slowRuntime) RunPodSandbox(context.Context, *runtimeapi.RunPodSandboxRe
 	return nil, errTaken
 }
 
-// countedListener counts the connections that are open.
+// countedListener counts open connections.
 type countedListener struct {
 	net.Listener
 	open *atomic.Int32
@@ -159,7 +159,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// killCaller has another process make a call, and kills it as soon as the runtime has the call.
+// killCaller makes a call from another process, and kills that process as soon as the runtime has received the call.
 func killCaller(t *testing.T, r *slowRuntime, answer string) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
@@ -173,7 +173,7 @@ func killCaller(t *testing.T, r *slowRuntime, answer string) {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait()
-	time.Sleep(50 * time.Millisecond) // in which a runtime would notice
+	time.Sleep(50 * time.Millisecond) // long enough for the runtime to detect it
 }
 
 func TestContainerStartOutlivesItsCaller(t *testing.T) {
@@ -181,16 +181,16 @@ func TestContainerStartOutlivesItsCaller(t *testing.T) {
 	killCaller(t, r, "")
 	r.answers <- nil
 	if err := <-r.done; err != nil {
-		t.Errorf("the start ended with %v", err)
+		t.Errorf("the start returned %v", err)
 	}
-	eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
+	eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestExecResponseIsKeptForTheNextProcess(t *testing.T) {
 	for name, want := range map[string]*runtimeapi.ExecSyncResponse{
-		"nothing to say": {},
-		"exit code":      {ExitCode: 7, Stdout: []byte("out"), Stderr: []byte("err")},
-		"more than fits": {ExitCode: 1, Stdout: bytes.Repeat([]byte("x"), 5<<20)},
+		"empty output":     {},
+		"exit code":        {ExitCode: 7, Stdout: []byte("out"), Stderr: []byte("err")},
+		"oversized output": {ExitCode: 1, Stdout: bytes.Repeat([]byte("x"), 5<<20)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := startRuntime(t)
@@ -201,15 +201,15 @@ func TestExecResponseIsKeptForTheNextProcess(t *testing.T) {
 			}
 			r.answers <- want
 			if err := <-r.done; err != nil {
-				t.Errorf("the command ended with %v", err)
+				t.Errorf("the command returned %v", err)
 			}
-			eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
+			eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 			file, err := os.Open(answer)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer file.Close()
-			eventually(t, "nobody has the file", func() bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil })
+			eventually(t, "the file is unlocked", func() bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil })
 			if got, _, err := ReadResponse(file); err != nil || !proto.Equal(got, want) {
 				t.Errorf("got %.50v, %v", got, err)
 			}
@@ -225,9 +225,9 @@ func TestExecIsCancelledWhenItsResponseIsAbandoned(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := <-r.done; !errors.Is(err, context.Canceled) {
-		t.Errorf("the command ended with %v", err)
+		t.Errorf("the command returned %v", err)
 	}
-	eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
+	eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestCancelledCallsLeaveNoState(t *testing.T) {
@@ -249,7 +249,7 @@ func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
 	answer := filepath.Join(t.TempDir(), "answer")
 	killCaller(t, r, answer)
 	r.stop()
-	eventually(t, "the file says so", func() bool {
+	eventually(t, "the file records it", func() bool {
 		file, err := os.Open(answer)
 		if err != nil {
 			t.Fatal(err)
@@ -260,7 +260,7 @@ func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
 	})
 }
 
-// execute runs a command, and returns how that ended for the caller.
+// execute runs a command and returns the caller's result.
 func execute(ctx context.Context, t *testing.T, h *Holder) <-chan error {
 	t.Helper()
 	ended := make(chan error, 1)
@@ -276,7 +276,7 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 		end    func(h *Holder, cancel context.CancelCauseFunc)
 		goesOn bool
 	}{
-		"called off":          {end: func(_ *Holder, cancel context.CancelCauseFunc) { cancel(errors.New("enough")) }},
+		"cancelled":           {end: func(_ *Holder, cancel context.CancelCauseFunc) { cancel(errors.New("enough")) }},
 		"process stops":       {end: func(_ *Holder, cancel context.CancelCauseFunc) { cancel(host.ErrStopping) }, goesOn: true},
 		"process has stopped": {end: func(h *Holder, _ context.CancelCauseFunc) { h.Close() }, goesOn: true},
 	} {
@@ -289,7 +289,7 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 			<-r.called
 			tc.end(h, cancel)
 			if err := <-ended; err == nil {
-				t.Error("the call has an answer")
+				t.Error("the call returned a response")
 			}
 			h.Close()
 			if tc.goesOn {
@@ -297,11 +297,11 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 				r.answers <- nil
 			}
 			if err := <-r.done; (err == nil) != tc.goesOn {
-				t.Errorf("at the runtime the call ended with %v", err)
+				t.Errorf("at the runtime, the call returned %v", err)
 			}
-			eventually(t, "the heir has ended", func() bool { return r.peers.Load() == 0 })
+			eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 			if err := <-execute(t.Context(), t, h); err == nil {
-				t.Error("a call was made after Close")
+				t.Error("a call succeeded after Close")
 			}
 		})
 	}
@@ -333,7 +333,7 @@ func TestKilledHolderIsReplaced(t *testing.T) {
 		}
 		<-r.done
 		if h.child == nil {
-			t.Fatal("there is no heir")
+			t.Fatal("there is no holder")
 		}
 		if err := h.child.process.Kill(); err != nil {
 			t.Fatal(err)
@@ -391,7 +391,7 @@ func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 	h.Close()
 	r.answers <- nil
 	if err := <-r.done; err != nil {
-		t.Errorf("the call after the idle period ended with %v", err)
+		t.Errorf("the call after the idle period returned %v", err)
 	}
 	eventually(t, "the holder process has exited", func() bool { return r.peers.Load() == 0 })
 }

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// names are the names in a directory.
+// names returns the names in a directory.
 func names(t *testing.T, dir string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)

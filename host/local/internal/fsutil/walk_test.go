@@ -51,7 +51,7 @@ func nest(t *testing.T, dir string, levels int) {
 	}
 }
 
-// walked goes through a directory and returns the names of files, and of directories when they are left. At each file at is called.
+// walked walks a directory and returns the names of files, and of directories on leaving them. It calls at for each file.
 func walked(t *testing.T, path string, at func(name string)) []string {
 	t.Helper()
 	top, err := os.Open(path)
@@ -78,7 +78,7 @@ func walked(t *testing.T, path string, at func(name string)) []string {
 	return seen
 }
 
-// deep makes directories in each other, each with a second one beside it, and a file in the deepest.
+// deep creates nested directories, each with a sibling, and a file in the deepest.
 func deep(t *testing.T, levels int) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -87,7 +87,7 @@ func deep(t *testing.T, levels int) string {
 }
 
 func TestWalkDeepTree(t *testing.T) {
-	const levels = 3000 // the path of the deepest is longer than the kernel takes
+	const levels = 3000 // the deepest path exceeds PATH_MAX
 	dir := deep(t, levels)
 	seen := walked(t, dir, func(string) {})
 	if files, dirs := count(seen, "file"), count(seen, "/"); files != 1 || dirs != 2*levels+1 {
@@ -128,7 +128,7 @@ func TestWalkVisitsAllEntriesOfALargeTree(t *testing.T) {
 	}
 }
 
-// TestWalkDoesNotEscapeThroughAMovedDirectory: a directory that is moved while it is looked at takes what is above it along.
+// If a directory is moved during the walk, its ".." refers to a different parent.
 func TestWalkDoesNotEscapeThroughAMovedDirectory(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	for _, path := range []string{"a/b/c/moves", "a/b/stays", "a/stays-too"} {

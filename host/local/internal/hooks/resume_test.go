@@ -15,7 +15,7 @@ import (
 
 const testContainer = "c0ffee"
 
-// fakeProcess writes what the kernel tells of a process.
+// fakeProcess writes the /proc files of a process.
 func fakeProcess(t *testing.T, dir string, parent, session int, group string, started time.Duration) {
 	t.Helper()
 	stat := fmt.Sprintf("%s (sh) S %d 1 %d 0 -1 4194560 0 0 0 0 0 0 0 0 20 0 1 0 %d", filepath.Base(dir), parent, session, started/clockTick) + strings.Repeat(" 0", 30) + "\n"
@@ -33,12 +33,12 @@ func TestOnlyExternallyStartedProcessesCountAsExecs(t *testing.T) {
 	r := &Runner{Options: Options{SystemRoot: t.TempDir()}}
 	proc := filepath.Join(r.SystemRoot, "proc")
 	group, begun := "/system.slice/cri-containerd-"+testContainer+".scope", time.Hour
-	fakeProcess(t, filepath.Join(proc, "10"), 1, 10, group, begun-time.Minute) // the container's first
+	fakeProcess(t, filepath.Join(proc, "10"), 1, 10, group, begun-time.Minute) // the container's init process
 	fakeProcess(t, filepath.Join(proc, "11"), 10, 10, group, begun+time.Minute)
 	fakeProcess(t, filepath.Join(proc, "12"), 1, 12, group, begun-time.Second)
 	fakeProcess(t, filepath.Join(proc, "13"), 1, 13, "/elsewhere", begun+time.Second)
 	if got, visible := r.execProcesses(testContainer, begun); len(got) > 0 || !visible {
-		t.Errorf("%v are taken for commands, it is seen: %t", got, visible)
+		t.Errorf("%v are classified as execs, container seen: %t", got, visible)
 	}
 	fakeProcess(t, filepath.Join(proc, "14"), 1, 14, group, begun)
 	fakeProcess(t, filepath.Join(proc, "16"), 10, 15, group, begun+time.Second) // its parent was killed

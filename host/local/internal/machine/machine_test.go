@@ -46,7 +46,7 @@ func parseProcFile[T any](t *testing.T, name, text string, parse func(procfs.FS)
 	return readProc(&Reader{SystemRoot: dir, Logger: slog.New(slog.DiscardHandler)}, parse)
 }
 
-// TestHostAddressesExcludeBridges: the gateway of its pods is no address at which anybody finds the host.
+// The gateway address of the pods is not an address at which the host can be reached.
 func TestHostAddressesExcludeBridges(t *testing.T) {
 	interfaces := []Interface{
 		{Name: "cni0", Addresses: []netip.Addr{netip.MustParseAddr("10.88.0.1"), netip.MustParseAddr("fd00:88::1")}},
@@ -65,7 +65,7 @@ func TestHostAddressesExcludeBridges(t *testing.T) {
 	}
 	routed := []Interface{{Name: "lo", Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("192.0.2.9")}}, {Name: "eth0"}}
 	if diff := cmp.Diff([]string{"192.0.2.9"}, defaultRoutes{"eth0", ""}.sort(routed)); diff != "" {
-		t.Errorf("a machine whose own address is told by BGP (-want +got):\n%s", diff)
+		t.Errorf("a host whose own address is announced by BGP (-want +got):\n%s", diff)
 	}
 	routed[1].Addresses = []netip.Addr{netip.MustParseAddr("192.0.2.5")}
 	routed[0].Addresses = append(routed[0].Addresses, netip.MustParseAddr("2001:db8::53"))
@@ -140,7 +140,7 @@ func FuzzParsers(f *testing.F) {
 		parseCgroups(data)
 		parseHugePageSizes([]string{string(data)})
 		if n := parseCPUList(data); n < 0 || n > maxCPUs {
-			t.Errorf("%d processors", n)
+			t.Errorf("%d CPUs", n)
 		}
 	})
 }

@@ -27,7 +27,7 @@ func TestBlockedPodDoesNotBlockOthers(t *testing.T) {
 	select {
 	case <-done:
 	case <-time.After(time.Minute):
-		t.Fatal("another pod waits for the one that is held up")
+		t.Fatal("another pod waits for the blocked one")
 	}
 }
 

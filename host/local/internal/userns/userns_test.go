@@ -17,12 +17,12 @@ func FuzzIDRange(f *testing.F) {
 		if got, err := parseIDRange(record); err == nil {
 			ranges = append(ranges, got)
 			if checkIDs(got) != nil {
-				t.Errorf("%q gives %v", record, got)
+				t.Errorf("%q returns %v", record, got)
 			}
 		}
 		for _, r := range ranges {
 			if checkIDs(r) == nil && (r.First < host.IDsPerPod || r.First+r.Length < r.First) {
-				t.Errorf("%v is taken for a range of pods", r)
+				t.Errorf("%v is accepted as a pod ID range", r)
 			}
 		}
 	})

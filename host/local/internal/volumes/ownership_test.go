@@ -36,7 +36,7 @@ func TestOwnershipChangeOutlivesItsCallerAndIsJoined(t *testing.T) {
 				break
 			}
 			if !errors.Is(err, context.DeadlineExceeded) || try == 3 {
-				t.Fatalf("try %d: %v, begun %d times", try, err, runs)
+				t.Fatalf("attempt %d: %v, started %d times", try, err, runs)
 			}
 		}
 		ended := make(chan error, 1)
@@ -44,7 +44,7 @@ func TestOwnershipChangeOutlivesItsCallerAndIsJoined(t *testing.T) {
 		synctest.Wait()
 		g.stop(t.Context(), "another")
 		if len(g.running) != 1 {
-			t.Error("the end of another pod ends it")
+			t.Error("removing another pod cancels it")
 		}
 		g.stop(t.Context(), "u")
 		if err := <-ended; !errors.Is(err, context.Canceled) {

@@ -17,13 +17,13 @@ func partOf(path string) host.SubPath {
 	return host.SubPath{Volume: "v", Kind: host.EmptyDirVolume, Path: path, Container: "c", Mount: 1}
 }
 
-// FuzzResolve looks for a part of a directory that is not in it.
+// FuzzResolve searches for a subPath that escapes its directory.
 func FuzzResolve(f *testing.F) {
 	for _, part := range []string{"a", "a/b", "link/x", "..", "a/../..", "/", "up/x", "\x00", strings.Repeat("a/", 300)} {
 		f.Add(part, "..")
 	}
 	f.Fuzz(func(t *testing.T, part, target string) {
-		const longest = 2048 // /proc cannot tell where a file is whose path has 4096 bytes
+		const longest = 2048 // /proc cannot report the location of a file whose path has 4096 bytes
 		if len(part) > longest || checkSubPath("uid", partOf(part)) != nil {
 			return
 		}

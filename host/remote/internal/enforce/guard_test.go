@@ -28,7 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-// noPolicy refuses everything.
+// noPolicy denies everything.
 type noPolicy struct{}
 
 var errRefused = fmt.Errorf("no such thing here: %w", errdefs.ErrPermissionDenied)
@@ -60,7 +60,7 @@ func TestWithoutAPolicyEverythingIsAllowed(t *testing.T) {
 	}
 }
 
-// linkPolicy allows everything, at the path without links.
+// linkPolicy allows everything and returns the symlink-free path.
 type linkPolicy struct{ noPolicy }
 
 func (linkPolicy) Container(_ context.Context, cfg *runtimeapi.ContainerConfig, _ *runtimeapi.PodSandboxConfig) (*runtimeapi.ContainerConfig, error) {
@@ -82,7 +82,7 @@ func (f *fakePins) PinPath(_ context.Context, uid types.UID, p host.PinnedPath) 
 	return "/pinned/" + string(uid) + p.Path, nil
 }
 
-// TestRuntimeReceivesPinnedPaths: between the judgement and the runtime no name counts that a pod can change.
+// No name that a pod can change is resolved between the policy check and the runtime (TOCTOU).
 func TestRuntimeReceivesPinnedPaths(t *testing.T) {
 	pins := &fakePins{}
 	g := Guard{Policy: linkPolicy{}, Pins: pins, Log: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
@@ -115,10 +115,10 @@ func TestRuntimeReceivesPinnedPaths(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if made.GetPodSandboxId() != "s" || made.GetSandboxConfig().GetMetadata().GetUid() != "u" {
-		t.Errorf("the request lost something: %v", made)
+		t.Errorf("the request lost a field: %v", made)
 	}
 	if _, err := create(&runtimeapi.Mount{HostPath: "/link/swapped"}); status.Code(err) != codes.PermissionDenied || !strings.Contains(err.Error(), "/judged/swapped") {
-		t.Errorf("a path that became a link: %v", err)
+		t.Errorf("a path that became a symlink: %v", err)
 	}
 }
 
@@ -151,7 +151,7 @@ func (r *fakeRuntime) PodSandboxStatus(context.Context, *runtimeapi.PodSandboxSt
 	return &runtimeapi.PodSandboxStatusResponse{Status: &runtimeapi.PodSandboxStatus{Labels: r.labels}}, r.err
 }
 
-// TestPolicyRestrictsTheNodeToNodeCreatedObjects: a kubelet may use the same runtime, and no policy judged its pods.
+// A kubelet may share the runtime, and the policy never checked its pods.
 func TestPolicyRestrictsTheNodeToNodeCreatedObjects(t *testing.T) {
 	runtime := &fakeRuntime{labels: map[string]string{cri.LabelCluster: "c", cri.LabelNode: "n"}}
 	calm := ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})
@@ -175,24 +175,24 @@ func TestPolicyRestrictsTheNodeToNodeCreatedObjects(t *testing.T) {
 	strict := Guard{Policy: linkPolicy{}, Runtime: runtime, Log: calm}
 	for _, req := range requests {
 		if !passes(strict, req) {
-			t.Errorf("%T is refused for what a node made", req)
+			t.Errorf("%T is denied for an object that a node created", req)
 		}
 	}
 	runtime.labels = nil
 	for _, req := range requests {
 		if passes(strict, req) {
-			t.Errorf("%T passes for what is not a node's", req)
+			t.Errorf("%T is allowed for a foreign object", req)
 		}
 		if !passes(Guard{}, req) {
-			t.Errorf("%T is refused without a policy", req)
+			t.Errorf("%T is denied without a policy", req)
 		}
 	}
 	if !passes(strict, &runtimeapi.ListContainersRequest{}) {
-		t.Error("a list is refused")
+		t.Error("a list is denied")
 	}
 	runtime.err = status.Error(codes.NotFound, "no such container")
 	if !passes(strict, requests[0]) {
-		t.Error("the runtime does not say itself that there is no such container")
+		t.Error("the call for a missing container does not reach the runtime")
 	}
 }
 
@@ -207,7 +207,7 @@ func TestPolicyDeniesUnknownFields(t *testing.T) {
 	}
 	g := Guard{Policy: linkPolicy{}, Runtime: &fakeRuntime{err: status.Error(codes.NotFound, "no such sandbox")}, Log: ratelog.New(slog.New(slog.DiscardHandler), clock.RealClock{})}
 	if err := intercept(g); status.Code(err) != codes.PermissionDenied {
-		t.Errorf("a field that nobody judged passes: %v", err)
+		t.Errorf("an unchecked field is allowed: %v", err)
 	}
 	if err := intercept(Guard{}); err != nil {
 		t.Errorf("without a policy: %v", err)

@@ -27,7 +27,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
-// certified is a call of who shows a certificate of a name, and says who it is.
+// certified returns the context of a call with a client certificate name and a claimed identity.
 func certified(ctx context.Context, name, says string) context.Context {
 	return peer.NewContext(metadata.NewIncomingContext(ctx, metadata.Pairs(nodeHeader, says)), &peer.Peer{
 		Addr: &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 1},
@@ -45,20 +45,20 @@ func TestOwnerCannotBeImpersonatedWithAnotherCertificate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if l.owner != edge1 {
-		t.Errorf("the leader is %q", l.owner)
+		t.Errorf("the owner is %q", l.owner)
 	}
 	err := l.Admit(certified(t.Context(), "edge-2", edge1), method)
 	if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "is owned by "+edge1+" (connected from 192.0.2.1") || !strings.Contains(err.Error(), "), not by edge-2 (by its certificate") {
-		t.Errorf("a node that says it is another one: %v", err)
+		t.Errorf("a node that claims another identity: %v", err)
 	}
 	if err := l.Admit(certified(t.Context(), "edge-1", "node edge-1 of cluster 2"), method); status.Code(err) != codes.Unavailable {
 		t.Errorf("one of the same name in another cluster: %v", err)
 	}
 	if err := l.Admit(certified(t.Context(), "edge", edge1), method); status.Code(err) != codes.Unavailable {
-		t.Errorf("one whose name begins the same: %v", err)
+		t.Errorf("a node whose name has the same prefix: %v", err)
 	}
 	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
-		t.Errorf("the leader itself: %v", err)
+		t.Errorf("the owner itself: %v", err)
 	}
 }
 
@@ -77,15 +77,15 @@ func TestOwnerPersistsAcrossHostRestarts(t *testing.T) {
 		t.Errorf("another node that calls first: %v", err)
 	}
 	if err := l.Admit(certified(t.Context(), "edge-1", edge1), method); err != nil {
-		t.Errorf("the leader: %v", err)
+		t.Errorf("the owner: %v", err)
 	}
 	clk.SetTime(clk.Now().Add(IdleTimeout))
 	if err := l.Admit(other, method); err != nil {
-		t.Errorf("another node when the leader was silent: %v", err)
+		t.Errorf("another node after the owner went idle: %v", err)
 	}
-	for range 4 { // a host that starts again and again does not wait for ever for a node that is gone
+	for range 4 { // a host that restarts repeatedly does not wait forever for a node that is gone
 		if l = start(); l.owner != "node edge-2 of cluster 1" {
-			t.Errorf("the leader is %q", l.owner)
+			t.Errorf("the owner is %q", l.owner)
 		}
 		clk.SetTime(clk.Now().Add(IdleTimeout / 4))
 	}
@@ -94,7 +94,7 @@ func TestOwnerPersistsAcrossHostRestarts(t *testing.T) {
 	}
 }
 
-// fromProcess is a call of a process of node edge-1, "" for one of an earlier version.
+// fromProcess returns a call from a process of node edge-1; "" is a process of an earlier version.
 func fromProcess(ctx context.Context, id string) context.Context {
 	says := metadata.Pairs(nodeHeader, "node edge-1")
 	if id != "" {
@@ -103,7 +103,7 @@ func fromProcess(ctx context.Context, id string) context.Context {
 	return metadata.NewIncomingContext(ctx, says)
 }
 
-// TestReplacedProcessIsRejected: the cluster replaces a process that it does not hear of, which may still reach the host.
+// The cluster replaces a process that it has lost contact with, and that process may still reach the host.
 func TestReplacedProcessIsRejected(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "leader")
 	clk := clocktesting.NewFakeClock(time.Unix(1_800_000_000, 0))
@@ -116,7 +116,7 @@ func TestReplacedProcessIsRejected(t *testing.T) {
 		refused bool
 	}{
 		{process: "cut-off"},
-		{process: "new"}, // at once
+		{process: "new"}, // immediately
 		{process: "cut-off", refused: true},
 		{process: "new", after: IdleTimeout - time.Second},
 		{process: "cut-off", after: IdleTimeout - time.Second, refused: true},
@@ -128,9 +128,9 @@ func TestReplacedProcessIsRejected(t *testing.T) {
 		{process: "newer"},
 		{process: "new", refused: true},
 		{process: "cut-off", refused: true},
-		{process: "cut-off", after: IdleTimeout}, // nobody else is there
+		{process: "cut-off", after: IdleTimeout}, // no other process is active
 		{process: "cut-off", after: time.Hour},
-		{process: "newer"}, // it was away, and came later
+		{process: "newer"}, // it was disconnected and arrives later
 		{process: "cut-off", refused: true},
 	} {
 		clk.SetTime(clk.Now().Add(step.after))
@@ -149,7 +149,7 @@ func TestActiveReplacedProcessIsNotEvictedByOthers(t *testing.T) {
 	if err := l.Admit(fromProcess(t.Context(), "cut-off"), "/x/Y"); err != nil {
 		t.Fatal(err)
 	}
-	for n := range 3 * maxProcesses { // one that crashes again and again
+	for n := range 3 * maxProcesses { // a crash-looping process
 		clk.Step(time.Second)
 		if err := l.Admit(fromProcess(t.Context(), strconv.Itoa(n)), "/x/Y"); err != nil {
 			t.Fatal(err)
@@ -177,7 +177,7 @@ func TestNewestProcessPersistsAcrossHostRestarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := l.Admit(fromProcess(t.Context(), strconv.Itoa(maxProcesses-1)), "/x/Y"); status.Code(err) != codes.Unavailable {
-		t.Errorf("the replaced process leads again: %v", err)
+		t.Errorf("the replaced process owns the host again: %v", err)
 	}
 }
 

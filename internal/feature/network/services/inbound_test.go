@@ -42,7 +42,7 @@ func TestListeners(t *testing.T) {
 	} {
 		in, web := inboundInput(), service("web", clusterIP, 80)
 		web.Spec.Ports[0].NodePort = 30080
-		// The node must not dial the last two: an address that its host made up, and a host that is not a peer.
+		// The node must not dial the last two: an address that its host fabricated, and a host that is not a peer.
 		all := endpoints{pod("10.244.0.5"), pod("10.251.1.2", "local"), pod("10.251.2.2"), pod("10.0.0.1", "local"), pod("10.251.3.2")}
 		in.Services, in.Slices = []*v1.Service{web}, []*discoveryv1.EndpointSlice{sliceOf(web, all, 80)}
 		tc.edit(&in, web)

@@ -90,7 +90,7 @@ func TestDatagramFlowReplacesOneOfAnotherSession(t *testing.T) {
 		oldest, second := callers[0].ping(t, 1, holdPort), callers[1].ping(t, 1, holdPort)
 		callers[2].ping(t, 1, holdPort)
 		if oldest.Context().Err() == nil || second.Context().Err() != nil {
-			t.Errorf("the oldest flow ended with %v and the second with %v, want only the oldest to end", oldest.Context().Err(), second.Context().Err())
+			t.Errorf("the oldest flow closed with %v and the second with %v, want only the oldest to close", oldest.Context().Err(), second.Context().Err())
 		}
 	})
 }

@@ -87,7 +87,7 @@ func TestOldestUnansweredUDPFlowIsEvicted(t *testing.T) {
 				}
 				for i, f := range append(kept, host.ping(t, 1, dnsPort), host.ping(t, 3, holdPort)) {
 					if f.Context().Err() != nil {
-						t.Errorf("flow %d outside the flood has ended", i)
+						t.Errorf("flow %d outside the flood was closed", i)
 					}
 				}
 				node.wantResets(t, "flow_limit", 0)
@@ -138,7 +138,7 @@ func TestUnresponsivePeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
 			}
 		}
 		if e.deliver(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}}); len(e.result) > 0 {
-			t.Errorf("the session ended when the peer returned: %v", <-e.result)
+			t.Errorf("the session closed when the peer returned: %v", <-e.result)
 		}
 	})
 }

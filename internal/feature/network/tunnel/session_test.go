@@ -337,7 +337,7 @@ func TestProtocolViolationClosesTheSession(t *testing.T) {
 				}
 				node.wantResets(t, "link_down", 1)
 				if _, err := node.Open(target(1, 80)); !errors.Is(err, AbortError(networkpb.Reason_REASON_LINK_DOWN)) || node.Responsive() {
-					t.Errorf("the ended session is still usable: Open() = %v", err)
+					t.Errorf("the closed session is still usable: Open() = %v", err)
 				}
 			})
 		})

@@ -89,7 +89,7 @@ func (p *testPool) requireWaiting(host *link.Certificates, node, reason string) 
 	p.t.Helper()
 	_, err := host.Renew(p.t.Context(), p.members[0].address, nil, node)
 	if err == nil || errors.Is(err, join.ErrRevoked) || !strings.Contains(err.Error(), reason) {
-		p.t.Errorf("got %v, want a rejection with %q that is no revocation", err, reason)
+		p.t.Errorf("got %v, want a rejection with %q that is not a revocation", err, reason)
 	}
 }
 

@@ -19,7 +19,7 @@ func TestUnauthenticatedPeersCauseNoAPIRequests(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[1].stop()
 	// A request from the start of a pod may fall into the first round.
-	p.eventually("a round of strangers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
+	p.eventually("a round of unauthenticated peers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
 }
 
 func (p *testPool) requestsForStrangers() int {
