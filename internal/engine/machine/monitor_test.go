@@ -30,7 +30,7 @@ type remote struct {
 	factsErr, runtimeErr error
 	// silent lets them wait for their deadline, busy those for much.
 	silent, busy bool
-	// statusTakes is how long the runtime thinks about its state; with hung, the host never tells its facts.
+	// statusTakes is the latency of the runtime's Status call; with hung, the host never returns its facts.
 	statusTakes time.Duration
 	hung        bool
 	// factsTake and versionTakes are the same of the facts and of the version.
@@ -57,7 +57,7 @@ func (r *remote) wait(ctx context.Context, little bool) error {
 	return ctx.Err()
 }
 
-// think takes the time that the machine needs for an answer.
+// think simulates the host's response latency.
 func (r *remote) think(ctx context.Context, takes func(*remote) time.Duration) error {
 	r.mu.Lock()
 	d := takes(r)
@@ -163,7 +163,7 @@ func TestMonitorHasNoStateBeforeFirstResponse(t *testing.T) {
 			t.Fatalf("state after one failed poll: %+v", s)
 		}
 		if s.LastError == nil {
-			t.Error("nothing says what is waited for")
+			t.Error("no error reports what the monitor is waiting for")
 		}
 		if m.RuntimeReady() == nil || m.NetworkReady() == nil {
 			t.Error("a runtime that never answered counts as ready")
@@ -254,7 +254,7 @@ func TestMonitorReportsLinkErrorWithEarliestTime(t *testing.T) {
 
 func TestMonitorReportsBlackholedLinkWithinFourteenSeconds(t *testing.T) {
 	for _, busy := range []bool{false, true} {
-		for _, cut := range []time.Duration{time.Millisecond, time.Second, 2500 * time.Millisecond, 4999 * time.Millisecond} { // after a poll began
+		for _, cut := range []time.Duration{time.Millisecond, time.Second, 2500 * time.Millisecond, 4999 * time.Millisecond} { // after a poll started
 			bubble.Test(t, func(t *testing.T) {
 				r := &remote{conditions: allWell()}
 				m := watch(t, r, nil)
@@ -265,14 +265,14 @@ func TestMonitorReportsBlackholedLinkWithinFourteenSeconds(t *testing.T) {
 				synctest.Wait()
 				want := "link to host tls://192.0.2.7:8470 is down since 2000-01-01T00:00:10Z: the host did not respond within 4s"
 				if s := m.State(); s.Link == nil || s.LinkError().Error() != want {
-					t.Errorf("cut %s after a poll of a host that is busy (%t) began: %v, want %s", cut, busy, s.LinkError(), want)
+					t.Errorf("cut %s after a poll of a host that is busy (%t) started: %v, want %s", cut, busy, s.LinkError(), want)
 				}
 			})
 		}
 	}
 }
 
-// TestMonitorToleratesSaturatedLink: a log is before every answer.
+// Every response is queued behind a log stream.
 func TestMonitorToleratesSaturatedLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
@@ -300,7 +300,7 @@ func TestMonitorToleratesBusyHost(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		if err := m.RuntimeReady(); err != nil {
-			t.Errorf("a host that answers, but told no facts for a minute: %v", err)
+			t.Errorf("a host that responds but returned no facts for a minute: %v", err)
 		}
 	})
 }
@@ -315,7 +315,7 @@ func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				synctest.Wait()
 				if err := m.RuntimeReady(); up && err != nil {
-					t.Fatalf("a runtime that takes %s to tell its state: %v", takes, err)
+					t.Fatalf("a runtime that takes %s to report its status: %v", takes, err)
 				}
 			}
 			if s := m.State(); !up && s.RuntimeDown == nil || s.Link != nil {
@@ -335,7 +335,7 @@ func TestMonitorAttributesRuntimeLatencyToRuntime(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				synctest.Wait()
 				if s := m.State(); s.Link != nil || up && s.RuntimeDown != nil {
-					t.Fatalf("a runtime that takes %s for all: link %v, runtime %v", takes, s.LinkError(), s.RuntimeError())
+					t.Fatalf("a runtime that takes %s for every call: link %v, runtime %v", takes, s.LinkError(), s.RuntimeError())
 				}
 			}
 			if s := m.State(); !up && s.RuntimeDown == nil {
@@ -349,13 +349,13 @@ func TestMonitorIgnoresEarlierResponseForLiveness(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
-		r.set(func(r *remote) { r.factsTake = pollTimeout + retryPeriod/2 }) // in the pause after the poll
+		r.set(func(r *remote) { r.factsTake = pollTimeout + retryPeriod/2 }) // in the interval after the poll
 		time.Sleep(pollPeriod + pollTimeout + retryPeriod*3/4)
 		r.set(func(r *remote) { r.silent = true })
 		time.Sleep(14 * time.Second)
 		synctest.Wait()
 		if s := m.State(); s.Link == nil {
-			t.Error("the cut is not told")
+			t.Error("the cut is not reported")
 		}
 	})
 }
@@ -381,7 +381,7 @@ func TestMonitorReportsMissingHostInfo(t *testing.T) {
 		time.Sleep(requestTimeout + 2*pollPeriod)
 		synctest.Wait()
 		if s := m.State(); s.FactsError() != nil {
-			t.Errorf("after it told again: %v", s.FactsError())
+			t.Errorf("after it reported again: %v", s.FactsError())
 		}
 	})
 }
@@ -489,7 +489,7 @@ func TestMonitorReportsRuntimeConditions(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		synctest.Wait()
 		if m.RuntimeReady() == nil {
-			t.Error("a runtime that does not say that it is ready counts as ready")
+			t.Error("a runtime that does not report RuntimeReady counts as ready")
 		}
 	})
 }
