@@ -33,7 +33,7 @@ func TestCgroupDriverOfContainerd1IsReadFromItsStatus(t *testing.T) {
 		config(`"main":` + kata):                         "",
 		"not JSON":                                       "",
 	} {
-		conn := &scripted{answer: func(_ context.Context, reply any) error {
+		conn := &scripted{respond: func(_ context.Context, reply any) error {
 			response, isStatus := reply.(*runtimeapi.StatusResponse)
 			if !isStatus {
 				return status.Error(codes.Unimplemented, "unknown method RuntimeConfig")

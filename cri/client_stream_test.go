@@ -24,12 +24,12 @@ func TestExecTimeoutIsDistinctFromUnknownOutcome(t *testing.T) {
 			"the runtime stopped it",
 			status.Error(codes.DeadlineExceeded, "failed to exec in container: timeout 2s exceeded: context deadline exceeded"), true,
 		},
-		{"the call was not answered", status.Error(codes.DeadlineExceeded, "context deadline exceeded"), false},
-		{"a shim did not answer the runtime", status.Error(codes.DeadlineExceeded, "failed to create exec \"x\": context deadline exceeded"), false},
+		{"the call got no response", status.Error(codes.DeadlineExceeded, "context deadline exceeded"), false},
+		{"a shim did not respond to the runtime", status.Error(codes.DeadlineExceeded, "failed to create exec \"x\": context deadline exceeded"), false},
 		{"the connection broke", status.Error(codes.Unavailable, "timeout 2s exceeded"), false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			c := cri.NewClient(&scripted{answer: fails(test.err)}, cri.ClientOptions{})
+			c := cri.NewClient(&scripted{respond: fails(test.err)}, cri.ClientOptions{})
 			_, err := c.ExecSync(t.Context(), "c", []string{"true"}, 1500*time.Millisecond)
 			if got := errors.Is(err, cri.ErrCommandTimedOut); got != test.stopped {
 				t.Errorf("%v: stopped %t, want %t", err, got, test.stopped)

@@ -25,10 +25,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// scripted is a connection that answers every call in the same way and remembers the last one.
+// scripted is a connection that returns the same response to every call and records the last call.
 type scripted struct {
 	grpc.ClientConnInterface
-	answer   func(ctx context.Context, reply any) error
+	respond  func(ctx context.Context, reply any) error
 	method   string
 	request  any
 	deadline time.Duration // from the call; 0 if there was none
@@ -39,10 +39,10 @@ func (s *scripted) Invoke(ctx context.Context, method string, args, reply any, _
 	if d, ok := ctx.Deadline(); ok {
 		s.deadline = time.Until(d)
 	}
-	if s.answer == nil {
+	if s.respond == nil {
 		return nil
 	}
-	return s.answer(ctx, reply)
+	return s.respond(ctx, reply)
 }
 
 // requestOf returns the last request, which must be of that type.
@@ -117,14 +117,14 @@ func TestErrorClasses(t *testing.T) {
 	}{
 		{"a runtime's not found", t.Context(), status.Error(codes.NotFound, "gone"), errdefs.IsNotFound, false},
 		{"a runtime's plain error", t.Context(), status.Error(codes.Unknown, "boom"), errdefs.IsUnknown, false},
-		{"a refused request", t.Context(), status.Error(codes.FailedPrecondition, "no"), errdefs.IsFailedPrecondition, false},
+		{"a rejected request", t.Context(), status.Error(codes.FailedPrecondition, "no"), errdefs.IsFailedPrecondition, false},
 		{"a broken link", t.Context(), status.Error(codes.Unavailable, "EOF"), errdefs.IsUnavailable, true},
-		{"a call cancelled by somebody else", t.Context(), status.Error(codes.Canceled, "closing"), errdefs.IsUnavailable, true},
+		{"a call cancelled by the remote side", t.Context(), status.Error(codes.Canceled, "closing"), errdefs.IsUnavailable, true},
 		{"a call cancelled by the caller", cancelled, status.Error(codes.Canceled, "closing"), errdefs.IsCanceled, true},
 		{"the other side's deadline", t.Context(), status.Error(codes.DeadlineExceeded, "late"), errdefs.IsDeadlineExceeded, true},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			_, err := cri.NewClient(&scripted{answer: fails(tt.err)}, cri.ClientOptions{}).ContainerStatus(tt.ctx, "c")
+			_, err := cri.NewClient(&scripted{respond: fails(tt.err)}, cri.ClientOptions{}).ContainerStatus(tt.ctx, "c")
 			if !tt.is(err) || cri.OutcomeUnknown(err) != tt.unknown {
 				t.Errorf("got %v (outcome unknown %t)", err, cri.OutcomeUnknown(err))
 			}
@@ -143,7 +143,7 @@ func TestPullCanceledByRuntimeIsARuntimeError(t *testing.T) {
 		"stream terminated by RST_STREAM with error code: CANCEL": errdefs.IsUnavailable,
 		"the provided transport is no longer valid to use":        errdefs.IsUnavailable,
 	} {
-		c := cri.NewClient(&scripted{answer: fails(status.Error(codes.Canceled, text))}, cri.ClientOptions{})
+		c := cri.NewClient(&scripted{respond: fails(status.Error(codes.Canceled, text))}, cri.ClientOptions{})
 		_, err := c.PullImage(t.Context(), &runtimeapi.PullImageRequest{})
 		if !is(err) || errdefs.IsCanceled(err) {
 			t.Errorf("%s: got %v", text, err)
@@ -158,7 +158,7 @@ func TestPullCanceledByRuntimeIsARuntimeError(t *testing.T) {
 
 func TestRuntimeErrorTextIsPreserved(t *testing.T) {
 	const text = "SignatureValidationFailed: image rejected"
-	c := cri.NewClient(&scripted{answer: fails(status.Error(codes.Unknown, text))}, cri.ClientOptions{})
+	c := cri.NewClient(&scripted{respond: fails(status.Error(codes.Unknown, text))}, cri.ClientOptions{})
 	_, err := c.PullImage(t.Context(), &runtimeapi.PullImageRequest{})
 	if err == nil || !strings.HasPrefix(err.Error(), text) {
 		t.Errorf("PullImage = %v, want an error that begins with %q", err, text)
@@ -175,7 +175,7 @@ func TestUnresponsiveRuntimeHitsClientDeadline(t *testing.T) {
 			t.Errorf("Version = %v, want DeadlineExceeded that names the time", err)
 		}
 		if took := time.Since(start); took != cri.DefaultTimeout {
-			t.Errorf("ended after %s, want %s", took, cri.DefaultTimeout)
+			t.Errorf("returned after %s, want %s", took, cri.DefaultTimeout)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -185,7 +185,8 @@ func TestUnresponsiveRuntimeHitsClientDeadline(t *testing.T) {
 	})
 }
 
-// A deadline crosses the wire as a duration, and the other side's timer may be the first to end. One that ends much earlier is its own.
+// A deadline is sent as a duration, so the remote timer may expire first. A timeout much earlier than the deadline is the remote side's
+// own.
 func TestRemoteDeadlineIsDistinctFromCallerDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
@@ -194,7 +195,7 @@ func TestRemoteDeadlineIsDistinctFromCallerDeadline(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			_, err := rt.Client().Version(ctx)
 			if ended := ctx.Err() != nil; ended != callers || strings.Contains(err.Error(), "2m0s") || !errdefs.IsDeadlineExceeded(err) {
-				t.Errorf("told %s before the caller's deadline: %v, which has passed: %t", time.Second-delay, err, ended)
+				t.Errorf("timeout %s before the caller's deadline: %v, deadline has passed: %t", time.Second-delay, err, ended)
 			}
 			cancel()
 			fault.Remove()
@@ -203,7 +204,7 @@ func TestRemoteDeadlineIsDistinctFromCallerDeadline(t *testing.T) {
 }
 
 func TestMissingObjectsAreSuccessfullyRemoved(t *testing.T) {
-	c := cri.NewClient(&scripted{answer: fails(status.Error(codes.NotFound, "gone"))}, cri.ClientOptions{})
+	c := cri.NewClient(&scripted{respond: fails(status.Error(codes.NotFound, "gone"))}, cri.ClientOptions{})
 	for name, do := range map[string]func() error{
 		"StopSandbox":     func() error { return c.StopSandbox(t.Context(), "x") },
 		"RemoveSandbox":   func() error { return c.RemoveSandbox(t.Context(), "x") },
@@ -245,7 +246,7 @@ func TestListsSelectByIdentityAndPod(t *testing.T) {
 		}}
 	}
 	// This runtime ignores the selector.
-	conn := &scripted{answer: func(_ context.Context, reply any) error {
+	conn := &scripted{respond: func(_ context.Context, reply any) error {
 		resp, ok := reply.(*runtimeapi.ListContainersResponse)
 		if ok {
 			resp.Containers = []*runtimeapi.Container{

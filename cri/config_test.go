@@ -132,14 +132,14 @@ func TestSandboxTakesOnlyShortAnnotations(t *testing.T) {
 
 func TestNonDefaultRuntimeHandlerGetsAllAnnotations(t *testing.T) {
 	pod := somePod(v1.PodSpec{RuntimeClassName: ptr.To("kata")})
-	policy := strings.Repeat("x", 200<<10) // as of Kata Containers
+	policy := strings.Repeat("x", 200<<10) // as with Kata Containers
 	pod.Annotations = map[string]string{v1.LastAppliedConfigAnnotation: "{}", "short": "s", "io.katacontainers.config.agent.policy": policy}
 	want := map[string]string{"short": "s", "io.katacontainers.config.agent.policy": policy}
 	if diff := cmp.Diff(want, podAnnotations(pod)); diff != "" {
 		t.Errorf("annotations (-want +got):\n%s", diff)
 	}
 	if pod.Annotations[v1.LastAppliedConfigAnnotation] == "" {
-		t.Error("those of the pod were changed")
+		t.Error("the pod's annotations were modified")
 	}
 }
 
@@ -172,7 +172,7 @@ func TestOOMScoreAdj(t *testing.T) {
 	}
 }
 
-// TestOOMScoreAdjWithPodLevelRequest: 4 GiB of the pod's 8 GiB are nobody's, and shared by the two containers and two init containers.
+// In TestOOMScoreAdjWithPodLevelRequest, 4 GiB of the pod's 8 GiB are unassigned and are shared by two containers and two init containers.
 func TestOOMScoreAdjWithPodLevelRequest(t *testing.T) {
 	requests := func(q string) v1.ResourceList { return v1.ResourceList{v1.ResourceMemory: resource.MustParse(q)} }
 	always := v1.ContainerRestartPolicyAlways
@@ -241,7 +241,7 @@ func TestHookContainerIsDistinctFromItsTarget(t *testing.T) {
 	}
 }
 
-// TestRunAsGroupIsNeverSetWithoutUser: a runtime refuses a group without a user.
+// The runtime rejects a group without a user.
 func TestRunAsGroupIsNeverSetWithoutUser(t *testing.T) {
 	pod := somePod(v1.PodSpec{SecurityContext: &v1.PodSecurityContext{RunAsGroup: new(int64(3000))}})
 	sandbox, err := sandboxSecurity(pod, nil)
@@ -284,7 +284,7 @@ func TestThermalThrottlePathsAreMaskedUnlessUnmasked(t *testing.T) {
 		}
 	}
 	if slices.Contains(maskedPaths, "/sys/devices/system/cpu/cpu0/thermal_throttle") {
-		t.Error("the list of all machines was changed")
+		t.Error("the shared list of masked paths was modified")
 	}
 	c.SecurityContext = &v1.SecurityContext{ProcMount: new(v1.UnmaskedProcMount)}
 	if sc, err = containerSecurity(in); err != nil || len(sc.GetMaskedPaths()) > 0 {

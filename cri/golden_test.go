@@ -24,7 +24,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files; read the difference before it is committed")
 
-// goldenCase is a file testdata/NAME.yaml: a pod and what else its configuration is made of.
+// goldenCase is a file testdata/NAME.yaml: a pod and the other inputs of its configuration.
 type goldenCase struct {
 	Pod           *v1.Pod                    `json:"pod"`
 	Attempt       uint32                     `json:"attempt"`
@@ -41,7 +41,7 @@ type goldenCase struct {
 	Containers    map[string]goldenContainer `json:"containers"`
 }
 
-// goldenContainer is what is not in the pod. Mounts and image are the CRI's messages.
+// goldenContainer holds the inputs that are not in the pod. Mounts and image are CRI messages.
 type goldenContainer struct {
 	RestartCount int32             `json:"restartCount"`
 	ImageRef     string            `json:"imageRef"`
@@ -158,7 +158,7 @@ func (g *goldenCase) container(t *testing.T, c *v1.Container) ContainerInput {
 	return in
 }
 
-// ids are those of the host that stand for the pod's.
+// ids are the host IDs that the pod's IDs map to.
 func (g *goldenCase) ids(t *testing.T) *runtimeapi.IDMapping {
 	t.Helper()
 	if g.IDs == nil {
@@ -176,7 +176,7 @@ func decodeProto(t *testing.T, raw json.RawMessage, m proto.Message) {
 	}
 }
 
-// encode goes by way of the wire, as it would to the runtime.
+// encode round-trips the message through the wire format, as a call to the runtime does.
 func encode(t *testing.T, m proto.Message) json.RawMessage {
 	t.Helper()
 	wire, err := proto.Marshal(m)

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestContainerHashIsStable holds the hashes that are written on containers in the field: a change restarts them all.
+// TestContainerHashIsStable pins the hashes that deployed containers carry, because a change restarts them all.
 func TestContainerHashIsStable(t *testing.T) {
 	base := v1.Container{Name: "main", Image: "busybox:1"}
 	const want = "ab6e862b"
@@ -21,7 +21,7 @@ func TestContainerHashIsStable(t *testing.T) {
 	other := base
 	other.Args, other.Env = []string{"x"}, []v1.EnvVar{{Name: "A"}}
 	if got := ContainerHash(&other); got != want {
-		t.Errorf("hash changed with what is not name or image")
+		t.Errorf("the hash depends on a field other than name and image")
 	}
 	for _, c := range []v1.Container{{Name: "main", Image: "busybox:2"}, {Name: "main2", Image: "busybox:1"}} {
 		if ContainerHash(&c) == want {
@@ -41,7 +41,7 @@ func TestLogPaths(t *testing.T) {
 }
 
 func TestSandboxHostname(t *testing.T) {
-	long := strings.Repeat("a", 62) + ".b" // the cut leaves a dot at the end
+	long := strings.Repeat("a", 62) + ".b" // truncation leaves a trailing dot
 	for _, tt := range []struct {
 		desc string
 		name string

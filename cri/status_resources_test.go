@@ -29,16 +29,16 @@ func amountsFor(cpuRequest, cpuLimit, memoryRequest, memoryLimit string) v1.Reso
 
 func TestResourcesInEffect(t *testing.T) {
 	for name, tc := range map[string]struct {
-		reported *runtimeapi.LinuxContainerResources
-		asked    v1.ResourceRequirements
-		want     v1.ResourceRequirements
+		reported  *runtimeapi.LinuxContainerResources
+		requested v1.ResourceRequirements
+		want      v1.ResourceRequirements
 	}{
 		"not reported": {nil, amountsFor("1", "1", "1Gi", "1Gi"), amountsFor("1", "1", "1Gi", "1Gi")},
-		"as asked": {
+		"as requested": {
 			&runtimeapi.LinuxContainerResources{CpuShares: 102, CpuPeriod: 100000, CpuQuota: 20000, MemoryLimitInBytes: 1 << 30},
 			amountsFor("100m", "0.2", "1Mi", "1024Mi"), amountsFor("100m", "0.2", "1Mi", "1024Mi"),
 		},
-		"as asked, below what the kernel can tell apart": {
+		"as requested, below the kernel's granularity": {
 			&runtimeapi.LinuxContainerResources{CpuShares: 2, CpuPeriod: 100000, CpuQuota: 1000},
 			amountsFor("1m", "5m", "", ""), amountsFor("1m", "5m", "", ""),
 		},
@@ -54,22 +54,22 @@ func TestResourcesInEffect(t *testing.T) {
 			&runtimeapi.LinuxContainerResources{CpuShares: 1024, CpuPeriod: 100000, CpuQuota: -1},
 			amountsFor("1", "1", "1Gi", "1Gi"), amountsFor("1", "", "1Gi", ""),
 		},
-		"limits and requests that nobody asked for": {
+		"limits and requests that are not in the spec": {
 			&runtimeapi.LinuxContainerResources{CpuShares: 1024, CpuPeriod: 100000, CpuQuota: 100000, MemoryLimitInBytes: 1 << 20},
 			v1.ResourceRequirements{}, amountsFor("1", "1", "", "1Mi"),
 		},
-		"nothing asked and nothing in effect": {
+		"nothing requested and nothing in effect": {
 			&runtimeapi.LinuxContainerResources{CpuShares: 2, CpuPeriod: 100000}, v1.ResourceRequirements{}, v1.ResourceRequirements{},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			before := tc.asked.DeepCopy()
-			got := reportedResources(tc.reported).In(tc.asked)
+			before := tc.requested.DeepCopy()
+			got := reportedResources(tc.reported).In(tc.requested)
 			if !equality.Semantic.DeepEqual(got, tc.want) {
 				t.Errorf("got %+v, want %+v", got, tc.want)
 			}
-			if !equality.Semantic.DeepEqual(*before, tc.asked) {
-				t.Error("what was asked for was changed")
+			if !equality.Semantic.DeepEqual(*before, tc.requested) {
+				t.Error("the requested resources were modified")
 			}
 		})
 	}
@@ -77,10 +77,10 @@ func TestResourcesInEffect(t *testing.T) {
 
 func TestCPUQuantitiesRoundTrip(t *testing.T) {
 	for milli := int64(10); milli < 70_000; milli += 7 {
-		asked := v1.ResourceRequirements{}
+		requested := v1.ResourceRequirements{}
 		q := v1.ResourceList{v1.ResourceCPU: *resource.NewMilliQuantity(milli, resource.DecimalSI)}
-		told := UpdatedResources(v1.ResourceRequirements{Requests: q, Limits: q})
-		got := reportedResources(told).In(asked)
+		updated := UpdatedResources(v1.ResourceRequirements{Requests: q, Limits: q})
+		got := reportedResources(updated).In(requested)
 		if got.Requests.Cpu().MilliValue() != milli || got.Limits.Cpu().MilliValue() != milli {
 			t.Fatalf("%dm was read back as %s and %s", milli, got.Requests.Cpu(), got.Limits.Cpu())
 		}

@@ -51,8 +51,8 @@ func TestSandboxIPs(t *testing.T) {
 	}{
 		{"none", "", []string{"10.0.0.3"}, nil},
 		{"one", "10.0.0.2", nil, []string{"10.0.0.2"}},
-		{"one that cannot be read spoils all", "10.0.0.2", []string{"x"}, nil},
-		{"a primary that cannot be read", "10.0.0", []string{"10.0.0.3"}, nil},
+		{"one invalid address discards all", "10.0.0.2", []string{"x"}, nil},
+		{"an invalid primary address", "10.0.0", []string{"10.0.0.3"}, nil},
 		{"an address with a zone", "fe80::1%eth0", nil, nil},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
@@ -108,10 +108,10 @@ func TestContainerFactsFromMinimalStatus(t *testing.T) {
 		in   *runtimeapi.ContainerStatus
 		want ContainerStatus
 	}{
-		{"times that are not yet", &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_CREATED}, ContainerStatus{State: ContainerCreated}},
+		{"unset timestamps", &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_CREATED}, ContainerStatus{State: ContainerCreated}},
 		{"a running one", &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING}, ContainerStatus{State: ContainerRunning}},
 		{"a lost one", &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_UNKNOWN}, ContainerStatus{State: ContainerUnknown}},
-		{"a state from the future", &runtimeapi.ContainerStatus{State: 77}, ContainerStatus{State: ContainerUnknown}},
+		{"an unrecognized state", &runtimeapi.ContainerStatus{State: 77}, ContainerStatus{State: ContainerUnknown}},
 		{
 			"no image as the user named it", &runtimeapi.ContainerStatus{Image: &runtimeapi.ImageSpec{Image: "i"}, ImageId: "sha256:2"},
 			ContainerStatus{State: ContainerCreated, Image: "i", ImageID: "sha256:2", ImageRef: "sha256:2"},

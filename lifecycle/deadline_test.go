@@ -20,7 +20,7 @@ func withActiveDeadline(seconds int64) func(*v1.Pod) {
 	}
 }
 
-// deadlineOf is when the active time of the pod in the API ends.
+// deadlineOf returns the time at which the pod's activeDeadlineSeconds expires.
 func (w *world) deadlineOf(p *v1.Pod) time.Time {
 	return p.Status.StartTime.Add(time.Duration(*p.Spec.ActiveDeadlineSeconds) * time.Second)
 }
@@ -57,7 +57,7 @@ func TestActiveDeadlineFailsPodOnlyAfterContainersStop(t *testing.T) {
 
 func TestActiveDeadlineEmitsOneEventAcrossRestarts(t *testing.T) {
 	for name, restartAt := range map[string]time.Duration{
-		"before the deadline": -5 * time.Second, "between the deadline and the end": 15 * time.Second, "after the end": 45 * time.Second,
+		"before the deadline": -5 * time.Second, "between the deadline and the exit": 15 * time.Second, "after the end": 45 * time.Second,
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -68,14 +68,14 @@ func TestActiveDeadlineEmitsOneEventAcrossRestarts(t *testing.T) {
 				w.restart()
 				w.eventually("failed", time.Minute, func() bool { return w.api.get("a").Status.Phase == v1.PodFailed })
 				time.Sleep(time.Minute)
-				var told []string
+				var reported []string
 				for len(w.recorder.Events) > 0 {
 					if event := <-w.recorder.Events; strings.Contains(event, "DeadlineExceeded") {
-						told = append(told, event)
+						reported = append(reported, event)
 					}
 				}
 				want := []string{"Normal DeadlineExceeded Pod was active on the node longer than the specified deadline"}
-				if diff := cmp.Diff(want, told); diff != "" {
+				if diff := cmp.Diff(want, reported); diff != "" {
 					t.Errorf("events (-want +got):\n%s", diff)
 				}
 			})
@@ -106,7 +106,7 @@ func TestPodDeletedDuringLongLinkLossKeepsGraceTime(t *testing.T) {
 		w.cri.Mend()
 		w.eventually("gone", 30*time.Second, w.gone("a"))
 		if n := len(w.host.hookRuns()); n != 1 {
-			t.Errorf("preStop was asked for %d times", n)
+			t.Errorf("preStop was requested %d times", n)
 		}
 		c, _ := w.cri.Newest("a", "main")
 		if len(c.Signals) != 2 {

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// An object with finalizers outlives its deletion, and what it tells then is final.
+// An object with finalizers outlives its deletion, and its status at that point is final.
 func TestContainerExitIsPublishedBeforePodDeletion(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var deleted atomic.Bool
@@ -27,7 +27,7 @@ func TestContainerExitIsPublishedBeforePodDeletion(t *testing.T) {
 			c, _ := w.cri.Newest("a", "main")
 			st := w.api.pods[uid].Status.ContainerStatuses[0]
 			if end := st.State.Terminated; end == nil || end.ExitCode != 7 || end.FinishedAt.Unix() != c.FinishedAt.Unix() {
-				t.Errorf("the object that is deleted says %+v, want exit code 7 at %s", st.State, c.FinishedAt)
+				t.Errorf("the deleted object has %+v, want exit code 7 at %s", st.State, c.FinishedAt)
 			}
 		}
 		w.cri.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 4 * time.Second, ExitCode: new(int32(7))}})
@@ -57,7 +57,7 @@ func TestVolumeCleanupFailureIsReported(t *testing.T) {
 	})
 }
 
-// succeeds makes pod a, lets it end by itself, and returns when its worker has finished.
+// succeeds creates pod a, lets it complete, and returns when its worker has finished.
 func (w *world) succeeds() {
 	w.t.Helper()
 	w.api.create(testPod("a", func(p *v1.Pod) { p.Spec.RestartPolicy = v1.RestartPolicyNever }))

@@ -35,15 +35,15 @@ type world struct {
 	// objects are what pods refer to.
 	objects *fakeObjects
 	stop    func()
-	// maxPods is for engines started from now on.
+	// maxPods applies to engines that are started later.
 	maxPods int
-	// node is what engines started from now on know of the node; nil is nothing.
+	// node is the Node that later engines see; nil means unknown.
 	node     func() *v1.Node
 	recorder *record.FakeRecorder
 	// metrics are those of the newest engine.
 	metrics *prometheus.Registry
 	engine  *Engine
-	machine fakeMachine // of engines started from now on
+	machine fakeMachine // applies to engines that are started later
 	plugins Plugins     // of engines started from now on
 	// unreachable is Options.Unreachable of engines started from now on.
 	unreachable func() bool
@@ -143,7 +143,7 @@ func (w *world) running(uid types.UID) func() bool {
 	}
 }
 
-// runsOne says whether one container of the pod runs, whatever the API knows of it.
+// runsOne reports whether one container of the pod is running, regardless of the API status.
 func (w *world) runsOne(uid types.UID) func() bool {
 	return func() bool { return len(w.cri.Running(uid)) == 1 }
 }
@@ -159,7 +159,7 @@ func ready(p *v1.Pod) bool {
 
 func (w *world) gone(uid types.UID) func() bool { return func() bool { return w.api.get(uid) == nil } }
 
-// guardI1 fails the test when the API object goes while a container of it runs (I1).
+// guardI1 fails the test if the API object is deleted while one of its containers is running (I1).
 func (w *world) guardI1() {
 	w.api.onDelete = func(uid types.UID) {
 		if r := w.cri.Running(uid); len(r) > 0 {
@@ -178,7 +178,7 @@ func TestPodRunsAndIsDeletedOnlyAfterItsContainersStopped(t *testing.T) {
 		begin := time.Now()
 		w.eventually("gone", 15*time.Second, w.gone("a"))
 		if took := time.Since(begin); took < 5*time.Second {
-			t.Errorf("gone after %s, before its container ended", took)
+			t.Errorf("deleted after %s, before its container exited", took)
 		}
 		if n := len(w.host.hookRuns()); n != 1 {
 			t.Errorf("preStop ran %d times", n)
@@ -244,17 +244,17 @@ func TestOrphanDeletionCheckBacksOff(t *testing.T) {
 		w.eventually("running", 10*time.Second, w.running("a"))
 		w.stop()
 		w.api.delete("a", 0)
-		deaf := func(deaf bool) int {
+		getsFail := func(getsFail bool) int {
 			w.api.mu.Lock()
 			defer w.api.mu.Unlock()
-			w.api.deaf = deaf
-			return w.api.asked
+			w.api.getsFail = getsFail
+			return w.api.getCalls
 		}
-		deaf(true)
+		getsFail(true)
 		w.start()
 		time.Sleep(5 * time.Minute)
-		if n := deaf(false); n < 10 || n > 31 || len(w.cri.Running("a")) == 0 {
-			t.Errorf("asked %d times in five minutes, and %v runs", n, w.cri.Running("a"))
+		if n := getsFail(false); n < 10 || n > 31 || len(w.cri.Running("a")) == 0 {
+			t.Errorf("%d requests in five minutes, and %v is running", n, w.cri.Running("a"))
 		}
 		w.eventually("stopped", 15*time.Second, func() bool { return len(w.cri.Running("a")) == 0 })
 	})
@@ -304,12 +304,12 @@ func TestTerminationResumesAfterLinkLoss(t *testing.T) {
 		w.cri.Cut()
 		time.Sleep(10 * time.Second)
 		if w.api.get("a") == nil {
-			t.Fatal("the object went while nobody could know whether the container runs")
+			t.Fatal("the object was deleted while the container's state was unknown")
 		}
 		w.cri.Mend()
 		w.eventually("gone", 25*time.Second, w.gone("a"))
 		if n := len(w.host.hookRuns()); n != 1 {
-			t.Errorf("preStop was asked for %d times", n)
+			t.Errorf("preStop was requested %d times", n)
 		}
 	})
 }
@@ -339,7 +339,7 @@ func TestDeletionDuringInitWaitsForTheInitContainer(t *testing.T) {
 		w.eventually("init runs", 10*time.Second, w.runsOne("a"))
 		w.api.delete("a", 30)
 		w.eventually("gone", 15*time.Second, w.gone("a"))
-		if _, made := w.cri.Newest("a", "main"); made {
+		if _, wasCreated := w.cri.Newest("a", "main"); wasCreated {
 			t.Error("main was started by a deletion")
 		}
 	})
@@ -372,7 +372,7 @@ func TestUnsupportedPodIsRejectedWithoutSideEffects(t *testing.T) {
 		}))
 		w.eventually("failed", 10*time.Second, func() bool { return w.api.get("a").Status.Phase == v1.PodFailed })
 		if n := len(w.cri.Calls("RunPodSandbox")); n != 0 {
-			t.Errorf("%d sandboxes were made", n)
+			t.Errorf("%d sandboxes were created", n)
 		}
 		before := w.api.get("a").Status
 		w.restart()

@@ -25,7 +25,7 @@ func withSizeLimit(limit string) func(*v1.Pod) {
 	}
 }
 
-// evicted says whether the API shows that the pod was evicted.
+// evicted reports whether the API shows that the pod was evicted.
 func (w *world) evicted(uid types.UID) func() bool {
 	return func() bool { return w.api.get(uid).Status.Reason == "Evicted" }
 }
@@ -51,14 +51,14 @@ func TestPodAboveSizeLimitIsEvictedWithKubeletGracePeriod(t *testing.T) {
 		if !w.running("b")() {
 			t.Error("the other pod does not run")
 		}
-		told := 0
+		reported := 0
 		for len(w.recorder.Events) > 0 {
 			if event := <-w.recorder.Events; strings.HasPrefix(event, "Warning Evicted Usage of EmptyDir") {
-				told++
+				reported++
 			}
 		}
-		if told != 1 {
-			t.Errorf("the eviction was told %d times", told)
+		if reported != 1 {
+			t.Errorf("the eviction was reported %d times", reported)
 		}
 		w.restart()
 		time.Sleep(time.Minute)
@@ -85,7 +85,7 @@ func TestDiskPressureRemovesContainersOfTerminatedPods(t *testing.T) {
 			t.Errorf("left on a full disk: %+v", left)
 		}
 		if phase := w.api.get("done").Status.Phase; phase != v1.PodSucceeded || !w.running("runs")() {
-			t.Errorf("the pod that had ended is %s, the other one runs: %v", phase, w.running("runs")())
+			t.Errorf("the terminated pod is %s, the other one is running: %v", phase, w.running("runs")())
 		}
 	})
 }

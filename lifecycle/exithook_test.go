@@ -35,7 +35,7 @@ func withSecond(p *v1.Pod) {
 	p.Spec.Containers = append(p.Spec.Containers, second)
 }
 
-// jobEnds makes main end after ten seconds and its hook after two, each with an exit code.
+// jobEnds makes main exit after ten seconds and its hook after two, each with an exit code.
 func (w *world) jobEnds(code, hookCode int32) {
 	w.cri.Behave(fakecri.Selector{}, fakecri.Behaviour{Exits: true, ExitAfter: 10 * time.Second, ExitCode: code})
 	for _, name := range []string{"main", "second"} {
@@ -59,8 +59,8 @@ func (w *world) starts() map[string]int {
 	return n
 }
 
-// told returns the events so far that have one of the reasons.
-func (w *world) told(reasons ...string) []string {
+// reported returns the events so far that have one of the reasons.
+func (w *world) reported(reasons ...string) []string {
 	var out []string
 	for {
 		select {
@@ -86,7 +86,7 @@ func TestAnnotatedJobRunsItsHookOnceBeforeItsSandboxIsStopped(t *testing.T) {
 		main, _ := w.cri.Newest("a", "main")
 		hook, _ := w.cri.Newest("a", "main.exit-hook")
 		if stops := w.cri.Calls("StopPodSandbox"); len(stops) == 0 || stops[0].At.Before(hook.FinishedAt) {
-			t.Errorf("sandbox stopped by %+v, hook ended at %s", stops, hook.FinishedAt)
+			t.Errorf("sandbox stopped by %+v, hook exited at %s", stops, hook.FinishedAt)
 		}
 		if hook.SandboxID != main.SandboxID || len(hook.Signals) != 0 {
 			t.Errorf("hook %+v", hook)
@@ -101,7 +101,7 @@ func TestAnnotatedJobRunsItsHookOnceBeforeItsSandboxIsStopped(t *testing.T) {
 			t.Errorf("ordinary hooks ran: %v", runs)
 		}
 		want := []string{"Normal PreStopOnExit Running preStop hook of finished container main"}
-		if diff := cmp.Diff(want, w.told("PreStopOnExit", "FailedPreStopHook", "Killing")); diff != "" {
+		if diff := cmp.Diff(want, w.reported("PreStopOnExit", "FailedPreStopHook", "Killing")); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)
 		}
 	})
@@ -191,13 +191,13 @@ func TestExitHookIsBoundedByGracePeriod(t *testing.T) {
 		main, _ := w.cri.Newest("a", "main")
 		hook, _ := w.cri.Newest("a", "main.exit-hook")
 		if took := hook.FinishedAt.Sub(main.FinishedAt); took < 5*time.Second || took > 7*time.Second {
-			t.Errorf("the hook was ended %s after its container", took)
+			t.Errorf("the hook was killed %s after its container exited", took)
 		}
 		want := []string{
 			"Normal PreStopOnExit Running preStop hook of finished container main",
 			"Warning FailedPreStopHook preStop hook of finished container main failed: the hook timed out and was killed",
 		}
-		if diff := cmp.Diff(want, w.told("PreStopOnExit", "FailedPreStopHook", "Killing", "FailedKillPod")); diff != "" {
+		if diff := cmp.Diff(want, w.reported("PreStopOnExit", "FailedPreStopHook", "Killing", "FailedKillPod")); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)
 		}
 	})
@@ -209,10 +209,10 @@ func TestExitHookFailureIsOnlyReported(t *testing.T) {
 		want  string
 	}{
 		"exit code": {func(*world) {}, "the hook exited with code 7"},
-		"cannot be made": {func(w *world) {
+		"cannot be created": {func(w *world) {
 			w.cri.Inject(fakecri.Fault{Method: "CreateContainer", Skip: 1, Err: errors.New("no room")})
 		}, "no room"},
-		"cannot be begun": {func(w *world) {
+		"cannot be started": {func(w *world) {
 			w.cri.Behave(fakecri.Selector{Container: "main.exit-hook"}, fakecri.Behaviour{StartError: "no such file"})
 		}, "no such file"},
 	} {
@@ -222,9 +222,9 @@ func TestExitHookFailureIsOnlyReported(t *testing.T) {
 				tc.spoil(w)
 				w.api.create(job(onExit))
 				w.eventually("succeeded", 45*time.Second, w.ended(v1.PodSucceeded))
-				told := w.told("FailedPreStopHook")
-				if len(told) != 1 || !strings.Contains(told[0], "finished container main failed: ") || !strings.Contains(told[0], tc.want) {
-					t.Errorf("told %q, want %q", told, tc.want)
+				reported := w.reported("FailedPreStopHook")
+				if len(reported) != 1 || !strings.Contains(reported[0], "finished container main failed: ") || !strings.Contains(reported[0], tc.want) {
+					t.Errorf("reported %q, want %q", reported, tc.want)
 				}
 			})
 		})
@@ -242,7 +242,7 @@ func TestExitHookWithoutSandboxIsReported(t *testing.T) {
 		w.start()
 		w.eventually("succeeded", 30*time.Second, w.ended(v1.PodSucceeded))
 		want := []string{"Warning FailedPreStopHook preStop hook of finished container main failed: the pod has no ready sandbox to run the hook in"}
-		if diff := cmp.Diff(want, w.told("PreStopOnExit", "FailedPreStopHook")); diff != "" {
+		if diff := cmp.Diff(want, w.reported("PreStopOnExit", "FailedPreStopHook")); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)
 		}
 	})
@@ -267,7 +267,7 @@ func TestExitHooksRunWhileSidecarsAreRunning(t *testing.T) {
 		proxy, _ := w.cri.Newest("a", "proxy")
 		hook, _ := w.cri.Newest("a", "second.exit-hook")
 		if !proxy.FinishedAt.After(hook.FinishedAt) {
-			t.Errorf("the sidecar ended at %s, the hook at %s", proxy.FinishedAt, hook.FinishedAt)
+			t.Errorf("the sidecar exited at %s, the hook at %s", proxy.FinishedAt, hook.FinishedAt)
 		}
 		if runs := w.host.hookRuns(); !slices.Equal(runs, []string{"preStop " + proxy.ID}) {
 			t.Errorf("ordinary hooks %v, want that of the sidecar %s", runs, proxy.ID)
@@ -308,8 +308,8 @@ func TestExitHookIsSkippedAfterPreStopHook(t *testing.T) {
 	})
 }
 
-// TestExitHookRunsOnceAcrossProcessCrashes kills the process at each call to the runtime from the end of the
-// container to that of the pod: before the call had its effect, and after it.
+// TestExitHookRunsOnceAcrossProcessCrashes kills the process at each runtime call between the container's exit and the pod's termination,
+// both before and after the call takes effect.
 func TestExitHookRunsOnceAcrossProcessCrashes(t *testing.T) {
 	for name, lost := range map[string]bool{"before the effect": false, "after the effect": true} {
 		t.Run(name, func(t *testing.T) {
@@ -341,7 +341,7 @@ func TestExitHookRunsOnceAcrossProcessCrashes(t *testing.T) {
 				calls = n
 			}
 			if calls < 20 {
-				t.Errorf("the pod ended within %d calls", calls)
+				t.Errorf("the pod terminated within %d calls", calls)
 			}
 		})
 	}
@@ -364,8 +364,8 @@ func TestExitHookResumesAfterLinkLoss(t *testing.T) {
 				if diff := cmp.Diff(map[string]int{"main": 1, "main.exit-hook": 1}, w.starts()); diff != "" {
 					t.Errorf("starts:\n%s", diff)
 				}
-				if told := w.told("FailedPreStopHook"); len(told) != 0 {
-					t.Errorf("told %q", told)
+				if reported := w.reported("FailedPreStopHook"); len(reported) != 0 {
+					t.Errorf("reported %q", reported)
 				}
 			})
 		})

@@ -25,8 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// fakeAPI is the pods of an API server: it is the engine's pod source and its status sink. Each watcher made with
-// source sees a list and then changes.
+// fakeAPI holds the pods of an API server and is the engine's pod source and status sink. Each watcher created with source receives a list
+// and then changes.
 type fakeAPI struct {
 	mu      sync.Mutex
 	pods    map[types.UID]*v1.Pod
@@ -34,11 +34,11 @@ type fakeAPI struct {
 	deletes []types.UID
 	// onDelete is called with the API locked when a pod is about to vanish.
 	onDelete func(uid types.UID)
-	// away keeps new watches from ever having a complete list.
-	away bool
-	// deaf makes it answer no questions for a pod, which it counts.
-	deaf  bool
-	asked int
+	// unavailable prevents new watches from completing their list.
+	unavailable bool
+	// deaf makes requests for a single pod fail; they are counted.
+	getsFail bool
+	getCalls int
 }
 
 func newFakeAPI() *fakeAPI { return &fakeAPI{pods: map[types.UID]*v1.Pod{}} }
@@ -58,7 +58,7 @@ func (s *fakeSource) Run(ctx context.Context) {
 	for _, p := range s.api.pods {
 		s.events <- PodEvent{Type: PodAdded, Pod: p}
 	}
-	if !s.api.away {
+	if !s.api.unavailable {
 		s.events <- PodEvent{Type: SourceSynced}
 	}
 	s.api.watches = append(s.api.watches, s)
@@ -72,7 +72,7 @@ func (s *fakeSource) Live(_ context.Context, namespace, name string) (*v1.Pod, e
 	return s.api.GetPod(context.Background(), namespace, name)
 }
 
-// publish tells every watch. Call it with mu held.
+// publish notifies every watch. Call it with mu held.
 func (a *fakeAPI) publish(t PodEventType, p *v1.Pod) {
 	for _, w := range a.watches {
 		if w.ctx.Err() == nil {
@@ -88,7 +88,7 @@ func (a *fakeAPI) create(p *v1.Pod) {
 	a.publish(PodAdded, p)
 }
 
-// delete asks for a graceful deletion as kubectl does; grace 0 removes at once.
+// delete requests a graceful deletion as kubectl does; a grace period of 0 removes the pod immediately.
 func (a *fakeAPI) delete(uid types.UID, grace int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -103,7 +103,7 @@ func (a *fakeAPI) delete(uid types.UID, grace int64) {
 	a.publish(PodUpdated, p)
 }
 
-// edit changes a pod behind the back of every watch.
+// edit changes a pod without notifying any watch.
 func (a *fakeAPI) edit(uid types.UID, change func(*v1.Pod)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -129,8 +129,8 @@ func (a *fakeAPI) get(uid types.UID) *v1.Pod {
 func (a *fakeAPI) GetPod(_ context.Context, namespace, name string) (*v1.Pod, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.deaf {
-		a.asked++
+	if a.getsFail {
+		a.getCalls++
 		return nil, errdefs.ErrUnavailable
 	}
 	for _, p := range a.pods {
@@ -190,17 +190,17 @@ func (fakeMachine) ClockOffset() time.Duration { return 0 }
 
 // fakeHost keeps pod directories as names and runs each hook once through the runtime.
 type fakeHost struct {
-	mu    sync.Mutex
-	dirs  map[types.UID]bool
-	hooks []string
-	tiers []int64 // CPU shares of the burstable pods, as they were told
-	run   func(ctx context.Context, req host.HookRequest) (*host.HookResult, error)
-	// usage is what pods take of the disk; usageErr is what measuring ends with.
+	mu        sync.Mutex
+	dirs      map[types.UID]bool
+	hooks     []string
+	qosShares []int64 // CPU shares of the burstable QoS cgroup, as they were set
+	run       func(ctx context.Context, req host.HookRequest) (*host.HookResult, error)
+	// usage is the disk usage of pods; usageErr is the error that measuring returns.
 	usage    map[types.UID]*host.PodUsage
 	usageErr error
-	// tailErr is what reading a termination message ends with.
+	// tailErr is the error that reading a termination message returns.
 	tailErr error
-	// removeErr is what removing the directory of a pod ends with.
+	// removeErr is the error that removing a pod directory returns.
 	removeErr error
 }
 
@@ -265,7 +265,7 @@ func (h *fakeHost) EnsurePodCgroup(_ context.Context, pod host.PodCgroup) (strin
 func (h *fakeHost) SetCgroupTiers(_ context.Context, burstableShares int64) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.tiers = append(h.tiers, burstableShares)
+	h.qosShares = append(h.qosShares, burstableShares)
 	return nil
 }
 

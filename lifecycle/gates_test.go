@@ -20,7 +20,7 @@ func withGate(p *v1.Pod) {
 	p.Spec.ReadinessGates = []v1.PodReadinessGate{{ConditionType: testGate}}
 }
 
-// setGate writes the condition of the gate as a controller of a load balancer does.
+// setGate writes the gate's condition as a load balancer controller does.
 func (w *world) setGate(uid types.UID, value v1.ConditionStatus) {
 	w.api.edit(uid, func(p *v1.Pod) {
 		if c := podCondition(p, testGate); c != nil {
@@ -58,7 +58,7 @@ func TestReadinessGateChangeUpdatesReadyImmediately(t *testing.T) {
 		if c := podCondition(w.api.get("a"), v1.ContainersReady); c == nil || c.Status != v1.ConditionTrue {
 			t.Errorf("ContainersReady is %+v while only the gate is missing", c)
 		}
-		time.Sleep(5 * time.Second) // nothing of the pod's start is under way any more
+		time.Sleep(5 * time.Second) // no step of the pod's start is still in flight
 		for _, step := range []struct {
 			gate            v1.ConditionStatus
 			ready           v1.ConditionStatus
@@ -100,12 +100,12 @@ func TestReadinessGateIsHonoredAfterProcessRestart(t *testing.T) {
 	})
 }
 
-// TestSandboxStaysReadyWhileProbesRunAndAPullHangs: a probe's result is shown before there is another observation.
+// A probe result is published before the next observation.
 func TestSandboxStaysReadyWhileProbesRunAndAPullHangs(t *testing.T) {
 	sandboxStaysReady(t, fakecri.Fault{Hang: true})
 }
 
-// TestSandboxStaysReadyWhenAPullFails: so is why a container waits.
+// A container's waiting reason is published before the next observation.
 func TestSandboxStaysReadyWhenAPullFails(t *testing.T) {
 	sandboxStaysReady(t, fakecri.Fault{Delay: 20 * time.Second, Err: errdefs.ErrNotFound})
 }
@@ -144,7 +144,7 @@ func TestSandboxIsReportedReadyWhileAPullHangs(t *testing.T) {
 			t.Errorf("it became %+v while the pull still hung", c)
 		}
 		if n := len(w.cri.Calls("CreateContainer")); n != 0 {
-			t.Fatalf("%d containers were made, so nothing hung", n)
+			t.Fatalf("%d containers were created, so nothing hung", n)
 		}
 		if p.Status.Phase != v1.PodPending || w.main("a").State.Waiting == nil || ready(p) {
 			t.Errorf("phase %s, container %+v; want it waiting in a pending pod", p.Status.Phase, w.main("a").State)

@@ -16,7 +16,7 @@ func TestThermalThrottlePathsOfAllPossibleCPUsAreMasked(t *testing.T) {
 		c, _ := w.cri.Newest("a", "main")
 		masked := c.Config.GetLinux().GetSecurityContext().GetMaskedPaths()
 		if last := "/sys/devices/system/cpu/cpu7/thermal_throttle"; !slices.Contains(masked, last) {
-			t.Errorf("masked are %q, want %s among them: two of eight processors are online", masked, last)
+			t.Errorf("masked paths are %q, want %s among them: two of eight CPUs are online", masked, last)
 		}
 	})
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// slowLogs answers reads of the files that are late with its error.
+// slowLogs returns its error for reads of the files in late.
 type slowLogs struct {
 	host.LogReader
 	late string
@@ -45,8 +45,8 @@ func TestTerminationMessageReadTimesOut(t *testing.T) {
 		err   error
 		tries int // that fail; -1 for all
 	}{
-		{"no answer in time", context.DeadlineExceeded, messageAttempts - 1},
-		{"no answer in time, said by the link", fmt.Errorf("calling the host: %w", context.DeadlineExceeded), messageAttempts - 1},
+		{"timeout", context.DeadlineExceeded, messageAttempts - 1},
+		{"timeout reported by the link", fmt.Errorf("calling the host: %w", context.DeadlineExceeded), messageAttempts - 1},
 		{"the link is down", errdefs.ErrUnavailable, -1},
 		{"there is no file", errdefs.ErrNotFound, 0},
 	} {
@@ -88,12 +88,12 @@ func TestCanceledMessageReadIsNotATimeout(t *testing.T) {
 	cancel()
 	for range 3 * messageAttempts {
 		if err := m.collect(ctx, pod, rs); err == nil {
-			t.Fatal("the message was given up though nobody waited for it")
+			t.Fatal("the message was abandoned although the read was only cancelled")
 		}
 	}
 }
 
-// logFile is the log of a container that left no other message, and counts what is sent of it.
+// logFile is the log of a container without a termination message. It counts the bytes that are sent.
 type logFile struct {
 	host.LogReader
 	raw   []byte
@@ -120,7 +120,7 @@ func (f *logFile) print(text string) {
 	record("F", text, "\n")
 }
 
-// message is what a kubelet makes of it: the last 80 lines of the file, or of their text the last 2048 bytes.
+// message is what a kubelet returns: the last 80 lines of the file, truncated to the last 2048 bytes.
 func (f *logFile) message() string {
 	text := strings.Join(f.texts[max(0, len(f.texts)-80):], "")
 	return text[max(0, len(text)-2048):]
@@ -185,7 +185,7 @@ func TestFallbackToLogsIncludesPartialLastLine(t *testing.T) {
 	}
 }
 
-func FuzzLogAsMessageIsThatOfAKubelet(f *testing.F) {
+func FuzzFallbackToLogsMatchesKubelet(f *testing.F) {
 	f.Add(uint16(3000), uint16(1), uint16(2047), uint8(1))
 	f.Add(uint16(1), uint16(20000), uint16(0), uint8(79))
 	f.Fuzz(func(t *testing.T, a, b, c uint16, times uint8) {

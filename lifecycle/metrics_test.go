@@ -78,7 +78,7 @@ kubelet_working_pods{config="runtime_only",lifecycle="terminated",static="unknow
 kubelet_working_pods{config="runtime_only",lifecycle="terminating",static="unknown"} 0
 `, "kubelet_desired_pods", "kubelet_active_pods", "kubelet_mirror_pods", "kubelet_working_pods")
 		w.api.create(static("s"))
-		time.Sleep(30 * time.Second) // the one before has ended by then
+		time.Sleep(30 * time.Second) // the previous one has terminated by then
 		w.expectMetrics(`
 kubelet_desired_pods{static=""} 2
 kubelet_desired_pods{static="true"} 1

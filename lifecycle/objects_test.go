@@ -51,13 +51,13 @@ func TestObjectChangeRestartsNothingAndIsReleasedWithPod(t *testing.T) {
 		w.engine.Refresh([]types.UID{"a"})
 		time.Sleep(2 * time.Minute)
 		if n := len(w.cri.Calls("CreateContainer")); n != creates {
-			t.Errorf("%d containers were made because of the change", n-creates)
+			t.Errorf("%d containers were created because of the change", n-creates)
 		}
 		w.api.delete("a", 1)
 		w.eventually("gone", 15*time.Second, w.gone("a"))
 		w.objects.change(func() {
 			if w.objects.readers["a"] {
-				t.Error("the pod's references are kept after its end")
+				t.Error("the pod's references are kept after it terminated")
 			}
 		})
 	})

@@ -16,10 +16,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// programs answer exec probes; the command is the kind of the probe.
+// programs responds to exec probes; the command is the kind of the probe.
 type programs struct {
 	mu sync.Mutex
-	// fail says which probes fail: "kind" in every container, "kind id" in one.
+	// fail selects the probes that fail: "kind" in every container, "kind id" in one.
 	fail map[string]bool
 	hang map[types.UID]bool
 	runs map[string]int
@@ -84,7 +84,7 @@ func TestLivenessFailureRestartsContainer(t *testing.T) {
 		w.eventually("restarted", 30*time.Second, func() bool { return w.main("a").RestartCount == 1 && w.main("a").Ready })
 		time.Sleep(5 * time.Minute)
 		if n := w.main("a").RestartCount; n != 1 {
-			t.Errorf("%d restarts of a container that is well again", n)
+			t.Errorf("%d restarts of a container that is healthy again", n)
 		}
 	})
 }
@@ -139,7 +139,7 @@ func TestTerminatingContainerIsNotKilledByItsLivenessProbe(t *testing.T) {
 		begin := time.Now()
 		w.eventually("gone", 2*time.Minute, w.gone("a"))
 		if took := time.Since(begin); took < 60*time.Second {
-			t.Errorf("gone after %s, before it ended by itself", took)
+			t.Errorf("deleted after %s, before it exited by itself", took)
 		}
 	})
 }
@@ -234,7 +234,7 @@ func TestHangingExecProbeDelaysNoOtherPod(t *testing.T) {
 		for i := range 20 {
 			w.eventually("ready", 10*time.Second, w.running(types.UID(fmt.Sprint(i))))
 		}
-		alone := 3 * time.Second // of a pod without such a neighbour: relist and publication, no period of a probe
+		alone := 3 * time.Second // as for a pod without a hung neighbor: a relist and a status update, but no probe period
 		if took := time.Since(begin); took > alone {
 			t.Errorf("ready after %s", took)
 		}

@@ -17,7 +17,7 @@ func withContainer(name string) func(*v1.Pod) {
 	return func(p *v1.Pod) { p.Spec.Containers = append(p.Spec.Containers, testContainer(name)) }
 }
 
-// TestExitedContainerIsNotReadyDuringPodTermination: services go by what the status says is ready.
+// Services route by the readiness in the pod status.
 func TestExitedContainerIsNotReadyDuringPodTermination(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cri.Behave(fakecri.Selector{Container: "slow"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 2 * time.Minute}})

@@ -29,7 +29,7 @@ func cpuAndMemory(s string) v1.ResourceRequirements {
 	return v1.ResourceRequirements{Requests: list(), Limits: list()}
 }
 
-// sized makes a pod of generation 1 that asks for "cpu memory".
+// sized returns a pod of generation 1 that requests "cpu memory".
 func sized(s string) func(*v1.Pod) {
 	return func(p *v1.Pod) {
 		p.Generation = 1
@@ -69,8 +69,8 @@ func (a *fakeAPI) resize(uid types.UID, to string) {
 	a.publish(PodUpdated, p)
 }
 
-// has says whether the container's limits, in the runtime and in the API, are "cpu memory", and the API shows no condition
-// about a resize of that generation any more.
+// has reports whether the container's limits, in the runtime and in the API, are "cpu memory", and the API no longer shows a resize
+// condition for that generation.
 func (w *world) has(uid types.UID, size string) func() bool {
 	return func() bool {
 		p := w.api.get(uid)
@@ -125,7 +125,7 @@ func (w *world) deferred(uid types.UID) func() bool {
 func (w *world) onlyOne(uid types.UID) {
 	w.t.Helper()
 	if n := len(w.cri.Containers(uid)); n != 1 || w.main(uid).RestartCount != 0 {
-		w.t.Errorf("%d containers were made, %d restarts", n, w.main(uid).RestartCount)
+		w.t.Errorf("%d containers were created, %d restarts", n, w.main(uid).RestartCount)
 	}
 }
 
@@ -163,7 +163,7 @@ func TestDeferredResizeProceedsWhenResourcesAreFreed(t *testing.T) {
 					t.Errorf("applied %s and shown %s while it waits", w.applied("a"), w.shown("a"))
 				}
 				if p := w.api.get("a"); p.Status.ObservedGeneration != 2 {
-					t.Errorf("observed generation %d of a change that waits", p.Status.ObservedGeneration)
+					t.Errorf("observed generation %d of a pending resize", p.Status.ObservedGeneration)
 				}
 				makeRoom(w)
 				w.eventually("resized", 5*time.Second, w.has("a", "3 3Gi"))
@@ -271,7 +271,7 @@ func TestResizesDuringDowntimeWaitUntilAllPodsAreKnown(t *testing.T) {
 		w.eventually("running", 10*time.Second, func() bool { return w.running("a")() && w.running("b")() })
 		w.stop()
 		w.api.resize("a", "3 3Gi")
-		for range 3 { // it may die again before it has told
+		for range 3 { // the process may crash again before it publishes the status
 			w.start()
 			w.stop()
 		}
@@ -301,7 +301,7 @@ func TestContainerRestartKeepsAllocatedResources(t *testing.T) {
 		w.cri.Exit(c.ID, 1)
 		w.eventually("restarted", 10*time.Second, func() bool { return w.main("a").RestartCount == 1 && w.running("a")() })
 		if w.applied("a") != "1 1Gi" || !w.deferred("a")() {
-			t.Errorf("made with %s; condition %q", w.applied("a"), w.condition("a", v1.PodResizePending))
+			t.Errorf("created with %s; condition %q", w.applied("a"), w.condition("a", v1.PodResizePending))
 		}
 		w.api.create(testPod("c", sized("1 1Gi")))
 		w.eventually("a third pod has the room that was not allocated", 10*time.Second, w.running("c"))

@@ -15,7 +15,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// shutDown starts a shutdown with the given time to its deadline. It returns a wait for done, and a function that ends the shutdown.
+// shutDown starts a shutdown with the given time to its deadline. It returns a function that waits for completion and one that cancels the
+// shutdown.
 func (w *world) shutDown(periods map[int32]time.Duration, available time.Duration) (awaitDone func() time.Duration, end func()) {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	engine, start, took, returned := w.engine, time.Now(), make(chan time.Duration, 1), make(chan struct{})

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// static is a pod that a manifest asks for, in two versions.
+// static returns a static pod in one of two versions.
 func static(uid string) *v1.Pod {
 	return testPod(uid, func(p *v1.Pod) {
 		p.Name = "web-n"
@@ -39,8 +39,8 @@ func TestChangedStaticPodStartsAfterPredecessorStops(t *testing.T) {
 }
 
 func TestStaticPodChangedDuringDowntimeStopsGracefully(t *testing.T) {
-	for desc, tc := range map[string]struct{ replaced, away bool }{
-		"replaced": {replaced: true}, "replaced while the API is away": {replaced: true, away: true}, "gone": {},
+	for desc, tc := range map[string]struct{ replaced, unavailable bool }{
+		"replaced": {replaced: true}, "replaced while the API is unavailable": {replaced: true, unavailable: true}, "gone": {},
 	} {
 		t.Run(desc, func(t *testing.T) {
 			inWorld(t, func(w *world) {
@@ -52,7 +52,7 @@ func TestStaticPodChangedDuringDowntimeStopsGracefully(t *testing.T) {
 				if tc.replaced {
 					w.api.create(static("v2"))
 				}
-				w.api.away = tc.away
+				w.api.unavailable = tc.unavailable
 				began := time.Now()
 				w.start()
 				w.eventually("the first version has stopped", time.Minute, func() bool {
@@ -65,7 +65,7 @@ func TestStaticPodChangedDuringDowntimeStopsGracefully(t *testing.T) {
 					return false
 				})
 				if c, _ := w.cri.Newest("v1", "main"); c.ExitCode == cri.ExitKilled || time.Since(began) < 15*time.Second {
-					t.Errorf("it ended with %d after %s, want it to have its grace period", c.ExitCode, time.Since(began))
+					t.Errorf("the container exited with %d after %s, want it to get its grace period", c.ExitCode, time.Since(began))
 				}
 				if tc.replaced {
 					w.eventually("the second version runs", 10*time.Second, w.runsOne("v2"))
@@ -80,7 +80,7 @@ func TestStaticPodReaddedWhileTerminatingIsRestarted(t *testing.T) {
 		w.api.create(static("v1"))
 		w.eventually("it runs", 30*time.Second, w.running("v1"))
 		first, _ := w.cri.Newest("v1", "main")
-		w.api.delete("v1", 0) // the manifest was moved away
+		w.api.delete("v1", 0) // the manifest was removed
 		w.api.create(static("v1"))
 		w.eventually("it runs again", time.Minute, func() bool {
 			now, _ := w.cri.Newest("v1", "main")
@@ -94,7 +94,7 @@ func TestStaticPodsFollowManifestsBeforeAPISync(t *testing.T) {
 		t.Run(desc, func(t *testing.T) {
 			inWorld(t, func(w *world) {
 				w.stop()
-				w.api.away = true
+				w.api.unavailable = true
 				w.start()
 				w.api.create(static("v1"))
 				w.eventually("it runs", 30*time.Second, w.runsOne("v1"))
@@ -114,22 +114,22 @@ func TestSyncedRequiresEveryPodFromSource(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.eventually("synced", time.Minute, w.engine.Synced)
 		w.stop()
-		w.api.away = true
+		w.api.unavailable = true
 		w.start()
 		w.api.create(static("v1"))
 		w.eventually("it runs", 30*time.Second, w.runsOne("v1"))
 		if w.engine.Synced() {
-			t.Error("synced, though the API has told nothing")
+			t.Error("synced before the API source delivered its pods")
 		}
 	})
 }
 
 func TestStaticPodReaddedWhileReplacementTerminates(t *testing.T) {
-	for desc, away := range map[string]bool{"before the API has told": true, "after it": false} {
+	for desc, unavailable := range map[string]bool{"before the API source is synced": true, "after it": false} {
 		t.Run(desc, func(t *testing.T) {
 			inWorld(t, func(w *world) {
 				w.stop()
-				w.api.away = away
+				w.api.unavailable = unavailable
 				w.start()
 				w.api.create(static("v1"))
 				w.eventually("it runs", 30*time.Second, w.runsOne("v1"))
@@ -153,17 +153,17 @@ func TestReaddedStaticPodWaitsForLeftoverContainers(t *testing.T) {
 		}
 		w.api.create(short())
 		w.eventually("it runs", 30*time.Second, w.runsOne("v1"))
-		w.eventually("it has ended", 3*time.Minute, func() bool { return !w.engine.MayRun("v1") })
+		w.eventually("it has terminated", 3*time.Minute, func() bool { return !w.engine.MayRun("v1") })
 		time.Sleep(10 * time.Second)
 		w.cri.Inject(fakecri.Fault{Method: "StopPodSandbox", Delay: 5 * time.Second, Times: 1})
 		w.cri.Seed(fakecri.Pod{UID: "v1", Name: "web-n"})
 		time.Sleep(housekeepingPeriod + time.Second)
-		w.api.delete("v1", 0) // the manifest is moved away and back
+		w.api.delete("v1", 0) // the manifest is removed and restored
 		w.api.create(short())
 		w.eventually("it runs again", 30*time.Second, w.runsOne("v1"))
 		time.Sleep(time.Minute)
 		if c, _ := w.cri.Newest("v1", "main"); !c.Alive {
-			t.Errorf("its container ended with %d", c.ExitCode)
+			t.Errorf("its container exited with %d", c.ExitCode)
 		}
 	})
 }
@@ -179,11 +179,11 @@ func TestRejectedStaticPodIsReevaluatedWhenReadded(t *testing.T) {
 		w.api.create(atPort("a", "a-n"))
 		w.eventually("the first runs", 30*time.Second, w.running("a"))
 		w.api.create(atPort("b", "b-n"))
-		w.eventually("the second is refused", 30*time.Second, func() bool { return w.api.get("b").Status.Phase == v1.PodFailed })
+		w.eventually("the second is rejected", 30*time.Second, func() bool { return w.api.get("b").Status.Phase == v1.PodFailed })
 		w.api.delete("a", 0)
 		w.eventually("the first has stopped", time.Minute, func() bool { return len(w.cri.Running("a")) == 0 && !w.engine.MayRun("a") })
 		time.Sleep(housekeepingPeriod)
-		w.api.delete("b", 0) // its manifest is moved away and back at once
+		w.api.delete("b", 0) // its manifest is removed and restored immediately
 		w.api.create(atPort("b", "b-n"))
 		w.eventually("the second runs", 30*time.Second, w.running("b"))
 	})
@@ -211,8 +211,8 @@ func TestRemovedStaticPodKeepsStatusUntilTerminated(t *testing.T) {
 		w.eventually("it runs", 30*time.Second, w.running("v1"))
 		before, _ := w.engine.Status("v1")
 		time.Sleep(time.Minute)
-		w.api.edit("v1", func(p *v1.Pod) { p.Status = static("v1").Status }) // a manifest tells nothing of it
-		w.api.delete("v1", 0)                                                // the manifest was moved away
+		w.api.edit("v1", func(p *v1.Pod) { p.Status = static("v1").Status }) // a manifest does not include this
+		w.api.delete("v1", 0)                                                // the manifest was removed
 		var last v1.PodStatus
 		for range 40 {
 			time.Sleep(time.Second)
@@ -224,7 +224,7 @@ func TestRemovedStaticPodKeepsStatusUntilTerminated(t *testing.T) {
 			}
 		}
 		if last.Phase != v1.PodFailed || last.ContainerStatuses[0].State.Terminated == nil {
-			t.Errorf("it ended as %+v, want Failed with an ended container", last)
+			t.Errorf("the final status is %+v, want Failed with a terminated container", last)
 		}
 		if _, ok := w.engine.Status("v1"); ok {
 			t.Error("its status is never forgotten")

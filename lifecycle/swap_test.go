@@ -38,7 +38,7 @@ func TestMemoryResizeAffectingSwapIsRejected(t *testing.T) {
 		{"a share that comes", limited, pod("1Gi", "2Gi"), pod("2Gi", "2Gi"), true},
 		{"only the limit", limited, pod("1Gi", "4Gi"), pod("1Gi", "2Gi"), false},
 		{"a restart", limited, pod("1Gi", "4Gi", restarts), pod("2Gi", "4Gi", restarts), false},
-		{"no swap for anybody", cri.Swap{Bytes: 1 << 30, Control: true}, pod("1Gi", "4Gi"), pod("2Gi", "4Gi"), false},
+		{"swap disabled", cri.Swap{Bytes: 1 << 30, Control: true}, pod("1Gi", "4Gi"), pod("2Gi", "4Gi"), false},
 		{"a machine that cannot limit it", cri.Swap{Bytes: 1 << 30, Limited: true}, pod("1Gi", "4Gi"), pod("2Gi", "4Gi"), false},
 	} {
 		if got := swapChanges(tt.swap, tt.desired, tt.have); got != tt.want {

@@ -25,9 +25,9 @@ func TestUnreadableTerminationMessageDoesNotKeepAPodRunning(t *testing.T) {
 			p.Spec.RestartPolicy = v1.RestartPolicyNever
 			p.Spec.Containers = append(p.Spec.Containers, testContainer("side"))
 		}))
-		w.eventually("side ended", 10*time.Second, func() bool {
-			side, made := w.cri.Newest("a", "side")
-			return made && cri.StateOf(side.State) == cri.ContainerExited
+		w.eventually("side exited", 10*time.Second, func() bool {
+			side, wasCreated := w.cri.Newest("a", "side")
+			return wasCreated && cri.StateOf(side.State) == cri.ContainerExited
 		})
 		w.api.delete("a", 10)
 		w.eventually("stopped", 15*time.Second, func() bool { return len(w.cri.Running("a")) == 0 })
@@ -67,7 +67,7 @@ func TestPodsAreListedButNotAdmittedBeforeHostResponds(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		for _, uid := range []types.UID{"b", "c", "d"} {
 			if p := w.api.get(uid); p.Status.Phase != v1.PodPending {
-				t.Errorf("pod %s is %s before the host answered", uid, p.Status.Phase)
+				t.Errorf("pod %s is %s before the host responded", uid, p.Status.Phase)
 			}
 		}
 		if n := len(w.engine.Pods()); n != 3 {
@@ -76,9 +76,9 @@ func TestPodsAreListedButNotAdmittedBeforeHostResponds(t *testing.T) {
 		w.cri.Mend()
 		w.eventually("b runs", 30*time.Second, w.running("b"))
 		w.eventually("c runs", 30*time.Second, w.running("c"))
-		w.eventually("d is refused", 30*time.Second, func() bool { return w.api.get("d").Status.Reason == "OutOfpods" })
+		w.eventually("d is rejected", 30*time.Second, func() bool { return w.api.get("d").Status.Reason == "OutOfpods" })
 		if n := len(w.cri.Calls("RunPodSandbox")); n != 2 {
-			t.Errorf("%d sandboxes were made, want 2", n)
+			t.Errorf("%d sandboxes were created, want 2", n)
 		}
 	})
 }
@@ -94,7 +94,7 @@ func TestPodFailedByAnotherWriterIsStopped(t *testing.T) {
 		w.eventually("stopped", 40*time.Second, func() bool { return len(w.cri.Running("a")) == 0 })
 		time.Sleep(time.Minute)
 		if s := w.api.get("a").Status; s.Phase != v1.PodFailed || s.Reason != "NodeLost" {
-			t.Errorf("phase %s, reason %s, want what the other writer said", s.Phase, s.Reason)
+			t.Errorf("phase %s, reason %s, want the other writer's values", s.Phase, s.Reason)
 		}
 	})
 }

@@ -45,11 +45,11 @@ func TestConfiguredAddressIsKept(t *testing.T) {
 		listen string
 		want   string
 	}{
-		"as the node's":                 {given, "0.0.0.0:10250", "192.0.2.1"},
-		"as the node's and to listen":   {given, "127.0.0.1:10250", "192.0.2.1"},
-		"to listen on":                  {netip.Addr{}, "192.0.2.2:10250", "192.0.2.2"},
-		"to listen on, with a zone":     {netip.Addr{}, "[fe80::1%eth0]:10250", "fe80::1"},
-		"to listen on, of this machine": {netip.Addr{}, "127.0.0.1:10250", "127.0.0.1"},
+		"as the node's":                   {given, "0.0.0.0:10250", "192.0.2.1"},
+		"node address and listen address": {given, "127.0.0.1:10250", "192.0.2.1"},
+		"to listen on":                    {netip.Addr{}, "192.0.2.2:10250", "192.0.2.2"},
+		"listen address with a zone":      {netip.Addr{}, "[fe80::1%eth0]:10250", "fe80::1"},
+		"local listen address":            {netip.Addr{}, "127.0.0.1:10250", "127.0.0.1"},
 	} {
 		a := fixedAddress(tc.nodeIP, tc.listen)
 		if a == nil || a.get().String() != tc.want {
@@ -67,13 +67,13 @@ func TestConfiguredAddressIsKept(t *testing.T) {
 
 func TestAddressFollowsMachineAddress(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		answers := []string{"192.0.2.1", "", "127.0.0.1", "192.0.2.2"}
+		responses := []string{"192.0.2.1", "", "127.0.0.1", "192.0.2.2"}
 		a := &address{find: func(context.Context) (netip.Addr, error) {
-			answer := answers[0]
-			if answers = answers[1:]; answer == "" {
+			response := responses[0]
+			if responses = responses[1:]; response == "" {
 				return netip.Addr{}, errors.New("no route")
 			}
-			return netip.MustParseAddr(answer), nil
+			return netip.MustParseAddr(response), nil
 		}}
 		if err := a.refresh(t.Context()); err != nil {
 			t.Fatal(err)

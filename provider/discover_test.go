@@ -25,15 +25,15 @@ import (
 func TestUntilRetriesAndLogsWhatItWaitsFor(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
-		began, asked := time.Now(), 0
+		began, attempts := time.Now(), 0
 		err := retryUntilSuccess(t.Context(), clock.RealClock{}, slog.New(slog.NewTextHandler(&log, nil)), "the tide", func(context.Context) error {
-			if asked++; asked <= 12 {
+			if attempts++; attempts <= 12 {
 				return errors.New("not yet")
 			}
 			return nil
 		})
-		if err != nil || asked != 13 || time.Since(began) != 12*time.Second {
-			t.Errorf("err %v after %d attempts and %v, want none after 13 in 12 s", err, asked, time.Since(began))
+		if err != nil || attempts != 13 || time.Since(began) != 12*time.Second {
+			t.Errorf("err %v after %d attempts and %v, want none after 13 in 12 s", err, attempts, time.Since(began))
 		}
 		if got := strings.Count(log.String(), `msg="Waiting to start the node" for="the tide"`); got != 3 {
 			t.Errorf("%d lines in 12 s, want one each 5 s:\n%s", got, log.String())
@@ -52,7 +52,7 @@ func TestUntilBoundsEachAttemptAndHonorsContext(t *testing.T) {
 			return ctx.Err()
 		})
 		if !errors.Is(err, context.DeadlineExceeded) || attempts != 3 {
-			t.Errorf("err %v after %d attempts, want the end of the context after 3", err, attempts)
+			t.Errorf("err %v after %d attempts, want the context's error after 3", err, attempts)
 		}
 	})
 }
@@ -74,6 +74,6 @@ func TestClusterIDIsFirstUIDOfKubernetesService(t *testing.T) {
 		t.Fatal(err)
 	}
 	if id, err := clusterID(t.Context(), client, "edge-1"); id != "c0" || err != nil {
-		t.Errorf("of a Service that was made anew: clusterID = %q, %v, want what the node remembers", id, err)
+		t.Errorf("after the Service was recreated: clusterID = %q, %v, want the stored ID", id, err)
 	}
 }

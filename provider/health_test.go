@@ -14,10 +14,10 @@ import (
 func TestHealthReportsWhatNodeWaitsFor(t *testing.T) {
 	var h Health
 	if err := h.Live(); err != nil {
-		t.Errorf("before it begins, it is to be started again: %v", err)
+		t.Errorf("liveness fails before startup: %v", err)
 	}
 	if err := h.Ready(); err == nil {
-		t.Error("ready before it begins")
+		t.Error("ready before startup")
 	}
 	missing := errors.New("waits for approval")
 	h.setWaiting(func() error { return missing })

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// scriptedSource is a pod source that says what the test sends.
+// scriptedSource is a pod source that delivers what the test sends.
 type scriptedSource struct{ events chan lifecycle.PodEvent }
 
 func (s *scriptedSource) Run(ctx context.Context)           { <-ctx.Done() }
@@ -51,7 +51,7 @@ func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
 			{Type: lifecycle.PodUpdated, Pod: newPod("a", "1")},
 			{Type: lifecycle.PodUpdated, Pod: deleted(newPod("a", "1"))},
 			{Type: lifecycle.PodReconciled, Pod: deleted(newPod("a", "1"))},
-			// The object of a pod that was deleted in order has a deletion timestamp; it is gone nevertheless.
+			// A gracefully deleted pod's object has a deletion timestamp, but it no longer exists.
 			{Type: lifecycle.PodRemoved, Pod: deleted(newPod("a", "1"))},
 		} {
 			source.events <- event
@@ -81,8 +81,8 @@ func TestDeletePodDistinguishesDeletionFromRemoval(t *testing.T) {
 		pod  *v1.Pod
 		want lifecycle.PodEventType
 	}{
-		"asked for": {deleted(newPod("a", "1")), lifecycle.PodUpdated},
-		"gone":      {newPod("a", "1"), lifecycle.PodRemoved},
+		"deletion requested": {deleted(newPod("a", "1")), lifecycle.PodUpdated},
+		"gone":               {newPod("a", "1"), lifecycle.PodRemoved},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -127,10 +127,10 @@ func TestGetPodReturnsCurrentUIDForName(t *testing.T) {
 		t.Fatal(err)
 	}
 	if pod.UID != "new" || pod.Status.Phase != v1.PodPending {
-		t.Errorf("got pod %s with phase %s; the status of the old pod of that name is not its", pod.UID, pod.Status.Phase)
+		t.Errorf("got pod %s with phase %s, which is the status of the old pod with that name", pod.UID, pod.Status.Phase)
 	}
 	if pod == original {
-		t.Error("the shared pod was given away")
+		t.Error("the shared pod was returned without a copy")
 	}
 	if _, err := p.GetPodStatus(t.Context(), "shop", "other"); !vkerrdefs.IsNotFound(err) {
 		t.Errorf("unknown pod: %v", err)

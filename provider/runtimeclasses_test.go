@@ -22,7 +22,7 @@ func TestRuntimeHandlerOfAClass(t *testing.T) {
 		return broken != nil, nil, broken
 	})
 	classes := newRuntimeClasses(client.NodeV1())
-	ask := func(class, want, wantErr string) {
+	lookup := func(class, want, wantErr string) {
 		t.Helper()
 		got, err := classes.RuntimeHandler(t.Context(), class)
 		if got != want || (err == nil) != (wantErr == "") || err != nil && err.Error() != wantErr {
@@ -32,18 +32,18 @@ func TestRuntimeHandlerOfAClass(t *testing.T) {
 			t.Errorf("class %s: the host is blamed: %v", class, err)
 		}
 	}
-	ask("gvisor", "runsc", "")
-	ask("kata", "", `runtimeclass.node.k8s.io "kata" not found`)
+	lookup("gvisor", "runsc", "")
+	lookup("kata", "", `runtimeclass.node.k8s.io "kata" not found`)
 
 	broken = errors.New("connection refused")
-	ask("gvisor", "runsc", "") // as it was
-	ask("kata", "", "failed to lookup RuntimeClass kata: connection refused")
+	lookup("gvisor", "runsc", "") // as it was
+	lookup("kata", "", "failed to lookup RuntimeClass kata: connection refused")
 
 	broken = nil
 	if err := client.NodeV1().RuntimeClasses().Delete(t.Context(), "gvisor", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	ask("gvisor", "", `runtimeclass.node.k8s.io "gvisor" not found`)
+	lookup("gvisor", "", `runtimeclass.node.k8s.io "gvisor" not found`)
 	broken = errors.New("connection refused")
-	ask("gvisor", "", "failed to lookup RuntimeClass gvisor: connection refused")
+	lookup("gvisor", "", "failed to lookup RuntimeClass gvisor: connection refused")
 }

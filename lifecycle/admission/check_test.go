@@ -24,7 +24,7 @@ func parse(t *testing.T, text string) *v1.Pod {
 	return pod
 }
 
-// asStored is a pod that uses all that is supported, with what the API server adds to it.
+// asStored is a pod that uses every supported field, with the API server's defaults.
 const asStored = `
 metadata: {name: p, namespace: default, uid: u, labels: {app: x}, annotations: {example.com/note: anything, tombolo.dev/prestop-on-exit: "false"}}
 spec:
@@ -86,7 +86,7 @@ spec:
 
 func TestCheckAcceptsSupportedPodWithAPIDefaults(t *testing.T) {
 	if r := Check(parse(t, asStored), Facts{MaxPods: 110}); r != nil {
-		t.Errorf("refused: %s: %s", r.Reason, r.Message)
+		t.Errorf("rejected: %s: %s", r.Reason, r.Message)
 	}
 }
 
@@ -224,7 +224,7 @@ func TestCheckIgnoresUnknownNodeProperties(t *testing.T) {
 	}
 }
 
-// FuzzCheck feeds pods that the API server would never let through.
+// FuzzCheck feeds pods that the API server would never accept.
 func FuzzCheck(f *testing.F) {
 	f.Add([]byte(strings.ReplaceAll(asStored, "\t", "  ")))
 	f.Add([]byte(`{"spec":{"containers":[{"resources":{"limits":{"a/b":"1e99"}}}],"ephemeralContainers":[{}]}}`))

@@ -37,7 +37,7 @@ func TestAppArmorRequiresHostSupport(t *testing.T) {
 					r = &Rejection{}
 				}
 				if r.Message != want || (want != "") != (r.Reason == "AppArmor" && r.Field != "") {
-					t.Errorf("on a host that has it (%t): %s: %s, want %s", has, r.Reason, r.Message, want)
+					t.Errorf("with host support (%t): %s: %s, want %s", has, r.Reason, r.Message, want)
 				}
 			}
 			if r := Check(parse(t, tc.pod), Facts{}); r != nil {
@@ -62,8 +62,8 @@ func TestHostPortConflictIsRejected(t *testing.T) {
 		{name: "another port", has: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 81}]}]}`},
 		{name: "another protocol", has: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80, protocol: UDP}]}]}`},
 		{name: "another address", has: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.1}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.2}]}]}`},
-		{name: "one address and all", has: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.1}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`, clash: true},
-		{name: "all and one address", has: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 0.0.0.0}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.1}]}]}`, clash: true},
+		{name: "specific address and wildcard", has: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.1}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`, clash: true},
+		{name: "wildcard and specific address", has: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 0.0.0.0}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80, hostIP: 192.0.2.1}]}]}`, clash: true},
 		{name: "a sidecar's", has: `{initContainers: [{name: s, restartPolicy: Always, ports: [{hostPort: 80}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`, clash: true},
 		{name: "an init container's", has: `{initContainers: [{name: s, ports: [{hostPort: 80}]}]}`, wants: `{containers: [{name: a, ports: [{hostPort: 80}]}]}`},
 		{name: "none of the host's", has: `{containers: [{name: a, ports: [{containerPort: 80}]}]}`, wants: `{containers: [{name: a, ports: [{containerPort: 80}]}]}`},
@@ -87,7 +87,7 @@ func TestStrictSupplementalGroupsRequireRuntimeSupport(t *testing.T) {
 	strict := parse(t, `spec: {securityContext: {supplementalGroupsPolicy: Strict}, containers: [{name: a}]}`)
 	knows := &v1.Node{Status: v1.NodeStatus{Features: &v1.NodeFeatures{SupplementalGroupsPolicy: new(true)}}}
 	if r := Check(strict, Facts{Node: knows}); r != nil {
-		t.Errorf("refused: %+v", *r)
+		t.Errorf("rejected: %+v", *r)
 	}
 	for _, node := range []*v1.Node{{}, {Status: v1.NodeStatus{Features: &v1.NodeFeatures{SupplementalGroupsPolicy: new(false)}}}} {
 		r := Check(strict, Facts{Node: node})
@@ -96,7 +96,7 @@ func TestStrictSupplementalGroupsRequireRuntimeSupport(t *testing.T) {
 		}
 		merge := parse(t, `spec: {securityContext: {supplementalGroupsPolicy: Merge}, containers: [{name: a}]}`)
 		if r := Check(merge, Facts{Node: node}); r != nil {
-			t.Errorf("Merge is refused: %+v", *r)
+			t.Errorf("Merge is rejected: %+v", *r)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 func TestNodePressureRejectsPods(t *testing.T) {
 	const (
 		memory, disk = v1.NodeMemoryPressure, v1.NodeDiskPressure
-		asks         = `containers: [{name: a, resources: {requests: {memory: 1Mi}}}]`
+		memRequest   = `containers: [{name: a, resources: {requests: {memory: 1Mi}}}]`
 		nothing      = `containers: [{name: a}]`
 		tolerant     = nothing + `, tolerations: [{key: node.kubernetes.io/memory-pressure, operator: Exists, effect: NoSchedule}]`
 	)
@@ -22,10 +22,10 @@ func TestNodePressureRejectsPods(t *testing.T) {
 		message    string
 	}{
 		{"there is none", nothing, nil, ""},
-		{"disk", asks, []v1.NodeConditionType{disk}, "The node had condition: [DiskPressure]. "},
-		{"disk, of a critical pod", asks + `, priority: 2000000000`, []v1.NodeConditionType{disk}, ""},
-		{"memory, of a pod that asks for some", asks, []v1.NodeConditionType{memory}, ""},
-		{"memory, of a pod that asks for nothing", nothing, []v1.NodeConditionType{memory}, "The node had condition: [MemoryPressure]. "},
+		{"disk", memRequest, []v1.NodeConditionType{disk}, "The node had condition: [DiskPressure]. "},
+		{"disk pressure, critical pod", memRequest + `, priority: 2000000000`, []v1.NodeConditionType{disk}, ""},
+		{"memory pressure, pod with a memory request", memRequest, []v1.NodeConditionType{memory}, ""},
+		{"memory pressure, pod without requests", nothing, []v1.NodeConditionType{memory}, "The node had condition: [MemoryPressure]. "},
 		{"memory, tolerated", tolerant, []v1.NodeConditionType{memory}, ""},
 		{"both, tolerated in part", tolerant, []v1.NodeConditionType{memory, disk}, "The node had condition: [MemoryPressure DiskPressure]. "},
 	} {

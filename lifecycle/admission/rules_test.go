@@ -16,8 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 )
 
-// TestEveryFieldOfAPodHasARule walks the types of the Kubernetes API. It fails when an upgrade of k8s.io/api brings a
-// field: decide what happens to it and add it to rules.go.
+// TestEveryFieldOfAPodHasARule walks the types of the Kubernetes API. It fails when an upgrade of k8s.io/api adds a field: decide how to
+// handle the field and add it to rules.go.
 func TestEveryFieldOfAPodHasARule(t *testing.T) {
 	used := map[string]bool{}
 	requireRules(t, reflect.TypeFor[v1.PodSpec](), "spec", used)
@@ -76,7 +76,7 @@ func TestRulesAreComplete(t *testing.T) {
 		}
 		seen[r.path] = true
 		if (r.verdict == rejected || r.verdict == limited) && r.note == "" {
-			t.Errorf("the rule for %s does not say what to do instead", r.path)
+			t.Errorf("the rule for %s has no remedy", r.path)
 		}
 		if (r.verdict == limited) != (len(r.values) > 0) {
 			t.Errorf("the rule for %s is limited and has no values, or the other way round", r.path)
@@ -84,7 +84,7 @@ func TestRulesAreComplete(t *testing.T) {
 	}
 }
 
-// TestEveryRuleIsEnforced sets each field alone and looks whether the pod is refused as its rule says.
+// TestEveryRuleIsEnforced sets each field alone and checks that the pod is rejected as its rule specifies.
 func TestEveryRuleIsEnforced(t *testing.T) {
 	for _, r := range allRules() {
 		if r.verdict == nested {
@@ -99,7 +99,7 @@ func TestEveryRuleIsEnforced(t *testing.T) {
 		found := violations(pod, true)
 		if r.verdict == supported || r.verdict == controlPlane || r.verdict == needsPlugins {
 			if len(found) > 0 {
-				t.Errorf("%s is refused: %v", path, found)
+				t.Errorf("%s is rejected: %v", path, found)
 			}
 			continue
 		}
@@ -109,8 +109,7 @@ func TestEveryRuleIsEnforced(t *testing.T) {
 	}
 }
 
-// setField goes along the path, making what is missing, and sets what it ends at to something that is not its
-// zero; flag is the value for a bool.
+// setField follows the path, allocates missing values, and sets the final field to a non-zero value; flag is the value for a bool.
 func setField(v reflect.Value, path []string, flag bool) {
 	if v.Kind() == reflect.Pointer {
 		v.Set(reflect.New(v.Type().Elem()))
@@ -177,7 +176,7 @@ func setAnything(v reflect.Value, flag bool) {
 	}
 }
 
-// TestFieldsWithoutARuleAreRejected stands for an API that has grown.
+// TestFieldsWithoutARuleAreRejected simulates an API with new fields.
 func TestFieldsWithoutARuleAreRejected(t *testing.T) {
 	type grownContainer struct {
 		Name  string            `json:"name"`

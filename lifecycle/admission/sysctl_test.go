@@ -19,12 +19,12 @@ func TestSysctlsAreSafeOrAllowed(t *testing.T) {
 	}{
 		{name: "a safe one", spec: `securityContext: {sysctls: [{name: kernel.shm_rmid_forced, value: "1"}]}`},
 		{name: "a safe one with slashes", spec: `securityContext: {sysctls: [{name: net/ipv4/ip_local_port_range, value: "1024 65535"}]}`},
-		{name: "one that a recent kernel makes safe", kernel: recent, spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`},
+		{name: "safe on a recent kernel", kernel: recent, spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`},
 		{
-			name: "one that an old kernel does not make safe", kernel: "4.14.336", spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`,
+			name: "unsafe on an old kernel", kernel: "4.14.336", spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`,
 			want: `forbidden sysctl: "net.ipv4.tcp_rmem" not allowlisted`,
 		},
-		{name: "one of a kernel that is not known yet", spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`},
+		{name: "unknown kernel version", spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_rmem, value: "1"}]}`},
 		{
 			name: "an unsafe one", kernel: recent, spec: `securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: "1"}, {name: net.core.somaxconn, value: "1"}]}`,
 			want: `forbidden sysctl: "net.core.somaxconn" not allowlisted`,
@@ -32,19 +32,19 @@ func TestSysctlsAreSafeOrAllowed(t *testing.T) {
 		{name: "an unsafe one that is allowed", unsafe: []string{"net/core/somaxconn"}, spec: `securityContext: {sysctls: [{name: net.core.somaxconn, value: "1"}]}`},
 		{name: "an unsafe one that a pattern allows", unsafe: []string{"kernel.msg*"}, spec: `securityContext: {sysctls: [{name: kernel.msgmax, value: "1"}]}`},
 		{
-			name: "one beside the pattern", unsafe: []string{"kernel.msg*"}, spec: `securityContext: {sysctls: [{name: kernel.sem, value: "1"}]}`,
+			name: "not matched by the pattern", unsafe: []string{"kernel.msg*"}, spec: `securityContext: {sysctls: [{name: kernel.sem, value: "1"}]}`,
 			want: `forbidden sysctl: "kernel.sem" not allowlisted`,
 		},
 		{
-			name: "a safe one of the host's network", spec: `hostNetwork: true, securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: "1"}]}`,
+			name: "safe sysctl with hostNetwork", spec: `hostNetwork: true, securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: "1"}]}`,
 			want: `forbidden sysctl: "net.ipv4.tcp_syncookies" not allowed with host Net enabled`,
 		},
 		{
-			name: "an allowed one of the host's IPC", unsafe: []string{"kernel.*"}, spec: `hostIPC: true, securityContext: {sysctls: [{name: kernel.sem, value: "1"}]}`,
+			name: "allowed sysctl with hostIPC", unsafe: []string{"kernel.*"}, spec: `hostIPC: true, securityContext: {sysctls: [{name: kernel.sem, value: "1"}]}`,
 			want: `forbidden sysctl: "kernel.sem" not allowed with host IPC enabled`,
 		},
 		{
-			name: "one of the host's users", unsafe: []string{"user.*"}, spec: `securityContext: {sysctls: [{name: user.max_pid_namespaces, value: "1"}]}`,
+			name: "sysctl with hostUsers", unsafe: []string{"user.*"}, spec: `securityContext: {sysctls: [{name: user.max_pid_namespaces, value: "1"}]}`,
 			want: `forbidden sysctl: "user.max_pid_namespaces" not allowed with host User enabled`,
 		},
 	} {

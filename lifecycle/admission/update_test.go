@@ -37,7 +37,7 @@ func TestCheckUpdateReportsOnlyIneffectiveChanges(t *testing.T) {
 			want:   []string{"spec.ephemeralContainers[1].resources.claims"},
 		},
 		{
-			name:   "something else in a pod that has a debug container",
+			name:   "another field of a pod with an ephemeral container",
 			before: func(p *v1.Pod) { p.Spec.EphemeralContainers = []v1.EphemeralContainer{debug} },
 			change: func(p *v1.Pod) { p.Spec.Containers[0].Image = "busybox:1.37" },
 		},
@@ -53,7 +53,7 @@ func TestCheckUpdateReportsOnlyIneffectiveChanges(t *testing.T) {
 			},
 		},
 		{
-			name: "the same resources in other words",
+			name: "equal resources in another notation",
 			change: func(p *v1.Pod) {
 				p.Spec.Containers[0].Resources.Limits[v1.ResourceMemory] = resource.MustParse("1024Mi")
 			},

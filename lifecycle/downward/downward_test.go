@@ -78,7 +78,7 @@ func TestResourceRoundsUpAndDefaultsToAllocatable(t *testing.T) {
 		{pod, "", "limits.memory", "1M", "1074"},
 		{pod, "", "limits.hugepages-2Mi", "1Mi", "4"},
 		{pod, "", "requests.hugepages-2Mi", "", "4194304"},
-		{pod, "", "limits.hugepages-1Gi", "", "0"}, // huge pages are not there for all
+		{pod, "", "limits.hugepages-1Gi", "", "0"}, // huge pages do not default to the allocatable amount
 		{pod, "", "requests.ephemeral-storage", "", "0"},
 		{pod, "", "limits.cpu", "", "4"},
 		{pod, "", "limits.cpu", "1m", "3900"},
@@ -104,7 +104,7 @@ func TestResourceErrorNamesUnresolvableValue(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{{Name: "c"}}}}
 	for _, tc := range []struct{ container, name, want string }{
 		{"none", "limits.cpu", "container none not found"},
-		{"", "limits.cpu", "container  not found"}, // a volume has no container of its own
+		{"", "limits.cpu", "container  not found"}, // a volume has no default container
 		{"c", "limits.storage", "unsupported container resource : limits.storage"},
 		{"c", "usage.cpu", "unsupported container resource : usage.cpu"},
 		{"c", "cpu", "unsupported container resource : cpu"},

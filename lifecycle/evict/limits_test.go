@@ -64,7 +64,7 @@ func TestJudge(t *testing.T) {
 		"no limits":                    {podWith("", "", ""), usage, Verdict{}},
 		"everything at its limit":      {podWith("10Mi", "14Mi", "7Mi"), usage, Verdict{}},
 		"an emptyDir above":            {podWith("9Mi", "1", "1"), usage, Verdict{signalEmptyDir, "Usage of EmptyDir volume \"cache\" exceeds the limit \"9Mi\". "}},
-		"a limit of zero is none":      {podWith("0", "", ""), usage, Verdict{}},
+		"a zero limit means unlimited": {podWith("0", "", ""), usage, Verdict{}},
 		"in memory":                    {memory, usage, Verdict{}},
 		"the pod above":                {podWith("10Mi", "10Mi", "10Mi"), usage, Verdict{signalPod, "Pod ephemeral local storage usage exceeds the total limit of containers 20Mi. "}},
 		"a container above":            {podWith("", "1Gi", "6Mi"), usage, Verdict{signalContainer, "Container two exceeded its local ephemeral storage limit \"6Mi\". "}},

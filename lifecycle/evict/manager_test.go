@@ -21,17 +21,17 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// meter measures pods; those without a usage take for ever.
+// meter measures pods; it blocks forever for a pod without a usage.
 type meter struct {
-	mu    sync.Mutex
-	usage map[types.UID]*host.PodUsage
-	err   error
-	asked map[types.UID]int
+	mu           sync.Mutex
+	usage        map[types.UID]*host.PodUsage
+	err          error
+	measurements map[types.UID]int
 }
 
 func (m *meter) PodUsage(ctx context.Context, pod host.Pod, _ bool) (*host.PodUsage, error) {
 	m.mu.Lock()
-	m.asked[pod.UID]++
+	m.measurements[pod.UID]++
 	usage, err := m.usage[pod.UID], m.err
 	m.mu.Unlock()
 	if usage == nil && err == nil {
@@ -50,7 +50,7 @@ func limitedPod(uid types.UID) *v1.Pod {
 func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		over := &host.PodUsage{Volumes: map[string]int64{"cache": 2 << 20}}
-		m := &meter{asked: map[types.UID]int{}, usage: map[types.UID]*host.PodUsage{"good": {}, "free": over, "bad": over}, err: errdefs.ErrUnavailable}
+		m := &meter{measurements: map[types.UID]int{}, usage: map[types.UID]*host.PodUsage{"good": {}, "free": over, "bad": over}, err: errdefs.ErrUnavailable}
 		free := podWith("", "", "")
 		free.UID = "free"
 		pods := []*v1.Pod{limitedPod("slow"), limitedPod("good"), free, limitedPod("bad")}
@@ -73,7 +73,7 @@ func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 		}
 		mu.Unlock()
 		m.mu.Lock()
-		m.err, m.asked = nil, map[types.UID]int{}
+		m.err, m.measurements = nil, map[types.UID]int{}
 		m.mu.Unlock()
 		time.Sleep(2 * Period)
 		cancel()
@@ -81,7 +81,7 @@ func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 		if diff := cmp.Diff([]types.UID{"bad", "bad"}, evicted); diff != "" {
 			t.Errorf("evicted: %s", diff)
 		}
-		if diff := cmp.Diff(map[types.UID]int{"slow": 1, "good": 2, "bad": 2}, m.asked); diff != "" {
+		if diff := cmp.Diff(map[types.UID]int{"slow": 1, "good": 2, "bad": 2}, m.measurements); diff != "" {
 			t.Errorf("measured: %s", diff)
 		}
 		if n := testutil.ToFloat64(manager.metrics.evictions.WithLabelValues(signalEmptyDir)); n != 1 {
@@ -91,10 +91,10 @@ func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 }
 
 // slowMeter takes its time.
-type slowMeter struct{ asked int }
+type slowMeter struct{ measurements int }
 
 func (m *slowMeter) PodUsage(context.Context, host.Pod, bool) (*host.PodUsage, error) {
-	m.asked++
+	m.measurements++
 	time.Sleep(6 * time.Second)
 	return &host.PodUsage{}, nil
 }
@@ -106,8 +106,8 @@ func TestSlowMeasurementIsRepeatedLessOften(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		manager.Run(ctx)
-		if m.asked < 5 || m.asked > 10 {
-			t.Errorf("measured %d times in ten minutes", m.asked)
+		if m.measurements < 5 || m.measurements > 10 {
+			t.Errorf("measured %d times in ten minutes", m.measurements)
 		}
 	})
 }

@@ -28,7 +28,7 @@ func somePod() *v1.Pod {
 	}
 }
 
-// allEnded is an observation of somePod: every container ended with 0 at noon.
+// allEnded is an observation of somePod in which every container exited with 0 at noon.
 func allEnded() *cri.PodStatus {
 	st := &cri.PodStatus{UID: "u"}
 	for _, name := range []string{"a", "b", "c"} {
@@ -39,11 +39,11 @@ func allEnded() *cri.PodStatus {
 	return st
 }
 
-// deleted asks for the deletion at a time, with 30 seconds of grace.
-func deleted(asked time.Time) func(*Input) {
+// deleted requests the deletion at the given time, with a grace period of 30 seconds.
+func deleted(requestedAt time.Time) func(*Input) {
 	return func(in *Input) {
 		in.Completed = false
-		in.Pod.DeletionTimestamp, in.Pod.DeletionGracePeriodSeconds = new(metav1.NewTime(asked.Add(30*time.Second))), new(int64(30))
+		in.Pod.DeletionTimestamp, in.Pod.DeletionGracePeriodSeconds = new(metav1.NewTime(requestedAt.Add(30*time.Second))), new(int64(30))
 	}
 }
 
@@ -56,7 +56,7 @@ func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 		{name: "a pod that completed", want: []string{"a", "b"}},
 		{name: "no annotation", change: []func(*Input){func(in *Input) { in.Pod.Annotations = nil }}},
 		{name: "annotation false", change: []func(*Input){func(in *Input) { in.Pod.Annotations[Annotation] = "false" }}},
-		{name: "not seen to complete", change: []func(*Input){func(in *Input) { in.Completed = false }}},
+		{name: "completion was not observed", change: []func(*Input){func(in *Input) { in.Completed = false }}},
 		{
 			name:   "a container that could not be started",
 			change: []func(*Input){func(in *Input) { in.Status.Containers[0].StartedAt = time.Time{} }}, want: []string{"b"},
@@ -68,7 +68,7 @@ func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 		{name: "one that runs again", change: []func(*Input){func(in *Input) { in.Status.Containers[2].State = cri.ContainerRunning }}},
 		{name: "one that may run", change: []func(*Input){func(in *Input) { in.Status.Containers[2].State = cri.ContainerUnknown }}},
 		{
-			name: "a sidecar and a debug container that run",
+			name: "running sidecar and ephemeral container",
 			change: []func(*Input){deleted(noon.Add(time.Second)), func(in *Input) {
 				for _, name := range []string{"side", "debug"} {
 					in.Status.Containers = append(in.Status.Containers, cri.ContainerStatus{ID: name, Name: name, State: cri.ContainerRunning})
@@ -85,7 +85,7 @@ func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 			change: []func(*Input){deleted(noon.Add(time.Second)), func(in *Input) { in.ClockOffset = -time.Minute }},
 		},
 		{
-			name:   "deleted later while one was to start again",
+			name:   "deleted later while one was due to restart",
 			change: []func(*Input){deleted(noon.Add(time.Second)), func(in *Input) { in.Status.Containers[2].ExitCode = 1 }},
 		},
 		{
@@ -93,7 +93,7 @@ func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 			change: []func(*Input){deleted(noon.Add(time.Second)), func(in *Input) { in.Pod.Status.Phase = v1.PodFailed }},
 		},
 		{
-			name: "a hook that an earlier process began",
+			name: "a hook that an earlier process started",
 			change: []func(*Input){deleted(noon), func(in *Input) {
 				in.Status.ExitHooks = []cri.ContainerStatus{{ID: "h", HookOf: "b", State: cri.ContainerRunning}}
 			}},
@@ -120,7 +120,7 @@ func TestHooksAreDueOnlyAfterNaturalExit(t *testing.T) {
 				t.Errorf("due %v, want %v", got, tc.want)
 			}
 			if len(got) > 0 && !NeedsClock(in.Pod, in.Status) {
-				t.Error("hooks are due and nobody waits for the host's clock")
+				t.Error("hooks are due, but the host's clock is not awaited")
 			}
 		})
 	}
@@ -131,14 +131,14 @@ func TestOnlyPermanentlyTerminatedPodIsComplete(t *testing.T) {
 		change func(*v1.Pod, *cri.PodStatus)
 		want   bool
 	}{
-		"all ended": {func(*v1.Pod, *cri.PodStatus) {}, true},
+		"all exited": {func(*v1.Pod, *cri.PodStatus) {}, true},
 		"one failed with Never": {func(p *v1.Pod, st *cri.PodStatus) {
 			p.Spec.RestartPolicy, st.Containers[0].ExitCode = v1.RestartPolicyNever, 1
 		}, true},
-		"one is to start again":  {func(_ *v1.Pod, st *cri.PodStatus) { st.Containers[0].ExitCode = 1 }, false},
-		"one was never made":     {func(_ *v1.Pod, st *cri.PodStatus) { st.Containers = st.Containers[1:] }, false},
+		"one is due to restart":  {func(_ *v1.Pod, st *cri.PodStatus) { st.Containers[0].ExitCode = 1 }, false},
+		"one was never created":  {func(_ *v1.Pod, st *cri.PodStatus) { st.Containers = st.Containers[1:] }, false},
 		"one runs":               {func(_ *v1.Pod, st *cri.PodStatus) { st.Containers[1].State = cri.ContainerRunning }, false},
-		"ended by another":       {func(p *v1.Pod, _ *cri.PodStatus) { p.Status.Phase = v1.PodFailed }, false},
+		"terminated externally":  {func(p *v1.Pod, _ *cri.PodStatus) { p.Status.Phase = v1.PodFailed }, false},
 		"without the annotation": {func(p *v1.Pod, _ *cri.PodStatus) { p.Annotations = nil }, false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -82,7 +82,7 @@ func newMachine(dirs string, objects ...string) *machine {
 	return m
 }
 
-// do records a call, hangs if it is told to, and returns the call's error.
+// do records a call, hangs if configured to, and returns the call's error.
 func (m *machine) do(call string) error {
 	m.mu.Lock()
 	m.calls = append(m.calls, call)
@@ -138,7 +138,7 @@ func (m *machine) RemovePod(_ context.Context, uid types.UID, removeLogs bool) e
 	return m.do(fmt.Sprintf("dir %s logs=%v", uid, removeLogs))
 }
 
-// states answers for pods by the first letter of their UID: g is gone (removable), k is known, anything else unknown.
+// states derives a pod's state from the first letter of its UID: g is gone (removable), k is known, anything else is unknown.
 func states(uid types.UID) (removable, known bool) {
 	return uid[0] == 'g', uid[0] == 'k' || uid[0] == 'g'
 }
@@ -170,7 +170,7 @@ func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 		want    []string // in order, for one pod
 	}{
 		{
-			name: "of a known pod the newest dead record of each container stays", dirs: "k",
+			name: "known pod keeps the newest dead record of each container", dirs: "k",
 			objects: []string{"k/0/ready", "k/web/0/exited", "k/web/1/exited", "k/web/2/exited", "k/init/0/exited"},
 			want:    []string{"logs /logs/k-web-0", "remove k-web-0", "logs /logs/k-web-1", "remove k-web-1"},
 		},
@@ -180,11 +180,11 @@ func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 			want:    []string{"logs /logs/k-web-0", "remove k-web-0"},
 		},
 		{
-			name: "a running container is never touched, whatever its age", dirs: "k",
+			name: "a running container is never removed, regardless of its age", dirs: "k",
 			objects: []string{"k/0/ready", "k/web/0/running", "k/web/1/exited"},
 		},
 		{
-			name: "a created record is one that does not run", dirs: "k",
+			name: "a created record counts as not running", dirs: "k",
 			objects: []string{"k/0/ready", "k/web/0/created", "k/web/1/created"},
 			want:    []string{"logs /logs/k-web-0", "remove k-web-0"},
 		},
@@ -199,16 +199,16 @@ func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 			want:    []string{"stop k-web-0 2s", "logs /logs/k-web-0", "remove k-web-0"},
 		},
 		{
-			name: "of a known pod the newest sandbox stays, even stopped", dirs: "k",
+			name: "known pod keeps its newest sandbox, even if stopped", dirs: "k",
 			objects: []string{"k/0/notready", "k/1/notready", "k/2/notready"},
 			want:    []string{"remove k-0", "remove k-1"},
 		},
 		{
-			name: "a stopped sandbox whose container stays, stays", dirs: "k",
+			name: "a stopped sandbox is kept while its container is kept", dirs: "k",
 			objects: []string{"k/0/notready", "k/1/ready", "k/web/0/exited@k-0"},
 		},
 		{
-			name: "a stopped sandbox goes with the last of its containers", dirs: "k",
+			name: "a stopped sandbox is removed with its last container", dirs: "k",
 			objects: []string{"k/0/notready", "k/1/ready", "k/web/0/exited@k-0", "k/web/1/exited@k-1"},
 			want:    []string{"logs /logs/k-web-0", "remove k-web-0", "remove k-0"},
 		},
@@ -217,32 +217,32 @@ func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 			objects: []string{"k/0/ready", "k/1/ready"},
 		},
 		{
-			name: "of a pod that is gone everything goes", dirs: "g",
+			name: "deleted pod is removed completely", dirs: "g",
 			objects: []string{"g/0/notready", "g/1/notready", "g/web/0/exited", "g/web/1/exited@g-1", "g/side/1/created@g-1"},
 			want: []string{
 				"remove g-0", "remove g-1", "dir g logs=true",
 			},
 		},
 		{
-			name: "what the runtime lost of a pod that is gone is stopped before its sandbox goes", dirs: "g",
+			name: "deleted pod's unknown container is stopped before its sandbox is removed", dirs: "g",
 			objects: []string{"g/0/notready", "g/web/0/exited", "g/web/1/unknown"},
 			want:    []string{"stop g-web-1 2s", "remove g-web-1", "remove g-0", "dir g logs=true"},
 		},
 		{
-			name: "what still runs of a pod that is gone is left with its directory", dirs: "g",
+			name: "deleted pod keeps its running containers and its directory", dirs: "g",
 			objects: []string{"g/0/ready", "g/web/0/running", "g/init/0/exited"},
 			want:    []string{"remove g-init-0"},
 		},
 		{
-			name: "a ready sandbox keeps the directory of a pod that is gone", dirs: "g",
+			name: "a ready sandbox keeps the directory of a deleted pod", dirs: "g",
 			objects: []string{"g/0/ready"},
 		},
 		{
-			name: "the directory of a pod that is gone", dirs: "g",
+			name: "the directory of a deleted pod", dirs: "g",
 			want: []string{"dir g logs=true"},
 		},
 		{
-			name: "of a pod that is not known to be gone nothing goes", dirs: "u",
+			name: "nothing is removed unless the pod is known to be deleted", dirs: "u",
 			objects: []string{"u/0/notready", "u/1/notready", "u/web/0/exited", "u/web/1/unknown"},
 		},
 		{
@@ -259,7 +259,7 @@ func TestSweepRemovesOnlyEligibleObjects(t *testing.T) {
 			if diff := cmp.Diff(tc.want, m.calls); diff != "" {
 				t.Errorf("calls of a pass (-want +got):\n%s", diff)
 			}
-			// Collect removes the same of the one pod.
+			// Collect removes the same objects for a single pod.
 			m.calls = nil
 			if err := m.collector(Options{}).Collect(t.Context(), types.UID(tc.dirs)); err != nil {
 				t.Fatal(err)
@@ -355,13 +355,13 @@ func TestLogsOfMissingRecordAreSkipped(t *testing.T) {
 	}
 }
 
-// A pod may come to exist for us between the listing and its turn to be swept.
+// A pod may become known between the listing and its sweep.
 func TestSweepRechecksBeforeRemoval(t *testing.T) {
 	m := newMachine("x", "x/0/notready", "x/web/0/exited")
-	asked := 0
+	checks := 0
 	c := m.collector(Options{Pods: func(types.UID) (removable, known bool) {
-		asked++
-		return asked == 1, true
+		checks++
+		return checks == 1, true
 	}})
 	if err := c.pass(t.Context()); err != nil || len(m.calls) > 0 {
 		t.Errorf("error %v, calls %q, want none", err, m.calls)
@@ -382,7 +382,7 @@ func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
 		if diff := cmp.Diff(want, m.sortedCalls()); diff != "" {
 			t.Errorf("calls while one hangs (-want +got):\n%s", diff)
 		}
-		// Nor is the hanging one begun a second time beside it.
+		// The hung removal is not started a second time either.
 		before := len(m.sortedCalls())
 		if err := c.Collect(t.Context(), "g2"); err != nil {
 			t.Error(err)
@@ -447,7 +447,7 @@ func TestRunSweepsEveryMinuteAndReportsFailures(t *testing.T) {
 		time.Sleep(Period)
 		synctest.Wait()
 		if len(recorder.Events) != 0 {
-			t.Errorf("a lost connection was told as a failure: %s", <-recorder.Events)
+			t.Errorf("a lost connection was reported as a failure: %s", <-recorder.Events)
 		}
 		m.mu.Lock()
 		m.fail["remove g-web-0"] = errors.New("device is busy")

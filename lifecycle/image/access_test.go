@@ -32,7 +32,7 @@ type fakeRecords struct {
 	records map[string]string
 	list    error
 	put     error
-	// listed gets a value for each time that the records were read, unless it is nil.
+	// listed, if set, receives a value each time the records are read.
 	listed chan struct{}
 }
 
@@ -81,7 +81,7 @@ func (f fakeSecrets) Secret(_ context.Context, pod *v1.Pod, name string) (*v1.Se
 	return nil, fmt.Errorf("secret %q not found", name)
 }
 
-// put makes a secret with one login for a registry.
+// put creates a secret with one login for a registry.
 func (f fakeSecrets) put(name, uid, registry, login string) {
 	user, password, _ := strings.Cut(login, ":")
 	f[name] = &v1.Secret{
@@ -90,18 +90,18 @@ func (f fakeSecrets) put(name, uid, registry, login string) {
 	}
 }
 
-// privateImage is on a registry that wants a login, and on the machine once it was pulled.
+// privateImage is on a registry that requires a login, and on the machine once it was pulled.
 const privateImage = "r.example.com/team/app:v1"
 
-// appDigest is that of the image's manifest.
+// appDigest is the digest of the image's manifest.
 const appDigest = "@sha256:0123456789012345678901234567890123456789012345678901234567890123"
 
-// island is a machine, a cluster and a registry; restart makes a new process on them.
-type island struct {
+// accessEnv is a machine, a cluster and a registry; restart simulates a new process on them.
+type accessEnv struct {
 	*bench
 	records *fakeRecords
 	secrets fakeSecrets
-	// accepts are the logins that the registry takes, "" for none.
+	// accepts lists the logins that the registry accepts; "" is anonymous.
 	accepts map[string]bool
 	// here has the references of the images on the machine by name.
 	here map[string]string
@@ -109,8 +109,8 @@ type island struct {
 	tried []string
 }
 
-func newIsland(accepts ...string) *island {
-	i := &island{records: newFakeRecords(), secrets: fakeSecrets{}, accepts: map[string]bool{}, here: map[string]string{}}
+func newAccessEnv(accepts ...string) *accessEnv {
+	i := &accessEnv{records: newFakeRecords(), secrets: fakeSecrets{}, accepts: map[string]bool{}, here: map[string]string{}}
 	for _, a := range accepts {
 		i.accepts[a] = true
 	}
@@ -118,7 +118,7 @@ func newIsland(accepts ...string) *island {
 	return i
 }
 
-func (i *island) restart() {
+func (i *accessEnv) restart() {
 	images := &fakeImages{
 		status: func(image string) (*runtimeapi.Image, error) {
 			id := i.here[normalized(image)]
@@ -158,8 +158,8 @@ func (i *island) restart() {
 	i.Manager.records, i.Manager.secrets = i.records, i.secrets
 }
 
-// use has a new pod with these pull secrets use an image. It returns "" or why it cannot, and forgets the events.
-func (i *island) use(t *testing.T, image string, policy v1.PullPolicy, secrets ...string) string {
+// use runs the image in a new pod with these pull secrets. It returns "" or the failure reason, and discards the events.
+func (i *accessEnv) use(t *testing.T, image string, policy v1.PullPolicy, secrets ...string) string {
 	t.Helper()
 	i.events.take()
 	pod := testPod(fmt.Sprint("uid-", len(i.tried), strings.Join(secrets, "-")), image, policy)
@@ -180,7 +180,7 @@ func (i *island) use(t *testing.T, image string, policy v1.PullPolicy, secrets .
 	}
 }
 
-func (i *island) want(t *testing.T, got, want string, tried ...string) {
+func (i *accessEnv) want(t *testing.T, got, want string, tried ...string) {
 	t.Helper()
 	if got != want {
 		t.Errorf("%q, want %q", got, want)
@@ -191,7 +191,7 @@ func (i *island) want(t *testing.T, got, want string, tried ...string) {
 }
 
 func TestPodCredentialsAreTriedInOrder(t *testing.T) {
-	i := newIsland("me:new")
+	i := newAccessEnv("me:new")
 	i.secrets.put("old", "1", "r.example.com", "me:old")
 	i.secrets.put("new", "2", "https://r.example.com/v1/", "me:new")
 	i.secrets.put("elsewhere", "3", "s.example.com", "me:else")
@@ -204,7 +204,7 @@ func TestPodCredentialsAreTriedInOrder(t *testing.T) {
 }
 
 func TestMissingPullSecretsAreSkippedAndReportedOnFailure(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("good", "1", "r.example.com", "me:good")
 	i.secrets["broken"] = &v1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "broken"}, Type: v1.SecretTypeDockerConfigJson,
@@ -222,7 +222,7 @@ func TestMissingPullSecretsAreSkippedAndReportedOnFailure(t *testing.T) {
 }
 
 func TestPrivateImageRequiresItsCredentials(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.secrets.put("same", "2", "r.example.com", "me:good")
 	i.secrets.put("wrong", "3", "r.example.com", "me:bad")
@@ -244,11 +244,11 @@ func TestPrivateImageRequiresItsCredentials(t *testing.T) {
 		})
 		i.restart()
 	}
-	// Another secret that says the same is checked with the registry once, and known from then on.
+	// Another secret with the same credentials is verified with the registry once, and is known afterwards.
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "same"), "", "me:good")
 	i.restart()
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "same"), "")
-	i.secrets.put("same", "4", "r.example.com", "me:changed") // made anew with other content
+	i.secrets.put("same", "4", "r.example.com", "me:changed") // recreated with other content
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "same"), "ErrImagePull: 401 Unauthorized for me", "me:changed")
 	for _, key := range i.records.keys() {
 		if content := i.records.records[key]; strings.Contains(content, "good") || strings.Contains(content, "me") && !strings.Contains(content, "name") {
@@ -258,7 +258,7 @@ func TestPrivateImageRequiresItsCredentials(t *testing.T) {
 }
 
 func TestKnownSecretNameGrantsAccessWithoutRead(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
 	i.restart()
@@ -270,17 +270,17 @@ func TestKnownSecretNameGrantsAccessWithoutRead(t *testing.T) {
 }
 
 func TestSameCredentialsInAnotherSecretNeedNoPull(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
-	i.secrets.put("mine", "2", "r.example.com", "me:good") // deleted and made again
+	i.secrets.put("mine", "2", "r.example.com", "me:good") // deleted and recreated
 	i.want(t, i.use(t, privateImage, v1.PullNever, "mine"), "")
-	i.restart() // and that is on record
+	i.restart() // and that is recorded
 	i.want(t, i.use(t, privateImage, v1.PullNever, "mine"), "")
 }
 
 func TestPreloadedOrAnonymouslyPulledImageIsPublic(t *testing.T) {
-	i := newIsland("", "me:good")
+	i := newAccessEnv("", "me:good")
 	i.here["docker.io/library/preloaded:v1"] = "sha256:pre"
 	i.want(t, i.use(t, "preloaded:v1", v1.PullNever), "")
 	i.want(t, i.use(t, "public:v1", v1.PullIfNotPresent), "", "")
@@ -288,7 +288,7 @@ func TestPreloadedOrAnonymouslyPulledImageIsPublic(t *testing.T) {
 	if keys := i.records.keys(); len(keys) > 0 {
 		t.Errorf("records %q of images for everyone", keys)
 	}
-	// One that turned out to need no credentials is for everyone from then on.
+	// An image that turns out to need no credentials is public from then on.
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), "", "")
@@ -297,7 +297,7 @@ func TestPreloadedOrAnonymouslyPulledImageIsPublic(t *testing.T) {
 }
 
 func TestOtherRegistryNameGrantsNoAccessToSameImage(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
 	i.want(t, i.use(t, "mirror.example.com/app:v1", v1.PullIfNotPresent), "ErrImagePull: 401 Unauthorized for nobody", "")
@@ -310,7 +310,7 @@ func TestOtherRegistryNameGrantsNoAccessToSameImage(t *testing.T) {
 
 func TestPreloadedImageStaysPublicAfterPrivatePull(t *testing.T) {
 	const loaded = "docker.io/library/app:v1"
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.secrets.put("hub", "2", "index.docker.io", "me:good")
 	i.here[loaded], i.here["docker.io/library/app"+appDigest] = "sha256:app", "sha256:app"
@@ -328,12 +328,12 @@ func TestPreloadedImageStaysPublicAfterPrivatePull(t *testing.T) {
 	}
 	i.want(t, i.use(t, loaded, v1.PullAlways, "hub"), "", "me:good") // now it was pulled under its own name
 	if got := i.use(t, "app:v1", v1.PullNever); !strings.HasPrefix(got, "ErrImageNeverPull") {
-		t.Errorf("the name that was pulled with credentials is open: %q", got)
+		t.Errorf("the name that was pulled with credentials is public: %q", got)
 	}
 }
 
 func TestCrashedPullHidesAllCandidateNames(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.here["r.example.com/team/app:v1"], i.here["r.example.com/team/app"+appDigest] = "sha256:app", "sha256:app"
 	i.here["r.example.com/team/other:v1"] = "sha256:other"
 	i.records.records["pulling "+privateImage] = "{}"
@@ -349,7 +349,7 @@ func TestCrashedPullHidesAllCandidateNames(t *testing.T) {
 }
 
 func TestPullCompletingBetweenLookupsIsDetected(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	status := i.images.status
 	i.images.status = func(image string) (*runtimeapi.Image, error) {
@@ -371,11 +371,11 @@ func TestPullCompletingBetweenLookupsIsDetected(t *testing.T) {
 }
 
 func TestInterruptedPullDoesNotMakeImagePublic(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	pull := i.images.pull
 	i.images.pull = func(ctx context.Context, req *runtimeapi.PullImageRequest) (string, error) {
-		if _, err := pull(ctx, req); err != nil { // the image arrives, the answer does not
+		if _, err := pull(ctx, req); err != nil { // the image arrives, but the response is lost
 			return "", err
 		}
 		return "", errdefs.ErrUnavailable
@@ -392,10 +392,10 @@ func TestInterruptedPullDoesNotMakeImagePublic(t *testing.T) {
 	}
 }
 
-// islandWithACalledOffPull has a secret that is good and one that is not, and a pull with the former that nobody waits for any more.
-func islandWithACalledOffPull(t *testing.T) *island {
+// envWithCanceledPull has a valid secret, an invalid one, and a cancelled pull that used the valid one.
+func envWithCanceledPull(t *testing.T) *accessEnv {
 	t.Helper()
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.secrets.put("wrong", "2", "r.example.com", "you:bad")
 	pull := i.images.pull
@@ -407,9 +407,9 @@ func islandWithACalledOffPull(t *testing.T) *island {
 	return i
 }
 
-// TestDeniedPullKeepsLateArrivingImagePrivate: the host goes on for a while with a pull that nobody waits for.
+// The host continues a cancelled pull for a while.
 func TestDeniedPullKeepsLateArrivingImagePrivate(t *testing.T) {
-	i := islandWithACalledOffPull(t)
+	i := envWithCanceledPull(t)
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "wrong"), "ErrImagePull: 401 Unauthorized for you", "you:bad")
 	i.here[privateImage] = "sha256:app"
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), "ErrImagePull: 401 Unauthorized for nobody", "")
@@ -418,12 +418,12 @@ func TestDeniedPullKeepsLateArrivingImagePrivate(t *testing.T) {
 func TestImageLoadedAfterCanceledPullIsPublic(t *testing.T) {
 	for _, process := range []string{"the same process", "another process"} {
 		t.Run(process, func(t *testing.T) {
-			i := islandWithACalledOffPull(t)
+			i := envWithCanceledPull(t)
 			if process == "another process" {
 				i.restart()
 				i.pruneIntents(t.Context())
 			}
-			for range 3 { // others try in vain meanwhile
+			for range 3 { // other pulls fail meanwhile
 				i.clock.Step(lateArrivalWindow / 3)
 				i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "wrong"), "ErrImagePull: 401 Unauthorized for you", "you:bad")
 			}
@@ -434,9 +434,9 @@ func TestImageLoadedAfterCanceledPullIsPublic(t *testing.T) {
 	}
 }
 
-// TestDeniedPullKeepsImageOfLostPullPrivate: who has wrong credentials is no proof that an image is for everyone.
+// A pull with wrong credentials does not prove that an image is public.
 func TestDeniedPullKeepsImageOfLostPullPrivate(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("wrong", "1", "r.example.com", "you:bad")
 	i.here[privateImage] = "sha256:app"
 	i.records.records["pulling "+privateImage] = "{}"
@@ -451,7 +451,7 @@ func TestDeniedPullKeepsImageOfLostPullPrivate(t *testing.T) {
 }
 
 func TestPublicImageStaysPublicAfterCanceledPrivatePull(t *testing.T) {
-	i := newIsland("")
+	i := newAccessEnv("")
 	i.records.records["pulling "+privateImage] = "{}"
 	i.pruneIntents(t.Context())
 	i.want(t, i.use(t, privateImage, v1.PullAlways), "", "")
@@ -459,7 +459,7 @@ func TestPublicImageStaysPublicAfterCanceledPrivatePull(t *testing.T) {
 }
 
 func TestRecordWriteFailureKeepsImagePrivate(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	pull := i.images.pull
 	i.images.pull = func(ctx context.Context, req *runtimeapi.PullImageRequest) (string, error) {
@@ -477,20 +477,20 @@ func TestRecordWriteFailureKeepsImagePrivate(t *testing.T) {
 }
 
 func TestImageAccessIsUndecidedWhileHostIsUnreachable(t *testing.T) {
-	i := newIsland()
+	i := newAccessEnv()
 	i.here[privateImage] = "sha256:app"
 	i.records.list = errdefs.ErrUnavailable
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent), `listing pull records for image "r.example.com/team/app:v1": unavailable`)
 }
 
 func TestRecordsOfRemovedImagesArePrunedOnNextWrite(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.records.records["pulled sha256:removed"] = `{"r.example.com/x":{}}`
 	i.records.records["pulling r.example.com/x:v1"] = `{}`
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
 	if diff := gocmp.Diff([]string{"pulled sha256:app", "pulling r.example.com/x:v1"}, i.records.keys()); diff != "" {
-		t.Errorf("records while the pull of another process may still end (-want +got):\n%s", diff)
+		t.Errorf("records while the pull of another process may still complete (-want +got):\n%s", diff)
 	}
 	i.clock.Step(lateArrivalWindow)
 	delete(i.records.records, "pulled sha256:app")
@@ -511,16 +511,16 @@ func TestCredentialsOfRemovedImagesAreForgotten(t *testing.T) {
 }
 
 func TestCanceledPullHidesRepositoryOnlyTemporarily(t *testing.T) {
-	i := newIsland("")
+	i := newAccessEnv("")
 	const pinned = "r.example.com/team/app" + appDigest
 	i.records.records["pulling r.example.com/team/app:v9"] = `{}` // its pod was deleted meanwhile
 	i.here[pinned] = "sha256:app"
-	i.want(t, i.use(t, pinned, v1.PullIfNotPresent), "", "") // whether it is for everyone has to be asked once
+	i.want(t, i.use(t, pinned, v1.PullIfNotPresent), "", "") // one pull is needed to learn whether the image is public
 	i.want(t, i.use(t, pinned, v1.PullIfNotPresent), "")
 }
 
 func TestImageIsPrivateWhileItIsBeingPulled(t *testing.T) {
-	i := newIsland("me:good")
+	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	pull := i.images.pull
 	var during string
@@ -537,12 +537,12 @@ func TestImageIsPrivateWhileItIsBeingPulled(t *testing.T) {
 		t.Error(got)
 	}
 	if !strings.HasPrefix(during, "ErrImageNeverPull") {
-		t.Errorf("another pod got the image before it was known who may: %q", during)
+		t.Errorf("another pod got the image before its access was determined: %q", during)
 	}
 }
 
 func TestUnreadableRecordDeniesAccess(t *testing.T) {
-	i := newIsland()
+	i := newAccessEnv()
 	i.here[privateImage] = "sha256:app"
 	for _, content := range []string{"", "{", "[]", `{"r.example.com/team/app":{"anyone":"yes"}}`, `null`, `{"r.example.com/team/app":{}}`} {
 		i.records.records["pulled sha256:app"] = content
@@ -560,7 +560,7 @@ func FuzzRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		record := parseRecord(content)
 		if record == nil {
-			t.Fatal("no record: everyone would be let in")
+			t.Fatal("no record: every pod would get access")
 		}
 		if known, pulled := record.of("r/other"); known.Anyone && (!pulled || !json.Valid(content)) {
 			t.Fatalf("%q lets everyone in", content)

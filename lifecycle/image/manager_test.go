@@ -22,7 +22,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
-// fakeImages is an image service. Hooks left nil answer "not present" and "pulled".
+// fakeImages is an image service. Nil hooks return "not present" and "pulled".
 type fakeImages struct {
 	status func(image string) (*runtimeapi.Image, error)
 	pull   func(ctx context.Context, req *runtimeapi.PullImageRequest) (string, error)
@@ -142,7 +142,7 @@ func TestEnsureImageEmitsKubeletEvents(t *testing.T) {
 		wantRef    string
 		wantReason string
 		wantText   string
-		wantPulled string // the image asked for
+		wantPulled string // the requested image
 		wantEvents []string
 	}{
 		{
@@ -240,12 +240,12 @@ func TestEnsureImageEmitsKubeletEvents(t *testing.T) {
 			if diff := cmp.Diff(want, b.events.take()); diff != "" {
 				t.Errorf("events (-want +got):\n%s", diff)
 			}
-			var asked string
+			var requested string
 			if n := len(tc.images.pulls); n > 0 {
-				asked = tc.images.pulls[n-1].GetImage().GetImage()
+				requested = tc.images.pulls[n-1].GetImage().GetImage()
 			}
-			if asked != tc.wantPulled {
-				t.Errorf("pulled %q, want %q", asked, tc.wantPulled)
+			if requested != tc.wantPulled {
+				t.Errorf("pulled %q, want %q", requested, tc.wantPulled)
 			}
 		})
 	}
@@ -323,11 +323,11 @@ func TestBackOffIsPerPodAndImage(t *testing.T) {
 	wantReason(t, err, "ImagePullBackOff", `Back-off pulling image "app:v1": ErrImagePull: no`)
 }
 
-// B83: the cause of failing pulls lasts for hours and is then mended.
+// The cause of the pull failures lasts for hours and is then fixed.
 func TestPullIsTriedAtLeastEveryFiveMinutesAndRecovers(t *testing.T) {
-	mended := false
+	fixed := false
 	b := newBench(&fakeImages{pull: func(context.Context, *runtimeapi.PullImageRequest) (string, error) {
-		if mended {
+		if fixed {
 			return "sha256:pulled", nil
 		}
 		return "", errors.New("authorization failed")
@@ -353,7 +353,7 @@ func TestPullIsTriedAtLeastEveryFiveMinutesAndRecovers(t *testing.T) {
 	if pulls != 60 {
 		t.Fatalf("only %d pulls were tried", pulls)
 	}
-	mended = true
+	fixed = true
 	var ref string
 	for waited := time.Duration(0); ref == "" && waited <= maxBackoff; waited += cadence {
 		ref, _ = b.ensure(t.Context(), pod)
@@ -376,7 +376,7 @@ func TestLostConnectionIsNotAPullFailure(t *testing.T) {
 			images: &fakeImages{status: func(string) (*runtimeapi.Image, error) { return nil, lost }},
 		},
 		{
-			name: "while inspecting a runtime that does not answer",
+			name: "unresponsive runtime during inspection",
 			images: &fakeImages{status: func(string) (*runtimeapi.Image, error) {
 				return nil, fmt.Errorf("no answer: %w", context.DeadlineExceeded)
 			}},

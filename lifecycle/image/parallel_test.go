@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// slowImages pulls "hang:v1" never, everything else in a second.
+// slowImages never finishes pulling "hang:v1" and pulls any other image in a second.
 func slowImages() *fakeImages {
 	return &fakeImages{
 		status: present("sha256:pulled", 5<<20),
@@ -58,7 +58,7 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 			t.Error(err)
 		}
 		if took := time.Since(began); took != time.Second {
-			t.Errorf("the other pod's pull took %v instead of its own second", took)
+			t.Errorf("the other pod's pull took %v, want one second", took)
 		}
 		recorder.take()
 
@@ -69,10 +69,10 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 			t.Errorf("cancelled pull: %v, want the context's error without a waiting reason", err)
 		}
 		if got := recorder.take(); len(got) > 0 {
-			t.Errorf("a cancelled pull was told of: %q", got)
+			t.Errorf("a cancelled pull was reported: %q", got)
 		}
 		if took := time.Since(began); took != time.Second {
-			t.Errorf("the pull went on for %v after it was cancelled", took-time.Second)
+			t.Errorf("the pull continued for %v after it was cancelled", took-time.Second)
 		}
 	})
 }

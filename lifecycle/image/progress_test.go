@@ -39,7 +39,7 @@ func TestLongPullReportsProgress(t *testing.T) {
 			if _, err := m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil); err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(time.Hour) // nothing is left that tells anything
+			time.Sleep(time.Hour) // no goroutine is left that reports progress
 			all := recorder.take()
 			var between []string
 			between = append(between, all[1:len(all)-1]...)

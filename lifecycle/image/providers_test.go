@@ -34,7 +34,7 @@ func TestProvidersFollowPullSecrets(t *testing.T) {
 		"no provider":     {false, []string{"wrong"}, []string{"u:wrong"}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			i := newIsland("", "u:right")
+			i := newAccessEnv("", "u:right")
 			i.providers = fakeProviders{matched: c.matched}
 			i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 			i.secrets.put("right", "2", "r.example.com", "u:right")
@@ -50,7 +50,7 @@ func TestProvidersFollowPullSecrets(t *testing.T) {
 }
 
 func TestProviderPullGrantsAccessToPrivateImage(t *testing.T) {
-	i := newIsland("", "u:right")
+	i := newAccessEnv("", "u:right")
 	i.providers = fakeProviders{matched: true}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 	i.secrets.put("right", "2", "r.example.com", "u:right")
@@ -61,7 +61,7 @@ func TestProviderPullGrantsAccessToPrivateImage(t *testing.T) {
 }
 
 func TestUnreachableProvidersAreNotAPullFailure(t *testing.T) {
-	i := newIsland()
+	i := newAccessEnv()
 	i.providers = fakeProviders{err: errdefs.ErrUnavailable}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 	pod := testPod("uid", privateImage, v1.PullAlways)

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// lists counts the looks at single pods and everything.
+// lists counts both single-pod inspections and full relists.
 func lists(rt *fakecri.Runtime) int { return len(rt.Calls("ListPodSandbox")) }
 
 func TestCachedDigestSkipsInspection(t *testing.T) {
@@ -26,7 +26,7 @@ func TestCachedDigestSkipsInspection(t *testing.T) {
 		synctest.Wait()
 		before := lists(rt)
 		time.Sleep(time.Millisecond)
-		w.tells("a", "never-seen")
+		w.report("a", "never-seen")
 		if n := lists(rt) - before; n != 0 {
 			t.Errorf("%d lists of what is known", n)
 		}
@@ -34,17 +34,17 @@ func TestCachedDigestSkipsInspection(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		drain(p)
 		rt.Exit(pod.Containers["main"], 1)
-		w.tells("a")
+		w.report("a")
 		wantEvents(t, p, Event{UID: "a", Type: ContainerDied, ContainerID: pod.Containers["main"]})
 		time.Sleep(time.Millisecond)
 		rt.Forget("a")
-		w.tells("a")
+		w.report("a")
 		if n := lists(rt) - before; n != 2 {
 			t.Errorf("%d lists for two changes", n)
 		}
-		w.tells("a")
+		w.report("a")
 		if n := lists(rt) - before; n != 2 {
-			t.Errorf("%d lists, want none of a pod that is known to be gone", n)
+			t.Errorf("%d lists, want none for a pod that is known to be deleted", n)
 		}
 	})
 }
@@ -64,7 +64,7 @@ func TestChangeDuringInspectionIsComparedWithResult(t *testing.T) {
 					rt.Exit(pod.Containers["main"], 1)
 					want = 2
 				}
-				w.tells("a")
+				w.report("a")
 				time.Sleep(time.Second)
 				if n := lists(rt) - before; n != want {
 					t.Errorf("%d lists, want %d", n, want)
@@ -77,17 +77,17 @@ func TestChangeDuringInspectionIsComparedWithResult(t *testing.T) {
 	}
 }
 
-// TestReportedDigestDoesNotSatisfyGetNewerThan: what the host told before an action says nothing of its effect.
+// A digest that the host reported before an action does not reflect the action's effect.
 func TestReportedDigestDoesNotSatisfyGetNewerThan(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
-		w.tells("a")
+		w.report("a")
 		old := w.message("a")
 		time.Sleep(time.Millisecond)
 		rt.Exit(pod.Containers["main"], 1)
 		acted := time.Now()
 		time.Sleep(time.Millisecond)
-		w.say <- old
+		w.messages <- old
 		st, err := p.GetNewerThan(t.Context(), "a", acted)
 		if err != nil || st.Newest("main").State != cri.ContainerExited {
 			t.Errorf("GetNewerThan = %+v, %v, want the exit", st, err)
@@ -100,9 +100,9 @@ func TestFailedInspectionIsRetriedRegardlessOfDigest(t *testing.T) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrUnknown, Times: 1})
 		time.Sleep(time.Millisecond)
-		w.tells("a")
+		w.report("a")
 		time.Sleep(time.Millisecond)
-		w.tells("a")
+		w.report("a")
 		if st, err := p.Get("a"); err != nil || st.Newest("main").State != cri.ContainerRunning {
 			t.Errorf("Get = %+v, %v", st, err)
 		}
@@ -115,7 +115,7 @@ func TestHeldPodIsInspectedOnceByHolder(t *testing.T) {
 		release := p.Hold("a")
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Second)
-		w.tells("a")
+		w.report("a")
 		time.Sleep(time.Second)
 		rt.Exit(pod.Containers["main"], 1)
 		p.RequestRelist("a")
@@ -141,11 +141,11 @@ func TestHeldPodIsInspectedOnReleaseOrTimeout(t *testing.T) {
 				time.Sleep(time.Millisecond)
 				time.AfterFunc(held, release)
 				for _, uid := range []types.UID{"a", "a"} {
-					w.tells(uid)
+					w.report(uid)
 				}
 				<-p.Events()
 				if took := time.Since(begin).Round(time.Second); took != min(held, holdFor) {
-					t.Errorf("looked at it after %s, want %s", took, min(held, holdFor))
+					t.Errorf("inspected after %s, want %s", took, min(held, holdFor))
 				}
 			})
 		})
@@ -156,11 +156,11 @@ func TestTerminatedPodIsInspectedOnRequest(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
-		w.tells("a")
+		w.report("a")
 		before := lists(rt)
 		release := p.Hold("a")
 		rt.Exit(pod.Containers["main"], cri.ExitKilled)
-		w.tells("a")
+		w.report("a")
 		half := w.message("a")
 		rt.KillSandbox(pod.Sandbox)
 		time.Sleep(time.Millisecond)
@@ -169,21 +169,21 @@ func TestTerminatedPodIsInspectedOnRequest(t *testing.T) {
 		synctest.Wait()
 		release()
 		time.Sleep(time.Millisecond)
-		w.say <- half // what the host saw before the sandbox was stopped comes late
+		w.messages <- half // the host's report from before the sandbox stopped arrives late
 		time.Sleep(2 * exitReasonDelay)
 		if n := lists(rt) - before; n != 1 {
-			t.Errorf("%d lists before the removal, want that of whoever stopped it", n)
+			t.Errorf("%d lists before the removal, want only the one that the stop requested", n)
 		}
 		rt.Forget("a")
 		p.RequestRelist("a")
 		time.Sleep(time.Millisecond)
-		w.tells("a")
+		w.report("a")
 		time.Sleep(2 * holdFor)
 		if n := lists(rt) - before; n != 2 {
 			t.Errorf("%d lists in the end, want 2", n)
 		}
 		if p.isHeld("a") {
-			t.Error("a pod that is gone is remembered")
+			t.Error("a deleted pod is still tracked")
 		}
 	})
 }
@@ -192,13 +192,13 @@ func TestTerminatedPodRunningAgainIsInspectedOnChange(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		time.Sleep(time.Millisecond)
-		w.tells("a")
+		w.report("a")
 		p.MarkStopped("a")
 		time.Sleep(time.Millisecond)
 		p.RequestRelist("a") // sees that it runs
 		synctest.Wait()
 		if p.isHeld("a") {
-			t.Error("a pod that runs is taken for one that ended")
+			t.Error("a running pod is treated as terminated")
 		}
 	})
 }

@@ -77,10 +77,10 @@ func TestSlowInspectionsReleaseTheirSlots(t *testing.T) {
 		for i := range inspectParallel {
 			uid := types.UID(fmt.Sprint("hung", i))
 			rt.Seed(fakecri.Pod{UID: uid, Name: string(uid), Containers: []string{"hung"}})
-			w.tells(uid)
+			w.report(uid)
 		}
 		rt.Seed(fakecri.Pod{UID: "good", Name: "good", Containers: []string{"main"}})
-		w.tells("good")
+		w.report("good")
 		time.Sleep(slowAfter)
 		synctest.Wait()
 		if got := len(drain(p)); got != 2 {
@@ -101,7 +101,7 @@ func TestInspectionsAreBounded(t *testing.T) {
 		}
 		relists(1)
 		if n := len(drain(p)); n != 2*inspectParallel {
-			t.Errorf("%d pods told, want all %d", n, 2*inspectParallel)
+			t.Errorf("%d pods reported, want all %d", n, 2*inspectParallel)
 		}
 	})
 }

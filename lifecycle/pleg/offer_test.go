@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// TestOfferIsAcceptedUnlessObservationsOverlap lets something happen between the request and the effect of a call.
+// TestOfferIsAcceptedUnlessObservationsOverlap injects an event between a call's request and its effect.
 func TestOfferIsAcceptedUnlessObservationsOverlap(t *testing.T) {
 	slowList := fakecri.Fault{Method: "ListPodSandbox", Delay: time.Second, Times: 1}
 	for name, tc := range map[string]struct {
@@ -33,7 +33,7 @@ func TestOfferIsAcceptedUnlessObservationsOverlap(t *testing.T) {
 			watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 				id := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}}).Containers["main"]
 				time.Sleep(time.Millisecond)
-				w.tells("a")
+				w.report("a")
 				time.Sleep(time.Millisecond)
 				drain(p)
 				_, request := batch.WithRequest(t.Context(), fakecri.DefaultIdentity, "a", time.Now())

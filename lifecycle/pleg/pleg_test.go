@@ -33,7 +33,7 @@ func observed(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime)) 
 	})
 }
 
-// run lets p work until the test ends, and waits for the first relist.
+// run runs p until the test finishes, and waits for the first relist.
 func run(t *testing.T, p *PLEG) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -49,13 +49,13 @@ func run(t *testing.T, p *PLEG) {
 	synctest.Wait()
 }
 
-// relists lets time for n relists pass.
+// relists advances the clock by n relist periods.
 func relists(n int) {
 	time.Sleep(time.Duration(n)*DefaultRelistPeriod + time.Millisecond)
 	synctest.Wait()
 }
 
-// drain returns the events that wait.
+// drain returns the pending events.
 func drain(p *PLEG) []Event {
 	var out []Event
 	for {
@@ -245,8 +245,8 @@ func TestFailedInspectionOfTransientChangeYieldsPodSync(t *testing.T) {
 		rt.Seed(fakecri.Pod{UID: "a", Name: "p"})
 		relists(1)
 		drain(p)
-		// A second sandbox comes, cannot be inspected, and goes: nothing differs in the end, but a reader of the cache
-		// saw an error in between.
+		// A second sandbox appears, fails inspection and disappears. The final state is unchanged, but a cache reader saw an error in
+		// between.
 		rt.Inject(fakecri.Fault{Method: "PodSandboxStatus", Err: errdefs.ErrUnknown, Times: 1})
 		second := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Attempt: 1})
 		relists(1)

@@ -69,13 +69,13 @@ func TestRequestReleasesAWaiterAlsoWithoutAChange(t *testing.T) {
 		drain(p)
 		inspected := len(rt.Calls("ContainerStatus"))
 		time.Sleep(100 * time.Millisecond)
-		asked := time.Now()
+		requestedAt := time.Now()
 		time.Sleep(time.Millisecond)
 		p.RequestRelist("a")
-		if _, err := p.GetNewerThan(t.Context(), "a", asked); err != nil {
+		if _, err := p.GetNewerThan(t.Context(), "a", requestedAt); err != nil {
 			t.Fatal(err)
 		}
-		if took := time.Since(asked); took > 10*time.Millisecond {
+		if took := time.Since(requestedAt); took > 10*time.Millisecond {
 			t.Errorf("waited %s, want no relist period", took)
 		}
 		wantEvents(t, p)
@@ -123,7 +123,7 @@ func TestLateExitReasonIsObserved(t *testing.T) {
 	for name, tc := range map[string]struct {
 		code int32
 		more int
-	}{"killed": {137, 1}, "ended by itself": {1, 0}} {
+	}{"killed": {137, 1}, "exited by itself": {1, 0}} {
 		t.Run(name, func(t *testing.T) {
 			observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 				pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
@@ -142,8 +142,8 @@ func TestLateExitReasonIsObserved(t *testing.T) {
 				if seen := st.Newest("main").Reason == "OOMKilled"; err != nil || seen != (tc.more > 0) {
 					t.Errorf("observed %+v, %v", st.Newest("main"), err)
 				}
-				if told := slices.Contains(drain(p), Event{UID: "a", Type: PodSync}); told != (tc.more > 0) {
-					t.Errorf("told: %t", told)
+				if reported := slices.Contains(drain(p), Event{UID: "a", Type: PodSync}); reported != (tc.more > 0) {
+					t.Errorf("reported: %t", reported)
 				}
 			})
 		})
@@ -154,7 +154,7 @@ func TestKillReasonBeforeFirstInspectionIsObserved(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 		rt.Exit(pod.Containers["main"], cri.ExitKilled)
-		time.Sleep(time.Millisecond) // or the later look would be asked for in the very moment of a relist, which no clock but this one allows
+		time.Sleep(time.Millisecond) // otherwise the later inspection would be requested at the exact instant of a relist, which only a fake clock allows
 		p.RequestRelist("a")
 		synctest.Wait()
 		rt.MarkOOM(pod.Containers["main"])
@@ -168,10 +168,10 @@ func TestReasonObservedWithRemovalIsReported(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main", "old"}})
 		rt.Exit(pod.Containers["old"], 0)
-		w.tells("a")
+		w.report("a")
 		time.Sleep(time.Millisecond)
 		rt.Exit(pod.Containers["main"], cri.ExitKilled)
-		w.tells("a")
+		w.report("a")
 		drain(p)
 		rt.MarkOOM(pod.Containers["main"])
 		if err := rt.Client().RemoveContainer(t.Context(), pod.Containers["old"]); err != nil {
@@ -201,7 +201,7 @@ func TestKillReasonRequestWaitsForReason(t *testing.T) {
 	for name, tc := range map[string]struct {
 		code int32
 		wait time.Duration
-	}{"killed": {cri.ExitKilled, exitReasonDelay}, "ended by itself": {1, 0}} {
+	}{"killed": {cri.ExitKilled, exitReasonDelay}, "exited by itself": {1, 0}} {
 		t.Run(name, func(t *testing.T) {
 			observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 				pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
@@ -246,13 +246,13 @@ func TestRequestDuringInspectionRunsAfterIt(t *testing.T) {
 
 func TestRequestForUnknownPodIsHarmless(t *testing.T) {
 	observed(t, func(t *testing.T, p *PLEG, _ *fakecri.Runtime) {
-		asked := time.Now()
+		requestedAt := time.Now()
 		p.RequestRelist("a")
-		st, err := p.GetNewerThan(t.Context(), "a", asked)
+		st, err := p.GetNewerThan(t.Context(), "a", requestedAt)
 		if err != nil || len(st.Containers) != 0 {
 			t.Errorf("GetNewerThan = %+v, %v, want an empty observation from the next relist", st, err)
 		}
-		if took := time.Since(asked); took > 2*DefaultRelistPeriod {
+		if took := time.Since(requestedAt); took > 2*DefaultRelistPeriod {
 			t.Errorf("waited %s", took)
 		}
 	})
@@ -279,7 +279,7 @@ func TestOlderListDoesNotUndoANewerObservation(t *testing.T) {
 		pod := rt.Seed(fakecri.Pod{UID: "a", Name: "p"})
 		relists(1)
 		drain(p)
-		// The answer of a complete list is held back while the pod is observed on demand after the sandbox stopped.
+		// The response to a full list is delayed while the pod is observed on demand after its sandbox stopped.
 		l := newLoop(p)
 		old, at, err := p.list(t.Context(), "")
 		if err != nil {
@@ -294,28 +294,28 @@ func TestOlderListDoesNotUndoANewerObservation(t *testing.T) {
 		l.records["a"] = &record{states: newer["a"].states(), at: newerAt, listed: newer["a"]}
 		l.relisted(t.Context(), old, at, nil)
 		if len(l.inflight) != 0 {
-			t.Error("the older list was taken for a change")
+			t.Error("the older list was treated as a change")
 		}
 		l.relisted(t.Context(), nil, at, nil)
 		if l.records["a"] == nil {
-			t.Error("the older list was taken for absence")
+			t.Error("the older list was treated as absence")
 		}
 		l.records["a"] = &record{listed: newer["a"], reinspect: true} // its first inspection failed
 		l.relisted(t.Context(), nil, at, nil)
 		if l.records["a"] == nil {
-			t.Error("the older list was taken for absence of what could not be inspected yet")
+			t.Error("the older list was treated as absence of a pod that is not inspected yet")
 		}
 		delete(l.records, "a")
 		p.cache.absent("a", newerAt)
 		l.relisted(t.Context(), old, at, nil)
 		if l.records["a"] != nil || len(l.inflight) != 0 {
-			t.Error("the older list brought back what has gone since")
+			t.Error("the older list restored objects that were removed since")
 		}
 	})
 }
 
 func TestGetNewerThan(t *testing.T) {
-	t.Run("asks for what it waits for", func(t *testing.T) {
+	t.Run("requests the observation that it waits for", func(t *testing.T) {
 		observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 			rt.Seed(fakecri.Pod{UID: "a", Name: "p", Containers: []string{"main"}})
 			relists(2)
@@ -324,22 +324,22 @@ func TestGetNewerThan(t *testing.T) {
 				time.Sleep(time.Millisecond)
 				_, err := p.GetNewerThan(t.Context(), uid, now)
 				if took := time.Since(now); err != nil || took > 2*time.Millisecond {
-					t.Errorf("GetNewerThan(%s) waited %s and ended with %v, want no wait for a relist", uid, took, err)
+					t.Errorf("GetNewerThan(%s) waited %s and returned %v, want no wait for a relist", uid, took, err)
 				}
 			}
 		})
 	})
-	t.Run("an observation begun at that very time is not newer", func(t *testing.T) {
+	t.Run("an observation started at the same instant is not newer", func(t *testing.T) {
 		c := newCache()
 		at := time.Unix(1, 0)
 		c.set(&cri.PodStatus{UID: "a", ObservedAt: at})
 		c.complete(at)
 		for _, uid := range []types.UID{"a", "b"} {
 			if _, changed, err := c.newerThan(uid, at); changed == nil {
-				t.Errorf("newerThan(%s) = %v, want to be told to wait", uid, err)
+				t.Errorf("newerThan(%s) = %v, want the caller to wait", uid, err)
 			}
 			if _, changed, err := c.newerThan(uid, at.Add(-1)); changed != nil || err != nil {
-				t.Errorf("newerThan(%s) of before = %v, want an answer", uid, err)
+				t.Errorf("newerThan(%s) of an earlier time = %v, want a result", uid, err)
 			}
 		}
 	})
@@ -352,7 +352,7 @@ func TestGetNewerThan(t *testing.T) {
 			}
 		})
 	})
-	t.Run("ends with its context", func(t *testing.T) {
+	t.Run("returns when its context is cancelled", func(t *testing.T) {
 		observed(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime) {
 			rt.Cut()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

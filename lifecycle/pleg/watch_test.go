@@ -22,30 +22,30 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// fakeWatcher is the host's side: the test says what it tells.
+// fakeWatcher is the host's side of the watch; the test controls what it reports.
 type fakeWatcher struct {
 	rt *fakecri.Runtime
 
-	mu      sync.Mutex
-	watches int
-	refuse  error
-	lie     uint64 // is told instead of the right digest unless it is zero
-	say     chan host.PodsChanged
-	broken  chan error
+	mu       sync.Mutex
+	watches  int
+	watchErr error
+	lie      uint64 // is reported instead of the correct digest unless it is zero
+	messages chan host.PodsChanged
+	broken   chan error
 }
 
 func newFakeWatcher(rt *fakecri.Runtime) *fakeWatcher {
-	return &fakeWatcher{rt: rt, say: make(chan host.PodsChanged), broken: make(chan error)}
+	return &fakeWatcher{rt: rt, messages: make(chan host.PodsChanged), broken: make(chan error)}
 }
 
-// WatchPods tells the first message, then a digest at each period and what the test says, which follow each other.
+// WatchPods sends the first message, then, one at a time, a digest in each period and the test's messages.
 func (f *fakeWatcher) WatchPods(ctx context.Context, req host.WatchRequest, changed func(host.PodsChanged) error) error {
 	f.mu.Lock()
 	f.watches++
-	refuse := f.refuse
+	watchErr := f.watchErr
 	f.mu.Unlock()
-	if refuse != nil {
-		return refuse
+	if watchErr != nil {
+		return watchErr
 	}
 	if err := changed(host.PodsChanged{Digest: f.digest()}); err != nil {
 		return err
@@ -61,7 +61,7 @@ func (f *fakeWatcher) WatchPods(ctx context.Context, req host.WatchRequest, chan
 			return err
 		case <-tick.C:
 			message.Digest = f.digest()
-		case message = <-f.say:
+		case message = <-f.messages:
 		}
 		if err := changed(message); err != nil {
 			return err
@@ -69,31 +69,31 @@ func (f *fakeWatcher) WatchPods(ctx context.Context, req host.WatchRequest, chan
 	}
 }
 
-// names tells that pods changed.
+// names reports that pods changed.
 func (f *fakeWatcher) names(uids ...types.UID) {
-	f.say <- host.PodsChanged{UIDs: uids, Digest: f.digest()}
+	f.messages <- host.PodsChanged{UIDs: uids, Digest: f.digest()}
 	synctest.Wait()
 }
 
-func (f *fakeWatcher) setRefuse(err error) {
+func (f *fakeWatcher) setWatchErr(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.refuse = err
+	f.watchErr = err
 }
 
-func (f *fakeWatcher) begun() int {
+func (f *fakeWatcher) watchCount() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.watches
 }
 
-// tells tells that pods changed, and what they have.
-func (f *fakeWatcher) tells(uids ...types.UID) {
-	f.say <- f.message(uids...)
+// report reports that pods changed, with their digests.
+func (f *fakeWatcher) report(uids ...types.UID) {
+	f.messages <- f.message(uids...)
 	synctest.Wait()
 }
 
-// message is what tells tells now.
+// message returns the message that report would send now.
 func (f *fakeWatcher) message(uids ...types.UID) host.PodsChanged {
 	m := host.PodsChanged{UIDs: uids, Digest: f.digest()}
 	for _, uid := range uids {
@@ -102,7 +102,7 @@ func (f *fakeWatcher) message(uids ...types.UID) host.PodsChanged {
 	return m
 }
 
-// digest is that of what the runtime has now.
+// digest returns the digest of the runtime's current state.
 func (f *fakeWatcher) digest() uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -112,7 +112,7 @@ func (f *fakeWatcher) digest() uint64 {
 	return f.digestOf("")
 }
 
-// digestOf is that of what the runtime has of a pod, of all without a UID.
+// digestOf returns the digest of a pod's runtime state, or of all pods if the UID is empty.
 func (f *fakeWatcher) digestOf(uid types.UID) uint64 {
 	var objects []host.ObjectState
 	for _, box := range f.rt.Sandboxes(uid) {
@@ -128,7 +128,7 @@ func (f *fakeWatcher) digestOf(uid types.UID) uint64 {
 	return host.PodsDigest(objects)
 }
 
-// watched is observed with a host that tells of changes.
+// watched is observed with a host that reports changes.
 func watched(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
@@ -193,7 +193,7 @@ func TestReportedPodsAreInspectedIndividually(t *testing.T) {
 		rt.Forget("a")
 		w.names("a")
 		if got := drain(p); len(got) != 3 {
-			t.Errorf("events %v, want the sandbox's end and both removals", got)
+			t.Errorf("events %v, want the sandbox's exit and both removals", got)
 		}
 		if pods, _, _ := p.Observation(); len(pods) != 0 {
 			t.Errorf("Observation = %v, want nothing after a complete list of the pod had nothing", pods)
@@ -210,7 +210,7 @@ func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 		w.names("a")
 		drain(p)
 		time.Sleep(time.Minute)
-		w.setRefuse(errdefs.ErrUnavailable)
+		w.setWatchErr(errdefs.ErrUnavailable)
 		rt.Cut()
 		w.broken <- errdefs.ErrUnavailable
 		time.Sleep(10 * time.Minute)
@@ -219,7 +219,7 @@ func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 		}
 		rt.Exit(pod.Containers["main"], 1)
 		rt.Mend()
-		w.setRefuse(nil)
+		w.setWatchErr(nil)
 		time.Sleep(maxWatchDelay)
 		synctest.Wait()
 		wantEvents(t, p, Event{UID: "a", Type: ContainerDied, ContainerID: pod.Containers["main"]})
@@ -229,7 +229,7 @@ func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 		settled := len(rt.Calls())
 		time.Sleep(time.Minute)
 		if n := len(rt.Calls()) - settled; n != 0 {
-			t.Errorf("%d calls after the watch came back, want an idle link", n)
+			t.Errorf("%d calls after the watch reconnected, want an idle link", n)
 		}
 	})
 }
@@ -238,7 +238,7 @@ func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
-		w.refuse = fmt.Errorf("watching: %w", errdefs.ErrNotImplemented)
+		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrNotImplemented)
 		p := New(Options{Runtime: rt.Client(), Watcher: w})
 		run(t, p)
 		before := len(rt.Calls("ListContainers"))
@@ -246,10 +246,10 @@ func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 		if n := len(rt.Calls("ListContainers")) - before; n != 10 {
 			t.Errorf("%d relists in 10 s, want one each second", n)
 		}
-		if n := w.begun(); n != 1 {
+		if n := w.watchCount(); n != 1 {
 			t.Errorf("%d watches, want no second attempt so soon", n)
 		}
-		w.setRefuse(nil) // the host was upgraded
+		w.setWatchErr(nil) // the host was upgraded
 		time.Sleep(DefaultSafetyPeriod)
 		before = len(rt.Calls("ListContainers"))
 		time.Sleep(time.Minute)
@@ -265,7 +265,7 @@ func TestDigestMismatchRelistsWithoutLooping(t *testing.T) {
 		w.names("a")
 		time.Sleep(DefaultDigestPeriod * 5 / 2) // between two digests
 		drain(p)
-		// The host forgets to tell of an exit.
+		// The host fails to report an exit.
 		rt.Exit(pod.Containers["main"], 1)
 		time.Sleep(DefaultDigestPeriod)
 		synctest.Wait()
@@ -274,18 +274,18 @@ func TestDigestMismatchRelistsWithoutLooping(t *testing.T) {
 			t.Errorf("%v mismatches, want 1", n)
 		}
 		time.Sleep(2 * DefaultDigestPeriod)
-		// Digests that never fit cause ever fewer relists.
+		// Digests that never match cause relists with backoff.
 		before := len(rt.Calls("ListContainers"))
 		w.mu.Lock()
 		w.lie = 7
 		w.mu.Unlock()
 		time.Sleep(DefaultSafetyPeriod - time.Minute)
 		for range 20 {
-			w.say <- host.PodsChanged{Digest: 7}
+			w.messages <- host.PodsChanged{Digest: 7}
 			synctest.Wait()
 		}
 		if n := len(rt.Calls("ListContainers")) - before; n != 5 {
-			t.Errorf("%d relists for 28 digests that do not fit, want them after 1, 2, 4, 8 and 16", n)
+			t.Errorf("%d relists for 28 mismatching digests, want them after 1, 2, 4, 8 and 16", n)
 		}
 	})
 }
@@ -294,7 +294,7 @@ func TestDigestIsComparedDespiteFailingInspection(t *testing.T) {
 	watched(t, func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher) {
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrUnknown})
 		seed(rt, 1)
-		w.tells("p0")
+		w.report("p0")
 		time.Sleep(2 * DefaultDigestPeriod)
 		w.mu.Lock()
 		w.lie = 1
@@ -302,7 +302,7 @@ func TestDigestIsComparedDespiteFailingInspection(t *testing.T) {
 		time.Sleep(2 * DefaultDigestPeriod)
 		synctest.Wait()
 		if n := testutil.ToFloat64(p.metrics.mismatches); n == 0 {
-			t.Error("a digest of something else was not noticed")
+			t.Error("a mismatching digest was not detected")
 		}
 	})
 }
@@ -315,19 +315,19 @@ func TestDigestDuringChangeIsIgnored(t *testing.T) {
 		time.Sleep(DefaultDigestPeriod * 5 / 2) // between two digests
 		before := len(rt.Calls("ListPodSandbox"))
 
-		// Our own action is seen on demand before the host tells of it: its older digest is no news.
+		// The node observes its own action on demand before the host reports it, so the host's older digest is ignored.
 		rt.Exit(pod.Containers["main"], 1)
 		p.RequestRelist("a")
 		synctest.Wait()
-		w.say <- host.PodsChanged{Digest: old}
+		w.messages <- host.PodsChanged{Digest: old}
 		synctest.Wait()
 
-		// So is one that comes while a pod is being looked at.
+		// A digest that arrives during an inspection is ignored too.
 		hang := rt.Inject(fakecri.Fault{Method: "ListContainers", Hang: true, Times: 1})
 		time.Sleep(time.Millisecond)
 		p.RequestRelist("a")
 		synctest.Wait()
-		w.say <- host.PodsChanged{Digest: old}
+		w.messages <- host.PodsChanged{Digest: old}
 		synctest.Wait()
 		hang.Remove()
 		synctest.Wait()
@@ -348,7 +348,7 @@ func TestWaiterDoesNotWaitForPeriodicRelist(t *testing.T) {
 		for _, uid := range []types.UID{"a", "absent"} {
 			acted := time.Now()
 			time.Sleep(time.Millisecond)
-			// The first attempt to look fails.
+			// The first inspection fails.
 			rt.Inject(fakecri.Fault{Method: "ListContainers", Err: errdefs.ErrUnavailable, Times: 1})
 			if _, err := p.GetNewerThan(t.Context(), uid, acted); err != nil {
 				t.Errorf("GetNewerThan(%s) = %v", uid, err)
@@ -369,7 +369,7 @@ func TestFailingInspectionBacksOff(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		if n := len(rt.Calls("ContainerStatus")); n < 6 || n > 12 {
-			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, maxRetryDelay)
+			t.Errorf("%d inspections in a minute, want a backoff of up to %s", n, maxRetryDelay)
 		}
 		if _, err := p.Get("good"); err != nil {
 			t.Errorf("Get of another pod = %v", err)
@@ -393,7 +393,7 @@ func TestFailingPodIsNotInspectedAtEachRelist(t *testing.T) {
 		rt.Seed(fakecri.Pod{UID: "bad", Name: "bad", Containers: []string{"main"}})
 		relists(60)
 		if n := len(rt.Calls("ContainerStatus")); n > 12 {
-			t.Errorf("%d inspections in a minute, want pauses of up to %s", n, maxRetryDelay)
+			t.Errorf("%d inspections in a minute, want a backoff of up to %s", n, maxRetryDelay)
 		}
 		if _, err := p.Get("bad"); !errdefs.IsUnknown(err) {
 			t.Errorf("Get = %v, want the error of the inspection", err)

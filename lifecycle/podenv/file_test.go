@@ -21,27 +21,27 @@ func TestParseFile(t *testing.T) {
 		text, want string
 		fails      bool
 	}{
-		"a value":                      {text: "A='1'\nB='2'\n", want: "2"},
-		"without a last line end":      {text: "B='2'", want: "2"},
-		"the first one counts":         {text: "B='1'\nB='2'\n", want: "1"},
-		"over lines":                   {text: "A='x\ny'\nB='1\n\n 2'\n", want: "1\n\n 2"},
-		"a name in a value is none":    {text: "A='\nB=1\n'\nB='2'\n", want: "2"},
-		"everything is literal":        {text: `B='$A \\n "x" #'`, want: `$A \\n "x" #`},
-		"comments and blanks":          {text: "\n# B='0'\n \t B='2' \t# two\n", want: "2"},
-		"lines of another system":      {text: "A='1'\r\nB='2'\r\n", want: "2"},
-		"missing":                      {text: "A='1'\n"},
-		"empty file":                   {},
-		"a blank before the value":     {text: "B= '2'\nB='3'\n"},
-		"what comes after is not read": {text: "B='2'\nnonsense\n", want: "2"},
-		"no sign":                      {text: "A\nB='2'\n", fails: true},
-		"no name":                      {text: "='1'\nB='2'\n", fails: true},
-		"a blank before the sign":      {text: "A ='1'\nB='2'\n", fails: true},
-		"no quotes":                    {text: "A=1\nB='2'\n", fails: true},
-		"nothing behind the sign":      {text: "A=\nB='2'\n", fails: true},
-		"double quotes":                {text: "B=\"2\"\n", fails: true},
-		"no closing quote":             {text: "B='2\n", fails: true},
-		"something behind":             {text: "B='2'x\n", fails: true},
-		"export":                       {text: "export B='2'\n", want: ""},
+		"a value":                    {text: "A='1'\nB='2'\n", want: "2"},
+		"without a trailing newline": {text: "B='2'", want: "2"},
+		"the first definition wins":  {text: "B='1'\nB='2'\n", want: "1"},
+		"over lines":                 {text: "A='x\ny'\nB='1\n\n 2'\n", want: "1\n\n 2"},
+		"a name inside a value is not a definition": {text: "A='\nB=1\n'\nB='2'\n", want: "2"},
+		"everything is literal":                     {text: `B='$A \\n "x" #'`, want: `$A \\n "x" #`},
+		"comments and blanks":                       {text: "\n# B='0'\n \t B='2' \t# two\n", want: "2"},
+		"CRLF line endings":                         {text: "A='1'\r\nB='2'\r\n", want: "2"},
+		"missing":                                   {text: "A='1'\n"},
+		"empty file":                                {},
+		"a blank before the value":                  {text: "B= '2'\nB='3'\n"},
+		"later lines are not read":                  {text: "B='2'\nnonsense\n", want: "2"},
+		"no sign":                                   {text: "A\nB='2'\n", fails: true},
+		"no name":                                   {text: "='1'\nB='2'\n", fails: true},
+		"a space before the equals sign":            {text: "A ='1'\nB='2'\n", fails: true},
+		"no quotes":                                 {text: "A=1\nB='2'\n", fails: true},
+		"nothing after the equals sign":             {text: "A=\nB='2'\n", fails: true},
+		"double quotes":                             {text: "B=\"2\"\n", fails: true},
+		"no closing quote":                          {text: "B='2\n", fails: true},
+		"something behind":                          {text: "B='2'x\n", fails: true},
+		"export":                                    {text: "export B='2'\n", want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := parseFile(tt.text, "B")
@@ -128,9 +128,9 @@ func TestVariablesAreReadFromFiles(t *testing.T) {
 	}
 	for _, class := range []error{errdefs.ErrUnavailable, context.DeadlineExceeded} {
 		files.err = fmt.Errorf("the link is down: %w", class)
-		var away *HostError
-		if _, err := resolve(fromFile("X", "env", "A", true)); !errors.As(err, &away) || !errors.Is(err, errdefs.ErrUnavailable) {
-			t.Errorf("a host that does not answer: %v", err)
+		var hostErr *HostError
+		if _, err := resolve(fromFile("X", "env", "A", true)); !errors.As(err, &hostErr) || !errors.Is(err, errdefs.ErrUnavailable) {
+			t.Errorf("unresponsive host: %v", err)
 		}
 	}
 }

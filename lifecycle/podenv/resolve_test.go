@@ -23,7 +23,7 @@ type fakeObjects struct {
 	configMaps map[string]map[string]string
 	secrets    map[string]map[string]string
 	services   map[string][]*v1.Service
-	// err is what every read ends with, unless it is nil. reads counts them by object.
+	// err, if set, is returned by every read. reads counts the reads by object.
 	err   error
 	reads map[string]int
 }
@@ -185,7 +185,7 @@ func TestResolveFollowsTheOrderOfDefinition(t *testing.T) {
 			[]string{"A=literal"},
 		},
 		{
-			"the pod tells of itself",
+			"downward API fields",
 			`{env: [{name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, {name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}},
 			        {name: UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}, {name: APP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['app']"}}},
 			        {name: NOTE, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['x/y']"}}}, {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}},
@@ -245,7 +245,7 @@ args: [$$(A), $(NONE), ""]
 }
 
 func TestResolveReportsMissingObjectsLikeKubelet(t *testing.T) {
-	away := fmt.Errorf("failed to sync secret cache: %w", errdefs.ErrUnavailable)
+	unavailable := fmt.Errorf("failed to sync secret cache: %w", errdefs.ErrUnavailable)
 	for _, tc := range []struct {
 		name, container string
 		err             error
@@ -258,7 +258,7 @@ func TestResolveReportsMissingObjectsLikeKubelet(t *testing.T) {
 		{"a key of a ConfigMap", `{env: [{name: A, valueFrom: {configMapKeyRef: {name: cm, key: k}}}]}`, nil, "couldn't find key k in ConfigMap ns/cm", nil},
 		{"a key of a Secret", `{env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}]}`, nil, "couldn't find key k in Secret ns/s", nil},
 		{"a field", `{env: [{name: A, valueFrom: {fieldRef: {fieldPath: status.phase}}}]}`, nil, "unsupported fieldPath: status.phase", nil},
-		{"the API", `{name: c}`, away, away.Error(), errdefs.IsUnavailable},
+		{"the API", `{name: c}`, unavailable, unavailable.Error(), errdefs.IsUnavailable},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			f := objects()
@@ -328,12 +328,12 @@ func TestServiceLinkVariables(t *testing.T) {
 		container       string
 		want            []string
 	}{
-		{"those of the namespace and the API server", "ns", ptr.To(true), `{name: c}`, append(append([]string{}, master...), db...)},
+		{"services of the namespace and the API server", "ns", ptr.To(true), `{name: c}`, append(append([]string{}, master...), db...)},
 		{"by default", "ns", nil, `{name: c}`, append(append([]string{}, master...), db...)},
 		{"only the API server if links are off", "ns", ptr.To(false), `{name: c}`, master},
-		{"not those of the default namespace", "empty", ptr.To(true), `{name: c}`, master},
+		{"no services of the default namespace", "empty", ptr.To(true), `{name: c}`, master},
 		{
-			"a variable of its own goes first", "empty", ptr.To(true), `{env: [{name: KUBERNETES_PORT, value: own $(KUBERNETES_SERVICE_HOST)}]}`,
+			"the container's own variable takes precedence", "empty", ptr.To(true), `{env: [{name: KUBERNETES_PORT, value: own $(KUBERNETES_SERVICE_HOST)}]}`,
 			append([]string{"KUBERNETES_PORT=own 10.0.0.1"}, master[1:]...),
 		},
 	} {
@@ -351,7 +351,7 @@ func TestServiceLinkVariables(t *testing.T) {
 			}
 		})
 	}
-	t.Run("its own service before the API server of the same name", func(t *testing.T) {
+	t.Run("a service in the pod's namespace overrides the API server's", func(t *testing.T) {
 		pod := testPod()
 		pod.Namespace = "own"
 		f := objects()

@@ -51,7 +51,7 @@ func TestContainersAreWalkedInTheOrderOfTheSpec(t *testing.T) {
 			}
 		}
 		if n > len(want) {
-			t.Errorf("the walk goes on after %q", w.Name)
+			t.Errorf("the iteration continues after %q", w.Name)
 		}
 	}
 	if c, kind := Find(pod, "other"); c != nil || kind != NoContainer {
@@ -111,7 +111,7 @@ func TestRestartAllTriggered(t *testing.T) {
 			}
 			status.Sandboxes[0].Ready = false
 			if got := RestartAllTriggered(pod, status); got != tt.want {
-				t.Errorf("after the end of the sandbox: %v, want %v", got, tt.want)
+				t.Errorf("after the sandbox stopped: %v, want %v", got, tt.want)
 			}
 			if RestartAllTriggered(pod, nil) {
 				t.Error("triggered by nothing")

@@ -59,11 +59,11 @@ func TestHTTPRequestOfAProbe(t *testing.T) {
 			host.HTTPRequest{Scheme: "http", Host: "10.0.0.7", Port: 80, Headers: []host.Header{agent}},
 		},
 		{
-			"speaks HTTP/2 without TLS if asked to", v1.HTTPGetAction{Port: intstr.FromInt32(80), Protocol: new(v1.HTTPProtocolHTTP2)},
+			"uses HTTP/2 without TLS if specified", v1.HTTPGetAction{Port: intstr.FromInt32(80), Protocol: new(v1.HTTPProtocolHTTP2)},
 			host.HTTPRequest{Scheme: "h2c", Host: "10.0.0.7", Port: 80, Headers: []host.Header{agent, accept}},
 		},
 		{
-			"speaks HTTP/1.1 if asked to", v1.HTTPGetAction{Port: intstr.FromInt32(80), Protocol: new(v1.HTTPProtocolHTTP1)},
+			"uses HTTP/1.1 if specified", v1.HTTPGetAction{Port: intstr.FromInt32(80), Protocol: new(v1.HTTPProtocolHTTP1)},
 			host.HTTPRequest{Scheme: "http", Host: "10.0.0.7", Port: 80, Headers: []host.Header{agent, accept}},
 		},
 	} {

@@ -50,7 +50,7 @@ func TestRestartable(t *testing.T) {
 			rules: []v1.ContainerRestartRule{rule(v1.ContainerRestartRuleActionRestartAllContainers, notIn, 0)}, code: 41, want: true,
 		},
 		{
-			desc: "rules without a container policy are not asked", pod: v1.RestartPolicyNever,
+			desc: "rules without a container policy are ignored", pod: v1.RestartPolicyNever,
 			rules: []v1.ContainerRestartRule{rule(v1.ContainerRestartRuleActionRestart, in, 42)}, code: 42,
 		},
 		{
@@ -84,7 +84,7 @@ func TestShouldRestart(t *testing.T) {
 		{desc: "a running one does not", pod: never, newest: &cri.ContainerStatus{State: cri.ContainerRunning}},
 		{desc: "a created one starts", pod: never, newest: &cri.ContainerStatus{State: cri.ContainerCreated}, want: true},
 		{desc: "an unknown one starts", pod: never, newest: &cri.ContainerStatus{State: cri.ContainerUnknown}, want: true},
-		{desc: "an ended one as the policy says", pod: never, newest: &cri.ContainerStatus{State: cri.ContainerExited, ExitCode: 1}},
+		{desc: "an exited one follows the policy", pod: never, newest: &cri.ContainerStatus{State: cri.ContainerExited, ExitCode: 1}},
 		{desc: "nothing starts in a pod that is being deleted", pod: deleted},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
@@ -115,7 +115,7 @@ func TestInitFailed(t *testing.T) {
 
 func TestIsSidecar(t *testing.T) {
 	if IsSidecar(&v1.Container{}) || IsSidecar(&v1.Container{RestartPolicy: new(v1.ContainerRestartPolicyOnFailure)}) {
-		t.Error("a regular init container is taken for a sidecar")
+		t.Error("a regular init container is treated as a sidecar")
 	}
 	if !IsSidecar(&v1.Container{RestartPolicy: new(v1.ContainerRestartPolicyAlways)}) {
 		t.Error("a sidecar is not recognised")

@@ -33,7 +33,7 @@ func TestQOSClass(t *testing.T) {
 	}{
 		{desc: "the API's is kept", set: v1.PodQOSGuaranteed, containers: []v1.ResourceRequirements{none}, want: v1.PodQOSGuaranteed},
 		{desc: "no containers", want: v1.PodQOSBestEffort},
-		{desc: "nothing asked for", containers: []v1.ResourceRequirements{none, none}, want: v1.PodQOSBestEffort},
+		{desc: "no requests or limits", containers: []v1.ResourceRequirements{none, none}, want: v1.PodQOSBestEffort},
 		{desc: "zero is nothing", containers: []v1.ResourceRequirements{{Requests: list("0", "0")}}, want: v1.PodQOSBestEffort},
 		{desc: "other resources do not count", containers: []v1.ResourceRequirements{{Requests: v1.ResourceList{"x/gpu": resource.MustParse("1")}}}, want: v1.PodQOSBestEffort},
 		{desc: "all fixed", init: []v1.ResourceRequirements{fixed}, containers: []v1.ResourceRequirements{fixed}, want: v1.PodQOSGuaranteed},

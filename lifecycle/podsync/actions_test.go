@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// testPod makes a pod; names before "|" are init containers: "setup|web,side".
+// testPod builds a pod; names before "|" are init containers: "setup|web,side".
 func testPod(policy v1.RestartPolicy, containers string) *v1.Pod {
 	pod := &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "shop", UID: "uid-1"},
@@ -41,9 +41,9 @@ func testContainers(names string) []v1.Container {
 	return out
 }
 
-// testStatus makes an observation. Sandboxes are "1+" (attempt 1, ready) or "0-", newest first. Containers are
-// "NAME@SANDBOX STATE", newest first, with states created, running, unknown, exitN, oom (exit 0, OOMKilled) and
-// changed (running, from another definition) and unmarked (running, from nobody knows what).
+// testStatus builds an observation. Sandboxes are "1+" (attempt 1, ready) or "0-", newest first. Containers are "NAME@SANDBOX STATE",
+// newest first, with states created, running, unknown, exitN, oom (exit 0, OOMKilled), changed (running, from another spec) and unmarked
+// (running, from an unknown spec).
 func testStatus(t *testing.T, pod *v1.Pod, sandboxes string, containers ...string) *cri.PodStatus {
 	t.Helper()
 	status := &cri.PodStatus{UID: pod.UID}
@@ -137,7 +137,7 @@ func TestComputeActions(t *testing.T) {
 		// New sandboxes.
 		{"new pod", always, "web,side", "", nil, "sandbox 0; start web; start side"},
 		{"new pod with init containers", always, "one,two|web", "", nil, "sandbox 0; init one"},
-		{"sandbox made and nothing else", always, "web", "0+", nil, "start web"},
+		{"only the sandbox exists", always, "web", "0+", nil, "start web"},
 		{"sandbox died", always, "web,side", "0-", []string{"web@0 exit137", "side@0 running"}, "kill pod; sandbox 1; start web; start side"},
 		{"sandbox died, init containers run again", always, "one,two|web", "0-", []string{"web@0 exit137", "two@0 exit0", "one@0 exit0"}, "kill pod; sandbox 1; init one"},
 		{"two sandboxes ready", always, "web", "1+ 0+", []string{"web@1 running"}, "kill pod; sandbox 2; start web"},
@@ -151,7 +151,7 @@ func TestComputeActions(t *testing.T) {
 		{"Never, container may run", never, "web", "0-", []string{"web@0 unknown"}, "kill pod"},
 		{"Never, sandbox removed after the run", never, "web", "", []string{"web@0 exit0"}, ""},
 		{"Never, init container failed", never, "one|web", "0-", []string{"one@0 exit1"}, "kill pod"},
-		{"Never, init container was cut short", never, "one|web", "0-", []string{"one@0 running"}, "kill pod"},
+		{"Never, init container was interrupted", never, "one|web", "0-", []string{"one@0 running"}, "kill pod"},
 		{"Never, only init containers succeeded", never, "one|web", "0-", []string{"one@0 exit0"}, "kill pod; sandbox 1; init one"},
 		{"container outlived the records of its sandbox", always, "web", "", []string{"web@0 running"}, "kill pod; sandbox 0; start web"},
 
@@ -163,8 +163,8 @@ func TestComputeActions(t *testing.T) {
 		{"init container failed", always, "one,two|web", "0+", []string{"one@0 exit1"}, "init one"},
 		{"init container failed, OnFailure", onFailure, "one,two|web", "0+", []string{"one@0 exit1"}, "init one"},
 		{"init container failed, Never", never, "one,two|web", "0+", []string{"one@0 exit1"}, "kill pod"},
-		{"init container was killed for memory", always, "one|web", "0+", []string{"one@0 oom"}, "init one"},
-		{"init container was killed for memory, Never", never, "one|web", "0+", []string{"one@0 oom"}, "kill pod"},
+		{"init container was OOM-killed", always, "one|web", "0+", []string{"one@0 oom"}, "init one"},
+		{"init container was OOM-killed, Never", never, "one|web", "0+", []string{"one@0 oom"}, "kill pod"},
 		{"init container was created and not started", always, "one,two|web", "0+", []string{"two@0 created", "one@0 exit0"}, "init two"},
 		{"init container is unknown", always, "one,two|web", "0+", []string{"two@0 unknown", "one@0 exit0"}, "kill two#0 (Unknown); init two"},
 		{"init container is unknown, Never", never, "one|web", "0+", []string{"one@0 unknown"}, "kill pod"},
@@ -183,7 +183,7 @@ func TestComputeActions(t *testing.T) {
 		{"succeeded, OnFailure", onFailure, "web,side", "0+", []string{"web@0 exit0", "side@0 running"}, ""},
 		{"failed, OnFailure", onFailure, "web,side", "0+", []string{"web@0 exit2", "side@0 running"}, "start web"},
 		{"failed, Never", never, "web,side", "0+", []string{"web@0 exit2", "side@0 running"}, ""},
-		{"all ended, Never", never, "web,side", "0+", []string{"web@0 exit2", "side@0 exit0"}, "kill pod"},
+		{"all exited, Never", never, "web,side", "0+", []string{"web@0 exit2", "side@0 exit0"}, "kill pod"},
 		{"all succeeded, OnFailure", onFailure, "web", "0+", []string{"web@0 exit0"}, "kill pod"},
 		{"created", never, "web", "0+", []string{"web@0 created"}, "start web"},
 		{"unknown", always, "web", "0+", []string{"web@0 unknown"}, "kill web#0 (Unknown); start web"},
@@ -192,10 +192,10 @@ func TestComputeActions(t *testing.T) {
 		{"definition changed", always, "web,side", "0+", []string{"web@0 changed", "side@0 running"}, "kill web#0 (DefinitionChanged); start web"},
 		{"definition changed, Never", never, "web", "0+", []string{"web@0 changed"}, "kill web#0 (DefinitionChanged); start web"},
 		{"definition is not known", always, "web", "0+", []string{"web@0 unmarked"}, ""},
-		{"an ended container has an old definition", never, "web,side", "0+", []string{"web@0 exit0", "side@0 running"}, ""},
-		{"two of a name run: the newer stays", always, "web", "0+", []string{"web@0 running", "web@0 running"}, "kill web#1 (Stray)"},
-		{"an older one may run while the newest ended", always, "web", "0+", []string{"web@0 exit1", "web@0 unknown"}, "kill web#1 (Stray); start web"},
-		{"an older one runs while the newest ended, Never", never, "web", "0+", []string{"web@0 exit1", "web@0 running"}, "kill pod"},
+		{"an exited container has an old spec", never, "web,side", "0+", []string{"web@0 exit0", "side@0 running"}, ""},
+		{"two with one name are running: the newer is kept", always, "web", "0+", []string{"web@0 running", "web@0 running"}, "kill web#1 (Stray)"},
+		{"an older one may be running while the newest exited", always, "web", "0+", []string{"web@0 exit1", "web@0 unknown"}, "kill web#1 (Stray); start web"},
+		{"an older one is running while the newest exited, Never", never, "web", "0+", []string{"web@0 exit1", "web@0 running"}, "kill pod"},
 		{"the newest runs in an older sandbox", always, "web", "1+ 0-", []string{"web@0 running"}, "kill web#0 (Stray)"},
 		{"the newest runs in an older sandbox with an old definition", always, "web", "1+ 0-", []string{"web@0 changed"}, "kill web#0 (Stray)"},
 		{"the newest is unknown in an older sandbox", always, "web", "1+ 0-", []string{"web@0 unknown"}, "kill web#0 (Stray); start web"},
@@ -261,6 +261,6 @@ func TestEphemeralContainersOutsideTheSandboxAreStrays(t *testing.T) {
 	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}}
 	status := testStatus(t, pod, "1+ 0-", "web@1 running", "debug@0 running")
 	if got := summary(pod, computeActions(Input{Pod: pod, Status: status})); got != "kill debug#1 (Stray)" {
-		t.Errorf("got %q, want only the end of the stray", got)
+		t.Errorf("got %q, want only a kill of the stray container", got)
 	}
 }

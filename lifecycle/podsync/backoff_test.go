@@ -21,7 +21,7 @@ func TestRestartCountIsHighestPublished(t *testing.T) {
 		return v1.PodStatus{ContainerStatuses: []v1.ContainerStatus{{Name: "web", RestartCount: n}}}
 	}
 	if got := publishedRestarts(&v1.Pod{Status: is(0)}, is(1), "web"); got != 1 {
-		t.Errorf("%d, want what this process has told of a static pod, whose own status never changes", got)
+		t.Errorf("%d, want the count that this process published for a static pod, whose own status never changes", got)
 	}
 	if got := publishedRestarts(&v1.Pod{Status: is(3)}, v1.PodStatus{}, "web"); got != 3 {
 		t.Errorf("%d, want that of the API after a restart of this process", got)
@@ -58,7 +58,7 @@ func TestEndedAtUsesNodeClock(t *testing.T) {
 	}
 }
 
-// loopTest crashes one container again and again.
+// loopTest crashes one container repeatedly.
 type loopTest struct {
 	clock *clocktesting.FakeClock
 	loop  *crashLoop
@@ -75,7 +75,7 @@ func newLoopTest(skew time.Duration) *loopTest {
 
 func (l *loopTest) container() *v1.Container { return &l.pod.Spec.Containers[0] }
 
-// run starts the container, which ends after the time.
+// run starts the container, which exits after the given time.
 func (l *loopTest) run(lasts time.Duration) {
 	l.n++
 	id := string(rune('a' + l.n))
@@ -156,7 +156,7 @@ func TestBackoffResetsAfterLongRun(t *testing.T) {
 }
 
 func TestBackoffResetsOnContainerChange(t *testing.T) {
-	for name, mend := range map[string]func(c *v1.Container){
+	for name, applyFix := range map[string]func(c *v1.Container){
 		"image": func(c *v1.Container) { c.Image += "-fixed" },
 		"resources": func(c *v1.Container) {
 			c.Resources.Limits = v1.ResourceList{v1.ResourceMemory: resource.MustParse("1Gi")}
@@ -169,7 +169,7 @@ func TestBackoffResetsOnContainerChange(t *testing.T) {
 				l.wait(t)
 			}
 			l.run(time.Second)
-			mend(l.container())
+			applyFix(l.container())
 			if got := l.wait(t); got != 0 {
 				t.Errorf("waits %s, want none", got)
 			}
@@ -179,7 +179,7 @@ func TestBackoffResetsOnContainerChange(t *testing.T) {
 
 func TestBackoffIsStableWhenHostClockIsAhead(t *testing.T) {
 	l := newLoopTest(time.Hour)
-	// A process before us started it, so only the host's word is known, which lies in the future.
+	// An earlier process started the container, so only the host's timestamp is known, and it is in the future.
 	l.last = ended("old", noon.Add(time.Hour), noon.Add(time.Hour+time.Second))
 	if _, _, ok := l.loop.admit(l.pod, l.container(), l.last); !ok {
 		t.Fatal("the first restart must be immediate")
@@ -227,7 +227,7 @@ func TestRestartCountNeverDecreases(t *testing.T) {
 	}{
 		{"first start", nil, 0, 0, true, 0},
 		{"restart", record(cri.ContainerExited, 4), 4, 0, false, 5},
-		{"restart after an unknown end", record(cri.ContainerUnknown, 4), 4, 0, false, 5},
+		{"restart after an unknown exit", record(cri.ContainerUnknown, 4), 4, 0, false, 5},
 		{"status not published yet", record(cri.ContainerExited, 4), 3, 0, false, 5},
 		{"created and never started", record(cri.ContainerCreated, 4), 4, 0, false, 4},
 		{"records lost, logs kept", nil, 5, 6, true, 6},

@@ -64,7 +64,7 @@ func newBench(rt *fakecri.Runtime, policy v1.RestartPolicy, containers string) *
 	return b
 }
 
-// restart is what happens when the process dies: all that is remembered is gone.
+// restart simulates a process crash, which loses all in-memory state.
 func (b *bench) restart() {
 	client := namingClient{Client: b.rt.Client(), hooks: b.hooks}
 	b.syncer = New(Options{
@@ -79,7 +79,7 @@ func (b *bench) restart() {
 	})
 }
 
-// namingClient tells the hooks which container is whose.
+// namingClient gives the fake hooks the name of each container.
 type namingClient struct {
 	*cri.Client
 	hooks *fakeHooks
@@ -110,7 +110,7 @@ func (b *bench) mustSync(t *testing.T) Result {
 	return r
 }
 
-// observe looks at the runtime as a relist does.
+// observe inspects the runtime as a relist does.
 func (b *bench) observe(t *testing.T) *cri.PodStatus {
 	t.Helper()
 	client, observed := b.rt.Client(), time.Now()
@@ -178,7 +178,7 @@ func (b *bench) wantWaiting(t *testing.T, container, reason, message string) {
 	}
 }
 
-// scenario runs a test on fake time with a runtime that watches over its invariants.
+// scenario runs a test on a fake clock with a runtime that checks its invariants.
 func scenario(t *testing.T, f func(t *testing.T, rt *fakecri.Runtime)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
@@ -218,12 +218,12 @@ type fakeVolumes struct {
 	images                   map[string]string // of the last mounts
 	prepare, mounts, refresh error
 	prepared, refreshed      int
-	anew                     bool
+	recreated                bool
 }
 
-func (f *fakeVolumes) Prepare(_ context.Context, _ *v1.Pod, anew bool) error {
+func (f *fakeVolumes) Prepare(_ context.Context, _ *v1.Pod, recreated bool) error {
 	f.prepared++
-	f.anew = anew
+	f.recreated = recreated
 	return f.prepare
 }
 
@@ -245,11 +245,11 @@ func (f *fakeVolumes) Mounts(_ context.Context, in volume.MountInput) ([]*runtim
 	return []*runtimeapi.Mount{{HostPath: path, ContainerPath: "/dev/termination-log"}}, f.mounts
 }
 
-// fakeObjects is an API that has no objects, or does not answer.
+// fakeObjects is an API that has no objects or is unavailable.
 type fakeObjects struct {
 	err error
-	// asked is called at each read, unless it is nil.
-	asked func()
+	// onRead, if set, is called on each read.
+	onRead func()
 }
 
 func (f *fakeObjects) ConfigMap(_ context.Context, _ *v1.Pod, name string) (*v1.ConfigMap, error) {
@@ -257,15 +257,15 @@ func (f *fakeObjects) ConfigMap(_ context.Context, _ *v1.Pod, name string) (*v1.
 }
 
 func (f *fakeObjects) Secret(_ context.Context, _ *v1.Pod, name string) (*v1.Secret, error) {
-	if f.asked != nil {
-		f.asked()
+	if f.onRead != nil {
+		f.onRead()
 	}
 	return nil, cmp.Or(f.err, fmt.Errorf("secret %q %w", name, errdefs.ErrNotFound))
 }
 
 func (f *fakeObjects) Services(context.Context, string) ([]*v1.Service, error) { return nil, nil }
 
-// fakeFiles keeps the hosts file that was last asked for.
+// fakeFiles keeps the hosts file that was last requested.
 type fakeFiles struct {
 	hosts string
 	err   error
@@ -277,14 +277,14 @@ func (f *fakeFiles) EnsureHostsFile(_ context.Context, uid types.UID, content []
 }
 
 type fakeLogs struct {
-	next    map[string]int32
-	err     error
-	asked   int
-	removed []string
+	next      map[string]int32
+	err       error
+	requested int
+	removed   []string
 }
 
 func (f *fakeLogs) RestartCount(_ context.Context, _ host.Pod, container string) (int32, error) {
-	f.asked++
+	f.requested++
 	return f.next[container], f.err
 }
 
@@ -293,17 +293,17 @@ func (f *fakeLogs) RemoveLogs(_ context.Context, path string) error {
 	return f.err
 }
 
-// fakeHooks is a host that runs hooks and remembers how they ended, by kind and container.
+// fakeHooks is a host that runs hooks and records their results, by kind and container.
 type fakeHooks struct {
 	mu sync.Mutex
-	// plan says how hooks end, by the container's name; a hook without a plan succeeds at once.
+	// plan holds the results of hooks by container name; a hook without a plan succeeds immediately.
 	plan  map[string]hookPlan
 	names map[string]string // of containers, by id
 	ended map[string]*host.HookResult
-	// begun are the hooks that were begun, as "KIND NAME"; asked counts the requests.
-	begun    []string
-	asked    int
-	requests []host.HookRequest
+	// started lists the started hooks as "KIND NAME"; requests counts the requests.
+	startedHooks []string
+	requested    int
+	requests     []host.HookRequest
 }
 
 type hookPlan struct {
@@ -321,14 +321,14 @@ func (f *fakeHooks) RunHook(ctx context.Context, req host.HookRequest) (*host.Ho
 	f.mu.Lock()
 	name := f.names[req.ContainerID]
 	plan := f.plan[name]
-	f.asked++
+	f.requested++
 	f.requests = append(f.requests, req)
 	if plan.err != nil {
 		f.mu.Unlock()
 		return nil, plan.err
 	}
 	if f.ended[key] == nil {
-		f.begun = append(f.begun, req.Kind+" "+name)
+		f.startedHooks = append(f.startedHooks, req.Kind+" "+name)
 		f.ended[key] = &plan.result
 	}
 	result := f.ended[key]
@@ -348,7 +348,7 @@ func (f fakeProbes) ProbeResult(kind podrules.ProbeKind, id string) podrules.Pro
 	return f[string(kind)+" "+id]
 }
 
-// events records what the user is told, as "Reason FIELDPATH: message".
+// events records the emitted events as "Reason FIELDPATH: message".
 type events struct {
 	record.EventRecorder
 	mu   sync.Mutex

@@ -57,7 +57,7 @@ func TestCgroupOfAPod(t *testing.T) {
 		class v1.PodQOSClass
 		want  host.CgroupResources
 	}{
-		{"nothing asked for", v1.PodSpec{Containers: containers(v1.ResourceRequirements{})}, v1.PodQOSBestEffort, host.CgroupResources{CPUShares: 2}},
+		{"no requests or limits", v1.PodSpec{Containers: containers(v1.ResourceRequirements{})}, v1.PodQOSBestEffort, host.CgroupResources{CPUShares: 2}},
 		{"all limited", v1.PodSpec{Containers: containers(amounts("1/1Gi", "1/1Gi"), amounts("500m/1Gi", "500m/1Gi"))},
 			v1.PodQOSGuaranteed, host.CgroupResources{CPUShares: 1536, CPUQuota: 150_000, MemoryBytes: 2 << 30}},
 		{"one without a limit of memory", v1.PodSpec{Containers: containers(amounts("1/1Gi", "2/2Gi"), amounts("500m/1Gi", "1/"))},
@@ -112,14 +112,14 @@ func TestWidestCoversBothLimits(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	if got := widest(small, host.CgroupResources{CPUShares: 2}); !got.Equal(host.CgroupResources{CPUShares: 2}) {
-		t.Errorf("no limit is the widest, got %+v", got)
+		t.Errorf("want unlimited to be the widest, got %+v", got)
 	}
 }
 
-// fakeCgroups notes what it is asked, in order with what the resizer is asked.
+// fakeCgroups records its calls in order with the resizer's calls.
 type fakeCgroups struct {
-	made []host.CgroupResources
-	// err is of every call, or of those that set the memory limit only.
+	ensured []host.CgroupResources
+	// err fails every call, or only those that set the memory limit.
 	err   error
 	limit int64
 }
@@ -128,14 +128,14 @@ func (f *fakeCgroups) EnsurePodCgroup(_ context.Context, pod host.PodCgroup) (st
 	if f.err != nil && (f.limit == 0 || f.limit == pod.Resources.MemoryBytes) {
 		return "", f.err
 	}
-	f.made = append(f.made, pod.Resources)
+	f.ensured = append(f.ensured, pod.Resources)
 	return "/tombolo/kubepods/pod" + string(pod.UID), nil
 }
 
 func (f *fakeCgroups) take() []host.CgroupResources {
-	made := f.made
-	f.made = nil
-	return made
+	ensured := f.ensured
+	f.ensured = nil
+	return ensured
 }
 
 func grouping(t *testing.T, body func(t *testing.T, b *bench, f *fakeCgroups)) {
@@ -148,10 +148,10 @@ func grouping(t *testing.T, body func(t *testing.T, b *bench, f *fakeCgroups)) {
 	})
 }
 
-func wantMade(t *testing.T, f *fakeCgroups, want ...host.CgroupResources) {
+func wantEnsured(t *testing.T, f *fakeCgroups, want ...host.CgroupResources) {
 	t.Helper()
 	if diff := cmp.Diff(want, f.take()); diff != "" {
-		t.Errorf("made (-want +got):\n%s", diff)
+		t.Errorf("created (-want +got):\n%s", diff)
 	}
 }
 
@@ -159,13 +159,13 @@ func TestPodCgroupIsCreatedOnceBeforeSandbox(t *testing.T) {
 	grouping(t, func(t *testing.T, b *bench, f *fakeCgroups) {
 		b.mustSync(t)
 		want := host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30}
-		wantMade(t, f, want)
+		wantEnsured(t, f, want)
 		sandboxes := b.rt.Sandboxes(b.pod.UID)
 		if len(sandboxes) != 1 || sandboxes[0].Config.GetLinux().GetCgroupParent() != "/tombolo/kubepods/pod"+string(b.pod.UID) {
 			t.Errorf("sandboxes %+v", sandboxes)
 		}
 		b.mustSync(t)
-		wantMade(t, f)
+		wantEnsured(t, f)
 	})
 }
 
@@ -175,7 +175,7 @@ func TestPodCgroupGrowsBeforeItsContainersAndShrinksAfterThem(t *testing.T) {
 		f.take()
 		b.pod.Spec.Containers[0].Resources = amounts("2/512Mi", "2/512Mi")
 		b.mustSync(t)
-		wantMade(t, f, host.CgroupResources{CPUShares: 2048, CPUQuota: 200_000, MemoryBytes: 1 << 30},
+		wantEnsured(t, f, host.CgroupResources{CPUShares: 2048, CPUQuota: 200_000, MemoryBytes: 1 << 30},
 			host.CgroupResources{CPUShares: 2048, CPUQuota: 200_000, MemoryBytes: 512 << 20})
 	})
 }
@@ -193,11 +193,11 @@ func TestPodCgroupStaysWideWhileItsContainersCannotShrink(t *testing.T) {
 		if r := b.sync(t); !errors.Is(r.Err, resizer.err) {
 			t.Errorf("got %v", r.Err)
 		}
-		wantMade(t, f, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30})
+		wantEnsured(t, f, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30})
 	})
 }
 
-// TestExistingPodCgroupKeepsLimitsWhileResizeFails: it has room for what is in effect, and is never without limits.
+// The pod cgroup must cover the resources in effect and must never be unlimited.
 func TestExistingPodCgroupKeepsLimitsWhileResizeFails(t *testing.T) {
 	small, large := amounts("1/512Mi", "1/512Mi"), amounts("1/1Gi", "1/1Gi")
 	for name, shrink := range map[string]func(*v1.Pod){
@@ -225,10 +225,10 @@ func TestExistingPodCgroupKeepsLimitsWhileResizeFails(t *testing.T) {
 					}
 				}
 				wide := host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30}
-				wantMade(t, f, wide, wide)
+				wantEnsured(t, f, wide, wide)
 				resizer.err = nil
 				b.mustSync(t)
-				wantMade(t, f, wide, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 512 << 20})
+				wantEnsured(t, f, wide, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 512 << 20})
 			})
 		})
 	}
@@ -242,7 +242,7 @@ func TestUnchangedExistingPodCgroupIsEnsuredOnce(t *testing.T) {
 		b.restart()
 		b.syncer.opts.Cgroups, b.syncer.opts.Resizer = f, resizer
 		b.mustSync(t)
-		wantMade(t, f, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30})
+		wantEnsured(t, f, host.CgroupResources{CPUShares: 1024, CPUQuota: 100_000, MemoryBytes: 1 << 30})
 	})
 }
 
@@ -258,15 +258,15 @@ func TestPodCgroupCreationFailureBlocksStart(t *testing.T) {
 		if r := b.sync(t); !errdefs.IsUnavailable(r.Err) {
 			t.Errorf("got %v", r.Err)
 		}
-		b.wantEvents(t) // of a lost link nothing is told
+		b.wantEvents(t) // a lost link is not reported
 		f.err = errdefs.ErrNotImplemented
 		b.mustSync(t)
 		b.wantRecords(t, "web/0 running")
 	})
 }
 
-// wantTold compares what the runtime was told of the pod's only sandbox: shares, quota and memory in MiB.
-func wantTold(t *testing.T, b *bench, want ...string) {
+// wantUpdates compares the updates that the runtime received for the pod's only sandbox: shares, quota and memory in MiB.
+func wantUpdates(t *testing.T, b *bench, want ...string) {
 	t.Helper()
 	var got []string
 	for _, r := range b.rt.Sandboxes(b.pod.UID)[0].ResourceUpdates {
@@ -274,7 +274,7 @@ func wantTold(t *testing.T, b *bench, want ...string) {
 		got = append(got, fmt.Sprintf("%d %d %d+%d", l.GetCpuShares(), l.GetCpuQuota(), l.GetMemoryLimitInBytes()>>20, r.GetOverhead().GetMemoryLimitInBytes()>>20))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("the runtime was told (-want +got):\n%s", diff)
+		t.Errorf("runtime updates (-want +got):\n%s", diff)
 	}
 }
 
@@ -283,12 +283,12 @@ func TestRuntimeIsNotifiedOfEachResizeStep(t *testing.T) {
 		b.pod.Spec.Overhead = v1.ResourceList{v1.ResourceCPU: resource.MustParse("500m"), v1.ResourceMemory: resource.MustParse("64Mi")}
 		b.mustSync(t)
 		b.mustSync(t)
-		wantTold(t, b)
+		wantUpdates(t, b)
 		b.pod.Spec.Containers[0].Resources = amounts("2/512Mi", "2/512Mi")
 		b.mustSync(t)
-		wantTold(t, b, "2048 200000 1024+64", "2048 200000 512+64")
+		wantUpdates(t, b, "2048 200000 1024+64", "2048 200000 512+64")
 		b.mustSync(t)
-		wantTold(t, b, "2048 200000 1024+64", "2048 200000 512+64")
+		wantUpdates(t, b, "2048 200000 1024+64", "2048 200000 512+64")
 	})
 }
 
@@ -301,13 +301,13 @@ func TestResizeRejectedByRuntimeIsReported(t *testing.T) {
 		if r := b.sync(t); !errdefs.IsResourceExhausted(r.Err) {
 			t.Errorf("got %v", r.Err)
 		}
-		wantMade(t, f)
+		wantEnsured(t, f)
 		resizer, ok := b.syncer.opts.Resizer.(*fakeResizer)
 		if !ok || len(resizer.failed) != 1 || len(resizer.applied) != 0 {
 			t.Errorf("resizer %+v", resizer)
 		}
 		b.mustSync(t)
-		wantTold(t, b, "2048 200000 2048+0")
+		wantUpdates(t, b, "2048 200000 2048+0")
 	})
 }
 
@@ -319,7 +319,7 @@ func TestUnimplementedSandboxResizeIsNotAFailure(t *testing.T) {
 			b.rt.Inject(fakecri.Fault{Method: "UpdatePodSandboxResources", Err: err})
 			b.pod.Spec.Containers[0].Resources = amounts("2/2Gi", "2/2Gi")
 			b.mustSync(t)
-			wantMade(t, f, host.CgroupResources{CPUShares: 2048, CPUQuota: 200_000, MemoryBytes: 2 << 30})
+			wantEnsured(t, f, host.CgroupResources{CPUShares: 2048, CPUQuota: 200_000, MemoryBytes: 2 << 30})
 		})
 	}
 }
@@ -332,7 +332,7 @@ func TestRuntimeIsNotifiedOfFailedResizeStep(t *testing.T) {
 		if r := b.sync(t); !errors.Is(r.Err, f.err) {
 			t.Errorf("got %v", r.Err)
 		}
-		wantTold(t, b, "2048 200000 2048+0", "1024 100000 1024+0")
+		wantUpdates(t, b, "2048 200000 2048+0", "1024 100000 1024+0")
 	})
 }
 
@@ -345,6 +345,6 @@ func TestRuntimeIsNotifiedOnceAfterProcessRestart(t *testing.T) {
 		b.pod.Spec.Containers[0].Resources = amounts("2/2Gi", "2/2Gi")
 		b.mustSync(t)
 		b.mustSync(t)
-		wantTold(t, b, "2048 200000 2048+0")
+		wantUpdates(t, b, "2048 200000 2048+0")
 	})
 }

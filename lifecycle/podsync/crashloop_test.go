@@ -25,7 +25,7 @@ func TestCrashLoopBackOffReportsRetryTime(t *testing.T) {
 		b.events.take()
 		r := b.sync(t)
 		if r.Err == nil || !r.BackoffUntil.Equal(ended.Add(10*time.Second)) {
-			t.Errorf("result %+v, want a back-off until 10s after the end", r)
+			t.Errorf("result %+v, want a back-off until 10s after the exit", r)
 		}
 		b.wantEvents(t, "BackOff spec.containers{web}: Back-off restarting failed container web in pod shop_default(uid-1)")
 		b.wantWaiting(t, "web", "CrashLoopBackOff", "back-off 10s restarting failed container=web pod=shop_default(uid-1)")
@@ -49,7 +49,7 @@ func TestCrashLoopBackOffIgnoresHostClock(t *testing.T) {
 				ended := time.Now()
 				time.Sleep(time.Second)
 				if r := b.sync(t); !r.BackoffUntil.Equal(ended.Add(10 * time.Second)) {
-					t.Errorf("back-off until %s, want 10s after the end at %s", r.BackoffUntil, ended)
+					t.Errorf("back-off until %s, want 10s after the exit at %s", r.BackoffUntil, ended)
 				}
 			})
 		})

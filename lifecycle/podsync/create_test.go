@@ -16,8 +16,8 @@ import (
 func TestLostResponsesStartNothingTwice(t *testing.T) {
 	for _, method := range []string{"RunPodSandbox", "PodSandboxStatus", "PullImage", "CreateContainer", "StartContainer"} {
 		for name, fault := range map[string]fakecri.Fault{
-			"lost answer":  {Method: method, Lost: true, Times: 1},
-			"link is down": {Method: method, Err: errdefs.ErrUnavailable, Times: 1},
+			"lost response": {Method: method, Lost: true, Times: 1},
+			"link is down":  {Method: method, Err: errdefs.ErrUnavailable, Times: 1},
 		} {
 			for _, restart := range []bool{false, true} {
 				t.Run(fmt.Sprintf("%s/%s/restart=%t", method, name, restart), func(t *testing.T) {
@@ -31,7 +31,7 @@ func TestLostResponsesStartNothingTwice(t *testing.T) {
 						b.wantWaiting(t, "web", "", "")
 						for _, e := range b.events.take() {
 							if e != "Created spec.containers{web}: Container created" {
-								t.Errorf("a lost answer was told of: %s", e)
+								t.Errorf("a lost response was reported: %s", e)
 							}
 						}
 						injected.Remove()
@@ -63,7 +63,7 @@ func TestConcurrentlyStartedContainerIsNotReported(t *testing.T) {
 		}
 		b.events.take()
 		if r := b.syncer.Sync(t.Context(), b.pod, status); r.Err == nil || !r.Acted {
-			t.Errorf("result %+v, want an error and another look", r)
+			t.Errorf("result %+v, want an error and another inspection", r)
 		}
 		b.wantEvents(t)
 		b.wantWaiting(t, "web", "", "")
@@ -117,8 +117,8 @@ func TestLogFilesAreNotListedWhenRecordsExist(t *testing.T) {
 		b.mustSync(t)
 		b.exit(t, "web", 1)
 		b.mustSync(t)
-		if b.logs.asked != 1 {
-			t.Errorf("the host was asked %d times, want once for the first start", b.logs.asked)
+		if b.logs.requested != 1 {
+			t.Errorf("the host got %d requests, want one for the first start", b.logs.requested)
 		}
 	})
 }

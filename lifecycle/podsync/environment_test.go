@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// watchedRuntime keeps the environment of the container that was made last.
+// watchedRuntime records the environment of the last created container.
 type watchedRuntime struct {
 	Runtime
 	env map[string]string
@@ -60,7 +60,7 @@ func TestPodWaitingForObjectHoldsNoStartSlot(t *testing.T) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{{SecretRef: &v1.SecretEnvSource{}}}
 		reads, active := 0, 0
-		b.objects.asked = func() {
+		b.objects.onRead = func() {
 			b.syncer.startLimiter.mu.Lock()
 			defer b.syncer.startLimiter.mu.Unlock()
 			reads++
@@ -70,7 +70,7 @@ func TestPodWaitingForObjectHoldsNoStartSlot(t *testing.T) {
 			t.Error("the pod started without its secret")
 		}
 		if reads == 0 || active != 0 {
-			t.Errorf("%d pods had a turn during %d reads, want none", active, reads)
+			t.Errorf("%d pods held a start slot during %d reads, want none", active, reads)
 		}
 	})
 }

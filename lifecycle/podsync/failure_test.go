@@ -78,7 +78,7 @@ func TestContainerStartFailures(t *testing.T) {
 			events:  []string{"Failed" + web + "Error: the addresses of the node are not known yet"},
 		},
 		{
-			name:   "an object that the API does not give",
+			name:   "an object that cannot be read from the API",
 			reason: "CreateContainerConfigError",
 			breakIt: func(b *bench) {
 				b.objects.err = fmt.Errorf("failed to sync secret cache: the API is away: %w", errdefs.ErrUnavailable)

@@ -85,7 +85,7 @@ func TestFailedProbeRestartsTheContainer(t *testing.T) {
 		b.mustSync(t)
 		b.wantRecords(t, "web/0 exited", "web/1 running")
 		b.wantEvents(t, "Killing spec.containers{web}: Container web failed liveness probe, will be restarted", createdWeb, startedWeb)
-		// What the old container did is not held against the new one.
+		// The old container's failures do not count for the new one.
 		b.mustSync(t)
 		b.wantRecords(t, "web/0 exited", "web/1 running")
 	})
@@ -100,7 +100,7 @@ func TestRestartAllRerunsInitContainers(t *testing.T) {
 		b.exit(t, "setup", 0)
 		b.mustSync(t)
 		b.pod.Spec.Containers[1].Lifecycle.PreStop = b.pod.Spec.Containers[1].Lifecycle.PostStart
-		b.hooks.begun = nil
+		b.hooks.startedHooks = nil
 		b.logs.next = map[string]int32{"setup": 1, "web": 1, "side": 1}
 		b.exit(t, "web", 42)
 		r := b.sync(t)
@@ -109,8 +109,8 @@ func TestRestartAllRerunsInitContainers(t *testing.T) {
 		}
 		b.wantRecords(t)
 		b.wantWaiting(t, "side", "RestartingAllContainers", "The container is removed because RestartAllContainers in place")
-		if len(b.hooks.begun) != 0 || len(b.logs.removed) != 0 {
-			t.Errorf("hooks %v were run, logs %v removed", b.hooks.begun, b.logs.removed)
+		if len(b.hooks.startedHooks) != 0 || len(b.logs.removed) != 0 {
+			t.Errorf("hooks %v were run, logs %v removed", b.hooks.startedHooks, b.logs.removed)
 		}
 		b.mustSync(t)
 		b.wantRecords(t, "setup/1 running")
@@ -163,7 +163,7 @@ func TestEphemeralContainerJoinsItsTarget(t *testing.T) {
 		change func(pod *v1.Pod)
 		want   runtimeapi.NamespaceMode
 	}{
-		{"of its own", func(*v1.Pod) {}, runtimeapi.NamespaceMode_TARGET},
+		{"container-level", func(*v1.Pod) {}, runtimeapi.NamespaceMode_TARGET},
 		{"shared", func(p *v1.Pod) { p.Spec.ShareProcessNamespace = new(true) }, runtimeapi.NamespaceMode_POD},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -238,22 +238,22 @@ func TestSandboxReadyIsReportedBeforePull(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.images.err = &imageError{"ErrImagePull", "no such image"}
-		told := 0
+		reported := 0
 		b.syncer.opts.SandboxReady = func(pod *v1.Pod) {
-			told++
+			reported++
 			if pod.UID != b.pod.UID {
-				t.Errorf("told of %s", pod.UID)
+				t.Errorf("reported %s", pod.UID)
 			}
 		}
 		b.sync(t)
 		b.sync(t)
-		if told != 1 {
-			t.Errorf("told %d times, want once per sandbox", told)
+		if reported != 1 {
+			t.Errorf("reported %d times, want once per sandbox", reported)
 		}
 	})
 }
 
-// TestContainerHashNeverChanges guards containers that run: another hash restarts them all.
+// TestContainerHashNeverChanges protects running containers, because a different hash restarts them all.
 func TestContainerHashNeverChanges(t *testing.T) {
 	for want, c := range map[string]v1.Container{
 		"b5630e8a": {Name: "web", Image: "registry.test/web:1"},

@@ -101,31 +101,31 @@ func TestSidecars(t *testing.T) {
 	for _, tc := range []planCase{
 		// Before the regular containers run.
 		{"nothing has run", always, "proxy|web", one, nil, "", "init proxy"},
-		{"a running last sidecar lets the pod go on", always, "proxy|web", one, []string{"proxy@0 running"}, "", "start web"},
+		{"a running last sidecar lets the pod continue", always, "proxy|web", one, []string{"proxy@0 running"}, "", "start web"},
 		{"a running sidecar lets the next start", always, "proxy,setup|web", one, []string{"proxy@0 running"}, "", "init setup"},
 		{"an init container runs beside a sidecar", always, "proxy,setup|web", one, []string{"setup@0 running", "proxy@0 running"}, "", ""},
-		{"a sidecar that has not started yet holds up the next", always, "proxy,setup|web", "proxy:sidecar proxy:startup", []string{"proxy@0 running"}, "", ""},
+		{"a sidecar that has not started yet blocks the next", always, "proxy,setup|web", "proxy:sidecar proxy:startup", []string{"proxy@0 running"}, "", ""},
 		{"a sidecar that has started", always, "proxy,setup|web", "proxy:sidecar proxy:startup", []string{"proxy@0 running"}, "proxy#0:startup+", "init setup"},
 		{"a sidecar that could not start", always, "proxy,setup|web", "proxy:sidecar proxy:startup", []string{"proxy@0 running"}, "proxy#0:startup-", "kill proxy#0 (StartupFailed); init proxy"},
-		{"a sidecar's liveness does not hold up the next", always, "proxy,setup|web", "proxy:sidecar proxy:liveness", []string{"proxy@0 running"}, "", "init setup"},
-		{"a sidecar that is not alive is restarted while the next starts", always, "proxy,setup|web", "proxy:sidecar proxy:liveness", []string{"proxy@0 running"}, "proxy#0:liveness-", "kill proxy#0 (LivenessFailed); init proxy; init setup"},
-		{"a sidecar whose hook has not ended holds up the next", always, "proxy,setup|web", "proxy:sidecar proxy:hook", []string{"proxy@0 running"}, "", "hook proxy#0"},
-		{"a sidecar that ended starts again", never, "proxy,setup|web", one, []string{"proxy@0 exit0"}, "", "init proxy"},
-		{"an earlier sidecar that ended starts again beside an init container", never, "proxy,setup|web", one, []string{"setup@0 running", "proxy@0 exit1"}, "", "init proxy"},
+		{"a sidecar's liveness does not block the next", always, "proxy,setup|web", "proxy:sidecar proxy:liveness", []string{"proxy@0 running"}, "", "init setup"},
+		{"a sidecar that fails liveness is restarted while the next starts", always, "proxy,setup|web", "proxy:sidecar proxy:liveness", []string{"proxy@0 running"}, "proxy#0:liveness-", "kill proxy#0 (LivenessFailed); init proxy; init setup"},
+		{"a sidecar whose hook is still running blocks the next", always, "proxy,setup|web", "proxy:sidecar proxy:hook", []string{"proxy@0 running"}, "", "hook proxy#0"},
+		{"an exited sidecar restarts", never, "proxy,setup|web", one, []string{"proxy@0 exit0"}, "", "init proxy"},
+		{"an earlier exited sidecar restarts while an init container runs", never, "proxy,setup|web", one, []string{"setup@0 running", "proxy@0 exit1"}, "", "init proxy"},
 		{"an earlier sidecar that is missing starts beside the next", always, "proxy,setup,two|web", one, []string{"setup@0 exit0"}, "", "init proxy; init two"},
 		{"an earlier init container is not run again", always, "setup,proxy|web", one, []string{"proxy@0 running"}, "", "start web"},
-		{"an init container that failed for good ends the sidecars too", never, "proxy,setup|web", one, []string{"setup@0 exit1", "proxy@0 exit1"}, "", "kill pod"},
+		{"a permanently failed init container stops the sidecars too", never, "proxy,setup|web", one, []string{"setup@0 exit1", "proxy@0 exit1"}, "", "kill pod"},
 		{"a sidecar that was created", always, "proxy|web", one, []string{"proxy@0 created"}, "", "init proxy"},
 		{"a sidecar that is unknown", never, "proxy|web", one, []string{"proxy@0 unknown"}, "", "kill proxy#0 (Unknown); init proxy"},
 
 		// After that.
-		{"a sidecar that ended starts again with Never", never, "proxy|web", one, []string{"web@0 running", "proxy@0 exit0"}, "", "init proxy"},
+		{"an exited sidecar restarts with Never", never, "proxy|web", one, []string{"web@0 running", "proxy@0 exit0"}, "", "init proxy"},
 		{"a sidecar whose record is gone starts again", always, "proxy|web", one, []string{"web@0 running"}, "", "init proxy"},
 		{"sidecars start in the order of the spec", always, "proxy,setup,log|web", two, []string{"web@0 running"}, "", "init proxy; init log"},
 		{"a sidecar and a regular container at once", always, "proxy|web", one, []string{"web@0 exit1", "proxy@0 exit1"}, "", "init proxy; start web"},
 		{"a sidecar's definition changed", always, "proxy|web", one, []string{"web@0 running", "proxy@0 changed"}, "", "kill proxy#1 (DefinitionChanged); init proxy"},
-		{"a sidecar is not alive", never, "proxy|web", "proxy:sidecar proxy:liveness", []string{"web@0 running", "proxy@0 running"}, "proxy#1:liveness-", "kill proxy#1 (LivenessFailed); init proxy"},
-		{"a sidecar's liveness before its start is not asked", always, "proxy|web", "proxy:sidecar proxy:liveness proxy:startup", []string{"web@0 running", "proxy@0 running"}, "proxy#1:liveness-", ""},
+		{"a sidecar fails liveness", never, "proxy|web", "proxy:sidecar proxy:liveness", []string{"web@0 running", "proxy@0 running"}, "proxy#1:liveness-", "kill proxy#1 (LivenessFailed); init proxy"},
+		{"a sidecar's liveness is ignored before it has started", always, "proxy|web", "proxy:sidecar proxy:liveness proxy:startup", []string{"web@0 running", "proxy@0 running"}, "proxy#1:liveness-", ""},
 		{"a sidecar could not start after it was restarted", always, "proxy|web", "proxy:sidecar proxy:startup", []string{"web@0 running", "proxy@0 running"}, "proxy#1:startup-", "kill proxy#1 (StartupFailed); init proxy"},
 		{"regular init containers are ignored", always, "setup,proxy|web", one, []string{"web@0 running", "proxy@0 running", "setup@0 exit1"}, "", ""},
 		{"sidecars do not keep a finished pod", never, "proxy|web", one, []string{"web@0 exit0", "proxy@0 running"}, "", "kill pod"},
@@ -142,15 +142,15 @@ func TestProbesKillRegularContainers(t *testing.T) {
 		{"not known", always, "web", "web:liveness web:startup", []string{"web@0 running"}, "", ""},
 		{"not alive", always, "web", "web:liveness", []string{"web@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed); start web"},
 		{"not alive, Never", never, "web,side", "web:liveness", []string{"web@0 running", "side@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
-		{"the only one is not alive, Never", never, "web", "web:liveness", []string{"web@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
-		{"not alive, container Never", always, "web,side", "web:liveness web:never", []string{"web@0 running", "side@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
-		{"not alive, container Always wins", never, "web", "web:liveness web:always", []string{"web@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed); start web"},
-		{"exit rules are not asked", never, "web,side", "web:liveness web:never web:restart42", []string{"web@0 running", "side@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
+		{"the only one fails liveness, Never", never, "web", "web:liveness", []string{"web@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
+		{"fails liveness, container Never", always, "web,side", "web:liveness web:never", []string{"web@0 running", "side@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
+		{"fails liveness, container Always wins", never, "web", "web:liveness web:always", []string{"web@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed); start web"},
+		{"exit rules are ignored", never, "web,side", "web:liveness web:never web:restart42", []string{"web@0 running", "side@0 running"}, "web#0:liveness-", "kill web#0 (LivenessFailed)"},
 		{"not started", onFailure, "web", "web:startup", []string{"web@0 running"}, "web#0:startup-", "kill web#0 (StartupFailed); start web"},
 		{"the result of an older container", always, "web", "web:liveness", []string{"web@0 running", "web@0 exit1"}, "web#1:liveness-", ""},
 		{"a result without a probe", always, "web", "", []string{"web@0 running"}, "web#0:liveness-", ""},
 		{"a hook is awaited", always, "web,side", "web:hook", []string{"web@0 running"}, "", "hook web#0; start side"},
-		{"the hook of a container that goes is not", always, "web", "web:hook", []string{"web@0 changed"}, "", "kill web#0 (DefinitionChanged); start web"},
+		{"the hook of a container that is being killed is not awaited", always, "web", "web:hook", []string{"web@0 changed"}, "", "kill web#0 (DefinitionChanged); start web"},
 	} {
 		t.Run(tc.name, tc.run)
 	}
@@ -214,7 +214,7 @@ func TestEphemeralContainersStartOnce(t *testing.T) {
 		{"ended", always, []string{"web@0 running", "debug@0 exit1"}, nil, ""},
 		{"unknown", always, []string{"web@0 running", "debug@0 unknown"}, nil, ""},
 		{"removed after it ran", always, []string{"web@0 running"}, ran(v1.ContainerState{Running: &v1.ContainerStateRunning{}}), ""},
-		{"removed after it ended", always, []string{"web@0 running"}, ran(v1.ContainerState{Terminated: &v1.ContainerStateTerminated{}}), ""},
+		{"removed after it exited", always, []string{"web@0 running"}, ran(v1.ContainerState{Terminated: &v1.ContainerStateTerminated{}}), ""},
 		{"its pod is done", never, []string{"web@0 exit0", "debug@0 running"}, nil, "kill pod"},
 		{"missing when its pod is done", never, []string{"web@0 exit0"}, nil, "kill pod"},
 		{"all are restarted", always, []string{"web@0 exit42", "debug@0 running"}, nil, "remove web#0"},
@@ -246,7 +246,7 @@ func TestContainerCompletedInAPIStatusIsNotRerun(t *testing.T) {
 		statuses       []v1.ContainerStatus
 		want           string
 	}{
-		{"never told", never, "", nil, "start web"},
+		{"never published", never, "", nil, "start web"},
 		{"runs again", never, "", []v1.ContainerStatus{{Name: "web", State: v1.ContainerState{Running: &v1.ContainerStateRunning{}}}}, "start web"},
 		{"Never", never, "", done(1), ""},
 		{"OnFailure, success", onFailure, "", done(0), ""},
@@ -268,7 +268,7 @@ func TestContainerCompletedInAPIStatusIsNotRerun(t *testing.T) {
 	}
 }
 
-// TestSucceededContainerIsNotRerunForOlderFailedRecord: somebody removed the record of the run that succeeded.
+// The record of the successful run was removed externally.
 func TestSucceededContainerIsNotRerunForOlderFailedRecord(t *testing.T) {
 	pod := testPod(onFailure, "web,log")
 	known := []v1.ContainerStatus{{

@@ -61,24 +61,24 @@ func TestPostStartRunsOnceBeforeTheNextContainerStarts(t *testing.T) {
 		}
 		side := b.newest(t, "side")
 		if after := side.StartedAt.Sub(b.newest(t, "web").StartedAt); after < 3*time.Second {
-			t.Errorf("side started %s after web, before the hook ended", after)
+			t.Errorf("side started %s after web, before the hook finished", after)
 		}
 		for range 2 {
 			if b.awaits(t, "web") {
-				t.Error("the hook is awaited after it ended")
+				t.Error("the hook is awaited after it finished")
 			}
 			b.mustSync(t)
 		}
-		if !slices.Equal(b.hooks.begun, []string{"postStart web"}) || b.hooks.asked != 1 {
-			t.Errorf("hooks %v, asked %d times", b.hooks.begun, b.hooks.asked)
+		if !slices.Equal(b.hooks.startedHooks, []string{"postStart web"}) || b.hooks.requested != 1 {
+			t.Errorf("hooks %v, requested %d times", b.hooks.startedHooks, b.hooks.requested)
 		}
 	})
 }
 
 func TestPostStartRunsAfterProcessCrash(t *testing.T) {
 	for name, tc := range map[string]struct {
-		before func(b *bench)
-		begun  int // before the process died
+		before       func(b *bench)
+		startedHooks int // before the process died
 	}{
 		"before the hook ran": {func(b *bench) { b.hooks.plan["web"] = hookPlan{err: errdefs.ErrUnavailable} }, 0},
 		"while it ran":        {func(b *bench) { b.hooks.plan["web"] = hookPlan{takes: time.Hour} }, 1},
@@ -93,8 +93,8 @@ func TestPostStartRunsAfterProcessCrash(t *testing.T) {
 					t.Fatal("no error")
 				}
 				b.wantRecords(t, "web/0 running")
-				if len(b.hooks.begun) != tc.begun {
-					t.Fatalf("hooks begun: %v", b.hooks.begun)
+				if len(b.hooks.startedHooks) != tc.startedHooks {
+					t.Fatalf("hooks started: %v", b.hooks.startedHooks)
 				}
 				b.restart()
 				if !b.awaits(t, "web") {
@@ -108,8 +108,8 @@ func TestPostStartRunsAfterProcessCrash(t *testing.T) {
 					t.Error("the hook is still awaited")
 				}
 				b.mustSync(t)
-				if !slices.Equal(b.hooks.begun, []string{"postStart web"}) {
-					t.Errorf("hooks begun: %v", b.hooks.begun)
+				if !slices.Equal(b.hooks.startedHooks, []string{"postStart web"}) {
+					t.Errorf("hooks started: %v", b.hooks.startedHooks)
 				}
 				b.wantRecords(t, "web/0 running")
 			})
@@ -123,16 +123,16 @@ func TestPostStartOfPublishedContainerIsNotRepeated(t *testing.T) {
 		b.mustSync(t)
 		b.publish(t)
 		b.restart()
-		b.hooks.asked = 0
+		b.hooks.requested = 0
 		b.mustSync(t)
-		if b.hooks.asked != 0 || b.awaits(t, "web") {
-			t.Errorf("the hook was asked for %d times", b.hooks.asked)
+		if b.hooks.requested != 0 || b.awaits(t, "web") {
+			t.Errorf("the hook was requested %d times", b.hooks.requested)
 		}
-		// The status still shows the container before: the next one has a hook of its own.
+		// The status still shows the previous container, and the next one runs its own hook.
 		b.exit(t, "web", 1)
 		b.mustSync(t)
-		if len(b.hooks.begun) != 2 {
-			t.Errorf("hooks begun: %v", b.hooks.begun)
+		if len(b.hooks.startedHooks) != 2 {
+			t.Errorf("hooks started: %v", b.hooks.startedHooks)
 		}
 	})
 }
@@ -201,7 +201,7 @@ func TestFailedPostStartIsReportedOnceAcrossKillRetries(t *testing.T) {
 			}
 		}
 		if n != 1 {
-			t.Errorf("told %d times", n)
+			t.Errorf("reported %d times", n)
 		}
 	})
 }

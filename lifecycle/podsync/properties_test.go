@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// TestComputeActionsInvariants looks at very many pods in states that may or may not come about.
+// TestComputeActionsInvariants checks many generated pods, in both reachable and unreachable states.
 func TestComputeActionsInvariants(t *testing.T) {
 	for seed := range uint64(5000) {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -62,7 +62,7 @@ func snapshot(status *cri.PodStatus) []string {
 	return out
 }
 
-// promises are what must hold of any actions.
+// promises checks the invariants of any actions.
 type promises struct {
 	pod    *v1.Pod
 	status *cri.PodStatus
@@ -105,7 +105,7 @@ func (p *promises) ofStarts() {
 		}
 	}
 	p.must(!a.KillPod || a.CreateSandbox || !a.starts(), "something is started in a sandbox that is stopped")
-	p.must(!a.CreateSandbox || a.SandboxID == "", "a sandbox is made and another is to be used")
+	p.must(!a.CreateSandbox || a.SandboxID == "", "a sandbox is created but another is to be used")
 	p.must(inits == 0 || len(a.ToStart) == 0, "init and regular containers are started together")
 	p.must(inits <= 1, "several init containers are started together")
 	p.must(inits == 0 || a.CreateSandbox || !past, "an init container is started after the regular ones")
@@ -126,7 +126,7 @@ func (p *promises) ofRecord(record *cri.ContainerStatus) {
 	healthy := !need.New && record.SandboxID == need.SandboxID && record.State == cri.ContainerRunning && record.Hash != "bad"
 	p.must(!healthy || !dies, "%s is healthy and is killed", record.ID)
 	if record.State == cri.ContainerExited && again {
-		p.must(podrules.Restartable(p.pod, &v1.Container{}, record.ExitCode), "%s ended for good and is started again", record.ID)
+		p.must(podrules.Restartable(p.pod, &v1.Container{}, record.ExitCode), "%s exited permanently and is restarted", record.ID)
 	}
 }
 

@@ -19,10 +19,10 @@ func TestOnlyOldExitedInitContainersArePrunable(t *testing.T) {
 		{"nothing", nil, nil},
 		{"the newest stays", []string{"one@0 exit0"}, nil},
 		{"older ones go", []string{"one@1 exit0", "one@0 exit1", "one@0 exit1"}, []string{"one#1", "one#2"}},
-		{"the newest ended stays beside one that runs", []string{"one@0 running", "one@0 exit1", "one@0 exit1"}, []string{"one#2"}},
-		{"what may run stays", []string{"one@1 exit0", "one@0 running", "one@0 unknown"}, nil},
-		{"what never ran stays", []string{"one@1 exit0", "one@0 created"}, nil},
-		{"each name by itself", []string{"two@0 exit0", "one@0 exit0", "two@0 exit1"}, []string{"two#2"}},
+		{"the newest exited one is kept beside a running one", []string{"one@0 running", "one@0 exit1", "one@0 exit1"}, []string{"one#2"}},
+		{"a container that may be running is kept", []string{"one@1 exit0", "one@0 running", "one@0 unknown"}, nil},
+		{"a container that never ran is kept", []string{"one@1 exit0", "one@0 created"}, nil},
+		{"each name is pruned separately", []string{"two@0 exit0", "one@0 exit0", "two@0 exit1"}, []string{"two#2"}},
 		{"regular containers stay", []string{"web@0 exit1", "web@0 exit1"}, nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -16,12 +16,12 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// fakeResizer notes what it is asked.
+// fakeResizer records its calls.
 type fakeResizer struct {
 	restarts map[string]bool // ids
 	created  []string        // names
-	applied  [][]string      // names of what runs, of each call
-	failed   []string        // what was told
+	applied  [][]string      // names of the running containers, per call
+	failed   []string        // the recorded calls
 	acted    bool
 	err      error
 }
@@ -40,7 +40,7 @@ func (f *fakeResizer) Apply(_ context.Context, _ *v1.Pod, status *cri.PodStatus)
 	return f.acted, f.err
 }
 
-// Settled has nothing to say: no pod of these tests asks for something as a whole.
+// Settled does nothing, because no pod in these tests has pod-level resources.
 func (f *fakeResizer) Settled(*v1.Pod) bool { return false }
 
 func (f *fakeResizer) Failed(_ *v1.Pod, err error) { f.failed = append(f.failed, err.Error()) }
@@ -112,7 +112,7 @@ func TestFailedResizeDoesNotBlockStarts(t *testing.T) {
 
 func TestResizeIsSkippedForTerminatingOrRecreatedPod(t *testing.T) {
 	resizing(t, "web", func(t *testing.T, b *bench, f *fakeResizer) {
-		b.mustSync(t) // makes the sandbox
+		b.mustSync(t) // creates the sandbox
 		b.rt.KillSandbox(b.rt.Sandboxes(b.pod.UID)[0].ID)
 		b.mustSync(t)
 		b.pod.DeletionTimestamp = &b.pod.CreationTimestamp

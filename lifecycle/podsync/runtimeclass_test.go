@@ -23,7 +23,7 @@ func (f fakeClasses) RuntimeHandler(_ context.Context, class string) (string, er
 	return "", errors.New("runtimeclass.node.k8s.io \"" + class + "\" not found")
 }
 
-// handlerRuntime notes the handlers that sandboxes are asked for with.
+// handlerRuntime records the runtime handlers of sandbox requests.
 type handlerRuntime struct {
 	Runtime
 	handlers []string

@@ -54,11 +54,11 @@ func TestFinishedPodGetsNoSecondSandbox(t *testing.T) {
 				b.mustSync(t)
 				b.exit(t, "web", 0)
 				if r := b.mustSync(t); !r.Acted {
-					t.Error("stopping the sandbox is something done")
+					t.Error("stopping the sandbox must count as an action")
 				}
 				for range 3 {
 					if r := b.mustSync(t); r.Acted {
-						t.Error("nothing was left to do and something was done")
+						t.Error("the sync acted although nothing was left to do")
 					}
 				}
 				if boxes := rt.Sandboxes(b.pod.UID); len(boxes) != 1 || boxes[0].Ready {
@@ -116,7 +116,7 @@ func TestDNSProblemsAreReportedOncePerSandbox(t *testing.T) {
 			}
 		}
 		if ofPod != 1 || ofNode != 1 {
-			t.Errorf("told %d times of the pod and %d times of the node", ofPod, ofNode)
+			t.Errorf("reported %d times on the pod and %d times on the node", ofPod, ofNode)
 		}
 	})
 }

@@ -46,7 +46,7 @@ func TestNodeLocalSeccompProfilesAreCopiedToHost(t *testing.T) {
 		return v1.Container{Name: name, SecurityContext: &v1.SecurityContext{SeccompProfile: profile}}
 	}
 	pod := &v1.Pod{Spec: v1.PodSpec{
-		Volumes:         []v1.Volume{{Name: "tombolo-seccomp"}, {Name: "xtombolo-seccomp"}}, // as if to be taken for ours
+		Volumes:         []v1.Volume{{Name: "tombolo-seccomp"}, {Name: "xtombolo-seccomp"}}, // imitates a profile that the node copied
 		SecurityContext: &v1.PodSecurityContext{SeccompProfile: localhost("all.json")},
 		InitContainers:  []v1.Container{container("own", localhost("host/only.json"))},
 		Containers: []v1.Container{

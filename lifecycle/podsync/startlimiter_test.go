@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// gateTest notes who is let in, and when.
+// gateTest records which pods are admitted, and when.
 type gateTest struct {
 	startLimiter *startLimiter
 	begin        time.Time
@@ -36,7 +36,7 @@ func newGateTest(size int) *gateTest {
 	return &gateTest{startLimiter: newStartLimiter(clock.RealClock{}, size), begin: time.Now()}
 }
 
-// start enters in its own goroutine and stays for the time. Calls are in order.
+// start acquires a slot in its own goroutine and holds it for the given time. Calls are ordered.
 func (g *gateTest) start(ctx context.Context, t *ticket, name string, stay time.Duration) {
 	g.wg.Go(func() {
 		err := t.acquire(ctx)
@@ -63,7 +63,7 @@ func (g *gateTest) want(t *testing.T, want ...string) {
 		t.Errorf("let in (-want +got):\n%s", diff)
 	}
 	if len(g.startLimiter.active)+len(g.startLimiter.inProgress)+len(g.startLimiter.notStarted) != 0 {
-		t.Errorf("somebody is left: %v %v %v", g.startLimiter.active, g.startLimiter.inProgress, g.startLimiter.notStarted)
+		t.Errorf("waiters or holders are left: %v %v %v", g.startLimiter.active, g.startLimiter.inProgress, g.startLimiter.notStarted)
 	}
 }
 
@@ -120,9 +120,9 @@ func TestStartLimiterDropsCanceledWaiters(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		g.start(t.Context(), g.startLimiter.newTicket(), "a", 2*time.Second)
-		g.start(ctx, g.startLimiter.newTicket(), "gives up", time.Second)
+		g.start(ctx, g.startLimiter.newTicket(), "cancelled", time.Second)
 		g.start(t.Context(), g.startLimiter.newTicket(), "b", time.Second)
-		g.want(t, "a@0s", "gives up@1s context deadline exceeded", "b@2s")
+		g.want(t, "a@0s", "cancelled@1s context deadline exceeded", "b@2s")
 	})
 }
 
@@ -137,7 +137,7 @@ func TestStartLimiterHasDefaultSizeAndExemptsExistingPods(t *testing.T) {
 	old.release()
 }
 
-// fill takes every place of the gate for good.
+// fill permanently occupies every slot of the start limiter.
 func (b *bench) fill(t *testing.T) {
 	t.Helper()
 	for range b.syncer.startLimiter.size {
@@ -192,7 +192,7 @@ func TestQueuedNewPodsAreCanceledOnDeletion(t *testing.T) {
 			t.Errorf("result %+v", r)
 		}
 		if n := len(rt.Calls("RunPodSandbox")); n != 0 {
-			t.Errorf("%d sandboxes were made", n)
+			t.Errorf("%d sandboxes were created", n)
 		}
 		begin := time.Now()
 		b.mustSync(t)
@@ -223,7 +223,7 @@ func TestStartSlotIsReleasedDuringPullsAndHooks(t *testing.T) {
 					t.Errorf("%d inside", n)
 				}
 				if len(rt.Sandboxes(b.pod.UID)) != 1 {
-					t.Error("the sandbox is not made")
+					t.Error("the sandbox was not created")
 				}
 				cancel()
 				<-done

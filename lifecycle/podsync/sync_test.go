@@ -24,11 +24,11 @@ func TestInitContainersStartSequentiallyBeforeOthers(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "one,two|web,side")
 		if r := b.mustSync(t); !r.Acted {
-			t.Error("a sync that started something did not say so")
+			t.Error("a sync that started something did not report that it acted")
 		}
 		b.wantRecords(t, "one/0 running")
 		if r := b.mustSync(t); r.Acted {
-			t.Error("a sync that had to wait says that it acted")
+			t.Error("a sync that had to wait reports that it acted")
 		}
 		b.exit(t, "one", 0)
 		b.mustSync(t)
@@ -37,7 +37,7 @@ func TestInitContainersStartSequentiallyBeforeOthers(t *testing.T) {
 		b.mustSync(t)
 		b.wantRecords(t, "one/0 exited", "two/0 exited", "web/0 running", "side/0 running")
 		if r := b.mustSync(t); r.Acted {
-			t.Error("a sync of a pod that runs says that it acted")
+			t.Error("a sync of a running pod reports that it acted")
 		}
 		b.wantEvents(t,
 			"Created spec.initContainers{one}: Container created", "Started spec.initContainers{one}: Container started",
@@ -76,12 +76,12 @@ func TestCRIConfigsIncludeNodeSettings(t *testing.T) {
 	})
 }
 
-// TestImageUserAppliesUnlessPodSetsOne, so that the image's group is not the container's.
+// The user is set explicitly so that the container does not get the image's group.
 func TestImageUserAppliesUnlessPodSetsOne(t *testing.T) {
 	for name, tt := range map[string]struct {
-		pod, own *int64
-		want     int64
-		asked    bool
+		pod, own  *int64
+		want      int64
+		requested bool
 	}{
 		"the image's":     {nil, nil, 0, true},
 		"the pod's":       {new(int64(7)), nil, 7, false},
@@ -98,8 +98,8 @@ func TestImageUserAppliesUnlessPodSetsOne(t *testing.T) {
 				if user == nil || user.GetValue() != tt.want {
 					t.Errorf("user %v, want %d", user, tt.want)
 				}
-				if asked := len(rt.Calls("ImageStatus")) > before; asked != tt.asked {
-					t.Errorf("the runtime was asked for the image's user: %v, want %v", asked, tt.asked)
+				if requested := len(rt.Calls("ImageStatus")) > before; requested != tt.requested {
+					t.Errorf("the image's user was requested from the runtime: %v, want %v", requested, tt.requested)
 				}
 			})
 		})
@@ -224,9 +224,9 @@ func TestSyncWaitsForUnknownFacts(t *testing.T) {
 
 func TestCanceledSyncReportsAndStartsNothing(t *testing.T) {
 	for name, hang := range map[string]func(b *bench){
-		"while a sandbox is made":  func(b *bench) { b.rt.Inject(fakecri.Fault{Method: "RunPodSandbox", Hang: true}) },
-		"while an image is pulled": func(b *bench) { b.images.hang = true },
-		"while it is inspected":    func(b *bench) { b.rt.Inject(fakecri.Fault{Method: "PodSandboxStatus", Hang: true}) },
+		"while a sandbox is created": func(b *bench) { b.rt.Inject(fakecri.Fault{Method: "RunPodSandbox", Hang: true}) },
+		"while an image is pulled":   func(b *bench) { b.images.hang = true },
+		"while it is inspected":      func(b *bench) { b.rt.Inject(fakecri.Fault{Method: "PodSandboxStatus", Hang: true}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {

@@ -20,20 +20,20 @@ import (
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// TestPodsSurviveRandomFaults syncs pods while containers end, sandboxes die, records vanish, answers get lost, the
-// image changes and the process restarts, in an order made of a seed. The runtime watches that no name runs twice and
-// that nothing is killed without its grace period; when the trouble is over, each pod must do what it is for.
+// TestPodsSurviveRandomFaults syncs pods while containers exit, sandboxes die, records vanish, responses are lost, the image changes and
+// the process restarts, in an order derived from a seed. The runtime checks that no name runs twice and that nothing is killed without its
+// grace period. After the faults stop, each pod must reach its expected state.
 func TestPodsSurviveRandomFaults(t *testing.T) {
 	for seed := range uint64(60) {
 		if ok := t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { newTrouble(t, seed).run(t) })
+			bubble.Test(t, func(t *testing.T) { newFaultRun(t, seed).run(t) })
 		}); !ok {
 			return
 		}
 	}
 }
 
-type trouble struct {
+type faultRun struct {
 	*bench
 	r        *rand.Rand
 	injected []*fakecri.Injection
@@ -45,12 +45,12 @@ type trouble struct {
 	log  []string
 }
 
-func newTrouble(t *testing.T, seed uint64) *trouble {
+func newFaultRun(t *testing.T, seed uint64) *faultRun {
 	t.Helper()
 	r := rand.New(rand.NewPCG(seed, 2))
 	policy := []v1.RestartPolicy{v1.RestartPolicyAlways, v1.RestartPolicyAlways, v1.RestartPolicyOnFailure, v1.RestartPolicyNever}[r.IntN(4)]
 	containers := []string{"web", "web,side", "one|web", "one,two|web,side", "proxy,one|web", "one,proxy|web,side"}[r.IntN(6)]
-	u := &trouble{
+	u := &faultRun{
 		bench: newBench(fakecri.Start(t, fakecri.Options{Skew: time.Duration(r.IntN(3)-1) * time.Hour}), policy, containers),
 		r:     r, number: map[string]uint32{}, seen: map[string]bool{}, done: map[string]bool{},
 		log: []string{string(policy) + " " + containers},
@@ -68,7 +68,7 @@ func newTrouble(t *testing.T, seed uint64) *trouble {
 	return u
 }
 
-func (u *trouble) run(t *testing.T) {
+func (u *faultRun) run(t *testing.T) {
 	defer func() {
 		if t.Failed() {
 			t.Logf("%q", u.log)
@@ -84,12 +84,12 @@ func (u *trouble) run(t *testing.T) {
 	u.settle(t)
 }
 
-func (u *trouble) note(format string, args ...any) {
+func (u *faultRun) note(format string, args ...any) {
 	u.log = append(u.log, fmt.Sprintf(format, args...))
 }
 
-// happen makes one thing happen.
-func (u *trouble) happen(t *testing.T) {
+// happen injects one random event.
+func (u *faultRun) happen(t *testing.T) {
 	t.Helper()
 	switch u.r.IntN(11) {
 	case 0, 1:
@@ -126,7 +126,7 @@ func (u *trouble) happen(t *testing.T) {
 	}
 }
 
-func (u *trouble) pick(state runtimeapi.ContainerState) (fakecri.Container, bool) {
+func (u *faultRun) pick(state runtimeapi.ContainerState) (fakecri.Container, bool) {
 	var of []fakecri.Container
 	for _, c := range u.rt.Containers(u.pod.UID) {
 		if c.State == state {
@@ -139,7 +139,7 @@ func (u *trouble) pick(state runtimeapi.ContainerState) (fakecri.Container, bool
 	return of[u.r.IntN(len(of))], true
 }
 
-func (u *trouble) end(code int32) {
+func (u *faultRun) end(code int32) {
 	c, ok := u.pick(runtimeapi.ContainerState_CONTAINER_RUNNING)
 	if !ok {
 		return
@@ -151,9 +151,9 @@ func (u *trouble) end(code int32) {
 	}
 }
 
-// vanish removes the record of an ended container. Without the API's status, which is not part of this, it would make a
-// container that must not run again run again, so it only happens to pods that restart everything.
-func (u *trouble) vanish(t *testing.T) {
+// vanish removes the record of an exited container. This test has no API status, so the removal would rerun a container that must not
+// restart. It therefore applies only to pods that restart every container.
+func (u *faultRun) vanish(t *testing.T) {
 	t.Helper()
 	c, ok := u.pick(runtimeapi.ContainerState_CONTAINER_EXITED)
 	if !ok || u.pod.Spec.RestartPolicy != v1.RestartPolicyAlways {
@@ -165,7 +165,7 @@ func (u *trouble) vanish(t *testing.T) {
 	}
 }
 
-func (u *trouble) inject() {
+func (u *faultRun) inject() {
 	methods := []string{"RunPodSandbox", "StopPodSandbox", "PullImage", "CreateContainer", "StartContainer", "StopContainer", "RemoveContainer"}
 	f := fakecri.Fault{Method: methods[u.r.IntN(len(methods))], Times: 1}
 	switch u.r.IntN(3) {
@@ -180,8 +180,8 @@ func (u *trouble) inject() {
 	u.injected = append(u.injected, u.rt.Inject(f))
 }
 
-// step syncs once and checks what came of it.
-func (u *trouble) step(t *testing.T) {
+// step syncs once and checks the result.
+func (u *faultRun) step(t *testing.T) {
 	t.Helper()
 	before := u.observe(t)
 	past := podrules.PastInit(u.pod, before)
@@ -199,7 +199,7 @@ func (u *trouble) step(t *testing.T) {
 	u.publish()
 }
 
-func (u *trouble) check(t *testing.T, c fakecri.Container) {
+func (u *faultRun) check(t *testing.T, c fakecri.Container) {
 	t.Helper()
 	if c.StartedAt.IsZero() || u.seen[c.ID] {
 		return
@@ -226,8 +226,8 @@ func (u *trouble) check(t *testing.T, c fakecri.Container) {
 	}
 }
 
-// publish does what the status of the API and the log files on the host do: they remember numbers.
-func (u *trouble) publish() {
+// publish records restart counts, as the API status and the log files on the host do.
+func (u *faultRun) publish() {
 	u.pod = u.pod.DeepCopy()
 	u.pod.Status = v1.PodStatus{}
 	for name, n := range u.number {
@@ -242,8 +242,8 @@ func (u *trouble) publish() {
 	}
 }
 
-// settle lets the pod come to rest without trouble: init containers succeed, regular ones run on.
-func (u *trouble) settle(t *testing.T) {
+// settle lets the pod converge without faults: init containers succeed and regular containers keep running.
+func (u *faultRun) settle(t *testing.T) {
 	for range 20 {
 		time.Sleep(6 * time.Minute)
 		u.step(t)

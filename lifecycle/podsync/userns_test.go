@@ -20,16 +20,16 @@ import (
 
 // fakeUsers gives every pod the same ids.
 type fakeUsers struct {
-	asked int
-	err   error
+	requested int
+	err       error
 }
 
 func (f *fakeUsers) EnsureIDRange(context.Context, types.UID) (host.IDRange, error) {
-	f.asked++
+	f.requested++
 	return host.IDRange{First: 3 << 16, Length: 1 << 16}, f.err
 }
 
-// configRuntime notes the namespaces of users that sandboxes and containers are asked for with.
+// configRuntime records the user namespaces of sandbox and container requests.
 type configRuntime struct {
 	Runtime
 	users []*runtimeapi.UserNamespace
@@ -48,7 +48,7 @@ func (c *configRuntime) CreateContainer(
 	return c.Runtime.CreateContainer(ctx, sandboxID, cfg, sandbox)
 }
 
-// nodeWith is a node whose runtime has handlers; only "able" and the one without a name can make user namespaces.
+// nodeWith returns a node whose runtime has handlers; only "able" and the default handler support user namespaces.
 func nodeWith(able ...string) *v1.Node {
 	node := &v1.Node{}
 	yes := true
@@ -70,7 +70,7 @@ func TestUserNamespacePodUsesOneIDMapping(t *testing.T) {
 		b.syncer.opts.Runtime = noted
 		b.mustSync(t)
 		b.exit(t, "web", 1)
-		b.node = nil // what is made needs no promise any more
+		b.node = nil // an existing sandbox no longer depends on the advertised support
 		b.mustSync(t)
 		mapping := []*runtimeapi.IDMapping{{HostId: 3 << 16, Length: 1 << 16}}
 		want := &runtimeapi.UserNamespace{Mode: runtimeapi.NamespaceMode_POD, Uids: mapping, Gids: mapping}
@@ -97,7 +97,7 @@ func TestUserNamespacePodWaitsForRuntimeSupport(t *testing.T) {
 		{"a handler that cannot", "old", nodeWith(""), nil,
 			"FailedCreatePodSandBox: Failed to create pod sandbox: can't set `spec.hostUsers: false`, RuntimeClass handler \"old\" does not support user namespaces"},
 		{"a node that is not known", "", nil, nil, ""},
-		{"a host that does not answer", "", nodeWith(""), errdefs.ErrUnavailable, ""},
+		{"unresponsive host", "", nodeWith(""), errdefs.ErrUnavailable, ""},
 		{"no ids left", "", nodeWith(""), errdefs.ErrResourceExhausted.WithMessage("all ranges are in use"),
 			"FailedCreatePodSandBox: Failed to create pod sandbox: create user namespace: all ranges are in use"},
 	} {
@@ -124,8 +124,8 @@ func TestHostUsersPodNeedsNoIDMapping(t *testing.T) {
 			b := newBench(rt, v1.RestartPolicyAlways, "web")
 			b.pod.Spec.HostUsers = users
 			b.mustSync(t)
-			if b.users.asked > 0 {
-				t.Error("it has ids of its own")
+			if b.users.requested > 0 {
+				t.Error("the pod has an ID mapping")
 			}
 		})
 	}

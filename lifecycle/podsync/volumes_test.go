@@ -46,8 +46,8 @@ func TestVolumesAreRecreatedOnlyForNewSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.mustSync(t)
-		if !b.volumes.anew || b.volumes.refreshed != 0 {
-			t.Errorf("the first start: anew %v, refreshed %d times", b.volumes.anew, b.volumes.refreshed)
+		if !b.volumes.recreated || b.volumes.refreshed != 0 {
+			t.Errorf("first start: recreated %v, refreshed %d times", b.volumes.recreated, b.volumes.refreshed)
 		}
 		b.events.take()
 		b.volumes.refresh = &volume.UnmountedError{Causes: []*volume.SetUpError{{Volume: "v", Err: errors.New("gone")}}}
@@ -55,8 +55,8 @@ func TestVolumesAreRecreatedOnlyForNewSandbox(t *testing.T) {
 		if r := b.sync(t); r.Err == nil {
 			t.Error("a refresh that failed is not repeated")
 		}
-		if b.volumes.anew || b.volumes.refreshed != 1 || b.volumes.prepared != 2 {
-			t.Errorf("a restart: anew %v, refreshed %d times, prepared %d times", b.volumes.anew, b.volumes.refreshed, b.volumes.prepared)
+		if b.volumes.recreated || b.volumes.refreshed != 1 || b.volumes.prepared != 2 {
+			t.Errorf("restart: recreated %v, refreshed %d times, prepared %d times", b.volumes.recreated, b.volumes.refreshed, b.volumes.prepared)
 		}
 		b.wantRecords(t, "web/0 exited", "web/1 running")
 		b.volumes.refresh = nil
@@ -67,20 +67,20 @@ func TestVolumesAreRecreatedOnlyForNewSandbox(t *testing.T) {
 	})
 }
 
-// TestFirstContainerGetsTheNewestFiles although it waited for its image in a sandbox that was there.
+// The container gets the newest files although it waited for its image in an existing sandbox.
 func TestFirstContainerGetsTheNewestFiles(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.images.err = &imageError{"ErrImagePull", "no such image"}
 		b.sync(t)
 		if b.volumes.refreshed != 0 {
-			t.Errorf("refreshed %d times when they were made", b.volumes.refreshed)
+			t.Errorf("refreshed %d times on creation", b.volumes.refreshed)
 		}
 		b.images.err = nil
 		b.mustSync(t)
 		b.wantRecords(t, "web/0 running")
 		if b.volumes.refreshed != 1 {
-			t.Errorf("refreshed %d times before the container was made, want once", b.volumes.refreshed)
+			t.Errorf("refreshed %d times before the container was created, want once", b.volumes.refreshed)
 		}
 	})
 }

@@ -21,8 +21,8 @@ func TestDeadlineExpiredWhileHostWasUnreachable(t *testing.T) {
 		want          time.Duration
 	}{
 		{"gets ten seconds", Update{Type: Change, Pod: deleted(60, 60, t0)}, second, 300 * second, 310 * second},
-		{"gets no more than it had left", Update{Type: Change, Pod: deleted(60, 4, t0)}, second, 300 * second, 303 * second},
-		{"gets no more than was lost", Update{Type: Change, Pod: deleted(60, 60, t0)}, 58 * second, 61 * second, 63 * second},
+		{"is extended by at most the remaining time", Update{Type: Change, Pod: deleted(60, 4, t0)}, second, 300 * second, 303 * second},
+		{"is extended by at most the lost time", Update{Type: Change, Pod: deleted(60, 60, t0)}, 58 * second, 61 * second, 63 * second},
 		{"stays if there is time left", Update{Type: Change, Pod: deleted(60, 60, t0)}, second, 59 * second, 60 * second},
 		{"stays if it had passed before", Update{Type: Change, Pod: deleted(60, 5, t0)}, 6 * second, 300 * second, 5 * second},
 		{"stays if the deletion is forced", Update{Type: Change, Pod: deleted(60, 0, t0)}, 0, 300 * second, second},
@@ -42,8 +42,7 @@ func TestDeadlineExpiredWhileHostWasUnreachable(t *testing.T) {
 	}
 }
 
-// TestDeadlineExtensionIsCappedByFirstDeadline: a pod that was asked to end sooner, and whose host did not hear of it, never ends later than it would
-// have without that.
+// If a pod's grace period is shortened while its host is unreachable, the pod never terminates later than its original deadline.
 func TestDeadlineExtensionIsCappedByFirstDeadline(t *testing.T) {
 	var s state
 	for _, u := range []struct {
@@ -92,7 +91,7 @@ func TestDeadlineIsExtendedAtMostOnceAndOnlyForLostHost(t *testing.T) {
 			}
 			receded++
 			if !lost || !reaching || now.Before(before) || s.deadline.Sub(now) > lateGrace || receded > 1 {
-				t.Fatalf("deadline receded from %s to %s at %s (move %d)", before, s.deadline, now, receded)
+				t.Fatalf("deadline was extended from %s to %s at %s (move %d)", before, s.deadline, now, receded)
 			}
 		}
 		moves += receded
@@ -105,22 +104,22 @@ func TestDeadlineIsExtendedAtMostOnceAndOnlyForLostHost(t *testing.T) {
 func TestGracePeriodOfSelfTerminatingPodStartsOnce(t *testing.T) {
 	second := time.Second
 	for _, tc := range []struct {
-		name             string
-		begun, now, want time.Duration
+		name                 string
+		startedAt, now, want time.Duration
 	}{
 		{"gets its whole grace period", 0, 100 * second, 160 * second},
-		{"gets what an earlier process left of it", 100 * second, 111 * second, 160 * second},
-		{"gets time for its end if nothing is left", 100 * second, 300 * second, 310 * second},
+		{"gets the remainder from an earlier process", 100 * second, 111 * second, 160 * second},
+		{"gets time to terminate if nothing is left", 100 * second, 300 * second, 310 * second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var s state
 			s.apply(&Update{Type: Create, Pod: pod(60)}, pod(60), t0)
-			var begun time.Time
-			if tc.begun > 0 {
-				begun = t0.Add(tc.begun)
+			var startedAt time.Time
+			if tc.startedAt > 0 {
+				startedAt = t0.Add(tc.startedAt)
 			}
-			if !s.complete(pod(60), begun, t0.Add(tc.now)) || s.complete(pod(60), begun, t0.Add(tc.now+second)) {
-				t.Error("it is news exactly once")
+			if !s.complete(pod(60), startedAt, t0.Add(tc.now)) || s.complete(pod(60), startedAt, t0.Add(tc.now+second)) {
+				t.Error("want the change to be reported exactly once")
 			}
 			if got := s.deadline.Sub(t0); got != tc.want {
 				t.Errorf("deadline is %s, want %s", got, tc.want)

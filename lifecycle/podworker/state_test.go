@@ -57,7 +57,7 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(10*time.Second, Update{Type: Kill, Pod: pod(30)}),
 		}, 40 * time.Second},
-		{"a terminal phase set by someone else gives the spec's grace", []step{
+		{"a terminal phase set by another writer gives the spec's grace", []step{
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(5*time.Second, Update{Type: Change, Pod: failed()}),
 		}, 35 * time.Second},
@@ -65,7 +65,7 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(0, Update{Type: Kill, Pod: pod(0)}),
 		}, time.Second},
-		{"a shorter second deletion moves the deadline closer", []step{
+		{"a shorter second deletion moves the deadline earlier", []step{
 			at(0, Update{Type: Create, Pod: pod(600)}),
 			at(0, Update{Type: Change, Pod: deleted(600, 600, t0)}),
 			at(5*time.Second, Update{Type: Change, Pod: deleted(600, 2, t0.Add(5*time.Second))}),
@@ -120,7 +120,7 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 	}
 }
 
-// TestProgressIsMonotonic drives a state with random updates: the phase never goes back and the deadline never recedes.
+// TestProgressIsMonotonic drives a state with random updates: the phase never regresses and the deadline never moves later.
 func TestProgressIsMonotonic(t *testing.T) {
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
@@ -173,7 +173,7 @@ func TestDelayBeforeTheNextStep(t *testing.T) {
 		{"success", PhaseSync, nil, resyncInterval},
 		{"a failed sync", PhaseSync, plain, errorDelay},
 		{"a failed termination", PhaseTerminating, plain, terminationErrorDelay},
-		{"crash-loop back-off ends", PhaseSync, &RetryError{Err: plain, At: t0.Add(20 * time.Second)}, 20 * time.Second},
+		{"crash-loop back-off expires", PhaseSync, &RetryError{Err: plain, At: t0.Add(20 * time.Second)}, 20 * time.Second},
 		{"back-off that is over", PhaseSync, &RetryError{Err: plain, At: t0.Add(-time.Hour)}, 0},
 		{"back-off beyond a resync", PhaseSync, &RetryError{Err: plain, At: t0.Add(5 * time.Minute)}, resyncInterval},
 		{"no network", PhaseSync, fmt.Errorf("%w: cni", ErrNetworkNotReady), transientDelay},

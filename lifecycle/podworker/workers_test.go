@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// fakeSteps records the steps and does what a test tells it to.
+// fakeSteps records the steps and runs the functions that a test sets.
 type fakeSteps struct {
 	mu          sync.Mutex
 	trace       []string
@@ -32,7 +32,7 @@ type fakeSteps struct {
 	sync        func(ctx context.Context) (Outcome, error)
 	terminating func(ctx context.Context, deadline time.Time) error
 	terminated  func() error
-	// terminatingRuntime is what the end of an orphan's step is.
+	// terminatingRuntime returns the result of an orphan's step.
 	terminatingRuntime func() error
 }
 
@@ -83,20 +83,20 @@ func (f *fakeSteps) SyncTerminatedPod(context.Context, *v1.Pod, *cri.PodStatus) 
 	return nil
 }
 
-// fakeCache answers after a while and remembers how new the answer had to be.
+// fakeCache responds after a delay and records the minimum observation time of each request.
 type fakeCache struct {
-	mu    sync.Mutex
-	asked []time.Time
-	takes time.Duration
-	err   error
-	runs  bool
+	mu        sync.Mutex
+	requested []time.Time
+	takes     time.Duration
+	err       error
+	runs      bool
 }
 
 func (f *fakeCache) MayRun(types.UID) bool { return f.runs }
 
 func (f *fakeCache) GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error) {
 	f.mu.Lock()
-	f.asked = append(f.asked, t)
+	f.requested = append(f.requested, t)
 	takes, err := f.takes, f.err
 	f.mu.Unlock()
 	if takes > 0 {
@@ -109,14 +109,14 @@ func (f *fakeCache) GetNewerThan(ctx context.Context, uid types.UID, t time.Time
 	return &cri.PodStatus{UID: uid}, err
 }
 
-// takes is how long answers take from now on.
+// takes is the latency of subsequent responses.
 func (f *fakeCache) take(d time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.takes = d
 }
 
-// harness runs body in a bubble whose clock is fake and checks that every goroutine ended.
+// harness runs body in a synctest bubble and checks that every goroutine exited.
 func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCache)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
@@ -166,7 +166,7 @@ func TestDeletedPodGoesThroughEveryPhaseOnce(t *testing.T) {
 		}
 		w.Forget(nil)
 		if w.Known("u1") {
-			t.Error("a finished pod that nobody wants is still remembered")
+			t.Error("a finished, undesired pod is still tracked")
 		}
 	})
 }
@@ -266,8 +266,8 @@ func TestStepNeverUsesObservationOlderThanPreviousStep(t *testing.T) {
 		w.Update(Update{Type: Sync, Pod: pod(30)})
 		time.Sleep(10 * time.Second)
 		expect(t, steps, "create", "sync")
-		if len(cache.asked) != 2 || !cache.asked[0].IsZero() || cache.asked[1].Sub(begin) != 2*time.Second {
-			t.Errorf("asked for views newer than %v, want any and then one of after what the first step did", cache.asked)
+		if len(cache.requested) != 2 || !cache.requested[0].IsZero() || cache.requested[1].Sub(begin) != 2*time.Second {
+			t.Errorf("requested observations newer than %v, want any and then one after the first step's action", cache.requested)
 		}
 	})
 }
@@ -315,8 +315,8 @@ func TestLostLinkEmitsNoPodWarnings(t *testing.T) {
 		time.Sleep(30 * time.Second)
 		cancel()
 		w.Wait()
-		if len(cache.asked) < 2 {
-			t.Errorf("asked %d times, want it tried again", len(cache.asked))
+		if len(cache.requested) < 2 {
+			t.Errorf("%d requests, want a retry", len(cache.requested))
 		}
 	})
 }
@@ -327,7 +327,7 @@ func TestOrphanIsStoppedAndForgotten(t *testing.T) {
 		w.Update(Update{Type: Kill, Runtime: &RuntimePod{UID: "u9"}, Grace: ptr.To(time.Second)})
 		expect(t, steps, "terminating-runtime")
 		if w.Known("u9") {
-			t.Error("an orphan that ended is still remembered")
+			t.Error("a terminated orphan is still tracked")
 		}
 	})
 }
@@ -344,11 +344,11 @@ func TestPodDesiredDuringOrphanStopStartsAfterwards(t *testing.T) {
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
 		w.Update(Update{Type: Kill, Runtime: &RuntimePod{UID: "u1"}, Grace: ptr.To(time.Second)})
 		synctest.Wait()
-		w.Update(Update{Type: Create, Pod: pod(30)}) // its manifest is back
+		w.Update(Update{Type: Create, Pod: pod(30)}) // its manifest is restored
 		time.Sleep(5 * time.Second)
 		expect(t, steps, "terminating-runtime", "terminating-runtime")
 		if w.Known("u1") {
-			t.Error("the pod cannot be created anew")
+			t.Error("the pod cannot be recreated")
 		}
 	})
 }
@@ -399,8 +399,8 @@ func TestNoOpStepNeedsNoNewerObservation(t *testing.T) {
 		w.Update(Update{Type: Create, Pod: pod(30)})
 		time.Sleep(resyncInterval + time.Second)
 		synctest.Wait()
-		if want := []time.Time{{}, {}}; !slices.Equal(cache.asked, want) {
-			t.Errorf("asked for views newer than %v, want any: nothing was changed", cache.asked)
+		if want := []time.Time{{}, {}}; !slices.Equal(cache.requested, want) {
+			t.Errorf("requested observations newer than %v, want any: nothing was changed", cache.requested)
 		}
 	})
 }
@@ -440,10 +440,10 @@ func TestPodReaddedWithSameUIDStartsAfterFinishing(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		w.Forget(desired)
 		if again := w.TakeRestartable(nil); len(again) != 0 || !w.Known("u1") {
-			t.Errorf("TakeRestartable = %v although nobody wants it", again)
+			t.Errorf("TakeRestartable = %v although the pod is not desired", again)
 		}
 		if again := w.TakeRestartable(desired); !slices.Equal(again, []types.UID{"u1"}) || w.Known("u1") {
-			t.Errorf("TakeRestartable = %v, want the pod to be created anew", again)
+			t.Errorf("TakeRestartable = %v, want the pod to be recreated", again)
 		}
 	})
 }
@@ -463,8 +463,8 @@ func TestTerminationObservationIsReused(t *testing.T) {
 		time.Sleep(time.Minute)
 		expect(t, steps, "terminating", "terminating", "terminated")
 		failed := begin.Add(3 * time.Second)
-		if len(cache.asked) != 3 || !cache.asked[0].IsZero() || !cache.asked[1].Equal(failed) || !cache.asked[2].Equal(failed) {
-			t.Errorf("asked for views newer than %v, want any and then twice one newer than the failure", cache.asked)
+		if len(cache.requested) != 3 || !cache.requested[0].IsZero() || !cache.requested[1].Equal(failed) || !cache.requested[2].Equal(failed) {
+			t.Errorf("requested observations newer than %v, want any and then twice one newer than the failure", cache.requested)
 		}
 	})
 }

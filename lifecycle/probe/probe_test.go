@@ -31,41 +31,41 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// answer is what a program says to one try.
-type answer struct {
+// response is the result of one probe attempt.
+type response struct {
 	code int32
 	out  string
 	err  error
 	hang bool
 }
 
-// world has containers that answer as they are told to.
+// world has containers that return the configured probe responses.
 type world struct {
 	t        *testing.T
 	m        *Manager
 	recorder *record.FakeRecorder
 	registry *prometheus.Registry
 
-	mu       sync.Mutex
-	pods     map[types.UID]*cri.PodStatus
-	answers  map[string]answer // by container id
-	tries    map[string][]time.Duration
-	begin    time.Time
-	commands [][]string
-	requests []host.ProbeRequest
-	running  map[string]int // exec tries under way
-	most     int
-	starting bool
-	alive    bool // the runtime answers
-	updates  []string
-	stop     func()
+	mu        sync.Mutex
+	pods      map[types.UID]*cri.PodStatus
+	responses map[string]response // by container id
+	tries     map[string][]time.Duration
+	begin     time.Time
+	commands  [][]string
+	requests  []host.ProbeRequest
+	running   map[string]int // exec attempts in flight
+	most      int
+	starting  bool
+	alive     bool // the runtime responds
+	updates   []string
+	stop      func()
 }
 
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
 		w := &world{
-			t: t, recorder: record.NewFakeRecorder(1000), pods: map[types.UID]*cri.PodStatus{}, answers: map[string]answer{},
+			t: t, recorder: record.NewFakeRecorder(1000), pods: map[types.UID]*cri.PodStatus{}, responses: map[string]response{},
 			tries: map[string][]time.Duration{}, begin: time.Now(), running: map[string]int{}, alive: true,
 			registry: prometheus.NewRegistry(),
 		}
@@ -101,17 +101,17 @@ func (w *world) Get(uid types.UID) (*cri.PodStatus, error) {
 	return w.pods[uid], nil
 }
 
-func (w *world) try(ctx context.Context, id string) answer {
+func (w *world) try(ctx context.Context, id string) response {
 	w.mu.Lock()
 	w.tries[id] = append(w.tries[id], time.Since(w.begin))
-	a := w.answers[id]
+	a := w.responses[id]
 	w.running[id]++
 	w.most = max(w.most, w.running[id])
 	w.mu.Unlock()
 	defer func() { w.mu.Lock(); defer w.mu.Unlock(); w.running[id]-- }()
 	if a.hang {
 		<-ctx.Done()
-		return answer{err: ctx.Err()}
+		return response{err: ctx.Err()}
 	}
 	return a
 }
@@ -146,7 +146,11 @@ func (w *world) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeRe
 	return &host.ProbeResult{Outcome: host.ProbeOutcome(a.code), Output: a.out}, a.err
 }
 
-func (w *world) answer(id string, a answer) { w.mu.Lock(); defer w.mu.Unlock(); w.answers[id] = a }
+func (w *world) response(id string, a response) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.responses[id] = a
+}
 
 // shows sets the state of the pod's container.
 func (w *world) shows(uid types.UID, id string, state cri.ContainerState) {
@@ -181,7 +185,7 @@ func (w *world) expect(kind podrules.ProbeKind, id string, want podrules.ProbeRe
 	}
 }
 
-// pass lets time pass up to the given moment.
+// pass advances the clock to the given time.
 func (w *world) pass(until time.Duration) { time.Sleep(until - time.Since(w.begin)); synctest.Wait() }
 
 func execProbe(edit ...func(*v1.Probe)) *v1.Probe {
@@ -215,8 +219,8 @@ func readiness(edit ...func(*v1.Probe)) func(*v1.Container) {
 func TestLivenessFailsAtThresholdUntilContainerIsReplaced(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 7, out: "broken"})
-		w.pass(time.Minute) // past the spread after a start of the process
+		w.response("1", response{code: 7, out: "broken"})
+		w.pass(time.Minute) // past the jitter after a process start
 		w.m.Sync(testPod("a", liveness()))
 		w.pass(79 * time.Second)
 		w.expect(podrules.LivenessProbe, "1", podrules.ProbeUnknown)
@@ -241,11 +245,11 @@ func TestLivenessFailsAtThresholdUntilContainerIsReplaced(t *testing.T) {
 	})
 }
 
-func TestFailureCountIsPerContainerInstance(t *testing.T) { // B45
+func TestFailureCountIsPerContainerInstance(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 1})
-		w.answer("2", answer{code: 1})
+		w.response("1", response{code: 1})
+		w.response("2", response{code: 1})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", liveness()))
 		w.pass(75 * time.Second) // two failures
@@ -260,20 +264,20 @@ func TestFailureCountIsPerContainerInstance(t *testing.T) { // B45
 func TestSuccessResetsFailureCount(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", liveness()))
 		w.pass(75 * time.Second)
-		w.answer("1", answer{})
+		w.response("1", response{})
 		w.pass(90 * time.Second)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		w.pass(105 * time.Second)
 		w.expect(podrules.LivenessProbe, "1", podrules.ProbeSucceeded)
 	})
 }
 
 func TestLostLinkCausesNoFailureOrEvent(t *testing.T) {
-	for _, lost := range []answer{
+	for _, lost := range []response{
 		{err: errdefs.ErrUnavailable}, {err: fmt.Errorf("no answer: %w", context.DeadlineExceeded)}, {err: context.Canceled}, {hang: true},
 	} {
 		t.Run(fmt.Sprint(lost.err), func(t *testing.T) {
@@ -281,8 +285,8 @@ func TestLostLinkCausesNoFailureOrEvent(t *testing.T) {
 				w.alive = false
 				w.shows("a", "1", cri.ContainerRunning)
 				w.shows("b", "net1", cri.ContainerRunning)
-				w.answer("1", lost)
-				w.answer("net", lost)
+				w.response("1", lost)
+				w.response("net", lost)
 				w.m.Sync(testPod("a", liveness()))
 				w.m.Sync(testPod("b", liveness(func(p *v1.Probe) {
 					p.ProbeHandler = v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(80)}}
@@ -294,9 +298,9 @@ func TestLostLinkCausesNoFailureOrEvent(t *testing.T) {
 					t.Errorf("events %q", events)
 				}
 				if len(w.triedAt("1")) < 40 || len(w.triedAt("net")) < 40 {
-					t.Errorf("only %d and %d tries: it is not asked every period", len(w.triedAt("1")), len(w.triedAt("net")))
+					t.Errorf("only %d and %d attempts, want one in every period", len(w.triedAt("1")), len(w.triedAt("net")))
 				}
-				w.answer("1", answer{})
+				w.response("1", response{})
 				w.pass(11 * time.Minute)
 				w.expect(podrules.LivenessProbe, "1", podrules.ProbeSucceeded)
 			})
@@ -304,10 +308,10 @@ func TestLostLinkCausesNoFailureOrEvent(t *testing.T) {
 	}
 }
 
-func TestExecTimeoutIsAFailure(t *testing.T) { // B85
+func TestExecTimeoutIsAFailure(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{err: fmt.Errorf("%w after 1s", cri.ErrCommandTimedOut)})
+		w.response("1", response{err: fmt.Errorf("%w after 1s", cri.ErrCommandTimedOut)})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", liveness(func(p *v1.Probe) { p.FailureThreshold = 1 })))
 		w.expect(podrules.LivenessProbe, "1", podrules.ProbeFailed)
@@ -318,10 +322,10 @@ func TestExecTimeoutIsAFailure(t *testing.T) { // B85
 	})
 }
 
-func TestHungExecIsAFailureIfRuntimeResponds(t *testing.T) { // B85, `sh -c 'sleep 30 & wait'`
+func TestHungExecIsAFailureIfRuntimeResponds(t *testing.T) { // as with `sh -c 'sleep 30 & wait'`
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{hang: true})
+		w.response("1", response{hang: true})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", liveness(func(p *v1.Probe) { p.PeriodSeconds, p.FailureThreshold = 2, 2 })))
 		w.pass(90 * time.Second)
@@ -335,7 +339,7 @@ func TestHungExecIsAFailureIfRuntimeResponds(t *testing.T) { // B85, `sh -c 'sle
 func TestProbeErrorIsTriedThreeTimesAndNotCounted(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{err: errors.New("no such file")})
+		w.response("1", response{err: errors.New("no such file")})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", readiness(func(p *v1.Probe) { p.FailureThreshold = 1 })))
 		w.expect(podrules.ReadinessProbe, "1", podrules.ProbeUnknown)
@@ -352,7 +356,7 @@ func TestProbeErrorIsTriedThreeTimesAndNotCounted(t *testing.T) {
 func TestWarningIsASuccessAndIsReported(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("net", answer{code: int32(host.ProbeWarning), out: "Probe terminated redirects, Response body: x"})
+		w.response("net", response{code: int32(host.ProbeWarning), out: "Probe terminated redirects, Response body: x"})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", readiness(func(p *v1.Probe) {
 			p.ProbeHandler = v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(80)}}
@@ -371,7 +375,7 @@ func TestWarningIsASuccessAndIsReported(t *testing.T) {
 func TestOtherProbesWaitForStartupProbe(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", func(c *v1.Container) {
 			c.StartupProbe = execProbe(func(p *v1.Probe) { p.FailureThreshold = 30 })
@@ -379,17 +383,17 @@ func TestOtherProbesWaitForStartupProbe(t *testing.T) {
 		}))
 		w.pass(115 * time.Second)
 		if len(w.triedAt("net")) != 0 {
-			t.Fatal("liveness was asked before the container had started")
+			t.Fatal("liveness was probed before the container had started")
 		}
-		w.answer("net", answer{code: int32(host.ProbeSuccess)})
-		w.answer("1", answer{})
+		w.response("net", response{code: int32(host.ProbeSuccess)})
+		w.response("1", response{})
 		w.pass(121 * time.Second)
 		w.expect(podrules.StartupProbe, "1", podrules.ProbeSucceeded)
 		w.expect(podrules.LivenessProbe, "1", podrules.ProbeSucceeded) // at once, long before its period
 		tries := len(w.triedAt("1"))
 		w.pass(5 * time.Minute)
 		if n := len(w.triedAt("1")); n != tries {
-			t.Error("the startup probe goes on after it succeeded")
+			t.Error("the startup probe continues after it succeeded")
 		}
 	})
 }
@@ -406,10 +410,10 @@ func TestPodUpdatesDoNotShortenPeriodAfterFailure(t *testing.T) {
 				w.m.Sync(pod)
 				w.pass(65 * time.Second)
 				w.shows("a", "1", cri.ContainerRunning)
-				w.answer("1", answer{code: 1})
+				w.response("1", response{code: 1})
 				for at := 65 * time.Second; at < 90*time.Second; at += 3 * time.Second {
 					w.pass(at)
-					w.m.Sync(pod) // as after the end of another container, or a new label
+					w.m.Sync(pod) // as after another container's exit or a label change
 				}
 				w.pass(2 * time.Minute)
 				want := []time.Duration{65 * time.Second, 75 * time.Second, 85 * time.Second}
@@ -424,7 +428,7 @@ func TestPodUpdatesDoNotShortenPeriodAfterFailure(t *testing.T) {
 func TestStartedStateSurvivesProcessRestart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		pod := testPod("a", func(c *v1.Container) { c.StartupProbe = execProbe() })
 		pod.Status.ContainerStatuses = []v1.ContainerStatus{{
 			Name: "main", ContainerID: "containerd://1", Started: new(true), State: v1.ContainerState{Running: &v1.ContainerStateRunning{}},
@@ -436,7 +440,7 @@ func TestStartedStateSurvivesProcessRestart(t *testing.T) {
 			t.Errorf("%d tries", n)
 		}
 		w.shows("a", "2", cri.ContainerRunning)
-		w.answer("2", answer{code: 1})
+		w.response("2", response{code: 1})
 		w.pass(20 * time.Minute)
 		w.expect(podrules.StartupProbe, "2", podrules.ProbeFailed)
 	})
@@ -464,7 +468,7 @@ func TestContainerIsNotProbedDuringPostStartHook(t *testing.T) {
 		w.m.Sync(testPod("a", readiness()))
 		w.pass(time.Minute)
 		if len(w.triedAt("1")) != 0 {
-			t.Error("it was asked")
+			t.Error("the container was probed")
 		}
 		w.mu.Lock()
 		w.starting = false
@@ -493,14 +497,14 @@ func TestProbesAreJitteredOnlyAfterProcessStart(t *testing.T) {
 			at := w.triedAt(fmt.Sprint("old-", i))[0]
 			first[at.Truncate(time.Second)] = true
 			if at >= 10*time.Second {
-				t.Errorf("first asked after %s, more than one period", at)
+				t.Errorf("first probed after %s, more than one period", at)
 			}
 		}
 		if len(first) < 3 {
-			t.Errorf("all were asked at the same time: %v", first)
+			t.Errorf("all were probed at the same time: %v", first)
 		}
 		if at := w.triedAt("new")[0]; at != 2*time.Second {
-			t.Errorf("a new container was asked at %s, want at once", at)
+			t.Errorf("a new container was probed at %s, want immediately", at)
 		}
 	})
 }
@@ -511,7 +515,7 @@ func TestOnlyReadinessIsProbedDuringTermination(t *testing.T) {
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", func(c *v1.Container) { liveness()(c); readiness()(c) }))
 		w.expect(podrules.ReadinessProbe, "1", podrules.ProbeSucceeded)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		w.m.StopStartupAndLiveness("a")
 		w.pass(95 * time.Second)
 		w.expect(podrules.ReadinessProbe, "1", podrules.ProbeFailed)
@@ -521,7 +525,7 @@ func TestOnlyReadinessIsProbedDuringTermination(t *testing.T) {
 		tries := len(w.triedAt("1"))
 		w.pass(5 * time.Minute)
 		if n := len(w.triedAt("1")); n != tries {
-			t.Error("a removed pod is asked")
+			t.Error("a removed pod is still probed")
 		}
 		w.expect(podrules.ReadinessProbe, "1", podrules.ProbeUnknown)
 		if n := len(w.m.results.by); n != 0 {
@@ -533,7 +537,7 @@ func TestOnlyReadinessIsProbedDuringTermination(t *testing.T) {
 func TestUnstartedSidecarStaysUnstartedDuringTermination(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shows("a", "1", cri.ContainerRunning)
-		w.answer("1", answer{code: 1})
+		w.response("1", response{code: 1})
 		w.pass(time.Minute)
 		pod := testPod("a", func(c *v1.Container) {
 			c.StartupProbe = execProbe(func(p *v1.Probe) { p.FailureThreshold = 100 })
@@ -546,7 +550,7 @@ func TestUnstartedSidecarStaysUnstartedDuringTermination(t *testing.T) {
 		w.pass(5 * time.Minute)
 		w.expect(podrules.StartupProbe, "1", podrules.ProbeUnknown)
 		if n := len(w.triedAt("1")); n != 25 {
-			t.Errorf("%d tries in four minutes, want one in each period", n)
+			t.Errorf("%d attempts in four minutes, want one in each period", n)
 		}
 		w.m.Remove("a")
 	})
@@ -571,7 +575,7 @@ func TestHangingProbesDelayNoOther(t *testing.T) {
 		for i := range 100 {
 			uid := fmt.Sprint("hang-", i)
 			w.shows(types.UID(uid), uid, cri.ContainerRunning)
-			w.answer(uid, answer{hang: true})
+			w.response(uid, response{hang: true})
 			w.m.Sync(testPod(uid, liveness(func(p *v1.Probe) { p.TimeoutSeconds = 3600 })))
 		}
 		w.shows("a", "1", cri.ContainerRunning)
@@ -586,7 +590,7 @@ func TestHangingProbesDelayNoOther(t *testing.T) {
 			t.Errorf("%d tries, want 55", n)
 		}
 		if w.most != 1 {
-			t.Errorf("%d tries of one probe at once", w.most)
+			t.Errorf("%d concurrent attempts of one probe", w.most)
 		}
 	})
 }
@@ -612,7 +616,7 @@ prober_probe_total{container="main",namespace="ns",pod="pod-a",pod_uid="a",probe
 	})
 }
 
-// The command is not run before the link goes on after twelve seconds, which says nothing of the container.
+// The command runs only after the link recovers twelve seconds later, so the delay is not the container's fault.
 func TestStalledLinkFailsNoProbe(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.m.opts.Runtime = stalled{w, 72 * time.Second}
@@ -622,7 +626,7 @@ func TestStalledLinkFailsNoProbe(t *testing.T) {
 		w.pass(2 * time.Minute)
 		w.expect(podrules.LivenessProbe, "1", podrules.ProbeSucceeded)
 		if events := w.events(); len(events) > 0 {
-			t.Errorf("told of %q", events)
+			t.Errorf("reported %q", events)
 		}
 	})
 }

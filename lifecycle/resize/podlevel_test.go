@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// wholePodOf is a pod that asks for something as a whole; its first container leaves everything open.
+// wholePodOf returns a pod with pod-level resources; its first container sets none.
 func wholePodOf(generation int64, whole string) *v1.Pod {
 	pod := podOf(generation, "- - - -", "100m 200m 10Mi 20Mi")
 	pod.Spec.Resources = new(res(whole))
@@ -30,7 +30,7 @@ func TestPodResizeUpdatesUnlimitedContainersAndAwaitsCgroup(t *testing.T) {
 	b.Created(old, &old.Spec.Containers[1], "id-c1")
 	b.Observe(old, runs(old))
 	if got := b.condition("u", v1.PodResizeInProgress); got != "none" {
-		t.Errorf("in progress before there is a wish: %s", got)
+		t.Errorf("in progress before a resize was requested: %s", got)
 	}
 	allocated := b.Desire(wholePodOf(2, "1 3 100Mi 400Mi"), always)
 	b.Observe(allocated, runs(allocated))
@@ -41,18 +41,18 @@ func TestPodResizeUpdatesUnlimitedContainersAndAwaitsCgroup(t *testing.T) {
 		t.Fatalf("acted %v, error %v", acted, err)
 	}
 	want := []string{"id-c0 shares=2048 quota=200000 memory=419430400", "id-c0 shares=3072 quota=300000 memory=419430400"}
-	if diff := cmp.Diff(want, b.runtime.told); diff != "" {
-		t.Errorf("told the runtime (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, b.runtime.reported); diff != "" {
+		t.Errorf("runtime updates (-want +got):\n%s", diff)
 	}
 	b.Observe(allocated, runs(allocated))
 	if got := b.condition("u", v1.PodResizeInProgress); got != "gen=2" {
-		t.Errorf("the control group is not settled: %s", got)
+		t.Errorf("the cgroup is not settled: %s", got)
 	}
 	if whole, ok := b.ActuatedPodResources(allocated); !ok || whole.Limits.Cpu().Value() != 2 {
 		t.Errorf("in effect before it is settled: %v, %v", whole, ok)
 	}
 	if !b.Settled(allocated) || b.Settled(allocated) {
-		t.Error("a change of the control group is told once")
+		t.Error("want a cgroup change to be reported once")
 	}
 	b.Observe(allocated, runs(allocated))
 	if got := b.condition("u", v1.PodResizeInProgress); got != "none" {
@@ -66,7 +66,7 @@ func TestPodResizeUpdatesUnlimitedContainersAndAwaitsCgroup(t *testing.T) {
 	}
 }
 
-// TestInheritedPodLimitsSurviveProcessRestart, of which their status says nothing.
+// Container statuses do not include the limits that are inherited from the pod.
 func TestInheritedPodLimitsSurviveProcessRestart(t *testing.T) {
 	pod := wholePodOf(1, "1 2 100Mi 200Mi")
 	pod.Spec.Overhead = v1.ResourceList{v1.ResourceCPU: resource.MustParse("250m")}
@@ -80,7 +80,7 @@ func TestInheritedPodLimitsSurviveProcessRestart(t *testing.T) {
 	b.Add(pod)
 	status := runs(pod)
 	if b.Restarts(pod, c, &status.Containers[0]) {
-		t.Error("the container is restarted for a resize that nobody asked for")
+		t.Error("the container is restarted for a resize that was not requested")
 	}
 	b.Observe(pod, status)
 	if got := b.condition("u", v1.PodResizeInProgress); got != "none" {
@@ -95,11 +95,11 @@ func TestPodMemoryLimitIsNotLoweredBelowUsage(t *testing.T) {
 	b.Observe(old, runs(old))
 	b.runtime.usage["id-c0"], b.runtime.usage["id-c1"] = 30<<20, 15<<20
 	allocated := b.Desire(wholePodOf(2, "- - 10Mi 45Mi"), always)
-	const refusal = "attempting to set pod memory limit (47185920) below current usage (47185920)"
-	if acted, err := b.Apply(t.Context(), allocated, runs(allocated)); acted || err == nil || err.Error() != refusal {
-		t.Errorf("acted %v, %v; want %q", acted, err, refusal)
+	const rejection = "attempting to set pod memory limit (47185920) below current usage (47185920)"
+	if acted, err := b.Apply(t.Context(), allocated, runs(allocated)); acted || err == nil || err.Error() != rejection {
+		t.Errorf("acted %v, %v; want %q", acted, err, rejection)
 	}
-	if got := b.condition("u", v1.PodResizeInProgress); !strings.Contains(got, refusal) {
+	if got := b.condition("u", v1.PodResizeInProgress); !strings.Contains(got, rejection) {
 		t.Errorf("condition %q", got)
 	}
 	b.runtime.usage["id-c0"] = 1 << 20
@@ -123,9 +123,9 @@ func TestPodResizeThatDoesNotFitIsDeferred(t *testing.T) {
 	}
 }
 
-// TestPodResizeIsRecoveredFromStatus: the process died while a change waited, or was allocated and not done.
+// The process crashed while a resize was pending, or allocated but not actuated.
 func TestPodResizeIsRecoveredFromStatus(t *testing.T) {
-	told := func(pod *v1.Pod, has string) *v1.Pod {
+	reported := func(pod *v1.Pod, has string) *v1.Pod {
 		r := res(has)
 		view := pod.DeepCopy()
 		view.Spec.Resources = &r
@@ -137,16 +137,16 @@ func TestPodResizeIsRecoveredFromStatus(t *testing.T) {
 		b := newBed()
 		pod := wholePodOf(2, "9 - - 9Gi")
 		pod.Spec.Overhead = v1.ResourceList{v1.ResourceCPU: resource.MustParse("250m"), v1.ResourceMemory: resource.MustParse("64Mi")}
-		pod = told(pod, "1 - - 200Mi")
+		pod = reported(pod, "1 - - 200Mi")
 		pod.Status.ObservedGeneration = 2
 		pod.Status.Conditions = []v1.PodCondition{{Type: v1.PodResizePending, Reason: v1.PodReasonDeferred}}
 		if got := podLevelOf(b.Add(pod)); got.cpuRequest != 1000 || got.memoryLimit != 200<<20 || got.memoryRequest != 0 {
 			t.Errorf("allocated %+v", got)
 		}
 	})
-	t.Run("is under way", func(t *testing.T) {
+	t.Run("is in progress", func(t *testing.T) {
 		b := newBed()
-		pod := told(wholePodOf(2, "1 3 100Mi 400Mi"), "1 2 100Mi 200Mi")
+		pod := reported(wholePodOf(2, "1 3 100Mi 400Mi"), "1 2 100Mi 200Mi")
 		pod.Status.ObservedGeneration = 2
 		b.Add(pod)
 		b.Observe(pod, runs(pod))

@@ -25,18 +25,18 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// runtime notes what it is told and answers with what the test sets.
+// runtime records updates and returns the results that the test sets.
 type runtime struct {
-	told  []string
-	usage map[string]uint64
-	err   error
+	reported []string
+	usage    map[string]uint64
+	err      error
 }
 
 func (r *runtime) UpdateContainerResources(_ context.Context, id string, l *runtimeapi.LinuxContainerResources) error {
 	if r.err != nil {
 		return r.err
 	}
-	r.told = append(r.told, fmt.Sprintf("%s shares=%d quota=%d memory=%d", id, l.CpuShares, l.CpuQuota, l.MemoryLimitInBytes))
+	r.reported = append(r.reported, fmt.Sprintf("%s shares=%d quota=%d memory=%d", id, l.CpuShares, l.CpuQuota, l.MemoryLimitInBytes))
 	return nil
 }
 
@@ -64,7 +64,7 @@ func newBed() *bed {
 	return b
 }
 
-// told returns the reasons of the events since the last call.
+// reported returns the reasons of the events since the last call.
 func (b *bed) reasons() []string {
 	var out []string
 	for {
@@ -143,8 +143,8 @@ func TestResizeThatFitsIsAllocatedActuatedAndReported(t *testing.T) {
 		t.Fatalf("acted %v, error %v", acted, err)
 	}
 	want := []string{"id-c0 shares=102 quota=20000 memory=41943040", "id-c0 shares=204 quota=40000 memory=41943040"}
-	if diff := cmp.Diff(want, b.runtime.told); diff != "" {
-		t.Errorf("told the runtime (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, b.runtime.reported); diff != "" {
+		t.Errorf("runtime updates (-want +got):\n%s", diff)
 	}
 	b.Observe(allocated, runs(allocated))
 	if got := b.condition("u", v1.PodResizeInProgress); got != "none" {
@@ -154,7 +154,7 @@ func TestResizeThatFitsIsAllocatedActuatedAndReported(t *testing.T) {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 	if acted, err := b.Apply(t.Context(), allocated, runs(allocated)); acted || err != nil {
-		t.Errorf("a finished change was made again: %v, %v", acted, err)
+		t.Errorf("a finished resize was applied again: %v, %v", acted, err)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestResizeThatDoesNotFitIsDeferredAndReportedOnce(t *testing.T) {
 	for range 3 {
 		got := b.Desire(podOf(2, "9 - - -"), never)
 		if amountsOf(got.Spec.Containers[0].Resources).cpuRequest != 100 {
-			t.Fatal("was allocated what does not fit")
+			t.Fatal("a resize that does not fit was allocated")
 		}
 		b.Retry(never)
 	}
@@ -207,8 +207,8 @@ func TestShrinkingComesBeforeGrowingAndMemoryBeforeCPU(t *testing.T) {
 		"id-c1 shares=102 quota=-1 memory=31457280", "id-c0 shares=102 quota=-1 memory=20971520",
 		"id-c0 shares=51 quota=-1 memory=20971520", "id-c1 shares=204 quota=-1 memory=31457280",
 	}
-	if diff := cmp.Diff(want, b.runtime.told); diff != "" {
-		t.Errorf("told the runtime (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, b.runtime.reported); diff != "" {
+		t.Errorf("runtime updates (-want +got):\n%s", diff)
 	}
 }
 
@@ -221,7 +221,7 @@ func TestMemoryLimitIsNotLoweredBelowUsage(t *testing.T) {
 	pod := b.Desire(podOf(2, "- - - 20Mi"), always)
 	for range 2 {
 		if _, err := b.Apply(t.Context(), pod, runs(pod)); err == nil {
-			t.Fatal("memory in use was taken away")
+			t.Fatal("the memory limit was lowered below the usage")
 		}
 	}
 	want := `Error cannot decrease memory limits: attempting to set container "c0" memory limit (20971520) below current usage (31457280) gen=2`
@@ -232,8 +232,8 @@ func TestMemoryLimitIsNotLoweredBelowUsage(t *testing.T) {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 	b.runtime.usage["id-c0"] = 1
-	if _, err := b.Apply(t.Context(), pod, runs(pod)); err != nil || len(b.runtime.told) != 1 {
-		t.Errorf("after the memory was freed: %v, told %v", err, b.runtime.told)
+	if _, err := b.Apply(t.Context(), pod, runs(pod)); err != nil || len(b.runtime.reported) != 1 {
+		t.Errorf("after the memory was freed: %v, reported %v", err, b.runtime.reported)
 	}
 }
 
@@ -266,7 +266,7 @@ func TestLostLinkIsNotAResizeError(t *testing.T) {
 	}
 	b.runtime.err = nil
 	if acted, err := b.Apply(t.Context(), pod, runs(pod)); !acted || err != nil {
-		t.Errorf("after the link came back: %v, %v", acted, err)
+		t.Errorf("after the link recovered: %v, %v", acted, err)
 	}
 }
 
@@ -331,7 +331,7 @@ func TestAllocationSurvivesProcessRestart(t *testing.T) {
 		t.Errorf("allocated %+v", got.Spec.Containers[0].Resources)
 	}
 	if !b.Waiting() {
-		t.Error("the change does not wait any more")
+		t.Error("the resize is no longer pending")
 	}
 	if pod.Spec.Containers[0].Resources.Requests.Cpu().Value() != 9 {
 		t.Error("the shared pod was changed")
@@ -369,7 +369,7 @@ func TestInfeasibleResizeIsNotRetried(t *testing.T) {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 	if pod := b.Desire(podOf(3, "1 - - -"), always); amountsOf(pod.Spec.Containers[0].Resources).cpuRequest != 1000 {
-		t.Error("another wish was not tried")
+		t.Error("a different resize was not tried")
 	}
 }
 
@@ -385,13 +385,13 @@ func TestDeletedPodGetsNoNewAllocation(t *testing.T) {
 	}
 }
 
-// What is asked of a process about a pod that changed while none ran.
+// The pod's resources changed while no process was running.
 func TestResizeDuringDowntimeIsAdmittedBeforeActuation(t *testing.T) {
-	made := func(told *v1.ContainerStatus, restart bool) (*bed, *v1.Pod, *cri.PodStatus) {
+	existing := func(reported *v1.ContainerStatus, restart bool) (*bed, *v1.Pod, *cri.PodStatus) {
 		pod := podOf(2, "200m - - -")
 		pod.Status.ObservedGeneration = 1
-		if told != nil {
-			pod.Status.ContainerStatuses = []v1.ContainerStatus{*told}
+		if reported != nil {
+			pod.Status.ContainerStatuses = []v1.ContainerStatus{*reported}
 		}
 		if restart {
 			pod.Spec.Containers[0].ResizePolicy = []v1.ContainerResizePolicy{{ResourceName: v1.ResourceCPU, RestartPolicy: v1.RestartContainer}}
@@ -405,7 +405,7 @@ func TestResizeDuringDowntimeIsAdmittedBeforeActuation(t *testing.T) {
 			t.Fatalf("a crash now would lose the change: %s", got)
 		}
 		st := runs(allocated)
-		// The process before had come further than its status.
+		// The previous process had progressed beyond its published status.
 		st.Containers[0].Resources = &cri.LinuxResources{CPUShares: 204, CPUPeriod: 100000, CPUQuota: -1}
 		return b, allocated, st
 	}
@@ -413,20 +413,20 @@ func TestResizeDuringDowntimeIsAdmittedBeforeActuation(t *testing.T) {
 	before := old
 	before.ContainerID = "containerd://before"
 
-	b, pod, st := made(&before, true)
+	b, pod, st := existing(&before, true)
 	b.Observe(pod, st)
 	if acted, err := b.Apply(t.Context(), pod, st); acted || err != nil || b.Restarts(pod, &pod.Spec.Containers[0], &st.Containers[0]) {
-		t.Error("something was made of what is not decided")
+		t.Error("an undecided resize was acted on")
 	}
 	if got := b.Retry(always); !slices.Equal(got, []types.UID{"u"}) {
 		t.Fatalf("changed %v", got)
 	}
 	pod = b.Allocated(podOf(2, "200m - - -"))
 	if b.Restarts(pod, &pod.Spec.Containers[0], &st.Containers[0]) {
-		t.Error("a container that was made with what is allocated is restarted")
+		t.Error("a container that was created with the allocated resources is restarted")
 	}
 
-	b, pod, _ = made(&old, false)
+	b, pod, _ = existing(&old, false)
 	b.Retry(never)
 	if got := b.condition("u", v1.PodResizePending); got != "Deferred no room gen=2" {
 		t.Errorf("pending: %s", got)
@@ -449,7 +449,7 @@ func TestUnchangedContainersAreNotUpdated(t *testing.T) {
 		t.Errorf("acted %v, error %v", acted, err)
 	}
 	if b.Restarts(pod, &pod.Spec.Containers[0], &runs(pod).Containers[0]) || len(b.Conditions("u")) != 0 || len(b.reasons()) != 0 {
-		t.Error("a pod that nobody resized is not left alone")
+		t.Error("a pod that was not resized was modified")
 	}
 }
 

@@ -39,7 +39,7 @@ func TestConditionsOfContainers(t *testing.T) {
 			ready:       cond{Status: no, Reason: "UnknownContainerStatuses"},
 		},
 		{
-			desc:        "the init containers are under way",
+			desc:        "the init containers are in progress",
 			status:      v1.PodStatus{InitContainerStatuses: list(running("i"), waiting("s")), ContainerStatuses: list(waiting("a"), waiting("b"))},
 			initialized: cond{Status: no, Reason: "ContainersNotInitialized", Message: "containers with incomplete status: [i s]"},
 			ready:       cond{Status: no, Reason: "ContainersNotReady", Message: "containers with unready status: [s a b]"},
@@ -166,7 +166,7 @@ func TestTransitionTimesChangeOnlyWithTheStatus(t *testing.T) {
 				t.Errorf("the time is %v, want %v", got, tt.want)
 			}
 			if !list[1].LastTransitionTime.IsZero() {
-				t.Error("the condition of another was touched")
+				t.Error("another writer's condition was modified")
 			}
 		})
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// at is a moment of the tests.
+// at returns a timestamp for the tests.
 func at(second int) time.Time { return time.Date(2026, 1, 2, 3, 0, second, 0, time.UTC) }
 
 // rec is a record that was created and started at a second and has its number as its id.
@@ -38,8 +38,8 @@ func lost(number int32, second int) cri.ContainerStatus {
 	return r
 }
 
-// told is a status that was given out before, of the instance of that number.
-func told(number int32, state, last v1.ContainerState) *v1.ContainerStatus {
+// published returns a previously published status of the instance with that number.
+func published(number int32, state, last v1.ContainerState) *v1.ContainerStatus {
 	return &v1.ContainerStatus{
 		Name: "a", ContainerID: fmt.Sprintf("containerd://c%d", number), RestartCount: number, State: state, LastTerminationState: last,
 	}
@@ -99,101 +99,101 @@ func TestContainerHistory(t *testing.T) {
 		{desc: "created", records: []cri.ContainerStatus{rec(0, cri.ContainerCreated, 1)}, want: "waiting, last -, restarts 0"},
 		{desc: "running", records: []cri.ContainerStatus{rec(0, cri.ContainerRunning, 1)}, want: "running, last -, restarts 0"},
 		{desc: "ended", records: []cri.ContainerStatus{exited(0, 3, 1)}, want: "c0 ended(3), last -, restarts 0"},
-		{desc: "ended and held back", reason: true, records: []cri.ContainerStatus{exited(0, 3, 1)}, want: "waiting, last c0 ended(3), restarts 0"},
+		{desc: "exited and in back-off", reason: true, records: []cri.ContainerStatus{exited(0, 3, 1)}, want: "waiting, last c0 ended(3), restarts 0"},
 		{desc: "running again", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5), exited(0, 3, 1)}, want: "running, last c0 ended(3), restarts 1"},
 		{
 			desc: "running again, the earlier record is gone", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5)},
-			old: told(0, over(0, 3, 1), none), want: "running, last c0 ended(3), restarts 1",
+			old: published(0, over(0, 3, 1), none), want: "running, last c0 ended(3), restarts 1",
 		},
 		{
 			desc: "running again after back-off, the earlier record is gone", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5)},
-			old: told(0, waitingState(), over(0, 3, 1)), want: "running, last c0 ended(3), restarts 1",
+			old: published(0, waitingState(), over(0, 3, 1)), want: "running, last c0 ended(3), restarts 1",
 		},
 		{
 			desc: "running again with all records lost", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerRunning, CreatedAt: at(9)}},
-			old: told(7, over(7, 3, 1), none), want: "running, last c7 ended(3), restarts 8",
+			old: published(7, over(7, 3, 1), none), want: "running, last c7 ended(3), restarts 8",
 		},
 		{
 			desc: "the same instance is not counted again", records: []cri.ContainerStatus{rec(7, cri.ContainerRunning, 5)},
-			old: told(7, ran(5), none), want: "running, last -, restarts 7",
+			old: published(7, ran(5), none), want: "running, last -, restarts 7",
 		},
 		{
-			desc: "made but not started twice is no restart", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerCreated}},
-			old: told(0, waitingState(), none), want: "waiting, last -, restarts 0",
+			desc: "created but not started twice is not a restart", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerCreated}},
+			old: published(0, waitingState(), none), want: "waiting, last -, restarts 0",
 		},
-		{desc: "ran and is gone", old: told(2, ran(1), none), want: "waiting, last unknown(137), restarts 3"},
-		{desc: "ran and is gone while the pod is deleted", deleted: true, old: told(2, ran(1), none), want: "waiting, last unknown(137), restarts 2"},
-		{desc: "ran and is gone, an earlier end is known", old: told(2, ran(5), over(1, 6, 1)), want: "waiting, last c1 ended(6), restarts 3"},
+		{desc: "ran and is gone", old: published(2, ran(1), none), want: "waiting, last unknown(137), restarts 3"},
+		{desc: "ran and is gone while the pod is deleted", deleted: true, old: published(2, ran(1), none), want: "waiting, last unknown(137), restarts 2"},
+		{desc: "ran and is gone, an earlier end is known", old: published(2, ran(5), over(1, 6, 1)), want: "waiting, last c1 ended(6), restarts 3"},
 		{
-			desc: "running again, and nobody saw the end before", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5)},
-			old: told(0, ran(1), none), want: "running, last unknown(137), restarts 1",
+			desc: "running again after an unobserved exit", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5)},
+			old: published(0, ran(1), none), want: "running, last unknown(137), restarts 1",
 		},
 		{
 			desc: "running again after it was gone", records: []cri.ContainerStatus{{ID: "x", Name: "a", State: cri.ContainerRunning, RestartCount: 1, CreatedAt: at(9)}},
 			old: &v1.ContainerStatus{Name: "a", RestartCount: 3, State: waitingState(), LastTerminationState: guessed(2)}, want: "running, last unknown(137), restarts 3",
 		},
-		{desc: "ended and is gone", old: told(2, over(2, 6, 1), none), want: "c2 ended(6), last -, restarts 2"},
-		{desc: "ended, is gone and is held back", reason: true, old: told(2, over(2, 6, 1), none), want: "waiting, last c2 ended(6), restarts 2"},
-		{desc: "held back and gone", old: told(2, waitingState(), over(2, 6, 1)), want: "waiting, last c2 ended(6), restarts 2"},
+		{desc: "exited and removed", old: published(2, over(2, 6, 1), none), want: "c2 ended(6), last -, restarts 2"},
+		{desc: "exited, removed and in back-off", reason: true, old: published(2, over(2, 6, 1), none), want: "waiting, last c2 ended(6), restarts 2"},
+		{desc: "held back and gone", old: published(2, waitingState(), over(2, 6, 1)), want: "waiting, last c2 ended(6), restarts 2"},
 		{
 			desc: "held back, gone, and the pod is deleted", deleted: true, reason: true,
-			old: told(2, waitingState(), over(2, 6, 1)), want: "c2 ended(6), last -, restarts 2",
+			old: published(2, waitingState(), over(2, 6, 1)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
-			desc: "ended for good, is gone, and is held back", policy: v1.RestartPolicyNever, reason: true,
-			old: told(2, over(2, 6, 1), none), want: "c2 ended(6), last -, restarts 2",
+			desc: "exited permanently, removed and in back-off", policy: v1.RestartPolicyNever, reason: true,
+			old: published(2, over(2, 6, 1), none), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
-			desc: "held back, and the pod was stopped for good", over: true, reason: true, records: []cri.ContainerStatus{exited(2, 6, 9)},
-			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			desc: "in back-off, and the pod was terminated", over: true, reason: true, records: []cri.ContainerStatus{exited(2, 6, 9)},
+			old: published(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "the last instance's code is lost, an earlier one is known", records: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 9), lost(1, 5)},
-			old: told(1, ran(5), over(0, 6, 1)), want: "running, last unknown(255), restarts 2",
+			old: published(1, ran(5), over(0, 6, 1)), want: "running, last unknown(255), restarts 2",
 		},
 		{
 			desc: "held back, then shown as it is", records: []cri.ContainerStatus{exited(2, 6, 9)},
-			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			old: published(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "held back, then shown as it is beside an earlier record", records: []cri.ContainerStatus{exited(2, 6, 9), exited(1, 0, 1)},
-			old: told(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
+			old: published(2, waitingState(), over(2, 6, 9)), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
 			desc: "and again", records: []cri.ContainerStatus{exited(2, 6, 9), exited(1, 0, 1)},
-			old: told(2, over(2, 6, 9), none), want: "c2 ended(6), last -, restarts 2",
+			old: published(2, over(2, 6, 9), none), want: "c2 ended(6), last -, restarts 2",
 		},
 		{
-			desc: "ended, the newest record is gone and an older one is not", records: []cri.ContainerStatus{exited(1, 3, 1)},
-			old: told(2, over(2, 0, 5), none), want: "c2 ended(0), last -, restarts 2",
+			desc: "exited, the newest record is removed and an older one is not", records: []cri.ContainerStatus{exited(1, 3, 1)},
+			old: published(2, over(2, 0, 5), none), want: "c2 ended(0), last -, restarts 2",
 		},
 		{
 			desc: "the same after the host's clock was set back", records: []cri.ContainerStatus{exited(1, 3, 9)},
-			old: told(2, over(2, 0, 5), none), want: "c2 ended(0), last -, restarts 2",
+			old: published(2, over(2, 0, 5), none), want: "c2 ended(0), last -, restarts 2",
 		},
 		{
-			desc:    "running again, the one before ended when the host's clock had been set back",
-			records: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 6), exited(1, 4, 5), exited(0, 3, 60)}, old: told(1, ran(4), over(0, 3, 60)),
+			desc:    "running again, the previous one exited after the host's clock was set back",
+			records: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 6), exited(1, 4, 5), exited(0, 3, 60)}, old: published(1, ran(4), over(0, 3, 60)),
 			want: "running, last c1 ended(4), restarts 2",
 		},
 		{
 			desc: "running, the newest record is gone and an older one is not", records: []cri.ContainerStatus{exited(1, 3, 1)},
-			old: told(2, ran(5), none), want: "waiting, last c1 ended(3), restarts 3",
+			old: published(2, ran(5), none), want: "waiting, last c1 ended(3), restarts 3",
 		},
 		{
 			desc: "held back, the newest record is gone and an older one is not", records: []cri.ContainerStatus{exited(1, 3, 1)}, reason: true,
-			old: told(2, waitingState(), over(2, 6, 5)), want: "waiting, last c2 ended(6), restarts 2",
+			old: published(2, waitingState(), over(2, 6, 5)), want: "waiting, last c2 ended(6), restarts 2",
 		},
 		{
 			desc: "the record between two is gone", records: []cri.ContainerStatus{rec(3, cri.ContainerRunning, 20), exited(1, 3, 1)},
-			old: told(2, over(2, 6, 10), over(1, 3, 1)), want: "running, last c2 ended(6), restarts 3",
+			old: published(2, over(2, 6, 10), over(1, 3, 1)), want: "running, last c2 ended(6), restarts 3",
 		},
 		{
 			desc: "state unknown, was running", records: []cri.ContainerStatus{rec(0, cri.ContainerUnknown, 1)},
-			old: told(0, ran(1), none), want: "unknown(137), last -, restarts 1",
+			old: published(0, ran(1), none), want: "unknown(137), last -, restarts 1",
 		},
 		{
-			desc: "state unknown, and that was told before", records: []cri.ContainerStatus{rec(0, cri.ContainerUnknown, 1)},
+			desc: "state unknown, and already published as such", records: []cri.ContainerStatus{rec(0, cri.ContainerUnknown, 1)},
 			old:  &v1.ContainerStatus{Name: "a", ContainerID: "containerd://c0", RestartCount: 1, State: guessed(0)},
 			want: "unknown(137), last -, restarts 1",
 		},
@@ -203,13 +203,13 @@ func TestContainerHistory(t *testing.T) {
 			want: "running, last unknown(137), restarts 1",
 		},
 		{
-			desc: "ended after one whose end had been guessed, while the host's clock was set back", records: []cri.ContainerStatus{exited(3, 0, 1), exited(2, 137, 9)},
+			desc: "exited after one with an inferred exit, while the host's clock was set back", records: []cri.ContainerStatus{exited(3, 0, 1), exited(2, 137, 9)},
 			old:  &v1.ContainerStatus{Name: "a", ContainerID: "containerd://c2", RestartCount: 3, State: over(2, 137, 9)},
 			want: "c3 ended(0), last c2 ended(137), restarts 3",
 		},
 		{
 			desc: "state unknown, end known", records: []cri.ContainerStatus{rec(0, cri.ContainerUnknown, 1)},
-			old: told(0, over(0, 6, 1), none), want: "c0 ended(6), last -, restarts 0",
+			old: published(0, over(0, 6, 1), none), want: "c0 ended(6), last -, restarts 0",
 		},
 		{
 			desc: "state unknown, never ran", records: []cri.ContainerStatus{rec(0, cri.ContainerUnknown, 1)},
@@ -217,15 +217,15 @@ func TestContainerHistory(t *testing.T) {
 		},
 		{
 			desc: "the real code replaces a guess", records: []cri.ContainerStatus{exited(0, 6, 1)},
-			old: told(0, guessed(0), none), want: "c0 ended(6), last -, restarts 0",
+			old: published(0, guessed(0), none), want: "c0 ended(6), last -, restarts 0",
 		},
 		{
 			desc: "the runtime's guess does not replace the real code", records: []cri.ContainerStatus{lost(0, 1)},
-			old: told(0, over(0, 6, 1), none), want: "c0 ended(6), last -, restarts 0",
+			old: published(0, over(0, 6, 1), none), want: "c0 ended(6), last -, restarts 0",
 		},
 		{
 			desc: "nor that of the last instance", records: []cri.ContainerStatus{rec(1, cri.ContainerRunning, 5), lost(0, 1)},
-			old: told(1, ran(5), over(0, 6, 1)), want: "running, last c0 ended(6), restarts 1",
+			old: published(1, ran(5), over(0, 6, 1)), want: "running, last c0 ended(6), restarts 1",
 		},
 		{desc: "the runtime's guess is better than nothing", records: []cri.ContainerStatus{lost(0, 1)}, want: "unknown(255), last -, restarts 0"},
 	} {
@@ -278,9 +278,9 @@ func TestSucceededInitContainerIsReportedImmediately(t *testing.T) {
 func TestRestartCountNeverDropsBelowAPIStatus(t *testing.T) {
 	pod := &v1.Pod{
 		Spec:   v1.PodSpec{Containers: []v1.Container{{Name: "a"}}},
-		Status: v1.PodStatus{ContainerStatuses: list(*told(5, ran(1), v1.ContainerState{}))},
+		Status: v1.PodStatus{ContainerStatuses: list(*published(5, ran(1), v1.ContainerState{}))},
 	}
-	cached := &v1.PodStatus{ContainerStatuses: list(*told(2, ran(1), v1.ContainerState{}))}
+	cached := &v1.PodStatus{ContainerStatuses: list(*published(2, ran(1), v1.ContainerState{}))}
 	status := Generate(Input{Pod: pod, Cached: cached, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 1)}}})
 	if got := status.ContainerStatuses[0].RestartCount; got != 5 {
 		t.Errorf("the restart count is %d, want the 5 of the API", got)
@@ -298,7 +298,7 @@ func TestEphemeralContainersAreNeverReady(t *testing.T) {
 	}
 }
 
-// TestNeverStartedContainerHasKubeletTimestamp: the API shows no time as the year one otherwise.
+// Without the kubelet's timestamp, the API would show an unset time as year one.
 func TestNeverStartedContainerHasKubeletTimestamp(t *testing.T) {
 	g := &generator{}
 	got := g.terminated(&cri.ContainerStatus{ID: "c", State: cri.ContainerExited, ExitCode: 128, Reason: "StartError", FinishedAt: at(5)}, nil)

@@ -123,7 +123,7 @@ func TestFinishedPodIsDeletedWhenItsDeletionIsSeen(t *testing.T) {
 	})
 }
 
-// A pod that had ended before this process began: its deletion is told while its worker waits for a host that is slow.
+// The pod terminated before this process started. Its deletion arrives while its worker waits for a slow host.
 func TestDeletionSeenBeforeTheFirstStatusIsNotForgotten(t *testing.T) {
 	pod := podNamed("job")
 	pod.Status = inPhase(v1.PodSucceeded)
@@ -157,11 +157,11 @@ func TestDeletionSeenDuringAWriteIsNotForgotten(t *testing.T) {
 func TestRejectedStatusDoesNotBlockDeletion(t *testing.T) {
 	pod := deleting(podNamed("web"))
 	api := newFakeAPI(pod)
-	api.refuse = func(patch []byte) bool { return bytes.Contains(patch, []byte("containerStatuses")) }
+	api.reject = func(patch []byte) bool { return bytes.Contains(patch, []byte("containerStatuses")) }
 	run(t, api, func(t *testing.T, b *bench) {
 		b.Set(pod, v1.PodStatus{Phase: v1.PodRunning, ContainerStatuses: list(running("a"))})
 		b.Finish(pod)
-		pass(initialBackoff) // the status may be sent, and refused, before the pod has finished
+		pass(initialBackoff) // the status may be sent, and rejected, before the pod has finished
 		if b.api.read("web") != nil {
 			t.Error("the pod is still there")
 		}
@@ -259,7 +259,7 @@ func TestRecreatedPodWithSameNameIsNotModified(t *testing.T) {
 	})
 }
 
-// swapAPI puts a new pod in the place of the old one between the read and the write.
+// swapAPI replaces the pod with a new one between the read and the write.
 type swapAPI struct {
 	*fakeAPI
 	verb string

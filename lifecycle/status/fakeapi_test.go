@@ -23,31 +23,31 @@ import (
 
 var errDown = fmt.Errorf("no route to the API: %w", errdefs.ErrUnavailable)
 
-// fail is what happens to one call instead of its answer.
+// fail is a fault that replaces the response to one call.
 type fail struct {
-	// hang keeps the call until its context ends.
+	// hang blocks the call until its context is done.
 	hang bool
-	// after lets the call have its effect first: only the answer is lost.
+	// after lets the call take effect first, so only the response is lost.
 	after bool
-	// err is its error instead of the one that says that the API cannot be reached.
+	// err replaces the default error, which reports an unreachable API.
 	err error
-	// held lets the call have its effect and keeps its answer until the channel is closed.
+	// held lets the call take effect and delays its response until the channel is closed.
 	held chan struct{}
 }
 
-// fakeAPI is an API server with pods in memory. Every call is noted as "verb name".
+// fakeAPI is an API server with pods in memory. Every call is recorded as "verb name".
 type fakeAPI struct {
 	mu      sync.Mutex
 	pods    map[types.NamespacedName]*v1.Pod
 	version int
 	calls   []string
 	times   []time.Time
-	// failures are taken one after the other by the calls with that note.
+	// failures are consumed in order by the calls with that key.
 	failures map[string][]fail
-	// forget makes the server drop a part of every status, as one does that is older than we are.
+	// forget makes the server drop a part of every status, as an older API server does.
 	forget func(*v1.PodStatus)
-	// refuse says of a patch that the server takes it for invalid. It may be nil.
-	refuse func(patch []byte) bool
+	// reject, if set, reports whether the server rejects a patch as invalid.
+	reject func(patch []byte) bool
 }
 
 var _ Sink = (*fakeAPI)(nil)
@@ -98,7 +98,7 @@ func (f *fakeAPI) failNext(call string, failures ...fail) {
 	f.failures[call] = append(f.failures[call], failures...)
 }
 
-// taken returns the calls since the last time it was asked.
+// taken returns the calls since it was last called.
 func (f *fakeAPI) taken() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -113,7 +113,7 @@ func (f *fakeAPI) when() []time.Time {
 	return slices.Clone(f.times)
 }
 
-// do notes the call and runs its effect, unless it is to fail.
+// do records the call and runs its effect, unless the call is set to fail.
 func (f *fakeAPI) do(ctx context.Context, call string, effect func() error) error {
 	f.mu.Lock()
 	f.calls = append(f.calls, call)
@@ -157,7 +157,7 @@ func (f *fakeAPI) PatchPodStatus(
 	ctx context.Context, name types.NamespacedName, uid types.UID, version string, patch []byte,
 ) (pod *v1.Pod, err error) {
 	err = f.do(ctx, "patch "+name.Name, func() error {
-		if f.refuse != nil && f.refuse(patch) {
+		if f.reject != nil && f.reject(patch) {
 			return errdefs.ErrInvalidArgument
 		}
 		stored, err := f.same(name, uid)

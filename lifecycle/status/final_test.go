@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// words tells the state of each container in a word or two.
+// words summarizes the state of each container.
 func words(statuses []v1.ContainerStatus) []string {
 	var out []string
 	for _, st := range statuses {
@@ -102,11 +102,11 @@ func TestFinalMarksRemainingContainersTerminated(t *testing.T) {
 				t.Errorf("the phase is %s, want Failed", got.Phase)
 			}
 			if c := condition(got.Conditions, v1.PodReady); c.Status != v1.ConditionFalse || c.Reason != "PodFailed" {
-				t.Errorf("a pod that is over is said to be ready: %+v", c)
+				t.Errorf("a terminated pod is reported as ready: %+v", c)
 			}
 			for _, st := range got.ContainerStatuses {
 				if st.State.Terminated != nil && (st.Ready || ptr.Deref(st.Started, false)) {
-					t.Errorf("container %s has ended and is ready or started", st.Name)
+					t.Errorf("container %s has terminated but is ready or started", st.Name)
 				}
 			}
 		})
@@ -135,11 +135,11 @@ func TestTransitions(t *testing.T) {
 		{desc: "OnFailure, success, running again", policy: v1.RestartPolicyOnFailure, old: ended("a", 0), new: running("a"), wantErr: true},
 		{desc: "OnFailure, failure, running again", policy: v1.RestartPolicyOnFailure, old: ended("a", 1), new: running("a")},
 		{desc: "Always, success, running again", policy: v1.RestartPolicyAlways, old: ended("a", 0), new: running("a")},
-		{desc: "Never, still ended", policy: v1.RestartPolicyNever, old: ended("a", 1), new: ended("a", 1)},
+		{desc: "Never, still terminated", policy: v1.RestartPolicyNever, old: ended("a", 1), new: ended("a", 1)},
 		{desc: "Never, from running to waiting", policy: v1.RestartPolicyNever, old: running("a"), new: waiting("a")},
 		{desc: "Never, not known any more", policy: v1.RestartPolicyNever, old: ended("a", 0), new: running("other")},
-		{desc: "Never, a guess, waiting again", policy: v1.RestartPolicyNever, old: endedSomehow("a"), new: waiting("a")},
-		{desc: "Never, a guess, running again", policy: v1.RestartPolicyNever, old: endedSomehow("a"), new: running("a")},
+		{desc: "Never, a guess, waiting again", policy: v1.RestartPolicyNever, old: exitedUnobserved("a"), new: waiting("a")},
+		{desc: "Never, a guess, running again", policy: v1.RestartPolicyNever, old: exitedUnobserved("a"), new: running("a")},
 		{desc: "Never, another instance runs", policy: v1.RestartPolicyNever, old: ended("a", 1), new: another(running("a"))},
 		{desc: "Never, another instance waits", policy: v1.RestartPolicyNever, old: ended("a", 1), new: another(waiting("a")), wantErr: true},
 		{desc: "a sidecar may always run again", policy: v1.RestartPolicyNever, container: sidecar, old: ended("a", 0), new: running("a")},

@@ -20,9 +20,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files; commit them only if you understand the difference")
 
-// scenario is the content of testdata/*.yaml: what a status is made from.
+// scenario is the content of testdata/*.yaml: the inputs of a status.
 type scenario struct {
-	// Why says what is to be seen in the golden file.
+	// Why describes what the golden file demonstrates.
 	Why      string
 	Pod      *v1.Pod
 	Runtime  *facts
@@ -96,7 +96,7 @@ func TestGenerateGolden(t *testing.T) {
 				t.Fatal(err)
 			}
 			if s.Why == "" {
-				t.Fatal("the scenario does not say why it is here")
+				t.Fatal("the scenario has no description in why")
 			}
 			in := s.input(t)
 			before := in.Pod.DeepCopy()
@@ -106,7 +106,7 @@ func TestGenerateGolden(t *testing.T) {
 			}
 			compareGolden(t, strings.TrimSuffix(file, ".yaml")+".golden.yaml", status)
 
-			// What was generated once is generated again when nothing happened in between: otherwise every sync would write.
+			// Generation must be idempotent, or every sync would write.
 			in.Cached = &status
 			in.Now = in.Now.Add(time.Hour)
 			if in.Pod.Spec.ActiveDeadlineSeconds == nil {

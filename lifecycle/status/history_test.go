@@ -17,9 +17,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// FuzzHistory plays a history of a pod that the input chooses, among it what should not happen: records that are
-// removed while the container runs or before anyone looked, states that the runtime loses, restarts of our process. Of
-// every status that comes out it checks what must hold for all of them.
+// FuzzHistory plays a pod history that the input selects, including faults: records that are removed while the container runs or before
+// they are observed, states that the runtime loses, and process restarts. It checks the invariants of every generated status.
 func FuzzHistory(f *testing.F) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 300 {
@@ -31,18 +30,18 @@ func FuzzHistory(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, steps []byte) {
 		if len(steps) < 3 || len(steps) > 300 {
-			t.Skip("no history, or one too long to be worth its time")
+			t.Skip("the history is empty or too long")
 		}
 		h := newHistory(steps[0])
 		for i, step := range steps[1:] {
 			h.play(step)
-			h.look(t, fmt.Sprintf("step %d (%s)", i, h.last))
+			h.observeAndCheck(t, fmt.Sprintf("step %d (%s)", i, h.last))
 		}
 		h.end(t)
 	})
 }
 
-// history is a pod, its runtime and what was said of it so far.
+// history is a pod, its runtime and the statuses published so far.
 type history struct {
 	pod    *v1.Pod
 	now    time.Time
@@ -50,18 +49,18 @@ type history struct {
 	cached *v1.PodStatus
 	last   string
 	ids    int
-	// codes are the exit codes that processes really ended with, told those of them that the last status has. A status has
-	// room for two ends, so what was told before that may be forgotten.
-	codes, told map[string]int32
-	counts      map[string]int32
-	phase       v1.PodPhase
-	waiting     map[string]bool
-	probes      map[string]podrules.ProbeResult
-	// restarting says that all containers were removed to start anew and that this was not shown yet.
+	// codes are the real exit codes, and published are those in the last status. A status holds only two terminations, so earlier ones may
+	// be dropped.
+	codes, published map[string]int32
+	counts           map[string]int32
+	phase            v1.PodPhase
+	waiting          map[string]bool
+	probes           map[string]podrules.ProbeResult
+	// restarting means that all containers were removed for a restart and that this is not published yet.
 	restarting bool
 }
 
-// ProbeResult makes a history the results of its probes.
+// ProbeResult lets a history supply its own probe results.
 func (h *history) ProbeResult(_ podrules.ProbeKind, id string) podrules.ProbeResult {
 	return h.probes[id]
 }
@@ -69,12 +68,12 @@ func (h *history) ProbeResult(_ podrules.ProbeKind, id string) podrules.ProbeRes
 func newHistory(choice byte) *history {
 	policies := []v1.RestartPolicy{v1.RestartPolicyAlways, v1.RestartPolicyOnFailure, v1.RestartPolicyNever}
 	h := &history{
-		now:     time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
-		codes:   map[string]int32{},
-		told:    map[string]int32{},
-		counts:  map[string]int32{},
-		waiting: map[string]bool{},
-		probes:  map[string]podrules.ProbeResult{},
+		now:       time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
+		codes:     map[string]int32{},
+		published: map[string]int32{},
+		counts:    map[string]int32{},
+		waiting:   map[string]bool{},
+		probes:    map[string]podrules.ProbeResult{},
 		pod: &v1.Pod{
 			ObjectMeta: metav1.ObjectMeta{UID: "u1", Name: "p", Namespace: "n"},
 			Spec: v1.PodSpec{
@@ -86,7 +85,7 @@ func newHistory(choice byte) *history {
 	if choice&0x20 != 0 {
 		h.pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "e"}}}
 	}
-	if choice&0x40 != 0 { // what ends with 3 restarts all
+	if choice&0x40 != 0 { // exit code 3 restarts all containers
 		for i := range h.pod.Spec.Containers {
 			c := &h.pod.Spec.Containers[i]
 			c.RestartPolicy = new(v1.ContainerRestartPolicyNever)
@@ -153,7 +152,7 @@ func (h *history) play(step byte) {
 	}
 }
 
-// removeAll does what follows when a rule asks for it: every record goes, and each container has to start anew.
+// removeAll applies a RestartAllContainers rule: every record is removed, and each container must restart.
 func (h *history) removeAll() {
 	if !podrules.RestartAllTriggered(h.pod, &h.facts) || podrules.Terminal(h.phase) {
 		return
@@ -205,10 +204,10 @@ func (h *history) lose(r *cri.ContainerStatus, state bool) {
 	}
 }
 
-// start makes a new instance as podsync does: numbered after the newest record, or from 0 if there is none.
+// start creates a new instance as podsync does: numbered after the newest record, or from 0 if there is none.
 func (h *history) start(name string, newest *cri.ContainerStatus) {
 	if name == "e" && h.cached != nil && h.cached.EphemeralContainerStatuses[0].ContainerID != "" {
-		return // it is made once
+		return // it is created once
 	}
 	if newest != nil && newest.State == cri.ContainerRunning || h.pod.DeletionTimestamp != nil || podrules.Terminal(h.phase) {
 		return
@@ -225,9 +224,9 @@ func (h *history) start(name string, newest *cri.ContainerStatus) {
 	h.facts.Containers = append([]cri.ContainerStatus{r}, h.facts.Containers...)
 }
 
-func (h *history) look(t *testing.T, when string) {
+func (h *history) observeAndCheck(t *testing.T, when string) {
 	t.Helper()
-	// Every observation is a copy of its own, as from the pod cache.
+	// Every observation is a separate copy, as it is from the pod cache.
 	facts := h.facts
 	facts.Containers = slices.Clone(h.facts.Containers)
 	status := Generate(Input{
@@ -245,7 +244,7 @@ func (h *history) look(t *testing.T, when string) {
 	h.cached = &status
 }
 
-// end checks what the final status says.
+// end checks the final status.
 func (h *history) end(t *testing.T) {
 	t.Helper()
 	status := final(h.pod, h.cached, h.now)
@@ -255,7 +254,7 @@ func (h *history) end(t *testing.T) {
 	}
 	for _, st := range status.ContainerStatuses {
 		if len(h.pod.Spec.InitContainers) == 0 && st.State.Terminated == nil {
-			t.Errorf("container %s has not ended in the final status", st.Name)
+			t.Errorf("container %s is not terminated in the final status", st.Name)
 		}
 	}
 }
@@ -264,7 +263,7 @@ func (h *history) checkReady(t *testing.T, when string, st *v1.ContainerStatus) 
 	t.Helper()
 	if c, _ := podrules.Find(h.pod, st.Name); st.Ready && (st.Name == "e" || st.State.Running != nil &&
 		(!*st.Started || c.ReadinessProbe != nil && h.probes[h.facts.Newest(st.Name).ID] == podrules.ProbeFailed)) {
-		t.Errorf("%s: %s is said to be ready", when, st.Name)
+		t.Errorf("%s: %s is reported as ready", when, st.Name)
 	}
 }
 
@@ -284,7 +283,7 @@ func (h *history) check(t *testing.T, when string, status *v1.PodStatus) {
 		t.Errorf("%s: the phase went from %s to %s", when, h.phase, status.Phase)
 	}
 	h.phase = status.Phase
-	told := map[string]int32{}
+	published := map[string]int32{}
 	for _, st := range slices.Concat(
 		status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses) {
 		h.checkReady(t, when, &st)
@@ -297,25 +296,25 @@ func (h *history) check(t *testing.T, when string, status *v1.PodStatus) {
 				t.Errorf("%s: %s is in several states at once: %+v", when, st.Name, state)
 			}
 			if ended := state.Terminated; ended != nil && ended.ContainerID != "" {
-				told[ended.ContainerID] = ended.ExitCode
+				published[ended.ContainerID] = ended.ExitCode
 			}
 		}
 		if isSame(st.State.Terminated, st.LastTerminationState.Terminated) {
-			t.Errorf("%s: %s has the same end as its state and as its last state", when, st.Name)
+			t.Errorf("%s: %s has the same termination in its state and its last state", when, st.Name)
 		}
 		if st.State.Running != nil && h.facts.Newest(st.Name).State != cri.ContainerRunning {
-			t.Errorf("%s: %s is said to run and does not", when, st.Name)
+			t.Errorf("%s: %s is reported as running but is not", when, st.Name)
 		}
 	}
-	for id, code := range told {
-		if known, ok := h.told[id]; ok && code != known {
+	for id, code := range published {
+		if known, ok := h.published[id]; ok && code != known {
 			t.Errorf("%s: exit code %d of %s became %d", when, known, id, code)
 		}
 	}
-	clear(h.told)
-	for id, code := range told {
+	clear(h.published)
+	for id, code := range published {
 		if actual, ok := h.codes[id]; ok && code == actual {
-			h.told[id] = code
+			h.published[id] = code
 		}
 	}
 }

@@ -84,9 +84,9 @@ func TestDeletedOrReplacedCachedPodIsNotModified(t *testing.T) {
 		fails []fail
 		want  []string
 	}{
-		"gone":                           {nil, nil, []string{"patch web"}},
-		"another":                        {[]*v1.Pod{again}, nil, []string{"patch web", "get web"}},
-		"another that is none of a node": {[]*v1.Pod{again}, []fail{{err: errdefs.ErrPermissionDenied}}, []string{"patch web", "get web"}},
+		"gone":    {nil, nil, []string{"patch web"}},
+		"another": {[]*v1.Pod{again}, nil, []string{"patch web", "get web"}},
+		"another condition that the node does not own": {[]*v1.Pod{again}, []fail{{err: errdefs.ErrPermissionDenied}}, []string{"patch web", "get web"}},
 	} {
 		t.Run(desc, func(t *testing.T) {
 			old := podNamed("web")
@@ -128,7 +128,7 @@ func TestPodIsRereadAfterFailure(t *testing.T) {
 	})
 }
 
-// restored makes the API have a pod as a backup had it, with versions that begin anew, and returns what a watch would deliver.
+// restored restores a pod in the API from a backup, which resets resource versions, and returns what a watch would deliver.
 func (f *fakeAPI) restored(pod *v1.Pod) *v1.Pod {
 	f.mu.Lock()
 	f.version = 10
@@ -164,7 +164,7 @@ func TestDeletionAfterResourceVersionResetIsDetected(t *testing.T) {
 	run(t, api, func(t *testing.T, b *bench) {
 		b.Finish(pod)
 		pass(time.Minute)
-		b.api.restored(b.api.read("job")) // it is as it was, so that nobody tells of it
+		b.api.restored(b.api.read("job")) // the pod is unchanged, so no watch event is sent
 		b.Observe(b.api.put(deleting(b.api.read("job"))))
 		pass(maxWatchLag)
 		if b.api.read("job") != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// A plain pod's life as the engine tells it, every step accepted before the next: the most writes that it can take.
+// The test sets the statuses of a plain pod as the engine does. Each is accepted before the next, which yields the maximum number of
+// writes.
 func TestPlainPodLifeTakesAtMostSixWrites(t *testing.T) {
 	pod := podNamed("web")
 	pod.Spec.Containers = []v1.Container{{Name: "a"}}
@@ -21,7 +22,7 @@ func TestPlainPodLifeTakesAtMostSixWrites(t *testing.T) {
 		facts := func(ready bool, records ...cri.ContainerStatus) *cri.PodStatus {
 			return &cri.PodStatus{Sandboxes: []cri.SandboxStatus{{ID: "sb", Ready: ready}}, Containers: records}
 		}
-		tell := func(pod *v1.Pod, rs *cri.PodStatus, terminal bool) {
+		publish := func(pod *v1.Pod, rs *cri.PodStatus, terminal bool) {
 			in := Input{Pod: pod, Runtime: rs, Terminal: terminal, Now: b.clock.Now()}
 			if last, ok := b.Get(pod.UID); ok {
 				in.Cached = &last
@@ -34,18 +35,18 @@ func TestPlainPodLifeTakesAtMostSixWrites(t *testing.T) {
 			pass(0)
 		}
 		b.runs.Store(true)
-		tell(pod, &cri.PodStatus{}, false)
+		publish(pod, &cri.PodStatus{}, false)
 		last, _ := b.Get(pod.UID)
 		b.SetSoon(pod, WithSandbox(pod, last, b.clock.Now()))
 		pass(0)
-		tell(pod, facts(true, rec(0, cri.ContainerCreated, 1)), false)
-		tell(pod, facts(true, rec(0, cri.ContainerRunning, 1)), false)
+		publish(pod, facts(true, rec(0, cri.ContainerCreated, 1)), false)
+		publish(pod, facts(true, rec(0, cri.ContainerRunning, 1)), false)
 		pass(time.Minute)
 		gone := b.api.put(deleting(b.api.read("web")))
 		b.Observe(gone)
-		tell(gone, facts(true, rec(0, cri.ContainerRunning, 1)), false)
+		publish(gone, facts(true, rec(0, cri.ContainerRunning, 1)), false)
 		b.runs.Store(false)
-		tell(gone, facts(false, exited(0, 0, 1)), true)
+		publish(gone, facts(false, exited(0, 0, 1)), true)
 		b.Finish(gone)
 		pass(time.Minute)
 		writes := 0

@@ -22,16 +22,16 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// bench is a Manager that runs in a bubble of its own time, and the API it writes to.
+// bench is a Manager that runs in a synctest bubble, and the API that it writes to.
 type bench struct {
 	*Manager
 	api *fakeAPI
-	// runs says that a container of every pod could run.
+	// runs means that every pod may have a running container.
 	runs    atomic.Bool
 	metrics *prometheus.Registry
 }
 
-// run plays a test in a bubble. When it ends, Run must return.
+// run runs a test in a synctest bubble. When the test finishes, Run must return.
 func run(t *testing.T, api *fakeAPI, play func(t *testing.T, b *bench)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
@@ -47,7 +47,7 @@ func run(t *testing.T, api *fakeAPI, play func(t *testing.T, b *bench)) {
 	})
 }
 
-// pass lets time go by.
+// pass advances the clock.
 func pass(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -161,7 +161,7 @@ func TestConcurrentWritesAreBounded(t *testing.T) {
 		}
 		pass(0)
 		if calls := b.api.taken(); len(calls) != 4 {
-			t.Errorf("%d calls are under way, want 4: %v", len(calls), calls)
+			t.Errorf("%d calls are in flight, want 4: %v", len(calls), calls)
 		}
 		pass(10 * time.Minute)
 		for _, p := range pods {
@@ -179,17 +179,17 @@ func TestFailedWritesAreRetriedIndefinitelyWithBackoff(t *testing.T) {
 		b.Set(pod, inPhase(v1.PodRunning))
 		pass(time.Minute)
 		times := b.api.when()
-		var pauses []string
+		var delays []string
 		for i := 1; i < 10; i++ {
-			pauses = append(pauses, times[i].Sub(times[i-1]).String())
+			delays = append(delays, times[i].Sub(times[i-1]).String())
 		}
 		want := []string{"250ms", "500ms", "1s", "2s", "4s", "8s", "10s", "10s", "10s"}
-		if d := cmp.Diff(want, pauses); d != "" {
-			t.Errorf("pauses -want +got:\n%s", d)
+		if d := cmp.Diff(want, delays); d != "" {
+			t.Errorf("backoff delays -want +got:\n%s", d)
 		}
 		expectPhase(t, b, "web", v1.PodRunning)
 
-		// After a success the first pause is short again.
+		// A success resets the backoff.
 		b.api.taken()
 		b.api.failNext("patch web", fail{})
 		b.Set(pod, v1.PodStatus{Phase: v1.PodRunning, PodIP: "10.0.0.1"})
@@ -288,7 +288,7 @@ func TestRetainKeepsDesiredPods(t *testing.T) {
 	})
 }
 
-// TestStatusIsSentAgainAfterAnotherWriter is report B33: the node controller sets Ready to False while the node is away.
+// The node controller sets Ready to False while the node is unreachable.
 func TestStatusIsSentAgainAfterAnotherWriter(t *testing.T) {
 	pod := podNamed("web")
 	st := v1.PodStatus{Phase: v1.PodRunning, Conditions: []v1.PodCondition{cond(v1.PodReady, v1.ConditionTrue, "", then)}}
@@ -306,14 +306,14 @@ func TestStatusIsSentAgainAfterAnotherWriter(t *testing.T) {
 			t.Error("Ready was not written again")
 		}
 
-		// What the watch delivers late is no reason to write.
+		// A late watch event does not cause a write.
 		interfere(stale)
 		b.Observe(stale)
 		b.Observe(b.api.read("web"))
 		pass(time.Minute)
 		expectCalls(t, b)
 
-		// Two who cannot agree do not spin.
+		// Two writers that disagree must not cause a hot loop.
 		for range 10 {
 			b.Observe(b.api.change(t, "web", interfere))
 			pass(100 * time.Millisecond)
@@ -380,7 +380,7 @@ func TestImmutableStatusFieldsArePreserved(t *testing.T) {
 	})
 }
 
-// TestSetNormalizesCallerModifiedStatus is for callers that copy a status, change it and leave the rest to the Manager.
+// Callers may copy a status, modify it and rely on the Manager to normalize it.
 func TestSetNormalizesCallerModifiedStatus(t *testing.T) {
 	pod := podNamed("web")
 	pod.Spec.RestartPolicy = v1.RestartPolicyAlways
@@ -393,7 +393,7 @@ func TestSetNormalizesCallerModifiedStatus(t *testing.T) {
 		b.Set(pod, st)
 		first, _ := b.Get(pod.UID)
 		if first.ContainerStatuses[0].Name != "a" || first.ContainerStatuses[1].State.Terminated.Message != "\uFFFD" {
-			t.Errorf("the status was taken as it is: %+v", first.ContainerStatuses)
+			t.Errorf("the status was accepted without normalization: %+v", first.ContainerStatuses)
 		}
 		pass(time.Hour)
 		changed := *first.DeepCopy()
@@ -419,7 +419,7 @@ func TestIllegalTransitionIsDropped(t *testing.T) {
 			t.Errorf("the status was taken: %+v", got)
 		}
 		if got := testutil.ToFloat64(b.Manager.metrics.dropped); got != 1 {
-			t.Errorf("%v refused statuses were counted, want 1", got)
+			t.Errorf("%v rejected statuses were counted, want 1", got)
 		}
 	})
 }
@@ -438,27 +438,27 @@ func TestPersistentIllegalTransitionIsAccepted(t *testing.T) {
 		pass(maxDropDuration - time.Second)
 		b.Set(pod, impossible)
 		if taken() {
-			t.Fatal("the status was taken too early")
+			t.Fatal("the status was accepted too early")
 		}
 		b.Set(pod, done)
 		pass(time.Second)
 		b.Set(pod, impossible)
 		if taken() {
-			t.Fatal("the status was taken, although a possible one was set meanwhile")
+			t.Fatal("the status was accepted although a legal one was set meanwhile")
 		}
 		pass(maxDropDuration)
 		b.Set(pod, impossible)
 		if !taken() {
-			t.Error("the status is refused for ever")
+			t.Error("the status is rejected forever")
 		}
 		if len(b.invalidSince) != 0 {
-			t.Errorf("%v is still noted as refused", b.invalidSince)
+			t.Errorf("%v is still recorded as rejected", b.invalidSince)
 		}
 		b.Set(pod, done)
 		b.Set(pod, impossible)
 		b.Retain(nil)
 		if len(b.invalidSince) != 0 {
-			t.Errorf("a pod that is gone is still noted as refused: %v", b.invalidSince)
+			t.Errorf("a deleted pod is still recorded as rejected: %v", b.invalidSince)
 		}
 	})
 }

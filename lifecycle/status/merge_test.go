@@ -59,19 +59,19 @@ func TestMerge(t *testing.T) {
 			want: v1.PodStatus{Phase: v1.PodRunning, Reason: "r", Message: "m"},
 		},
 		{
-			desc: "and is told when nothing runs, with the disruption",
+			desc: "and is published with the disruption when nothing runs",
 			api:  v1.PodStatus{Phase: v1.PodRunning},
 			ours: v1.PodStatus{Phase: v1.PodFailed, Reason: "Evicted", Message: "disk", Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "TerminationByKubelet", then)}},
 			want: v1.PodStatus{Phase: v1.PodFailed, Reason: "Evicted", Message: "disk", Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "TerminationByKubelet", later)}},
 		},
 		{
-			desc: "the disruption another told of is kept while the pod lives",
+			desc: "another writer's disruption condition is kept while the pod runs",
 			api:  v1.PodStatus{Phase: v1.PodRunning, Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "PreemptionByScheduler", then)}},
 			ours: v1.PodStatus{Phase: v1.PodRunning, Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "ours", then)}},
 			want: v1.PodStatus{Phase: v1.PodRunning, Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "PreemptionByScheduler", then)}},
 		},
 		{
-			desc:     "nothing is withheld and no disruption told once the API has a terminal phase",
+			desc:     "nothing is withheld and no disruption is published once the API has a terminal phase",
 			api:      v1.PodStatus{Phase: v1.PodFailed, Reason: "r", Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "PreemptionByScheduler", then)}},
 			ours:     v1.PodStatus{Phase: v1.PodFailed, Reason: "Evicted", Conditions: []v1.PodCondition{cond(v1.DisruptionTarget, v1.ConditionTrue, "ours", then)}},
 			couldRun: true,
@@ -100,7 +100,7 @@ func TestMerge(t *testing.T) {
 			want: v1.PodStatus{ObservedGeneration: 7},
 		},
 		{
-			desc: "the time of a condition that was told before is not touched",
+			desc: "the time of an already published condition is unchanged",
 			api:  v1.PodStatus{Conditions: []v1.PodCondition{cond(v1.PodReady, v1.ConditionTrue, "", then)}},
 			ours: v1.PodStatus{Conditions: []v1.PodCondition{cond(v1.PodReady, v1.ConditionTrue, "", later)}},
 			want: v1.PodStatus{Conditions: []v1.PodCondition{cond(v1.PodReady, v1.ConditionTrue, "", then)}},
@@ -128,22 +128,22 @@ func TestMergeReportsExitThatAPIServerTreatsAsFinal(t *testing.T) {
 	}
 	again := running("a")
 	for name, tt := range map[string]struct {
-		policy     v1.RestartPolicy
-		told, want v1.ContainerStatus
+		policy          v1.RestartPolicy
+		published, want v1.ContainerStatus
 	}{
-		"of an init container that succeeded": {v1.RestartPolicyOnFailure, ended(0), ended(0)},
-		"of one that failed":                  {v1.RestartPolicyOnFailure, ended(1), again},
-		"of one that runs once":               {v1.RestartPolicyNever, ended(1), ended(1)},
-		"of one that always runs again":       {v1.RestartPolicyAlways, ended(0), again},
+		"succeeded init container":          {v1.RestartPolicyOnFailure, ended(0), ended(0)},
+		"failed init container":             {v1.RestartPolicyOnFailure, ended(1), again},
+		"init container that runs once":     {v1.RestartPolicyNever, ended(1), ended(1)},
+		"init container with policy Always": {v1.RestartPolicyAlways, ended(0), again},
 	} {
 		pod := &v1.Pod{
 			Spec:   v1.PodSpec{RestartPolicy: tt.policy, InitContainers: []v1.Container{{Name: "a"}}},
-			Status: v1.PodStatus{InitContainerStatuses: list(tt.told)},
+			Status: v1.PodStatus{InitContainerStatuses: list(tt.published)},
 		}
 		merged := &v1.PodStatus{InitContainerStatuses: list(again)}
 		more := keepTerminated(pod, merged)
 		if d := cmp.Diff(list(tt.want), merged.InitContainerStatuses); d != "" || more {
-			t.Errorf("%s: more to tell: %v, -want +got:\n%s", name, more, d)
+			t.Errorf("%s: more to publish: %v, -want +got:\n%s", name, more, d)
 		}
 	}
 }

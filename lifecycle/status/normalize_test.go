@@ -27,7 +27,7 @@ func TestMessagesAreValidTextOfBoundedLength(t *testing.T) {
 		{desc: "a character is not cut in two", in: "Größe", limit: 3, want: "Gr"},
 		{desc: "invalid bytes are replaced", in: "a\xff\xfeb", limit: 100, want: "a\uFFFDb"},
 		{desc: "a character that was cut by its reader", in: "\xb6ße", limit: 100, want: "\uFFFDße"},
-		{desc: "replacing makes it longer, so it is cut afterwards", in: "\xff" + "a", limit: 2, want: ""},
+		{desc: "replacement lengthens it, so it is truncated afterwards", in: "\xff" + "a", limit: 2, want: ""},
 		{desc: "nothing", limit: 0, want: ""},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
@@ -38,7 +38,7 @@ func TestMessagesAreValidTextOfBoundedLength(t *testing.T) {
 	}
 }
 
-// TestRandomBytesDoNotBlockTheStatus is report B51: 4096 random bytes as the message of one container of three.
+// One of three containers has 4096 random bytes as its termination message.
 func TestRandomBytesDoNotBlockTheStatus(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 1))
 	message := make([]byte, 4096)
@@ -63,7 +63,7 @@ func TestRandomBytesDoNotBlockTheStatus(t *testing.T) {
 		t.Errorf("the message has %d bytes, want nearly all of its share of %d", len(got), limit)
 	}
 	if status.ContainerStatuses[1].State.Running == nil {
-		t.Error("the other container is not said to run")
+		t.Error("the other container is not reported as running")
 	}
 }
 
@@ -85,7 +85,7 @@ func FuzzValidMessage(f *testing.F) {
 
 func TestRuntimeMessageComesFirst(t *testing.T) {
 	record := &cri.ContainerStatus{ID: "a1", State: cri.ContainerExited, Message: "runtime"}
-	told := func(message string) *v1.ContainerStateTerminated {
+	published := func(message string) *v1.ContainerStateTerminated {
 		return &v1.ContainerStateTerminated{ContainerID: "containerd://a1", Message: message}
 	}
 	for _, tt := range []struct {
@@ -96,10 +96,10 @@ func TestRuntimeMessageComesFirst(t *testing.T) {
 	}{
 		{desc: "alone", want: "runtime"},
 		{desc: "both", left: "file", want: "runtime: file"},
-		{desc: "the file is gone", known: told("runtime: file"), want: "runtime: file"},
-		{desc: "told before and given back whole", left: "runtime: file", known: told("runtime: file"), want: "runtime: file"},
-		{desc: "read only now", left: "file", known: told("runtime"), want: "runtime: file"},
-		{desc: "nothing was told", left: "file", known: told(""), want: "runtime: file"},
+		{desc: "the file is gone", known: published("runtime: file"), want: "runtime: file"},
+		{desc: "already published and passed back in full", left: "runtime: file", known: published("runtime: file"), want: "runtime: file"},
+		{desc: "read only now", left: "file", known: published("runtime"), want: "runtime: file"},
+		{desc: "nothing was published", left: "file", known: published(""), want: "runtime: file"},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
 			g := generator{in: Input{TerminationMessage: func(*cri.ContainerStatus) string { return tt.left }}}

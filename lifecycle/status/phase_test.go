@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// Short words for container statuses: what a table reads best.
+// These shorthands for container statuses keep the tables readable.
 func running(name string) v1.ContainerStatus {
 	return v1.ContainerStatus{Name: name, Started: new(true), State: v1.ContainerState{Running: &v1.ContainerStateRunning{}}}
 }
@@ -28,21 +28,21 @@ func waiting(name string) v1.ContainerStatus {
 	return v1.ContainerStatus{Name: name, State: v1.ContainerState{Waiting: &v1.ContainerStateWaiting{}}}
 }
 
-// again waits to start again after it ended with the code.
+// again is waiting to restart after it exited with the code.
 func again(name string, code int32) v1.ContainerStatus {
 	st := waiting(name)
 	st.LastTerminationState.Terminated = &v1.ContainerStateTerminated{ExitCode: code}
 	return st
 }
 
-// endedSomehow has ended, and nobody saw how.
-func endedSomehow(name string) v1.ContainerStatus {
+// exitedUnobserved has terminated with an unknown result.
+func exitedUnobserved(name string) v1.ContainerStatus {
 	st := ended(name, exitCodeUnknown)
 	st.State.Terminated.Reason = ReasonStatusUnknown
 	return st
 }
 
-// another is the same of another instance.
+// another returns the same status for another instance.
 func another(st v1.ContainerStatus) v1.ContainerStatus {
 	st.ContainerID = "containerd://another"
 	return st
@@ -73,10 +73,10 @@ func TestPhase(t *testing.T) {
 		{desc: "one is not known, one runs", policy: always, main: list(running("a")), want: v1.PodPending},
 		{desc: "one has no state at all", policy: always, main: list(running("a"), v1.ContainerStatus{Name: "b"}), want: v1.PodPending},
 		{desc: "all run", policy: always, main: list(running("a"), running("b")), want: v1.PodRunning},
-		{desc: "one runs, one ended", policy: never, main: list(running("a"), ended("b", 1)), want: v1.PodRunning},
+		{desc: "one running, one exited", policy: never, main: list(running("a"), ended("b", 1)), want: v1.PodRunning},
 		{desc: "one runs, one will start again", policy: always, main: list(running("a"), again("b", 1)), want: v1.PodRunning},
 		{desc: "all will start again", policy: always, main: list(again("a", 0), again("b", 1)), want: v1.PodRunning},
-		{desc: "Always and all ended", policy: always, main: list(ended("a", 0), ended("b", 0)), want: v1.PodRunning},
+		{desc: "Always and all exited", policy: always, main: list(ended("a", 0), ended("b", 0)), want: v1.PodRunning},
 		{desc: "OnFailure and all succeeded", policy: onFailure, main: list(ended("a", 0), ended("b", 0)), want: v1.PodSucceeded},
 		{desc: "OnFailure and one failed", policy: onFailure, main: list(ended("a", 0), ended("b", 1)), want: v1.PodRunning},
 		{desc: "OnFailure and one waits after a failure", policy: onFailure, main: list(ended("a", 0), again("b", 1)), want: v1.PodRunning},
@@ -84,16 +84,16 @@ func TestPhase(t *testing.T) {
 		{desc: "Never and one failed", policy: never, main: list(ended("a", 0), ended("b", 1)), want: v1.PodFailed},
 		{desc: "Never and one waits after a success", policy: never, main: list(ended("a", 0), again("b", 0)), want: v1.PodFailed},
 
-		{desc: "stopped for good, Always, all succeeded", policy: always, terminal: true, main: list(ended("a", 0), ended("b", 0)), want: v1.PodSucceeded},
-		{desc: "stopped for good, Always, one killed", policy: always, terminal: true, main: list(ended("a", 0), ended("b", 137)), want: v1.PodFailed},
-		{desc: "stopped for good, one waits after a success", policy: always, terminal: true, main: list(ended("a", 0), again("b", 0)), want: v1.PodFailed},
-		{desc: "stopped for good before all started", policy: always, terminal: true, main: list(ended("a", 0), waiting("b")), want: v1.PodPending},
+		{desc: "terminated, Always, all succeeded", policy: always, terminal: true, main: list(ended("a", 0), ended("b", 0)), want: v1.PodSucceeded},
+		{desc: "terminated, Always, one killed", policy: always, terminal: true, main: list(ended("a", 0), ended("b", 137)), want: v1.PodFailed},
+		{desc: "terminated, one waits after a success", policy: always, terminal: true, main: list(ended("a", 0), again("b", 0)), want: v1.PodFailed},
+		{desc: "terminated before all started", policy: always, terminal: true, main: list(ended("a", 0), waiting("b")), want: v1.PodPending},
 
 		{desc: "an init container runs", policy: always, init: list(running("i"), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodPending},
 		{desc: "an init container is not known", policy: always, init: list(ended("i", 0), nothing), main: list(running("a"), running("b")), want: v1.PodPending},
 		{desc: "an init container failed and starts again", policy: onFailure, init: list(ended("i", 1), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodPending},
-		{desc: "an init container failed for good", policy: never, init: list(ended("i", 1), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodFailed},
-		{desc: "an init container failed for good and waits", policy: never, init: list(again("i", 1), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodFailed},
+		{desc: "an init container failed permanently", policy: never, init: list(ended("i", 1), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodFailed},
+		{desc: "an init container failed permanently and waits", policy: never, init: list(again("i", 1), waiting("j")), main: list(waiting("a"), waiting("b")), want: v1.PodFailed},
 		{desc: "all init containers succeeded", policy: never, init: list(ended("i", 0), ended("j", 0)), main: list(running("a"), running("b")), want: v1.PodRunning},
 
 		{desc: "a sidecar is not known", policy: always, side: &nothing, main: list(running("a"), running("b")), want: v1.PodPending},
@@ -101,7 +101,7 @@ func TestPhase(t *testing.T) {
 		{desc: "a sidecar has not started and main has", policy: always, side: new(starting("s")), main: list(running("a"), running("b")), pastInit: true, want: v1.PodRunning},
 		{desc: "a sidecar has not started and nothing else", policy: always, side: new(starting("s")), main: list(ended("a", 1), ended("b", 1)), want: v1.PodPending},
 		{desc: "a sidecar waits to start again", policy: always, side: new(again("s", 1)), main: list(running("a"), running("b")), pastInit: true, want: v1.PodRunning},
-		{desc: "a sidecar runs after main ended", policy: never, side: new(running("s")), main: list(ended("a", 0), ended("b", 0)), pastInit: true, want: v1.PodRunning},
+		{desc: "a sidecar runs after main exited", policy: never, side: new(running("s")), main: list(ended("a", 0), ended("b", 0)), pastInit: true, want: v1.PodRunning},
 		{desc: "a sidecar that failed does not spoil the pod", policy: never, side: new(ended("s", 1)), main: list(ended("a", 0), ended("b", 0)), terminal: true, want: v1.PodSucceeded},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
@@ -129,8 +129,8 @@ func TestWorkIsDoneWhenNoRegularContainerWillRun(t *testing.T) {
 		main       []v1.ContainerStatus
 		want       bool
 	}{
-		{"all ended, the sidecar stops", ended("i", 0), running("s"), list(ended("a", 0), ended("b", 0)), true},
-		{"all ended, the sidecar has failed", ended("i", 0), ended("s", 1), list(ended("a", 0), ended("b", 0)), true},
+		{"all exited, the sidecar stops", ended("i", 0), running("s"), list(ended("a", 0), ended("b", 0)), true},
+		{"all exited, the sidecar has failed", ended("i", 0), ended("s", 1), list(ended("a", 0), ended("b", 0)), true},
 		{"one runs", ended("i", 0), running("s"), list(ended("a", 0), running("b")), false},
 		{"one will start again", ended("i", 0), running("s"), list(ended("a", 0), ended("b", 1)), false},
 		{"one is not known", ended("i", 0), running("s"), list(ended("a", 0)), false},
@@ -149,7 +149,7 @@ func TestWorkIsDoneWhenNoRegularContainerWillRun(t *testing.T) {
 		RestartPolicy: v1.RestartPolicyNever, InitContainers: []v1.Container{{Name: "i"}}, Containers: []v1.Container{{Name: "a"}},
 	}}
 	if !IsDone(pod, &v1.PodStatus{InitContainerStatuses: list(ended("i", 1)), ContainerStatuses: list(waiting("a"))}) {
-		t.Error("an init container failed for good, and the pod has still work to do")
+		t.Error("an init container failed permanently, but the pod's work is not done")
 	}
 }
 

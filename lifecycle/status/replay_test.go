@@ -47,14 +47,14 @@ func TestReplay(t *testing.T) {
 		"container statuses are rejected": {
 			api: restarted(v1.PodRunning, 1), recorded: restarted(v1.PodFailed, 2), wantPhase: v1.PodFailed, wantRestarts: 1,
 			meanwhile: func(f *fakeAPI) {
-				f.refuse = func(patch []byte) bool { return bytes.Contains(patch, []byte("restartCount")) }
+				f.reject = func(patch []byte) bool { return bytes.Contains(patch, []byte("restartCount")) }
 			},
 		},
 		"API is down": {
 			api: restarted(v1.PodRunning, 1), recorded: restarted(v1.PodFailed, 2), wantPhase: v1.PodRunning, wantRestarts: 1, wantErr: errdefs.ErrUnavailable,
 			meanwhile: func(f *fakeAPI) { f.failNext("patch a", fail{}) },
 		},
-		"conflicts do not end": {
+		"persistent conflicts": {
 			api: restarted(v1.PodRunning, 1), recorded: restarted(v1.PodFailed, 2), wantPhase: v1.PodRunning, wantRestarts: 1, wantErr: errdefs.ErrConflict,
 			meanwhile: func(f *fakeAPI) { f.failNext("patch a", conflicts...) },
 		},

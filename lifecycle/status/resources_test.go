@@ -40,11 +40,11 @@ func TestRunningContainerReportsActualResources(t *testing.T) {
 		actuated *v1.ResourceRequirements
 		want     v1.ResourceRequirements
 	}{
-		"nothing is known":       {runs, nil, both("2", "2Gi")},
-		"the runtime was told":   {runs, &old, old},
-		"the runtime reports":    {reports, &old, old},
-		"the request is unknown": {reports, nil, v1.ResourceRequirements{Requests: both("1", "2Gi").Requests, Limits: old.Limits}},
-		"it has ended":           {ended, &old, both("2", "2Gi")},
+		"nothing is known":        {runs, nil, both("2", "2Gi")},
+		"the runtime was updated": {runs, &old, old},
+		"the runtime reports":     {reports, &old, old},
+		"the request is unknown":  {reports, nil, v1.ResourceRequirements{Requests: both("1", "2Gi").Requests, Limits: old.Limits}},
+		"it has terminated":       {ended, &old, both("2", "2Gi")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			st := Generate(Input{
@@ -80,11 +80,11 @@ func TestInheritedPodLimitsAreNotReportedOnContainer(t *testing.T) {
 func TestAllocatedResourcesAreReportedWhileResizeIsPending(t *testing.T) {
 	in := Input{Pod: resizedPod(), Runtime: &cri.PodStatus{}, Now: at(9)}
 	if st := Generate(in).ContainerStatuses[0]; st.Resources != nil {
-		t.Errorf("resources %+v of a container that was never made", st.Resources)
+		t.Errorf("resources %+v of a container that was never created", st.Resources)
 	}
 	in.Resize = []v1.PodCondition{{Type: v1.PodResizePending, Status: v1.ConditionTrue}}
 	if st := Generate(in).ContainerStatuses[0]; st.Resources == nil || st.AllocatedResources == nil {
-		t.Error("a process that starts now could not know what was allocated")
+		t.Error("a restarted process could not recover the allocation")
 	}
 }
 
@@ -107,17 +107,17 @@ func TestResizeConditionsArePassedThrough(t *testing.T) {
 		}
 		return out
 	}
-	made := Generate(in)
-	if diff := cmp.Diff(in.Resize, shown(made)); diff != "" {
+	generated := Generate(in)
+	if diff := cmp.Diff(in.Resize, shown(generated)); diff != "" {
 		t.Errorf("conditions (-want +got):\n%s", diff)
 	}
-	merged, _ := merge(&pod.Status, &made, false, at(10).Add(time.Second))
+	merged, _ := merge(&pod.Status, &generated, false, at(10).Add(time.Second))
 	if diff := cmp.Diff(in.Resize, shown(*merged)); diff != "" {
 		t.Errorf("conditions sent (-want +got):\n%s", diff)
 	}
 	pod.Status.Phase = v1.PodFailed
 	if got := shown(Generate(in)); len(got) != 0 {
-		t.Errorf("a pod that ended has %+v", got)
+		t.Errorf("a terminated pod has %+v", got)
 	}
 }
 
@@ -146,13 +146,13 @@ func TestPodLevelResourcesAreReportedIfSpecified(t *testing.T) {
 	pod.Spec.Resources = nil
 	got := Generate(Input{Pod: pod, Whole: &v1.ResourceRequirements{}})
 	if got.Resources != nil || !equality.Semantic.DeepEqual(got.AllocatedResources, list("1", "1Gi")) {
-		t.Errorf("of a pod whose containers alone ask: %v, %v", got.Resources, got.AllocatedResources)
+		t.Errorf("pod with only container-level resources: %v, %v", got.Resources, got.AllocatedResources)
 	}
 	pod.Spec.Containers = []v1.Container{{Name: "a"}}
 	if got := Generate(Input{Pod: pod}); got.Resources != nil || got.AllocatedResources != nil {
-		t.Errorf("of a pod that asks for nothing: %v, %v", got.Resources, got.AllocatedResources)
+		t.Errorf("pod without resources: %v, %v", got.Resources, got.AllocatedResources)
 	}
 	if inEffect.Requests.Memory().Value() != 0 {
-		t.Error("what is in effect was changed")
+		t.Error("the resources in effect were modified")
 	}
 }

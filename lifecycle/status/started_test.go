@@ -29,8 +29,8 @@ func (r results) ProbeResult(kind podrules.ProbeKind, id string) podrules.ProbeR
 func TestStartedAndReadyFollowTheProbes(t *testing.T) {
 	const yes, no = podrules.ProbeSucceeded, podrules.ProbeFailed
 	type kinds = map[podrules.ProbeKind]podrules.ProbeResult
-	said := func(number int32, started, ready bool) *v1.ContainerStatus {
-		st := told(number, ran(5), v1.ContainerState{})
+	probed := func(number int32, started, ready bool) *v1.ContainerStatus {
+		st := published(number, ran(5), v1.ContainerState{})
 		st.Started, st.Ready = &started, ready
 		return st
 	}
@@ -50,13 +50,13 @@ func TestStartedAndReadyFollowTheProbes(t *testing.T) {
 		{desc: "started without a readiness probe is ready", startup: true, results: kinds{podrules.StartupProbe: yes}, record: running, want: "started true, ready true"},
 		{desc: "started and not ready yet", startup: true, readiness: true, results: kinds{podrules.StartupProbe: yes}, record: running, want: "started true, ready false"},
 		{desc: "ready", readiness: true, results: kinds{podrules.ReadinessProbe: yes}, record: running, want: "started true, ready true"},
-		{desc: "not ready any more", readiness: true, results: kinds{podrules.ReadinessProbe: no}, record: running, old: said(1, true, true), want: "started true, ready false"},
+		{desc: "not ready any more", readiness: true, results: kinds{podrules.ReadinessProbe: no}, record: running, old: probed(1, true, true), want: "started true, ready false"},
 		{desc: "start failed", startup: true, results: kinds{podrules.StartupProbe: no}, record: running, want: "started false, ready false"},
-		{desc: "a restart of ours makes nothing unready", startup: true, readiness: true, record: running, old: said(1, true, true), want: "started true, ready true"},
-		{desc: "nor anything ready", startup: true, readiness: true, record: running, old: said(1, true, false), want: "started true, ready false"},
-		{desc: "the next container inherits nothing", startup: true, readiness: true, record: running, old: said(0, true, true), want: "started false, ready false"},
-		{desc: "an ended one is neither", readiness: true, results: kinds{podrules.ReadinessProbe: yes}, record: exited(1, 0, 5), old: said(1, true, true), want: "started false, ready false"},
-		{desc: "its postStart hook has not ended", starting: true, record: running, want: "waiting ContainerCreating, started false, ready false"},
+		{desc: "a process restart makes nothing unready", startup: true, readiness: true, record: running, old: probed(1, true, true), want: "started true, ready true"},
+		{desc: "nor anything ready", startup: true, readiness: true, record: running, old: probed(1, true, false), want: "started true, ready false"},
+		{desc: "the next container inherits nothing", startup: true, readiness: true, record: running, old: probed(0, true, true), want: "started false, ready false"},
+		{desc: "an exited one is neither", readiness: true, results: kinds{podrules.ReadinessProbe: yes}, record: exited(1, 0, 5), old: probed(1, true, true), want: "started false, ready false"},
+		{desc: "its postStart hook has not finished", starting: true, record: running, want: "waiting ContainerCreating, started false, ready false"},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
 			c := v1.Container{Name: "a"}

@@ -59,7 +59,7 @@ func newBench(rt *fakecri.Runtime, graceSeconds int64, withHook map[string]bool,
 	return b
 }
 
-// restart is what happens to the Terminator when its process dies.
+// restart simulates a process crash for the Terminator.
 func (b *bench) restart() {
 	b.term = New(Options{Runtime: b.rt.Client(), Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events})
 }
@@ -69,7 +69,7 @@ func (b *bench) killPod(ctx context.Context, deadline time.Time) error {
 	return b.term.KillPod(ctx, Request{Pod: b.pod, Status: b.observe(), Deadline: deadline})
 }
 
-// observe returns the truth about the pod as an observation.
+// observe returns the pod's actual state as an observation.
 func (b *bench) observe() *cri.PodStatus {
 	status := &cri.PodStatus{UID: podUID, Name: podName, Namespace: "default", IPs: []string{"10.0.0.7"}, ObservedAt: time.Now()}
 	for _, s := range b.rt.Sandboxes(podUID) {
@@ -106,7 +106,7 @@ func (b *bench) signals(name string, start time.Time) []string {
 	return out
 }
 
-// events records what the user is told, as "Reason object: message".
+// events records the emitted events as "Reason object: message".
 type events struct {
 	record.EventRecorder
 	mu   sync.Mutex
@@ -129,8 +129,8 @@ func (e *events) all() []string {
 	return slices.Clone(e.list)
 }
 
-// fakeHooks keeps the contract of host.HookRunner: a hook is begun once, joined later, and killed at the shortest
-// deadline anybody gave.
+// fakeHooks implements the contract of host.HookRunner: a hook is started once, joined by later calls, and killed at the earliest deadline
+// of any call.
 type fakeHooks struct {
 	mu      sync.Mutex
 	down    error // every call fails with it
@@ -139,20 +139,20 @@ type fakeHooks struct {
 	changed chan struct{}
 }
 
-// hookPlan says how the hook of a container behaves.
+// hookPlan describes how the hook of a container behaves.
 type hookPlan struct {
 	takes       time.Duration
 	code        int32
 	err         error // instead of a run
 	interrupted bool
-	ended       bool // the container ended first
-	silent      bool // the host never answers
+	ended       bool // the container exited first
+	silent      bool // the host never responds
 	fallback    bool // of an httpGet hook to plain HTTP
 }
 
 type hookRun struct {
 	request       host.HookRequest
-	begun         time.Time
+	startedAt     time.Time
 	endAt, killAt time.Time
 	code          int32
 }
@@ -180,7 +180,7 @@ func (h *fakeHooks) RunHook(ctx context.Context, req host.HookRequest) (*host.Ho
 	now := time.Now()
 	run := h.runs[req.ContainerID]
 	if run == nil {
-		run = &hookRun{request: req, begun: now, endAt: now.Add(plan.takes), killAt: now.Add(req.Timeout), code: plan.code}
+		run = &hookRun{request: req, startedAt: now, endAt: now.Add(plan.takes), killAt: now.Add(req.Timeout), code: plan.code}
 		h.runs[req.ContainerID] = run
 	}
 	if kill := now.Add(req.Timeout); kill.Before(run.killAt) {
@@ -236,7 +236,7 @@ func (h *fakeHooks) wake() {
 	h.changed = make(chan struct{})
 }
 
-// setDown makes calls, also those that wait, fail with err until it is nil. Hooks go on.
+// setDown makes calls, including waiting ones, fail with err until it is nil. Hooks keep running.
 func (h *fakeHooks) setDown(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -244,7 +244,7 @@ func (h *fakeHooks) setDown(err error) {
 	h.wake()
 }
 
-// containerDied ends the hook in a container that is gone.
+// containerDied terminates the hook of a container that has exited.
 func (h *fakeHooks) containerDied(id string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -266,7 +266,7 @@ func (h *fakeHooks) run(id string) *hookRun {
 	return h.runs[id]
 }
 
-// running says whether the hook of the container still runs.
+// running reports whether the hook of the container is still running.
 func (h *fakeHooks) running(id string) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -48,7 +48,7 @@ func TestPodGrace(t *testing.T) {
 		{"nothing set", &v1.Pod{}, 2 * time.Second},
 		{"spec", &v1.Pod{Spec: v1.PodSpec{TerminationGracePeriodSeconds: new(int64(45))}}, 45 * time.Second},
 		{"zero in the spec", &v1.Pod{Spec: v1.PodSpec{TerminationGracePeriodSeconds: new(int64(0))}}, 0},
-		{"deletion goes before spec", &v1.Pod{
+		{"the deletion overrides the spec", &v1.Pod{
 			ObjectMeta: metav1.ObjectMeta{DeletionGracePeriodSeconds: new(int64(7))},
 			Spec:       v1.PodSpec{TerminationGracePeriodSeconds: new(int64(45))},
 		}, 7 * time.Second},
@@ -64,15 +64,15 @@ func TestPodGrace(t *testing.T) {
 func TestDeadlineOnlyMovesEarlier(t *testing.T) {
 	m := newTracker()
 	for i, step := range []struct {
-		ask, want time.Duration
-		first     bool
+		requested, want time.Duration
+		first           bool
 	}{
 		{30 * time.Second, 30 * time.Second, true},
 		{60 * time.Second, 30 * time.Second, false},
 		{10 * time.Second, 10 * time.Second, false},
 		{20 * time.Second, 10 * time.Second, false},
 	} {
-		got, first := m.begin("u", "c", deadlines{container: noon.Add(step.ask)}, noon), m.announce("u", "c")
+		got, first := m.begin("u", "c", deadlines{container: noon.Add(step.requested)}, noon), m.announce("u", "c")
 		if !got.Equal(noon.Add(step.want)) || first != step.first {
 			t.Errorf("step %d: begin = %s first %t, want %s first %t", i, got.Sub(noon), first, step.want, step.first)
 		}
@@ -81,7 +81,7 @@ func TestDeadlineOnlyMovesEarlier(t *testing.T) {
 		t.Errorf("the pod's deadline moved the container's own to %s", got.Sub(noon))
 	}
 	if got, first := m.begin("u", "other", deadlines{pod: noon.Add(time.Minute)}, noon), m.announce("u", "other"); !got.Equal(noon.Add(time.Minute)) || !first {
-		t.Error("another container must have a deadline of its own")
+		t.Error("another container must have its own deadline")
 	}
 }
 

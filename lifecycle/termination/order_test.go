@@ -66,7 +66,7 @@ func TestSidecarsStopInReverseOrderAfterRegularContainers(t *testing.T) {
 			map[string][]string{"main": {"TERM@0s"}, "s2": {"TERM@3s"}, "s1": {"TERM@5s"}},
 		},
 		{
-			"a sidecar that never started holds nobody up",
+			"a sidecar that never started blocks nothing",
 			[]string{"s1"},
 			nil,
 			map[string][]string{"s1": {"TERM@0s"}},
@@ -106,8 +106,8 @@ func TestSidecarHookRunsImmediately(t *testing.T) {
 		b.hooks.plan[id] = hookPlan{takes: 2 * time.Second}
 		start := time.Now()
 		mustStop(t, b, start.Add(30*time.Second))
-		if begun := b.hooks.run(id).begun.Sub(start); begun != 0 {
-			t.Errorf("the hook began after %s, want at once", begun)
+		if startedAt := b.hooks.run(id).startedAt.Sub(start); startedAt != 0 {
+			t.Errorf("the hook started after %s, want immediately", startedAt)
 		}
 		b.wantSignals(t, start, map[string][]string{"main": {"TERM@0s"}, "s1": {"TERM@5s"}})
 	})

@@ -26,7 +26,7 @@ import (
 
 var ignoresTERM = fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}}
 
-// scenario runs a test on fake time with a runtime that watches over its invariants.
+// scenario runs a test on a fake clock with a runtime that checks its invariants.
 func scenario(t *testing.T, f func(t *testing.T, rt *fakecri.Runtime)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
@@ -70,7 +70,7 @@ func TestHookTermAndKillShareOneBudget(t *testing.T) {
 		signals []string
 		warned  bool
 	}{
-		{"hook, then a container that ends on TERM", 3 * time.Second, fakecri.Behaviour{}, []string{"TERM@3s"}, false},
+		{"hook, then a container that exits on TERM", 3 * time.Second, fakecri.Behaviour{}, []string{"TERM@3s"}, false},
 		{"hook, then a container that ignores TERM", 3 * time.Second, ignoresTERM, []string{"TERM@3s", "KILL@10s"}, false},
 		{"the kill waits for whole seconds", 2500 * time.Millisecond, ignoresTERM, []string{"TERM@2.5s", "KILL@10.5s"}, false},
 		{"a hook that hangs leaves two seconds", time.Hour, ignoresTERM, []string{"TERM@10s", "KILL@12s"}, true},
@@ -160,7 +160,7 @@ func TestOnlyRunningContainersGetHookAndSignal(t *testing.T) {
 		rt.Lose(b.seeded.Containers["lost"])
 		mustStop(t, b, time.Now().Add(5*time.Second))
 		if got := b.container("ended"); got.ExitCode != 6 || len(got.Signals) > 0 {
-			t.Errorf("the ended container has code %d and signals %v", got.ExitCode, got.Signals)
+			t.Errorf("the exited container has code %d and signals %v", got.ExitCode, got.Signals)
 		}
 		for name, want := range map[string]bool{"ended": false, "lost": false, "main": true} {
 			if got := b.hooks.run(b.seeded.Containers[name]) != nil; got != want {
@@ -189,12 +189,12 @@ func TestHookOutcomes(t *testing.T) {
 	}{
 		{"success", hookPlan{takes: time.Second}, false},
 		{"failure", hookPlan{takes: time.Second, code: 3}, true},
-		{"cannot be begun", hookPlan{err: errors.New("no such file")}, true},
-		{"cut short by a crash of the host process", hookPlan{interrupted: true}, true},
-		{"container ended meanwhile", hookPlan{ended: true}, false},
+		{"cannot be started", hookPlan{err: errors.New("no such file")}, true},
+		{"interrupted by a crash of the host process", hookPlan{interrupted: true}, true},
+		{"container exited meanwhile", hookPlan{ended: true}, false},
 		{"container gone", hookPlan{err: errdefs.ErrNotFound}, false},
-		{"host silent beyond the budget", hookPlan{silent: true}, true},
-		{"host gives up before we do", hookPlan{err: context.DeadlineExceeded}, true},
+		{"host unresponsive beyond the grace period", hookPlan{silent: true}, true},
+		{"host times out before the node", hookPlan{err: context.DeadlineExceeded}, true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
@@ -285,7 +285,7 @@ func TestHookOutlivingCanceledCallIsNotAFailure(t *testing.T) {
 			t.Fatalf("cancelled KillPod = %v", err)
 		}
 		if n := len(rt.Calls("StopContainer")); n != 0 {
-			t.Errorf("StopContainer was called %d times before the hook ended", n)
+			t.Errorf("StopContainer was called %d times before the hook finished", n)
 		}
 		mustStop(t, b, start.Add(30*time.Second))
 		if diff := cmp.Diff([]string{"TERM@10s"}, b.signals("main", start)); diff != "" {
@@ -384,7 +384,7 @@ func TestStopIsRetriedWhileAnotherHookRuns(t *testing.T) {
 		time.AfterFunc(2500*time.Millisecond, rt.Mend)
 		mustStop(t, b, start.Add(30*time.Second))
 		if got := append(b.signals("other", start), b.signals("main", start)...); !slices.Equal(got, []string{"TERM@3s", "TERM@20s"}) {
-			t.Errorf("signals %v: the other container has to get its own as soon as the runtime answers", got)
+			t.Errorf("signals %v: the other container must be signalled as soon as the runtime responds", got)
 		}
 	})
 }
@@ -394,15 +394,15 @@ func TestStopIsRetriedWhileAnotherRetryIsInFlight(t *testing.T) {
 		rt.Behave(fakecri.Selector{Container: "slow"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 20 * time.Second}})
 		rt.Behave(fakecri.Selector{Container: "quick"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 3 * time.Second}})
 		b := newBench(rt, 30, nil, "slow", "quick", "late")
-		away := func(container string, times int) {
+		failStops := func(container string, times int) {
 			rt.Inject(fakecri.Fault{Method: "StopContainer", Selector: fakecri.Selector{Container: container}, Err: errLink, Times: times})
 		}
-		away("slow", 1)
-		away("late", 5)
+		failStops("slow", 1)
+		failStops("late", 5)
 		start := time.Now()
 		mustStop(t, b, start.Add(30*time.Second))
 		if got := b.signals("late", start); !slices.Equal(got, []string{"TERM@5s"}) {
-			t.Errorf("signals %v, want one as soon as the runtime answers", got)
+			t.Errorf("signals %v, want one as soon as the runtime responds", got)
 		}
 	})
 }
@@ -429,7 +429,7 @@ func TestContainerWithoutAGracePeriodHasNoHook(t *testing.T) {
 			t.Fatal(err)
 		}
 		if run := b.hooks.run(b.seeded.Containers["main"]); run != nil {
-			t.Errorf("the hook was begun: %+v", run)
+			t.Errorf("the hook was started: %+v", run)
 		}
 	})
 }
@@ -488,8 +488,8 @@ func TestLostConnectionNeverRepeatsAHook(t *testing.T) {
 					b.restart()
 				}
 				mustStop(t, b, start.Add(20*time.Second))
-				if begun := b.hooks.run(id).begun.Sub(start); begun != 0 {
-					t.Errorf("the hook began again at %s", begun)
+				if startedAt := b.hooks.run(id).startedAt.Sub(start); startedAt != 0 {
+					t.Errorf("the hook started again at %s", startedAt)
 				}
 				if diff := cmp.Diff([]string{"TERM@8s"}, b.signals("main", start)); diff != "" {
 					t.Errorf("signals (-want +got):\n%s", diff)
@@ -570,7 +570,7 @@ func TestStopOfMissingOrExitedContainerSucceeds(t *testing.T) {
 		end  bool
 	}{
 		{"not found", errdefs.ErrNotFound, false},
-		{"runtime says it has exited", errors.New("already exited"), true},
+		{"runtime reports that it has exited", errors.New("already exited"), true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
@@ -620,7 +620,7 @@ func TestKillContainerUsesPodGracePeriodAcrossAttempts(t *testing.T) {
 		}
 		wantEvents(t, b, "Killing default/shop spec.containers{main}: Container main definition changed, will be restarted")
 		if len(b.term.tracker.pods) != 0 {
-			t.Errorf("memory keeps %d pods after the container ended", len(b.term.tracker.pods))
+			t.Errorf("%d pods are still tracked after the container exited", len(b.term.tracker.pods))
 		}
 	})
 }
@@ -691,7 +691,7 @@ func TestForgetDropsAllPodState(t *testing.T) {
 		b := newBench(rt, 5, map[string]bool{"main": true}, "main", "other")
 		mustStop(t, b, time.Now().Add(5*time.Second))
 		if len(b.term.tracker.pods[podUID]) == 0 {
-			t.Fatal("nothing is remembered, so the test proves nothing")
+			t.Fatal("no state is tracked, so the test proves nothing")
 		}
 		b.term.Forget(podUID)
 		if len(b.term.tracker.pods) != 0 {

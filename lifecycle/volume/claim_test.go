@@ -35,7 +35,7 @@ func (f *fakeObjects) PersistentVolume(_ context.Context, name string) (*v1.Pers
 	return nil, notFound(fmt.Sprintf("persistentvolumes %q not found", name))
 }
 
-// claimed is a pod that mounts a claim, and the claim bound to a local volume.
+// claimed returns a pod that mounts a PVC, and the PVC, which is bound to a local volume.
 func claimed(edit ...func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolume)) (*v1.Pod, *fakeObjects) {
 	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p", UID: "u"}, Spec: v1.PodSpec{
 		Volumes: []v1.Volume{{Name: "data", VolumeSource: v1.VolumeSource{
@@ -94,7 +94,7 @@ func readOnly(pod *v1.Pod, _ *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) 
 	pod.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = true
 }
 
-// inline makes the claim that of a generic ephemeral volume of the pod.
+// inline turns the PVC into that of a generic ephemeral volume of the pod.
 func inline(pod *v1.Pod, claim *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) {
 	pod.Spec.Volumes[0].VolumeSource = v1.VolumeSource{Ephemeral: &v1.EphemeralVolumeSource{}}
 	claim.Name = "p-data"
@@ -131,7 +131,7 @@ func TestPVCsResolveToBoundVolumes(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff([]host.Volume{tt.want}, dirs.volumes); diff != "" {
-				t.Errorf("the host is asked for (-want +got):\n%s", diff)
+				t.Errorf("host requests (-want +got):\n%s", diff)
 			}
 			mounts, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: &pod.Spec.Containers[0], RestartCount: 0, Env: nil})
 			if err != nil || len(mounts) != 1 || mounts[0].GetReadonly() != tt.readOnly || mounts[0].GetContainerPath() != "/data" {
@@ -175,7 +175,7 @@ func TestLocalVolumesAreMountedWithTheirOptions(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := dirs.volumes[0].Local.MountOptions; !slices.Equal(got, tt.want) {
-				t.Errorf("the host is asked for %q, want %q", got, tt.want)
+				t.Errorf("requested %q from the host, want %q", got, tt.want)
 			}
 			mounts, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: &pod.Spec.Containers[0]})
 			if err != nil || mounts[0].GetHostPath() != tt.at {
@@ -198,7 +198,7 @@ func TestBlockVolumesBecomeDevices(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]host.Volume{{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Block: true}}}, dirs.volumes); diff != "" {
-		t.Errorf("the host is asked for (-want +got):\n%s", diff)
+		t.Errorf("host requests (-want +got):\n%s", diff)
 	}
 	for permissions, ro := range map[string]bool{"r": true, "mrw": false} {
 		pod.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = ro
@@ -250,9 +250,9 @@ func TestPVCErrorsAreReported(t *testing.T) {
 		}, processing("error processing PVC ns/claim: PVC is being deleted")},
 		"no volume": {func(_ *v1.Pod, c *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) { c.Spec.VolumeName = "gone" },
 			processing(`error processing PVC ns/claim: failed to fetch PV gone from API server: persistentvolumes "gone" not found`)},
-		"somebody else's volume": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) { v.Spec.ClaimRef.UID = "d" },
+		"volume bound to another PVC": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) { v.Spec.ClaimRef.UID = "d" },
 			processing("error processing PVC ns/claim: found PV object disk-1 but its pv.Spec.ClaimRef.UID d does not point to claim.UID c")},
-		"somebody else's claim": {func(p *v1.Pod, c *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) {
+		"PVC of another owner": {func(p *v1.Pod, c *v1.PersistentVolumeClaim, _ *v1.PersistentVolume) {
 			inline(p, c, nil)
 			c.OwnerReferences = nil
 		}, processing("PVC ns/p-data was not created for pod ns/p (pod is not owner)")},
@@ -325,7 +325,7 @@ func TestDeletedPVCStaysWithStartedPod(t *testing.T) {
 	} {
 		pod.Status.ContainerStatuses = []v1.ContainerStatus{status}
 		err := newManager(&fakeDirs{}, objects).Prepare(t.Context(), pod, false)
-		if begun := what != "waiting"; begun != (err == nil) {
+		if podStarted := what != "waiting"; podStarted != (err == nil) {
 			t.Errorf("%s, after a restart of the node: %v", what, err)
 		}
 	}

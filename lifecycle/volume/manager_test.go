@@ -24,12 +24,12 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// fakeDirs records what it is asked to do; fail maps a call to its error.
+// fakeDirs records its calls; fail maps a call to its error.
 type fakeDirs struct {
-	// busy is called while a volume is made, otherGroup is the group it stays the one of.
+	// busy is called while a volume is created; otherGroup is the group that keeps owning the volume.
 	busy       func()
 	otherGroup *int64
-	// old says that the host knows no mount options.
+	// old means that the host does not support mount options.
 	old     bool
 	calls   []string
 	fail    map[string]error
@@ -43,7 +43,7 @@ var (
 	_ host.Volumes = (*fakeDirs)(nil)
 )
 
-// newManager returns a Manager on a node that can give 8 GiB.
+// newManager returns a Manager on a node with 8 GiB of allocatable memory.
 func newManager(dirs *fakeDirs, objects *fakeObjects) *Manager {
 	return New(Options{
 		Dirs: dirs, Files: dirs, Objects: objects, Claims: objects, Bundles: objects, Keys: objects, Recorder: &record.FakeRecorder{}, Clock: clock.RealClock{}, NodeLabels: func() map[string]string { return map[string]string{v1.LabelHostname: "here"} },

@@ -36,11 +36,11 @@ func TestImagesAreMountedByTheRuntime(t *testing.T) {
 		t.Errorf("got %v, parts %v", got, dirs.parts)
 	}
 	if _, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: c, Images: map[string]string{"tools": "sha256:1"}, WholeImages: true}); err == nil || !strings.Contains(err.Error(), "2.2 or later") {
-		t.Errorf("a runtime that would mount all of it: %v", err)
+		t.Errorf("a runtime without subPath support: %v", err)
 	}
 	c.VolumeMounts[0].SubPath = "../bin"
 	if _, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: c, Images: map[string]string{"tools": "sha256:1"}}); err == nil {
-		t.Error("a part outside the image was accepted")
+		t.Error("a subPath outside the image was accepted")
 	}
 	c.VolumeMounts[0].SubPath = ""
 	if _, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: c}); err == nil {

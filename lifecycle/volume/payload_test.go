@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// fakeObjects is what the API has. err is what every read ends with if it is set.
+// fakeObjects holds the API's objects. err, if set, is returned by every read.
 type fakeObjects struct {
 	configMaps map[string]*v1.ConfigMap
 	secrets    map[string]*v1.Secret
@@ -86,7 +86,7 @@ func podWith(volumes ...v1.Volume) *v1.Pod {
 	return pod
 }
 
-// text is a file set as a reader of the test sees it.
+// text renders a file set in readable form.
 func text(set host.FileSet) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s group=%d", set.Kind, idOrUnset(set.FSGroup))
@@ -162,7 +162,7 @@ func TestFileSetsMatchAPIObjects(t *testing.T) {
 				v1.VolumeProjection{PodCertificate: &v1.PodCertificateProjection{SignerName: "x/z", KeyPath: "key", CertificateChainPath: "chain", User: ptr.To[int64](8)}},
 			),
 			want: `projected group=-1 bundle="key v 0;chain of x/y"/444 chain="chain of x/z"/600/8 key="key v 1;"/600/8`},
-		"everything wrong that is projected": {
+		"all errors of a projected volume": {
 			volume: projected(
 				v1.VolumeProjection{ConfigMap: &v1.ConfigMapProjection{LocalObjectReference: v1.LocalObjectReference{Name: "x"}}},
 				v1.VolumeProjection{Secret: &v1.SecretProjection{LocalObjectReference: v1.LocalObjectReference{Name: "y"}}},
@@ -201,7 +201,7 @@ func TestOwnersFollowThePodsIdentity(t *testing.T) {
 			p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: ptr.To[int64](7)}
 			p.Spec.InitContainers = []v1.Container{{Name: "i"}}
 		}, "group=-1 t=/600/7"},
-		"one user, and somebody who looks": {func(p *v1.Pod) {
+		"one user and an ephemeral container": {func(p *v1.Pod) {
 			p.Spec.Containers[0].SecurityContext = &v1.SecurityContext{RunAsUser: ptr.To[int64](7)}
 			p.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "e"}}}
 		}, "group=-1 t=/600/7"},
@@ -238,7 +238,7 @@ func TestMemoryVolumeUsesSmallestLimit(t *testing.T) {
 	}{
 		"the node":                       {"", func(*v1.PodSpec) {}, 8 << 30},
 		"the volume":                     {"64Mi", func(*v1.PodSpec) {}, 64 << 20},
-		"more than the node":             {"64Gi", func(*v1.PodSpec) {}, 8 << 30},
+		"more than the node has":         {"64Gi", func(*v1.PodSpec) {}, 8 << 30},
 		"zero is no limit":               {"0", func(*v1.PodSpec) {}, 8 << 30},
 		"the containers":                 {"1Gi", func(s *v1.PodSpec) { s.Containers[0].Resources = limited("128Mi") }, 128 << 20},
 		"the pod":                        {"", func(s *v1.PodSpec) { s.Resources = ptr.To(limited("256Mi")) }, 256 << 20},
@@ -300,7 +300,7 @@ func TestRefreshWritesOnlyChanges(t *testing.T) {
 	objects.secrets["sec"] = &v1.Secret{Data: map[string][]byte{"user": []byte("other")}}
 	refresh("write /root/pods/u/s")
 	refresh()
-	// A later process does not know what the host has.
+	// A restarted process does not know what the host has.
 	m = newManager(dirs, objects)
 	refresh("write /root/pods/u/v", "write /root/pods/u/s")
 	refresh()
@@ -327,7 +327,7 @@ func TestWriteIsRepeatedAfterLostResponse(t *testing.T) {
 	}
 }
 
-// withoutSecret returns a pod whose volume was made before its secret was deleted.
+// withoutSecret returns a pod whose volume was created before its secret was deleted.
 func withoutSecret(t *testing.T) (*fakeDirs, *Manager, *v1.Pod) {
 	t.Helper()
 	dirs, objects := &fakeDirs{}, someObjects()
@@ -353,19 +353,19 @@ func TestRefreshKeepsContentOnUpdateFailure(t *testing.T) {
 	}
 }
 
-// TestContainersRestartWhenVolumeRecreationFails since what they were made of is gone.
+// The volumes cannot be recreated because their source objects were deleted.
 func TestContainersRestartWhenVolumeRecreationFails(t *testing.T) {
-	for name, change := range map[string]func(*Manager, *v1.Pod) (next *Manager, anew bool){
+	for name, change := range map[string]func(*Manager, *v1.Pod) (next *Manager, recreate bool){
 		"a debugger joins": func(m *Manager, pod *v1.Pod) (*Manager, bool) {
 			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "dbg"}}}
 			return m, false
 		},
-		"another sandbox":         func(m *Manager, _ *v1.Pod) (*Manager, bool) { return m, true },
-		"another process of ours": func(m *Manager, _ *v1.Pod) (*Manager, bool) { return New(m.opts), false },
+		"another sandbox":        func(m *Manager, _ *v1.Pod) (*Manager, bool) { return m, true },
+		"node process restarted": func(m *Manager, _ *v1.Pod) (*Manager, bool) { return New(m.opts), false },
 	} {
 		dirs, m, pod := withoutSecret(t)
-		m, anew := change(m, pod)
-		if err := m.Prepare(t.Context(), pod, anew); err != nil {
+		m, recreate := change(m, pod)
+		if err := m.Prepare(t.Context(), pod, recreate); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		mounts, err := m.Mounts(t.Context(), MountInput{Pod: pod, Container: &pod.Spec.Containers[0]})
@@ -392,7 +392,7 @@ func TestHostPathIsRecheckedOnlyForNewSandbox(t *testing.T) {
 		t.Errorf("beside a debugger: %v", err)
 	}
 	if err := m.Prepare(t.Context(), pod, true); err == nil {
-		t.Error("it is not looked at for another sandbox")
+		t.Error("the path is not checked for a new sandbox")
 	}
 }
 
@@ -400,14 +400,14 @@ func TestPrepareRecreatesAllVolumesOnRequest(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, someObjects())
 	pod := podWith(source(v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}), emptyDir("e"))
-	for _, anew := range []bool{false, true} {
+	for _, recreate := range []bool{false, true} {
 		dirs.calls = nil
-		if err := m.Prepare(t.Context(), pod, anew); err != nil {
+		if err := m.Prepare(t.Context(), pod, recreate); err != nil {
 			t.Fatal(err)
 		}
 		want := []string{"pod u/ns/p [web]", "write /root/pods/u/v", `volume e /root/pods/u/e type=""`}
 		if diff := cmp.Diff(want, dirs.calls); diff != "" {
-			t.Errorf("anew=%v (-want +got):\n%s", anew, diff)
+			t.Errorf("recreate=%v (-want +got):\n%s", recreate, diff)
 		}
 	}
 }
@@ -418,11 +418,11 @@ func TestObjectReadErrorIsNotALostHost(t *testing.T) {
 	err := newManager(&fakeDirs{}, objects).Prepare(t.Context(), pod, false)
 	var unmounted *UnmountedError
 	if errdefs.IsUnavailable(err) || !errors.As(err, &unmounted) {
-		t.Errorf("got %v, want something to tell the user", err)
+		t.Errorf("got %v, want an error to report to the user", err)
 	}
 }
 
-// TestTokenExpiredDuringHostOutageIsReplaced by the newest one, and without anybody asking for the volume anew.
+// The newest token replaces the expired one without a request to recreate the volume.
 func TestTokenExpiredDuringHostOutageIsReplaced(t *testing.T) {
 	dirs, objects := &fakeDirs{}, someObjects()
 	m := newManager(dirs, objects)
@@ -433,7 +433,7 @@ func TestTokenExpiredDuringHostOutageIsReplaced(t *testing.T) {
 	dirs.fail = map[string]error{"write /root/pods/u/v": errdefs.ErrUnavailable}
 	for _, objects.token = range []string{"second", "third"} {
 		if err := m.Refresh(t.Context(), pod); !errdefs.IsUnavailable(err) {
-			t.Errorf("while the host is away: %v", err)
+			t.Errorf("while the host is unreachable: %v", err)
 		}
 	}
 	dirs.fail = nil
@@ -450,7 +450,7 @@ func TestTokenExpiredDuringHostOutageIsReplaced(t *testing.T) {
 	}
 }
 
-// contents are what the files of a set say.
+// contents returns the contents of the files in a set.
 func contents(set host.FileSet) []string {
 	out := make([]string, 0, len(set.Files))
 	for _, f := range set.Files {

@@ -10,7 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// TestPodVolumesGetSELinuxLabel, each once and each part of one, and nothing that is the host's.
+// Each volume and each subPath is labelled once, and no host path is labelled.
 func TestPodVolumesGetSELinuxLabel(t *testing.T) {
 	m := newManager(&fakeDirs{}, nil)
 	pod := testPod()
@@ -39,7 +39,7 @@ func TestPodVolumesGetSELinuxLabel(t *testing.T) {
 	}
 }
 
-// TestOnlyWritableLocalPVCsGetSELinuxLabel: what is local to the node and may be written.
+// Only writable volumes that are local to the node are labelled.
 func TestOnlyWritableLocalPVCsGetSELinuxLabel(t *testing.T) {
 	for name, tt := range map[string]struct {
 		edit func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolume)

@@ -61,7 +61,7 @@ func TestMountsRequestSubPathsFromHost(t *testing.T) {
 		{Volume: "v", Kind: host.ConfigMapVolume, Path: "text", Container: "web", Mount: 2},
 	}
 	if diff := cmp.Diff(want, dirs.parts); diff != "" {
-		t.Errorf("asked for (-want +got):\n%s", diff)
+		t.Errorf("requests (-want +got):\n%s", diff)
 	}
 	if got := mounts[1].GetHostPath(); got != "/root/pods/u/subpaths/h/1" {
 		t.Errorf("mounted %s", got)
@@ -79,7 +79,7 @@ func TestMountsRequestSubPathsFromHost(t *testing.T) {
 	dirs.fail = map[string]error{"part b/c": fmt.Errorf("this machine lends no /data: %w", errdefs.ErrPermissionDenied)}
 	if _, err = m.Mounts(t.Context(), MountInput{Pod: pod, Container: c, RestartCount: 0, Env: nil}); err == nil ||
 		err.Error() != `failed to prepare subPath for volumeMount "h" of container "web": this machine lends no /data: permission denied` {
-		t.Errorf("got %v, want what the owner of the host does not allow", err)
+		t.Errorf("got %v, want a host policy denial", err)
 	}
 	dirs.fail = map[string]error{"part b/c": errdefs.ErrUnavailable}
 	if _, err = m.Mounts(t.Context(), MountInput{Pod: pod, Container: c, RestartCount: 0, Env: nil}); !errdefs.IsUnavailable(err) {

@@ -95,7 +95,7 @@ func TestTrustBundlesAreProjected(t *testing.T) {
 	}
 }
 
-// TestTrustBundlesAreOwnedByPodUser as other projected files of the pod are, with the kubelet's order of precedence.
+// Trust bundles are owned like the pod's other projected files, with the kubelet's order of precedence.
 func TestTrustBundlesAreOwnedByPodUser(t *testing.T) {
 	objects := &fakeObjects{bundles: []*certificatesv1.ClusterTrustBundle{bundle("one", "", certificate("a"))}}
 	for name, tt := range map[string]struct {
@@ -103,7 +103,7 @@ func TestTrustBundlesAreOwnedByPodUser(t *testing.T) {
 		user              *int64
 		mode              uint32
 	}{
-		"nobody's":           {mode: 0o644},
+		"no user":            {mode: 0o644},
 		"the pod's":          {runAs: ptr.To[int64](7), user: ptr.To[int64](7), mode: 0o600},
 		"the volume's":       {runAs: ptr.To[int64](7), usual: ptr.To[int64](8), user: ptr.To[int64](8), mode: 0o600},
 		"that of the bundle": {runAs: ptr.To[int64](7), usual: ptr.To[int64](8), own: ptr.To[int64](9), user: ptr.To[int64](9), mode: 0o600},

@@ -54,7 +54,7 @@ func fine() *Observed {
 	}
 }
 
-// certificate is one that is valid for half a year more.
+// certificate returns a certificate that is valid for another six months.
 func certificate() Certificate {
 	return Certificate{What: "--host-cert-file node.crt", Remedy: "make another one", Leaf: &x509.Certificate{
 		Subject: pkix.Name{CommonName: "edge-1"}, NotBefore: now.AddDate(0, -6, 0), NotAfter: now.AddDate(0, 6, 0), DNSNames: []string{"edge-1.example.com"},
@@ -92,14 +92,14 @@ func TestHealthyMachineHasNoFindings(t *testing.T) {
 	}
 }
 
-// TestEachProblemIsOneFindingWithARemedy: each case breaks one thing.
+// Each case breaks exactly one thing.
 func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
-		spoil  func(*Observed)
-		check  string
-		status Status
-		says   string // in the message
-		remedy string
+		spoil    func(*Observed)
+		check    string
+		status   Status
+		contains string // in the message
+		remedy   string
 	}{
 		"link untried":    {func(o *Observed) { o.LinkErr, o.Untried = errors.New("no file"), true }, checkLink, Failed, "no file", "fix this error first"},
 		"other version":   {func(o *Observed) { o.Machine.Version = "v1.0.0" }, checkVersions, Warning, "v1.2.3 here and v1.0.0 on the host", "the same version"},
@@ -130,13 +130,13 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 		"expires soon":      {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now.AddDate(0, 0, 20) }, checkCertificates, Warning, "expires on 2026-05-21", "make another one"},
 		"not yet valid":     {func(o *Observed) { o.Certificates[0].Leaf.NotBefore = now.Add(time.Hour) }, checkCertificates, Failed, "not valid before 2026-05-01T13:00:00Z", "clock"},
 		"other name":        {func(o *Observed) { o.Certificates[0].Name = "192.0.2.7" }, checkCertificates, Failed, "is not valid for 192.0.2.7", "make another one"},
-		"other authority":   {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, Failed, "is not trusted: ", "make another one"},
+		"other CA":          {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, Failed, "is not trusted: ", "make another one"},
 		"unreadable":        {func(o *Observed) { o.Certificates[0].Err = fs.ErrNotExist }, checkCertificates, Failed, "does not exist", "make another one"},
-		"key of everybody": {func(o *Observed) {
+		"world-readable key": {func(o *Observed) {
 			o.Exposed = []pki.Exposure{{What: "everybody may use node.key", Remedy: "chmod o-rwx node.key"}}
 		}, checkCertificates, Warning, "everybody may use node.key", "chmod"},
-		"API away":    {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, Failed, "--kubeconfig k: refused", "server address"},
-		"API refuses": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, Failed, "--kubeconfig k: ", "rejected these credentials"},
+		"API unreachable":   {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, Failed, "--kubeconfig k: refused", "server address"},
+		"API denies access": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, Failed, "--kubeconfig k: ", "rejected these credentials"},
 		"token expired": {func(o *Observed) {
 			o.Identities[0].Node = true
 			o.Identities = append(o.Identities, Identity{Source: "--bootstrap-kubeconfig b", Err: errdefs.ErrUnauthenticated})
@@ -156,7 +156,7 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 				t.Fatalf("findings %+v, want one", got)
 			}
 			f := got[0]
-			if f.Check != tc.check || f.Status != tc.status || !strings.Contains(f.Message, tc.says) || !strings.Contains(f.Remedy, tc.remedy) || f.Remedy == "" {
+			if f.Check != tc.check || f.Status != tc.status || !strings.Contains(f.Message, tc.contains) || !strings.Contains(f.Remedy, tc.remedy) || f.Remedy == "" {
 				t.Errorf("%+v", f)
 			}
 		})
@@ -167,7 +167,7 @@ func unready(kind string) *runtimeapi.RuntimeCondition {
 	return &runtimeapi.RuntimeCondition{Type: kind, Reason: "Why", Message: "because"}
 }
 
-// TestSlowResponseIsNotClockSkew: the clock may have been read at any moment between question and answer.
+// The host may have read its clock at any moment between the request and the response.
 func TestSlowResponseIsNotClockSkew(t *testing.T) {
 	o := fine()
 	o.RoundTrip, o.Machine.Clock = 10*time.Second, now.Add(5*time.Second)
@@ -189,7 +189,7 @@ func TestShortLivedCertificatesDoNotAlwaysWarn(t *testing.T) {
 	}
 }
 
-// TestUnreachableHostFindingHasRemedy: for what is in the way on each kind of link.
+// The test covers the connection failures of each kind of link.
 func TestUnreachableHostFindingHasRemedy(t *testing.T) {
 	unix, ssh := link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}, link.Target{Scheme: link.SchemeSSH, Address: "root@edge:22"}
 	for name, tc := range map[string]struct {
@@ -202,7 +202,7 @@ func TestUnreachableHostFindingHasRemedy(t *testing.T) {
 		"no containerd":     {unix, syscall.ECONNREFUSED, "systemctl start containerd"},
 		"not containerd":    {unix, link.ErrUnexpectedPeer, "use containerd's socket"},
 		"no host process":   {atEdge, syscall.ECONNREFUSED, "start tombolo host"},
-		"no answer":         {atEdge, &net.OpError{Op: "dial", Err: timeout{}}, "firewall"},
+		"no response":       {atEdge, &net.OpError{Op: "dial", Err: timeout{}}, "firewall"},
 		"no route":          {atEdge, syscall.EHOSTUNREACH, "firewall"},
 		"unknown name":      {atEdge, &net.DNSError{Name: "edge"}, "IP address"},
 		"host unbelieved":   {atEdge, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, "host certificate below"},
@@ -248,7 +248,7 @@ func TestLocalSocketFailureIsOneFindingAndChecksContinue(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	if !slices.ContainsFunc(Evaluate(o), func(f Finding) bool { return f.Check == checkDisk && f.Status == OK }) {
-		t.Error("the disks were not looked at")
+		t.Error("the disks were not checked")
 	}
 }
 

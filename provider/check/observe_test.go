@@ -190,7 +190,7 @@ func TestInvalidTargetIsAFinding(t *testing.T) {
 	}
 }
 
-// api answers reviews as an API server would: the node may do everything but create Nodes.
+// api responds to access reviews as an API server would: the node may do everything except create Nodes.
 func api(t *testing.T) *rest.Config {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -217,23 +217,23 @@ func api(t *testing.T) *rest.Config {
 
 func TestPermissionsAreReviewedPerVerb(t *testing.T) {
 	config := api(t)
-	stranger := rest.CopyConfig(config)
-	stranger.BearerToken = "wrong"
+	unauthorized := rest.CopyConfig(config)
+	unauthorized.BearerToken = "wrong"
 	got := observe(t, Options{Host: hostconn.Options{Target: "unix:///missing"}, Node: "edge-1", Sources: []Source{
-		{What: "--kubeconfig k", Config: config, Node: true}, {What: "--kubeconfig w", Config: stranger, Node: true}, {What: "--kubeconfig b", Err: os.ErrNotExist},
+		{What: "--kubeconfig k", Config: config, Node: true}, {What: "--kubeconfig w", Config: unauthorized, Node: true}, {What: "--kubeconfig b", Err: os.ErrNotExist},
 	}})
 	if id := got.Identities[0]; id.Err != nil || id.User != "system:node:edge-1" || id.ServerVersion != "v1.37.2" {
 		t.Errorf("%+v", id)
 	}
-	rights := find(got, checkPermissions)
+	perms := find(got, checkPermissions)
 	var failures []string
-	for _, f := range rights {
+	for _, f := range perms {
 		if f.Status == Failed {
 			failures = append(failures, f.Message)
 		}
 	}
-	if len(rights) != len(NodePermissions("edge-1", false, false))+2 || len(failures) != 1 || !strings.Contains(failures[0], "cannot create nodes") {
-		t.Errorf("%d findings, of them failed %q", len(rights), failures)
+	if len(perms) != len(NodePermissions("edge-1", false, false))+2 || len(failures) != 1 || !strings.Contains(failures[0], "cannot create nodes") {
+		t.Errorf("%d findings, of them failed %q", len(perms), failures)
 	}
 	apis := find(got, checkAPI)
 	if len(apis) != 3 || apis[0].Status != OK || !strings.Contains(apis[1].Remedy, "rejected these credentials") || apis[2].Status != Failed {
@@ -242,7 +242,7 @@ func TestPermissionsAreReviewedPerVerb(t *testing.T) {
 }
 
 func TestOpenSSHCertificateExpiryIsReported(t *testing.T) {
-	// A certificate of the key id "edge" that was valid for an hour in 2020, made with ssh-keygen.
+	// This certificate has the key ID "edge" and was valid for an hour in 2020. It was created with ssh-keygen.
 	file := filepath.Join("testdata", "expired-cert.pub")
 	c := sshCertificate(file)
 	if c.Err != nil || c.Leaf.Subject.CommonName != "edge" || c.Leaf.NotAfter.Year() != 2020 {

@@ -41,13 +41,13 @@ func TestOfflineFindings(t *testing.T) {
 		observed observedOffline
 		want     []string
 	}{
-		"off on both ends":    {observedOffline{}, nil},
-		"failed call":         {observedOffline{node: on, err: errors.New("reset")}, []string{"failed failed to get the host's offline settings: reset"}},
-		"missing key":         {observedOffline{node: secrets, host: host}, []string{fine, "no key -> start tombolo host with --offline-key-file"}},
-		"key":                 {observedOffline{node: secrets, host: &offlinepb.InspectResponse{MaxSeconds: host.GetMaxSeconds(), HasKey: true}}, []string{fine}},
-		"a third of validity": {observedOffline{node: on, host: host, validity: 3 * week}, []string{fine}},
-		"short validity":      {observedOffline{node: on, host: host, validity: week}, []string{fine, "at most 56h0m0s, a third of --join-validity"}},
-		"after a takeover":    {observedOffline{node: on, host: &offlinepb.InspectResponse{MustResume: true}}, []string{"offline engine has taken over"}},
+		"disabled on node and host": {observedOffline{}, nil},
+		"failed call":               {observedOffline{node: on, err: errors.New("reset")}, []string{"failed failed to get the host's offline settings: reset"}},
+		"missing key":               {observedOffline{node: secrets, host: host}, []string{fine, "no key -> start tombolo host with --offline-key-file"}},
+		"key":                       {observedOffline{node: secrets, host: &offlinepb.InspectResponse{MaxSeconds: host.GetMaxSeconds(), HasKey: true}}, []string{fine}},
+		"a third of validity":       {observedOffline{node: on, host: host, validity: 3 * week}, []string{fine}},
+		"short validity":            {observedOffline{node: on, host: host, validity: week}, []string{fine, "at most 56h0m0s, a third of --join-validity"}},
+		"after a takeover":          {observedOffline{node: on, host: &offlinepb.InspectResponse{MustResume: true}}, []string{"offline engine has taken over"}},
 	} {
 		t.Run(name, func(t *testing.T) { requireFindings(t, tc.observed.evaluate(), tc.want...) })
 	}

@@ -31,7 +31,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// certificates makes the files of both ends of a link.
+// certificates creates the certificate files for both ends of a link.
 func certificates(t *testing.T, nodeValidity time.Duration) (host, node link.Files) {
 	t.Helper()
 	store := pki.NewStore(t.TempDir(), false)
@@ -51,7 +51,7 @@ func certificates(t *testing.T, nodeValidity time.Duration) (host, node link.Fil
 		link.Files{CAFile: store.AuthorityFile(), CertFile: nodeFiles.CertFile, KeyFile: nodeFiles.KeyFile}
 }
 
-// serve runs a host process's server on an address and returns what ends it.
+// serve runs a host process's server on an address and returns a function that stops it.
 func serve(t *testing.T, files link.Files, address string) (bound string, stop func()) {
 	t.Helper()
 	certs, err := link.LoadCertificates(files, nil)
@@ -149,7 +149,7 @@ func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	eventually(t, "the link is down", func() bool { return !c.State().Up })
 	for _, err := range []error{c.Err(), second(runtimeOf(c).Version(t.Context())), second(c.Host.ListPods(t.Context()))} {
 		if !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "tls://"+address) {
-			t.Errorf("while the host is away: %v", err)
+			t.Errorf("while the host is unreachable: %v", err)
 		}
 	}
 	if since := c.State().Since; !since.After(before) {
@@ -157,7 +157,7 @@ func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	}
 
 	_, _ = serve(t, hostFiles, address)
-	eventually(t, "an answer", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
+	eventually(t, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
 	if err := c.Err(); err != nil {
 		t.Error(err)
 	}
@@ -165,7 +165,7 @@ func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-// connectTo runs a host process's server that connects to a node, and returns what ends it.
+// connectTo runs a host process's server that connects to a node, and returns a function that stops it.
 func connectTo(t *testing.T, files link.Files, address string) (stop func()) {
 	t.Helper()
 	certs, err := link.LoadCertificates(files, nil)
@@ -188,20 +188,20 @@ func TestDialInHostConnectsAndReconnects(t *testing.T) {
 	address := listener.Addr().String()
 	_ = listener.Close()
 	c := open(t, Options{Target: "reverse://edge-1", Files: nodeFiles, Listen: address})
-	eventually(t, "it says what it waits for", func() bool { return strings.Contains(c.Err().Error(), "has not connected to "+address) })
+	eventually(t, "it reports what it waits for", func() bool { return strings.Contains(c.Err().Error(), "has not connected to "+address) })
 	if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "reverse://edge-1") {
 		t.Errorf("before the host is there: %v", err)
 	}
 	for range 3 {
 		stop := connectTo(t, hostFiles, address)
-		eventually(t, "an answer", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
+		eventually(t, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
 		if version, err := runtimeOf(c).Version(t.Context()); err != nil || version.GetRuntimeName() == "" || !c.State().Up {
 			t.Errorf("version %v, %v, %+v", version, err, c.State())
 		}
 		stop()
 		eventually(t, "the link is down", func() bool { return !c.State().Up })
 		if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) {
-			t.Errorf("while the host is away: %v", err)
+			t.Errorf("while the host is unreachable: %v", err)
 		}
 	}
 }
@@ -215,15 +215,15 @@ func TestIncompatibleHostIsDownUntilCompatible(t *testing.T) {
 	if _, err := c.Host.Facts(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	tell := c.negotiated(o)
+	notify := c.negotiated(o)
 	why := &remote.SkewError{Reason: "the host is too old", Remedy: "replace it"}
-	tell("v0", why)
+	notify("v0", why)
 	since := c.State().Since
-	tell("v0", why)
+	notify("v0", why)
 	if state := c.State(); state.Up || !errors.Is(state.Err, why) || state.Waiting || !state.Since.Equal(since) || !errdefs.IsUnavailable(c.Err()) {
 		t.Errorf("%+v, %v", state, c.Err())
 	}
-	tell("v2", nil)
+	notify("v2", nil)
 	if state := c.State(); !state.Up || c.Err() != nil {
 		t.Errorf("%+v", state)
 	}
@@ -292,7 +292,7 @@ func TestInProcessHostWaitsForRuntime(t *testing.T) {
 	wg.Go(func() { _ = server.Serve(listener) })
 	defer wg.Wait()
 	defer server.Stop()
-	eventually(t, "an answer", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
+	eventually(t, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
 	if err := c.Err(); err != nil {
 		t.Error(err)
 	}
@@ -364,7 +364,7 @@ func TestRuntimeIsDetectedAfterWrongServerOnSocket(t *testing.T) {
 		}
 	})
 	c := open(t, o)
-	eventually(t, "it is said what answers", func() bool {
+	eventually(t, "the wrong server is reported", func() bool {
 		err := second(runtimeOf(c).Version(t.Context()))
 		return errdefs.IsUnavailable(err) && strings.Contains(err.Error(), "unexpected peer: ") && strings.Contains(err.Error(), "SSH-2.0")
 	})
@@ -372,11 +372,11 @@ func TestRuntimeIsDetectedAfterWrongServerOnSocket(t *testing.T) {
 		t.Fatal(err)
 	}
 	server := fakecri.New(fakecri.Options{}).Server()
-	runtime, err := net.Listen("unix", socket) // the other listener may still be looked at
+	runtime, err := net.Listen("unix", socket) // a probe of the other listener may still be in flight
 	if err != nil {
 		t.Fatal(err)
 	}
 	wg.Go(func() { _ = server.Serve(runtime) })
 	defer server.Stop()
-	eventually(t, "an answer", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
+	eventually(t, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
 }

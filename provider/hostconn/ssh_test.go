@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
-// sshOptions are options that are right, for a host at an address.
+// sshOptions returns valid options for a host at an address.
 func sshOptions(t *testing.T, address string) Options {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)
@@ -64,11 +64,11 @@ func TestHostProcessArguments(t *testing.T) {
 	}
 	o.Inspect = true
 	if d := cmp.Diff(append(want[:len(want)-1:len(want)-1], "--inspect"), o.hostArgs()); d != "" {
-		t.Errorf("for looking only (-want +got):\n%s", d)
+		t.Errorf("for inspection only (-want +got):\n%s", d)
 	}
 }
 
-// TestNonSSHServerIsReportedAsLinkDown: in the words of any other link.
+// The error has the same form as that of any other link.
 func TestNonSSHServerIsReportedAsLinkDown(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -116,15 +116,15 @@ func TestInvalidSSHOptionsAreNamed(t *testing.T) {
 	}
 }
 
-// TestCallsDoNotWaitForHungLogin: they fail with what it waits for.
+// Calls fail with an error that names what the login is waiting for.
 func TestCallsDoNotWaitForHungLogin(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0") // the kernel takes the connection, and nobody answers
+	listener, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts the connection, but no server responds
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer listener.Close()
 	c := open(t, sshOptions(t, listener.Addr().String()))
-	eventually(t, "the login has begun", func() bool { return strings.Contains(c.Err().Error(), "logging in as") })
+	eventually(t, "the login has started", func() bool { return strings.Contains(c.Err().Error(), "logging in as") })
 	if err := second(c.Host.ListPods(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "(in progress)") {
 		t.Errorf("a call: %v", err)
 	}

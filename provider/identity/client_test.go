@@ -22,8 +22,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// server is an HTTPS server that asks for certificates of an authority and says whose it got.
-func server(t *testing.T, a *authority, handle http.HandlerFunc) (*httptest.Server, *rest.Config) {
+// server is an HTTPS server that requests client certificates from a CA and responds with the client's name.
+func server(t *testing.T, a *testCA, handle http.HandlerFunc) (*httptest.Server, *rest.Config) {
 	t.Helper()
 	s := httptest.NewUnstartedServer(handle)
 	pool := x509.NewCertPool()
@@ -45,7 +45,7 @@ func caller(r *http.Request) string {
 }
 
 func TestCertificateRotationKeepsInFlightRequests(t *testing.T) {
-	a := newAuthority(t)
+	a := newTestCA(t)
 	proceed := make(chan struct{})
 	s, config := server(t, a, func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, caller(r))
@@ -103,7 +103,7 @@ func TestCertificateRotationKeepsInFlightRequests(t *testing.T) {
 	}
 }
 
-// keeper makes a client that finds a certificate of an earlier process.
+// keeper creates a client that finds a certificate stored by an earlier process.
 func keeper(t *testing.T, config *rest.Config, certPEM, keyPEM []byte) *Client {
 	t.Helper()
 	dir := t.TempDir()
@@ -118,7 +118,7 @@ func keeper(t *testing.T, config *rest.Config, certPEM, keyPEM []byte) *Client {
 	return c
 }
 
-// used says whether the node may use its certificate.
+// used reports whether the node may use its certificate.
 func (c *Client) used() bool {
 	select {
 	case <-c.ready:
@@ -130,22 +130,22 @@ func (c *Client) used() bool {
 
 func TestStoredCertificateIsUsedIfItMatchesNode(t *testing.T) {
 	for name, tc := range map[string]struct {
-		user     string
-		validity time.Duration
-		answer   int
-		used     bool
-		status   certStatus
+		user         string
+		validity     time.Duration
+		reviewStatus int
+		used         bool
+		status       certStatus
 	}{
 		"good":             {"system:node:edge-1", time.Hour, http.StatusCreated, true, valid},
 		"of another node":  {"system:node:edge-2", time.Hour, http.StatusCreated, false, unusable},
 		"expired":          {"system:node:edge-1", -time.Minute, http.StatusCreated, false, unusable},
-		"not believed":     {"system:node:edge-1", time.Hour, http.StatusUnauthorized, true, unusable},
-		"asking forbidden": {"system:node:edge-1", time.Hour, http.StatusForbidden, true, valid},
-		"no answer":        {"system:node:edge-1", time.Hour, http.StatusBadGateway, true, valid},
+		"not trusted":      {"system:node:edge-1", time.Hour, http.StatusUnauthorized, true, unusable},
+		"review forbidden": {"system:node:edge-1", time.Hour, http.StatusForbidden, true, valid},
+		"no response":      {"system:node:edge-1", time.Hour, http.StatusBadGateway, true, valid},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := newAuthority(t)
-			_, config := server(t, a, func(w http.ResponseWriter, _ *http.Request) { whoAreYou(w, tc.answer) })
+			a := newTestCA(t)
+			_, config := server(t, a, func(w http.ResponseWriter, _ *http.Request) { selfSubjectReview(w, tc.reviewStatus) })
 			certPEM, keyPEM := a.issue(tc.user, tc.validity)
 			c := keeper(t, config, certPEM, keyPEM)
 			if got := c.checkState(t.Context()).status; got != tc.status || c.used() != tc.used {
@@ -158,37 +158,37 @@ func TestStoredCertificateIsUsedIfItMatchesNode(t *testing.T) {
 	}
 }
 
-// whoAreYou answers a SelfSubjectReview.
-func whoAreYou(w http.ResponseWriter, code int) {
+// selfSubjectReview responds to a SelfSubjectReview.
+func selfSubjectReview(w http.ResponseWriter, code int) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(code)
 	fmt.Fprint(w, `{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}`)
 }
 
 func TestRejectedCertificateIsRetried(t *testing.T) {
-	a := newAuthority(t)
-	answer := http.StatusUnauthorized
-	var asked []string
+	a := newTestCA(t)
+	reviewStatus := http.StatusUnauthorized
+	var requested []string
 	_, config := server(t, a, func(w http.ResponseWriter, r *http.Request) {
-		asked = append(asked, caller(r)+" "+r.Header.Get("Authorization"))
-		whoAreYou(w, answer)
+		requested = append(requested, caller(r)+" "+r.Header.Get("Authorization"))
+		selfSubjectReview(w, reviewStatus)
 	})
 	certPEM, keyPEM := a.issue("system:node:edge-1", time.Hour)
 	c := keeper(t, config, certPEM, keyPEM)
 	var standings []certStatus
-	for _, answer = range []int{http.StatusUnauthorized, http.StatusBadGateway, http.StatusCreated, http.StatusUnauthorized} {
+	for _, reviewStatus = range []int{http.StatusUnauthorized, http.StatusBadGateway, http.StatusCreated, http.StatusUnauthorized} {
 		standings = append(standings, c.checkState(t.Context()).status)
 	}
 	if want := []certStatus{unusable, unusable, valid, valid}; !slices.Equal(standings, want) {
 		t.Errorf("it is %v, want %v", standings, want)
 	}
-	if want := []string{"2 ", "2 ", "2 "}; !slices.Equal(asked, want) {
-		t.Errorf("asked by %q, want %q: no more than needed, and by the certificate alone", asked, want)
+	if want := []string{"2 ", "2 ", "2 "}; !slices.Equal(requested, want) {
+		t.Errorf("requests by %q, want %q: no more than needed, and with the certificate only", requested, want)
 	}
 }
 
 func TestNodeWithCertificateStartsWithoutAPIServer(t *testing.T) {
-	a := newAuthority(t)
+	a := newTestCA(t)
 	s, config := server(t, a, nil)
 	s.Close()
 	certPEM, keyPEM := a.issue("system:node:edge-1", time.Hour)
@@ -196,9 +196,9 @@ func TestNodeWithCertificateStartsWithoutAPIServer(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() { done <- c.Run(ctx) }()
-	patience, end := context.WithTimeout(t.Context(), 10*time.Second)
+	waitCtx, end := context.WithTimeout(t.Context(), 10*time.Second)
 	defer end()
-	if err := c.Await(patience); err != nil {
+	if err := c.Await(waitCtx); err != nil {
 		t.Error("it waits for the API server")
 	}
 	cancel()
@@ -208,17 +208,17 @@ func TestNodeWithCertificateStartsWithoutAPIServer(t *testing.T) {
 }
 
 func TestCSRUsesNodeIdentityOnceCertificateIsIssued(t *testing.T) {
-	a := newAuthority(t)
-	var asked []string
+	a := newTestCA(t)
+	var requested []string
 	_, config := server(t, a, func(w http.ResponseWriter, r *http.Request) {
-		asked = append(asked, caller(r)+" "+r.Header.Get("Authorization"))
+		requested = append(requested, caller(r)+" "+r.Header.Get("Authorization"))
 		w.WriteHeader(http.StatusNotFound)
 	})
 	c, err := NewClient(Options{Node: "edge-1", Clock: clock.RealClock{}}, config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func() {
+	sendRequest := func() {
 		t.Helper()
 		client, err := c.clientset(c.store.get())
 		if err != nil {
@@ -226,15 +226,15 @@ func TestCSRUsesNodeIdentityOnceCertificateIsIssued(t *testing.T) {
 		}
 		_, _ = client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "x", metav1.GetOptions{})
 	}
-	ask()
+	sendRequest()
 	if _, err := c.store.Update(a.issue("system:node:edge-1", time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Await(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	ask()
-	if want := []string{"anonymous Bearer bootstrap", "2 "}; !slices.Equal(asked, want) {
-		t.Errorf("asked by %q, want %q", asked, want)
+	sendRequest()
+	if want := []string{"anonymous Bearer bootstrap", "2 "}; !slices.Equal(requested, want) {
+		t.Errorf("requests by %q, want %q", requested, want)
 	}
 }

@@ -22,7 +22,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// client-go's own handler waits by the real clock, which ends in a far future inside a bubble of synctest.
+	// client-go's own handler waits on the real clock, which is in the far future inside a synctest bubble.
 	utilruntime.ErrorHandlers = nil
 	m.Run()
 }
@@ -50,12 +50,12 @@ func TestCertificateStateFollowsTime(t *testing.T) {
 
 func TestCertificateExpiredDuringSuspendIsRenewedOnResume(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := newAsker(t)
+		a := newRequester(t)
 		store := openStore("", "client", slog.New(slog.DiscardHandler), func() {})
-		if _, err := store.Update(newAuthority(t).issue("system:node:edge-1", 24*time.Hour)); err != nil {
+		if _, err := store.Update(newTestCA(t).issue("system:node:edge-1", 24*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
-		asked := func() (n int) {
+		requested := func() (n int) {
 			for _, action := range a.api.Actions() {
 				if action.GetVerb() == "create" {
 					n++
@@ -65,7 +65,7 @@ func TestCertificateExpiredDuringSuspendIsRenewedOnResume(t *testing.T) {
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
-		var slept atomic.Int64 // nanoseconds by which the time is ahead of what timers have counted
+		var slept atomic.Int64 // nanoseconds by which the wall clock is ahead of the timers
 		go func() {
 			done <- a.requests.renew(ctx, certificate.Config{
 				ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) { return a.client, nil },
@@ -75,18 +75,18 @@ func TestCertificateExpiredDuringSuspendIsRenewedOnResume(t *testing.T) {
 			}, func() state { return store.state(time.Now().Add(time.Duration(slept.Load()))) })
 		}()
 		time.Sleep(time.Minute)
-		if n := asked(); n != 0 {
-			t.Errorf("asked %d times for another certificate while there is a good one", n)
+		if n := requested(); n != 0 {
+			t.Errorf("%d CSRs for another certificate while the current one is valid", n)
 		}
 		slept.Store(int64(48 * time.Hour))
 		time.Sleep(2 * pollPeriod)
-		if n := asked(); n != 1 {
-			t.Errorf("asked %d times for another certificate after the machine slept, want once", n)
+		if n := requested(); n != 1 {
+			t.Errorf("%d CSRs for another certificate after the machine resumed, want one", n)
 		}
 		cancel()
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
-		time.Sleep(24 * time.Hour) // a manager that was stopped waits for its timer all the same
+		time.Sleep(24 * time.Hour) // a stopped manager still waits for its timer
 	})
 }

@@ -32,8 +32,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// asker asks by way of requests, from an API that gives names and UIDs.
-type asker struct {
+// requester sends CSRs through requests to an API that assigns names and UIDs.
+type requester struct {
 	*testing.T
 	requests *requests
 	api      *fake.Clientset
@@ -42,13 +42,13 @@ type asker struct {
 	events   []string
 }
 
-func newAsker(t *testing.T) *asker {
-	a := &asker{T: t, api: fake.NewClientset()}
-	made := 0
+func newRequester(t *testing.T) *requester {
+	a := &requester{T: t, api: fake.NewClientset()}
+	createdCount := 0
 	a.api.PrependReactor("create", "certificatesigningrequests", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		request := action.(clienttesting.CreateAction).GetObject().(*certificatesv1.CertificateSigningRequest)
-		made++
-		request.Name, request.UID = fmt.Sprintf("%s%d", request.GenerateName, made), types.UID(fmt.Sprint(made))
+		createdCount++
+		request.Name, request.UID = fmt.Sprintf("%s%d", request.GenerateName, createdCount), types.UID(fmt.Sprint(createdCount))
 		return false, nil, nil
 	})
 	a.requests = newRequests("tombolo-edge-1-client-", "client certificate", clock.RealClock{}, slog.New(slog.NewTextHandler(&a.log, nil)))
@@ -57,31 +57,31 @@ func newAsker(t *testing.T) *asker {
 	return a
 }
 
-// ask does what a certificate manager does for one request.
-func (a *asker) ask(ctx context.Context) (name string, key crypto.Signer, err error) {
+// request does what a certificate manager does for one CSR.
+func (a *requester) request(ctx context.Context) (name string, key crypto.Signer, err error) {
 	if key, err = a.requests.signer(); err != nil {
 		return "", nil, err
 	}
-	made, err := a.client.CertificatesV1().CertificateSigningRequests().Create(ctx, &certificatesv1.CertificateSigningRequest{
+	createdCount, err := a.client.CertificatesV1().CertificateSigningRequests().Create(ctx, &certificatesv1.CertificateSigningRequest{
 		Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName},
 	}, metav1.CreateOptions{})
 	if err != nil {
 		return "", nil, err
 	}
-	return made.Name, key, nil
+	return createdCount.Name, key, nil
 }
 
-func (a *asker) mustAsk() (name string, key crypto.Signer) {
+func (a *requester) mustRequest() (name string, key crypto.Signer) {
 	a.Helper()
-	name, key, err := a.ask(a.Context())
+	name, key, err := a.request(a.Context())
 	if err != nil {
 		a.Fatal(err)
 	}
 	return name, key
 }
 
-// answer gives a request a condition.
-func (a *asker) answer(name string, condition certificatesv1.RequestConditionType) {
+// respond adds a condition to a CSR.
+func (a *requester) respond(name string, condition certificatesv1.RequestConditionType) {
 	a.Helper()
 	requests := a.api.CertificatesV1().CertificateSigningRequests()
 	request, err := requests.Get(a.Context(), name, metav1.GetOptions{})
@@ -97,18 +97,18 @@ func (a *asker) answer(name string, condition certificatesv1.RequestConditionTyp
 }
 
 func TestPendingCSRIsReused(t *testing.T) {
-	a := newAsker(t)
-	first, key := a.mustAsk()
-	again, sameKey := a.mustAsk()
+	a := newRequester(t)
+	first, key := a.mustRequest()
+	again, sameKey := a.mustRequest()
 	if first != "tombolo-edge-1-client-1" || again != first || sameKey != key {
-		t.Errorf("asked as %q and %q (same key: %v), want the first request again: its approval would be lost", first, again, sameKey == key)
+		t.Errorf("CSRs %q and %q (same key: %v), want the first CSR again: its approval would be lost", first, again, sameKey == key)
 	}
 	a.requests.reset()
 	if a.requests.why() != nil {
-		t.Errorf("after the answer: %v", a.requests.why())
+		t.Errorf("after the response: %v", a.requests.why())
 	}
-	if next, nextKey := a.mustAsk(); next == first || nextKey == key {
-		t.Errorf("the renewal asks as %q with the same key: %v, want a new request with a new key", next, nextKey == key)
+	if next, nextKey := a.mustRequest(); next == first || nextKey == key {
+		t.Errorf("the renewal uses CSR %q with the same key: %v, want a new CSR with a new key", next, nextKey == key)
 	}
 }
 
@@ -126,36 +126,35 @@ func TestAddressChangeCreatesNewCSR(t *testing.T) {
 		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 	}
 	if !sameNames(request("192.0.2.1"), request("192.0.2.1")) || sameNames(request("192.0.2.1"), request("192.0.2.2")) {
-		t.Error("requests are not told apart by their addresses")
+		t.Error("CSRs are not distinguished by their addresses")
 	}
 }
 
 func TestDeletedCSRIsRecreated(t *testing.T) {
-	a := newAsker(t)
-	first, _ := a.mustAsk()
+	a := newRequester(t)
+	first, _ := a.mustRequest()
 	if err := a.api.CertificatesV1().CertificateSigningRequests().Delete(t.Context(), first, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	next, key := a.mustAsk()
+	next, key := a.mustRequest()
 	if next == first {
 		t.Errorf("still %s", next)
 	}
 	a.wantKept(next, key)
 }
 
-// wantKept says whether a request that nobody has answered yet is still the one, with the key that it was made with: a
-// certificate manager that gave up waiting comes with a key that it asked for anew.
-func (a *asker) wantKept(name string, key crypto.Signer) {
+// wantKept checks that a pending CSR is reused with its original key, because a certificate manager that timed out requests a key again.
+func (a *requester) wantKept(name string, key crypto.Signer) {
 	a.Helper()
-	if again, sameKey := a.mustAsk(); again != name || sameKey != key {
-		a.Errorf("asked as %s and then as %s (same key: %v): the certificate of the first would be of no use", name, again, sameKey == key)
+	if again, sameKey := a.mustRequest(); again != name || sameKey != key {
+		a.Errorf("CSR %s and then %s (same key: %v): the certificate of the first would be unusable", name, again, sameKey == key)
 	}
 }
 
 func TestPendingCSRIsReportedPeriodicallyWithRemedy(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := newAsker(t)
-		name, _ := a.mustAsk()
+		a := newRequester(t)
+		name, _ := a.mustRequest()
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { a.requests.monitor(ctx, func() bool { return true }); close(done) }()
@@ -176,9 +175,9 @@ func TestPendingCSRIsReportedPeriodicallyWithRemedy(t *testing.T) {
 }
 
 func TestApprovedUnsignedCSRIsReported(t *testing.T) {
-	a := newAsker(t)
-	name, _ := a.mustAsk()
-	a.answer(name, certificatesv1.CertificateApproved)
+	a := newRequester(t)
+	name, _ := a.mustRequest()
+	a.respond(name, certificatesv1.CertificateApproved)
 	a.requests.poll(t.Context())
 	if err := a.requests.why(); err == nil || !strings.Contains(err.Error(), "is approved but not signed") {
 		t.Errorf("why: %v", err)
@@ -188,21 +187,21 @@ func TestApprovedUnsignedCSRIsReported(t *testing.T) {
 func TestDeniedCSRBacksOff(t *testing.T) {
 	for _, condition := range []certificatesv1.RequestConditionType{certificatesv1.CertificateDenied, certificatesv1.CertificateFailed} {
 		bubble.Test(t, func(t *testing.T) {
-			a := newAsker(t)
-			first, _ := a.mustAsk()
-			a.answer(first, condition)
+			a := newRequester(t)
+			first, _ := a.mustRequest()
+			a.respond(first, condition)
 			begin := time.Now()
-			next, nextKey := a.mustAsk()
+			next, nextKey := a.mustRequest()
 			if waited := time.Since(begin); waited != deniedBackoff || next == first {
-				t.Errorf("%s: asked again as %s after %v, want another request after %v", condition, next, waited, deniedBackoff)
+				t.Errorf("%s: requested again as %s after %v, want another CSR after %v", condition, next, waited, deniedBackoff)
 			}
 			a.wantKept(next, nextKey)
 			if len(a.events) != 1 || !strings.Contains(a.events[0], "CertificateRefused") || !strings.Contains(a.events[0], "who are you") {
 				t.Errorf("%s: events %q, want one with the reason", condition, a.events)
 			}
 			a.requests.reset()
-			if _, renewed := a.mustAsk(); renewed == nextKey {
-				t.Errorf("%s: the key of a refused request lives on", condition)
+			if _, renewed := a.mustRequest(); renewed == nextKey {
+				t.Errorf("%s: the key of a denied CSR is reused", condition)
 			}
 		})
 	}
@@ -210,13 +209,13 @@ func TestDeniedCSRBacksOff(t *testing.T) {
 
 func TestCSRDenialBackoffDoesNotBlockShutdown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := newAsker(t)
-		first, _ := a.mustAsk()
-		a.answer(first, certificatesv1.CertificateDenied)
+		a := newRequester(t)
+		first, _ := a.mustRequest()
+		a.respond(first, certificatesv1.CertificateDenied)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if name, _, err := a.ask(ctx); err == nil {
-			t.Errorf("asked as %s", name)
+		if name, _, err := a.request(ctx); err == nil {
+			t.Errorf("requested as %s", name)
 		}
 	})
 }

@@ -22,17 +22,17 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// authority signs certificates of tests.
-type authority struct {
+// testCA signs test certificates.
+type testCA struct {
 	*testing.T
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 	next int64
 }
 
-func newAuthority(t *testing.T) *authority {
+func newTestCA(t *testing.T) *testCA {
 	t.Helper()
-	a := &authority{T: t, next: 1}
+	a := &testCA{T: t, next: 1}
 	a.key = a.newKey()
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(a.next), Subject: pkix.Name{CommonName: "authority"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
@@ -48,7 +48,7 @@ func newAuthority(t *testing.T) *authority {
 	return a
 }
 
-func (a *authority) newKey() *ecdsa.PrivateKey {
+func (a *testCA) newKey() *ecdsa.PrivateKey {
 	a.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -58,7 +58,7 @@ func (a *authority) newKey() *ecdsa.PrivateKey {
 }
 
 // issue returns a certificate and its key in PEM.
-func (a *authority) issue(name string, validity time.Duration) (certPEM, keyPEM []byte) {
+func (a *testCA) issue(name string, validity time.Duration) (certPEM, keyPEM []byte) {
 	a.Helper()
 	a.next++
 	key := a.newKey()
@@ -86,11 +86,11 @@ func TestStoreKeepsThePairOverARestart(t *testing.T) {
 	changes := 0
 	s := open(dir, &log, func() { changes++ })
 	if _, err := s.Current(); err == nil {
-		t.Error("there is a pair from the beginning")
+		t.Error("a new store already has a pair")
 	}
-	cert, key := newAuthority(t).issue("system:node:edge-1", time.Hour)
+	cert, key := newTestCA(t).issue("system:node:edge-1", time.Hour)
 	if _, err := s.Update(cert, key); err != nil || changes != 1 {
-		t.Fatalf("update: %v, changes told: %d", err, changes)
+		t.Fatalf("update: %v, changes reported: %d", err, changes)
 	}
 	for name, s := range map[string]*store{"the same": s, "the next": open(dir, &log, nil)} {
 		pair, err := s.Current()
@@ -99,7 +99,7 @@ func TestStoreKeepsThePairOverARestart(t *testing.T) {
 		}
 		gotCert, gotKey, err := encode(pair)
 		if err != nil || !bytes.Equal(gotCert, cert) || !bytes.Equal(gotKey, key) {
-			t.Errorf("%s: the pair is not what was given to it (%v)", name, err)
+			t.Errorf("%s: the pair differs from the stored one (%v)", name, err)
 		}
 	}
 	if log.Len() > 0 {
@@ -115,7 +115,7 @@ func TestStoreKeepsThePairInMemoryIfItCannotWrite(t *testing.T) {
 	for dir, words := range map[string]string{"": "", filepath.Join(file, "below"): "kept in memory only"} {
 		var log bytes.Buffer
 		s := open(dir, &log, func() {})
-		cert, key := newAuthority(t).issue("a", time.Hour)
+		cert, key := newTestCA(t).issue("a", time.Hour)
 		if _, err := s.Update(cert, key); err != nil {
 			t.Errorf("%q: %v", dir, err)
 		}
@@ -131,7 +131,7 @@ func TestStoreKeepsThePairInMemoryIfItCannotWrite(t *testing.T) {
 func TestStoreUsesPairInReadOnlyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
-	if _, err := open(dir, &log, func() {}).Update(newAuthority(t).issue("a", time.Hour)); err != nil {
+	if _, err := open(dir, &log, func() {}).Update(newTestCA(t).issue("a", time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	if err := unix.Mount(dir, dir, "", unix.MS_BIND, ""); err != nil {
@@ -153,7 +153,7 @@ func TestStoreReplacesUnreadablePair(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
 	s := open(dir, &log, func() {})
-	cert, key := newAuthority(t).issue("a", time.Hour)
+	cert, key := newTestCA(t).issue("a", time.Hour)
 	if _, err := s.Update(cert, key); err != nil {
 		t.Fatal(err)
 	}
@@ -194,12 +194,12 @@ func TestStoreKeepsNoFormerKeys(t *testing.T) {
 		}
 	}
 	var log bytes.Buffer
-	cert, key := newAuthority(t).issue("a", time.Hour)
+	cert, key := newTestCA(t).issue("a", time.Hour)
 	if _, err := open(dir, &log, func() {}).Update(cert, key); err != nil {
 		t.Fatal(err)
 	}
 	if names := pairs(t, dir); len(names) != 1 || names[0] == former {
-		t.Errorf("%q are there, want the newest pair alone", names)
+		t.Errorf("found %q, want only the newest pair", names)
 	}
 	if _, err := os.Stat(foreign); err != nil {
 		t.Errorf("what belongs to another store: %v", err)
@@ -213,7 +213,7 @@ func TestStoreUsesPairItCannotPersist(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
 	s := open(dir, &log, func() {})
-	a := newAuthority(t)
+	a := newTestCA(t)
 	if _, err := s.Update(a.issue("before", time.Hour)); err != nil {
 		t.Fatal(err)
 	}
@@ -234,8 +234,8 @@ func TestStoreUsesPairItCannotPersist(t *testing.T) {
 
 func TestStoreRejectsMismatchedKey(t *testing.T) {
 	var log bytes.Buffer
-	s := open(t.TempDir(), &log, func() { t.Error("told of a change") })
-	a := newAuthority(t)
+	s := open(t.TempDir(), &log, func() { t.Error("a change was reported") })
+	a := newTestCA(t)
 	cert, _ := a.issue("a", time.Hour)
 	_, key := a.issue("a", time.Hour)
 	if pair, err := s.Update(cert, key); err == nil {

@@ -21,7 +21,7 @@ import (
 
 func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 	b := newBed(t, withZPages)
-	// Everything is denied, so that all alternatives are asked for.
+	// Everything is denied, so that every alternative permission is reviewed.
 	b.reviews.allow = func(authorizationv1.ResourceAttributes) bool { return false }
 	admin := b.client(t, "admin", nil)
 	tests := []struct {
@@ -54,7 +54,7 @@ func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 		{"DELETE", "/pods", "delete", []string{"proxy"}},
 		{"PUT", "/exec/ns/web/app", "update", []string{"proxy"}},
 		{"PATCH", "/x", "patch", []string{"proxy"}},
-		// A path that looks like another one to who decodes it first is judged by the route that would serve it.
+		// A path that decodes to another path is authorized for the route that would serve it.
 		{"GET", "/pods%2F..%2Fexec/ns/web/app", "get", []string{"proxy"}},
 		{"GET", "/exec/ns%2Fweb/app/x", "create", []string{"proxy"}},
 	}
@@ -62,7 +62,7 @@ func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 		t.Run(test.method+" "+test.path, func(t *testing.T) {
 			b.server.auth.UnconditionalAuthorizer = freshAuthorizer(t, b)
 			b.reviews.mu.Lock()
-			b.reviews.asked = nil
+			b.reviews.requested = nil
 			b.reviews.mu.Unlock()
 			code, body := b.do(t, admin, test.method, test.path, nil)
 			if code != http.StatusForbidden {
@@ -74,7 +74,7 @@ func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 					Verb: test.verb, Version: "v1", Resource: "nodes", Subresource: sub, Name: nodeName,
 				})
 			}
-			if diff := cmp.Diff(want, b.reviews.asked); diff != "" {
+			if diff := cmp.Diff(want, b.reviews.requested); diff != "" {
 				t.Errorf("reviews (-want +got):\n%s", diff)
 			}
 			text := "Forbidden (user=admin, verb=" + test.verb + ", resource=nodes, subresource(s)=[" +
@@ -127,10 +127,10 @@ func TestOnlyAuthenticatedCallersAreServed(t *testing.T) {
 	}{
 		{"no credentials", "", nil, http.StatusUnauthorized},
 		{"unknown token", "nobody", nil, http.StatusUnauthorized},
-		{"certificate of another authority", "", strangerCert, http.StatusUnauthorized},
+		{"certificate of another CA", "", untrustedCert, http.StatusUnauthorized},
 		{"token", "admin", nil, http.StatusOK},
 		{"certificate of the cluster", "", adminCert, http.StatusOK},
-		{"known but without rights", "guest", nil, http.StatusForbidden},
+		{"authenticated but not authorized", "guest", nil, http.StatusForbidden},
 	}
 	for _, test := range tests {
 		t.Run(test.desc, func(t *testing.T) {
@@ -170,7 +170,7 @@ func TestUnsupportedMethodIsRejected(t *testing.T) {
 	}
 }
 
-// lines is a log that is written and read at the same time.
+// lines is a log that is safe for concurrent reads and writes.
 type lines struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -191,13 +191,13 @@ func (l *lines) String() string {
 func TestUnauthenticatedRequestsCannotFloodLog(t *testing.T) {
 	var out lines
 	b := newBed(t, func(_ *bed, o *Options) { o.Logger = slog.New(slog.NewTextHandler(&out, nil)) })
-	klog.SetOutput(&out) // what libraries say
+	klog.SetOutput(&out) // the output of libraries
 	defer klog.SetOutput(io.Discard)
-	b.reviews.away.Store(true)
-	nobody, madeUp := b.client(t, "", nil), b.client(t, "made-up", nil)
+	b.reviews.unavailable.Store(true)
+	anonymous, badToken := b.client(t, "", nil), b.client(t, "made-up", nil)
 	path := "/" + strings.Repeat("x", 10_000)
 	for range 100 {
-		for _, client := range []*http.Client{nobody, madeUp} {
+		for _, client := range []*http.Client{anonymous, badToken} {
 			if code, _ := b.do(t, client, http.MethodGet, path, nil); code != http.StatusUnauthorized {
 				t.Fatalf("status %d, want 401", code)
 			}
@@ -213,6 +213,6 @@ func TestUnauthenticatedRequestsCannotFloodLog(t *testing.T) {
 	klog.Flush()
 	text := out.String()
 	if n := strings.Count(text, "\n"); n < 10 || n > 50 || len(text) > n*1000 {
-		t.Errorf("%d lines, %d bytes for 300 refusals: %.5000s", n, len(text), text)
+		t.Errorf("%d lines, %d bytes for 300 denials: %.5000s", n, len(text), text)
 	}
 }

@@ -42,7 +42,7 @@ import (
 
 const nodeName = "island-1"
 
-// checkLeaks fails the test if goroutines are left when everything else of it was cleaned up. It is to be called first.
+// checkLeaks fails the test if goroutines remain after all other cleanups. Call it first.
 func checkLeaks(t *testing.T) {
 	t.Helper()
 	before := goleak.IgnoreCurrent()
@@ -64,12 +64,12 @@ type reviews struct {
 	server *httptest.Server
 	client kubernetes.Interface
 
-	mu    sync.Mutex
-	asked []authorizationv1.ResourceAttributes
-	// allow decides for the user "admin"; nil allows. broken makes SubjectAccessReviews fail, away TokenReviews.
-	allow  func(authorizationv1.ResourceAttributes) bool
-	broken bool
-	away   atomic.Bool
+	mu        sync.Mutex
+	requested []authorizationv1.ResourceAttributes
+	// allow decides for the user "admin"; nil allows. broken makes SubjectAccessReviews fail, and unavailable makes TokenReviews fail.
+	allow       func(authorizationv1.ResourceAttributes) bool
+	broken      bool
+	unavailable atomic.Bool
 }
 
 func newReviews(t *testing.T) *reviews {
@@ -95,7 +95,7 @@ func newReviews(t *testing.T) *reviews {
 }
 
 func (rv *reviews) token(w http.ResponseWriter, r *http.Request) {
-	if rv.away.Load() {
+	if rv.unavailable.Load() {
 		http.Error(w, "no", http.StatusBadRequest)
 		return
 	}
@@ -120,16 +120,16 @@ func (rv *reviews) access(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no", http.StatusBadRequest)
 		return
 	}
-	rv.asked = append(rv.asked, *review.Spec.ResourceAttributes)
+	rv.requested = append(rv.requested, *review.Spec.ResourceAttributes)
 	review.Status.Allowed = review.Spec.User != "guest" && (rv.allow == nil || rv.allow(*review.Spec.ResourceAttributes))
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(review)
 }
 
-// fakeView is a PodView of fixed answers.
+// fakeView is a PodView with fixed results.
 type fakeView struct {
 	mu       sync.Mutex
-	listed   time.Time // when the host was looked at
+	listed   time.Time // when the host was observed
 	pods     []*v1.Pod
 	observed map[types.UID]*cri.PodStatus
 	failed   map[types.UID]error
@@ -164,7 +164,7 @@ func (f *fakeView) Status(uid types.UID) (v1.PodStatus, bool) {
 	return status, ok
 }
 
-// fakeRuntime gives what its functions return.
+// fakeRuntime delegates to its function fields.
 type fakeRuntime struct {
 	exec        func(context.Context, *runtimeapi.ExecRequest) (string, error)
 	attach      func(context.Context, *runtimeapi.AttachRequest) (string, error)
@@ -183,7 +183,7 @@ func (f *fakeRuntime) PortForward(ctx context.Context, r *runtimeapi.PortForward
 	return f.portForward(ctx, r)
 }
 
-// fakeLogs gives what its functions return.
+// fakeLogs delegates to its function fields.
 type fakeLogs struct {
 	log  func(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
 	tail func(ctx context.Context, path string) error
@@ -200,7 +200,7 @@ func (f *fakeLogs) ReadTail(ctx context.Context, path string, _ int64) ([]byte, 
 	return nil, f.tail(ctx, path)
 }
 
-// fakeDialer dials what it is told to, like a host whose loopback is ours.
+// fakeDialer dials the given address, like a host that shares the test's loopback interface.
 type fakeDialer func(ctx context.Context, address string) (net.Conn, error)
 
 func (f fakeDialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
@@ -212,7 +212,7 @@ func dialDirectly(ctx context.Context, address string) (net.Conn, error) {
 	return d.DialContext(ctx, "tcp", address)
 }
 
-// bed is a running server with everything around it.
+// bed is a running server with its fake dependencies.
 type bed struct {
 	reviews *reviews
 	view    *fakeView
@@ -260,7 +260,7 @@ func newBed(t *testing.T, change func(*bed, *Options)) *bed {
 	return b
 }
 
-// client returns an HTTP client that shows a token ("" for none) and a client certificate (nil for none).
+// client returns an HTTP client that presents a token ("" for none) and a client certificate (nil for none).
 func (b *bed) client(t *testing.T, token string, cert *tls.Certificate) *http.Client {
 	t.Helper()
 	config := &tls.Config{InsecureSkipVerify: true}
@@ -313,7 +313,7 @@ func (b *bed) do(t *testing.T, client *http.Client, method, path string, header 
 	return resp.StatusCode, string(body)
 }
 
-// unseen makes the view what it is before the node has looked at the host, and returns what is known of the link.
+// unseen resets the view to its state before the first observation of the host, and returns the link state.
 func unseen(b *bed, link error) func() error {
 	clear(b.view.observed)
 	b.view.listed = time.Time{}
@@ -359,10 +359,10 @@ func newView() *fakeView {
 	}
 }
 
-// The serving certificate and client authority of all tests, made once.
+// The serving certificate and client CA of all tests are created once.
 var (
 	certFile, keyFile, caFile string
-	adminCert, strangerCert   *tls.Certificate
+	adminCert, untrustedCert  *tls.Certificate
 )
 
 func TestMain(m *testing.M) {
@@ -373,36 +373,36 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	certFile, keyFile, caFile = filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key"), filepath.Join(dir, "ca.crt")
-	ca, stranger := newAuthority("cluster"), newAuthority("stranger")
+	ca, untrustedCA := newTestCA("cluster"), newTestCA("stranger")
 	ca.writeServing(certFile, keyFile, "first")
 	writeFile(caFile, pemBlock("CERTIFICATE", ca.cert.Raw))
-	adminCert, strangerCert = ca.issue("admin"), stranger.issue("admin")
+	adminCert, untrustedCert = ca.issue("admin"), untrustedCA.issue("admin")
 	code := m.Run()
 	_ = os.RemoveAll(dir)
 	os.Exit(code)
 }
 
-// authority issues certificates.
-type authority struct {
+// testCA issues certificates.
+type testCA struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
 
-func newAuthority(name string) *authority {
+func newTestCA(name string) *testCA {
 	key := newKey()
 	template := certificate(name)
 	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
 	der := must(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))
-	return &authority{must(x509.ParseCertificate(der)), key}
+	return &testCA{must(x509.ParseCertificate(der)), key}
 }
 
-func (a *authority) issue(name string) *tls.Certificate {
+func (a *testCA) issue(name string) *tls.Certificate {
 	key := newKey()
 	der := must(x509.CreateCertificate(rand.Reader, certificate(name), a.cert, key.Public(), a.key))
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-func (a *authority) writeServing(certPath, keyPath, name string) {
+func (a *testCA) writeServing(certPath, keyPath, name string) {
 	cert := a.issue(name)
 	writeFile(keyPath, pemBlock("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(cert.PrivateKey))))
 	writeFile(certPath, pemBlock("CERTIFICATE", cert.Certificate[0]))

@@ -136,7 +136,7 @@ func FuzzStreamOptions(f *testing.F) {
 			t.Fatalf("%q gave %+v and %v", raw, opts, err)
 		}
 		if opts.tty && opts.stderr {
-			t.Fatalf("%q asks for a terminal and for its error output", raw)
+			t.Fatalf("%q requests both a TTY and stderr", raw)
 		}
 	})
 }

@@ -101,7 +101,7 @@ func TestUnavailableLogs(t *testing.T) {
 			change: func(b *bed, o *Options) { o.LinkDown, o.CallTimeout = unseen(b, nil), time.Millisecond }, text: "just started",
 		},
 		{
-			desc: "the host does not answer", path: "ns/web/app?follow=true", code: http.StatusInternalServerError,
+			desc: "the host does not respond", path: "ns/web/app?follow=true", code: http.StatusInternalServerError,
 			change: func(b *bed, o *Options) {
 				o.CallTimeout = 10 * time.Millisecond
 				b.logs.tail = func(ctx context.Context, _ string) error {
@@ -132,14 +132,14 @@ func TestUnavailableLogs(t *testing.T) {
 
 func TestRequestsWaitForInitialPodSync(t *testing.T) {
 	b := newBed(t, func(b *bed, o *Options) {
-		pods, asked := b.view.pods, 0
+		pods, requested := b.view.pods, 0
 		b.view.pods = nil
 		b.logs.log = func(context.Context, host.LogRequest, io.Writer, io.Writer) error { return nil }
 		o.PodsKnown = func() bool {
-			if asked++; asked == 3 {
+			if requested++; requested == 3 {
 				b.view.pods = pods
 			}
-			return asked >= 3
+			return requested >= 3
 		}
 	})
 	if code, body := b.get(t, "/containerLogs/ns/web/app"); code != http.StatusOK {
@@ -216,8 +216,8 @@ func TestLogStreamClosesOnClientDisconnect(t *testing.T) {
 		desc string
 		end  func(b *bed, client context.CancelFunc)
 	}{
-		{"the client goes away", func(_ *bed, client context.CancelFunc) { client() }},
-		{"the server ends", func(b *bed, _ context.CancelFunc) { b.stop() }},
+		{"the client disconnects", func(_ *bed, client context.CancelFunc) { client() }},
+		{"the server stops", func(b *bed, _ context.CancelFunc) { b.stop() }},
 	} {
 		t.Run(test.desc, func(t *testing.T) {
 			reading, ended := make(chan struct{}), make(chan error, 1)
@@ -243,7 +243,7 @@ func TestLogStreamClosesOnClientDisconnect(t *testing.T) {
 			<-reading
 			test.end(b, cancel)
 			if err := <-ended; !errors.Is(err, context.Canceled) {
-				t.Errorf("reading ended with %v", err)
+				t.Errorf("reading returned %v", err)
 			}
 		})
 	}

@@ -32,7 +32,7 @@ func TestLogContainerInstanceSelection(t *testing.T) {
 			desc: "ended", status: v1.ContainerStatus{ContainerID: now, State: ended(now)},
 			want: logSource{"now", 0},
 		}, {
-			desc:   "waiting to be restarted shows the run that ended",
+			desc:   "waiting to be restarted shows the exited instance",
 			status: v1.ContainerStatus{ContainerID: now, RestartCount: 3, State: waiting("CrashLoopBackOff"), LastTerminationState: ended(now)},
 			want:   logSource{"now", 3},
 		}, {
@@ -44,7 +44,7 @@ func TestLogContainerInstanceSelection(t *testing.T) {
 			status: v1.ContainerStatus{ContainerID: now, RestartCount: 2, State: running, LastTerminationState: ended(before)},
 			want:   logSource{"before", 1},
 		}, {
-			desc: "previous while waiting is the run that ended", previous: true,
+			desc: "previous while waiting is the exited instance", previous: true,
 			status: v1.ContainerStatus{ContainerID: now, RestartCount: 2, State: waiting("CrashLoopBackOff"), LastTerminationState: ended(now)},
 			want:   logSource{"now", 2},
 		}, {
@@ -52,7 +52,7 @@ func TestLogContainerInstanceSelection(t *testing.T) {
 			status: v1.ContainerStatus{ContainerID: now, State: running},
 			err:    `previous terminated container "app" in pod "web" not found`,
 		}, {
-			desc: "a previous run nobody knows the id of", previous: true,
+			desc: "a previous instance with an unknown ID", previous: true,
 			status: v1.ContainerStatus{ContainerID: now, State: running, LastTerminationState: ended("")},
 			err:    `previous terminated container "app" in pod "web" not found`,
 		}, {
@@ -68,7 +68,7 @@ func TestLogContainerInstanceSelection(t *testing.T) {
 			desc: "no state", status: v1.ContainerStatus{},
 			err: `container "app" in pod "web" is waiting to start - no logs yet`,
 		}, {
-			desc: "ended without ever running", status: v1.ContainerStatus{State: ended("")},
+			desc: "terminated without ever running", status: v1.ContainerStatus{State: ended("")},
 			err: `container "app" in pod "web" is terminated`,
 		},
 	}

@@ -40,7 +40,7 @@ func (b *bed) forward(t *testing.T) string {
 	t.Cleanup(func() {
 		close(stop)
 		if err := <-ended; err != nil {
-			t.Errorf("forwarding ended with %v", err)
+			t.Errorf("forwarding returned %v", err)
 		}
 	})
 	select {
@@ -59,9 +59,9 @@ func TestForwardedConnectionsAreIndependent(t *testing.T) {
 	const many = 10
 	b, m := newStreamBed(t, nil)
 	m.forward = func(sandbox string, port int32, conn io.ReadWriteCloser) error {
-		// The answer comes when the client has said everything.
-		if said, err := io.ReadAll(conn); err == nil {
-			_, _ = fmt.Fprintf(conn, "%s:%d %s", sandbox, port, checksum(bytes.NewReader(said)))
+		// The response arrives after the client has closed its write side.
+		if input, err := io.ReadAll(conn); err == nil {
+			_, _ = fmt.Fprintf(conn, "%s:%d %s", sandbox, port, checksum(bytes.NewReader(input)))
 		}
 		return nil
 	}
@@ -76,9 +76,9 @@ func TestForwardedConnectionsAreIndependent(t *testing.T) {
 				_ = reset.Close()
 				return
 			}
-			said := strings.Repeat("x", i*10000)
-			want := "s-web:80 " + checksum(strings.NewReader(said))
-			if got, err := converse(address, said); got != want || err != nil {
+			input := strings.Repeat("x", i*10000)
+			want := "s-web:80 " + checksum(strings.NewReader(input))
+			if got, err := converse(address, input); got != want || err != nil {
 				t.Errorf("connection %d: got %q, %v; want %q", i, got, err, want)
 			}
 		})
@@ -86,19 +86,19 @@ func TestForwardedConnectionsAreIndependent(t *testing.T) {
 	wg.Wait()
 }
 
-// converse says something, ends its side and returns the answer.
-func converse(address, said string) (string, error) {
+// converse sends data, closes its write side and returns the response.
+func converse(address, input string) (string, error) {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = conn.Close() }()
-	if _, err := io.WriteString(conn, said); err != nil {
+	if _, err := io.WriteString(conn, input); err != nil {
 		return "", err
 	}
 	if err := conn.(*net.TCPConn).CloseWrite(); err != nil {
 		return "", err
 	}
-	answer, err := io.ReadAll(conn)
-	return string(answer), err
+	reply, err := io.ReadAll(conn)
+	return string(reply), err
 }

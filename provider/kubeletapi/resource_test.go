@@ -19,10 +19,10 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// noon is when everything is measured, by a host's clock that agrees with ours.
+// noon is the time of all samples, on a host whose clock agrees with the node's.
 var noon = time.Unix(1_900_000_000, 0)
 
-// newUsageBed returns a server whose host tells of a pod with two containers that run and one that has ended. broken makes it fail.
+// newUsageBed returns a server whose host reports a pod with two running containers and one exited container. broken makes it fail.
 func newUsageBed(t *testing.T, changes ...func(*bed, *Options)) (b *bed, broken *error) {
 	t.Helper()
 	labels := map[string]string{cri.LabelPodUID: "uid-used", cri.LabelPodName: "used", cri.LabelPodNamespace: "ns"}
@@ -112,18 +112,18 @@ func TestResourceMetricsReportRunningContainerUsage(t *testing.T) {
 	if diff := cmp.Diff(want, b.metricsAt(t, "/metrics/resource")); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
-	b.server.o.HostTime = func() time.Time { return noon.Add(time.Second) } // as measured anew
+	b.server.o.HostTime = func() time.Time { return noon.Add(time.Second) } // as in a new sample
 	const start = `container_start_time_seconds{container="app",namespace="ns",pod="used"}`
 	if got := b.metricsAt(t, "/metrics/resource")[start]; got != want[start] {
 		t.Errorf("the start of a container that runs moves to %s", got)
 	}
 	b.server.o.SandboxStats = func(context.Context) ([]*runtimeapi.PodSandboxStats, error) { return nil, errdefs.ErrNotImplemented }
 	got := b.metricsAt(t, "/metrics/resource")
-	if sum, told := got[`pod_cpu_usage_seconds_total{namespace="ns",pod="used"}`]; told {
-		t.Errorf("the processor time of a pod whose control group cannot be read is %s, which falls when a container starts again", sum)
+	if sum, reported := got[`pod_cpu_usage_seconds_total{namespace="ns",pod="used"}`]; reported {
+		t.Errorf("the CPU time of a pod with an unreadable cgroup is %s, which would decrease when a container restarts", sum)
 	}
 	if sum := got[`pod_memory_working_set_bytes{namespace="ns",pod="used"}`]; sum != "120" {
-		t.Errorf("the working set of a pod whose control group cannot be read is %s, want that of its containers", sum)
+		t.Errorf("the working set of a pod with an unreadable cgroup is %s, want that of its containers", sum)
 	}
 	*broken = errdefs.ErrUnavailable
 	if got := b.metricsAt(t, "/metrics/resource")["resource_scrape_error"]; got != "1" {

@@ -82,7 +82,7 @@ kubelet_http_requests_total{long_running="true",method="GET",path="exec",server_
 		}
 	}
 	if n := testutil.ToFloat64(b.server.metrics.inflight.WithLabelValues("GET", "pods", "readwrite", "false")); n != 0 {
-		t.Errorf("%v requests are said to be in flight", n)
+		t.Errorf("%v requests are reported as in flight", n)
 	}
 }
 
@@ -105,7 +105,7 @@ func TestMissingOptionsAreNamed(t *testing.T) {
 		{"key without certificate", func(o *Options) { o.TLS.CertFile = "" }, "tls-cert-file"},
 		{"certificate without key", func(o *Options) { o.TLS.KeyFile = "" }, "tls-private-key-file"},
 		{"missing certificate", func(o *Options) { o.TLS.CertFile = "/nowhere" }, "/nowhere"},
-		{"missing authority", func(o *Options) { o.TLS.ClientCAFile = "/nowhere" }, "client-ca-file"},
+		{"missing CA", func(o *Options) { o.TLS.ClientCAFile = "/nowhere" }, "client-ca-file"},
 		{"negative time", func(o *Options) { o.CallTimeout = -1 }, "CallTimeout"},
 	}
 	for _, test := range tests {
@@ -122,13 +122,13 @@ func TestMissingOptionsAreNamed(t *testing.T) {
 func TestNewCertificateIsServedWithoutRestart(t *testing.T) {
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")
-	ca := newAuthority("ca")
+	ca := newTestCA("ca")
 	ca.writeServing(cert, key, "first")
 	b := newBed(t, func(_ *bed, o *Options) { o.TLS.CertFile, o.TLS.KeyFile = cert, key })
 	if name := b.servedName(t); name != "first" {
 		t.Fatalf("serving %q", name)
 	}
-	// As a renewal does it: both files are put in place whole.
+	// Both files are replaced atomically, as in a renewal.
 	next := filepath.Join(dir, "next.crt")
 	nextKey := filepath.Join(dir, "next.key")
 	ca.writeServing(next, nextKey, "second")
@@ -144,7 +144,7 @@ func TestNewCertificateIsServedWithoutRestart(t *testing.T) {
 	t.Error("the new certificate is not served")
 }
 
-// servedName returns the common name of the certificate the server shows now.
+// servedName returns the common name of the certificate that the server currently presents.
 func (b *bed) servedName(t *testing.T) string {
 	t.Helper()
 	conn, err := tls.Dial("tcp", strings.TrimPrefix(b.url, "https://"), insecure())
@@ -222,7 +222,7 @@ func TestRunWaitsForRequests(t *testing.T) {
 		}
 	})
 	go func() {
-		// The answer does not matter; it may be cut off.
+		// The response is irrelevant and may be truncated.
 		if resp, err := b.client(t, "admin", nil).Get(b.url + "/containerLogs/ns/web/app"); err == nil {
 			_ = resp.Body.Close()
 		}

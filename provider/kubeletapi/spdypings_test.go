@@ -30,7 +30,7 @@ func frames(t testing.TB, list ...spdy.Frame) []byte {
 
 func TestPingsAreFilteredFromStream(t *testing.T) {
 	open := &spdy.SynStreamFrame{StreamId: 1, Headers: map[string][]string{"streamtype": {"stdin"}}}
-	// The numbers of these streams look like the type of a PING.
+	// The IDs of these streams equal the frame type of a PING.
 	data := func(text string) spdy.Frame { return &spdy.DataFrame{StreamId: 6, Data: []byte(text)} }
 	ping := func(id uint32) spdy.Frame { return &spdy.PingFrame{Id: id} }
 	all := frames(t, open, ping(1), data("abcd"), data(""), ping(3), ping(5), data("end"))
@@ -55,7 +55,7 @@ func TestPingsAreFilteredFromStream(t *testing.T) {
 	}
 }
 
-// A streaming server that reads GOAWAY does not see the connection end, and the client's command goes on.
+// A streaming server that reads GOAWAY does not notice that the connection closes, so the client's command keeps running.
 func TestGoAwayIsNotForwarded(t *testing.T) {
 	data := func(text string) spdy.Frame { return &spdy.DataFrame{StreamId: 7, Data: []byte(text)} }
 	goAway := &spdy.GoAwayFrame{LastGoodStreamId: 7}
@@ -71,7 +71,7 @@ func TestGoAwayIsNotForwarded(t *testing.T) {
 			t.Fatalf("in chunks of %d: rest %q, want %q", size, got, rest)
 		}
 		if !s.betweenFrames() {
-			t.Fatalf("in chunks of %d: a frame is under way after the last", size)
+			t.Fatalf("in chunks of %d: a frame is incomplete after the last chunk", size)
 		}
 	}
 }
@@ -89,7 +89,7 @@ func TestPingsAreInjectedOnlyBetweenFrames(t *testing.T) {
 		case s.betweenFrames():
 			got = append(got, s.take()...)
 		case inFirst < 8:
-			t.Fatalf("after %d bytes nothing of the first frame was returned, and yet it is under way", at)
+			t.Fatalf("after %d bytes nothing of the first frame was returned, but it is marked as in progress", at)
 		default:
 			s.release = true
 		}
@@ -99,7 +99,7 @@ func TestPingsAreInjectedOnlyBetweenFrames(t *testing.T) {
 	}
 }
 
-// checkFrames fails unless b is so many frames that a reader understands.
+// checkFrames fails unless b consists of the given number of valid frames.
 func checkFrames(t *testing.T, b []byte, want int) {
 	t.Helper()
 	framer, err := spdy.NewFramer(io.Discard, bytes.NewReader(b))
@@ -139,20 +139,20 @@ func FuzzSPDYPings(f *testing.F) {
 		var whole, parts spdyPings
 		rest := whole.split(nil, all)
 		var eager spdyPings
-		var got, asking []byte
+		var got, collected []byte
 		for left := all; len(left) > 0; {
 			n := min(max(1, int(size)), len(left))
 			got = parts.split(got, left[:n])
-			asking = eager.split(asking, left[:n])
+			collected = eager.split(collected, left[:n])
 			if eager.release = !eager.betweenFrames(); !eager.release {
-				asking = append(asking, eager.take()...)
+				collected = append(collected, eager.take()...)
 			}
 			left = left[n:]
 		}
-		// However often the pings are asked for, the other frames stay whole.
+		// The other frames stay intact however often the pings are collected.
 		var again spdyPings
-		if other := again.split(nil, asking); !bytes.Equal(other, rest) && len(whole.held) < maxHeldPings {
-			t.Fatalf("asking for pings spoilt the rest: %q, want %q", other, rest)
+		if other := again.split(nil, collected); !bytes.Equal(other, rest) && len(whole.held) < maxHeldPings {
+			t.Fatalf("collecting pings corrupted the rest: %q, want %q", other, rest)
 		}
 		if !bytes.Equal(rest, got) || !bytes.Equal(whole.held, parts.held) {
 			t.Fatalf("the chunks of %d matter: %q and %q", size, rest, got)

@@ -32,7 +32,7 @@ import (
 	utilexec "k8s.io/utils/exec"
 )
 
-// machine is a runtime's streaming server, the same code that containerd serves with, in front of commands made of Go.
+// machine is a runtime's streaming server, built from the code that containerd uses, with commands implemented in Go.
 type machine struct {
 	streaming streaming.Server
 	http      *httptest.Server
@@ -40,8 +40,8 @@ type machine struct {
 	mu sync.Mutex
 	// headers are those of the upgrade requests that arrived.
 	headers []http.Header
-	// asked are the requests for URLs.
-	asked []any
+	// requested lists the requests for URLs.
+	requested []any
 	// running has a token per command or forwarded connection that runs.
 	running sync.WaitGroup
 	// forward serves one forwarded connection.
@@ -55,13 +55,13 @@ func newStreamBed(t *testing.T, change func(*bed, *Options)) (*bed, *machine) {
 	b := newBed(t, func(b *bed, o *Options) {
 		m.start(t)
 		b.runtime.exec = func(_ context.Context, r *runtimeapi.ExecRequest) (string, error) {
-			return urlOf(m.streaming.GetExec(m.ask(r).(*runtimeapi.ExecRequest)))
+			return urlOf(m.streaming.GetExec(m.record(r).(*runtimeapi.ExecRequest)))
 		}
 		b.runtime.attach = func(_ context.Context, r *runtimeapi.AttachRequest) (string, error) {
-			return urlOf(m.streaming.GetAttach(m.ask(r).(*runtimeapi.AttachRequest)))
+			return urlOf(m.streaming.GetAttach(m.record(r).(*runtimeapi.AttachRequest)))
 		}
 		b.runtime.portForward = func(_ context.Context, r *runtimeapi.PortForwardRequest) (string, error) {
-			return urlOf(m.streaming.GetPortForward(m.ask(r).(*runtimeapi.PortForwardRequest)))
+			return urlOf(m.streaming.GetPortForward(m.record(r).(*runtimeapi.PortForwardRequest)))
 		}
 		if change != nil {
 			change(b, o)
@@ -77,10 +77,10 @@ func urlOf[T interface{ GetUrl() string }](resp T, err error) (string, error) {
 	return resp.GetUrl(), nil
 }
 
-func (m *machine) ask(req any) any {
+func (m *machine) record(req any) any {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.asked = append(m.asked, req)
+	m.requested = append(m.requested, req)
 	return req
 }
 
@@ -191,8 +191,8 @@ func TestExecExitsOnStdinEOF(t *testing.T) {
 		t.Errorf("got %q, %v", out.String(), err)
 	}
 	want := []any{&runtimeapi.ExecRequest{ContainerId: "c-app", Cmd: []string{"cat"}, Stdin: true, Stdout: true}}
-	if diff := cmp.Diff(want, m.asked, cmp.Comparer(func(a, b *runtimeapi.ExecRequest) bool { return a.String() == b.String() })); diff != "" {
-		t.Errorf("asked of the runtime (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, m.requested, cmp.Comparer(func(a, b *runtimeapi.ExecRequest) bool { return a.String() == b.String() })); diff != "" {
+		t.Errorf("runtime requests (-want +got):\n%s", diff)
 	}
 }
 
@@ -227,7 +227,7 @@ func TestExecForwardsTerminalSizes(t *testing.T) {
 	queue <- remotecommand.TerminalSize{Width: 200, Height: 50}
 	defer close(queue)
 	var out bytes.Buffer
-	// The client asks for stderr as well, which a terminal does not have; that is dropped without a word.
+	// The client also requests stderr, which a TTY does not have, so it is silently dropped.
 	err := b.run(t.Context(), "/exec/ns/web/app?command=sizes&command=2&output=1&error=1&tty=1",
 		remotecommand.StreamOptions{Stdout: &out, Tty: true, TerminalSizeQueue: queue})
 	if err != nil || out.String() != "80x24 200x50 " {
@@ -278,11 +278,11 @@ func TestAttachUsesContainerTTYSetting(t *testing.T) {
 		(&runtimeapi.AttachRequest{ContainerId: "c-tty", Stdout: true, Tty: true}).String(),
 	}
 	var got []string
-	for _, req := range m.asked {
+	for _, req := range m.requested {
 		got = append(got, req.(*runtimeapi.AttachRequest).String())
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("asked of the runtime (-want +got):\n%s", diff)
+		t.Errorf("runtime requests (-want +got):\n%s", diff)
 	}
 }
 
@@ -345,11 +345,11 @@ func TestRejectedStreams(t *testing.T) {
 			change: func(b *bed, o *Options) { o.LinkDown, o.CallTimeout = unseen(b, nil), time.Millisecond },
 		},
 		{
-			desc: "the API has not said yet which pods there are", path: "/exec/ns/no/app?command=x&output=1", code: 503, text: "just started",
+			desc: "pods are not synced from the API yet", path: "/exec/ns/no/app?command=x&output=1", code: 503, text: "just started",
 			change: func(_ *bed, o *Options) { o.PodsKnown, o.CallTimeout = func() bool { return false }, time.Millisecond },
 		},
 		{
-			desc: "the runtime does not answer", path: "/attach/ns/web/app?output=1", code: 503, text: "did not respond within 10ms",
+			desc: "the runtime does not respond", path: "/attach/ns/web/app?output=1", code: 503, text: "did not respond within 10ms",
 			change: func(b *bed, o *Options) {
 				o.CallTimeout = 10 * time.Millisecond
 				b.runtime.attach = func(ctx context.Context, _ *runtimeapi.AttachRequest) (string, error) {
@@ -388,14 +388,14 @@ func TestRejectedStreams(t *testing.T) {
 		{
 			desc: "the streaming server hangs up", path: "/exec/ns/web/app?command=x&output=1", code: 503, text: "unexpected EOF",
 			change: func(_ *bed, o *Options) {
-				o.Streams = fakeDialer(func(context.Context, string) (net.Conn, error) { return answering(""), nil })
+				o.Streams = fakeDialer(func(context.Context, string) (net.Conn, error) { return responding(""), nil })
 			},
 		},
 		{
 			desc: "the streaming server does not upgrade", path: "/exec/ns/web/app?command=x&output=1", code: 500, text: `"200 OK"`,
 			change: func(_ *bed, o *Options) {
 				o.Streams = fakeDialer(func(context.Context, string) (net.Conn, error) {
-					return answering("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"), nil
+					return responding("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"), nil
 				})
 			},
 		},
@@ -408,7 +408,7 @@ func TestRejectedStreams(t *testing.T) {
 			},
 		},
 		{
-			desc: "the runtime refuses", path: "/exec/ns/web/app?command=x&output=1", code: 500, text: "container is in CONTAINER_EXITED state",
+			desc: "the runtime rejects the request", path: "/exec/ns/web/app?command=x&output=1", code: 500, text: "container is in CONTAINER_EXITED state",
 			change: func(b *bed, _ *Options) {
 				b.runtime.exec = func(context.Context, *runtimeapi.ExecRequest) (string, error) {
 					return "", errors.New("container is in CONTAINER_EXITED state")
@@ -447,8 +447,8 @@ func TestRejectedStreams(t *testing.T) {
 	}
 }
 
-// answering is a connection that takes anything, says text and hangs up.
-func answering(text string) net.Conn {
+// responding is a connection that accepts any input, sends text and closes.
+func responding(text string) net.Conn {
 	near, far := net.Pipe()
 	go func() {
 		buf := make([]byte, 4096)
@@ -468,7 +468,7 @@ func TestRequestsFailFastWithReasonWhileLinkIsDown(t *testing.T) {
 		t.Run(path, func(t *testing.T) {
 			b, m := newStreamBed(t, func(b *bed, o *Options) {
 				o.LinkDown = func() error { return fmt.Errorf("%w: %s", errdefs.ErrUnavailable, why) }
-				b.logs.tail = func(context.Context, string) error { t.Error("the host was asked for a log"); return nil }
+				b.logs.tail = func(context.Context, string) error { t.Error("a log was requested from the host"); return nil }
 			})
 			method, header := http.MethodGet, http.Header(nil)
 			if code == 503 {
@@ -478,8 +478,8 @@ func TestRequestsFailFastWithReasonWhileLinkIsDown(t *testing.T) {
 			if got != code || !strings.Contains(body, why) {
 				t.Errorf("got %d %q, want %d and %q in it", got, body, code, why)
 			}
-			if len(m.asked) != 0 {
-				t.Errorf("the runtime was asked %v", m.asked)
+			if len(m.requested) != 0 {
+				t.Errorf("the runtime got the requests %v", m.requested)
 			}
 		})
 	}
@@ -490,7 +490,7 @@ func TestAPIStatusIsUsedUntilFirstObservation(t *testing.T) {
 	var out bytes.Buffer
 	err := b.run(t.Context(), "/exec/ns/web/app?command=where&output=1", remotecommand.StreamOptions{Stdout: &out})
 	if err != nil || !strings.HasPrefix(out.String(), "c-app ") {
-		t.Errorf("got %q, %v (%d requests)", out.String(), err, len(m.asked))
+		t.Errorf("got %q, %v (%d requests)", out.String(), err, len(m.requested))
 	}
 }
 
@@ -537,7 +537,7 @@ func TestExecOverAWebSocket(t *testing.T) {
 		_, message, err := conn.ReadMessage()
 		if err != nil {
 			if !websocket.IsCloseError(err, websocket.CloseNormalClosure) {
-				t.Errorf("the connection ended with %v", err)
+				t.Errorf("the connection closed with %v", err)
 			}
 			break
 		}
@@ -553,8 +553,8 @@ func TestStreamClosesOnClientDisconnect(t *testing.T) {
 		desc string
 		end  func(b *bed, client context.CancelFunc)
 	}{
-		{"the client goes away", func(_ *bed, client context.CancelFunc) { client() }},
-		{"the server ends", func(b *bed, _ context.CancelFunc) { b.stop() }},
+		{"the client disconnects", func(_ *bed, client context.CancelFunc) { client() }},
+		{"the server stops", func(b *bed, _ context.CancelFunc) { b.stop() }},
 	} {
 		t.Run(test.desc, func(t *testing.T) {
 			b, m := newStreamBed(t, nil)
@@ -572,7 +572,7 @@ func TestStreamClosesOnClientDisconnect(t *testing.T) {
 				t.Fatal(err)
 			}
 			test.end(b, cancel)
-			// The command on the host ends, without being told otherwise.
+			// The command on the host exits without any other signal.
 			m.running.Wait()
 			if err := <-ended; err == nil {
 				t.Error("the client saw a proper end")

@@ -80,7 +80,7 @@ func TestSummaryReportsNodeAndPodUsage(t *testing.T) {
 	}
 	cpuAndMemory(&want)
 	if diff := cmp.Diff(want, b.summary(t, "?only_cpu_and_memory=true")); diff != "" {
-		t.Errorf("processor and memory only (-want +got):\n%s", diff)
+		t.Errorf("CPU and memory only (-want +got):\n%s", diff)
 	}
 	*broken = errdefs.ErrUnavailable
 	if code, body := b.get(t, "/stats/summary"); code != http.StatusInternalServerError {
@@ -95,9 +95,9 @@ func TestNodeCPURateIsComputedFromTwoSamples(t *testing.T) {
 		at, cpu time.Duration
 		want    *uint64
 	}{
-		{"the first look", 0, 50 * time.Second, nil},
+		{"the first sample", 0, 50 * time.Second, nil},
 		{"ten seconds later", 10 * time.Second, 55 * time.Second, new(uint64(5e8))},
-		{"no new look", 10 * time.Second, 55 * time.Second, new(uint64(5e8))},
+		{"no new sample", 10 * time.Second, 55 * time.Second, new(uint64(5e8))},
 		{"after a restart of the machine", 40 * time.Second, time.Second, nil},
 		{"after the clock was set back", 0, 2 * time.Second, nil},
 		{"an idle machine", 10 * time.Second, 2 * time.Second, new(uint64(0))},

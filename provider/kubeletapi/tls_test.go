@@ -17,7 +17,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
-// issuing is a certificate that comes later.
+// issuing provides a certificate that is issued later.
 type issuing struct {
 	mu        sync.Mutex
 	cert, key []byte
@@ -42,7 +42,7 @@ func TestIssuedCertificateReplacesSelfSigned(t *testing.T) {
 	if name := b.servedName(t); name == "issued" {
 		t.Fatalf("serving %q before it was issued", name)
 	}
-	pair := newAuthority("ca").issue("issued")
+	pair := newTestCA("ca").issue("issued")
 	issued.mu.Lock()
 	issued.cert = pemBlock("CERTIFICATE", pair.Certificate[0])
 	issued.key = pemBlock("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(pair.PrivateKey)))
@@ -59,36 +59,36 @@ func TestIssuedCertificateReplacesSelfSigned(t *testing.T) {
 	t.Error("the issued certificate is not served")
 }
 
-// lateAuthority has authorities from when they arrive.
-type lateAuthority struct {
+// lateCA provides its CAs only after they arrive.
+type lateCA struct {
 	dynamiccertificates.CAContentProvider
 	arrived   atomic.Bool
 	listeners []dynamiccertificates.Listener
 }
 
-func newLateAuthority(t *testing.T) *lateAuthority {
+func newLateCA(t *testing.T) *lateCA {
 	t.Helper()
 	text, err := os.ReadFile(caFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &lateAuthority{CAContentProvider: must(dynamiccertificates.NewStaticCAContent("late", text))}
+	return &lateCA{CAContentProvider: must(dynamiccertificates.NewStaticCAContent("late", text))}
 }
 
-func (l *lateAuthority) AddListener(listener dynamiccertificates.Listener) {
+func (l *lateCA) AddListener(listener dynamiccertificates.Listener) {
 	l.listeners = append(l.listeners, listener)
 }
 
-func (l *lateAuthority) Run(ctx context.Context, _ int) { <-ctx.Done() }
+func (l *lateCA) Run(ctx context.Context, _ int) { <-ctx.Done() }
 
-func (l *lateAuthority) CurrentCABundleContent() []byte {
+func (l *lateCA) CurrentCABundleContent() []byte {
 	if !l.arrived.Load() {
 		return nil
 	}
 	return l.CAContentProvider.CurrentCABundleContent()
 }
 
-func (l *lateAuthority) VerifyOptions() (x509.VerifyOptions, bool) {
+func (l *lateCA) VerifyOptions() (x509.VerifyOptions, bool) {
 	if !l.arrived.Load() {
 		return x509.VerifyOptions{}, false
 	}
@@ -96,11 +96,11 @@ func (l *lateAuthority) VerifyOptions() (x509.VerifyOptions, bool) {
 }
 
 func TestFirstCallersWaitForClientCAs(t *testing.T) {
-	authority := newLateAuthority(t)
-	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA = "", authority })
+	testCA := newLateCA(t)
+	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA = "", testCA })
 	time.AfterFunc(100*time.Millisecond, func() {
-		authority.arrived.Store(true)
-		for _, listener := range authority.listeners {
+		testCA.arrived.Store(true)
+		for _, listener := range testCA.listeners {
 			listener.Enqueue()
 		}
 	})
@@ -111,7 +111,7 @@ func TestFirstCallersWaitForClientCAs(t *testing.T) {
 
 func TestTokenCallersDoNotWaitForMissingClientCAs(t *testing.T) {
 	clk := clocktesting.NewFakeClock(noon)
-	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA, o.Clock = "", newLateAuthority(t), clk })
+	b := newBed(t, func(_ *bed, o *Options) { o.TLS.ClientCAFile, o.TLS.ClientCA, o.Clock = "", newLateCA(t), clk })
 	for !clk.HasWaiters() {
 		time.Sleep(time.Millisecond)
 	}

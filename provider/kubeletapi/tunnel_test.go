@@ -27,7 +27,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
-// newRawBed is a bed whose streaming server does what serve does once it has agreed to the upgrade.
+// newRawBed returns a bed whose streaming server calls serve after it accepts the upgrade.
 func newRawBed(t *testing.T, change func(*bed, *Options), serve func(net.Conn)) *bed {
 	t.Helper()
 	return newBed(t, func(b *bed, o *Options) {
@@ -80,16 +80,16 @@ func (b *bed) upgrade(t *testing.T) (*tls.Conn, *bufio.Reader) {
 	return conn, read
 }
 
-// The runtime closes its end when a command is done. A slow client is still to receive the last output then, and goes on
-// sending its pings. Neither may cut the output short.
+// The runtime closes its end when a command exits. A slow client has not received the last output by then and keeps sending pings. Neither
+// may truncate the output.
 func TestOutputIsCompleteForSlowClientThatKeepsSending(t *testing.T) {
 	const size = 12 << 20
 	b := newRawBed(t, nil, func(conn net.Conn) {
-		heard := make(chan struct{})
-		go func() { _, _ = io.Copy(io.Discard, conn); close(heard) }()
+		gotPing := make(chan struct{})
+		go func() { _, _ = io.Copy(io.Discard, conn); close(gotPing) }()
 		_, _ = io.Copy(conn, noise(size))
 		_ = conn.(*net.TCPConn).CloseWrite()
-		<-heard
+		<-gotPing
 	})
 	conn, read := b.upgrade(t)
 	talked := make(chan struct{})
@@ -116,8 +116,8 @@ func TestOutputIsCompleteForSlowClientThatKeepsSending(t *testing.T) {
 	}
 }
 
-// The same with all the real parts of a SPDY stream, whose server ends as containerd's does: it closes its connection
-// without reading what is under way to it.
+// This is the same case with a real SPDY stream, whose server behaves like containerd's: it closes its connection without reading the data
+// in flight.
 func TestOutputIsCompleteForASlowClientThatPings(t *testing.T) {
 	const size = 8 << 20
 	b, _ := newStreamBed(t, nil)
@@ -162,7 +162,7 @@ func TestPingsReachIdleBackend(t *testing.T) {
 	if _, err := io.ReadFull(server, got[:len(word)]); err != nil {
 		t.Fatal(err)
 	}
-	// Two wait for the clock: for an idle stream, and for silence.
+	// Two timers are pending: the idle timeout of the stream and pingQuiet.
 	for clk.Waiters() < 2 {
 		time.Sleep(time.Millisecond)
 	}
@@ -201,7 +201,7 @@ func TestIdleStreamIsClosed(t *testing.T) {
 	clk := clocktesting.NewFakeClock(now)
 	b := newRawBed(t, func(_ *bed, o *Options) { o.Clock, o.StreamIdleTimeout = clk, time.Hour }, func(conn net.Conn) { _, _ = io.Copy(conn, conn) })
 	conn, read := b.upgrade(t)
-	// A byte each half hour keeps the stream alive, though far more than an hour goes by.
+	// One byte every half hour keeps the stream open for far longer than an hour.
 	for range 10 {
 		waitForTimer(t, clk)
 		clk.Step(30 * time.Minute)
@@ -222,16 +222,16 @@ func TestIdleStreamIsClosed(t *testing.T) {
 		select {
 		case err := <-ended:
 			if err == nil {
-				t.Error("there was a byte that nobody sent")
+				t.Error("received a byte that was never sent")
 			}
 			return
 		case <-time.After(time.Millisecond):
 		}
 	}
-	t.Error("the stream goes on without a byte")
+	t.Error("the idle stream is still open")
 }
 
-// waitForTimer waits until somebody waits for the clock.
+// waitForTimer waits until a goroutine waits on the fake clock.
 func waitForTimer(t *testing.T, clk *clocktesting.FakeClock) {
 	t.Helper()
 	for range 5000 {
@@ -240,7 +240,7 @@ func waitForTimer(t *testing.T, clk *clocktesting.FakeClock) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	t.Fatal("nobody waits for the clock")
+	t.Fatal("no goroutine waits on the clock")
 }
 
 func TestStreamWithBlockedStdinClosesOnShutdown(t *testing.T) {
@@ -306,23 +306,23 @@ func TestLostConnectionFailsCommand(t *testing.T) {
 	m.running.Wait()
 }
 
-// TestErrorStatusIsInjectedAtFrameBoundary whenever the connection is lost, and however its bytes arrive.
+// The test cuts the connection at every offset and with several chunk sizes.
 func TestErrorStatusIsInjectedAtFrameBoundary(t *testing.T) {
 	frames := []string{
 		"\x80\x03\x00\x02\x00\x00\x00\x04\x00\x00\x00\x01", // SYN_REPLY
 		"\x00\x00\x00\x03\x00\x00\x00\x06output",
-		"\x00\x00\x00\x01\x00\x00\x00\x00", // nothing about the end
+		"\x00\x00\x00\x01\x00\x00\x00\x00", // no exit status
 		"\x00\x00\x00\x01\x01\x00\x00\x06status",
 		"\x00\x00\x00\x03\x01\x00\x00\x00",
 	}
 	all := strings.Join(frames, "")
 	for cut := range len(all) + 1 {
-		whole, told := "", false
+		whole, reported := "", false
 		for i, f := range frames {
 			if len(whole)+len(f) > cut {
 				break
 			}
-			whole, told = whole+f, i >= 3
+			whole, reported = whole+f, i >= 3
 		}
 		for _, chunk := range []int{1, 5, len(all)} {
 			var got bytes.Buffer
@@ -334,7 +334,7 @@ func TestErrorStatusIsInjectedAtFrameBoundary(t *testing.T) {
 				t.Fatal(err)
 			}
 			rest, ok := strings.CutPrefix(got.String(), whole)
-			if !ok || told != (rest == "") || !told && !strings.HasPrefix(rest, "\x00\x00\x00\x01\x01\x00") {
+			if !ok || reported != (rest == "") || !reported && !strings.HasPrefix(rest, "\x00\x00\x00\x01\x01\x00") {
 				t.Errorf("cut after %d bytes in chunks of %d: got %q", cut, chunk, got.String())
 			}
 		}

@@ -27,11 +27,11 @@ func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.after(time.Minute)
-		c.expectReady("before the host answered", "no node")
+		c.expectReady("before the host responded", "no node")
 
 		c.machine.set(testState())
 		c.after(2 * time.Second)
-		c.expectReady("after it answered", readyText)
+		c.expectReady("after it responded", readyText)
 		if d := cmp.Diff(testConfig().Taints, c.node().Spec.Taints); d != "" {
 			t.Errorf("taints (-want +got):\n%s", d)
 		}
@@ -54,7 +54,7 @@ func TestControllerLogsWaitReasonOnceAMinute(t *testing.T) {
 		c.machine.set(machine.State{Target: "tls://192.0.2.7:8470", LastError: errors.New("no route")})
 		c.after(6 * time.Second)
 		if !strings.Contains(c.log.String(), "no route") {
-			t.Errorf("something new is not told:\n%s", c.log.String())
+			t.Errorf("a new reason is not logged:\n%s", c.log.String())
 		}
 	})
 }
@@ -74,14 +74,14 @@ func TestControllerRegistersNodeWithRuntimeDownReason(t *testing.T) {
 			t.Errorf("Ready is %s", got)
 		}
 		if info := c.node().Status.NodeInfo; info.ContainerRuntimeVersion != "" || info.KernelVersion == "" {
-			t.Errorf("it says %+v", info)
+			t.Errorf("got %+v", info)
 		}
 
 		c.machine.set(known)
 		c.after(2 * time.Second)
 		c.expectReady("with a runtime", readyText)
 		if got := c.node().Status.NodeInfo.ContainerRuntimeVersion; got == "" {
-			t.Error("the runtime's version is not told")
+			t.Error("the runtime's version is not reported")
 		}
 	})
 }
@@ -94,7 +94,7 @@ func TestControllerLeavesNodeUnchangedWhileHostIsUnknown(t *testing.T) {
 		c := run(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused}, old)
 		c.after(5 * time.Second)
 		if c.writes() != 0 {
-			t.Error("a host that was only just asked made the node change")
+			t.Error("the node changed before the host had time to respond")
 		}
 	})
 }
@@ -109,12 +109,12 @@ func TestControllerMarksExistingNodeNotReadyIfHostIsDown(t *testing.T) {
 			{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: "KubeletReady"},
 			{Type: "KernelDeadlock", Status: v1.ConditionFalse},
 		}
-		away := machine.State{
+		unreachable := machine.State{
 			Target: "tls://192.0.2.7:8470", LastError: errRefused, Link: &machine.Outage{Since: epoch, Err: errRefused},
 		}
-		c := run(t, away, old)
+		c := run(t, unreachable, old)
 		c.after(2 * time.Second)
-		c.expectReady("host away", downText)
+		c.expectReady("host unreachable", downText)
 		if got := c.node().Status.NodeInfo.KernelVersion; got != "6.18.0" {
 			t.Errorf("kernel version %q was not kept", got)
 		}
@@ -129,7 +129,7 @@ func TestControllerMarksExistingNodeNotReadyIfHostIsDown(t *testing.T) {
 		c.expectReady("host there", readyText)
 		node := c.node()
 		if node.Labels["example.com/theirs"] != "x" || condition(node.Status.Conditions, "KernelDeadlock") == nil {
-			t.Errorf("what others wrote was removed: labels %v, conditions %v", node.Labels, node.Status.Conditions)
+			t.Errorf("other writers' fields were removed: labels %v, conditions %v", node.Labels, node.Status.Conditions)
 		}
 	})
 }
@@ -171,11 +171,11 @@ func TestControllerRenewsLeaseSoonAfterAPIRecovers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
-		away, tried, longest := false, time.Time{}, time.Duration(0)
+		unreachable, tried, longest := false, time.Time{}, time.Duration(0)
 		c.client.PrependReactor("*", "leases", func(clientgotesting.Action) (bool, runtime.Object, error) {
 			mu.Lock()
 			defer mu.Unlock()
-			if !away {
+			if !unreachable {
 				return false, nil, nil
 			}
 			if !tried.IsZero() {
@@ -197,13 +197,13 @@ func TestControllerRenewsLeaseSoonAfterAPIRecovers(t *testing.T) {
 		}
 
 		mu.Lock()
-		away = true
+		unreachable = true
 		mu.Unlock()
 		c.after(5 * time.Minute)
 		mu.Lock()
 		defer mu.Unlock()
 		if longest == 0 || longest > 7*time.Second {
-			t.Errorf("up to %v between two attempts while the API is away, want 7s as with a kubelet", longest)
+			t.Errorf("up to %v between two attempts while the API is unavailable, want 7s as with a kubelet", longest)
 		}
 	})
 }
@@ -214,7 +214,7 @@ func TestControllerWritesUnchangedStatusEveryFiveMinutes(t *testing.T) {
 		c.after(time.Minute)
 		before := c.writes()
 		c.after(10 * time.Minute)
-		if got := c.writes() - before; got < 1 || got > 4 { // each process has a period of its own
+		if got := c.writes() - before; got < 1 || got > 4 { // each process has its own period
 			t.Errorf("%d writes in 10 minutes, want about 2", got)
 		}
 	})
@@ -305,7 +305,7 @@ func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
 		c.expectReady("10 s later", readyText)
 		node := c.node()
 		if node.UID == was || !node.Spec.Unschedulable || len(node.Spec.Taints) != 1 || node.Spec.Taints[0].Key != "example.com/repair" {
-			t.Errorf("node is not a new one that pods are kept away from as before: uid %s, %+v", node.UID, node.Spec)
+			t.Errorf("want a recreated node that still repels pods: uid %s, %+v", node.UID, node.Spec)
 		}
 	})
 }
@@ -329,11 +329,11 @@ func TestControllerSurvivesAPIOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
-		away := true
+		unreachable := true
 		c.client.PrependReactor("*", "*", func(clientgotesting.Action) (bool, runtime.Object, error) {
 			mu.Lock()
 			defer mu.Unlock()
-			if away {
+			if unreachable {
 				return true, nil, errors.New("connection refused")
 			}
 			return false, nil, nil
@@ -342,18 +342,18 @@ func TestControllerSurvivesAPIOutage(t *testing.T) {
 		t.Cleanup(c.stop)
 		c.after(5 * time.Minute)
 		mu.Lock()
-		away = false
+		unreachable = false
 		mu.Unlock()
 		c.after(time.Minute)
 		c.expectReady("API back before registration", readyText)
 
 		mu.Lock()
-		away = true
+		unreachable = true
 		mu.Unlock()
 		c.machine.set(downState())
 		c.after(5 * time.Minute)
 		mu.Lock()
-		away = false
+		unreachable = false
 		mu.Unlock()
 		c.after(time.Minute)
 		c.expectReady("API back after the link went down", downText)
@@ -413,14 +413,14 @@ func TestPodCIDRsAreSentOnChangeAndWhileNetworkIsNotReady(t *testing.T) {
 		set("10.0.3.0/24")
 		set("10.0.3.0/24", "fd00::/64")
 		if diff := cmp.Diff([]string{"10.0.3.0/24", "10.0.3.0/24,fd00::/64"}, c.ranges); diff != "" {
-			t.Errorf("told (-want +got):\n%s", diff)
+			t.Errorf("pod CIDR updates (-want +got):\n%s", diff)
 		}
 		without := testState()
 		without.Runtime = &runtimeapi.StatusResponse{Status: &runtimeapi.RuntimeStatus{Conditions: []*runtimeapi.RuntimeCondition{{Type: runtimeapi.RuntimeReady, Status: true}}}}
 		c.machine.set(without)
 		c.after(time.Minute)
 		if n := len(c.ranges) - 2; n < 3 || n > 7 {
-			t.Errorf("told %d times in a minute without a network", n)
+			t.Errorf("%d updates in a minute without a network", n)
 		}
 	})
 }

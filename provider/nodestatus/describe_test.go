@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "update the golden files")
 
 var epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
@@ -68,7 +68,7 @@ func testState() machine.State {
 	}
 }
 
-// golden compares what the node looks like with a file.
+// golden compares the node with a golden file.
 func golden(t *testing.T, name string, node *v1.Node) {
 	t.Helper()
 	got, err := yaml.Marshal(node)
@@ -125,7 +125,7 @@ func TestConfiguredCapacityOverridesDetected(t *testing.T) {
 	status := c.describe(&s).Status
 	for list, want := range map[*v1.ResourceList][3]string{
 		&status.Capacity:    {"1500m", "2Gi", "100Gi"},
-		&status.Allocatable: {"1500m", "1820Mi", "90Gi"}, // less what is kept back, and huge pages
+		&status.Allocatable: {"1500m", "1820Mi", "90Gi"}, // minus reserved resources and huge pages
 	} {
 		if got := [3]string{list.Cpu().String(), list.Memory().String(), list.StorageEphemeral().String()}; got != want {
 			t.Errorf("%v, want %v", got, want)
@@ -256,7 +256,7 @@ func TestPressureIsHeldFiveMinutesAfterItWasLastSeen(t *testing.T) {
 	low.MemoryAvailable = 1 << 20
 	var p pressures
 	p.observe(low, epoch)
-	p.observe(low, epoch.Add(time.Minute)) // the same answer again proves nothing
+	p.observe(low, epoch.Add(time.Minute)) // a repeated response is not a new sample
 	p.observe(high, epoch.Add(2*time.Minute))
 	if !p.active(v1.NodeMemoryPressure, epoch.Add(5*time.Minute-time.Second)) {
 		t.Error("pressure was dropped before five minutes")

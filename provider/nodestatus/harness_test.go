@@ -29,7 +29,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// client-go's own handler waits by the real clock, which ends in a far future inside a bubble of synctest.
+	// client-go's own handler waits on the real clock, which is in the far future inside a synctest bubble.
 	utilruntime.ErrorHandlers = nil
 	m.Run()
 }
@@ -75,20 +75,20 @@ type cluster struct {
 	machine    *scripted
 	events     *record.FakeRecorder
 	log        *bytes.Buffer // to be read after synctest.Wait
-	ranges     []string      // that the runtime was told; the same
+	ranges     []string      // sent to the runtime; the same
 	config     *Config       // may be changed before start
 	controller *Controller
 	start      func()
 	stop       func()
 }
 
-// newCluster makes an API with the objects and a controller that is not running yet.
+// newCluster creates an API with the objects and a controller that is not running yet.
 func newCluster(t *testing.T, state machine.State, objects ...runtime.Object) *cluster {
 	c := &cluster{
 		t: t, client: fake.NewClientset(objects...), events: record.NewFakeRecorder(100),
 		machine: &scripted{state: state, changes: make(chan struct{}, 1)}, log: &bytes.Buffer{},
 	}
-	// The fake API gives no UIDs, and a lease is not made without the UID of its node.
+	// The fake API assigns no UIDs, and a lease is not created without the UID of its node.
 	n := 0
 	c.client.PrependReactor("create", "nodes", func(action clientgotesting.Action) (bool, runtime.Object, error) {
 		n++

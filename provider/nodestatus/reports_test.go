@@ -22,7 +22,7 @@ import (
 
 func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
 	runtimeDown := testState()
-	runtimeDown.RuntimeDown = &machine.Outage{Since: epoch, Err: errors.New("no answer")}
+	runtimeDown.RuntimeDown = &machine.Outage{Since: epoch, Err: errors.New("no response")}
 	for name, tc := range map[string]struct {
 		down machine.State
 		want []string
@@ -32,7 +32,7 @@ func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
 			"Normal HostLinkUp link to host tls://192.0.2.7:8470 is up again; it was down since 2026-01-02T03:04:05Z",
 		}},
 		"container runtime": {runtimeDown, []string{
-			"Warning ContainerRuntimeDown container runtime is down: no answer",
+			"Warning ContainerRuntimeDown container runtime is down: no response",
 			"Normal ContainerRuntimeUp container runtime is up again; it was down since 2026-01-02T03:04:05Z",
 		}},
 	} {
@@ -77,7 +77,7 @@ func TestControllerReportsRebootAndStalledEngine(t *testing.T) {
 		c.machine.engine = nil
 		c.machine.mu.Unlock()
 		c.after(time.Second)
-		c.expectReady("a second after the engine began", readyText)
+		c.expectReady("a second after the engine started", readyText)
 	})
 }
 

@@ -40,15 +40,15 @@ func TestTrustBundlesAreWatchedOnReadAndNotifyReaders(t *testing.T) {
 		if list, err := o.TrustBundles(t.Context(), pod, "x", labels.Nothing()); err != nil || len(list) > 0 {
 			t.Errorf("got %v, %v", list, err)
 		}
-		a.news()
+		a.notifications()
 		api := a.client.CertificatesV1().ClusterTrustBundles()
 		changed := trustBundle("plain", "")
 		changed.Spec.TrustBundle = "v2"
 		if _, err := api.Update(t.Context(), changed, metav1.UpdateOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if told := a.news(); told != "a" {
-			t.Errorf("told %q of a change", told)
+		if notified := a.notifications(); notified != "a" {
+			t.Errorf("notified %q of a change", notified)
 		}
 		if b, err := o.TrustBundle(t.Context(), pod, "plain"); err != nil || b.Spec.TrustBundle != "v2" {
 			t.Errorf("got %v, %v", b, err)
@@ -57,8 +57,8 @@ func TestTrustBundlesAreWatchedOnReadAndNotifyReaders(t *testing.T) {
 		if err := api.Delete(t.Context(), "x:1", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if told := a.news(); told != "" {
-			t.Errorf("told %q after they were forgotten", told)
+		if notified := a.notifications(); notified != "" {
+			t.Errorf("notified %q after they were forgotten", notified)
 		}
 	})
 }

@@ -29,35 +29,35 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// client-go's own handler waits by the real clock, which ends in a far future inside a bubble of synctest.
+	// client-go's own handler waits on the real clock, which is in the far future inside a synctest bubble.
 	utilruntime.ErrorHandlers = nil
 	m.Run()
 }
 
-// api is an API server: client-go's fake, with failures, that holds the node to reads of single objects.
+// api is client-go's fake API server with fault injection. It restricts the node to reads of single objects.
 type api struct {
 	t      *testing.T
 	client *fake.Clientset
 
 	mu sync.Mutex
-	// failure is what every read and request ends with, unless it is nil.
+	// failure, if set, is returned by every read and request.
 	failure error
-	// lists counts the lists of each kind. open are the watches that were not ended.
+	// lists counts the lists of each kind. open counts the watches that were not stopped.
 	lists map[string]int
 	open  []*countedWatch
-	// told are the pods that were named to Changed, in order.
-	told []types.UID
-	// warnings are the events that there were.
+	// notified lists the pods that were passed to Changed, in order.
+	notified []types.UID
+	// warnings are the recorded events.
 	warnings []string
-	// requests are those for tokens, and life what they are good for, if not for what was asked.
+	// requests are the token requests; life, if set, overrides the requested lifetime.
 	requests []*authv1.TokenRequest
 	life     int64
 	skew     time.Duration
-	// dropped says that the API gets no request for a token.
+	// dropped means that token requests do not reach the API.
 	dropped atomic.Bool
 }
 
-// countedWatch knows whether it was ended.
+// countedWatch records whether it was stopped.
 type countedWatch struct {
 	watch.Interface
 	kind  string
@@ -99,7 +99,7 @@ func (a *api) fail(err error) {
 func (a *api) changed(pods []types.UID) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.told = append(a.told, slices.Sorted(slices.Values(pods))...)
+	a.notified = append(a.notified, slices.Sorted(slices.Values(pods))...)
 }
 
 func (a *api) warn(pod *v1.Pod, reason, message string) {
@@ -108,7 +108,7 @@ func (a *api) warn(pod *v1.Pod, reason, message string) {
 	a.warnings = append(a.warnings, pod.Name+" "+reason+" "+message)
 }
 
-// warned returns the events that there were, once nothing more comes by itself.
+// warned waits until the system is idle and returns the recorded events.
 func (a *api) warned() []string {
 	synctest.Wait()
 	a.mu.Lock()
@@ -116,16 +116,16 @@ func (a *api) warned() []string {
 	return a.warnings
 }
 
-// news returns whom Changed was told of since the last call, once nothing more comes by itself.
-func (a *api) news() string {
+// notifications waits until the system is idle and returns the pods passed to Changed since the last call.
+func (a *api) notifications() string {
 	synctest.Wait()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var out []string
-	for _, uid := range a.told {
+	for _, uid := range a.notified {
 		out = append(out, string(uid))
 	}
-	a.told = nil
+	a.notified = nil
 	return strings.Join(out, " ")
 }
 
@@ -193,7 +193,7 @@ func (a *api) checkSingle(kind, namespace string, r clientgotesting.ListRestrict
 		return
 	}
 	if name, exact := r.Fields.RequiresExactMatch("metadata.name"); namespace == "" || !exact || name == "" {
-		a.t.Errorf("%s of namespace %q are read with the selector %q, which no node may", kind, namespace, r.Fields)
+		a.t.Errorf("%s of namespace %q are read with the selector %q, which the Node authorizer forbids", kind, namespace, r.Fields)
 	}
 }
 
@@ -225,8 +225,8 @@ func (a *api) token(action clientgotesting.Action) (bool, runtime.Object, error)
 	return true, out, nil
 }
 
-// asked returns how many tokens were granted.
-func (a *api) asked() int {
+// granted returns how many tokens were granted.
+func (a *api) granted() int {
 	synctest.Wait()
 	a.mu.Lock()
 	defer a.mu.Unlock()

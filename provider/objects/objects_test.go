@@ -25,7 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-var errAway = &url.Error{Op: "Get", URL: "https://api", Err: syscall.ECONNREFUSED}
+var errUnreachable = &url.Error{Op: "Get", URL: "https://api", Err: syscall.ECONNREFUSED}
 
 func TestPodsShareOneWatchUntilTheLastIsForgotten(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
@@ -56,13 +56,13 @@ func TestObjectChangeNotifiesReadingPods(t *testing.T) {
 		value(o, podOf("a"), "m")
 		value(o, podOf("b"), "m")
 		value(o, podOf("c"), "other")
-		if got := a.news(); got != "" {
-			t.Errorf("told %q of what nobody knew otherwise", got)
+		if got := a.notifications(); got != "" {
+			t.Errorf("notified %q although nothing changed for them", got)
 		}
 		begin := time.Now()
 		a.update(configMap("m", "2"))
-		if got := a.news(); got != "a b" || time.Since(begin) != 0 {
-			t.Errorf("told %q after %v, want a b at once", got, time.Since(begin))
+		if got := a.notifications(); got != "a b" || time.Since(begin) != 0 {
+			t.Errorf("notified %q after %v, want a b immediately", got, time.Since(begin))
 		}
 		if got := value(o, podOf("a"), "m"); got != "2" {
 			t.Errorf("read %q after the change, want 2", got)
@@ -70,8 +70,8 @@ func TestObjectChangeNotifiesReadingPods(t *testing.T) {
 		if err := a.client.CoreV1().ConfigMaps("ns").Delete(t.Context(), "m", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if got := a.news(); got != "a b" {
-			t.Errorf("told %q of the deletion, want a b", got)
+		if got := a.notifications(); got != "a b" {
+			t.Errorf("notified %q of the deletion, want a b", got)
 		}
 		if _, err := o.ConfigMap(t.Context(), podOf("a"), "m"); !errdefs.IsNotFound(err) {
 			t.Errorf("after the deletion: %v, want NotFound", err)
@@ -89,13 +89,13 @@ func TestMissingObjectReturnsKubeletErrorAndNotifiesOnCreate(t *testing.T) {
 			t.Errorf("error %v, want NotFound: secret %q not found", err, "s")
 		}
 		if waited := time.Since(begin); waited != 0 {
-			t.Errorf("waited %v although the API had answered", waited)
+			t.Errorf("waited %v although the API had responded", waited)
 		}
 		if _, err := a.client.CoreV1().ConfigMaps("ns").Create(t.Context(), configMap("m", "1"), metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if got := a.news(); got != "a" {
-			t.Errorf("told %q, want a", got)
+		if got := a.notifications(); got != "a" {
+			t.Errorf("notified %q, want a", got)
 		}
 	})
 }
@@ -107,7 +107,7 @@ func TestFailedReadIsNotTreatedAsNotFound(t *testing.T) {
 		is      func(error) bool
 	}{
 		{"forbidden", apierrors.NewForbidden(v1.Resource("configmaps"), "m", errors.New("no relationship")), errdefs.IsPermissionDenied},
-		{"API away", errAway, errdefs.IsUnavailable},
+		{"API unreachable", errUnreachable, errdefs.IsUnavailable},
 		{"API troubled", apierrors.NewInternalError(errors.New("etcd")), errdefs.IsUnavailable},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -123,8 +123,8 @@ func TestFailedReadIsNotTreatedAsNotFound(t *testing.T) {
 				}
 				a.fail(nil)
 				time.Sleep(10 * time.Second)
-				if got := a.news(); got != "a" {
-					t.Errorf("told %q within 10 s of the API's return, want a", got)
+				if got := a.notifications(); got != "a" {
+					t.Errorf("notified %q within 10 s of the API's recovery, want a", got)
 				}
 				if got := value(o, podOf("a"), "m"); got != "1" {
 					t.Errorf("read %q, want 1", got)
@@ -146,12 +146,12 @@ func TestReadToleratesAuthorizerLag(t *testing.T) {
 
 func TestReadHonorsContextCancellation(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
-		a.fail(errAway)
+		a.fail(errUnreachable)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		begin := time.Now()
 		if _, err := o.Secret(ctx, podOf("a"), "s"); !errors.Is(err, context.DeadlineExceeded) || time.Since(begin) != time.Second {
-			t.Errorf("after %v: %v, want the end of the context", time.Since(begin), err)
+			t.Errorf("after %v: %v, want the context's error", time.Since(begin), err)
 		}
 	})
 }
@@ -159,7 +159,7 @@ func TestReadHonorsContextCancellation(t *testing.T) {
 func TestCachedContentIsServedDuringAPIOutage(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
-		a.fail(errAway)
+		a.fail(errUnreachable)
 		a.mu.Lock()
 		for _, w := range a.open {
 			w.Stop()
@@ -173,19 +173,19 @@ func TestCachedContentIsServedDuringAPIOutage(t *testing.T) {
 	})
 }
 
-// TestUnwatchedContentWaitsForSlowAPI: it may have changed, and a container would go on with what it started with.
+// Unwatched content may have changed, and a container would keep the stale content that it started with.
 func TestUnwatchedContentWaitsForSlowAPI(t *testing.T) {
 	inBubble(t, []runtime.Object{configMap("m", "1")}, func(t *testing.T, a *api, o *Objects) {
 		value(o, podOf("a"), "m")
 		time.Sleep(10 * time.Minute) // it is not watched any more
 		a.fail(apierrors.NewTooManyRequests("storage is (re)initializing", 1))
 		if m, err := o.ConfigMap(t.Context(), podOf("b"), "m"); err == nil {
-			t.Errorf("read %v while nobody knows what it is now", m.Data)
+			t.Errorf("read %v while the current content is unknown", m.Data)
 		}
 		a.fail(fmt.Errorf("dial tcp: %w", context.DeadlineExceeded))
 		time.Sleep(time.Minute)
 		if got := value(o, podOf("b"), "m"); got != "1" {
-			t.Errorf("read %q after half a minute of silence, want what was known", got)
+			t.Errorf("read %q after half a minute without a response, want the cached content", got)
 		}
 		a.update(configMap("m", "2"))
 		a.fail(nil)
@@ -208,7 +208,7 @@ func TestWatchOfImmutableObjectIsStopped(t *testing.T) {
 		if got := a.watched("configmaps"); got != 0 {
 			t.Errorf("%d watches, want none", got)
 		}
-		a.fail(errAway)
+		a.fail(errUnreachable)
 		for _, name := range []string{"m", "later"} {
 			if _, err := o.ConfigMap(t.Context(), podOf("b"), name); err != nil {
 				t.Errorf("reading %s again: %v", name, err)
@@ -235,11 +235,11 @@ func TestUnmountedObjectIsWatchedOnlyWhileRead(t *testing.T) {
 		value(o, shown, "env")
 		time.Sleep(4 * time.Minute)
 		if got := a.watched("configmaps"); got != 3 {
-			t.Errorf("%d watches, want 3: each was read a while ago or is shown", got)
+			t.Errorf("%d watches, want 3: each object was read recently or is mounted", got)
 		}
 		time.Sleep(3 * time.Minute)
 		if got := a.watched("configmaps"); got != 2 {
-			t.Errorf("%d watches, want those of the two objects that volumes show", got)
+			t.Errorf("%d watches, want those of the two mounted objects", got)
 		}
 		a.update(configMap("env", "2"))
 		if got := value(o, shown, "env"); got != "2" {
@@ -290,7 +290,7 @@ func TestServicesAreFilteredByNamespace(t *testing.T) {
 		}
 		for _, s := range list {
 			if s.Annotations != nil || s.Spec.Selector != nil {
-				t.Error("more is kept than pods are told")
+				t.Error("more is cached than pods receive")
 			}
 			out = append(out, fmt.Sprintf("%s %s %d", s.Name, s.Spec.ClusterIP, s.Spec.Ports[0].Port))
 		}
@@ -303,7 +303,7 @@ func TestServicesAreFilteredByNamespace(t *testing.T) {
 		if err := a.client.CoreV1().Services("ns").Delete(t.Context(), "a", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		a.news()
+		a.notifications()
 		if diff := cmp.Diff([]string{"b 10.0.0.1 80"}, names(t, o, "ns")); diff != "" {
 			t.Errorf("services after a deletion (-want +got):\n%s", diff)
 		}

@@ -28,15 +28,15 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// signer answers the requests for certificates of the fake API.
+// signer responds to the certificate requests in the fake API.
 type signer struct {
 	t       *testing.T
 	a       *api
 	objects *Objects
 
-	mu    sync.Mutex
-	n     int
-	asked []*certificatesv1.PodCertificateRequest
+	mu       sync.Mutex
+	n        int
+	received []*certificatesv1.PodCertificateRequest
 }
 
 // newSigner gives names to requests as the API does, and the objects that they name.
@@ -49,13 +49,13 @@ func newSigner(t *testing.T, a *api, o *Objects) *signer {
 		defer s.mu.Unlock()
 		s.n++
 		request.Name = fmt.Sprintf("%s%d", request.GenerateName, s.n)
-		s.asked = append(s.asked, request.DeepCopy())
+		s.received = append(s.received, request.DeepCopy())
 		return false, nil, nil
 	})
 	return s
 }
 
-// requests returns how many there were, once nothing more comes by itself.
+// requests waits until the system is idle and returns the number of requests.
 func (s *signer) requests() int {
 	synctest.Wait()
 	s.mu.Lock()
@@ -63,21 +63,21 @@ func (s *signer) requests() int {
 	return s.n
 }
 
-// answer sets the condition of the newest request, and what belongs to it.
-func (s *signer) answer(condition, reason string, begin, life time.Duration) {
+// respond sets the condition of the newest request and the related fields.
+func (s *signer) respond(condition, reason string, begin, life time.Duration) {
 	s.t.Helper()
 	n := s.requests()
 	now := time.Now()
-	answer := s.asked[n-1].DeepCopy()
-	answer.Status.Conditions = []metav1.Condition{{Type: condition, Status: metav1.ConditionTrue, Reason: reason, Message: "because"}}
+	respond := s.received[n-1].DeepCopy()
+	respond.Status.Conditions = []metav1.Condition{{Type: condition, Status: metav1.ConditionTrue, Reason: reason, Message: "because"}}
 	if condition == certificatesv1.PodCertificateRequestConditionTypeIssued {
 		block := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Headers: map[string]string{"a": "b"}, Bytes: fmt.Appendf(nil, "chain %d", n)})
-		answer.Status.CertificateChain = "of signer\n" + string(block)
-		answer.Status.NotBefore = ptr.To(metav1.NewTime(now))
-		answer.Status.BeginRefreshAt = ptr.To(metav1.NewTime(now.Add(begin)))
-		answer.Status.NotAfter = ptr.To(metav1.NewTime(now.Add(life)))
+		respond.Status.CertificateChain = "of signer\n" + string(block)
+		respond.Status.NotBefore = ptr.To(metav1.NewTime(now))
+		respond.Status.BeginRefreshAt = ptr.To(metav1.NewTime(now.Add(begin)))
+		respond.Status.NotAfter = ptr.To(metav1.NewTime(now.Add(life)))
 	}
-	if _, err := s.a.client.CertificatesV1().PodCertificateRequests("ns").UpdateStatus(s.t.Context(), answer, metav1.UpdateOptions{}); err != nil {
+	if _, err := s.a.client.CertificatesV1().PodCertificateRequests("ns").UpdateStatus(s.t.Context(), respond, metav1.UpdateOptions{}); err != nil {
 		s.t.Fatal(err)
 	}
 	synctest.Wait()
@@ -85,7 +85,7 @@ func (s *signer) answer(condition, reason string, begin, life time.Duration) {
 
 const issued = certificatesv1.PodCertificateRequestConditionTypeIssued
 
-// certified runs body with a signer and with what tells the certificate of the pod, or the error.
+// certified runs body with a signer and a function that returns the pod's certificate or the error.
 func certified(t *testing.T, body func(t *testing.T, a *api, s *signer, get func() string)) {
 	t.Helper()
 	objects := []runtime.Object{
@@ -129,9 +129,9 @@ func TestPodCertificateIsRequestedOnceAndRenewed(t *testing.T) {
 		if took, n := time.Since(begin), s.requests(); took != 2*syncTimeout || n != 1 {
 			t.Errorf("%d requests in %v", n, took)
 		}
-		s.answer(issued, "", time.Hour, 2*time.Hour)
-		if told, got := a.news(), get(); told != "a" || got != "chain 1" {
-			t.Errorf("told %q, got %q", told, got)
+		s.respond(issued, "", time.Hour, 2*time.Hour)
+		if notified, got := a.notifications(), get(); notified != "a" || got != "chain 1" {
+			t.Errorf("notified %q, got %q", notified, got)
 		}
 		time.Sleep(time.Hour)
 		if n := s.requests(); n != 1 {
@@ -141,10 +141,10 @@ func TestPodCertificateIsRequestedOnceAndRenewed(t *testing.T) {
 		if n, got := s.requests(), get(); n != 2 || got != "chain 1" {
 			t.Errorf("%d requests, got %q; want the old certificate while the signer works", n, got)
 		}
-		a.news()
-		s.answer(issued, "", time.Hour, 2*time.Hour)
-		if told, got := a.news(), get(); told != "a" || got != "chain 2" {
-			t.Errorf("told %q, got %q", told, got)
+		a.notifications()
+		s.respond(issued, "", time.Hour, 2*time.Hour)
+		if notified, got := a.notifications(), get(); notified != "a" || got != "chain 2" {
+			t.Errorf("notified %q, got %q", notified, got)
 		}
 		s.objects.Forget("a")
 		time.Sleep(3 * time.Hour)
@@ -157,12 +157,12 @@ func TestPodCertificateIsRequestedOnceAndRenewed(t *testing.T) {
 func TestPodCertificateRequestIdentifiesPod(t *testing.T) {
 	certified(t, func(t *testing.T, _ *api, s *signer, get func() string) {
 		get()
-		asked := s.asked[0]
-		csr, err := x509.ParseCertificateRequest(asked.Spec.StubPKCS10Request)
+		received := s.received[0]
+		csr, err := x509.ParseCertificateRequest(received.Spec.StubPKCS10Request)
 		if err != nil || csr.CheckSignature() != nil {
 			t.Errorf("the request: %v", err)
 		}
-		asked.Spec.StubPKCS10Request = nil
+		received.Spec.StubPKCS10Request = nil
 		want := &certificatesv1.PodCertificateRequest{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: "ns", Name: "req-1", GenerateName: "req-", OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "pod-a", UID: "a"}},
@@ -172,7 +172,7 @@ func TestPodCertificateRequestIdentifiesPod(t *testing.T) {
 				MaxExpirationSeconds: ptr.To[int32](7200), UnverifiedUserAnnotations: map[string]string{"x/a": "b"},
 			},
 		}
-		if diff := cmp.Diff(want, asked); diff != "" {
+		if diff := cmp.Diff(want, received); diff != "" {
 			t.Errorf("the request (-want +got):\n%s", diff)
 		}
 	})
@@ -185,9 +185,9 @@ func TestDeniedPodCertificateIsNotRequestedAgain(t *testing.T) {
 	} {
 		certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 			get()
-			s.answer(condition, "Why", 0, 0)
-			if told := a.news(); told != "a" {
-				t.Errorf("told %q", told)
+			s.respond(condition, "Why", 0, 0)
+			if notified := a.notifications(); notified != "a" {
+				t.Errorf("reported %q", notified)
 			}
 			for range 2 {
 				if got := get(); !strings.HasPrefix(got, "error: "+want) {
@@ -216,7 +216,7 @@ func TestDeletedPodCertificateRequestIsRecreated(t *testing.T) {
 		if n := s.requests(); n != 2 {
 			t.Errorf("%d requests", n)
 		}
-		s.answer(issued, "", time.Hour, 2*time.Hour)
+		s.respond(issued, "", time.Hour, 2*time.Hour)
 		if got := get(); got != "chain 2" {
 			t.Errorf("got %q", got)
 		}
@@ -225,7 +225,7 @@ func TestDeletedPodCertificateRequestIsRecreated(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if n := s.requests(); n != 2 {
-			t.Errorf("%d requests; that of a certificate that was issued is not made again", n)
+			t.Errorf("%d requests; the request for an issued certificate must not be recreated", n)
 		}
 	})
 }
@@ -264,7 +264,7 @@ func TestPodCertificateRenewalToleratesSignerClockSkew(t *testing.T) {
 	certified(t, func(t *testing.T, _ *api, s *signer, get func() string) {
 		get()
 		for n := range 3 {
-			s.answer(issued, "", -2*time.Hour, -time.Hour)
+			s.respond(issued, "", -2*time.Hour, -time.Hour)
 			if got := s.requests(); got != n+1 {
 				t.Fatalf("%d requests at once, want %d", got, n+1)
 			}
@@ -279,7 +279,7 @@ func TestPodCertificateRenewalToleratesSignerClockSkew(t *testing.T) {
 func TestOverduePodCertificateIsReported(t *testing.T) {
 	certified(t, func(t *testing.T, a *api, s *signer, get func() string) {
 		get()
-		s.answer(issued, "", time.Hour, 2*time.Hour)
+		s.respond(issued, "", time.Hour, 2*time.Hour)
 		time.Sleep(71 * time.Minute)
 		if got := a.warned(); len(got) > 0 {
 			t.Errorf("events %q too early", got)

@@ -55,7 +55,7 @@ func TestTokenIsRequestedOncePerUse(t *testing.T) {
 				}
 			}
 		}
-		if got := a.asked(); got != 4 {
+		if got := a.granted(); got != 4 {
 			t.Errorf("%d requests, want 4: an hour is the default", got)
 		}
 	})
@@ -69,10 +69,10 @@ func TestTokenIsRenewedInTimeAndPodIsNotified(t *testing.T) {
 		skew         time.Duration
 		renewedAfter time.Duration
 	}{
-		{name: "at four fifths of its life", seconds: 3600, renewedAfter: 48*time.Minute - time.Second},
+		{name: "at 80 percent of its lifetime", seconds: 3600, renewedAfter: 48*time.Minute - time.Second},
 		{name: "after a day", seconds: 7 * 86400, renewedAfter: 24*time.Hour - time.Second},
-		{name: "by what the API granted", seconds: 86400, life: 600, renewedAfter: 8*time.Minute - time.Second},
-		{name: "and not too soon in a very short life", seconds: 600, life: 4, renewedAfter: 2400 * time.Millisecond},
+		{name: "by the granted lifetime", seconds: 86400, life: 600, renewedAfter: 8*time.Minute - time.Second},
+		{name: "not too early for a very short lifetime", seconds: 600, life: 4, renewedAfter: 2400 * time.Millisecond},
 		{name: "by our clock", seconds: 3600, skew: -2 * time.Hour, renewedAfter: 48*time.Minute - time.Second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -89,12 +89,12 @@ func TestTokenIsRenewedInTimeAndPodIsNotified(t *testing.T) {
 					t.Fatalf("token %q, want sa-1", got)
 				}
 				time.Sleep(tc.renewedAfter - time.Second)
-				if got := read(); got != "sa-1" || a.news() != "" {
-					t.Errorf("token %q before it was due, want sa-1 and nobody told", got)
+				if got := read(); got != "sa-1" || a.notifications() != "" {
+					t.Errorf("token %q before it was due, want sa-1 and no notification", got)
 				}
 				time.Sleep(time.Second)
-				if told := a.news(); told != "a" {
-					t.Errorf("told %q, want a", told)
+				if notified := a.notifications(); notified != "a" {
+					t.Errorf("notified %q, want a", notified)
 				}
 				if got := read(); got != "sa-2" {
 					t.Errorf("token %q, want sa-2", got)
@@ -111,11 +111,11 @@ func TestTokenOfAnyLifetimeIsNotRenewedEarly(t *testing.T) {
 	}{
 		{600, 10 * time.Minute, 8 * time.Minute},
 		{7 * 86400, 7 * 24 * time.Hour, 24 * time.Hour},
-		{1 << 32, 1 << 32 * time.Second, 24 * time.Hour}, // the most that a pod may ask for
+		{1 << 32, 1 << 32 * time.Second, 24 * time.Hour}, // the maximum that a pod may request
 		{math.MaxInt64, 1 << 32 * time.Second, 24 * time.Hour},
 	} {
 		if life, age := tokenLifetime(tc.seconds); life != tc.life || age != tc.age {
-			t.Errorf("%d seconds: good for %v and renewed after %v, want %v and %v", tc.seconds, life, age, tc.life, tc.age)
+			t.Errorf("%d seconds: valid for %v and renewed after %v, want %v and %v", tc.seconds, life, age, tc.life, tc.age)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func TestTokenOfAnyLifetimeIsNotRenewedEarly(t *testing.T) {
 func TestOldTokenIsUsedUntilItExpiresWhenRenewingFails(t *testing.T) {
 	inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
 		token1h(t, o, "a")
-		a.fail(errAway)
+		a.fail(errUnreachable)
 		time.Sleep(time.Hour - time.Second)
 		if got := token1h(t, o, "a"); got != "sa-1" {
 			t.Errorf("token %q a second before it expires, want sa-1", got)
@@ -135,8 +135,8 @@ func TestOldTokenIsUsedUntilItExpiresWhenRenewingFails(t *testing.T) {
 		time.Sleep(10 * time.Hour)
 		a.fail(nil)
 		time.Sleep(2 * maxRetryDelay)
-		if got := a.news(); got != "a" {
-			t.Errorf("told %q within a minute of the API's return, want a", got)
+		if got := a.notifications(); got != "a" {
+			t.Errorf("notified %q within a minute of the API's recovery, want a", got)
 		}
 		if got := token1h(t, o, "a"); got != "sa-2" {
 			t.Errorf("token %q, want sa-2", got)
@@ -187,8 +187,8 @@ func TestForgottenTokenIsNotRenewed(t *testing.T) {
 		token1h(t, o, "b")
 		o.Forget("a")
 		time.Sleep(time.Hour)
-		if told, asked := a.news(), a.asked(); told != "b" || asked != 3 {
-			t.Errorf("told %q after %d requests, want b after 3", told, asked)
+		if notified, granted := a.notifications(), a.granted(); notified != "b" || granted != 3 {
+			t.Errorf("notified %q after %d requests, want b after 3", notified, granted)
 		}
 	})
 }

@@ -71,20 +71,20 @@ func TestDiffClassifiesChanges(t *testing.T) {
 		change func(*v1.Pod)
 		want   []string
 	}{
-		"nothing":             {func(*v1.Pod) {}, nil},
-		"resource version":    {func(p *v1.Pod) { p.ResourceVersion = "7" }, nil},
-		"finalizers":          {func(p *v1.Pod) { p.Finalizers = []string{"x/y"} }, nil},
-		"owners":              {func(p *v1.Pod) { p.OwnerReferences = []metav1.OwnerReference{{Name: "rs"}} }, nil},
-		"generation":          {func(p *v1.Pod) { p.Generation = 2 }, nil},
-		"same quantity":       {func(p *v1.Pod) { p.Spec.Containers[0].Resources.Requests["cpu"] = resource.MustParse("1000m") }, nil},
-		"empty map is no map": {func(p *v1.Pod) { p.Annotations = map[string]string{} }, nil},
-		"labels":              {func(p *v1.Pod) { p.Labels = map[string]string{"app": "y"} }, []string{"updated u1"}},
-		"annotations":         {func(p *v1.Pod) { p.Annotations = map[string]string{"a": "b"} }, []string{"updated u1"}},
-		"image":               {func(p *v1.Pod) { p.Spec.Containers[0].Image = "busybox:2" }, []string{"updated u1"}},
-		"deadline":            {func(p *v1.Pod) { p.Spec.ActiveDeadlineSeconds = ptr.To[int64](5) }, []string{"updated u1"}},
-		"deletion":            {func(p *v1.Pod) { p.DeletionTimestamp = &deleted }, []string{"updated u1"}},
-		"shorter grace":       {func(p *v1.Pod) { p.DeletionGracePeriodSeconds = ptr.To[int64](1) }, []string{"updated u1"}},
-		"status":              {func(p *v1.Pod) { p.Status.Phase = v1.PodRunning }, []string{"reconciled u1"}},
+		"nothing":                  {func(*v1.Pod) {}, nil},
+		"resource version":         {func(p *v1.Pod) { p.ResourceVersion = "7" }, nil},
+		"finalizers":               {func(p *v1.Pod) { p.Finalizers = []string{"x/y"} }, nil},
+		"owners":                   {func(p *v1.Pod) { p.OwnerReferences = []metav1.OwnerReference{{Name: "rs"}} }, nil},
+		"generation":               {func(p *v1.Pod) { p.Generation = 2 }, nil},
+		"same quantity":            {func(p *v1.Pod) { p.Spec.Containers[0].Resources.Requests["cpu"] = resource.MustParse("1000m") }, nil},
+		"empty map equals nil map": {func(p *v1.Pod) { p.Annotations = map[string]string{} }, nil},
+		"labels":                   {func(p *v1.Pod) { p.Labels = map[string]string{"app": "y"} }, []string{"updated u1"}},
+		"annotations":              {func(p *v1.Pod) { p.Annotations = map[string]string{"a": "b"} }, []string{"updated u1"}},
+		"image":                    {func(p *v1.Pod) { p.Spec.Containers[0].Image = "busybox:2" }, []string{"updated u1"}},
+		"deadline":                 {func(p *v1.Pod) { p.Spec.ActiveDeadlineSeconds = ptr.To[int64](5) }, []string{"updated u1"}},
+		"deletion":                 {func(p *v1.Pod) { p.DeletionTimestamp = &deleted }, []string{"updated u1"}},
+		"shorter grace":            {func(p *v1.Pod) { p.DeletionGracePeriodSeconds = ptr.To[int64](1) }, []string{"updated u1"}},
+		"status":                   {func(p *v1.Pod) { p.Status.Phase = v1.PodRunning }, []string{"reconciled u1"}},
 		"status and labels": {func(p *v1.Pod) {
 			p.Status.Phase = v1.PodRunning
 			p.Labels = nil

@@ -36,12 +36,12 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// client-go's own handler waits by the real clock, which ends in a far future inside a bubble of synctest.
+	// client-go's own handler waits on the real clock, which is in the far future inside a synctest bubble.
 	utilruntime.ErrorHandlers = nil
 	m.Run()
 }
 
-// api is a scripted API server: it answers a list with what is set, and a watch with what is sent.
+// api is a scripted API server: a list returns what the test sets, and a watch delivers what the test sends.
 type api struct {
 	mu      sync.Mutex
 	pods    []*v1.Pod
@@ -72,7 +72,7 @@ func (a *api) watch(context.Context, metav1.ListOptions) (watch.Interface, error
 	return a.watcher, nil
 }
 
-// set decides what the next list answers.
+// set sets the result of the next list.
 func (a *api) set(err error, pods ...*v1.Pod) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -86,7 +86,7 @@ func (a *api) send(t watch.EventType, pod *v1.Pod) {
 	a.watcher.Action(t, pod)
 }
 
-// cut ends the running watch and makes the reflector list anew, as after a gap that the API cannot fill.
+// cut closes the running watch and makes the reflector relist, as after an expired resource version.
 func (a *api) cut() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -113,7 +113,7 @@ func start(t *testing.T, a *api, live ...runtime.Object) *Source {
 	return source
 }
 
-// drain takes every event that comes without a further change from outside.
+// drain returns every event that arrives without a further external change.
 func drain(s *Source) []string {
 	var events []lifecycle.PodEvent
 	for {
@@ -139,9 +139,9 @@ func TestSourceIsNotSyncedWhileListsFail(t *testing.T) {
 		a := &api{}
 		a.set(&url.Error{Op: "Get", Err: syscall.ECONNREFUSED})
 		s := start(t, a)
-		expect(t, "API away", s)
+		expect(t, "API unreachable", s)
 		time.Sleep(5 * time.Minute)
-		expect(t, "API still away", s)
+		expect(t, "API still unavailable", s)
 
 		a.set(nil, newPod("a", "u1", 0))
 		time.Sleep(time.Minute)
@@ -178,7 +178,7 @@ func TestSourceConfirmsEachPodBeforeBulkRemoval(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour), newPod("b", "u2", time.Hour), newPod("c", "u3", 0))
-		s := start(t, a, newPod("a", "u1", 0), newPod("b", "u9", 0)) // b was made anew, c is gone
+		s := start(t, a, newPod("a", "u1", 0), newPod("b", "u9", 0)) // b was recreated, c is deleted
 		expect(t, "first list", s, "added u1", "added u2", "added u3", "synced")
 
 		a.set(nil) // wrong, but complete
@@ -204,9 +204,9 @@ func TestSourceConfirmsEachPodBeforeBulkRemoval(t *testing.T) {
 func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
-		var answers atomic.Bool
+		var responds atomic.Bool
 		client.PrependReactor("list", "pods", func(clientgotesting.Action) (bool, runtime.Object, error) {
-			if !answers.Load() {
+			if !responds.Load() {
 				return true, nil, apierrors.NewServiceUnavailable("etcd is away")
 			}
 			return false, nil, nil
@@ -223,9 +223,9 @@ func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		if pods, _ := s.store.read(); len(pods) != 2 {
-			t.Errorf("%d pods, want both while nobody can confirm their end", len(pods))
+			t.Errorf("%d pods, want both while their deletion cannot be confirmed", len(pods))
 		}
-		answers.Store(true)
+		responds.Store(true)
 		time.Sleep(confirmPeriod)
 		synctest.Wait()
 		if pods, _ := s.store.read(); len(pods) != 0 {
@@ -269,7 +269,7 @@ func TestSourceFollowsTheWatch(t *testing.T) {
 			p.DeletionTimestamp = &metav1.Time{Time: epoch}
 		})
 		a.send(watch.Modified, deleting)
-		expect(t, "delete asked for", s, "updated u1")
+		expect(t, "deletion requested", s, "updated u1")
 		a.send(watch.Deleted, deleting.DeepCopy())
 		expect(t, "object gone", s, "removed u1")
 	})
@@ -303,7 +303,7 @@ func TestSourceCoalescesForSlowConsumerAndKeepsLastState(t *testing.T) {
 		s := start(t, a)
 		expect(t, "first list", s, "synced")
 
-		// Nobody reads: the first change is stuck in delivery, what follows collects in the snapshot.
+		// Without a reader, the first change blocks in delivery and later changes accumulate in the snapshot.
 		a.send(watch.Added, newPod("stuck", "u0", 0))
 		synctest.Wait()
 		a.send(watch.Added, newPod("a", "u1", 0))
@@ -338,13 +338,13 @@ func TestStoreAcceptsTombstonesAndRejectsNonPods(t *testing.T) {
 		t.Errorf("pods = %v, synced = %v after a tombstone", pods, synced)
 	}
 	if err := s.Add(&v1.Node{}); err == nil {
-		t.Error("a node was taken for a pod")
+		t.Error("a node was accepted as a pod")
 	}
 	if err := s.Replace([]any{newPod("a", "", 0)}, "1"); err == nil {
-		t.Error("a list with a pod without UID was taken")
+		t.Error("a list with a pod without UID was accepted")
 	}
 	if _, synced := s.read(); synced {
-		t.Error("a broken list made the source synced")
+		t.Error("the source is synced after a failed list")
 	}
 }
 
@@ -357,11 +357,11 @@ func TestLiveDistinguishesAbsenceFromFailure(t *testing.T) {
 		err  error
 		want func(error) bool
 	}{
-		"there":          {pod: "a", want: func(err error) bool { return err == nil }},
-		"gone":           {pod: "c", want: errdefs.IsNotFound},
-		"bound to other": {pod: "b", want: errdefs.IsNotFound},
-		"API is away":    {pod: "a", err: &url.Error{Op: "Get", Err: syscall.ECONNREFUSED}, want: errdefs.IsUnavailable},
-		"refused":        {pod: "a", err: apierrors.NewForbidden(pods, "a", errors.New("no")), want: errdefs.IsPermissionDenied},
+		"there":              {pod: "a", want: func(err error) bool { return err == nil }},
+		"gone":               {pod: "c", want: errdefs.IsNotFound},
+		"bound to other":     {pod: "b", want: errdefs.IsNotFound},
+		"API is unavailable": {pod: "a", err: &url.Error{Op: "Get", Err: syscall.ECONNREFUSED}, want: errdefs.IsUnavailable},
+		"refused":            {pod: "a", err: apierrors.NewForbidden(pods, "a", errors.New("no")), want: errdefs.IsPermissionDenied},
 	} {
 		t.Run(name, func(t *testing.T) {
 			client := fake.NewClientset(bound.DeepCopy(), elsewhere.DeepCopy())
@@ -383,7 +383,7 @@ func TestLiveDistinguishesAbsenceFromFailure(t *testing.T) {
 	}
 }
 
-// What a new pod needs is free only when the pods before it are known to be gone.
+// A new pod's resources are free only when its predecessors are known to be deleted.
 func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 	list := func(uids ...string) (out []any) {
 		for _, uid := range uids {
@@ -404,7 +404,7 @@ func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 		if ev.Type == lifecycle.PodRemoved {
 			return
 		}
-		t.Errorf("%s is told as %s while old-1 and old-2 still count as there", ev.Pod.Name, ev.Type)
+		t.Errorf("%s is reported as %s while old-1 and old-2 still count as present", ev.Pod.Name, ev.Type)
 	}
 }
 
@@ -421,7 +421,7 @@ func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
 	})
 }
 
-// TestPodsDoNotWaitForKnownDeletedPredecessors: the watch told of the end of the old pod before anybody asked for it.
+// The watch reports the deletion of the old pod before the source requests a confirmation.
 func TestPodsDoNotWaitForKnownDeletedPredecessors(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := &Source{store: newStore(), clock: clock.RealClock{}, logger: slog.New(slog.DiscardHandler)}

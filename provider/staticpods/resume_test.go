@@ -25,7 +25,7 @@ type liveSource struct {
 
 func (s *liveSource) Live(context.Context, string, string) (*v1.Pod, error) { return s.pod, nil }
 
-// A process that starts anew takes over what the mirror pod shows of a static pod that runs.
+// A restarted process adopts the status that the mirror pod shows for a running static pod.
 func TestStaticPodResumesTheStatusOfItsMirrorPod(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		pods, err := doc(web).pods("n")

@@ -112,7 +112,7 @@ func TestUIDDependsOnContentNodeAndSourceButNotFormat(t *testing.T) {
 	}
 	base := uid(doc(web), "n")
 	if got := uid(doc("# a comment\n"+web), "n"); got != base {
-		t.Error("a comment makes another pod")
+		t.Error("a comment changes the pod's UID")
 	}
 	elsewhere := doc(web)
 	elsewhere.origin = "/manifests/other.yaml"
@@ -209,13 +209,13 @@ func TestDirectoryIsWatched(t *testing.T) {
 	write(t, path, "half a manif")
 	expect("broken: the last valid version stays")
 	write(t, filepath.Join(dir, "zz.yaml"), web)
-	expect("a second pod of the name is refused")
+	expect("a second pod with the name is rejected")
 	if last := (*complaints)[len(*complaints)-1]; !strings.Contains(last, "is already defined in "+filepath.Join(dir, "web.yaml")) {
-		t.Errorf("complaint %q, want one that names the other manifest", last)
+		t.Errorf("warning %q, want one that names the other manifest", last)
 	}
-	said := len(*complaints)
-	expect("again refused")
-	if n := len(*complaints) - said; n != 0 {
+	reportedBefore := len(*complaints)
+	expect("rejected again")
+	if n := len(*complaints) - reportedBefore; n != 0 {
 		t.Errorf("%d complaints of what was complained of: %q", n, *complaints)
 	}
 	if err := os.Rename(dir, dir+"-gone"); err != nil {
@@ -234,7 +234,7 @@ func TestDirectoryIsWatched(t *testing.T) {
 func TestMissingDirectoryIsEmpty(t *testing.T) {
 	f, complaints := newFeed(t, filepath.Join(t.TempDir(), "none"))
 	if got := polled(f); !slices.Equal(got, []string{"synced"}) || len(*complaints) != 1 {
-		t.Errorf("events %v with complaints %q, want synced and one complaint", got, *complaints)
+		t.Errorf("events %v with warnings %q, want synced and one warning", got, *complaints)
 	}
 }
 
@@ -273,7 +273,7 @@ func (s *fakeSource) Live(context.Context, string, string) (*v1.Pod, error) {
 	return nil, errdefs.ErrNotFound
 }
 
-// scripted is an origin of which the test says what it holds.
+// scripted is an origin whose content the test sets.
 type scripted struct {
 	mu   sync.Mutex
 	text string
@@ -302,7 +302,7 @@ type world struct {
 	api    *fakeSource
 	origin *scripted
 	mux    *Mux
-	runs   atomic.Bool // whatever was there may run
+	runs   atomic.Bool // any previously defined pod may still be running
 	phase  atomic.Value
 }
 
@@ -336,7 +336,7 @@ func inWorld(t *testing.T, body func(w *world)) {
 	})
 }
 
-// events takes what comes without a further change.
+// events returns the events that arrive without a further change.
 func (w *world) events() (out []string) {
 	for {
 		synctest.Wait()
@@ -364,7 +364,7 @@ func (w *world) mirror() *v1.Pod {
 	return pod
 }
 
-// show lets the watch tell of the mirror pod.
+// show delivers the mirror pod through the watch.
 func (w *world) show(t lifecycle.PodEventType, pod *v1.Pod) []string {
 	w.api.events <- lifecycle.PodEvent{Type: t, Pod: pod}
 	return w.events()
@@ -406,20 +406,20 @@ func TestMirrorPodIsCreatedAndRecreated(t *testing.T) {
 		time.Sleep(mirrorPeriod)
 		synctest.Wait()
 		if w.mirror() == nil {
-			t.Error("the mirror pod was not made again")
+			t.Error("the mirror pod was not recreated")
 		}
 	})
 }
 
 func TestRejectedMirrorPodIsRetriedWithBackoff(t *testing.T) {
 	inWorld(t, func(w *world) {
-		var asked, refusing atomic.Int32
-		refusing.Store(1)
+		var attempts, rejecting atomic.Int32
+		rejecting.Store(1)
 		w.client.PrependReactor("create", "pods", func(clientgotesting.Action) (bool, runtime.Object, error) {
-			if refusing.Load() == 0 {
+			if rejecting.Load() == 0 {
 				return false, nil, nil
 			}
-			asked.Add(1)
+			attempts.Add(1)
 			return true, nil, apierrors.NewForbidden(v1.Resource("pods"), "web", errors.New("exceeded quota"))
 		})
 		if m := w.mirror(); m != nil { // it was faster
@@ -429,10 +429,10 @@ func TestRejectedMirrorPodIsRetriedWithBackoff(t *testing.T) {
 		}
 		w.events()
 		time.Sleep(10 * time.Minute)
-		if n := asked.Load(); n < 5 || n > 20 {
-			t.Errorf("asked %d times in ten minutes", n)
+		if n := attempts.Load(); n < 5 || n > 20 {
+			t.Errorf("%d requests in ten minutes", n)
 		}
-		refusing.Store(0)
+		rejecting.Store(0)
 		time.Sleep(2 * time.Minute)
 		if pods, err := w.client.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{}); err != nil || len(pods.Items) != 1 {
 			t.Errorf("after that %d mirror pods, %v", len(pods.Items), err)
@@ -456,17 +456,17 @@ func TestMirrorPodStaysUntilTheStaticPodHasStopped(t *testing.T) {
 		synctest.Wait()
 		sink := &Sink{Base: statussink.New(w.client, "n"), Mux: w.mux}
 		if got, err := sink.GetPod(t.Context(), "default", "web-n"); err != nil || got.UID != staticUID(m) {
-			t.Errorf("GetPod = %v, %v; want the UID of the static pod that went away", got, err)
+			t.Errorf("GetPod = %v, %v; want the UID of the removed static pod", got, err)
 		}
 		w.runs.Store(false)
 		w.show(lifecycle.PodUpdated, m) // its status is about to be written
 		ended, err := sink.PatchPodStatus(t.Context(), nameOf(m), staticUID(m), "", []byte(`{"phase":"Failed"}`))
 		if err != nil || w.mirror().Status.Phase != v1.PodFailed {
-			t.Fatalf("PatchPodStatus = %v, %v; want how it ended to be shown", ended, err)
+			t.Fatalf("PatchPodStatus = %v, %v; want the final status to be published", ended, err)
 		}
 		w.show(lifecycle.PodUpdated, w.mirror())
 		if w.mirror() != nil {
-			t.Error("the mirror pod stays after it showed the end")
+			t.Error("the mirror pod remains after it showed the terminal status")
 		}
 	})
 }
@@ -507,7 +507,7 @@ func TestReaddedStaticPodReplacesTerminalMirrorPod(t *testing.T) {
 		w.show(lifecycle.PodUpdated, w.mirror())
 		time.Sleep(retryPeriod)
 		if m := w.mirror(); m == nil || m.Status.Phase != v1.PodFailed {
-			t.Fatalf("mirror pod %+v; want it to show the end until the pod runs again", m)
+			t.Fatalf("mirror pod %+v; want it to show the terminal status until the pod runs again", m)
 		}
 		w.runs.Store(true)
 		w.phase.Store(v1.PodRunning)
@@ -518,7 +518,7 @@ func TestReaddedStaticPodReplacesTerminalMirrorPod(t *testing.T) {
 		if m == nil || m.Status.Phase != "" {
 			t.Fatalf("mirror pod %+v; want a new one", m)
 		}
-		// It ends by itself, which its mirror pod goes on to show.
+		// The pod terminates by itself, and its mirror pod keeps showing that.
 		w.phase.Store(v1.PodSucceeded)
 		m.UID = "another-mirror"
 		m.Status.Phase = v1.PodSucceeded
@@ -528,7 +528,7 @@ func TestReaddedStaticPodReplacesTerminalMirrorPod(t *testing.T) {
 		synctest.Wait()
 		for _, a := range w.client.Actions() {
 			if a.GetVerb() == "delete" {
-				t.Error("the mirror pod of a later end was deleted")
+				t.Error("the mirror pod of a later termination was deleted")
 			}
 		}
 	})
@@ -539,7 +539,7 @@ func TestStaleTerminalMirrorPodIsReplacedForRunningPod(t *testing.T) {
 		w.events()
 		m := w.mirror()
 		m.Status.Phase = v1.PodFailed
-		w.phase.Store(v1.PodRunning) // it was refused before, and has its room now
+		w.phase.Store(v1.PodRunning) // it was rejected before and fits now
 		w.client.ClearActions()
 		w.show(lifecycle.PodAdded, m)
 		time.Sleep(retryPeriod)

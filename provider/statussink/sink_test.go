@@ -55,10 +55,10 @@ func TestPatchChangesOnlyListedFields(t *testing.T) {
 	}
 }
 
-// request is what a server of the tests was asked.
+// request is a request that a test server received.
 type request struct{ Method, Path, Type, Body string }
 
-// serve answers every request with the status code and body and returns a Sink for it.
+// serve responds to every request with the status code and body, and returns a Sink for the server.
 func serve(t *testing.T, code int, body string) (*Sink, *[]request) {
 	t.Helper()
 	var seen []request
@@ -89,7 +89,7 @@ func TestPatchRequestIncludesUID(t *testing.T) {
 		t.Fatal(err)
 	}
 	if pod.ResourceVersion != "7" {
-		t.Errorf("the answer was not returned: %+v", pod)
+		t.Errorf("the response was not returned: %+v", pod)
 	}
 	want := []request{{
 		"PATCH", "/api/v1/namespaces/ns/pods/web/status?fieldValidation=Ignore", "application/strategic-merge-patch+json",
@@ -178,8 +178,8 @@ func TestGetReturnsThePod(t *testing.T) {
 }
 
 func TestGetOfForbiddenPodConfirmsAbsence(t *testing.T) {
-	// This is what the Node authorizer answers for a pod that is gone.
-	refusal := apierrors.NewForbidden(pods, "web", errors.New("no relationship found between node 'n1' and this object"))
+	// This is the Node authorizer's response for a deleted pod.
+	forbidden := apierrors.NewForbidden(pods, "web", errors.New("no relationship found between node 'n1' and this object"))
 	bound := testPod()
 	bound.Spec.NodeName = "n1"
 	for desc, tt := range map[string]struct {
@@ -191,7 +191,7 @@ func TestGetOfForbiddenPodConfirmsAbsence(t *testing.T) {
 	} {
 		t.Run(desc, func(t *testing.T) {
 			client := fake.NewClientset(tt.objects...)
-			client.PrependReactor("get", "pods", func(k8stesting.Action) (bool, runtime.Object, error) { return true, nil, refusal })
+			client.PrependReactor("get", "pods", func(k8stesting.Action) (bool, runtime.Object, error) { return true, nil, forbidden })
 			if _, err := New(client, "n1").GetPod(t.Context(), "ns", "web"); !tt.is(err) {
 				t.Errorf("GetPod() = %v", err)
 			}

@@ -21,22 +21,22 @@ func TestHealthIsDownAfterGracePeriodAndTwoFailures(t *testing.T) {
 		since    time.Duration
 	}{
 		"never polled":                         {},
-		"answers":                              {requests: []request{{sent: 0}}},
+		"responds":                             {requests: []request{{sent: 0}}},
 		"one failure":                          {requests: []request{{sent: 0, fails: true}}},
 		"one slow failure":                     {requests: []request{{sent: 0, took: time.Minute, fails: true}}},
 		"two failures within the grace period": {requests: []request{{sent: 0, fails: true}, {sent: 9 * time.Second, fails: true}}},
 		"two failures beyond the grace period": {requests: []request{{sent: 5 * time.Second, fails: true}, {sent: 15 * time.Second, fails: true}}, down: true, since: 5 * time.Second},
-		"an answer in between":                 {requests: []request{{sent: 0, fails: true}, {sent: 5 * time.Second}, {sent: 12 * time.Second, fails: true}, {sent: 13 * time.Second, fails: true}}},
+		"a response in between":                {requests: []request{{sent: 0, fails: true}, {sent: 5 * time.Second}, {sent: 12 * time.Second, fails: true}, {sent: 13 * time.Second, fails: true}}},
 		"stays down":                           {requests: []request{{sent: 0, fails: true}, {sent: 10 * time.Second, fails: true}, {sent: 11 * time.Second, fails: true}}, down: true},
-		"back with the first answer":           {requests: []request{{sent: 0, fails: true}, {sent: 10 * time.Second, fails: true}, {sent: 11 * time.Second}}},
-		"the wait for an answer counted":       {requests: []request{{sent: 0, took: 5 * time.Second, fails: true}, {sent: 6 * time.Second, took: 5 * time.Second, fails: true}}, down: true},
+		"recovers with the first response":     {requests: []request{{sent: 0, fails: true}, {sent: 10 * time.Second, fails: true}, {sent: 11 * time.Second}}},
+		"the wait for a response counts":       {requests: []request{{sent: 0, took: 5 * time.Second, fails: true}, {sent: 6 * time.Second, took: 5 * time.Second, fails: true}}, down: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := health{threshold: 10 * time.Second}
 			for _, r := range tc.requests {
 				var err error
 				if r.fails {
-					err = errors.New("no answer")
+					err = errors.New("no response")
 				}
 				h = h.next(t0.Add(r.sent), t0.Add(r.sent+r.took), err)
 			}

@@ -23,17 +23,17 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// remote is a machine that can be taken away.
+// remote is a machine that can be disconnected.
 type remote struct {
 	mu sync.Mutex
 	// factsErr and runtimeErr fail the calls at once.
 	factsErr, runtimeErr error
-	// silent lets them wait for their deadline, busy those for much.
+	// silent blocks all calls until their deadline; busy blocks only the expensive ones.
 	silent, busy bool
 	// statusTakes is the latency of the runtime's Status call; with hung, the host never returns its facts.
 	statusTakes time.Duration
 	hung        bool
-	// factsTake and versionTakes are the same of the facts and of the version.
+	// factsTake and versionTakes are the latencies of the facts and version calls.
 	factsTake, versionTakes time.Duration
 	skew                    time.Duration
 	conditions              []*runtimeapi.RuntimeCondition
@@ -48,9 +48,9 @@ func (r *remote) set(change func(*remote)) {
 
 func (r *remote) wait(ctx context.Context, little bool) error {
 	r.mu.Lock()
-	answers := !r.silent && (little || !r.busy)
+	responds := !r.silent && (little || !r.busy)
 	r.mu.Unlock()
-	if answers {
+	if responds {
 		return nil
 	}
 	<-ctx.Done()
@@ -138,7 +138,7 @@ func allWell() []*runtimeapi.RuntimeCondition {
 	}
 }
 
-// watch runs a monitor of r in the bubble of the test until its end.
+// watch runs a monitor of r in the test's synctest bubble until the test finishes.
 func watch(t *testing.T, r *remote, registry prometheus.Registerer) *Monitor {
 	t.Helper()
 	m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, Registerer: registry})
@@ -166,7 +166,7 @@ func TestMonitorHasNoStateBeforeFirstResponse(t *testing.T) {
 			t.Error("no error reports what the monitor is waiting for")
 		}
 		if m.RuntimeReady() == nil || m.NetworkReady() == nil {
-			t.Error("a runtime that never answered counts as ready")
+			t.Error("a runtime that never responded counts as ready")
 		}
 		r.set(func(r *remote) { r.factsErr, r.runtimeErr = nil, nil })
 		time.Sleep(2 * time.Second)
@@ -206,7 +206,7 @@ func TestMonitorReportsKilledHostWithinFifteenSeconds(t *testing.T) {
 			t.Errorf("RuntimeReady = %v with the link down, want Unavailable", err)
 		}
 		if s.RuntimeDown != nil {
-			t.Error("the runtime is blamed for the link")
+			t.Error("a link failure is attributed to the runtime")
 		}
 		if !s.Known() {
 			t.Error("the facts were forgotten")
@@ -286,7 +286,7 @@ func TestMonitorToleratesSaturatedLink(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
 			if s := m.State(); s.Link != nil || s.RuntimeDown != nil {
-				t.Fatalf("answers come after %s: link %v, runtime %v", late, s.LinkError(), s.RuntimeError())
+				t.Fatalf("responses take %s: link %v, runtime %v", late, s.LinkError(), s.RuntimeError())
 			}
 		}
 	})
@@ -339,7 +339,7 @@ func TestMonitorAttributesRuntimeLatencyToRuntime(t *testing.T) {
 				}
 			}
 			if s := m.State(); !up && s.RuntimeDown == nil {
-				t.Error("a runtime that answers nothing is up")
+				t.Error("an unresponsive runtime is up")
 			}
 		})
 	}
@@ -454,7 +454,7 @@ func TestMonitorReportsRuntimeDownOnlyAfterThirtySeconds(t *testing.T) {
 		time.Sleep(30 * time.Second)
 		synctest.Wait()
 		if err := m.RuntimeReady(); err != nil {
-			t.Errorf("after 30 s, 25 of them without an answer: %v", err)
+			t.Errorf("after 30 s, 25 of them without a response: %v", err)
 		}
 		time.Sleep(10 * time.Second)
 		synctest.Wait()

@@ -66,11 +66,11 @@ func TestSizeQueueSkipsAnEmptySizeAndEndsOnAFlood(t *testing.T) {
 	close(sizes)
 	q := &sizeQueue{sizes: sizes}
 	if first, second := q.Next(), q.Next(); first == nil || first.Width != 80 || first.Height != 24 || second != nil {
-		t.Errorf("got %v and %v, want 80x24 and the end", first, second)
+		t.Errorf("got %v and %v, want 80x24 and then no more sizes", first, second)
 	}
 }
 
-// echoPort answers on port 80 with its whole input, after the input has ended.
+// echoPort echoes its whole input on port 80 after EOF.
 type echoPort struct{}
 
 func (echoPort) PortForward(_ context.Context, _, _ string, port int32, stream io.ReadWriteCloser) error {
