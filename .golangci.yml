@@ -106,6 +106,52 @@ linters:
           deny:
             - pkg: github.com/tombolo-dev/tombolo/cmd
               desc: flags become options in cmd and nothing reads them below it
+        internal:
+          list-mode: lax
+          files: ["**/internal/**", "!**/provider/**", "!**/cmd/**", "!**/test/**", "!$test"]
+          deny:
+            - pkg: github.com/tombolo-dev/tombolo/provider
+              desc: provider assembles the internal packages, not the other way round
+            - pkg: github.com/tombolo-dev/tombolo/cmd
+              desc: flags become options in cmd and nothing reads them below it
+        util:
+          list-mode: lax
+          files: ["**/internal/util/**", "!$test"]
+          deny:
+            - pkg: github.com/tombolo-dev/tombolo
+              desc: a utility knows nothing about Tombolo
+          allow:
+            - github.com/tombolo-dev/tombolo/internal/util
+        core:
+          list-mode: lax
+          files: ["**/host/remote/**", "**/internal/protocol/**", "**/link/**", "!$test"]
+          deny:
+            - pkg: github.com/tombolo-dev/tombolo/internal/feature
+              desc: the link carries every feature and knows none; a service declares its own deadlines
+        # depguard matches prefixes only, so the next two rules list the sides of every feature.
+        node-side:
+          list-mode: lax
+          files: ["!**/internal/feature/*/node/**", "!**/provider/**", "!**/cmd/**", "!**/test/**", "!$test"]
+          deny:
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/node, desc: &node "this package runs only in the node"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/node, desc: *node}
+        host-side:
+          list-mode: lax
+          # provider/hostconn runs the host in the node's process for unix://.
+          files: ["!**/host/**", "!**/internal/hostd/**", "!**/provider/hostconn/**", "!**/cmd/**", "!**/test/**", "!$test"]
+          deny:
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/eviction/host, desc: &host "this package runs only on the host"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/plugins/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/hostd, desc: *host}
         status-codes:
           list-mode: lax
           # host/local/probe runs gRPC health probes, whose result is a status code. In internal/feature/plugins, a plugin's status code is data.

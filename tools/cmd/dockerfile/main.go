@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command dockerfile builds the Dockerfile with buildah, twice for each architecture, and compares what comes out with itself and
-// with the image that command image assembles. The image to build in is made from what this machine has: its Go, busybox for a
+// with the image that command image assembles. The builder image is assembled from this machine: its Go, busybox for a
 // shell, its certificates. So no registry is needed, only the modules' proxy.
 //
 // Run it as root from the repository: go run -C tools ./cmd/dockerfile
@@ -33,7 +33,7 @@ func main() {
 	defer stop()
 	archs := flag.String("arch", image.Architectures, "architectures, separated by commas")
 	version := flag.String("version", "v0.0.0", "version of the program")
-	fresh := flag.Bool("fresh", false, "compile everything anew, instead of using this machine's cache of the go command")
+	fresh := flag.Bool("fresh", false, "compile everything instead of using the Go build cache")
 	flag.Parse()
 	if err := run(ctx, *version, *fresh, strings.Split(*archs, ",")); err != nil {
 		fmt.Fprintln(os.Stderr, "dockerfile:", err)
@@ -154,7 +154,7 @@ func (b *builder) build(ctx context.Context, arch string) (v1.Image, error) {
 		return nil, err
 	}
 	if n := len(manifest.Manifests); n != 1 {
-		return nil, fmt.Errorf("buildah made %d images", n)
+		return nil, fmt.Errorf("buildah built %d images", n)
 	}
 	fmt.Printf("%s: built in %.0f s\n", arch, time.Since(begin).Seconds())
 	return index.Image(manifest.Manifests[0].Digest)
@@ -168,7 +168,7 @@ func (b *builder) compiled(ctx context.Context) (string, error) {
 	return output(ctx, "go", "env", "GOCACHE")
 }
 
-// makeBase makes the image to build in.
+// makeBase creates the builder image.
 func (b *builder) makeBase(ctx context.Context) error {
 	root, err := output(ctx, "go", "env", "GOROOT")
 	if err != nil {
@@ -210,7 +210,7 @@ func (b *builder) makeBase(ctx context.Context) error {
 	return nil
 }
 
-// assemble runs command image and reads what it made.
+// assemble runs command image and reads its output.
 func (b *builder) assemble(ctx context.Context) (v1.ImageIndex, error) {
 	programs := map[string][]byte{}
 	for arch := range strings.SplitSeq(image.Architectures, ",") {

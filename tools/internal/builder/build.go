@@ -88,7 +88,7 @@ func (b *Builder) build(ctx context.Context, t target, position string) error {
 		return fmt.Errorf("building %s: %w", t.Name, err)
 	}
 	temporary := t.binary + ".part"
-	// The go command refuses to write over what an interrupted run left half written.
+	// The go command does not overwrite the partial output of an interrupted run.
 	if err := os.RemoveAll(temporary); err != nil {
 		return fmt.Errorf("building %s: %w", t.Name, err)
 	}
@@ -108,7 +108,7 @@ func (b *Builder) build(ctx context.Context, t target, position string) error {
 	return nil
 }
 
-// lock takes the part's lock and says so when it has to wait.
+// lock takes the part's lock and reports when it has to wait.
 func (b *Builder) lock(ctx context.Context, t target) (unlock func(), err error) {
 	folder := filepath.Join(b.cache, "locks")
 	if err := os.MkdirAll(folder, 0o755); err != nil {
@@ -139,7 +139,7 @@ func (b *Builder) lock(ctx context.Context, t target) (unlock func(), err error)
 	}
 }
 
-// commands returns what makes the part's binary at output.
+// commands returns the commands that build the part's binary at output.
 func commands(ctx context.Context, t target, output string) ([]*exec.Cmd, error) {
 	if t.Package != "" {
 		return goCommands(ctx, t, output)
@@ -176,7 +176,7 @@ func sources(ctx context.Context, t target) (string, error) {
 	return module.Dir, nil
 }
 
-// goCommands returns what makes a Go program or a test binary.
+// goCommands returns the commands that build a Go binary or a test binary.
 func goCommands(ctx context.Context, t target, output string) ([]*exec.Cmd, error) {
 	command := func(args ...string) *exec.Cmd {
 		cgo := "0"

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// fakePins makes a folder of pins with one module whose program prints its version, or does not compile.
+// fakePins creates a directory of pins with one module whose program prints its version, or does not compile.
 func fakePins(t *testing.T, program string) (pins string, p Part) {
 	t.Helper()
 	pins = t.TempDir()
@@ -58,7 +58,7 @@ func TestBuildStampsVersionAndIsCached(t *testing.T) {
 	}
 	said, err := exec.CommandContext(t.Context(), built.binary).CombinedOutput()
 	if err != nil || strings.TrimSpace(string(said)) != "v1.2.3" {
-		t.Errorf("the program says %q, %v, want its version", said, err)
+		t.Errorf("the binary printed %q, %v, want its version", said, err)
 	}
 	if !strings.Contains(out.String(), "hello v1.2.3 done in ") {
 		t.Errorf("progress %q, want name, version and time", out.String())
@@ -87,7 +87,7 @@ func TestBuildOfATestBinaryRunsItsTests(t *testing.T) {
 	}
 	said, err := exec.CommandContext(t.Context(), built.binary, "-test.run", "Tested").CombinedOutput()
 	if err != nil || !strings.Contains(string(said), "tested") || !strings.Contains(string(said), "PASS") {
-		t.Errorf("the test binary says %q, %v, want what its test prints and PASS", said, err)
+		t.Errorf("the test binary printed %q, %v, want what its test prints and PASS", said, err)
 	}
 }
 

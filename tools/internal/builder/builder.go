@@ -60,7 +60,7 @@ func (b *Builder) target(p Part) (target, error) {
 	}, nil
 }
 
-// built tells whether the binary exists. Builds end with a rename, so a binary that exists is whole.
+// built reports whether the binary exists. Builds end with a rename, so a binary that exists is whole.
 func (t target) built() bool {
 	info, err := os.Stat(t.binary)
 	return err == nil && info.Mode().IsRegular()
@@ -116,7 +116,7 @@ func link(bin string, t target) error {
 	if err := os.MkdirAll(bin, 0o755); err != nil {
 		return fmt.Errorf("linking %s: %w", t.Name, err)
 	}
-	// Rename makes the change visible at once to whoever uses the folder meanwhile.
+	// The rename is atomic for concurrent users of the directory.
 	temporary := fmt.Sprintf("%s.%d", name, os.Getpid())
 	if err := os.Symlink(relative, temporary); err != nil && !errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("linking %s: %w", t.Name, err)

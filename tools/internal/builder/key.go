@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// pin is what a folder under tools/parts says about a part.
+// pin is the version of a part, as its module under tools/parts specifies it.
 type pin struct {
 	version string // with its leading v
 	goMod   []byte

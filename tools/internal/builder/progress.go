@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// progressInterval is how often a long build says that it is alive.
+// progressInterval is how often a long build reports its progress.
 const progressInterval = 15 * time.Second
 
 // progress counts the lines written to it, one per compiled package, and reports the count at intervals.

@@ -20,7 +20,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 )
 
-// Differences says in what two images are not the same for who runs them: files with their modes, owners and contents, and how
+// Differences lists the differences between two images that matter at run time: files with their modes, owners and contents, and how
 // a container of it starts. Layers, times and history do not count.
 func Differences(a, b v1.Image) ([]string, error) {
 	var files [2]map[string]string
@@ -54,7 +54,7 @@ func differences(a, b map[string]string) (out []string) {
 	return out
 }
 
-// starts says how a container of the image starts.
+// starts describes how a container of the image starts.
 func starts(img v1.Image) (map[string]string, error) {
 	file, err := img.ConfigFile()
 	if err != nil {
@@ -73,7 +73,7 @@ func starts(img v1.Image) (map[string]string, error) {
 	return out, nil
 }
 
-// listing says of each file what it is.
+// listing describes each file.
 func listing(img v1.Image) (map[string]string, error) {
 	content := mutate.Extract(img)
 	defer content.Close()

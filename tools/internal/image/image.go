@@ -35,7 +35,7 @@ const (
 	User = "65532:65532"
 )
 
-// Labels are what the image says of itself.
+// Labels are the OCI labels of the image.
 func Labels(version string) map[string]string {
 	return map[string]string{
 		"org.opencontainers.image.title":       "tombolo",
@@ -46,7 +46,7 @@ func Labels(version string) map[string]string {
 	}
 }
 
-// Assemble makes an image for each architecture, of its program and those for the others.
+// Assemble creates an image for each architecture, of its program and those for the others.
 func Assemble(programs map[string][]byte, version string, created time.Time) (v1.ImageIndex, error) {
 	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
 	for _, arch := range slices.Sorted(maps.Keys(programs)) {
@@ -61,7 +61,7 @@ func Assemble(programs map[string][]byte, version string, created time.Time) (v1
 	return index, nil
 }
 
-// one makes the image of one architecture.
+// one creates the image of one architecture.
 func one(arch string, programs map[string][]byte, version string, created time.Time) (v1.Image, error) {
 	content, err := archive(arch, programs, created)
 	if err != nil {
@@ -108,7 +108,7 @@ func archive(own string, programs map[string][]byte, created time.Time) ([]byte,
 	return b.Bytes(), w.Close()
 }
 
-// makeFolders adds a folder and those above it, unless they were made.
+// makeFolders adds a directory and its parents, unless they exist.
 func makeFolders(w *tar.Writer, name string, created time.Time, made map[string]bool) error {
 	if made[name] {
 		return nil

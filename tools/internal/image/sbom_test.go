@@ -56,6 +56,6 @@ func TestSBOMListsEveryModule(t *testing.T) {
 
 func TestSBOMRejectsNonGoBinary(t *testing.T) {
 	if _, err := SBOM([]byte("program"), "v1.2.3", time.Unix(0, 0)); err == nil {
-		t.Error("it was made")
+		t.Error("an SBOM was created")
 	}
 }
