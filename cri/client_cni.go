@@ -45,7 +45,10 @@ func cniConfig(status *runtimeapi.StatusResponse) CNIConfig {
 	}
 	_ = json.Unmarshal([]byte(status.GetInfo()["config"]), &info) // CRI does not define the format of verbose info
 	config := CNIConfig{
-		ConfDir: info.CNI.ConfDir, BinDirs: info.CNI.BinDirs, ConfTemplate: info.CNI.ConfTemplate, InternalLoopback: info.CNI.UseInternalLoopback,
+		ConfDir:          info.CNI.ConfDir,
+		BinDirs:          info.CNI.BinDirs,
+		ConfTemplate:     info.CNI.ConfTemplate,
+		InternalLoopback: info.CNI.UseInternalLoopback,
 		Ready: slices.ContainsFunc(status.GetStatus().GetConditions(), func(c *runtimeapi.RuntimeCondition) bool {
 			return c.GetType() == runtimeapi.NetworkReady && c.GetStatus()
 		}),

@@ -56,7 +56,13 @@ func assemble(o Options) *Engine {
 		Sink: o.Sink, CouldHaveRunningContainers: view.couldHaveRunningContainers, Clock: o.Clock,
 		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
 	})
-	killer := &podKiller{pods: view.pods, workers: view.workers, resizes: view.resizes, log: o.Logger, failures: map[types.UID]*status.Failure{}}
+	killer := &podKiller{
+		pods:     view.pods,
+		workers:  view.workers,
+		resizes:  view.resizes,
+		log:      o.Logger,
+		failures: map[types.UID]*status.Failure{},
+	}
 	limits, nodePressure, collector := newReclaimers(o, view, killer)
 	images := image.New(image.Options{
 		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,
@@ -173,14 +179,44 @@ func newPodSteps(
 	}
 	results := &lateProbeResults{}
 	syncer := podsync.New(podsync.Options{
-		Runtime: o.Runtime, Images: images, Volumes: volumes, Killer: term, Probes: results, Status: statuses.Get, Resizer: view.resizes,
-		Files: o.Host, FileSets: o.Host, Users: o.Host, Logs: o.Host, Hooks: o.Host, Cgroups: cgroups, Profiles: o.Profiles,
-		SandboxReady: last.sandboxReady, SandboxIPs: ips.record, Identity: o.Identity, Objects: o.Objects, Devices: o.Plugins.Devices,
-		Facts: o.Machine.Facts, HostIPs: o.Machine.HostIPs, ClockOffset: o.Machine.ClockOffset, Node: o.Node, RuntimeClasses: o.RuntimeClasses,
-		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, DiscoverDNS: o.DiscoverDNS, DiscoverHostDNS: o.DiscoverHostDNS,
-		ResolvConf: o.ResolvConf, AwaitNetwork: o.AwaitNetwork,
-		MaxParallelStarts: o.MaxParallelStarts, MaxPIDs: o.MaxPIDs, LimitedSwap: o.LimitedSwap, ReuseImages: o.ReuseImages,
-		Clock: o.Clock, Recorder: o.Recorder, Logger: part(o.Logger, "podsync"), Registerer: o.Registerer,
+		Runtime:           o.Runtime,
+		Images:            images,
+		Volumes:           volumes,
+		Killer:            term,
+		Probes:            results,
+		Status:            statuses.Get,
+		Resizer:           view.resizes,
+		Files:             o.Host,
+		FileSets:          o.Host,
+		Users:             o.Host,
+		Logs:              o.Host,
+		Hooks:             o.Host,
+		Cgroups:           cgroups,
+		Profiles:          o.Profiles,
+		SandboxReady:      last.sandboxReady,
+		SandboxIPs:        ips.record,
+		Identity:          o.Identity,
+		Objects:           o.Objects,
+		Devices:           o.Plugins.Devices,
+		Facts:             o.Machine.Facts,
+		HostIPs:           o.Machine.HostIPs,
+		ClockOffset:       o.Machine.ClockOffset,
+		Node:              o.Node,
+		RuntimeClasses:    o.RuntimeClasses,
+		ClusterDNS:        o.ClusterDNS,
+		ClusterDomain:     o.ClusterDomain,
+		DiscoverDNS:       o.DiscoverDNS,
+		DiscoverHostDNS:   o.DiscoverHostDNS,
+		ResolvConf:        o.ResolvConf,
+		AwaitNetwork:      o.AwaitNetwork,
+		MaxParallelStarts: o.MaxParallelStarts,
+		MaxPIDs:           o.MaxPIDs,
+		LimitedSwap:       o.LimitedSwap,
+		ReuseImages:       o.ReuseImages,
+		Clock:             o.Clock,
+		Recorder:          o.Recorder,
+		Logger:            part(o.Logger, "podsync"),
+		Registerer:        o.Registerer,
 	})
 	probes := probe.New(probe.Options{
 		Runtime: o.Runtime, Prober: o.Host, Cache: view.pleg, PodIP: podIP, Starting: syncer.AwaitsPostStart, Clock: o.Clock,
@@ -208,8 +244,13 @@ func newPodSteps(
 func admissionFacts(o Options, view *podView, nodePressure *pressure.Manager) func() admission.Facts {
 	return func() admission.Facts {
 		return admission.Facts{
-			MaxPods: o.MaxPods, Host: o.Machine.Facts(), UnsafeSysctls: o.UnsafeSysctls,
-			Node: nodeCache(o.Node).get(), ActivePods: view.active(), Pressure: pressureConditions(nodePressure), Plugins: o.Plugins.supported(),
+			MaxPods:       o.MaxPods,
+			Host:          o.Machine.Facts(),
+			UnsafeSysctls: o.UnsafeSysctls,
+			Node:          nodeCache(o.Node).get(),
+			ActivePods:    view.active(),
+			Pressure:      pressureConditions(nodePressure),
+			Plugins:       o.Plugins.supported(),
 		}
 	}
 }

@@ -26,7 +26,10 @@ type limitEvictor struct {
 
 // evict fails a pod that exceeded an ephemeral storage limit and terminates it with the kubelet's eviction grace period.
 func (l *limitEvictor) evict(pod *v1.Pod, why evict.Verdict) bool {
-	if l.workers.TerminationRequested(pod.UID) || !l.killer.kill(pod, &status.Failure{Reason: evict.Reason, Message: why.Message}, evict.Grace) {
+	if l.workers.TerminationRequested(pod.UID) || !l.killer.kill(pod, &status.Failure{
+		Reason:  evict.Reason,
+		Message: why.Message,
+	}, evict.Grace) {
 		return false
 	}
 	l.recorder.warn(pod, evict.Reason, why.Message)

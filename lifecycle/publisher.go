@@ -117,10 +117,16 @@ func (p *publisher) republish(pod *v1.Pod, set func(*v1.Pod, v1.PodStatus)) {
 // statusInput collects the inputs of status.Generate. The caller must hold p.published.mu.
 func (p *publisher) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) status.Input {
 	in := status.Input{
-		Probes: p.probes, Starting: func(cs *cri.ContainerStatus) bool { return p.sync.AwaitsPostStart(pod, cs) },
-		Pod: pod, Runtime: rs, SandboxCreated: p.published.newSandbox[pod.UID], Terminal: terminal, HostIPs: p.machine.HostIPs(), Now: p.clock.Now(),
-		AcceptIP: func(ip netip.Addr) bool { return p.podIPs.accept(pod, ip) },
-		Exited:   func(cs *cri.ContainerStatus) bool { return p.hasExited(pod.UID, cs.ID) },
+		Probes:         p.probes,
+		Starting:       func(cs *cri.ContainerStatus) bool { return p.sync.AwaitsPostStart(pod, cs) },
+		Pod:            pod,
+		Runtime:        rs,
+		SandboxCreated: p.published.newSandbox[pod.UID],
+		Terminal:       terminal,
+		HostIPs:        p.machine.HostIPs(),
+		Now:            p.clock.Now(),
+		AcceptIP:       func(ip netip.Addr) bool { return p.podIPs.accept(pod, ip) },
+		Exited:         func(cs *cri.ContainerStatus) bool { return p.hasExited(pod.UID, cs.ID) },
 		WaitingReason: func(container string) (string, string, bool) {
 			return p.sync.WaitingReason(pod.UID, container)
 		},

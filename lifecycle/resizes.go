@@ -78,7 +78,10 @@ func swapChanges(swap cri.Swap, pod, allocated *v1.Pod) bool {
 	for kind, c := range podrules.Containers(pod) {
 		old := before[c.Name]
 		if kind == podrules.EphemeralContainer || old == nil || c.Resources.Requests.Memory().Equal(*old.Resources.Requests.Memory()) ||
-			slices.Contains(old.ResizePolicy, v1.ContainerResizePolicy{ResourceName: v1.ResourceMemory, RestartPolicy: v1.RestartContainer}) {
+			slices.Contains(old.ResizePolicy, v1.ContainerResizePolicy{
+				ResourceName:  v1.ResourceMemory,
+				RestartPolicy: v1.RestartContainer,
+			}) {
 			continue
 		}
 		if swap.UsesSwap(pod, c) || swap.UsesSwap(allocated, old) {

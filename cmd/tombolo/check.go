@@ -172,7 +172,10 @@ func (o *checkOptions) network() check.Network {
 // registration returns the settings that a platform has requirements for.
 func (o *checkOptions) registration() check.Registration {
 	r := check.Registration{
-		Labels: o.node.labels, ProviderID: o.node.providerID, AddressType: v1.NodeAddressType(o.node.nodeIPType), ServingFile: o.node.certFile != "",
+		Labels:      o.node.labels,
+		ProviderID:  o.node.providerID,
+		AddressType: v1.NodeAddressType(o.node.nodeIPType),
+		ServingFile: o.node.certFile != "",
 	}
 	r.Taints, _ = parseTaints(strings.Join(o.node.taints, ",")) // tombolo node reports invalid taints
 	if o.node.identity.rotateServing {

@@ -41,7 +41,12 @@ func (o *checkOptions) poolReport(ctx context.Context, p *process, report *check
 		counts[f.Status]++
 	}
 	report.Target = "pool " + o.node.pool.name
-	report.Summary = check.Summary{OK: counts[check.OK], Warning: counts[check.Warning], Failed: counts[check.Failed], Skipped: counts[check.Skipped]}
+	report.Summary = check.Summary{
+		OK:      counts[check.OK],
+		Warning: counts[check.Warning],
+		Failed:  counts[check.Failed],
+		Skipped: counts[check.Skipped],
+	}
 	return report
 }
 
@@ -66,7 +71,11 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 // evaluatePool reports whether another host can join, and the state of the slot own.
 func evaluatePool(validTokens int, slots []poolnode.Slot, own int) []check.Finding {
 	claimed := len(poolnode.ClaimedSlots(slots))
-	capacity := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots))}
+	capacity := check.Finding{
+		Check:   checkPoolName,
+		Status:  check.OK,
+		Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots)),
+	}
 	if claimed == len(slots) {
 		capacity.Status, capacity.Remedy = check.Warning, "raise the pool's size to let more hosts join"
 	}

@@ -67,7 +67,10 @@ func isWebAddress(text string) bool {
 func parseNamespacedName(flag, text, object string, optional bool) (types.NamespacedName, []error) {
 	namespace, name, _ := strings.Cut(text, "/")
 	invalid := (text != "" || !optional) && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0
-	return types.NamespacedName{Namespace: namespace, Name: name}, errorIf(invalid, "--%s %q: must be namespace/name of %s", flag, text, object)
+	return types.NamespacedName{
+		Namespace: namespace,
+		Name:      name,
+	}, errorIf(invalid, "--%s %q: must be namespace/name of %s", flag, text, object)
 }
 
 // checkServingSigner validates --serving-signer-name.

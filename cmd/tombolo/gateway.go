@@ -94,7 +94,13 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 	logger.Info("Starting gateway", "version", buildVersion())
 	group.Go(func() error {
 		return gateway.Run(running, gateway.Options{
-			Pool: pool, Account: account, Client: client, Ready: func() { ready.Store(true) }, Clock: p.clock, Logger: logger, Registerer: registry,
+			Pool:       pool,
+			Account:    account,
+			Client:     client,
+			Ready:      func() { ready.Store(true) },
+			Clock:      p.clock,
+			Logger:     logger,
+			Registerer: registry,
 		})
 	})
 	if err := group.Wait(); err != nil && (ctx.Err() == nil || !errors.Is(err, context.Canceled)) {

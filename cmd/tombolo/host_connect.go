@@ -78,7 +78,10 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 		value, _ := lookupEnv(name)
 		return value
 	}
-	environment := &httpproxy.Config{HTTPSProxy: cmp.Or(env("HTTPS_PROXY"), env("https_proxy")), NoProxy: cmp.Or(env("NO_PROXY"), env("no_proxy"))}
+	environment := &httpproxy.Config{
+		HTTPSProxy: cmp.Or(env("HTTPS_PROXY"), env("https_proxy")),
+		NoProxy:    cmp.Or(env("NO_PROXY"), env("no_proxy")),
+	}
 	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: o.address})
 	if err != nil {
 		return nil, errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")

@@ -146,7 +146,10 @@ func cgroupFromWire(r *hostpb.EnsurePodCgroupRequest) host.PodCgroup {
 		},
 	}
 	for _, limit := range r.GetHugePages() {
-		out.Resources.HugePages = append(out.Resources.HugePages, host.HugePageLimit{PageBytes: limit.GetPageBytes(), Bytes: limit.GetBytes()})
+		out.Resources.HugePages = append(out.Resources.HugePages, host.HugePageLimit{
+			PageBytes: limit.GetPageBytes(),
+			Bytes:     limit.GetBytes(),
+		})
 	}
 	return out
 }

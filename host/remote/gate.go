@@ -54,7 +54,11 @@ func announceOffline() []grpc.DialOption {
 // calls, and they join those of the node. Fencing and the Gate do not apply. The caller must call closeConn.
 func (s *Server) Local() (conn *grpc.ClientConn, closeConn func(), err error) {
 	listener := bufconn.Listen(localBuffer)
-	conn, err = NewConn(ConnOptions{Name: "this host", Local: true, Dial: func(ctx context.Context) (net.Conn, error) { return listener.DialContext(ctx) }})
+	conn, err = NewConn(ConnOptions{
+		Name:  "this host",
+		Local: true,
+		Dial:  func(ctx context.Context) (net.Conn, error) { return listener.DialContext(ctx) },
+	})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -179,7 +179,9 @@ func containerKey(r *runtimeapi.CreateContainerRequest) string {
 // only the annotations, which the runtime passes to the snapshotter. The other fields vary by pod and with the host's DNS config.
 func pullKey(r *runtimeapi.PullImageRequest) string {
 	what, _ := proto.MarshalOptions{Deterministic: true}.Marshal(&runtimeapi.PullImageRequest{
-		Image: r.GetImage(), Auth: r.GetAuth(), SandboxConfig: &runtimeapi.PodSandboxConfig{Annotations: r.GetSandboxConfig().GetAnnotations()},
+		Image:         r.GetImage(),
+		Auth:          r.GetAuth(),
+		SandboxConfig: &runtimeapi.PodSandboxConfig{Annotations: r.GetSandboxConfig().GetAnnotations()},
 	})
 	return fmt.Sprintf("pull %x", sha256.Sum256(what))
 }

@@ -129,7 +129,12 @@ func NewServer(o ServerOptions) *Server {
 		gate:  &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)},
 		fence: fencing.New(cmp.Or(o.OwnerFile, o.LeaderFile), o.Clock, o.Logger),
 	}
-	guard := enforce.Guard{Policy: o.Policy, Pins: o.Pins, Runtime: runtimeapi.NewRuntimeServiceClient(o.Runtime), Log: ratelog.New(o.Logger, o.Clock)}
+	guard := enforce.Guard{
+		Policy:  o.Policy,
+		Pins:    o.Pins,
+		Runtime: runtimeapi.NewRuntimeServiceClient(o.Runtime),
+		Log:     ratelog.New(o.Logger, o.Clock),
+	}
 	s := &Server{logger: o.Logger, relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: &guard}
 	s.grpc = s.newGRPC(o.Credentials)
 	return s

@@ -146,7 +146,11 @@ func openNodeLogs(context.Context, *Stack) (component, error) {
 }
 
 func openShutdown(_ context.Context, s *Stack) (component, error) {
-	inhibitor := shutdownhost.New(shutdownhost.Options{Connect: shutdownhost.ConnectSystemBus, Clock: s.options.Clock, Logger: s.options.Logger})
+	inhibitor := shutdownhost.New(shutdownhost.Options{
+		Connect: shutdownhost.ConnectSystemBus,
+		Clock:   s.options.Clock,
+		Logger:  s.options.Logger,
+	})
 	return component{
 		service:    func(*policy.Policy) remote.Extensions { return inhibitor },
 		close:      infallible(inhibitor.Close),

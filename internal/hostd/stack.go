@@ -89,12 +89,23 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + o.Socket, Dial: containerd.Dial, Down: containerd.PeerError, Local: true})
+	conn, err := remote.NewConn(remote.ConnOptions{
+		Name:  "containerd at " + o.Socket,
+		Dial:  containerd.Dial,
+		Down:  containerd.PeerError,
+		Local: true,
+	})
 	if err != nil {
 		containerd.Close()
 		return nil, err
 	}
-	holder := connholder.New(connholder.Options{Socket: o.Socket, Program: o.Program, Observer: o.CRIObserver, Clock: o.Clock, Logger: o.Logger})
+	holder := connholder.New(connholder.Options{
+		Socket:   o.Socket,
+		Program:  o.Program,
+		Observer: o.CRIObserver,
+		Clock:    o.Clock,
+		Logger:   o.Logger,
+	})
 	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder}
 	s.runtime = cri.NewClient(conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
 	if !o.NoPlugins {

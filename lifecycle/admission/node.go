@@ -44,7 +44,11 @@ func checkOS(pod *v1.Pod, facts Facts) *Rejection {
 		}
 	}
 	if pod.Spec.OS != nil && string(pod.Spec.OS.Name) != operatingSystem {
-		return &Rejection{Reason: reasonOSField, Field: "spec.os.name", Message: "Failed to admit pod as the OS field doesn't match node OS"}
+		return &Rejection{
+			Reason:  reasonOSField,
+			Field:   "spec.os.name",
+			Message: "Failed to admit pod as the OS field doesn't match node OS",
+		}
 	}
 	return nil
 }

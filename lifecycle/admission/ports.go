@@ -47,7 +47,11 @@ func hostPorts(pod *v1.Pod) []hostPort {
 	for kind, c := range podrules.Containers(pod) {
 		for _, p := range c.Ports {
 			if p.HostPort > 0 && (kind == podrules.RegularContainer || kind == podrules.Sidecar) {
-				out = append(out, hostPort{protocol: cmp.Or(p.Protocol, v1.ProtocolTCP), address: cmp.Or(p.HostIP, anyAddress), port: p.HostPort})
+				out = append(out, hostPort{
+					protocol: cmp.Or(p.Protocol, v1.ProtocolTCP),
+					address:  cmp.Or(p.HostIP, anyAddress),
+					port:     p.HostPort,
+				})
 			}
 		}
 	}

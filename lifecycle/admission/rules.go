@@ -13,7 +13,11 @@ var podRules = []rule{
 	{path: "spec.restartPolicy", verdict: supported},
 	{path: "spec.terminationGracePeriodSeconds", verdict: supported},
 	{path: "spec.activeDeadlineSeconds", verdict: supported},
-	{path: "spec.dnsPolicy", verdict: supported, note: "`ClusterFirst` falls back to the host's `resolv.conf` without the cluster network or `--cluster-dns`"},
+	{
+		path:    "spec.dnsPolicy",
+		verdict: supported,
+		note:    "`ClusterFirst` falls back to the host's `resolv.conf` without the cluster network or `--cluster-dns`",
+	},
 	{path: "spec.nodeSelector", verdict: controlPlane},
 	{path: "spec.serviceAccountName", verdict: controlPlane},
 	{path: "spec.serviceAccount", verdict: controlPlane},
@@ -32,7 +36,11 @@ var podRules = []rule{
 	{path: "spec.tolerations", verdict: controlPlane},
 	{path: "spec.hostAliases", verdict: supported},
 	{path: "spec.priorityClassName", verdict: controlPlane},
-	{path: "spec.priority", verdict: controlPlane, note: "critical pods also preempt at admission, and the priority ranks pods for [eviction](eviction.md)"},
+	{
+		path:    "spec.priority",
+		verdict: controlPlane,
+		note:    "critical pods also preempt at admission, and the priority ranks pods for [eviction](eviction.md)",
+	},
 	{path: "spec.dnsConfig", verdict: supported},
 	{path: "spec.readinessGates", verdict: supported},
 	{path: "spec.runtimeClassName", verdict: supported, note: "the handler must be configured in the host's containerd"},
@@ -76,7 +84,11 @@ var podSecurityRules = []rule{
 	{path: "fsGroupChangePolicy", verdict: supported},
 	{path: "seccompProfile", verdict: supported, note: seccompOnHost},
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
-	{path: "seLinuxChangePolicy", verdict: supported, note: "`MountOption` applies to CSI drivers with `seLinuxMount`; the runtime relabels other volumes recursively"},
+	{
+		path:    "seLinuxChangePolicy",
+		verdict: supported,
+		note:    "`MountOption` applies to CSI drivers with `seLinuxMount`; the runtime relabels other volumes recursively",
+	},
 }
 
 // volumeRules cover the fields of a volume.
@@ -97,7 +109,11 @@ var volumeRules = []rule{
 	{path: "projected.sources[].configMap", verdict: supported},
 	{path: "projected.sources[].serviceAccountToken", verdict: supported, note: "renewed before it expires"},
 	{path: "projected.sources[].clusterTrustBundle", verdict: supported, note: "requires ClusterTrustBundles in `certificates.k8s.io/v1`"},
-	{path: "projected.sources[].podCertificate", verdict: supported, note: "requires PodCertificateRequests in `certificates.k8s.io/v1` (Kubernetes 1.37); renewed before it expires"},
+	{
+		path:    "projected.sources[].podCertificate",
+		verdict: supported,
+		note:    "requires PodCertificateRequests in `certificates.k8s.io/v1` (Kubernetes 1.37); renewed before it expires",
+	},
 	{path: "projected.defaultMode", verdict: supported},
 	{path: "projected.defaultUser", verdict: supported},
 	{path: "persistentVolumeClaim", verdict: supported, note: claimsNote},
@@ -137,7 +153,11 @@ var containerRules = []rule{
 	{path: "ports[].name", verdict: supported},
 	{path: "ports[].containerPort", verdict: supported},
 	{path: "ports[].protocol", verdict: supported},
-	{path: "ports[].hostPort", verdict: supported, note: "with the host's own CNI configuration, requires `portmap` or an equivalent plugin"},
+	{
+		path:    "ports[].hostPort",
+		verdict: supported,
+		note:    "with the host's own CNI configuration, requires `portmap` or an equivalent plugin",
+	},
 	{path: "ports[].hostIP", verdict: supported, note: "an address of the host"},
 	{path: "envFrom", verdict: supported},
 	{path: "env", verdict: nested},
@@ -190,7 +210,11 @@ var containerRules = []rule{
 	{path: "lifecycle.preStop.httpGet", verdict: supported, note: "the host sends the request"},
 	{path: "lifecycle.preStop.tcpSocket", note: "Kubernetes does not support tcpSocket hooks; use exec or httpGet"},
 	{path: "lifecycle.preStop.sleep", verdict: supported},
-	{path: "lifecycle.stopSignal", verdict: supported, note: "requires containerd 2.3 or later; older versions use the image's stop signal"},
+	{
+		path:    "lifecycle.stopSignal",
+		verdict: supported,
+		note:    "requires containerd 2.3 or later; older versions use the image's stop signal",
+	},
 	{path: "terminationMessagePath", verdict: supported},
 	{path: "terminationMessagePolicy", verdict: supported},
 	{path: "imagePullPolicy", verdict: supported},
@@ -218,7 +242,12 @@ var containerSecurityRules = []rule{
 
 // annotationRules cover the annotations that change how a pod runs; admission ignores all others. A path that ends in "/" is a prefix.
 var annotationRules = []rule{
-	{path: "tombolo.dev/prestop-on-exit", verdict: limited, values: []string{"true", "false"}, note: "must be true or false; if true, preStop also runs after a container exits on its own"},
+	{
+		path:    "tombolo.dev/prestop-on-exit",
+		verdict: limited,
+		values:  []string{"true", "false"},
+		note:    "must be true or false; if true, preStop also runs after a container exits on its own",
+	},
 }
 
 const (

@@ -45,7 +45,9 @@ func checkSysctls(pod *v1.Pod, facts Facts) *Rejection {
 	for i, s := range pod.Spec.SecurityContext.Sysctls {
 		if err := checkSysctl(pod, s.Name, facts); err != nil {
 			return &Rejection{
-				Reason: reasonSysctl, Field: fmt.Sprintf("spec.securityContext.sysctls[%d]", i), Message: fmt.Sprintf("forbidden sysctl: %v", err),
+				Reason:  reasonSysctl,
+				Field:   fmt.Sprintf("spec.securityContext.sysctls[%d]", i),
+				Message: fmt.Sprintf("forbidden sysctl: %v", err),
 			}
 		}
 	}

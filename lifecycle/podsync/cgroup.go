@@ -72,7 +72,11 @@ func (n *podMap[T]) forget(uid types.UID) {
 // cgroupFor returns the desired pod cgroup. CPU shares follow from the pod's total requests, and huge page limits from its total
 // limits. CPU and memory are limited only if the pod has a pod-level limit or every container has a limit.
 func cgroupFor(pod *v1.Pod, maxPIDs int64) host.PodCgroup {
-	out := host.PodCgroup{UID: pod.UID, Class: podrules.QOSClass(pod), Resources: host.CgroupResources{CPUShares: cri.MinCPUShares, PIDs: maxPIDs}}
+	out := host.PodCgroup{
+		UID:       pod.UID,
+		Class:     podrules.QOSClass(pod),
+		Resources: host.CgroupResources{CPUShares: cri.MinCPUShares, PIDs: maxPIDs},
+	}
 	requests := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
 	limits := resourcehelper.PodLimits(pod, resourcehelper.PodResourcesOptions{})
 	for _, a := range cri.HugePages(limits) {

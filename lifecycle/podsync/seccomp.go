@@ -58,7 +58,11 @@ func (b *configBuilder) seccompDir(ctx context.Context, c *v1.Container) (string
 	if !slices.ContainsFunc(files, func(f host.File) bool { return f.Path == wanted }) {
 		return own, nil
 	}
-	dir, err := b.opts.FileSets.WriteFiles(ctx, b.pod.UID, host.FileSet{Volume: profilesVolume(b.pod), Kind: host.ConfigMapVolume, Files: files})
+	dir, err := b.opts.FileSets.WriteFiles(ctx, b.pod.UID, host.FileSet{
+		Volume: profilesVolume(b.pod),
+		Kind:   host.ConfigMapVolume,
+		Files:  files,
+	})
 	if err != nil {
 		return "", fmt.Errorf("copying the seccomp profile of container %q to the host: %w", c.Name, err)
 	}

@@ -121,7 +121,11 @@ func (p *pass) killPod(ctx context.Context) error {
 	if p.actions.CreateSandbox {
 		p.event(v1.EventTypeNormal, "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.")
 	}
-	if err := p.opts.Killer.KillPod(ctx, termination.Request{Pod: p.pod, Status: p.status, Notice: p.syncer.Interrupts(p.pod)}); err != nil {
+	if err := p.opts.Killer.KillPod(ctx, termination.Request{
+		Pod:    p.pod,
+		Status: p.status,
+		Notice: p.syncer.Interrupts(p.pod),
+	}); err != nil {
 		return err
 	}
 	p.result.Acted = p.result.Acted || anyMayRun(p.status) || p.status.ReadySandbox() != nil

@@ -73,7 +73,14 @@ func resetTimer(t clock.Timer, d time.Duration) {
 func (w *Workers) take(wk *worker) job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	j := job{phase: wk.state.phase(), update: Sync, pod: wk.pod, runtime: wk.runtime, deadline: wk.state.deadline, begun: w.opts.Clock.Now()}
+	j := job{
+		phase:    wk.state.phase(),
+		update:   Sync,
+		pod:      wk.pod,
+		runtime:  wk.runtime,
+		deadline: wk.state.deadline,
+		begun:    w.opts.Clock.Now(),
+	}
 	if wk.pending != nil {
 		j.update = wk.pending.Type
 		wk.pending = nil

@@ -27,7 +27,8 @@ func (s *state) actuatedPodLevel(pod *v1.Pod) amounts {
 		a := podLevelOf(pod)
 		if reported := pod.Status.Resources; reported != nil && pod.Spec.Resources != nil {
 			a = amountsOf(v1.ResourceRequirements{
-				Requests: withoutOverhead(only(reported.Requests, pod.Spec.Resources.Requests), pod.Spec.Overhead), Limits: only(reported.Limits, pod.Spec.Resources.Limits),
+				Requests: withoutOverhead(only(reported.Requests, pod.Spec.Resources.Requests), pod.Spec.Overhead),
+				Limits:   only(reported.Limits, pod.Spec.Resources.Limits),
 			})
 		}
 		s.podActuated = &a

@@ -58,7 +58,11 @@ func (m *Manager) Mounts(ctx context.Context, in MountInput) ([]*runtimeapi.Moun
 			return nil, err
 		}
 	}
-	return append(mounts, &runtimeapi.Mount{HostPath: file, ContainerPath: absolute(container.TerminationMessagePath), SelinuxRelabel: true}), nil
+	return append(mounts, &runtimeapi.Mount{
+		HostPath:       file,
+		ContainerPath:  absolute(container.TerminationMessagePath),
+		SelinuxRelabel: true,
+	}), nil
 }
 
 // TerminationLog creates the termination message file of a container instance, and returns its host path or "" if it has none.
@@ -109,7 +113,12 @@ func (m *Manager) mount(ctx context.Context, in MountInput, i int, locations map
 		out.Image = &runtimeapi.ImageSpec{Image: ref, UserSpecifiedImage: volume.Image.Reference, Annotations: pod.Annotations}
 		out.ImageSubPath = part
 	case part != "":
-		out.HostPath, err = m.ensureSubPath(ctx, pod.UID, volume, host.SubPath{HostPath: volumeAt.path, Path: part, Container: container.Name, Mount: i})
+		out.HostPath, err = m.ensureSubPath(ctx, pod.UID, volume, host.SubPath{
+			HostPath:  volumeAt.path,
+			Path:      part,
+			Container: container.Name,
+			Mount:     i,
+		})
 	}
 	return out, err
 }
@@ -154,7 +163,11 @@ func (m *Manager) Devices(pod *v1.Pod, container *v1.Container) ([]*runtimeapi.D
 		if disk.readOnly {
 			permissions = "r"
 		}
-		devices = append(devices, &runtimeapi.Device{HostPath: disk.path, ContainerPath: absolute(device.DevicePath), Permissions: permissions})
+		devices = append(devices, &runtimeapi.Device{
+			HostPath:      disk.path,
+			ContainerPath: absolute(device.DevicePath),
+			Permissions:   permissions,
+		})
 	}
 	return devices, nil
 }

@@ -65,7 +65,12 @@ func Ask(ctx context.Context, dial Dial, serverName string, token Token, request
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection trusts only the CA that the token pins
 		VerifyConnection:   func(state tls.ConnectionState) error { return verifyByHash(state, token) },
 	}
-	return exchange(ctx, dial, config, request, joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Pools: true, Hostname: request.Hostname})
+	return exchange(ctx, dial, config, request, joinproto.Request{
+		TokenID:  token.ID,
+		Secret:   token.secret[:],
+		Pools:    true,
+		Hostname: request.Hostname,
+	})
 }
 
 // Renew requests a certificate for a new key. config must present the host's valid certificate and verify the node's.
@@ -172,5 +177,11 @@ func newIdentity(response joinproto.Response, request Request) (*Identity, error
 	if request.Name != "" && cert.Subject.CommonName != request.Name {
 		return nil, fmt.Errorf("the node issued a certificate for %q instead of %q", cert.Subject.CommonName, request.Name)
 	}
-	return &Identity{Authority: response.Authority, Certificate: response.Certificate, Key: request.Key, Name: cert.Subject.CommonName, NotAfter: cert.NotAfter}, nil
+	return &Identity{
+		Authority:   response.Authority,
+		Certificate: response.Certificate,
+		Key:         request.Key,
+		Name:        cert.Subject.CommonName,
+		NotAfter:    cert.NotAfter,
+	}, nil
 }

@@ -85,7 +85,10 @@ func (s *Server) Serve(ctx context.Context, conn *tls.Conn) {
 	s.o.Logger.Info("Issued host certificate", "result", result, "peer", conn.RemoteAddr().String(), "host", cert.Subject.CommonName,
 		"token", message.TokenID, "serial", serialOf(cert), "not_after", cert.NotAfter)
 	ca := s.o.Store.ca.Certificate()
-	if err := joinproto.Send(conn, joinproto.Response{Certificate: pki.EncodeCertificate(cert), Authority: pki.EncodeCertificate(ca)}); err != nil {
+	if err := joinproto.Send(conn, joinproto.Response{
+		Certificate: pki.EncodeCertificate(cert),
+		Authority:   pki.EncodeCertificate(ca),
+	}); err != nil {
 		s.o.Logger.Warn("Failed to send the certificate; the host can retry", "peer", conn.RemoteAddr().String(), "error", err)
 	}
 }

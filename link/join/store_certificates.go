@@ -143,7 +143,13 @@ func (s *Store) issue(ctx context.Context, message joinproto.Request, presented 
 		if err != nil {
 			return err
 		}
-		c.add(CertificateRecord{Serial: serialOf(cert), Issued: now, NotAfter: cert.NotAfter, By: granted.String(), Lineage: granted.lineage}, granted.serial)
+		c.add(CertificateRecord{
+			Serial:   serialOf(cert),
+			Issued:   now,
+			NotAfter: cert.NotAfter,
+			By:       granted.String(),
+			Lineage:  granted.lineage,
+		}, granted.serial)
 		return nil
 	})
 	if err != nil {

@@ -59,9 +59,13 @@ type dialBackoff struct {
 }
 
 func newDialBackoff(c clock.Clock) *dialBackoff {
-	return &dialBackoff{clock: c, delays: backoff.Exponential(initialBackoff, maxUploadBackoff), jitter: func(below time.Duration) time.Duration {
-		return rand.N(below) //nolint:gosec // jitter is not security-sensitive
-	}}
+	return &dialBackoff{
+		clock:  c,
+		delays: backoff.Exponential(initialBackoff, maxUploadBackoff),
+		jitter: func(below time.Duration) time.Duration {
+			return rand.N(below) //nolint:gosec // jitter is not security-sensitive
+		},
+	}
 }
 
 // wait blocks until the next attempt is allowed. It fails only if ctx is done.

@@ -96,10 +96,17 @@ func New(o Options, dial func(ctx context.Context, address string) (net.Conn, er
 	}
 	o.Binaries = cmp.Or(o.Binaries, &Binaries{})
 	o.CacheDir = cmp.Or(o.CacheDir, DefaultCacheDir)
-	d := &Dialer{o: o, timeouts: defaultTimeouts, dial: dial, remoteLog: ratelog.NewTrusted(o.Logger, o.Clock), backoff: newDialBackoff(o.Clock), refused: prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "tombolo_node_host_keys_refused_total",
-		Help: "Number of rejected SSH host keys: unknown, changed or revoked.",
-	})}
+	d := &Dialer{
+		o:         o,
+		timeouts:  defaultTimeouts,
+		dial:      dial,
+		remoteLog: ratelog.NewTrusted(o.Logger, o.Clock),
+		backoff:   newDialBackoff(o.Clock),
+		refused: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "tombolo_node_host_keys_refused_total",
+			Help: "Number of rejected SSH host keys: unknown, changed or revoked.",
+		}),
+	}
 	var problems []error
 	for _, text := range o.HostKeys.Pinned {
 		pin, err := ParsePinnedKey(text)

@@ -47,7 +47,11 @@ func (f CertificateFile) read() []Certificate {
 	}
 	out := parse(what, data, f.All, remedy)
 	if f.All && !slices.ContainsFunc(out, func(c Certificate) bool { return c.Leaf == nil || pki.IsAuthority(c.Leaf) }) {
-		return []Certificate{{What: what, Err: errors.New("the file contains no CA certificate"), Remedy: "use the certificate of the issuing CA"}}
+		return []Certificate{{
+			What:   what,
+			Err:    errors.New("the file contains no CA certificate"),
+			Remedy: "use the certificate of the issuing CA",
+		}}
 	}
 	return out
 }
@@ -122,6 +126,10 @@ func sshCertificate(path string) Certificate {
 	}
 	// The check needs only the name and the validity period. OpenSSH's "forever" overflows time.Time, so it is clamped.
 	at := func(seconds uint64) time.Time { return time.Unix(int64(min(seconds, math.MaxInt32*100)), 0) }
-	c.Leaf = &x509.Certificate{Subject: pkix.Name{CommonName: signed.KeyId}, NotBefore: at(signed.ValidAfter), NotAfter: at(signed.ValidBefore)}
+	c.Leaf = &x509.Certificate{
+		Subject:   pkix.Name{CommonName: signed.KeyId},
+		NotBefore: at(signed.ValidAfter),
+		NotAfter:  at(signed.ValidBefore),
+	}
 	return c
 }

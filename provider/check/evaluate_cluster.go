@@ -49,7 +49,12 @@ func verify(c Certificate, now time.Time) error {
 	for _, each := range c.Chain {
 		intermediates.AddCert(each)
 	}
-	_, err := c.Leaf.Verify(x509.VerifyOptions{Roots: c.Roots, Intermediates: intermediates, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{c.Usage}})
+	_, err := c.Leaf.Verify(x509.VerifyOptions{
+		Roots:         c.Roots,
+		Intermediates: intermediates,
+		CurrentTime:   now,
+		KeyUsages:     []x509.ExtKeyUsage{c.Usage},
+	})
 	return err
 }
 

@@ -65,7 +65,13 @@ func (o *Options) observeNetwork(ctx context.Context, host networkpb.NetworkServ
 	}
 	s := &o.Network
 	n.exposes, n.settings = len(s.Expose) > 0, networknode.Settings{
-		Mode: mode, Pool: s.Pool, PodCIDRs: s.PodCIDRs, PeerPort: s.PeerPort, Gateway: s.Gateway, PodToPod: s.PodToPod, NetworkPolicy: s.NetworkPolicy,
+		Mode:          mode,
+		Pool:          s.Pool,
+		PodCIDRs:      s.PodCIDRs,
+		PeerPort:      s.PeerPort,
+		Gateway:       s.Gateway,
+		PodToPod:      s.PodToPod,
+		NetworkPolicy: s.NetworkPolicy,
 	}
 	if n.host, err = host.Inspect(ctx, &networkpb.InspectRequest{}); err != nil {
 		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {

@@ -54,14 +54,21 @@ func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
 	s, leases := &n.settings, Permission{Group: groupCoordination, Resource: "leases", Namespace: namespaceLeases}
 	if d.BuiltIn && len(s.PodCIDRs) == 0 && len(s.Pool) > 0 {
 		needs = append(needs, networkNeed{
-			permissions: permissionsFor(leases, "create", "list"), without: "the node cannot claim a pod CIDR", alternative: "set --pod-cidr",
-			optional: len(n.host.GetPodCidrs()) > 0, notAsNode: true, // the host keeps its installed CIDRs
+			permissions: permissionsFor(leases, "create", "list"),
+			without:     "the node cannot claim a pod CIDR",
+			alternative: "set --pod-cidr",
+			optional:    len(n.host.GetPodCidrs()) > 0,
+			notAsNode:   true, // the host keeps its installed CIDRs
 		})
 	}
 	if d.NoClusterNetwork != "" {
 		return needs
 	}
-	cluster := networkNeed{permissions: watchOf(groupDiscovery, "endpointslices"), without: "the cluster network is off", alternative: "set --cluster-network=off"}
+	cluster := networkNeed{
+		permissions: watchOf(groupDiscovery, "endpointslices"),
+		without:     "the cluster network is off",
+		alternative: "set --cluster-network=off",
+	}
 	switch {
 	case s.NetworkPolicy:
 		cluster.permissions = slices.Concat(cluster.permissions, watchOf("", "pods"), watchOf("", "namespaces"), watchOf(groupNetworking, "networkpolicies"))

@@ -72,11 +72,20 @@ func BootstrapPermissions() []Permission {
 	const purpose = "to submit and watch the node's CSR"
 	var permissions []Permission
 	for _, verb := range []string{"create", "get", "list", "watch"} {
-		permissions = append(permissions, Permission{Verb: verb, Group: groupCertificates, Resource: "certificatesigningrequests", For: purpose})
+		permissions = append(permissions, Permission{
+			Verb:     verb,
+			Group:    groupCertificates,
+			Resource: "certificatesigningrequests",
+			For:      purpose,
+		})
 	}
 	return append(permissions, Permission{
-		Verb: "create", Group: groupCertificates, Resource: "certificatesigningrequests", Subresource: "nodeclient",
-		For: "for auto-approval by kube-controller-manager", Without: "each CSR of the node needs manual approval (kubectl certificate approve)",
+		Verb:        "create",
+		Group:       groupCertificates,
+		Resource:    "certificatesigningrequests",
+		Subresource: "nodeclient",
+		For:         "for auto-approval by kube-controller-manager",
+		Without:     "each CSR of the node needs manual approval (kubectl certificate approve)",
 	})
 }
 
@@ -93,22 +102,40 @@ func NodePermissions(node string, renewed, clientCAFromCluster bool) []Permissio
 	add(Permission{Resource: "nodes", For: "to register the node"}, "create")
 	add(Permission{Resource: "nodes", Name: node, For: "to watch and update the Node"}, "get", "list", "watch", "patch")
 	add(Permission{Resource: "nodes", Subresource: "status", Name: node, For: "to report the node status"}, "patch")
-	add(Permission{Group: groupCoordination, Resource: "leases", Namespace: namespaceLeases, Name: node, For: "for node heartbeats"}, "get", "create", "update")
+	add(Permission{
+		Group:     groupCoordination,
+		Resource:  "leases",
+		Namespace: namespaceLeases,
+		Name:      node,
+		For:       "for node heartbeats",
+	}, "get", "create", "update")
 	add(Permission{Resource: "pods", OfNode: true, For: "to find the pods bound to the node"}, "list", "watch")
 	add(Permission{Resource: "events", For: "to record events"}, "create", "patch")
 	add(Permission{Resource: "services", For: "for Service environment variables in containers"}, "list", "watch")
 	add(Permission{Group: groupNode, Resource: "runtimeclasses", For: "for pods with a runtimeClassName"}, "get")
 	add(Permission{Group: groupAuthentication, Resource: "tokenreviews", For: "to authenticate kubelet API requests"}, "create")
 	add(Permission{Group: groupAuthorization, Resource: "subjectaccessreviews", For: "to authorize kubelet API requests"}, "create")
-	add(Permission{Group: groupCertificates, Resource: "certificatesigningrequests", For: "to request the node's certificates"}, "create", "get", "list", "watch")
+	add(Permission{
+		Group:    groupCertificates,
+		Resource: "certificatesigningrequests",
+		For:      "to request the node's certificates",
+	}, "create", "get", "list", "watch")
 	if renewed {
 		add(Permission{
-			Group: groupCertificates, Resource: "certificatesigningrequests", Subresource: "selfnodeclient", For: "for auto-approval of renewals",
-			Without: "each renewal CSR needs manual approval (kubectl certificate approve)",
+			Group:       groupCertificates,
+			Resource:    "certificatesigningrequests",
+			Subresource: "selfnodeclient",
+			For:         "for auto-approval of renewals",
+			Without:     "each renewal CSR needs manual approval (kubectl certificate approve)",
 		}, "create")
 	}
 	if clientCAFromCluster {
-		add(Permission{Resource: "configmaps", Namespace: namespaceSystem, Name: "extension-apiserver-authentication", For: "to verify the API server's client certificate"}, "get", "list", "watch")
+		add(Permission{
+			Resource:  "configmaps",
+			Namespace: namespaceSystem,
+			Name:      "extension-apiserver-authentication",
+			For:       "to verify the API server's client certificate",
+		}, "get", "list", "watch")
 	}
 	return permissions
 }

@@ -147,8 +147,16 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 		}
 	}
 	to, err := link.New(link.Options{
-		Target: target, Certificates: certificates, ServerName: o.ServerName, Listen: o.Listen, JoinServer: joinServer, Acceptor: o.Acceptor,
-		Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
+		Target:       target,
+		Certificates: certificates,
+		ServerName:   o.ServerName,
+		Listen:       o.Listen,
+		JoinServer:   joinServer,
+		Acceptor:     o.Acceptor,
+		Recognize:    remote.CheckServerPreface,
+		Clock:        o.Clock,
+		Logger:       o.Logger,
+		Registerer:   o.Registerer,
 	})
 	if err != nil {
 		return nil, err
@@ -191,8 +199,12 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 	stack, err := hostd.Open(context.Background(), hostd.Options{
 		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
 		Program: o.Program, NoPlugins: o.NoPlugins, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
-		ImageCredentials: imagecredshost.Options{Config: o.ImageCredentialProviderConfig, BinDir: o.ImageCredentialProviderBinDir, Registerer: o.Registerer},
-		LinkLogger:       o.Logger, LinkRegisterer: o.Registerer,
+		ImageCredentials: imagecredshost.Options{
+			Config:     o.ImageCredentialProviderConfig,
+			BinDir:     o.ImageCredentialProviderBinDir,
+			Registerer: o.Registerer,
+		},
+		LinkLogger: o.Logger, LinkRegisterer: o.Registerer,
 	})
 	if err != nil {
 		return nil, err
@@ -202,7 +214,13 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 		return nil, errors.Join(err, stack.Close(context.Background()))
 	}
 	return &Connection{
-		CRI: stack.CRI, Host: stack.Host, Facts: stack.Facts, Extensions: extensions, Target: target.String(), link: stack.Link, close: stack.Close,
+		CRI:        stack.CRI,
+		Host:       stack.Host,
+		Facts:      stack.Facts,
+		Extensions: extensions,
+		Target:     target.String(),
+		link:       stack.Link,
+		close:      stack.Close,
 	}, nil
 }
 

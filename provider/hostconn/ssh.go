@@ -41,18 +41,25 @@ const sshMaxBackoff = 2 * time.Second
 
 // connectSSH returns a connection that starts a new host process over SSH each time it connects.
 func connectSSH(o Options, target link.Target) (*Connection, error) {
-	to, err := link.New(link.Options{Target: target, Recognize: remote.CheckServerPreface, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer, SSH: &sshlink.Options{
-		Jumps:    o.SSH.Jumps,
-		HostKeys: o.SSH.HostKeys,
-		Identity: o.SSH.Identity,
-		Binaries: &sshlink.Binaries{Dir: o.SSH.BinaryDir},
-		CacheDir: o.SSH.CacheDir,
-		Sudo:     o.SSH.Sudo,
-		Args:     o.hostArgs(),
-		Version:  o.Version,
+	to, err := link.New(link.Options{
+		Target:     target,
+		Recognize:  remote.CheckServerPreface,
+		Clock:      o.Clock,
+		Logger:     o.Logger,
+		Registerer: o.Registerer,
+		SSH: &sshlink.Options{
+			Jumps:    o.SSH.Jumps,
+			HostKeys: o.SSH.HostKeys,
+			Identity: o.SSH.Identity,
+			Binaries: &sshlink.Binaries{Dir: o.SSH.BinaryDir},
+			CacheDir: o.SSH.CacheDir,
+			Sudo:     o.SSH.Sudo,
+			Args:     o.hostArgs(),
+			Version:  o.Version,
 
-		Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
-	}})
+			Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer,
+		},
+	})
 	if err != nil {
 		return nil, err
 	}

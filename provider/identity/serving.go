@@ -62,7 +62,11 @@ func (s *Serving) Run(ctx context.Context) error {
 	return s.requests.renew(ctx, certificate.Config{
 		ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) { return s.requests.wrap(s.client), nil },
 		GetTemplate: func() *x509.CertificateRequest {
-			return &x509.CertificateRequest{Subject: s.o.subject(), DNSNames: []string{s.o.Node}, IPAddresses: []net.IP{s.address().AsSlice()}}
+			return &x509.CertificateRequest{
+				Subject:     s.o.subject(),
+				DNSNames:    []string{s.o.Node},
+				IPAddresses: []net.IP{s.address().AsSlice()},
+			}
 		},
 		SignerName:              s.o.ServingSigner,
 		GetUsages:               certificate.DefaultKubeletServingGetUsages,

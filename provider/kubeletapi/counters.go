@@ -126,7 +126,11 @@ func describeMachine(n *stats.NodeStats, m *statspb.Machine, at metav1.Time) {
 	for index, i := range m.GetInterfaces() {
 		in, out := i.GetReceived(), i.GetTransmitted()
 		converted := stats.InterfaceStats{
-			Name: i.GetName(), RxBytes: new(in.GetBytes()), RxErrors: new(in.GetErrors()), TxBytes: new(out.GetBytes()), TxErrors: new(out.GetErrors()),
+			Name:     i.GetName(),
+			RxBytes:  new(in.GetBytes()),
+			RxErrors: new(in.GetErrors()),
+			TxBytes:  new(out.GetBytes()),
+			TxErrors: new(out.GetErrors()),
 		}
 		n.Network.Interfaces = append(n.Network.Interfaces, converted)
 		if index == 0 || i.GetName() == m.GetDefaultInterface() {

@@ -44,5 +44,10 @@ func (t tokenReviews) AuthenticateToken(ctx context.Context, token string) (*aut
 	for key, values := range info.Extra {
 		extra[key] = values
 	}
-	return &authenticator.Response{User: &user.DefaultInfo{Name: info.Username, UID: info.UID, Groups: info.Groups, Extra: extra}}, true, nil
+	return &authenticator.Response{User: &user.DefaultInfo{
+		Name:   info.Username,
+		UID:    info.UID,
+		Groups: info.Groups,
+		Extra:  extra,
+	}}, true, nil
 }

@@ -80,8 +80,13 @@ func (p *podStorage) fsStats(u *statspb.Usage) *stats.FsStats {
 		return nil
 	}
 	return &stats.FsStats{
-		Time: metav1.NewTime(p.at), CapacityBytes: new(u.GetCapacityBytes()), AvailableBytes: new(u.GetAvailableBytes()), UsedBytes: new(u.GetUsedBytes()),
-		Inodes: new(u.GetInodes()), InodesFree: new(u.GetInodesFree()), InodesUsed: new(u.GetInodesUsed()),
+		Time:           metav1.NewTime(p.at),
+		CapacityBytes:  new(u.GetCapacityBytes()),
+		AvailableBytes: new(u.GetAvailableBytes()),
+		UsedBytes:      new(u.GetUsedBytes()),
+		Inodes:         new(u.GetInodes()),
+		InodesFree:     new(u.GetInodesFree()),
+		InodesUsed:     new(u.GetInodesUsed()),
 	}
 }
 

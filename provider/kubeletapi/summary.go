@@ -27,7 +27,10 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	facts := s.o.Facts()
-	summary := stats.Summary{Node: stats.NodeStats{NodeName: s.o.NodeName, StartTime: metav1.NewTime(s.nodeStart(facts))}, Pods: []stats.PodStats{}}
+	summary := stats.Summary{
+		Node: stats.NodeStats{NodeName: s.o.NodeName, StartTime: metav1.NewTime(s.nodeStart(facts))},
+		Pods: []stats.PodStats{},
+	}
 	if facts != nil {
 		s.describeNode(&summary.Node, facts)
 	}
@@ -97,14 +100,22 @@ func (s *Server) podStats(p *podUsage, images *host.Filesystem) stats.PodStats {
 
 func cpuStats(cpu *runtimeapi.CpuUsage, at metav1.Time) *stats.CPUStats {
 	return &stats.CPUStats{
-		Time: at, UsageCoreNanoSeconds: value(cpu.GetUsageCoreNanoSeconds()), UsageNanoCores: value(cpu.GetUsageNanoCores()), PSI: pressure(cpu.GetPsi()),
+		Time:                 at,
+		UsageCoreNanoSeconds: value(cpu.GetUsageCoreNanoSeconds()),
+		UsageNanoCores:       value(cpu.GetUsageNanoCores()),
+		PSI:                  pressure(cpu.GetPsi()),
 	}
 }
 
 func memoryStats(memory *runtimeapi.MemoryUsage, at metav1.Time) *stats.MemoryStats {
 	return &stats.MemoryStats{
-		Time: at, WorkingSetBytes: value(memory.GetWorkingSetBytes()), UsageBytes: value(memory.GetUsageBytes()), RSSBytes: value(memory.GetRssBytes()),
-		PageFaults: value(memory.GetPageFaults()), MajorPageFaults: value(memory.GetMajorPageFaults()), PSI: pressure(memory.GetPsi()),
+		Time:            at,
+		WorkingSetBytes: value(memory.GetWorkingSetBytes()),
+		UsageBytes:      value(memory.GetUsageBytes()),
+		RSSBytes:        value(memory.GetRssBytes()),
+		PageFaults:      value(memory.GetPageFaults()),
+		MajorPageFaults: value(memory.GetMajorPageFaults()),
+		PSI:             pressure(memory.GetPsi()),
 	}
 }
 

@@ -59,7 +59,10 @@ func (o TLSOptions) Check() error {
 		problems = append(problems, err)
 	}
 	if o.CertFile != "" {
-		_, err := pki.ReadPair(pki.NamedFile{Name: "--tls-cert-file", Path: o.CertFile}, pki.NamedFile{Name: "--tls-private-key-file", Path: o.KeyFile})
+		_, err := pki.ReadPair(pki.NamedFile{
+			Name: "--tls-cert-file",
+			Path: o.CertFile,
+		}, pki.NamedFile{Name: "--tls-private-key-file", Path: o.KeyFile})
 		problems = append(problems, err)
 	}
 	return errors.Join(problems...)

@@ -75,7 +75,12 @@ func (s *Server) runningContainerUsage(ctx context.Context) ([]*podUsage, error)
 		}
 		pod := byUID[uid]
 		if pod == nil {
-			pod = &podUsage{uid: uid, namespace: labels[cri.LabelPodNamespace], name: labels[cri.LabelPodName], sandbox: status.ReadySandbox()}
+			pod = &podUsage{
+				uid:       uid,
+				namespace: labels[cri.LabelPodNamespace],
+				name:      labels[cri.LabelPodName],
+				sandbox:   status.ReadySandbox(),
+			}
 			byUID[uid] = pod
 			pods = append(pods, pod)
 		}

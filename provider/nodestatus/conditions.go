@@ -70,11 +70,21 @@ func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pre
 // ready computes the Ready condition without timestamps. A link outage masks all other problems, whose state is then stale.
 func ready(s *machine.State, capacity v1.ResourceList, engine error) v1.NodeCondition {
 	if err := s.LinkError(); err != nil {
-		return v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionFalse, Reason: ReasonHostLinkDown, Message: safetext.Excerpt(err.Error())}
+		return v1.NodeCondition{
+			Type:    v1.NodeReady,
+			Status:  v1.ConditionFalse,
+			Reason:  ReasonHostLinkDown,
+			Message: safetext.Excerpt(err.Error()),
+		}
 	}
 	problems := []error{s.RuntimeError(), s.FactsError(), engine, s.NetworkError(), missingCapacity(capacity)}
 	if err := utilerrors.NewAggregate(problems); err != nil {
-		return v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionFalse, Reason: "KubeletNotReady", Message: safetext.Excerpt(err.Error())}
+		return v1.NodeCondition{
+			Type:    v1.NodeReady,
+			Status:  v1.ConditionFalse,
+			Reason:  "KubeletNotReady",
+			Message: safetext.Excerpt(err.Error()),
+		}
 	}
 	return v1.NodeCondition{
 		Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: "KubeletReady", Message: "kubelet is posting ready status",

@@ -187,7 +187,9 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 		return nil, fmt.Errorf("while creating PodCertificateRequest: %w", apierr.Classify(err))
 	}
 	return &request{
-		name: types.NamespacedName{Namespace: created.Namespace, Name: created.Name}, private: private, abandonAt: c.clock.Now().Add(abandonTime),
+		name:      types.NamespacedName{Namespace: created.Namespace, Name: created.Name},
+		private:   private,
+		abandonAt: c.clock.Now().Add(abandonTime),
 	}, nil
 }
 

@@ -73,9 +73,16 @@ func New(o Options) *Mux {
 		api: o.API, events: make(chan lifecycle.PodEvent),
 		mirrors: &mirrors{
 			createBackoff: map[types.NamespacedName]createBackoff{},
-			client:        o.Client.CoreV1(), node: o.Node, mayRun: o.MayRun, phase: o.Phase, clock: o.Clock, log: log, wake: make(chan struct{}, 1),
-			static: map[types.NamespacedName]*v1.Pod{}, present: map[types.NamespacedName]*v1.Pod{},
-			removed: map[types.NamespacedName]*removedPod{},
+			client:        o.Client.CoreV1(),
+			node:          o.Node,
+			mayRun:        o.MayRun,
+			phase:         o.Phase,
+			clock:         o.Clock,
+			log:           log,
+			wake:          make(chan struct{}, 1),
+			static:        map[types.NamespacedName]*v1.Pod{},
+			present:       map[types.NamespacedName]*v1.Pod{},
+			removed:       map[types.NamespacedName]*removedPod{},
 		},
 	}
 	node := &v1.ObjectReference{Kind: "Node", Name: o.NodeName}

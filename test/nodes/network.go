@@ -159,7 +159,9 @@ func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint ne
 		ObjectMeta:  metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{discoveryv1.LabelServiceName: dnsService}},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Endpoints: []discoveryv1.Endpoint{{
-			Addresses: []string{endpoint.String()}, NodeName: ptr.To(Worker), Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
+			Addresses:  []string{endpoint.String()},
+			NodeName:   ptr.To(Worker),
+			Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
 		}},
 	}
 	for _, p := range service.Spec.Ports {

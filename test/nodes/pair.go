@@ -145,7 +145,12 @@ func startGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed
 	_, err := cluster.Client().CoreV1().ServiceAccounts(metav1.NamespaceSystem).Create(ctx, account, metav1.CreateOptions{})
 	if err := errors.Join(err, cluster.AddRoute(ctx, pool, worker), authorize(ctx, cluster, gatewayName,
 		readRule(v1.GroupName, "nodes"), readRule(coordinationv1.GroupName, "leases"),
-		rbacv1.PolicyRule{APIGroups: []string{v1.GroupName}, Resources: []string{"serviceaccounts/token"}, ResourceNames: []string{gatewayName}, Verbs: []string{"create"}},
+		rbacv1.PolicyRule{
+			APIGroups:     []string{v1.GroupName},
+			Resources:     []string{"serviceaccounts/token"},
+			ResourceNames: []string{gatewayName},
+			Verbs:         []string{"create"},
+		},
 	)); err != nil {
 		return err
 	}

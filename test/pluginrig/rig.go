@@ -91,7 +91,13 @@ func (r *Rig) StartHost() {
 	r.t.Helper()
 	r.StopHost()
 	var err error
-	r.host, err = pluginshost.Open(pluginshost.Options{RootDir: r.RootDir, BootID: r.BootID, Volumes: r.Volumes, Clock: r.Clock, Logger: r.Logger()})
+	r.host, err = pluginshost.Open(pluginshost.Options{
+		RootDir: r.RootDir,
+		BootID:  r.BootID,
+		Volumes: r.Volumes,
+		Clock:   r.Clock,
+		Logger:  r.Logger(),
+	})
 	r.Must(err)
 	r.host.Start(r.Policy)
 	r.RestoreLink()

@@ -38,7 +38,11 @@ type lines struct {
 }
 
 func newLines(req host.LogRequest, stdout, stderr io.Writer) *lines {
-	l := &lines{req: req, left: req.LimitBytes, to: map[runtimeapi.LogStreamType]io.Writer{runtimeapi.Stdout: stdout, runtimeapi.Stderr: stderr}}
+	l := &lines{
+		req:  req,
+		left: req.LimitBytes,
+		to:   map[runtimeapi.LogStreamType]io.Writer{runtimeapi.Stdout: stdout, runtimeapi.Stderr: stderr},
+	}
 	if l.left < 0 {
 		l.left = math.MaxInt64
 	}

@@ -74,13 +74,23 @@ func New(o Options) *Holder {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &Holder{socket: o.Socket, program: o.Program, observe: o.Observer, clock: o.Clock, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
+	return &Holder{
+		socket:  o.Socket,
+		program: o.Program,
+		observe: o.Observer,
+		clock:   o.Clock,
+		log:     ratelog.New(o.Logger, o.Clock),
+		calls:   map[uint64]*call{},
+	}
 }
 
 // ExecSync runs a command in a container. The command continues if this process exits, and the response file is final once no
 // process has it open. Errors are classified as by cri.Client.
 func (h *Holder) ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error) {
-	resp, err := cri.NewClient(commandConn{holder: h, response: response}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
+	resp, err := cri.NewClient(commandConn{
+		holder:   h,
+		response: response,
+	}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
 	if err != nil || response == nil {
 		return resp, err
 	}

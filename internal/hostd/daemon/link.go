@@ -100,7 +100,13 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 	}
 	nodes := &access{}
 	connector, err := link.NewConnector(link.ConnectorOptions{
-		Address: o.Connect, Certificates: certificates, Nodes: o.Nodes, Proxy: proxy, Clock: o.Stack.Clock, Logger: logger, Registerer: registry,
+		Address:      o.Connect,
+		Certificates: certificates,
+		Nodes:        o.Nodes,
+		Proxy:        proxy,
+		Clock:        o.Stack.Clock,
+		Logger:       logger,
+		Registerer:   registry,
 		Revoked: func(ctx context.Context) {
 			if nodes.revoked != nil {
 				nodes.revoked(ctx)

@@ -134,7 +134,10 @@ func startServer(ctx context.Context, cluster *testbed.Cluster, program string) 
 			Name: serverCommand, Image: images.Busybox, ImagePullPolicy: v1.PullIfNotPresent, Command: []string{"/program", serverCommand},
 			VolumeMounts: []v1.VolumeMount{{Name: "program", MountPath: "/program"}},
 			Ports: []v1.ContainerPort{
-				{ContainerPort: directPort, HostPort: directPort}, {ContainerPort: directPort, HostPort: directPort, Protocol: v1.ProtocolUDP},
+				{
+					ContainerPort: directPort,
+					HostPort:      directPort,
+				}, {ContainerPort: directPort, HostPort: directPort, Protocol: v1.ProtocolUDP},
 			},
 		}},
 		Volumes: []v1.Volume{{Name: "program", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: program}}}},

@@ -92,7 +92,13 @@ func ends(ctx context.Context, group *sync.WaitGroup, kind string, s shape, dir 
 
 // newServer returns a host. Its network agent changes nothing unless -pod-network configures it.
 func newServer(group *sync.WaitGroup, secure credentials.TransportCredentials) *remote.Server {
-	agent := networkhost.New(networkhost.Options{RootDir: rootDir, Program: self, Runtime: emptyRuntime{}, Clock: clock.RealClock{}, Logger: slog.Default()})
+	agent := networkhost.New(networkhost.Options{
+		RootDir: rootDir,
+		Program: self,
+		Runtime: emptyRuntime{},
+		Clock:   clock.RealClock{},
+		Logger:  slog.Default(),
+	})
 	return remote.NewServer(remote.ServerOptions{
 		Host: endless{group: group}, Runtime: fakecri.New(fakecri.Options{}).Conn(), Credentials: secure, Version: version,
 		Extensions: agent.Service(networkhost.Unrestricted),

@@ -56,9 +56,16 @@ func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, 
 	client, table := networkpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
 	dialer := networknode.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
 	dialer.SetTable(table)
-	tunnels := networknode.OpenTunnels(ctx, client, tunnel.Options{Accept: dialer.Serve, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	tunnels := networknode.OpenTunnels(ctx, client, tunnel.Options{
+		Accept:  dialer.Serve,
+		Metrics: tunnel.NewMetrics(nil),
+		Clock:   clock.RealClock{},
+	})
 	defer tunnels.Close()
-	if _, err := client.Configure(ctx, &networkpb.ConfigureRequest{PodCidrs: []string{"10.251.7.0/24"}, Cluster: table.Cluster}); err != nil {
+	if _, err := client.Configure(ctx, &networkpb.ConfigureRequest{
+		PodCidrs: []string{"10.251.7.0/24"},
+		Cluster:  table.Cluster,
+	}); err != nil {
 		return err
 	}
 	pod, ip, err := addPod(ctx)

@@ -103,7 +103,9 @@ func startSSH(ctx context.Context, group *sync.WaitGroup, address, dir string) (
 	}
 	group.Go(func() { _ = server.Wait() })
 	return hostconn.SSH{
-		HostKeys: sshlink.HostKeys{Pinned: []string{fingerprint}}, Identity: sshlink.Identity{KeyFile: loginKey}, CacheDir: filepath.Join(dir, "cache"),
+		HostKeys: sshlink.HostKeys{Pinned: []string{fingerprint}},
+		Identity: sshlink.Identity{KeyFile: loginKey},
+		CacheDir: filepath.Join(dir, "cache"),
 	}, nil
 }
 

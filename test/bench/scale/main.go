@@ -87,7 +87,11 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 }
 
 func (b *bench) measure(ctx context.Context) (err error) {
-	if b.pool, err = fleet.Start(ctx, b.cluster, fleet.Options{Binary: b.tombolo, Size: b.size, ReleaseAfter: 10 * time.Minute}); err != nil {
+	if b.pool, err = fleet.Start(ctx, b.cluster, fleet.Options{
+		Binary:       b.tombolo,
+		Size:         b.size,
+		ReleaseAfter: 10 * time.Minute,
+	}); err != nil {
 		return err
 	}
 	defer b.pool.Close()

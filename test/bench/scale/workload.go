@@ -58,7 +58,10 @@ func createServices(ctx context.Context, client kubernetes.Interface, count int)
 	address := netip.MustParseAddr("100.64.0.0")
 	for i := range count {
 		name := serviceName(i)
-		service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "http", Port: 80}}}}
+		service := &v1.Service{
+			ObjectMeta: metav1.ObjectMeta{Name: name},
+			Spec:       v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "http", Port: 80}}},
+		}
 		if _, err := client.CoreV1().Services(metav1.NamespaceDefault).Create(ctx, service, metav1.CreateOptions{}); err != nil {
 			return err
 		}
@@ -72,7 +75,10 @@ func createServices(ctx context.Context, client kubernetes.Interface, count int)
 				Addresses: []string{address.String()}, NodeName: ptr.To(fmt.Sprintf("worker-%d", j)),
 				Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true), Serving: ptr.To(true), Terminating: ptr.To(false)},
 				TargetRef: &v1.ObjectReference{
-					Kind: "Pod", Namespace: metav1.NamespaceDefault, Name: fmt.Sprintf("%s-%d", name, j), UID: types.UID(fmt.Sprintf("%018d%018d", i, j)),
+					Kind:      "Pod",
+					Namespace: metav1.NamespaceDefault,
+					Name:      fmt.Sprintf("%s-%d", name, j),
+					UID:       types.UID(fmt.Sprintf("%018d%018d", i, j)),
 				},
 			})
 		}

@@ -54,7 +54,10 @@ func (s *sidecar) attach(ctx context.Context, a *storagev1.VolumeAttachment) err
 		return err
 	}
 	response, err := s.controller.ControllerPublishVolume(ctx, &csi.ControllerPublishVolumeRequest{
-		VolumeId: pv.Spec.CSI.VolumeHandle, NodeId: node, VolumeCapability: capability(&pv.Spec), VolumeContext: pv.Spec.CSI.VolumeAttributes,
+		VolumeId:         pv.Spec.CSI.VolumeHandle,
+		NodeId:           node,
+		VolumeCapability: capability(&pv.Spec),
+		VolumeContext:    pv.Spec.CSI.VolumeAttributes,
 	})
 	if err != nil {
 		//nolint:gosec // gRPC codes are small

@@ -98,9 +98,18 @@ func newPersistentVolume(claim *v1.PersistentVolumeClaim, class *storagev1.Stora
 		source.FSType = cmp.Or(class.Parameters[parameterPrefix+"fstype"], fsType)
 	}
 	return &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + string(claim.UID), Annotations: map[string]string{provisionedAnnotation: class.Provisioner}},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        "pvc-" + string(claim.UID),
+			Annotations: map[string]string{provisionedAnnotation: class.Provisioner},
+		},
 		Spec: v1.PersistentVolumeSpec{
-			ClaimRef:    &v1.ObjectReference{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID},
+			ClaimRef: &v1.ObjectReference{
+				APIVersion: "v1",
+				Kind:       "PersistentVolumeClaim",
+				Namespace:  claim.Namespace,
+				Name:       claim.Name,
+				UID:        claim.UID,
+			},
 			Capacity:    v1.ResourceList{v1.ResourceStorage: *claim.Spec.Resources.Requests.Storage()},
 			AccessModes: claim.Spec.AccessModes, VolumeMode: claim.Spec.VolumeMode,
 			StorageClassName: class.Name, MountOptions: class.MountOptions,
@@ -120,7 +129,11 @@ func describe(pv *v1.PersistentVolume, volume *csi.Volume) {
 	for _, topology := range volume.GetAccessibleTopology() {
 		var term v1.NodeSelectorTerm
 		for key, value := range topology.GetSegments() {
-			term.MatchExpressions = append(term.MatchExpressions, v1.NodeSelectorRequirement{Key: key, Operator: v1.NodeSelectorOpIn, Values: []string{value}})
+			term.MatchExpressions = append(term.MatchExpressions, v1.NodeSelectorRequirement{
+				Key:      key,
+				Operator: v1.NodeSelectorOpIn,
+				Values:   []string{value},
+			})
 		}
 		terms = append(terms, term)
 	}

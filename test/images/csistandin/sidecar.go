@@ -75,7 +75,11 @@ func connect(ctx context.Context, flags *flag.FlagSet, args []string) (*sidecar,
 		return c.GetRpc().GetType() == csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME
 	})
 	return &sidecar{
-		driver: info.GetName(), attaches: attaches, controller: controller, client: client, informers: informers.NewSharedInformerFactory(client, 0),
+		driver:     info.GetName(),
+		attaches:   attaches,
+		controller: controller,
+		client:     client,
+		informers:  informers.NewSharedInformerFactory(client, 0),
 	}, nil
 }
 
@@ -125,7 +129,10 @@ func capability(spec *v1.PersistentVolumeSpec) *csi.VolumeCapability {
 	}
 	c := &csi.VolumeCapability{
 		AccessMode: &csi.VolumeCapability_AccessMode{Mode: modes[spec.AccessModes[0]]},
-		AccessType: &csi.VolumeCapability_Mount{Mount: &csi.VolumeCapability_MountVolume{FsType: spec.CSI.FSType, MountFlags: spec.MountOptions}},
+		AccessType: &csi.VolumeCapability_Mount{Mount: &csi.VolumeCapability_MountVolume{
+			FsType:     spec.CSI.FSType,
+			MountFlags: spec.MountOptions,
+		}},
 	}
 	if isBlock(spec.VolumeMode) {
 		c.AccessType = &csi.VolumeCapability_Block{Block: &csi.VolumeCapability_BlockVolume{}}

@@ -185,13 +185,21 @@ func Sets() []Set {
 			},
 			Needs: []string{"busybox-static", "iproute2", "iptables", "mount", "util-linux"},
 		},
-		{Name: "e2e", Why: "make e2e: SSH, a proxy and Prometheus, after testbed", Needs: []string{"nftables", "openssh-server", "prometheus", "sudo", "tinyproxy-bin"}},
+		{
+			Name:  "e2e",
+			Why:   "make e2e: SSH, a proxy and Prometheus, after testbed",
+			Needs: []string{"nftables", "openssh-server", "prometheus", "sudo", "tinyproxy-bin"},
+		},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
 			Parts: []string{"e2e.test", "ginkgo", "sample-apiserver"},
 			Needs: []string{"bash-static", "bind9-dnsutils", "curl", "netcat-openbsd"},
 		},
-		{Name: "plugins", Why: "the plugins that make test runs, after testbed", Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"}},
+		{
+			Name:  "plugins",
+			Why:   "the plugins that make test runs, after testbed",
+			Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"},
+		},
 		{
 			Name: "plugins-extra", Why: "make conformance: the other plugins of the DRA and CSI groups, after plugins",
 			Parts: []string{"csi-resizer", "livenessprobe", "sample-device-plugin"},

@@ -98,7 +98,13 @@ func archive(own string, programs map[string][]byte, created time.Time) ([]byte,
 		if err := makeFolders(w, path.Dir(name), created, made); err != nil {
 			return nil, err
 		}
-		if err := w.WriteHeader(&tar.Header{Name: name[1:], Typeflag: tar.TypeReg, Mode: 0o755, Size: int64(len(files[name])), ModTime: created}); err != nil {
+		if err := w.WriteHeader(&tar.Header{
+			Name:     name[1:],
+			Typeflag: tar.TypeReg,
+			Mode:     0o755,
+			Size:     int64(len(files[name])),
+			ModTime:  created,
+		}); err != nil {
 			return nil, err
 		}
 		if _, err := w.Write(files[name]); err != nil {

@@ -39,7 +39,11 @@ func SBOM(program []byte, version string, created time.Time) ([]byte, error) {
 			m = m.Replace
 		}
 		parts = append(parts, cdx.Component{
-			BOMRef: purl(m.Path, m.Version), Type: cdx.ComponentTypeLibrary, Name: m.Path, Version: m.Version, PackageURL: purl(m.Path, m.Version),
+			BOMRef:     purl(m.Path, m.Version),
+			Type:       cdx.ComponentTypeLibrary,
+			Name:       m.Path,
+			Version:    m.Version,
+			PackageURL: purl(m.Path, m.Version),
 			Properties: &[]cdx.Property{{Name: "go.sum", Value: m.Sum}},
 		})
 	}

@@ -51,7 +51,12 @@ func (s *Store) ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr
 	if err := checkRegular(s.Dirs.Logs(), rel); err != nil {
 		return err
 	}
-	log := logread.Log{Dir: s.Dirs.Logs, Name: rel, Clock: s.Clock, Ended: func(ctx context.Context) bool { return s.hasExited(ctx, req.ContainerID) }}
+	log := logread.Log{
+		Dir:   s.Dirs.Logs,
+		Name:  rel,
+		Clock: s.Clock,
+		Ended: func(ctx context.Context) bool { return s.hasExited(ctx, req.ContainerID) },
+	}
 	err := log.Read(ctx, req, stdout, stderr)
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -47,7 +47,10 @@ func SystemInterfaces(include func(name string) bool) ([]Interface, error) {
 
 // addresses returns the host's global unicast addresses, starting with those of the default route's interface.
 func (r *Reader) addresses() []string {
-	routes := defaultRoutes{v4: ipv4Routes.defaultRoute(r.ReadFile("proc/net/route")), v6: ipv6Routes.defaultRoute(r.ReadFile("proc/net/ipv6_route"))}
+	routes := defaultRoutes{
+		v4: ipv4Routes.defaultRoute(r.ReadFile("proc/net/route")),
+		v6: ipv6Routes.defaultRoute(r.ReadFile("proc/net/ipv6_route")),
+	}
 	interfaces, err := r.Interfaces(routes.include)
 	if err != nil {
 		r.Logger.Debug("Failed to get the host's addresses", "error", err)

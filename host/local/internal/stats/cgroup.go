@@ -34,11 +34,16 @@ func (s *Service) cgroupCounters(cgroupsPath string) *statspb.Container {
 	}
 	cpu, memory := stats.CpuStats, stats.MemoryStats
 	return &statspb.Container{
-		CpuPeriods: cpu.ThrottlingData.Periods, CpuThrottledPeriods: cpu.ThrottlingData.ThrottledPeriods,
+		CpuPeriods:              cpu.ThrottlingData.Periods,
+		CpuThrottledPeriods:     cpu.ThrottlingData.ThrottledPeriods,
 		CpuThrottledNanoseconds: cpu.ThrottlingData.ThrottledTime,
-		CpuUserNanoseconds:      cpu.CpuUsage.UsageInUsermode, CpuSystemNanoseconds: cpu.CpuUsage.UsageInKernelmode,
-		MemoryCacheBytes: cmp.Or(memory.Stats["total_cache"], memory.Cache), SwapBytes: cmp.Or(memory.Stats["total_swap"], memory.SwapOnlyUsage.Usage),
-		OomKills: oomKills, Threads: stats.PidsStats.Current, Disks: s.disks(stats.BlkioStats),
+		CpuUserNanoseconds:      cpu.CpuUsage.UsageInUsermode,
+		CpuSystemNanoseconds:    cpu.CpuUsage.UsageInKernelmode,
+		MemoryCacheBytes:        cmp.Or(memory.Stats["total_cache"], memory.Cache),
+		SwapBytes:               cmp.Or(memory.Stats["total_swap"], memory.SwapOnlyUsage.Usage),
+		OomKills:                oomKills,
+		Threads:                 stats.PidsStats.Current,
+		Disks:                   s.disks(stats.BlkioStats),
 	}
 }
 

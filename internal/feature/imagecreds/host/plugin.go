@@ -87,7 +87,10 @@ func (p *plugin) fetch(ctx context.Context, repository string) ([]keyring.Entry,
 	for _, registry := range slices.Sorted(maps.Keys(response.Auth)) {
 		auth := response.Auth[registry]
 		credential := keyring.Credential{Username: auth.Username, Password: auth.Password, Source: keyring.Source{Name: p.config.Name}}
-		entries, secrets = append(entries, keyring.Entry{Registry: registry, Credential: credential}), append(secrets, secretsOf(credential)...)
+		entries, secrets = append(entries, keyring.Entry{
+			Registry:   registry,
+			Credential: credential,
+		}), append(secrets, secretsOf(credential)...)
 	}
 	if runErr != nil {
 		err = runErr

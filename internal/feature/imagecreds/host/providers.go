@@ -90,7 +90,12 @@ func (p *Providers) load(ctx context.Context, o Options) error {
 				p.log.Warn("A matchImages pattern matches no image; use host[:port][/path] with wildcards only in the host", "provider", config.Name, "pattern", pattern)
 			}
 		}
-		p.plugins = append(p.plugins, &plugin{config: config, program: program, timeout: execTimeout, cache: cache.NewExpiringWithClock(p.clock)})
+		p.plugins = append(p.plugins, &plugin{
+			config:  config,
+			program: program,
+			timeout: execTimeout,
+			cache:   cache.NewExpiringWithClock(p.clock),
+		})
 		files, names = append(files, program), append(names, config.Name)
 	}
 	if err := checkProtected(ctx, o.Policy, files); err != nil {

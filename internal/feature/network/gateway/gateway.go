@@ -84,10 +84,21 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	g.directory.Store(watch.Directory(o.Pool))
 	client := peer.NewClient(peer.ClientOptions{
-		Identity: g.identity, Directory: g.directory.Load, Hello: g.hello.Load, Metrics: tunnel.NewMetrics(o.Registerer), Clock: o.Clock, Logger: o.Logger,
+		Identity:  g.identity,
+		Directory: g.directory.Load,
+		Hello:     g.hello.Load,
+		Metrics:   tunnel.NewMetrics(o.Registerer),
+		Clock:     o.Clock,
+		Logger:    o.Logger,
 	})
 	defer client.Close()
-	proxy, err := capture.Start(capture.Options{Namespace: r.Namespace, Open: client.Open, Dropping: g.forgetAttempt, Clock: o.Clock, Logger: o.Logger})
+	proxy, err := capture.Start(capture.Options{
+		Namespace: r.Namespace,
+		Open:      client.Open,
+		Dropping:  g.forgetAttempt,
+		Clock:     o.Clock,
+		Logger:    o.Logger,
+	})
 	if err != nil {
 		return err
 	}

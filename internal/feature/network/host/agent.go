@@ -42,8 +42,12 @@ type Policy struct {
 
 // Unrestricted is the policy of a host without a policy file.
 var Unrestricted = Policy{
-	InstallCNI: true, Inbound: true, HostRoutes: true, CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
-	HostInbound: true, NodePort: func(uint16) bool { return true },
+	InstallCNI:    true,
+	Inbound:       true,
+	HostRoutes:    true,
+	CapturedCIDRs: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
+	HostInbound:   true,
+	NodePort:      func(uint16) bool { return true },
 }
 
 // PolicyFrom returns the network's part of a host policy, or Unrestricted if p is nil.

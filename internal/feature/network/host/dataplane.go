@@ -67,11 +67,20 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		}
 	}
 	a.renewRemote()
-	return &networkpb.ConfigureResponse{DnsServers: networkpb.Strings(p.capture.DNSServers), Warnings: p.warnings, HostRoutes: len(p.hostRoutes) > 0}, nil
+	return &networkpb.ConfigureResponse{
+		DnsServers: networkpb.Strings(p.capture.DNSServers),
+		Warnings:   p.warnings,
+		HostRoutes: len(p.hostRoutes) > 0,
+	}, nil
 }
 
 func (a *Agent) startPlane() (*dataPlane, error) {
-	proxy, err := capture.Start(capture.Options{Namespace: a.router.Namespace, Open: a.openFlow, Clock: a.opts.Clock, Logger: a.opts.Logger})
+	proxy, err := capture.Start(capture.Options{
+		Namespace: a.router.Namespace,
+		Open:      a.openFlow,
+		Clock:     a.opts.Clock,
+		Logger:    a.opts.Logger,
+	})
 	if err != nil {
 		return nil, err
 	}

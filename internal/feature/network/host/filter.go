@@ -49,8 +49,12 @@ func (p *filterParser) filter(f *networkpb.Filter) *router.Filter {
 		return nil
 	}
 	return &router.Filter{
-		OpenIngress: p.list(f.GetOpenIngress()), OpenEgress: p.list(f.GetOpenEgress()), Ingress: p.rules(f.GetIngress()), Egress: p.rules(f.GetEgress()),
-		DNSServers: p.list(f.GetDnsServers()), DNSClients: p.list(f.GetDnsClients()),
+		OpenIngress: p.list(f.GetOpenIngress()),
+		OpenEgress:  p.list(f.GetOpenEgress()),
+		Ingress:     p.rules(f.GetIngress()),
+		Egress:      p.rules(f.GetEgress()),
+		DNSServers:  p.list(f.GetDnsServers()),
+		DNSClients:  p.list(f.GetDnsClients()),
 	}
 }
 

@@ -85,7 +85,11 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 }
 
 func (p *plan) addZone(cluster *networkpb.Cluster) error {
-	p.zone = dnsproxy.Zone{Domain: dnsproxy.Canonical(cluster.GetDomain()), Names: map[string][]netip.Addr{}, SRV: map[string][]dnsproxy.SRV{}}
+	p.zone = dnsproxy.Zone{
+		Domain: dnsproxy.Canonical(cluster.GetDomain()),
+		Names:  map[string][]netip.Addr{},
+		SRV:    map[string][]dnsproxy.SRV{},
+	}
 	for _, name := range cluster.GetNames() {
 		addresses, err := networkpb.Parse(name.GetAddresses(), netip.ParseAddr)
 		if err != nil {

@@ -43,12 +43,22 @@ func (a *Agent) selfTest(stream networkpb.NetworkService_SelfTestServer) error {
 	}
 	defer pod.Close()
 	// The unused local Service makes the kernel load every kind of rule.
-	local := router.Service{Protocol: router.TCP, Frontend: testLocal, Backends: []netip.AddrPort{testService}, Remote: 1, Affinity: time.Second}
+	local := router.Service{
+		Protocol: router.TCP,
+		Frontend: testLocal,
+		Backends: []netip.AddrPort{testService},
+		Remote:   1,
+		Affinity: time.Second,
+	}
 	rules := router.Capture{Prefixes: []netip.Prefix{router.Single(testService.Addr())}, Services: []router.Service{local}}
 	if err := errors.Join(r.AttachScratch(pod), r.SetCaptureRules(rules), r.SetCaptureRoutes(rules.Prefixes)); err != nil {
 		return err
 	}
-	session := tunnel.NewSession(stream, tunnel.Options{Limits: tunnel.DatagramLimits, Metrics: tunnel.NewMetrics(nil), Clock: a.opts.Clock})
+	session := tunnel.NewSession(stream, tunnel.Options{
+		Limits:  tunnel.DatagramLimits,
+		Metrics: tunnel.NewMetrics(nil),
+		Clock:   a.opts.Clock,
+	})
 	proxy, err := capture.Start(capture.Options{Namespace: r.Namespace, Open: session.Open, Clock: a.opts.Clock, Logger: a.opts.Logger})
 	if err != nil {
 		return err

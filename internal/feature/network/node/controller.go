@@ -192,7 +192,10 @@ func (c *Controller) dns() (pods, host snapshot.DNS) {
 		pods = snapshot.DNS{Servers: servers, Domain: c.domain()}
 	}
 	if c.opts.HostRoutes && c.hostRoutes.Load() { // the routes are IPv4
-		host = snapshot.DNS{Servers: slices.DeleteFunc(slices.Clone(pods.Servers), func(s string) bool { return strings.Contains(s, ":") }), Domain: pods.Domain}
+		host = snapshot.DNS{
+			Servers: slices.DeleteFunc(slices.Clone(pods.Servers), func(s string) bool { return strings.Contains(s, ":") }),
+			Domain:  pods.Domain,
+		}
 	}
 	return pods, host
 }

@@ -37,8 +37,14 @@ func (c *Controller) listenForPeers(ctx context.Context) error {
 	}
 	c.peerPort = listener.Addr().(*net.TCPAddr).AddrPort().Port() //nolint:errcheck // the network is TCP
 	o := peer.ServerOptions{
-		Identity: c.identity, Directory: c.directory.Load, Reviews: c.opts.Client.AuthenticationV1().TokenReviews(), Pool: WholePool(c.opts.Pool),
-		Accept: c.dialer.ServePeer, Metrics: tunnel.NewMetrics(nil), Clock: c.opts.Clock, Logger: c.opts.Logger, // the host's tunnel counts these flows
+		Identity:  c.identity,
+		Directory: c.directory.Load,
+		Reviews:   c.opts.Client.AuthenticationV1().TokenReviews(),
+		Pool:      WholePool(c.opts.Pool),
+		Accept:    c.dialer.ServePeer,
+		Metrics:   tunnel.NewMetrics(nil),
+		Clock:     c.opts.Clock,
+		Logger:    c.opts.Logger, // the host's tunnel counts these flows
 	}
 	if account := c.opts.Gateway; account.Name != "" {
 		o.Gateway = "system:serviceaccount:" + account.Namespace + ":" + account.Name

@@ -79,7 +79,12 @@ func SelfTest(ctx context.Context, host networkpb.NetworkServiceClient, clk cloc
 	if err != nil {
 		return errgrpc.ToNative(err)
 	}
-	session := tunnel.NewSession(stream, tunnel.Options{Limits: tunnel.DatagramLimits, Accept: echo, Metrics: tunnel.NewMetrics(nil), Clock: clk})
+	session := tunnel.NewSession(stream, tunnel.Options{
+		Limits:  tunnel.DatagramLimits,
+		Accept:  echo,
+		Metrics: tunnel.NewMetrics(nil),
+		Clock:   clk,
+	})
 	err = session.Run(ctx)
 	cancel()
 	session.Wait()

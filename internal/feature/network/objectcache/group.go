@@ -73,14 +73,22 @@ func strip(object any) {
 		meta.Labels = o.Labels
 		*o = v1.Pod{
 			ObjectMeta: meta, Status: v1.PodStatus{Phase: o.Status.Phase, PodIPs: o.Status.PodIPs},
-			Spec: v1.PodSpec{NodeName: o.Spec.NodeName, HostNetwork: o.Spec.HostNetwork, Containers: ports(o.Spec.Containers), InitContainers: ports(o.Spec.InitContainers)},
+			Spec: v1.PodSpec{
+				NodeName:       o.Spec.NodeName,
+				HostNetwork:    o.Spec.HostNetwork,
+				Containers:     ports(o.Spec.Containers),
+				InitContainers: ports(o.Spec.InitContainers),
+			},
 		}
 	case *v1.Node:
 		meta := identity(&o.ObjectMeta)
 		meta.Annotations = map[string]string{networkpb.AnnotationPeer: o.Annotations[networkpb.AnnotationPeer]}
 		*o = v1.Node{
 			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},
-			Status: v1.NodeStatus{Addresses: o.Status.Addresses, NodeInfo: v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion}},
+			Status: v1.NodeStatus{
+				Addresses: o.Status.Addresses,
+				NodeInfo:  v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion},
+			},
 		}
 	case metav1.Object:
 		o.SetManagedFields(nil)
@@ -91,7 +99,13 @@ func strip(object any) {
 }
 
 func identity(m *metav1.ObjectMeta) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name, UID: m.UID, ResourceVersion: m.ResourceVersion, CreationTimestamp: m.CreationTimestamp}
+	return metav1.ObjectMeta{
+		Namespace:         m.Namespace,
+		Name:              m.Name,
+		UID:               m.UID,
+		ResourceVersion:   m.ResourceVersion,
+		CreationTimestamp: m.CreationTimestamp,
+	}
 }
 
 func ports(containers []v1.Container) (out []v1.Container) {

@@ -96,14 +96,19 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 		s.log.Warn("Rejected a connection on the peer port", "from", raw.RemoteAddr().String(), "error", err)
 		return
 	}
-	session := tunnel.NewSession(c, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: s.Metrics, Clock: s.Clock, Accept: func(flow *tunnel.Flow) {
-		if !mayUse(flow.Source.Addr()) {
-			s.log.Warn("Rejected a flow whose source does not belong to the peer", "from", raw.RemoteAddr().String(), "source", flow.Source)
-			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
-			return
-		}
-		s.Accept(flow)
-	}})
+	session := tunnel.NewSession(c, tunnel.Options{
+		Limits:  tunnel.PeerLimits,
+		Metrics: s.Metrics,
+		Clock:   s.Clock,
+		Accept: func(flow *tunnel.Flow) {
+			if !mayUse(flow.Source.Addr()) {
+				s.log.Warn("Rejected a flow whose source does not belong to the peer", "from", raw.RemoteAddr().String(), "source", flow.Source)
+				flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+				return
+			}
+			s.Accept(flow)
+		},
+	})
 	_ = session.Run(ctx) // the caller reports a lost connection
 	cancel()
 	session.Wait()

@@ -103,7 +103,10 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 	}
 	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
 	accept := verdict(expr.VerdictAccept)
-	capture := slices.Concat(term{&expr.Immediate{Register: 1, Data: native(markCaptured)}, &expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}}, accept)
+	capture := slices.Concat(term{&expr.Immediate{
+		Register: 1,
+		Data:     native(markCaptured),
+	}, &expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}}, accept)
 	const reply = 1 // IP_CT_DIR_REPLY
 	c.add(term{&expr.Ct{Register: 1, Key: expr.CtKeyDIRECTION}, equal([]byte{reply})}, accept)
 	c.add(conntrackMarkIs(markCaptured), accept)
@@ -116,12 +119,20 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 	}
 	for length, elements := range byLength {
 		f := familyOf(length.Addr())
-		set := &nftables.Set{Table: table, Name: fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()), KeyType: f.addressType()}
+		set := &nftables.Set{
+			Table:   table,
+			Name:    fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()),
+			KeyType: f.addressType(),
+		}
 		_ = conn.AddSet(set, nil) // Flush reports errors
 		for chunk := range slices.Chunk(elements, elementsPerMessage) {
 			_ = conn.SetAddElements(set, chunk)
 		}
-		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}}, capture)
+		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), &expr.Lookup{
+			SourceRegister: 1,
+			SetName:        set.Name,
+			SetID:          set.ID,
+		}}, capture)
 	}
 
 	// A connection that left by the uplink stays there when its destination becomes a Service's.

@@ -47,7 +47,10 @@ func nftablesFirewall(base *nftables.Chain) *firewall {
 		rules, err := (&nftables.Conn{}).GetRules(table, &nftables.Chain{Name: chain})
 		if err != nil { // the library cannot parse every rule
 			f.editable = f.editable && chain != base.Name
-			return []firewallRule{{conditions: []condition{unknownCondition}, action: actionDeny}, {conditions: []condition{unknownCondition}, action: actionAccept}}
+			return []firewallRule{{
+				conditions: []condition{unknownCondition},
+				action:     actionDeny,
+			}, {conditions: []condition{unknownCondition}, action: actionAccept}}
 		}
 		var parsed []firewallRule
 		for _, rule := range rules {
@@ -58,8 +61,10 @@ func nftablesFirewall(base *nftables.Chain) *firewall {
 	shared := sync.OnceValue(func() map[string][]firewallRule { return reachable([]string{"INPUT", "OUTPUT"}, load) })
 	f.load = func() (*ruleset, error) {
 		return &ruleset{
-			base: base.Name, dropsAtEnd: base.Policy != nil && *base.Policy == nftables.ChainPolicyDrop, chains: reachable([]string{base.Name}, load),
-			isShared: func(chain string) bool { _, found := shared()[chain]; return found },
+			base:       base.Name,
+			dropsAtEnd: base.Policy != nil && *base.Policy == nftables.ChainPolicyDrop,
+			chains:     reachable([]string{base.Name}, load),
+			isShared:   func(chain string) bool { _, found := shared()[chain]; return found },
 		}, nil
 	}
 	f.insert = func(s *ruleset, at position, fromPods bool) error {
@@ -69,7 +74,9 @@ func nftablesFirewall(base *nftables.Chain) *firewall {
 		}
 		// iptables must be able to parse this rule, or it rejects the whole table.
 		rule := &nftables.Rule{
-			Table: table, Chain: &nftables.Chain{Name: at.chain}, Exprs: slices.Concat(match, term{&expr.Counter{}}, verdict(expr.VerdictAccept)),
+			Table:    table,
+			Chain:    &nftables.Chain{Name: at.chain},
+			Exprs:    slices.Concat(match, term{&expr.Counter{}}, verdict(expr.VerdictAccept)),
 			UserData: userdata.AppendString(nil, userdata.TypeComment, ruleComment),
 		}
 		return applyRules(func(conn *nftables.Conn) {

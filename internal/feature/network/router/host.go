@@ -98,7 +98,10 @@ func (r *Router) setUpHost() error {
 		own := HostAddress(cidr)
 		hostAddresses = append(hostAddresses, Single(own))
 		// A packet for an unassigned pod address would otherwise loop between the host and the router.
-		routerRoutes = append(routerRoutes, via(Single(own), familyOf(own).host), netlink.Route{Dst: IPNet(cidr), Type: unix.RTN_UNREACHABLE})
+		routerRoutes = append(routerRoutes, via(Single(own), familyOf(own).host), netlink.Route{
+			Dst:  IPNet(cidr),
+			Type: unix.RTN_UNREACHABLE,
+		})
 	}
 	if err := r.Do(func() error { return configureLink(routerUplink, routerAddresses, routerRoutes) }); err != nil {
 		return err

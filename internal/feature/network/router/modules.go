@@ -53,12 +53,21 @@ var (
 		{name: "nft_chain_nat", config: "CONFIG_NFT_NAT", neededBy: PodNetwork | gatewayNetwork, try: tryNATChain},
 		{name: "nft_nat", config: "CONFIG_NFT_NAT", neededBy: PodNetwork | gatewayNetwork, try: tryRule(snatTo(netip.IPv4Unspecified()))},
 		{name: "nft_masq", config: "CONFIG_NFT_MASQ", neededBy: PodNetwork, try: tryRule(masquerade())},
-		{config: "CONFIG_NF_CONNTRACK_MARK", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}})},
+		{
+			config:   "CONFIG_NF_CONNTRACK_MARK",
+			neededBy: ClusterNetwork | gatewayNetwork,
+			try:      tryRule(term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}}),
+		},
 		{config: "CONFIG_IP_MULTIPLE_TABLES", neededBy: ClusterNetwork | gatewayNetwork, try: tryPolicyRouting},
 		{name: "nft_tproxy", config: "CONFIG_NFT_TPROXY", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(term{
 			&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1},
 		})},
-		{name: "nft_reject_inet", config: "CONFIG_NFT_REJECT_INET", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED))},
+		{
+			name:     "nft_reject_inet",
+			config:   "CONFIG_NFT_REJECT_INET",
+			neededBy: ClusterNetwork | gatewayNetwork,
+			try:      tryRule(reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED)),
+		},
 		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: ClusterNetwork | gatewayNetwork, try: tryQueue},
 		{name: "nft_numgen", config: "CONFIG_NFT_NUMGEN", neededBy: localBackends, try: tryRule(chance(1, 2))},
 	}

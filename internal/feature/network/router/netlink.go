@@ -26,13 +26,23 @@ type family struct {
 
 var (
 	ipv4 = &family{
-		af: unix.AF_INET, sourceOffset: 12, size: net.IPv4len, all: netip.MustParsePrefix("0.0.0.0/0"),
-		router: netip.MustParsePrefix("169.254.84.1/30"), host: netip.MustParsePrefix("169.254.84.2/30"), gateway: netip.MustParsePrefix("169.254.84.1/32"),
+		af:           unix.AF_INET,
+		sourceOffset: 12,
+		size:         net.IPv4len,
+		all:          netip.MustParsePrefix("0.0.0.0/0"),
+		router:       netip.MustParsePrefix("169.254.84.1/30"),
+		host:         netip.MustParsePrefix("169.254.84.2/30"),
+		gateway:      netip.MustParsePrefix("169.254.84.1/32"),
 	}
 	// The IPv6 uplink uses unique local addresses, because masqueraded packets are forwarded.
 	ipv6 = &family{
-		af: unix.AF_INET6, sourceOffset: 8, size: net.IPv6len, all: netip.MustParsePrefix("::/0"),
-		router: netip.MustParsePrefix("fd74:6f6d:626e::1/126"), host: netip.MustParsePrefix("fd74:6f6d:626e::2/126"), gateway: netip.MustParsePrefix("fe80::1/64"),
+		af:           unix.AF_INET6,
+		sourceOffset: 8,
+		size:         net.IPv6len,
+		all:          netip.MustParsePrefix("::/0"),
+		router:       netip.MustParsePrefix("fd74:6f6d:626e::1/126"),
+		host:         netip.MustParsePrefix("fd74:6f6d:626e::2/126"),
+		gateway:      netip.MustParsePrefix("fe80::1/64"),
 	}
 )
 

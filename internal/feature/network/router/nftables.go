@@ -117,7 +117,12 @@ func destinationIn(p netip.Prefix) term {
 }
 
 func portIs(protocol uint8, port uint16) term {
-	return append(protocolIs(protocol), &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2}, equal(bigEndian(port)))
+	return append(protocolIs(protocol), &expr.Payload{
+		DestRegister: 1,
+		Base:         expr.PayloadBaseTransportHeader,
+		Offset:       2,
+		Len:          2,
+	}, equal(bigEndian(port)))
 }
 
 // isSYN matches the first packet of a TCP connection.
@@ -131,7 +136,12 @@ func isSYN() term {
 func clampMSS() term {
 	const flagsOffset, syn, mssOption = 13, 0x02, 2
 	return append(protocolIs(unix.IPPROTO_TCP),
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1}, masked([]byte{syn}), equal([]byte{syn}),
+		&expr.Payload{
+			DestRegister: 1,
+			Base:         expr.PayloadBaseTransportHeader,
+			Offset:       flagsOffset,
+			Len:          1,
+		}, masked([]byte{syn}), equal([]byte{syn}),
 		&expr.Rt{Register: 1, Key: expr.RtTCPMSS},
 		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 2, Size: 2},
 		&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: mssOption, Offset: 2, Len: 2},
@@ -148,7 +158,10 @@ func isDNAT() term {
 }
 
 func isEstablished() term {
-	return term{&expr.Ct{Register: 1, Key: expr.CtKeySTATE}, masked(native(expr.CtStateBitESTABLISHED | expr.CtStateBitRELATED)), notEqual(native(0))}
+	return term{&expr.Ct{
+		Register: 1,
+		Key:      expr.CtKeySTATE,
+	}, masked(native(expr.CtStateBitESTABLISHED | expr.CtStateBitRELATED)), notEqual(native(0))}
 }
 
 // destinationIsLocal needs nft_fib_inet. On the host, localDestinations works without it.

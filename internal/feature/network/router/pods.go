@@ -213,7 +213,12 @@ func (r *Router) connect(record podRecord, pod Pod) error {
 		toPod, fromPod = append(toPod, direct(address.IP)), append(fromPod, direct(address.Gateway), via(f.all, f.gateway))
 	}
 	err := r.Do(func() error {
-		veth := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: pod.Interface, PeerNamespace: netlink.NsFd(pod.Namespace.fd()), PeerTxQLen: -1}
+		veth := &netlink.Veth{
+			LinkAttrs:     netlink.NewLinkAttrs(),
+			PeerName:      pod.Interface,
+			PeerNamespace: netlink.NsFd(pod.Namespace.fd()),
+			PeerTxQLen:    -1,
+		}
 		veth.Name, veth.MTU = record.veth(), defaultMTU
 		if uplink, err := netlink.LinkByName(routerUplink); err == nil {
 			veth.MTU = uplink.Attrs().MTU

@@ -31,7 +31,13 @@ type Service struct {
 
 // remoteSet holds the protocols for which remote backends are usable. Its elements expire unless the host process renews them.
 func remoteSet() *nftables.Set {
-	return &nftables.Set{Table: inetTable(captureTable), Name: "remote", KeyType: nftables.TypeInetProto, HasTimeout: true, Timeout: RemoteTimeout}
+	return &nftables.Set{
+		Table:      inetTable(captureTable),
+		Name:       "remote",
+		KeyType:    nftables.TypeInetProto,
+		HasTimeout: true,
+		Timeout:    RemoteTimeout,
+	}
 }
 
 // SetRemote enables remote backends for RemoteTimeout, or disables them. It needs the rules of SetCaptureRules.
@@ -102,15 +108,24 @@ func addService(c chain, s Service, backends []backend) (sets []string) {
 		}
 		// The name is stable, so the set survives rule updates.
 		set := &nftables.Set{
-			Table: c.chain.Table, Name: fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, b.key, s.Affinity))),
-			KeyType: nftables.TypeIPAddr, Dynamic: true, HasTimeout: true, Timeout: s.Affinity,
+			Table:      c.chain.Table,
+			Name:       fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, b.key, s.Affinity))),
+			KeyType:    nftables.TypeIPAddr,
+			Dynamic:    true,
+			HasTimeout: true,
+			Timeout:    s.Affinity,
 		}
 		if f == ipv6 {
 			set.KeyType = nftables.TypeIP6Addr
 		}
 		_ = c.conn.AddSet(set, nil) // Flush reports errors
 		sets = append(sets, set.Name)
-		remember[i] = append(f.loadSource(), &expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: unix.NFT_DYNSET_OP_UPDATE})
+		remember[i] = append(f.loadSource(), &expr.Dynset{
+			SrcRegKey: 1,
+			SetName:   set.Name,
+			SetID:     set.ID,
+			Operation: unix.NFT_DYNSET_OP_UPDATE,
+		})
 		known := append(f.loadSource(), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
 		c.add(match, b.usable, known, remember[i], b.action)
 	}

@@ -73,7 +73,11 @@ func (b *builder) addEgress() {
 		}
 	}
 	for _, e := range b.Egress {
-		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{Cidr: e.CIDR.String(), Port: uint32(e.Port), EndPort: uint32(e.EndPort)})
+		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{
+			Cidr:    e.CIDR.String(),
+			Port:    uint32(e.Port),
+			EndPort: uint32(e.EndPort),
+		})
 	}
 }
 

@@ -121,7 +121,13 @@ func (b *builder) addBacking(service *v1.Service, own []*discoveryv1.EndpointSli
 			if ptr.Deref(e.NodeName, "") != b.Node || !isPod(e.TargetRef) {
 				continue
 			}
-			pod := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: e.TargetRef.Namespace, Name: e.TargetRef.Name, UID: e.TargetRef.UID}
+			pod := v1.ObjectReference{
+				APIVersion: "v1",
+				Kind:       "Pod",
+				Namespace:  e.TargetRef.Namespace,
+				Name:       e.TargetRef.Name,
+				UID:        e.TargetRef.UID,
+			}
 			switch addr, _, usable := b.locate(service, &e); {
 			case !usable || len(b.PodCIDRs) == 0:
 			case networkpb.Contains(b.PodCIDRs, addr):

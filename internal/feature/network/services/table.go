@@ -142,12 +142,25 @@ type builder struct {
 // Build computes the table.
 func Build(in Input) *Table {
 	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, virtual: map[netip.Addr]bool{}, table: &Table{
-		backends: map[Destination]Backends{}, anyPort: map[netip.Addr]bool{},
-		nodePorts: map[Destination]Backends{}, nodes: map[netip.Addr]bool{},
-		kubelet: map[netip.AddrPort]bool{}, hostPorts: map[Port]bool{}, reported: map[netip.Addr]bool{}, HostBacking: map[v1.ObjectReference]string{},
-		PodCIDRs: in.PodCIDRs, Peers: in.Peers, Listeners: map[Port]Backends{}, Backing: map[v1.ObjectReference]string{},
-		Local:   snapshot.Local{Names: map[string][]snapshot.Endpoint{}},
-		Cluster: &networkpb.Cluster{ServiceCidrs: networkpb.Strings(in.ServiceCIDRs), Domain: in.Domain, DnsServers: in.ClusterDNS, HostRoutes: in.HostRoutes},
+		backends:    map[Destination]Backends{},
+		anyPort:     map[netip.Addr]bool{},
+		nodePorts:   map[Destination]Backends{},
+		nodes:       map[netip.Addr]bool{},
+		kubelet:     map[netip.AddrPort]bool{},
+		hostPorts:   map[Port]bool{},
+		reported:    map[netip.Addr]bool{},
+		HostBacking: map[v1.ObjectReference]string{},
+		PodCIDRs:    in.PodCIDRs,
+		Peers:       in.Peers,
+		Listeners:   map[Port]Backends{},
+		Backing:     map[v1.ObjectReference]string{},
+		Local:       snapshot.Local{Names: map[string][]snapshot.Endpoint{}},
+		Cluster: &networkpb.Cluster{
+			ServiceCidrs: networkpb.Strings(in.ServiceCIDRs),
+			Domain:       in.Domain,
+			DnsServers:   in.ClusterDNS,
+			HostRoutes:   in.HostRoutes,
+		},
 	}}
 	cluster := b.table.Cluster
 	if len(cluster.DnsServers) == 0 {
@@ -191,7 +204,10 @@ func Build(in Input) *Table {
 		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
 	})
 	for _, name := range slices.Sorted(maps.Keys(b.names)) {
-		cluster.Names = append(cluster.Names, &networkpb.Name{Name: name, Addresses: slices.Compact(slices.Sorted(slices.Values(b.names[name])))})
+		cluster.Names = append(cluster.Names, &networkpb.Name{
+			Name:      name,
+			Addresses: slices.Compact(slices.Sorted(slices.Values(b.names[name]))),
+		})
 	}
 	b.sortLocal()
 	return b.table
@@ -248,7 +264,11 @@ func (b *builder) addRemote(service *v1.Service, frontend Destination, all []end
 // addLocal lets the host serve a frontend with the selected endpoints that it has, and returns those. Table.Local gets all endpoints on
 // the host instead, because the topology hints assume that other nodes are reachable.
 func (b *builder) addLocal(service *v1.Service, frontend Destination, all, selected []endpoint) (local []netip.AddrPort) {
-	stored := snapshot.Service{Protocol: frontend.Protocol, Frontend: frontend.Address, AffinitySeconds: uint32(affinityOf(service).Seconds())}
+	stored := snapshot.Service{
+		Protocol:        frontend.Protocol,
+		Frontend:        frontend.Address,
+		AffinitySeconds: uint32(affinityOf(service).Seconds()),
+	}
 	for _, e := range b.asOnHost(all) {
 		if e.local {
 			stored.Endpoints = append(stored.Endpoints, e.stored(service))

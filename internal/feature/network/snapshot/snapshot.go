@@ -95,7 +95,10 @@ func (n *Network) RequestFor(pods []Pod) (*networkpb.ConfigureRequest, error) {
 	for _, s := range n.Local.Services {
 		if backends := n.ready(s.Endpoints, pods); len(backends) > 0 {
 			req.Cluster.LocalServices = append(req.Cluster.LocalServices, &networkpb.LocalService{
-				Protocol: s.Protocol, Frontend: s.Frontend.String(), Backends: networkpb.Strings(backends), AffinitySeconds: s.AffinitySeconds,
+				Protocol:        s.Protocol,
+				Frontend:        s.Frontend.String(),
+				Backends:        networkpb.Strings(backends),
+				AffinitySeconds: s.AffinitySeconds,
 			})
 		}
 	}

@@ -46,7 +46,13 @@ var (
 
 // newPods takes ownership of list. Statuses in the journal supersede those of the checkpoint.
 func newPods(list []*v1.Pod, j *journal, log *slog.Logger) *pods {
-	p := &pods{byUID: map[types.UID]*storedPod{}, journal: j, log: log, events: make(chan lifecycle.PodEvent), changed: workqueue.NewTyped[types.UID]()}
+	p := &pods{
+		byUID:   map[types.UID]*storedPod{},
+		journal: j,
+		log:     log,
+		events:  make(chan lifecycle.PodEvent),
+		changed: workqueue.NewTyped[types.UID](),
+	}
 	for _, pod := range list {
 		if recorded := j.status(pod.UID); recorded != nil {
 			pod.Status = *recorded

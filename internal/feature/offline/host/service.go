@@ -52,7 +52,11 @@ func (s *service) Inspect(ctx context.Context, _ *offlinepb.InspectRequest) (*of
 
 // describe requires mu.
 func (s *service) describe(caller remote.Caller) *offlinepb.InspectResponse {
-	return &offlinepb.InspectResponse{MustResume: s.mustResume(caller), MaxSeconds: int64(s.opts.Max.Seconds()), HasKey: s.opts.Store.HasKey()}
+	return &offlinepb.InspectResponse{
+		MustResume: s.mustResume(caller),
+		MaxSeconds: int64(s.opts.Max.Seconds()),
+		HasKey:     s.opts.Store.HasKey(),
+	}
 }
 
 // attend records a heartbeat unless the caller has to resume.

@@ -63,16 +63,35 @@ type Set struct {
 
 // New returns a Set, which is idle until Run is called.
 func New(o Options) *Set {
-	s := &Set{client: pluginclient.New(pluginclient.Options{Conn: o.Conn, Warn: o.Warn, Clock: o.Clock, Logger: o.Logger, Registerer: o.Registerer})}
+	s := &Set{client: pluginclient.New(pluginclient.Options{
+		Conn:       o.Conn,
+		Warn:       o.Warn,
+		Clock:      o.Clock,
+		Logger:     o.Logger,
+		Registerer: o.Registerer,
+	})}
 	s.dra = dra.New(dra.Options{Client: s.client, API: o.API, NodeName: o.NodeName, Refresh: o.Refresh, Logger: o.Logger})
 	s.devices = deviceplugin.New(deviceplugin.Options{
 		Client: s.client, Offline: o.API == nil, Node: o.Node, Pods: o.Pods, Refresh: o.Refresh, ResourcesChanged: o.ResourcesChanged,
 		Clock: o.Clock, Logger: o.Logger,
 	})
-	s.podResources, s.offline = podresources.New(podresources.Options{Client: s.client, Pods: o.Pods, Clock: o.Clock, Logger: o.Logger}), o.API == nil
+	s.podResources, s.offline = podresources.New(podresources.Options{
+		Client: s.client,
+		Pods:   o.Pods,
+		Clock:  o.Clock,
+		Logger: o.Logger,
+	}), o.API == nil
 	s.csi = csi.New(csi.Options{
-		Policy: o.CSIPolicy,
-		Client: s.client, API: o.API, NodeName: o.NodeName, Node: o.Node, Refresh: o.Refresh, Warn: o.Warn, Recorder: o.Recorder, Clock: o.Clock, Logger: o.Logger,
+		Policy:   o.CSIPolicy,
+		Client:   s.client,
+		API:      o.API,
+		NodeName: o.NodeName,
+		Node:     o.Node,
+		Refresh:  o.Refresh,
+		Warn:     o.Warn,
+		Recorder: o.Recorder,
+		Clock:    o.Clock,
+		Logger:   o.Logger,
 	})
 	return s
 }

@@ -96,7 +96,11 @@ func (h *Host) run(caller context.Context, c *call) {
 	if !fromPlugin {
 		result = status.FromContextError(err)
 	}
-	c.response = &pluginspb.CallPluginResponse{Code: uint32(result.Code()), Message: strings.ToValidUTF8(result.Message(), "?"), Response: response}
+	c.response = &pluginspb.CallPluginResponse{
+		Code:     uint32(result.Code()),
+		Message:  strings.ToValidUTF8(result.Message(), "?"),
+		Response: response,
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, key := range c.request.GetKeys() {

@@ -26,7 +26,12 @@ type csiCall struct {
 
 // decodeCSI checks the call's volume and decodes the request. It drops unknown fields, which could be paths.
 func (h *Host) decodeCSI(c *call, request proto.Message) (csiCall, error) {
-	files := volumeFiles{host: h, driver: c.plugin.GetName(), spelling: h.root.Spelling(c.plugin.GetEndpoint()), volume: c.request.GetVolume()}
+	files := volumeFiles{
+		host:     h,
+		driver:   c.plugin.GetName(),
+		spelling: h.root.Spelling(c.plugin.GetEndpoint()),
+		volume:   c.request.GetVolume(),
+	}
 	_, stages := request.(*csipb.NodeStageVolumeRequest)
 	_, unstages := request.(*csipb.NodeUnstageVolumeRequest)
 	if err := files.check(!stages && !unstages); err != nil {

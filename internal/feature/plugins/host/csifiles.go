@@ -107,7 +107,11 @@ func (f volumeFiles) createStaging() error {
 	if f.volume.GetBlock() {
 		return nil
 	}
-	return f.writeData(filepath.Dir(path), volData{Handle: f.volume.GetHandle(), Driver: f.driver, SELinuxContext: f.volume.GetSelinuxContext()})
+	return f.writeData(filepath.Dir(path), volData{
+		Handle:         f.volume.GetHandle(),
+		Driver:         f.driver,
+		SELinuxContext: f.volume.GetSelinuxContext(),
+	})
 }
 
 func (f volumeFiles) removeStaging() error {
@@ -123,8 +127,13 @@ func (f volumeFiles) createTarget() error {
 	v := f.volume
 	defer f.host.opts.Volumes.Lock(f.pod())()
 	data := volData{
-		Name: v.GetName(), Handle: v.GetHandle(), Driver: f.driver, Node: v.GetNodeName(), AttachmentID: plugins.AttachmentName(f.driver, v.GetHandle(), v.GetNodeName()),
-		Mode: string(storagev1.VolumeLifecyclePersistent), SELinuxContext: v.GetSelinuxContext(),
+		Name:           v.GetName(),
+		Handle:         v.GetHandle(),
+		Driver:         f.driver,
+		Node:           v.GetNodeName(),
+		AttachmentID:   plugins.AttachmentName(f.driver, v.GetHandle(), v.GetNodeName()),
+		Mode:           string(storagev1.VolumeLifecyclePersistent),
+		SELinuxContext: v.GetSelinuxContext(),
 	}
 	if v.GetInline() {
 		data.Mode = string(storagev1.VolumeLifecycleEphemeral)

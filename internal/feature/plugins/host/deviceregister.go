@@ -49,7 +49,10 @@ func (h *Host) serveDevicePlugins(ctx context.Context) {
 
 func (r *deviceRegistrar) Register(ctx context.Context, request *deviceapi.RegisterRequest) (*deviceapi.Empty, error) {
 	info := &pluginspb.Plugin{
-		Type: plugins.TypeDevice, Name: request.GetResourceName(), Endpoint: request.GetEndpoint(), Versions: []string{request.GetVersion()},
+		Type:     plugins.TypeDevice,
+		Name:     request.GetResourceName(),
+		Endpoint: request.GetEndpoint(),
+		Versions: []string{request.GetVersion()},
 	}
 	path := r.host.path(plugins.DevicePluginsDir, request.GetEndpoint())
 	err := r.check(info, path)

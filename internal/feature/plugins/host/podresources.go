@@ -99,7 +99,10 @@ func (s *podResourcesServer) GetAllocatableResources(
 	for _, name := range slices.Sorted(maps.Keys(newest)) {
 		for _, device := range newest[name].GetDevices() {
 			if device.GetHealth() == deviceapi.Healthy {
-				response.Devices = append(response.Devices, &podresourcesapi.ContainerDevices{ResourceName: name, DeviceIds: []string{device.GetId()}})
+				response.Devices = append(response.Devices, &podresourcesapi.ContainerDevices{
+					ResourceName: name,
+					DeviceIds:    []string{device.GetId()},
+				})
 			}
 		}
 	}

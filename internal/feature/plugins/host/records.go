@@ -134,7 +134,11 @@ func (s recordStore) load() (records []*pluginspb.Record, damaged []*pluginspb.D
 		return nil, nil, err
 	}
 	report := func(kind, path string, err error) {
-		damaged = append(damaged, &pluginspb.DamagedRecord{Kind: kind, Path: filepath.Join(s.root.Name(), path), Error: strings.ToValidUTF8(err.Error(), "?")})
+		damaged = append(damaged, &pluginspb.DamagedRecord{
+			Kind:  kind,
+			Path:  filepath.Join(s.root.Name(), path),
+			Error: strings.ToValidUTF8(err.Error(), "?"),
+		})
 	}
 	for _, kind := range kinds {
 		if !kindPattern.MatchString(kind.Name()) {

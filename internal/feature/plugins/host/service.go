@@ -70,7 +70,11 @@ func (s service) WatchPlugins(_ *pluginspb.WatchPluginsRequest, stream grpc.Serv
 		if current != session.GetId() {
 			return grpcutil.ToStatus(errSessionEnded)
 		}
-		if err := stream.Send(&pluginspb.WatchPluginsResponse{Session: first, Plugins: all, PodResourcesRequested: s.podResourcesRequested.Load()}); err != nil {
+		if err := stream.Send(&pluginspb.WatchPluginsResponse{
+			Session:               first,
+			Plugins:               all,
+			PodResourcesRequested: s.podResourcesRequested.Load(),
+		}); err != nil {
 			return err
 		}
 		select {

@@ -110,7 +110,14 @@ func (m *Member) reclaim(ctx context.Context, claimID string, cert *x509.Certifi
 			rejection = fmt.Errorf("%w, because another host holds it: revoke that host; %s", errNoSlot, startOver)
 		default:
 			rejection, slot.Absent = nil, false
-			slot.Claim = &Claim{Version: formatVersion, ID: claimID, Node: m.node.name, Key: key[:], Token: tokenOf(claimID), Joined: m.o.Clock.Now()}
+			slot.Claim = &Claim{
+				Version: formatVersion,
+				ID:      claimID,
+				Node:    m.node.name,
+				Key:     key[:],
+				Token:   tokenOf(claimID),
+				Joined:  m.o.Clock.Now(),
+			}
 			if holder != nil {
 				slot.Claim.Replaces = holder.ID
 			}

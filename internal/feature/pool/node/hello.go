@@ -45,6 +45,10 @@ func peekNode(ctx context.Context, conn net.Conn) (name string, replay net.Conn)
 		return nil, errPeeked
 	}}
 	// The real handshake reports a malformed ClientHello.
-	_ = tls.Server(muteConn{replayConn{Conn: conn, reader: io.TeeReader(conn, &seen), source: conn.RemoteAddr()}}, config).HandshakeContext(ctx)
+	_ = tls.Server(muteConn{replayConn{
+		Conn:   conn,
+		reader: io.TeeReader(conn, &seen),
+		source: conn.RemoteAddr(),
+	}}, config).HandshakeContext(ctx)
 	return name, replayConn{Conn: conn, reader: io.MultiReader(&seen, conn), source: conn.RemoteAddr()}
 }

@@ -96,9 +96,19 @@ func New(o Options) *Member {
 		o.Watcher = o.Store.client
 	}
 	m := &Member{
-		o: o, node: node{name: NodeName(o.Pool, o.Slot), poolID: NodeLabels(o.Pool, o.Store.secret)[labelPoolID], own: o.AsNode, account: o.Store.client},
-		rejectLog: ratelog.New(o.Logger, o.Clock), anonymous: rate.NewLimiter(anonymousQPS, anonymousBurst), changed: make(chan struct{}, 1),
-		view: newView(), leaseChanged: make(chan struct{}, 1), secretDamaged: make(chan struct{}, 1),
+		o: o,
+		node: node{
+			name:    NodeName(o.Pool, o.Slot),
+			poolID:  NodeLabels(o.Pool, o.Store.secret)[labelPoolID],
+			own:     o.AsNode,
+			account: o.Store.client,
+		},
+		rejectLog:     ratelog.New(o.Logger, o.Clock),
+		anonymous:     rate.NewLimiter(anonymousQPS, anonymousBurst),
+		changed:       make(chan struct{}, 1),
+		view:          newView(),
+		leaseChanged:  make(chan struct{}, 1),
+		secretDamaged: make(chan struct{}, 1),
 	}
 	m.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.claim() != nil }, m.connected, m.paused.Load)
 	return m

@@ -119,7 +119,12 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, peer strin
 	m.claiming.Lock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
 	claim, err := m.o.Store.claim(ctx, m.o.Pool, Claim{
-		ID: rand.Text() + "-" + request.TokenID, Key: key[:], Hostname: hostname, Token: request.TokenID, Peer: peer, Joined: m.o.Clock.Now(),
+		ID:       rand.Text() + "-" + request.TokenID,
+		Key:      key[:],
+		Hostname: hostname,
+		Token:    request.TokenID,
+		Peer:     peer,
+		Joined:   m.o.Clock.Now(),
 	}, func(slot Slot) bool { return m.isDown(probing, slot, peer) })
 	cancel()
 	m.claiming.Unlock()

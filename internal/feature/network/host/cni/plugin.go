@@ -79,7 +79,10 @@ func add(args *skel.CmdArgs) error {
 	}
 	defer namespace.Close()
 	index := 0
-	result := &current.Result{CNIVersion: current.ImplementedSpecVersion, Interfaces: []*current.Interface{{Name: args.IfName, Sandbox: args.Netns}}}
+	result := &current.Result{
+		CNIVersion: current.ImplementedSpecVersion,
+		Interfaces: []*current.Interface{{Name: args.IfName, Sandbox: args.Netns}},
+	}
 	if req.Type == loopbackType {
 		if err := namespace.Do(router.SetLoopbackUp); err != nil {
 			return fmt.Errorf("enabling the loopback interface: %w", err)
@@ -91,7 +94,11 @@ func add(args *skel.CmdArgs) error {
 		return err // the runtime follows up with DEL
 	}
 	for _, address := range addresses {
-		result.IPs = append(result.IPs, &current.IPConfig{Interface: &index, Address: *router.IPNet(router.Single(address.IP)), Gateway: address.Gateway.AsSlice()})
+		result.IPs = append(result.IPs, &current.IPConfig{
+			Interface: &index,
+			Address:   *router.IPNet(router.Single(address.IP)),
+			Gateway:   address.Gateway.AsSlice(),
+		})
 	}
 	return types.PrintResult(result, req.CNIVersion)
 }
@@ -106,7 +113,12 @@ func attach(req *request, pod router.Pod) ([]router.Address, error) {
 		if !known {
 			return nil, fmt.Errorf("hostPort %d: protocol %q must be TCP, UDP or SCTP", port.HostPort, port.Protocol)
 		}
-		pod.HostPorts = append(pod.HostPorts, router.HostPort{Protocol: protocol, HostIP: port.HostIP.Unmap(), HostPort: port.HostPort, ContainerPort: port.ContainerPort})
+		pod.HostPorts = append(pod.HostPorts, router.HostPort{
+			Protocol:      protocol,
+			HostIP:        port.HostIP.Unmap(),
+			HostPort:      port.HostPort,
+			ContainerPort: port.ContainerPort,
+		})
 	}
 	r, err := router.Ensure(router.Config{RootDir: req.RootDir, PodCIDRs: req.PodCIDRs})
 	if err != nil {

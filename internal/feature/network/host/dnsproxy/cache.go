@@ -35,7 +35,13 @@ type key struct {
 
 func keyOf(query *dns.Msg) key {
 	q, edns := query.Question[0], query.IsEdns0()
-	return key{name: Canonical(q.Name), qtype: q.Qtype, qclass: q.Qclass, dnssec: edns != nil && edns.Do(), checkDisabled: query.CheckingDisabled}
+	return key{
+		name:          Canonical(q.Name),
+		qtype:         q.Qtype,
+		qclass:        q.Qclass,
+		dnssec:        edns != nil && edns.Do(),
+		checkDisabled: query.CheckingDisabled,
+	}
 }
 
 func (k key) query() *dns.Msg {

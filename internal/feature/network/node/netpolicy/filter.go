@@ -92,7 +92,10 @@ func (e *Evaluator) groups(p *policy, peers []peer, local []netip.Addr) (groups 
 	for _, peer := range peers {
 		pods := where(local, func(addr netip.Addr) bool { return e.matches(p, peer, addr) })
 		if peer.block != nil && peer.block.cidr.IsValid() {
-			groups = append(groups, group{&networkpb.Addresses{Cidr: peer.block.cidr.String(), Except: networkpb.Strings(peer.block.except)}, pods})
+			groups = append(groups, group{&networkpb.Addresses{
+				Cidr:   peer.block.cidr.String(),
+				Except: networkpb.Strings(peer.block.except),
+			}, pods})
 		} else if len(pods) > 0 {
 			groups = append(groups, group{&networkpb.Addresses{Pods: networkpb.Strings(pods)}, pods})
 		}
@@ -103,7 +106,13 @@ func (e *Evaluator) groups(p *policy, peers []peer, local []netip.Addr) (groups 
 // rulesBetween returns one filter rule per port range. A named port applies only to the destination pods that define it.
 func (e *Evaluator) rulesBetween(sources, destinations group, r *rule) (rules []*networkpb.FilterRule) {
 	add := func(to *networkpb.Addresses, ports portRange) {
-		rules = append(rules, &networkpb.FilterRule{Sources: sources.addresses, Destinations: to, Protocol: ports.protocol, Port: ports.first, EndPort: ports.last})
+		rules = append(rules, &networkpb.FilterRule{
+			Sources:      sources.addresses,
+			Destinations: to,
+			Protocol:     ports.protocol,
+			Port:         ports.first,
+			EndPort:      ports.last,
+		})
 	}
 	numeric := r.portRanges(nil)
 	for _, ports := range numeric {

@@ -80,7 +80,8 @@ func (o *operation) token(ctx context.Context, wanted storagev1.TokenRequest) (a
 		return t.status, nil
 	}
 	request := &authv1.TokenRequest{Spec: authv1.TokenRequestSpec{
-		ExpirationSeconds: &key.seconds, BoundObjectRef: &authv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: o.pod.Name, UID: o.pod.UID},
+		ExpirationSeconds: &key.seconds,
+		BoundObjectRef:    &authv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: o.pod.Name, UID: o.pod.UID},
 	}}
 	if wanted.Audience != "" {
 		request.Spec.Audiences = []string{wanted.Audience}

@@ -236,7 +236,11 @@ func driverUpdates(current []storagev1.CSINodeDriver, infos nodeInfos, drop func
 }
 
 func csiNodeDriver(name string, info *csipb.NodeGetInfoResponse) storagev1.CSINodeDriver {
-	entry := storagev1.CSINodeDriver{Name: name, NodeID: info.GetNodeId(), TopologyKeys: slices.Sorted(maps.Keys(info.GetAccessibleTopology().GetSegments()))}
+	entry := storagev1.CSINodeDriver{
+		Name:         name,
+		NodeID:       info.GetNodeId(),
+		TopologyKeys: slices.Sorted(maps.Keys(info.GetAccessibleTopology().GetSegments())),
+	}
 	if limit := info.GetMaxVolumesPerNode(); limit > 0 {
 		entry.Allocatable = &storagev1.VolumeNodeResources{Count: new(int32(min(limit, math.MaxInt32)))}
 	}

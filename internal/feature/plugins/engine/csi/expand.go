@@ -111,7 +111,9 @@ func (o *operation) expand(ctx context.Context, v *Volume, user *User) error {
 		}
 	}
 	err = o.driver.change(ctx, csipb.Node_NodeExpandVolume_FullMethodName, v.describe(*user), &csipb.NodeExpandVolumeRequest{
-		CapacityRange: &csipb.CapacityRange{RequiredBytes: plan.size.Value()}, VolumeCapability: o.capability(o.has, v.SELinuxContext), Secrets: secrets,
+		CapacityRange:    &csipb.CapacityRange{RequiredBytes: plan.size.Value()},
+		VolumeCapability: o.capability(o.has, v.SELinuxContext),
+		Secrets:          secrets,
 	})
 	if err != nil {
 		return o.expansionFailed(ctx, v, claim, plan, err)
@@ -182,7 +184,10 @@ func failedStatus(claim *v1.PersistentVolumeClaim, size resource.Quantity, cause
 	})
 	if !again {
 		status.Conditions = append(status.Conditions, v1.PersistentVolumeClaimCondition{
-			Type: v1.PersistentVolumeClaimNodeResizeError, Status: v1.ConditionTrue, LastTransitionTime: now, Message: "failed to expand pvc with " + cause.Error(),
+			Type:               v1.PersistentVolumeClaimNodeResizeError,
+			Status:             v1.ConditionTrue,
+			LastTransitionTime: now,
+			Message:            "failed to expand pvc with " + cause.Error(),
 		})
 	}
 	infeasible := slices.Contains([]codes.Code{codes.InvalidArgument, codes.OutOfRange, codes.NotFound}, finalCode(cause)) ||

@@ -183,14 +183,20 @@ func (o *operation) stage(ctx context.Context, v *Volume) error {
 		volume := v.describe(User{})
 		volume.FirstAttempt = first
 		return o.driver.change(ctx, csipb.Node_NodeStageVolume_FullMethodName, volume, &csipb.NodeStageVolumeRequest{
-			PublishContext: o.publishContext, VolumeCapability: o.capability(o.has, v.SELinuxContext), Secrets: secrets, VolumeContext: o.attributes,
+			PublishContext:   o.publishContext,
+			VolumeCapability: o.capability(o.has, v.SELinuxContext),
+			Secrets:          secrets,
+			VolumeContext:    o.attributes,
 		})
 	})
 }
 
 func (o *operation) publish(ctx context.Context, v *Volume, user *User, setGroup bool) (err error) {
 	request := &csipb.NodePublishVolumeRequest{
-		PublishContext: o.publishContext, VolumeCapability: o.capability(o.has, v.SELinuxContext), Readonly: o.readOnly, VolumeContext: o.volumeContext(o.spec),
+		PublishContext:   o.publishContext,
+		VolumeCapability: o.capability(o.has, v.SELinuxContext),
+		Readonly:         o.readOnly,
+		VolumeContext:    o.volumeContext(o.spec),
 	}
 	if request.Secrets, err = o.secret(ctx, "NodePublishSecretRef", o.publishSecret); err != nil {
 		return err

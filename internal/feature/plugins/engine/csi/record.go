@@ -75,7 +75,13 @@ func (v *Volume) mayBeMounted() bool {
 // describe returns what the host needs to derive the paths of a call. user is the zero value for staging.
 func (v *Volume) describe(user User) *pluginspb.CSIVolume {
 	return &pluginspb.CSIVolume{
-		Handle: v.Handle, PodUid: string(user.Pod), Name: user.Name, StagingName: v.Name, Block: v.Block, Inline: v.Inline, Staged: v.Staged,
+		Handle:         v.Handle,
+		PodUid:         string(user.Pod),
+		Name:           user.Name,
+		StagingName:    v.Name,
+		Block:          v.Block,
+		Inline:         v.Inline,
+		Staged:         v.Staged,
 		SelinuxContext: v.SELinuxContext,
 	}
 }

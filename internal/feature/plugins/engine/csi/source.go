@@ -42,8 +42,13 @@ func newSource(pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume) source {
 	if pv == nil {
 		inline := volume.CSI
 		s := source{
-			pod: pod, name: volume.Name, driverName: inline.Driver, handle: fmt.Sprintf("csi-%x", sha256.Sum256([]byte(string(pod.UID)+volume.Name))),
-			fsType: ptr.Deref(inline.FSType, ""), readOnly: ptr.Deref(inline.ReadOnly, false), attributes: inline.VolumeAttributes,
+			pod:        pod,
+			name:       volume.Name,
+			driverName: inline.Driver,
+			handle:     fmt.Sprintf("csi-%x", sha256.Sum256([]byte(string(pod.UID)+volume.Name))),
+			fsType:     ptr.Deref(inline.FSType, ""),
+			readOnly:   ptr.Deref(inline.ReadOnly, false),
+			attributes: inline.VolumeAttributes,
 		}
 		if ref := inline.NodePublishSecretRef; ref != nil {
 			s.publishSecret = &v1.SecretReference{Namespace: pod.Namespace, Name: ref.Name}
@@ -52,8 +57,16 @@ func newSource(pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume) source {
 	}
 	claim := podvolume.ClaimName(pod, volume)
 	return source{
-		pod: pod, pv: pv, claim: claim, name: pv.Name, driverName: pv.Spec.CSI.Driver, handle: pv.Spec.CSI.VolumeHandle, fsType: pv.Spec.CSI.FSType,
-		block: ptr.Deref(pv.Spec.VolumeMode, "") == v1.PersistentVolumeBlock, attributes: pv.Spec.CSI.VolumeAttributes, publishSecret: pv.Spec.CSI.NodePublishSecretRef,
+		pod:           pod,
+		pv:            pv,
+		claim:         claim,
+		name:          pv.Name,
+		driverName:    pv.Spec.CSI.Driver,
+		handle:        pv.Spec.CSI.VolumeHandle,
+		fsType:        pv.Spec.CSI.FSType,
+		block:         ptr.Deref(pv.Spec.VolumeMode, "") == v1.PersistentVolumeBlock,
+		attributes:    pv.Spec.CSI.VolumeAttributes,
+		publishSecret: pv.Spec.CSI.NodePublishSecretRef,
 		// The volumes of a pod that name one claim share a mount.
 		readOnly: !slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool {
 			return podvolume.ClaimName(pod, &v) == claim && (v.PersistentVolumeClaim == nil || !v.PersistentVolumeClaim.ReadOnly)

@@ -34,7 +34,11 @@ func (m *Manager) preferred(ctx context.Context, plugin *pluginspb.Plugin, c can
 		AllocationSize: int32(count), //nolint:gosec // at most the number of candidates
 	}}}
 	var response deviceapi.PreferredAllocationResponse
-	call := pluginclient.Call{Plugin: plugin, Method: deviceapi.DevicePlugin_GetPreferredAllocation_FullMethodName, Timeout: allocateTimeout}
+	call := pluginclient.Call{
+		Plugin:  plugin,
+		Method:  deviceapi.DevicePlugin_GetPreferredAllocation_FullMethodName,
+		Timeout: allocateTimeout,
+	}
 	if err := m.call(ctx, call, request, &response); err != nil {
 		return nil, fmt.Errorf("device plugin GetPreferredAllocation rpc failed with err: %w", err)
 	}
@@ -63,7 +67,10 @@ func (m *Manager) allocate(ctx context.Context, plugin *pluginspb.Plugin, ids []
 
 func (m *Manager) preStart(ctx context.Context, plugin *pluginspb.Plugin, ids []string) error {
 	call := pluginclient.Call{
-		Plugin: plugin, Method: deviceapi.DevicePlugin_PreStartContainer_FullMethodName, Timeout: preStartTimeout, Keys: deviceKeys(plugin, ids),
+		Plugin:  plugin,
+		Method:  deviceapi.DevicePlugin_PreStartContainer_FullMethodName,
+		Timeout: preStartTimeout,
+		Keys:    deviceKeys(plugin, ids),
 	}
 	if err := m.call(ctx, call, &deviceapi.PreStartContainerRequest{DevicesIds: ids}, &deviceapi.PreStartContainerResponse{}); err != nil {
 		return fmt.Errorf("device plugin PreStartContainer rpc failed with err: %w", err)

@@ -70,7 +70,11 @@ func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllo
 	}
 	for _, d := range response.GetDevices() {
 		if !slices.ContainsFunc(config.GetDevices(), func(other *runtimeapi.Device) bool { return other.GetContainerPath() == d.GetContainerPath() }) {
-			config.Devices = append(config.Devices, &runtimeapi.Device{ContainerPath: d.GetContainerPath(), HostPath: root.Map(d.GetHostPath()), Permissions: d.GetPermissions()})
+			config.Devices = append(config.Devices, &runtimeapi.Device{
+				ContainerPath: d.GetContainerPath(),
+				HostPath:      root.Map(d.GetHostPath()),
+				Permissions:   d.GetPermissions(),
+			})
 		}
 	}
 	if len(response.GetAnnotations()) > 0 {

@@ -110,7 +110,10 @@ func (m *Manager) Health(pod *v1.Pod, container *v1.Container) (statuses []v1.Re
 	for _, s := range own.For(container.Name) {
 		status := v1.ResourceStatus{Name: s.Resource}
 		for _, id := range slices.Sorted(slices.Values(s.IDs)) {
-			status.Resources = append(status.Resources, v1.ResourceHealth{ResourceID: v1.ResourceID(id), Health: v.inventory[s.Resource].health(id)})
+			status.Resources = append(status.Resources, v1.ResourceHealth{
+				ResourceID: v1.ResourceID(id),
+				Health:     v.inventory[s.Resource].health(id),
+			})
 		}
 		statuses = append(statuses, status)
 	}

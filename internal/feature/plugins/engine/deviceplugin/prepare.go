@@ -61,7 +61,11 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 	case errors.As(err, &wait) || m.opts.Offline || p.started && !p.rebooted:
 		return &plugins.PodError{Reason: ReasonWaiting, Message: "Waiting for devices: " + err.Error()}
 	default:
-		return &plugins.PodError{Reason: ReasonUnexpected, Message: fmt.Sprintf("Pod was rejected: Allocate failed due to %v, which is unexpected", err), Fatal: true}
+		return &plugins.PodError{
+			Reason:  ReasonUnexpected,
+			Message: fmt.Sprintf("Pod was rejected: Allocate failed due to %v, which is unexpected", err),
+			Fatal:   true,
+		}
 	}
 }
 
@@ -173,7 +177,11 @@ func (p *preparation) assign(ctx context.Context, r request, earlier []request, 
 	if err != nil {
 		return err
 	}
-	p.own.Assignments = append(p.own.Assignments, Assignment{Container: r.container, Resource: r.resource, IDs: c.choose(r.count, preferred)})
+	p.own.Assignments = append(p.own.Assignments, Assignment{
+		Container: r.container,
+		Resource:  r.resource,
+		IDs:       c.choose(r.count, preferred),
+	})
 	return p.store(ctx)
 }
 

@@ -90,7 +90,11 @@ func (m *Manager) call(ctx context.Context, b batch, method string, request, res
 	if err != nil {
 		return err
 	}
-	call := pluginclient.Call{Plugin: plugin, Method: "/k8s.io.kubelet.pkg.apis.dra." + serviceOf(plugin) + "/" + method, Timeout: callTimeout}
+	call := pluginclient.Call{
+		Plugin:  plugin,
+		Method:  "/k8s.io.kubelet.pkg.apis.dra." + serviceOf(plugin) + "/" + method,
+		Timeout: callTimeout,
+	}
 	for _, claim := range b.claims {
 		call.Keys = append(call.Keys, "claim "+b.driver+" "+string(claim.UID))
 	}

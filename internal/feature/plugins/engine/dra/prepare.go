@@ -167,7 +167,12 @@ func (m *Manager) prepareBatch(ctx context.Context, b batch) error {
 	for _, claim := range b.claims {
 		for _, d := range response.GetClaims()[string(claim.UID)].GetDevices() {
 			claim.Devices = append(claim.Devices, Device{
-				Driver: b.driver, Pool: d.GetPoolName(), Name: d.GetDeviceName(), ShareID: d.GetShareId(), Requests: d.GetRequestNames(), CDIIDs: d.GetCdiDeviceIds(),
+				Driver:   b.driver,
+				Pool:     d.GetPoolName(),
+				Name:     d.GetDeviceName(),
+				ShareID:  d.GetShareId(),
+				Requests: d.GetRequestNames(),
+				CDIIDs:   d.GetCdiDeviceIds(),
 			})
 		}
 	}

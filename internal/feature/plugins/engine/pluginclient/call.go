@@ -56,8 +56,13 @@ func (c *Client) Call(ctx context.Context, call Call, request, response proto.Me
 	defer cancel()
 	begin := c.opts.Clock.Now()
 	result, err := c.host.CallPlugin(timed, &pluginspb.CallPluginRequest{
-		Session: session, Instance: call.Plugin.GetInstance(), Method: call.Method, Request: body, Timeout: durationpb.New(call.Timeout), Keys: call.Keys,
-		Volume: call.Volume,
+		Session:  session,
+		Instance: call.Plugin.GetInstance(),
+		Method:   call.Method,
+		Request:  body,
+		Timeout:  durationpb.New(call.Timeout),
+		Keys:     call.Keys,
+		Volume:   call.Volume,
 	})
 	if err != nil {
 		return hostError(ctx, err)

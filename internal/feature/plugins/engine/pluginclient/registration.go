@@ -106,7 +106,11 @@ func (c *Client) notify(ctx context.Context, plugin *pluginspb.Plugin, rejection
 		session, err := c.currentSession(ctx)
 		if err == nil {
 			timed, cancel := context.WithTimeout(ctx, requestTimeout)
-			_, err = c.host.NotifyRegistration(timed, &pluginspb.NotifyRegistrationRequest{Session: session, Instance: plugin.GetInstance(), Error: rejection})
+			_, err = c.host.NotifyRegistration(timed, &pluginspb.NotifyRegistrationRequest{
+				Session:  session,
+				Instance: plugin.GetInstance(),
+				Error:    rejection,
+			})
 			cancel()
 		}
 		if err == nil {

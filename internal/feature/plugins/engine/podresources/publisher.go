@@ -47,7 +47,9 @@ type Publisher struct {
 // New returns a Publisher, which is idle until Run is called.
 func New(o Options) *Publisher {
 	return &Publisher{
-		opts: o, tables: pluginclient.Records[plugins.PodResources]{Client: o.Client, Kind: plugins.PodResourcesKind}, podsChanged: make(chan struct{}, 1),
+		opts:        o,
+		tables:      pluginclient.Records[plugins.PodResources]{Client: o.Client, Kind: plugins.PodResourcesKind},
+		podsChanged: make(chan struct{}, 1),
 	}
 }
 
