@@ -5,27 +5,10 @@ package link
 
 import (
 	"context"
-	"errors"
 	"net"
-	"syscall"
-	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
-
-// tcpUserTimeout is the TCP_USER_TIMEOUT: how long sent data may stay unacknowledged before the kernel drops the connection. Without
-// it, a connection to a vanished peer hangs for about 15 minutes. Package liveness takes over once the connection carries a link.
-const tcpUserTimeout = 15 * time.Second
-
-// unsentLimit is the TCP_NOTSENT_LOWAT, in bytes. Without it, a log stream or port forward queues megabytes in the socket and
-// delays every RPC behind them. In test/bench/links, four times this value increases RPC latency without improving throughput.
-const unsentLimit = 32 << 10
-
-// synRetries is the TCP_SYNCNT, which makes a dial fail within a few seconds. The kernel doubles the delay between SYNs, so more
-// retries would be slow to notice that the network has recovered.
-const synRetries = 1
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 	dialer := net.Dialer{Control: setDialOptions}
@@ -40,13 +23,6 @@ func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 		}
 		return probe.Close()
 	}), nil
-}
-
-// setDialOptions adds TCP_SYNCNT to setSocketOptions. A listening socket omits it, because there it limits SYN-ACK retries.
-func setDialOptions(network, address string, raw syscall.RawConn) error {
-	var failed error
-	err := raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_SYNCNT, synRetries) })
-	return errors.Join(err, failed, setSocketOptions(network, address, raw))
 }
 
 // Listen listens for a link's peer on address:port. Accepted connections have the same limits as dialed ones: they queue at
@@ -70,15 +46,4 @@ func (l listener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	return liveness.Expose(c, nil), nil
-}
-
-// setSocketOptions sets TCP_USER_TIMEOUT and TCP_NOTSENT_LOWAT.
-func setSocketOptions(_, _ string, raw syscall.RawConn) error {
-	var failed error
-	err := raw.Control(func(fd uintptr) {
-		failed = errors.Join(
-			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(tcpUserTimeout.Milliseconds())),
-			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, unsentLimit))
-	})
-	return errors.Join(err, failed)
 }

@@ -5,12 +5,10 @@ package join
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"time"
 
-	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -32,12 +30,12 @@ func locked(ctx context.Context, clk clock.Clock, path string, do func() error) 
 	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	for {
-		err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-		if err == nil {
-			return do()
-		}
-		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
+		acquired, err := tryLock(file)
+		if err != nil {
 			return fmt.Errorf("locking %s: %w", path, err)
+		}
+		if acquired {
+			return do()
 		}
 		if !backoff.Sleep(ctx, clk, lockPollInterval) {
 			return fmt.Errorf("waiting for another process to release the lock %s: %w", path, ctx.Err())

@@ -11,10 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/containerd/errdefs"
-	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
@@ -177,11 +175,7 @@ func copyOwner(root *os.Root, temp, path string) error {
 	if err != nil {
 		return err
 	}
-	owner, ok := info.Sys().(*syscall.Stat_t)
-	if !ok || int(owner.Uid) == os.Geteuid() {
-		return nil
-	}
-	return root.Chown(temp, int(owner.Uid), int(owner.Gid))
+	return chownLike(root, temp, info)
 }
 
 // withLockedDir calls do with the directory locked, after removing temporary files of killed writers, which may contain keys.
@@ -203,15 +197,6 @@ func withLockedDir(path string, do func(*os.Root) error) error {
 		}
 	}
 	return do(root)
-}
-
-// flock waits for an exclusive lock on file and reports whether it was acquired. Closing the file releases the lock.
-func flock(file *os.File) bool {
-	for {
-		if err := unix.Flock(int(file.Fd()), unix.LOCK_EX); !errors.Is(err, unix.EINTR) {
-			return err == nil
-		}
-	}
 }
 
 func removeTemporary(root *os.Root, dir *os.File) error {

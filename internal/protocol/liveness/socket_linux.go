@@ -4,8 +4,6 @@
 package liveness
 
 import (
-	"context"
-	"net"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -23,42 +21,6 @@ const (
 	heldUserTimeout = 2 * MaxTimeout
 	// caRecovery is the lowest tcpi_ca_state in which a socket retransmits.
 	caRecovery = 3
-)
-
-// Expose makes a TCP socket known to Watch, even below layers such as TLS or SSH. The result is no *net.TCPConn, so gRPC does not set
-// its TCP_USER_TIMEOUT. probe, which may be nil, tests whether the peer's address accepts a new connection.
-func Expose(conn net.Conn, probe func(context.Context) error) net.Conn {
-	if tcp, ok := conn.(*net.TCPConn); ok {
-		return &exposedConn{TCPConn: tcp, probe: probe}
-	}
-	return conn
-}
-
-type exposedConn struct {
-	*net.TCPConn
-	probe func(context.Context) error
-	// withoutRTOMax makes a test use the fallback for older kernels.
-	withoutRTOMax bool
-}
-
-// LocalAddr returns a socketAddr.
-func (c *exposedConn) LocalAddr() net.Addr { return socketAddr{Addr: c.TCPConn.LocalAddr(), conn: c} }
-
-// socketAddr carries a socket in its local address, which is the only value that every layer above the socket passes on.
-type socketAddr struct {
-	net.Addr
-	conn *exposedConn
-}
-
-// pathEvent is the result of one check of a socket.
-type pathEvent int
-
-const (
-	pathUnchanged pathEvent = iota
-	// pathRecovered means that the peer's kernel acknowledges data again.
-	pathRecovered
-	// pathGone means that the peer accepts new connections, while this one still gets no acknowledgment.
-	pathGone
 )
 
 // socket steers the kernel's timers for one connection. It ignores failures of socket options, after which the kernel's own

@@ -1,0 +1,11 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build !linux
+
+package link
+
+import "syscall"
+
+// Links run only on Linux. On other systems, for which kubectl-tombolo is built, sockets keep their default options.
+var setDialOptions, setSocketOptions func(network, address string, raw syscall.RawConn) error
