@@ -6,13 +6,12 @@ package sshlink
 import (
 	"fmt"
 	"net"
-	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/containerd/errdefs"
-	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
 const defaultPort = "22"
@@ -72,23 +71,9 @@ func isUser(text string) bool {
 	return text != "" && text[0] != '-'
 }
 
-// dottedQuad matches text that is shaped like an IPv4 address, valid or not.
-var dottedQuad = regexp.MustCompile(`^\d+\.\d+\.\d+\.\d+$`)
-
-// zoneName restricts an IPv6 zone to the unreserved characters of RFC 3986. Package netip accepts any bytes, even delimiters.
-var zoneName = regexp.MustCompile(`^[\w.~-]*$`)
-
 // IsHost reports whether text is an IP address or a DNS name. An IPv6 address may have a zone, as in fe80::1%eth0. A name is
 // case-insensitive and may end with a dot.
-func IsHost(text string) bool {
-	if addr, err := netip.ParseAddr(text); err == nil {
-		return zoneName.MatchString(addr.Zone())
-	}
-	if dottedQuad.MatchString(text) {
-		return false // a malformed IPv4 address, not a DNS name
-	}
-	return len(validation.IsDNS1123Subdomain(strings.ToLower(strings.TrimSuffix(text, ".")))) == 0
-}
+func IsHost(text string) bool { return endpoint.IsHost(text) }
 
 // HostPort returns the address to dial.
 func (a Address) HostPort() string { return net.JoinHostPort(a.Host, a.Port) }
@@ -97,7 +82,4 @@ func (a Address) HostPort() string { return net.JoinHostPort(a.Host, a.Port) }
 func (a Address) String() string { return a.User + "@" + a.HostPort() }
 
 // IsPort reports whether text is a port number from 1 to 65535.
-func IsPort(text string) bool {
-	n, err := strconv.ParseUint(text, 10, 16)
-	return err == nil && n > 0
-}
+func IsPort(text string) bool { return endpoint.IsPort(text) }
