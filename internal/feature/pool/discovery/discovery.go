@@ -1,0 +1,70 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package discovery
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+)
+
+// The chart sets these on the pool's Service.
+const (
+	serviceSuffix      = "-link"
+	portName           = "link"
+	annotationEndpoint = "tombolo.dev/endpoint"
+)
+
+const remedy = "set --endpoint to HOST:PORT or wss://HOST[/PATH], or set endpoint, ingress or httpRoute for the pool in the chart's values"
+
+// Endpoint returns the address of the pool whose Secret is secret: the one that the chart states, or else that of the Service's
+// load balancer. It needs permission to get that Service. Errors name the remedy.
+func Endpoint(ctx context.Context, client kubernetes.Interface, secret types.NamespacedName) (endpoint.Endpoint, error) {
+	name := types.NamespacedName{Namespace: secret.Namespace, Name: secret.Name + serviceSuffix}
+	service, err := client.CoreV1().Services(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
+	if err != nil {
+		return endpoint.Endpoint{}, fmt.Errorf("reading the pool's address from the Service %s: %w; set --endpoint", name, apierr.Classify(err))
+	}
+	e, err := endpointOf(service)
+	if err != nil {
+		return e, fmt.Errorf("the pool's address is unknown: the Service %s %w", name, err)
+	}
+	return e, nil
+}
+
+// endpointOf returns the address that a Service states. An error continues a sentence about the Service.
+func endpointOf(service *v1.Service) (none endpoint.Endpoint, _ error) {
+	text := service.Annotations[annotationEndpoint]
+	if text == "" {
+		port := slices.IndexFunc(service.Spec.Ports, func(p v1.ServicePort) bool { return p.Name == portName })
+		balancers := service.Status.LoadBalancer.Ingress
+		switch {
+		case service.Spec.Type != v1.ServiceTypeLoadBalancer:
+			return none, fmt.Errorf("has the type %s; %s: %w", service.Spec.Type, remedy, errdefs.ErrFailedPrecondition)
+		case port < 0:
+			return none, fmt.Errorf("has no port named %s; %s: %w", portName, remedy, errdefs.ErrFailedPrecondition)
+		case len(balancers) == 0:
+			return none, fmt.Errorf("has no load balancer address yet; wait for one, or %s: %w", remedy, errdefs.ErrFailedPrecondition)
+		}
+		// A name is preferred, because each host keeps the address that it joined.
+		text = net.JoinHostPort(cmp.Or(balancers[0].Hostname, balancers[0].IP), strconv.Itoa(int(service.Spec.Ports[port].Port)))
+	}
+	e, err := endpoint.Parse(text)
+	if err != nil {
+		return none, fmt.Errorf("states the address %w; %s", err, remedy)
+	}
+	return e, nil
+}
