@@ -43,7 +43,7 @@ endif
 export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
 # The tag grpcnotrace leaves gRPC's request tracing, which Tombolo does not use, out of the binary.
 # A binary records its build flags, and the image's binary must be identical to the Dockerfile's.
-image image-dockerfile: GOFLAGS := $(GOFLAGS)
+image image-dockerfile release publish: GOFLAGS := $(GOFLAGS)
 export GOFLAGS += -tags=grpcnotrace -trimpath '-gcflags=all=$(TOMBOLO_GCFLAGS)'
 
 .PHONY: help
@@ -62,6 +62,22 @@ image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm6
 image-dockerfile: ## Build the Dockerfile with buildah, twice, and compare it with the image that make image assembles; on Debian as root
 	@$(PARTS) system buildah busybox-static ca-certificates
 	go run -C tools ./cmd/dockerfile -version $(VERSION)
+
+# Unless VERSION is set, the release tool derives a semantic version from git.
+RELEASE = $(WITH_PARTS) go run -C tools ./cmd/release -version '$(if $(filter file,$(origin VERSION)),,$(VERSION))' \
+	-registry '$(REGISTRY)' -arch '$(ARCHS)' -downloads '$(DOWNLOADS)' $(if $(PLAIN_HTTP),-plain-http)
+
+.PHONY: release
+release: ## Build dist/: binaries, plugin archives, krew manifest, image, SBOMs, chart and checksums (VERSION=0.1.0)
+	@$(PARTS) build helm
+	rm -rf dist
+	@$(RELEASE) dist
+
+.PHONY: publish
+publish: ## Push the image, and a chart that names it by digest (REGISTRY=registry.example.com/team VERSION=0.1.0)
+	$(if $(REGISTRY),,$(error REGISTRY is required: run make publish REGISTRY=registry.example.com/team, with a registry that the cluster can pull from))
+	@command -v helm >/dev/null || $(PARTS) build helm
+	@$(RELEASE) publish
 
 .PHONY: demo
 demo: build ## Start a cluster and a remote host, and run a pod through kubectl create, logs, exec and delete; needs root
@@ -180,6 +196,6 @@ verify: generate ## Fail if generated code or go.mod is stale
 	cd tools && go mod tidy -diff && go vet ./...
 
 .PHONY: clean
-clean: ## Remove bin and the leftovers of killed testbeds, but not the cache
-	rm -rf bin
+clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cache
+	rm -rf bin dist
 	go run ./test/testbed/cmd/testbed clean

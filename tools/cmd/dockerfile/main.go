@@ -212,17 +212,9 @@ func (b *builder) makeBase(ctx context.Context) error {
 
 // assemble runs command image and reads its output.
 func (b *builder) assemble(ctx context.Context) (v1.ImageIndex, error) {
-	programs := map[string][]byte{}
-	for arch := range strings.SplitSeq(image.Architectures, ",") {
-		file := filepath.Join(b.work, "tombolo-"+arch)
-		if err := image.Build(ctx, "..", arch, image.Stamp{Version: b.version, Commit: b.commit, Created: b.created}, file); err != nil {
-			return nil, err
-		}
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		programs[arch] = data
+	programs, err := image.Build(ctx, "..", strings.Split(image.Architectures, ","), image.Stamp{Version: b.version, Commit: b.commit, Created: b.created})
+	if err != nil {
+		return nil, err
 	}
 	return image.Assemble(programs, b.version, b.created)
 }

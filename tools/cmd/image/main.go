@@ -13,11 +13,8 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -40,27 +37,15 @@ func main() {
 }
 
 func run(ctx context.Context, version, name, out string, archs []string) error {
-	created, err := commitTime(ctx)
+	stamp, err := image.NewStamp(ctx, "..", version)
 	if err != nil {
 		return err
 	}
-	stamp := image.Stamp{Version: version, Commit: commit(ctx), Created: created}
-	work, err := os.MkdirTemp("", "tombolo-build-")
+	programs, err := image.Build(ctx, "..", archs, stamp)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(work)
-	programs := map[string][]byte{}
-	for _, arch := range archs {
-		file := filepath.Join(work, arch)
-		if err := image.Build(ctx, "..", arch, stamp, file); err != nil {
-			return err
-		}
-		if programs[arch], err = os.ReadFile(file); err != nil {
-			return err
-		}
-	}
-	index, err := image.Assemble(programs, version, created)
+	index, err := image.Assemble(programs, version, stamp.Created)
 	if err != nil {
 		return err
 	}
@@ -68,12 +53,12 @@ func run(ctx context.Context, version, name, out string, archs []string) error {
 	if err != nil {
 		return err
 	}
-	tag := name + ":" + strings.ReplaceAll(version, "+", "_")
+	tag := name + ":" + stamp.Tag()
 	if err := image.Write(index, tag, out); err != nil {
 		return err
 	}
 	fmt.Printf("%s: %s@%s\n", out, tag, digest)
-	return writeSBOMs(programs, version, created, out)
+	return writeSBOMs(programs, version, stamp.Created, out)
 }
 
 // writeSBOMs writes the bill of materials of each program beside the archive.
@@ -90,30 +75,4 @@ func writeSBOMs(programs map[string][]byte, version string, created time.Time, o
 		fmt.Println(file)
 	}
 	return nil
-}
-
-// commit is the last commit, "" outside of a repository.
-func commit(ctx context.Context) string {
-	data, err := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
-	if err != nil {
-		return ""
-	}
-	return strings.TrimSpace(string(data))
-}
-
-// commitTime is $SOURCE_DATE_EPOCH, else the time of the last commit, so that the same sources make the same image.
-func commitTime(ctx context.Context) (time.Time, error) {
-	text := os.Getenv("SOURCE_DATE_EPOCH")
-	if text == "" {
-		data, err := exec.CommandContext(ctx, "git", "log", "-1", "--format=%ct").Output()
-		if err != nil {
-			return time.Time{}, fmt.Errorf("asking git for the time of the last commit (or set SOURCE_DATE_EPOCH): %w", err)
-		}
-		text = strings.TrimSpace(string(data))
-	}
-	seconds, err := strconv.ParseInt(text, 10, 64)
-	if err != nil {
-		return time.Time{}, fmt.Errorf("SOURCE_DATE_EPOCH %q: give seconds since 1970", text)
-	}
-	return time.Unix(seconds, 0), nil
 }
