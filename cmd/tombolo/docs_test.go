@@ -92,11 +92,15 @@ func headings(text string) map[string]bool {
 	return out
 }
 
-func TestDocsAreListedInReadme(t *testing.T) {
+func TestDocsAreListedInIndex(t *testing.T) {
+	const index = "docs/README.md"
 	all := documents(t)
+	if !strings.Contains(all["README.md"], "("+index+")") {
+		t.Errorf("README.md does not link to %s", index)
+	}
 	for name := range all {
-		if filepath.Dir(name) == "docs" && !strings.Contains(all["README.md"], "("+name+")") {
-			t.Errorf("README.md does not name %s", name)
+		if filepath.Dir(name) == "docs" && name != index && !strings.Contains(all[index], "("+filepath.Base(name)+")") {
+			t.Errorf("%s does not link to %s", index, name)
 		}
 	}
 }

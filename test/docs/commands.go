@@ -23,6 +23,8 @@ const (
 	pools       = "docs/pools.md"
 	reverse     = "docs/link-reverse.md"
 	ssh         = "docs/link-ssh.md"
+	tutorial    = "docs/tutorial.md"
+	needsVM     = "it needs a registry and a machine with systemd: make e2e-vm"
 	firstHour   = "TestFirstHour"
 	demo        = "TestDemo"
 	poolSteps   = "it needs a load balancer; TestPoolWithHelm runs these commands with its own names and address"
@@ -33,7 +35,6 @@ const (
 func Run() map[Key]string {
 	return map[Key]string{
 		{readme, "make demo"}: demo,
-		{readme, "ssh-keyscan -t ed25519 192.0.2.10 > known_hosts   # verify this key against the host's console"}: firstHour,
 
 		{manualGuide, "make build"}:       firstHour,
 		{manualGuide, "tombolo pki init"}: firstHour,
@@ -59,6 +60,7 @@ func Run() map[Key]string {
 
 		{ssh, `ssh-keygen -t ed25519 -N "" -f tombolo-ssh`}:                                                            firstHour,
 		{ssh, "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub"}:                                                      firstHour,
+		{ssh, "kubectl create namespace tombolo"}:                                                                      firstHour,
 		{ssh, "mkdir -p -m 700 /root/.ssh"}:                                                                            firstHour,
 		{ssh, "echo 'edge ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/tombolo"}:                                         firstHour,
 		{ssh, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host ssh://root@192.0.2.10 \`}: firstHour,
@@ -93,8 +95,17 @@ func NotRun() map[Key]string {
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
-		{readme, "make test"}:                makeTargets,
-		{readme, "make image VERSION=0.1.0"}: "it needs skopeo and a registry; TestFirstHour assembles the image with the same tool and imports it",
+		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}: "the tutorial has the same commands",
+		{readme, "make test"}: makeTargets,
+
+		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=0.1.0`}:                         needsVM,
+		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version 0.1.0 \`}: needsVM,
+		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                  needsVM,
+		{tutorial, `kubectl tombolo token create`}:                                                          needsVM,
+		{tutorial, `kubectl create namespace tutorial`}:                                                     needsVM,
+		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                needsVM,
+		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                  needsVM,
+		{tutorial, `kubectl delete namespace tutorial`}:                                                     needsVM,
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 

@@ -19,7 +19,6 @@ import (
 
 // The documents whose blocks TestFirstHour runs.
 const (
-	readme       = "README.md"
 	manualGuide  = "docs/install-manual.md"
 	checkGuide   = "docs/check.md"
 	cliGuide     = "docs/cli.md"
@@ -227,14 +226,16 @@ func withHelm(g *guide) {
 	withHelmOverSSH(g)
 }
 
-// withHelmOverSSH runs the README's installation. It needs the worker of withHelm and the key that overSSH authorized.
+// withHelmOverSSH installs the chart for an SSH link. It needs the worker of withHelm, and the key and known_hosts of overSSH.
 func withHelmOverSSH(g *guide) {
-	g.open(readme)
+	g.open(sshGuide + " with Helm")
 	g.linkCharts()
 	g.startSSHD()
-	g.carry(g.workstation, filepath.Join(g.workstation.workDir(sshGuide), "tombolo-ssh"))
+	keys := g.workstation.workDir(sshGuide)
+	g.carry(g.workstation, filepath.Join(keys, "tombolo-ssh"), filepath.Join(keys, "known_hosts"))
 	g.values("")
-	install := g.replaced(g.block(readme, "ssh-keyscan"), "--set image.registry=registry.example.com,image.repository=tombolo", "--values nodes.yaml")
+	install := g.replaced(g.block(sshGuide, "kubectl create namespace"),
+		"oci://registry.example.com/team/charts/tombolo --version 0.1.0", "charts/tombolo --values nodes.yaml")
 	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
 	g.run(g.workstation, "helm uninstall shore --namespace tombolo")
 }
