@@ -78,8 +78,8 @@ func (a *attempt) detectPlatform(ctx context.Context) (plat platform, err error)
 func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error {
 	a.d.uploadMu.Lock()
 	defer a.d.uploadMu.Unlock()
-	action := fmt.Sprintf("uploading the binary to the host (%d MiB)", bin.size>>20)
-	file, err := os.Open(bin.path)
+	action := fmt.Sprintf("uploading the binary to the host (%d MiB)", bin.Size>>20)
+	file, err := os.Open(bin.Path)
 	if err != nil {
 		return fmt.Errorf("%s: %w", action, err)
 	}
@@ -99,7 +99,7 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 	if plat.gzip {
 		decode, encode = []string{"gzip", "-dc"}, copyGzip
 	}
-	args := append([]string{plat.cache, bin.sum, strconv.FormatInt(kibibytes(bin.size), 10)}, decode...)
+	args := append([]string{plat.cache, bin.Sum, strconv.FormatInt(kibibytes(bin.Size), 10)}, decode...)
 	err = a.within(ctx, a.d.timeouts.step, action, func(context.Context) error { return session.Start(shell(uploadScript, args...)) })
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func diskFullError(free string, bin *binary, plat platform) error {
 	if err != nil {
 		return fmt.Errorf("the host reported an invalid amount of free space, %q KiB, in %s", printable(free), plat.cache)
 	}
-	needed := kibibytes(bin.size)
+	needed := kibibytes(bin.Size)
 	return fmt.Errorf("the host's disk is full: the binary needs %d KiB and %d KiB are free in %s, so %d KiB are missing: free up space, or choose another directory with --host-ssh-cache-dir",
 		needed, available, plat.cache, needed-available)
 }

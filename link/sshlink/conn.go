@@ -69,7 +69,7 @@ func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.
 	}
 	var hello greeting
 	err = a.within(ctx, a.d.timeouts.start, "starting tombolo on the host", func(context.Context) error {
-		if err := session.Start(shell(startScript, append([]string{plat.cache, bin.sum}, words...)...)); err != nil {
+		if err := session.Start(shell(startScript, append([]string{plat.cache, bin.Sum}, words...)...)); err != nil {
 			return explainSession(err)
 		}
 		if hello, err = readGreeting(c.output); errors.Is(err, io.EOF) {

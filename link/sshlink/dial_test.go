@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -159,11 +160,11 @@ func (c countingConn) Write(p []byte) (int, error) {
 // sum is the checksum of the binary.
 func (d *Dialer) sum(t *testing.T) string {
 	t.Helper()
-	program, err := d.o.Binaries.read(d.o.Binaries.own, "")
+	program, err := d.o.Binaries.find(platform{arch: runtime.GOARCH})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return program.sum
+	return program.Sum
 }
 
 func TestOnlyOldBinariesAreRemoved(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -144,7 +145,7 @@ func FuzzParsePlace(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if _, known := machines[plat.arch]; !known || !path.IsAbs(plat.cache) || plat.cache == "/" || strings.Contains(plat.cache, "\n") {
+		if _, known := binaries.Machines[plat.arch]; !known || !path.IsAbs(plat.cache) || plat.cache == "/" || strings.Contains(plat.cache, "\n") {
 			t.Errorf("%q is %+v", output, plat)
 		}
 	})
