@@ -14,7 +14,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -31,6 +33,7 @@ type tokenOptions struct {
 	kubeconfig string
 	validity   time.Duration
 	endpoint   string
+	output     string
 }
 
 func (o *tokenOptions) addFlags(fs *pflag.FlagSet) {
@@ -87,19 +90,34 @@ of a node or a pool, these flags are already set.`,
 func newTokenCreateCommand(p *process) *cobra.Command {
 	o := &tokenOptions{}
 	cmd := &cobra.Command{
-		Use:   "create",
+		Use:   "create [-- INSTALL_FLAG...]",
 		Short: "Create a join token",
 		Long: `Creates a join token and prints it. A node's token is single-use, and a pool's is reusable. With --endpoint, prints the complete
-command to run on the host.`,
+command to run on the host.
+
+For a pool, --output shell prints one line that downloads tombolo from the pool and runs 'tombolo host install', so the host needs
+only curl and systemd. --output cloud-init prints user data that runs this line. Flags after -- are passed to the installation.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470 --validity 10m
-  tombolo token create --pool-secret tombolo/shore-tombolo-burst --kubeconfig admin.kubeconfig --validity 720h`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+  tombolo token create --pool-secret tombolo/shore-tombolo-burst --kubeconfig admin.kubeconfig --validity 720h
+
+  # in a pool's pod
+  tombolo token create --endpoint pool.example.com:8470 --output shell
+  tombolo token create --endpoint pool.example.com:8470 --output cloud-init -- --leave-on-shutdown`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if o.output != "" && cmd.ArgsLenAtDash() == 0 {
+				return nil
+			}
+			return noArgs(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, installFlags []string) error {
 			if o.inPool() && !cmd.Flags().Changed("validity") {
 				o.validity = poolnode.DefaultTokenValidity
 			}
 			if err := o.checkCreate(); err != nil {
 				return err
+			}
+			if o.output != "" {
+				return o.invite(cmd.Context(), p, installFlags)
 			}
 			store, err := o.openTokens(p)
 			if err != nil {
@@ -120,6 +138,7 @@ command to run on the host.`,
 	o.addFlags(cmd.Flags())
 	cmd.Flags().DurationVar(&o.validity, "validity", defaultTokenValidity, "how long the token is valid, at most 168h; for a pool, 24h if unset and at most 8760h")
 	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port at which the host reaches the node or pool; if set, the complete join command is printed")
+	cmd.Flags().StringVarP(&o.output, "output", "o", "", "for a pool: shell prints a line that installs everything and joins, and cloud-init prints user data that does")
 	return cmd
 }
 
@@ -135,7 +154,34 @@ func (o *tokenOptions) checkCreate() error {
 			problems = append(problems, fmt.Errorf("--endpoint %w", err))
 		}
 	}
+	if o.output != "" {
+		if err := joinscript.Format(o.output).Check(); err != nil {
+			problems = append(problems, fmt.Errorf("--output %w", err))
+		}
+		problems = append(problems, errorIf(!o.inPool(), "--output applies only to a pool: omit it, or set --pool-secret")...)
+	}
 	return usage(problems)
+}
+
+// invite creates a pool's token, and prints it in the format of --output.
+func (o *tokenOptions) invite(ctx context.Context, p *process, installFlags []string) error {
+	if err := joinscript.CheckFlags(installFlags); err != nil {
+		return usageError{err}
+	}
+	store, err := o.openPool(p)
+	if err != nil {
+		return err
+	}
+	at, err := endpoint.Parse(o.endpoint)
+	if err != nil {
+		return usageError{errors.New("--endpoint is required with --output: set the host:port at which hosts reach the pool")}
+	}
+	invitation, err := store.Invite(ctx, o.validity, at, installFlags...)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprint(p.stdout, invitation.Render(joinscript.Format(o.output)))
+	return err
 }
 
 func newTokenListCommand(p *process) *cobra.Command {

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
@@ -32,11 +33,12 @@ type muteConn struct{ net.Conn }
 
 func (muteConn) Write(p []byte) (int, error) { return len(p), nil }
 
-// peekNode returns the node name in the ALPN entries of a connection's ClientHello, or "", and a connection that reads the
-// ClientHello again. The name is not authenticated.
-func peekNode(ctx context.Context, conn net.Conn) (name string, replay net.Conn) {
+// peekHello returns the node name in the ALPN entries of a connection's ClientHello, or "", whether the peer is an HTTPS client, and
+// a connection that reads the ClientHello again. The name is not authenticated.
+func peekHello(ctx context.Context, conn net.Conn) (name string, https bool, replay net.Conn) {
 	var seen bytes.Buffer
 	config := &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		https = len(hello.SupportedProtos) == 0 || slices.Contains(hello.SupportedProtos, "http/1.1") // some builds of curl omit ALPN
 		for _, protocol := range hello.SupportedProtos {
 			if rest, ok := strings.CutPrefix(protocol, joinproto.RoutePrefix); ok {
 				name = rest
@@ -50,5 +52,5 @@ func peekNode(ctx context.Context, conn net.Conn) (name string, replay net.Conn)
 		reader: io.TeeReader(conn, &seen),
 		source: conn.RemoteAddr(),
 	}}, config).HandshakeContext(ctx)
-	return name, replayConn{Conn: conn, reader: io.MultiReader(&seen, conn), source: conn.RemoteAddr()}
+	return name, https, replayConn{Conn: conn, reader: io.MultiReader(&seen, conn), source: conn.RemoteAddr()}
 }

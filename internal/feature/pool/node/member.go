@@ -10,6 +10,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -73,9 +74,10 @@ type Member struct {
 	published, paused atomic.Bool
 	presence          atomic.Pointer[presence]
 
-	// ca is set before acceptor, which is nil until the Member accepts connections.
-	ca       *pki.CA
-	acceptor atomic.Pointer[reverse.Acceptor]
+	// ca and downloads are set before acceptor, which is nil until the Member accepts connections.
+	ca        *pki.CA
+	downloads http.Handler
+	acceptor  atomic.Pointer[reverse.Acceptor]
 
 	// sinceLeave counts the polls since the last leave request.
 	sinceLeave atomic.Int64
@@ -138,6 +140,10 @@ func (m *Member) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	downloadTLS, err := m.prepareDownloads()
+	if err != nil {
+		return err
+	}
 	var background, watching sync.WaitGroup
 	defer background.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -151,7 +157,7 @@ func (m *Member) Run(ctx context.Context) error {
 
 	routes := newRouter(m)
 	acceptor := reverse.Listen(reverse.Options{
-		Listener: routes, TLS: config, Check: m.check, Until: m.until,
+		Listener: routes.links, TLS: config, Check: m.check, Until: m.until,
 		Others: map[string]func(context.Context, *tls.Conn){joinproto.Protocol: m.serveRequest},
 		Clock:  m.o.Clock, Logger: m.o.Logger, Registerer: m.o.Registerer,
 	})
@@ -162,6 +168,7 @@ func (m *Member) Run(ctx context.Context) error {
 	defer routing.Wait()
 	defer cancel()
 	routing.Go(func() { routes.run(ctx) })
+	routing.Go(func() { m.serveDownloads(ctx, routes.https, downloadTLS) })
 	return m.runSlot(ctx)
 }
 

@@ -40,39 +40,21 @@ const (
 	maxPeerGreeting = 256
 )
 
-// router brings each connection to the pod of the slot that it names. As a net.Listener, it yields the connections for this pod.
+// router brings each connection to the pod of the slot that it names.
 type router struct {
 	*Member
-	local   chan net.Conn
-	closed  chan struct{}
-	close   func()
-	limiter *connlimit.Limiter
-	group   sync.WaitGroup
-	// guests tracks the connections that this pod serves although they do not name its slot.
-	guests *connlimit.Limiter
+	// links yields this pod's joins and links, and https its downloads.
+	links, https *inbox
+	limiter      *connlimit.Limiter
+	group        sync.WaitGroup
+	// guests tracks the connections that this pod serves although they do not name its slot, and downloaders those for downloads.
+	guests, downloaders *connlimit.Limiter
 }
 
 func newRouter(m *Member) *router {
-	closed := make(chan struct{})
 	return &router{
-		Member: m, local: make(chan net.Conn), closed: closed, close: sync.OnceFunc(func() { close(closed) }),
-		limiter: connlimit.New(maxUnrouted), guests: connlimit.New(maxGuests),
-	}
-}
-
-func (r *router) Addr() net.Addr { return r.o.Listener.Addr() }
-
-func (r *router) Close() error {
-	r.close()
-	return nil
-}
-
-func (r *router) Accept() (net.Conn, error) {
-	select {
-	case conn := <-r.local:
-		return conn, nil
-	case <-r.closed:
-		return nil, net.ErrClosed
+		Member: m, links: newInbox(m.o.Listener.Addr()), https: newInbox(m.o.Listener.Addr()),
+		limiter: connlimit.New(maxUnrouted), guests: connlimit.New(maxGuests), downloaders: connlimit.New(maxDownloaders),
 	}
 }
 
@@ -121,20 +103,27 @@ func (r *router) listen(ctx context.Context, listener net.Listener, decide route
 	}
 }
 
+// downloadConn is a connection of an HTTPS client.
+type downloadConn struct{ net.Conn }
+
 func (r *router) deliver(conn net.Conn) {
-	select {
-	case r.local <- conn:
-	case <-r.closed:
-		_ = conn.Close()
+	if _, ok := conn.(downloadConn); ok {
+		r.https.deliver(conn)
+	} else {
+		r.links.deliver(conn)
 	}
 }
 
-// fromHost routes a connection to the pool's endpoint. This pod serves joins, and rejects the hosts of slots that do not exist.
+// fromHost routes a connection to the pool's endpoint. This pod serves joins and downloads, and rejects the hosts of slots
+// that do not exist.
 func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
-	name, replay := peekNode(ctx, conn)
+	name, https, replay := peekHello(ctx, conn)
+	if https {
+		return downloadConn{limit(r.downloaders, replay)}, nil, nil
+	}
 	index, ok := indexOf(r.o.Pool, name)
 	if !ok {
-		return r.asGuest(replay), nil, nil
+		return limit(r.guests, replay), nil, nil
 	}
 	if index == r.o.Slot {
 		return replay, nil, nil
@@ -142,7 +131,7 @@ func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.
 	peer, err = r.dialSlot(ctx, index, conn.RemoteAddr())
 	switch {
 	case errdefs.IsNotFound(err):
-		return r.asGuest(replay), nil, nil
+		return limit(r.guests, replay), nil, nil
 	case err != nil:
 		r.metrics.forwarded.WithLabelValues(resultFailed).Inc()
 		return nil, nil, fmt.Errorf("connecting to the pod of %s: %w", name, err)
@@ -151,19 +140,19 @@ func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.
 	return replay, peer, nil
 }
 
-// guestConn is a connection that counts against maxGuests until it is closed.
-type guestConn struct {
+// limitedConn is a connection that counts against a limit until it is closed.
+type limitedConn struct {
 	net.Conn
 	release func()
 }
 
-func (c guestConn) Close() error {
+func (c limitedConn) Close() error {
 	c.release()
 	return c.Conn.Close()
 }
 
-func (r *router) asGuest(conn net.Conn) net.Conn {
-	return guestConn{Conn: conn, release: r.guests.Add(conn.RemoteAddr(), func() { _ = conn.Close() })}
+func limit(limiter *connlimit.Limiter, conn net.Conn) net.Conn {
+	return limitedConn{Conn: conn, release: limiter.Add(conn.RemoteAddr(), func() { _ = conn.Close() })}
 }
 
 // fromPeer accepts a connection that another pod passes on.

@@ -18,6 +18,9 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/download"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
@@ -84,6 +87,27 @@ func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (token 
 		return true, err
 	})
 	return token, err
+}
+
+// Invite creates a token, and returns it with everything else that the join line needs. flags are for "tombolo host install".
+func (s *Store) Invite(ctx context.Context, validity time.Duration, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
+	if err := joinscript.CheckFlags(flags); err != nil {
+		return none, err
+	}
+	secret, err := s.readSecret(ctx)
+	if err != nil {
+		return none, err
+	}
+	ca, err := s.parseCA(secret)
+	if err != nil {
+		return none, err
+	}
+	identity, err := download.NewIdentity(ca)
+	if err != nil {
+		return none, err
+	}
+	token, err := s.CreateToken(ctx, validity)
+	return joinscript.Invitation{Token: token, Endpoint: at, Pin: identity.Pin, Flags: flags}, err
 }
 
 // DeleteToken stops further joins with a token. Hosts that joined with it keep their slots. It returns NotFound for an unknown ID.

@@ -1,0 +1,13 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package download serves a pool's join script, checksums and binaries to machines that have no credentials yet. It makes no API request.
+//
+// A Handler serves plain HTTP, for any path prefix. On the link port, TLS uses a key that every pod derives from the pool's CA and
+// that the join line pins. The CA does not sign that key, so it is valid for nothing else, and no host has it.
+//
+// # Concurrency
+//
+// A Handler is safe for concurrent use. It sends a limited number of binaries at once, in the order of the requests. A download that
+// it interrupts continues with a range request.
+package download

@@ -1,0 +1,117 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package joinscript
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+// Format is a value of the --output flag of "token create".
+type Format string
+
+// The formats of an Invitation.
+const (
+	Shell     Format = "shell"
+	CloudInit Format = "cloud-init"
+)
+
+// Check returns an InvalidArgument error, which starts with the quoted value, unless f is a known format.
+func (f Format) Check() error {
+	if f != Shell && f != CloudInit {
+		return fmt.Errorf("%q: must be %s or %s: %w", string(f), Shell, CloudInit, errdefs.ErrInvalidArgument)
+	}
+	return nil
+}
+
+// Invitation is what a machine needs to join a pool. Its renderings contain the token's secret, and must not be logged.
+type Invitation struct {
+	Token    join.Token
+	Endpoint endpoint.Endpoint
+	// Pin is unused with wss://.
+	Pin Pin
+	// Flags are passed to "tombolo host install". They must pass CheckFlags.
+	Flags []string
+}
+
+// CheckFlags returns an InvalidArgument error unless flags can be part of a single line.
+func CheckFlags(flags []string) error {
+	for i, flag := range flags {
+		if i == 0 && !strings.HasPrefix(flag, "-") || strings.ContainsFunc(flag, func(r rune) bool { return !unicode.IsPrint(r) }) {
+			return fmt.Errorf("%q: must be a flag of tombolo host install, without control characters: %w", flag, errdefs.ErrInvalidArgument)
+		}
+	}
+	return nil
+}
+
+// Render returns the invitation in a format that has passed Check. The text ends with a newline.
+func (i Invitation) Render(format Format) string {
+	if format == CloudInit {
+		return i.UserData()
+	}
+	return i.Line() + "\n"
+}
+
+// Line returns the join line for a POSIX shell, without a newline. Further flags can be appended to it. The token stays out of all
+// process arguments, because echo is a builtin, provided that the line itself is no argument: pass it to a shell on stdin.
+func (i Invitation) Line() string {
+	curl := []string{"curl", "-fsSg", "-m30", "--retry", "3"}
+	if !i.Endpoint.WebSocket {
+		curl = append(curl, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
+	}
+	if proxy := proxyIn(i.Flags); proxy != "" {
+		curl = append(curl, "--noproxy", "", "-x", proxy)
+	}
+	curl = append(curl, i.Endpoint.URL()+"/"+ScriptFile)
+	// A complete script exits by itself, so "exit 1" ends only a failed or empty download.
+	return fmt.Sprintf(`echo %s | sh -c "$(%s; echo exit 1)" %s`,
+		quote(i.Token.Text()+"@"+i.Endpoint.String()), quote(curl...), quote(append([]string{"sh"}, i.Flags...)...))
+}
+
+// UserData returns a cloud-config that runs the line at the first boot. cloud-init runs runcmd as a script that only root can read.
+func (i Invitation) UserData() string {
+	return `#cloud-config
+runcmd:
+  - |
+    # The retries outlast a network that is still coming up, and a pool that is briefly full.
+    attempt=1
+    until ` + i.Line() + `; do
+      [ $((attempt += 1)) -le 60 ] || exit 1
+      sleep 10
+    done
+`
+}
+
+// proxyIn returns the last value of --proxy, or "".
+func proxyIn(flags []string) (proxy string) {
+	for n, flag := range flags {
+		if value, ok := strings.CutPrefix(flag, "--proxy="); ok {
+			proxy = value
+		} else if n > 0 && flags[n-1] == "--proxy" {
+			proxy = flag
+		}
+	}
+	return proxy
+}
+
+// plainWord matches words that no shell expands.
+var plainWord = regexp.MustCompile(`^[\w/-][\w@%+=:,./-]*$`)
+
+// quote joins words, so that a shell reads each as one literal argument.
+func quote(words ...string) string {
+	quoted := make([]string, len(words))
+	for n, word := range words {
+		if quoted[n] = word; !plainWord.MatchString(word) {
+			quoted[n] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+	}
+	return strings.Join(quoted, " ")
+}

@@ -1,0 +1,127 @@
+{
+# Makes this machine a node of a Tombolo pool. The script reads TOKEN@ENDPOINT from stdin, and passes its arguments to
+# "tombolo host install". The enclosing braces make a truncated copy a syntax error.
+set -eu
+pin='@PIN@'
+
+fail() {
+	printf 'Error: %s\n' "$1" >&2
+	exit 1
+}
+
+check_system() {
+	os=$(uname -s)
+	[ "$os" = Linux ] || fail "this machine runs $os, but a host must run Linux: use a Linux machine or VM"
+	case $(uname -m) in
+	x86_64 | amd64) arch=amd64 ;;
+	aarch64 | arm64) arch=arm64 ;;
+	*) fail "the architecture $(uname -m) is not supported: use an amd64 or arm64 machine" ;;
+	esac
+	sudo=
+	if [ "$(id -u)" != 0 ]; then
+		command -v sudo >/dev/null || fail "the installation needs root, and sudo is not installed: run the line as root"
+		why=$(sudo true 2>&1) || fail "the installation needs root, but sudo failed ($why): run the line as root"
+		sudo=sudo
+	fi
+	$sudo systemctl show --property=Version >/dev/null 2>&1 ||
+		fail "this machine does not run systemd: use one that does, or install containerd and tombolo yourself and run tombolo host join"
+}
+
+# choose_proxy makes curl use the proxy that tombolo will use.
+choose_proxy() {
+	proxy=${TOMBOLO_PROXY:-} previous=
+	for argument; do
+		case $previous/$argument in --proxy/*) proxy=$argument ;; esac
+		case $argument in --proxy=*) proxy=${argument#*=} ;; esac
+		previous=$argument
+	done
+	export https_proxy="${proxy:-${HTTPS_PROXY:-${https_proxy:-}}}" no_proxy="${NO_PROXY:-${no_proxy:-}}"
+	[ -z "$proxy" ] || no_proxy=
+	unset HTTPS_PROXY NO_PROXY
+}
+
+# get downloads a file of the pool, and leaves curl's message in $why. It gives up on errors that a retry cannot fix.
+get() {
+	path=$1
+	shift
+	# The pin replaces the check of the certificate chain.
+	[ -z "$pin" ] || set -- --insecure --pinnedpubkey "$pin" "$@"
+	why=$(curl -fsSg --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
+	case $? in
+	23) fail "the download does not fit into ${dir%/*} ($why): free up space there, or set TMPDIR" ;;
+	33) rm -f "$file" ;; # a proxy does not support resuming
+	60 | 90) fail "$url did not authenticate ($why): check the address and the proxy" ;;
+	esac
+	return 1
+}
+
+verified() { [ -f "$file" ] && [ "$(sha256sum <"$file")" = "$sum  -" ]; }
+
+# try_download continues the download. A binary is named by its checksum, because the pool's pods differ during an upgrade.
+try_download() {
+	get SHA256SUMS -o "$dir/sums" || return
+	sum=
+	while read -r candidate name; do
+		[ "$name" != "tombolo-linux-$arch" ] || sum=$candidate
+	done <"$dir/sums"
+	case $sum in '' | *[!0-9a-f]*)
+		fail "the pool has no binary for linux/$arch: run the pool from an image that contains /usr/local/lib/tombolo/tombolo-linux-$arch" ;;
+	esac
+	file=$dir/$sum
+	if get "tombolo-$sum" --continue-at - -o "$file"; then
+		verified || fail "the binary from $url has the wrong checksum, so nothing was installed: check the proxies on the way, and run the line again"
+	else
+		verified
+	fi
+}
+
+download() {
+	echo "Downloading tombolo for linux/$arch from $url"
+	attempt=1 reported=
+	until try_download; do
+		[ $((attempt += 1)) -le 150 ] || fail "the download from $url failed 150 times ($why): check the network and the pool's pods, and run the line again"
+		[ "$why" = "$reported" ] || printf 'Retrying the download (%s)\n' "$why"
+		reported=$why
+		sleep 2
+	done
+}
+
+# as_root runs the binary $1. sudo drops the environment and every user can read arguments, so the proxy settings, which may contain
+# a password, precede the token on stdin.
+# shellcheck disable=SC2016
+as_root='set -eu
+for name in HTTPS_PROXY NO_PROXY TOMBOLO_PROXY; do
+	read -r value
+	[ -z "$value" ] || export "$name=$value"
+done
+binary=$1
+shift
+if ! "$binary" version </dev/null >/dev/null 2>&1; then # the directory is mounted noexec
+	copy=$(mktemp /usr/local/bin/.tombolo.XXXXXX)
+	trap "rm -f $copy" EXIT
+	trap "exit 1" HUP INT TERM
+	cat "$binary" >"$copy"
+	chmod 700 "$copy"
+	binary=$copy
+fi
+"$binary" host install - "$@"'
+
+invitation=
+[ -t 0 ] || read -r invitation || :
+case $invitation in
+*@wss://?*) url=https://${invitation#*@wss://} pin= ;;
+*@?*%*) url=${invitation#*@} url=https://${url%%%*}%25${url#*%} ;; # an IPv6 zone
+*@?*) url=https://${invitation#*@} ;;
+*) fail "stdin has no TOKEN@ENDPOINT: run the whole line that tombolo token create --output shell prints" ;;
+esac
+check_system
+choose_proxy "$@"
+dir=$(mktemp -d 2>&1) || fail "creating a temporary directory failed ($dir): set TMPDIR to a writable directory"
+trap 'rm -rf "$dir"' EXIT
+trap 'exit 1' HUP INT TERM
+file=$dir/none
+download
+chmod 700 "$file"
+printf '%s\n' "$https_proxy" "$no_proxy" "${TOMBOLO_PROXY:-}" "$invitation" | $sudo sh -c "$as_root" sh "$file" "$@"
+exit
+}
