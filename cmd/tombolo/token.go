@@ -13,7 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -96,12 +99,13 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 command to run on the host.
 
 For a pool, --output shell prints one line that downloads tombolo from the pool and runs 'tombolo host install', so the host needs
-only curl and systemd. --output cloud-init prints user data that runs this line. Flags after -- are passed to the installation.`,
+only curl and systemd. --output cloud-init prints user data that runs this line. Flags after -- are passed to the installation.
+Without --endpoint, both formats use the address that the pool's Service states.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470 --validity 10m
   tombolo token create --pool-secret tombolo/shore-tombolo-burst --kubeconfig admin.kubeconfig --validity 720h
 
   # in a pool's pod
-  tombolo token create --endpoint pool.example.com:8470 --output shell
+  tombolo token create --output shell
   tombolo token create --endpoint pool.example.com:8470 --output cloud-init -- --leave-on-shutdown`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if o.output != "" && cmd.ArgsLenAtDash() == 0 {
@@ -168,15 +172,20 @@ func (o *tokenOptions) invite(ctx context.Context, p *process, installFlags []st
 	if err := joinscript.CheckFlags(installFlags); err != nil {
 		return usageError{err}
 	}
-	store, err := o.openPool(p)
+	client, secret, err := o.connectPool(p)
 	if err != nil {
 		return err
 	}
-	at, err := endpoint.Parse(o.endpoint)
-	if err != nil {
-		return usageError{errors.New("--endpoint is required with --output: set the host:port at which hosts reach the pool")}
+	var at endpoint.Endpoint
+	if o.endpoint == "" {
+		at, err = discovery.Endpoint(ctx, client, secret)
+	} else {
+		at, err = endpoint.Parse(o.endpoint)
 	}
-	invitation, err := store.Invite(ctx, o.validity, at, installFlags...)
+	if err != nil {
+		return err
+	}
+	invitation, err := poolnode.NewStore(client, secret, p.clock).Invite(ctx, o.validity, at, installFlags...)
 	if err != nil {
 		return err
 	}
@@ -317,18 +326,23 @@ func (o *tokenOptions) inPool() bool { return o.poolSecret != "" }
 
 // openPool opens the state of the pool in --pool-secret.
 func (o *tokenOptions) openPool(p *process) (*poolnode.Store, error) {
-	if o.dir != "" {
-		return nil, usageError{errors.New("--join-dir and --pool-secret are mutually exclusive: omit one of them")}
-	}
-	secret, problems := parseNamespacedName("pool-secret", o.poolSecret, "the pool's Secret", false)
-	if err := usage(problems); err != nil {
-		return nil, err
-	}
-	client, err := p.poolClient(o.kubeconfig)
+	client, secret, err := o.connectPool(p)
 	if err != nil {
 		return nil, err
 	}
 	return poolnode.NewStore(client, secret, p.clock), nil
+}
+
+func (o *tokenOptions) connectPool(p *process) (client kubernetes.Interface, secret types.NamespacedName, err error) {
+	if o.dir != "" {
+		return nil, secret, usageError{errors.New("--join-dir and --pool-secret are mutually exclusive: omit one of them")}
+	}
+	secret, problems := parseNamespacedName("pool-secret", o.poolSecret, "the pool's Secret", false)
+	if err := usage(problems); err != nil {
+		return nil, secret, err
+	}
+	client, err = p.poolClient(o.kubeconfig)
+	return client, secret, err
 }
 
 func (o *tokenOptions) listPool(ctx context.Context, p *process) error {
