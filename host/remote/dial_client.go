@@ -164,10 +164,8 @@ func (c *streamConn) next() (p chunk, open bool) {
 func (c *streamConn) Read(b []byte) (int, error) {
 	c.readMu.Lock()
 	defer c.readMu.Unlock()
-	if len(c.rest) == 0 && c.readErr == nil {
-		if err := c.nextChunk(); err != nil {
-			return 0, err
-		}
+	if err := c.nextChunk(); err != nil {
+		return 0, err
 	}
 	if len(c.rest) == 0 {
 		return 0, c.readErr
@@ -177,7 +175,7 @@ func (c *streamConn) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// nextChunk waits for a non-empty chunk or the end of the stream.
+// nextChunk waits until there is unread data or the stream has ended.
 func (c *streamConn) nextChunk() error {
 	for len(c.rest) == 0 && c.readErr == nil {
 		if c.readDeadline.passed() {

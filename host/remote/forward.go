@@ -174,10 +174,6 @@ func (f *runtimeForwarder) RestorePod(ctx context.Context, r *runtimeapi.Restore
 	return f.to.RestorePod(ctx, r)
 }
 
-func (f *runtimeForwarder) GetContainerEvents(r *runtimeapi.GetEventsRequest, out grpc.ServerStreamingServer[runtimeapi.ContainerEventResponse]) error {
-	return forwardEvents(r, out, f.to.GetContainerEvents)
-}
-
 func (f *runtimeForwarder) ListMetricDescriptors(ctx context.Context, r *runtimeapi.ListMetricDescriptorsRequest) (*runtimeapi.ListMetricDescriptorsResponse, error) {
 	return f.to.ListMetricDescriptors(ctx, r)
 }
@@ -246,15 +242,12 @@ func forwardStream[Req, Resp any](
 // eventBacklog is the number of container events buffered per subscriber.
 const eventBacklog = 1000
 
-// forwardEvents relays container events without ever blocking the runtime, which may wait for subscribers while it starts and stops
+// GetContainerEvents relays container events without ever blocking the runtime, which may wait for subscribers while it starts and stops
 // containers. A subscriber whose backlog overflows is disconnected and must relist.
-func forwardEvents(
-	req *runtimeapi.GetEventsRequest, out grpc.ServerStreamingServer[runtimeapi.ContainerEventResponse],
-	open func(context.Context, *runtimeapi.GetEventsRequest, ...grpc.CallOption) (grpc.ServerStreamingClient[runtimeapi.ContainerEventResponse], error),
-) error {
+func (f *runtimeForwarder) GetContainerEvents(r *runtimeapi.GetEventsRequest, out grpc.ServerStreamingServer[runtimeapi.ContainerEventResponse]) error {
 	ctx, cancel := context.WithCancel(out.Context())
 	defer cancel()
-	in, err := open(ctx, req)
+	in, err := f.to.GetContainerEvents(ctx, r)
 	if err != nil {
 		return err
 	}

@@ -108,12 +108,7 @@ func (m *mutations) leave(running *mutation) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	running.callers--
-	select {
-	case <-running.done:
-		return
-	default:
-	}
-	if running.callers == 0 {
+	if running.callers == 0 && !isClosed(running.done) {
 		running.idle = m.clock.AfterFunc(host.PullLinger, running.cancel)
 	}
 }

@@ -5,6 +5,7 @@ package remote
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -52,10 +53,7 @@ func legacyProtocols(version string) protocolRange {
 
 // String formats the range for error messages.
 func (t protocolRange) String() string {
-	version := t.version
-	if version == "" {
-		version = "(unknown older version)"
-	}
+	version := cmp.Or(t.version, "(unknown older version)")
 	if t.oldest == t.newest {
 		return fmt.Sprintf("tombolo %s with protocol %d", version, t.newest)
 	}

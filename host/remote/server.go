@@ -104,7 +104,6 @@ type Server struct {
 	grpc      *grpc.Server
 	options   *ServerOptions
 	guard     *enforce.Guard
-	logger    *slog.Logger
 	relays    *sync.WaitGroup // Dial relay goroutines, which may outlive their handlers
 	mutations *mutations
 	calls     *interceptor
@@ -135,7 +134,7 @@ func NewServer(o ServerOptions) *Server {
 		Runtime: runtimeapi.NewRuntimeServiceClient(o.Runtime),
 		Log:     ratelog.New(o.Logger, o.Clock),
 	}
-	s := &Server{logger: o.Logger, relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: &guard}
+	s := &Server{relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: &guard}
 	s.grpc = s.newGRPC(o.Credentials)
 	return s
 }
@@ -210,7 +209,7 @@ func (s *Server) stop() {
 	force, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	stopForcing := context.AfterFunc(force, func() {
-		s.logger.Debug("Canceling in-flight calls after the shutdown grace period")
+		s.options.Logger.Debug("Canceling in-flight calls after the shutdown grace period")
 		s.grpc.Stop()
 	})
 	s.grpc.GracefulStop()

@@ -35,7 +35,8 @@ func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed f
 		if err != nil {
 			return grpcutil.ToNative(ctx, err)
 		}
-		if err := changed(podsFromWire(message)); err != nil {
+		pods := host.PodsChanged{UIDs: convertStrings[types.UID](message.GetUids()), Digest: message.GetDigest(), Digests: message.GetPodDigests()}
+		if err := changed(pods); err != nil {
 			return err
 		}
 	}
@@ -44,14 +45,6 @@ func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed f
 func (s *service) WatchPods(r *hostpb.WatchPodsRequest, out grpc.ServerStreamingServer[hostpb.WatchPodsResponse]) error {
 	req := host.WatchRequest{Labels: r.GetLabels(), DigestPeriod: r.GetDigestPeriod().AsDuration()}
 	return grpcutil.ToStatus(s.host.WatchPods(out.Context(), req, func(pods host.PodsChanged) error {
-		return out.Send(podsToWire(pods))
+		return out.Send(&hostpb.WatchPodsResponse{Uids: convertStrings[string](pods.UIDs), Digest: pods.Digest, PodDigests: pods.Digests})
 	}))
-}
-
-func podsToWire(pods host.PodsChanged) *hostpb.WatchPodsResponse {
-	return &hostpb.WatchPodsResponse{Uids: convertStrings[string](pods.UIDs), Digest: pods.Digest, PodDigests: pods.Digests}
-}
-
-func podsFromWire(r *hostpb.WatchPodsResponse) host.PodsChanged {
-	return host.PodsChanged{UIDs: convertStrings[types.UID](r.GetUids()), Digest: r.GetDigest(), Digests: r.GetPodDigests()}
 }
