@@ -6,6 +6,7 @@ package podcgroup
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -112,7 +113,7 @@ func cpuWeight(shares int64) uint64 {
 
 // limitsPIDs reports whether the cgroup at dir has the pids controller. On cgroup v2, dir exists either way.
 func limitsPIDs(dir string) bool {
-	return dir != "" && anyExists(map[string]string{"": filepath.Join(dir, "pids.max")})
+	return dir != "" && pathExists(filepath.Join(dir, "pids.max"))
 }
 
 // hugePages returns a limit for each page size that the cgroup at dir supports. Sizes that are not in limits get zero.
@@ -122,9 +123,7 @@ func hugePages(dir string, limits []host.HugePageLimit) []*cgroups.HugepageLimit
 	}
 	var out []*cgroups.HugepageLimit
 	for _, size := range cgroups.HugePageSizes() {
-		if !anyExists(map[string]string{
-			"v1": filepath.Join(dir, "hugetlb."+size+".limit_in_bytes"), "v2": filepath.Join(dir, "hugetlb."+size+".max"),
-		}) {
+		if prefix := filepath.Join(dir, "hugetlb."+size); !pathExists(prefix+".limit_in_bytes") && !pathExists(prefix+".max") { // cgroup v1, v2
 			continue
 		}
 		limit := &cgroups.HugepageLimit{Pagesize: size}
@@ -151,20 +150,30 @@ func (m *Manager) Exists(uid types.UID) bool {
 }
 
 func (m *Manager) exists(g group) bool {
-	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
-	return err == nil && anyExists(cg.GetPaths())
+	_, found, _ := m.find(g)
+	return found
+}
+
+// find opens a cgroup and reports whether it exists. An interrupted removal can leave a cgroup in only some v1 hierarchies.
+func (m *Manager) find(g group) (cg cgroups.Manager, found bool, err error) {
+	if cg, err = m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true})); err != nil {
+		return nil, false, fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
+	}
+	return cg, slices.ContainsFunc(slices.Collect(maps.Values(cg.GetPaths())), pathExists), nil
+}
+
+func pathExists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }
 
 // RemoveParents removes Tombolo's top-level cgroup with everything below it, and reports whether it did. It kills nothing: cgroups
 // that contain a process are in use by another node on this machine, and stay.
 func (m *Manager) RemoveParents() (bool, error) {
 	g := group{root}
-	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
-	if err != nil {
-		return false, fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
-	}
-	if !anyExists(cg.GetPaths()) {
-		return false, nil
+	cg, found, err := m.find(g)
+	if !found {
+		return false, err
 	}
 	pids, err := cg.GetAllPids()
 	if len(pids) > 0 {
@@ -189,12 +198,9 @@ func (m *Manager) Remove(uid types.UID) error {
 }
 
 func (m *Manager) remove(g group) error {
-	cg, err := m.open(g.config(m.driver, &cgroups.Resources{SkipDevices: true}))
-	if err != nil {
-		return fmt.Errorf("opening cgroup %s: %w", g.name(m.driver), err)
-	}
-	if !anyExists(cg.GetPaths()) {
-		return nil
+	cg, found, err := m.find(g)
+	if !found {
+		return err
 	}
 	for range removeTries {
 		m.killAll(cg)
@@ -203,16 +209,6 @@ func (m *Manager) remove(g group) error {
 		}
 	}
 	return fmt.Errorf("removing cgroup %s: %w", g.name(m.driver), err)
-}
-
-// anyExists reports whether any of the paths exists. An interrupted removal can leave a cgroup in only some v1 hierarchies.
-func anyExists(paths map[string]string) bool {
-	for _, path := range paths {
-		if _, err := os.Lstat(path); err == nil {
-			return true
-		}
-	}
-	return false
 }
 
 // killAll kills the cgroup's processes. It ignores errors, because a surviving process makes the cgroup's removal fail.

@@ -124,7 +124,7 @@ func (r *Rotator) sync(ctx context.Context) error {
 		}
 		logs[c.GetId()] = log
 		links.add(c, filepath.Join(r.o.Dir, log))
-		if c.GetState() == runtimeapi.ContainerState_CONTAINER_RUNNING {
+		if isRunning(c) {
 			errs = append(errs, r.rotateIfNeeded(ctx, c.GetId(), log))
 		}
 	}

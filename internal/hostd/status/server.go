@@ -4,6 +4,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -154,10 +155,7 @@ func (s *Server) handle(ctx context.Context, req request) (response, error) {
 
 // describe combines the two sources. The report's Max is zero if offline operation is off.
 func describe(owner remote.Owner, report offlinehost.Report, now time.Time) response {
-	link := Link{State: LinkDisconnected, Node: owner.Node, LastSeen: owner.LastSeen.UTC().Truncate(time.Second)}
-	if link.Node == "" {
-		link.Node = report.Node
-	}
+	link := Link{State: LinkDisconnected, Node: cmp.Or(owner.Node, report.Node), LastSeen: owner.LastSeen.UTC().Truncate(time.Second)}
 	switch {
 	case owner.Connected:
 		link.State, link.OfflineSeconds = LinkConnected, new(int64(0))

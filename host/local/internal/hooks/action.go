@@ -142,11 +142,7 @@ func (r *Runner) supervise(key hookKey, run *hookRun, action func(context.Contex
 	results := make(chan *host.HookResult, 1)
 	r.wg.Go(func() { results <- action(ctx) })
 	if key.kind != host.HookPreStopOnExit {
-		r.wg.Go(func() {
-			if r.awaitExit(ctx, key.containerID) {
-				cancel(errContainerExited)
-			}
-		})
+		r.wg.Go(func() { r.cancelOnExit(ctx, key.containerID, cancel) })
 	}
 	for {
 		result, expired := r.await(results, run)
@@ -178,17 +174,18 @@ func (r *Runner) await(results <-chan *host.HookResult, run *hookRun) (result *h
 	}
 }
 
-// awaitExit returns true when the container has exited and false when ctx is done. Runtime errors are ignored.
-func (r *Runner) awaitExit(ctx context.Context, containerID string) bool {
+// cancelOnExit polls the container until ctx is done, and calls cancel once the container has exited. Runtime errors are ignored.
+func (r *Runner) cancelOnExit(ctx context.Context, containerID string, cancel context.CancelCauseFunc) {
 	ticker := r.Clock.NewTicker(checkPeriod)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			return false
+			return
 		case <-ticker.C():
 			if r.hasExited(ctx, containerID) {
-				return true
+				cancel(errContainerExited)
+				return
 			}
 		}
 	}
@@ -207,7 +204,7 @@ func (r *Runner) action(ctx context.Context, req host.HookRequest) *host.HookRes
 		fallback, err := probe.Hook(ctx, req.HTTPGet)
 		return hookResult(ctx, &host.HookResult{HTTPFallback: fallback}, err)
 	case req.Sleep != nil:
-		return hookResult(ctx, &host.HookResult{}, r.sleep(ctx, *req.Sleep))
+		return r.sleep(ctx, *req.Sleep)
 	default:
 		resp, err := r.command(ctx, req)
 		return r.commandResult(ctx, req.ContainerID, resp, err)
@@ -218,17 +215,17 @@ func (r *Runner) action(ctx context.Context, req host.HookRequest) *host.HookRes
 func (r *Runner) commandResult(ctx context.Context, containerID string, resp *runtimeapi.ExecSyncResponse, err error) *host.HookResult {
 	result := hookResult(ctx, &host.HookResult{ExitCode: resp.GetExitCode(), Output: hookOutput(resp)}, err)
 	if result.ExitCode == noExitCode || result.ExitCode == exitKilled {
-		// A container's exit kills its exec processes, and the exec can return before awaitExit notices the exit.
+		// A container's exit kills its exec processes, and the exec can return before cancelOnExit notices the exit.
 		result.ContainerEnded = result.ContainerEnded || !result.TimedOut && r.hasExited(ctx, containerID)
 	}
 	return result
 }
 
-func (r *Runner) sleep(ctx context.Context, d time.Duration) error {
+func (r *Runner) sleep(ctx context.Context, d time.Duration) *host.HookResult {
 	if backoff.Sleep(ctx, r.Clock, d) {
-		return nil
+		return &host.HookResult{}
 	}
-	return ctx.Err()
+	return hookResult(ctx, nil, ctx.Err())
 }
 
 // hookResult returns result if err is nil, and otherwise classifies err. An exec whose outcome is unknown is Interrupted.

@@ -105,7 +105,7 @@ func (m *Meter) addFiles(ctx context.Context, out *host.PodUsage, pod host.Pod, 
 		if err != nil {
 			break
 		}
-		if err = m.addVolumes(counting, out, filepath.Dir(poddir.VolumePath(pod.UID, kind, "x")), device); err != nil {
+		if err = m.addVolumes(counting, out, poddir.VolumePath(pod.UID, kind, ""), device); err != nil {
 			err = fmt.Errorf("measuring the volumes of pod %s: %w", pod.UID, err)
 		}
 	}

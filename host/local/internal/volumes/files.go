@@ -14,6 +14,7 @@ import (
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/fileset"
@@ -32,10 +33,10 @@ func (m *Manager) WriteFiles(uid types.UID, set host.FileSet) (string, error) {
 	}
 	files := make([]fileset.File, 0, len(set.Files))
 	for _, f := range set.Files {
-		files = append(files, fileset.File{Path: f.Path, Data: f.Data, Mode: fs.FileMode(f.Mode), UID: idOrKeep(f.User)})
+		files = append(files, fileset.File{Path: f.Path, Data: f.Data, Mode: fs.FileMode(f.Mode), UID: int(ptr.Deref(f.User, keepID))})
 	}
 	defer m.Dirs.Lock(uid)()
-	at := directory{path: poddir.VolumePath(uid, set.Kind, set.Volume), mode: emptyDirMode, gid: idOrKeep(set.FSGroup)}
+	at := directory{path: poddir.VolumePath(uid, set.Kind, set.Volume), mode: emptyDirMode, gid: int(ptr.Deref(set.FSGroup, keepID))}
 	if set.FSGroup != nil {
 		at.mode |= groupWrite
 	}
@@ -104,13 +105,6 @@ func checkFileSet(set host.FileSet) error {
 		}
 	}
 	return checkID("group", set.FSGroup)
-}
-
-func idOrKeep(id *int64) int {
-	if id == nil {
-		return keepID
-	}
-	return int(*id)
 }
 
 // ReadVolumeFile reads a regular file from a volume. The pod controls the volume, so it may hold symlinks, devices, FIFOs or huge files.
