@@ -123,7 +123,7 @@ func (c *Certificates) current() *identity {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.stat()
-	if sameFiles(c.seen, now) {
+	if slices.EqualFunc(c.seen[:], now[:], unchanged) {
 		return c.loaded
 	}
 	c.seen = now
@@ -148,17 +148,12 @@ func (c *Certificates) stat() [3]os.FileInfo {
 	return infos
 }
 
-func sameFiles(a, b [3]os.FileInfo) bool {
-	for i := range a {
-		switch {
-		case a[i] == nil && b[i] == nil:
-		case a[i] == nil || b[i] == nil:
-			return false
-		case !os.SameFile(a[i], b[i]) || !a[i].ModTime().Equal(b[i].ModTime()) || a[i].Size() != b[i].Size():
-			return false
-		}
+// unchanged reports whether two results of stat describe the same version of a file.
+func unchanged(a, b os.FileInfo) bool {
+	if a == nil || b == nil {
+		return a == nil && b == nil
 	}
-	return true
+	return os.SameFile(a, b) && a.ModTime().Equal(b.ModTime()) && a.Size() == b.Size()
 }
 
 // read loads the files. The error has one line per problem.

@@ -71,8 +71,8 @@ type Acceptor struct {
 	o         Options
 	metrics   *metrics
 	rejectLog *ratelog.Logger
-	arrived   chan struct{} // signals that waiting may be set
-	done      chan struct{}
+	arrived   chan struct{}   // signals that waiting may be set
+	done      <-chan struct{} // closed by cancel
 	cancel    context.CancelFunc
 	group     sync.WaitGroup
 
@@ -100,7 +100,7 @@ func Listen(o Options) *Acceptor {
 	ctx, cancel := context.WithCancel(context.Background())
 	a := &Acceptor{
 		o: o, metrics: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
-		done: make(chan struct{}), cancel: cancel, limiter: connlimit.New(maxHandshakes),
+		done: ctx.Done(), cancel: cancel, limiter: connlimit.New(maxHandshakes),
 	}
 	a.group.Go(func() { a.accept(ctx) })
 	if o.Check != nil {
@@ -154,7 +154,6 @@ func (a *Acceptor) Close() {
 	waiting := a.waiting
 	a.mu.Unlock()
 	if first {
-		close(a.done)
 		a.cancel()
 		_ = a.o.Listener.Close()
 	}

@@ -24,27 +24,17 @@ const (
 	maxUploadBackoff = 10 * time.Minute
 )
 
-// backoffError is an error that delays the next attempt.
-type backoffError interface {
-	error
-	// backoffLimit returns the maximum delay for this kind of error.
-	backoffLimit() time.Duration
-}
-
-// loginError is an authentication failure.
-type loginError struct{ error }
-
-func (e loginError) Unwrap() error             { return e.error }
-func (loginError) backoffLimit() time.Duration { return maxBackoff }
-
-// binaryError means that the binary could not be uploaded, or exited before it started serving.
-type binaryError struct {
+// backoffError is an error that delays the next attempt by at most limit: a rejected login or host key, a failed upload, or a binary
+// that exited before it started serving.
+type backoffError struct {
 	error
 	limit time.Duration
 }
 
-func (e binaryError) Unwrap() error               { return e.error }
-func (e binaryError) backoffLimit() time.Duration { return e.limit }
+func (e backoffError) Unwrap() error { return e.error }
+
+// rejection marks a rejected login or host key.
+func rejection(err error) error { return backoffError{err, maxBackoff} }
 
 // dialBackoff delays attempts after a rejection by either side. Many SSH servers ban clients that fail repeatedly, which would
 // also lock out a corrected key, and failed uploads waste bandwidth.
@@ -89,9 +79,9 @@ func (b *dialBackoff) record(err error) {
 		return
 	}
 	delay := b.delays.Step()
-	if limit := cause.backoffLimit(); delay > limit {
+	if delay > cause.limit {
 		// Continue from the capped delay, in case the next error has a higher limit.
-		delay, b.delays = limit, backoff.Exponential(2*limit, maxUploadBackoff)
+		delay, b.delays = cause.limit, backoff.Exponential(2*cause.limit, maxUploadBackoff)
 	}
 	b.until = b.clock.Now().Add(delay + b.jitter(delay/4))
 }

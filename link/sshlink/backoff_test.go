@@ -17,7 +17,7 @@ import (
 
 func TestRejectedLoginsBackOff(t *testing.T) {
 	for name, refusal := range map[string]error{
-		"login": loginError{errors.New("no")}, "host key": hostKeyError{errors.New("no")}, "program": binaryError{errors.New("no"), maxBackoff},
+		"login or host key": rejection(errors.New("no")), "program": backoffError{errors.New("no"), maxBackoff},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -67,12 +67,12 @@ func TestFailedUploadsBackOffLonger(t *testing.T) {
 			if err := p.wait(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			p.record(fmt.Errorf("dialing: %w", binaryError{errors.New("no space left"), maxUploadBackoff}))
+			p.record(fmt.Errorf("dialing: %w", backoffError{errors.New("no space left"), maxUploadBackoff}))
 		}
 		if attempts < 100 || attempts > 160 {
 			t.Errorf("%d attempts in a day", attempts)
 		}
-		p.record(binaryError{context.Canceled, maxUploadBackoff})
+		p.record(backoffError{context.Canceled, maxUploadBackoff})
 		if err := p.wait(t.Context()); err != nil || !p.until.IsZero() {
 			t.Errorf("a caller that cancelled has to wait until %v, %v", p.until, err)
 		}
@@ -84,9 +84,9 @@ func TestBackoffContinuesFromTheCappedDelay(t *testing.T) {
 		b := newDialBackoff(clock.RealClock{})
 		b.jitter = func(time.Duration) time.Duration { return 0 }
 		for range 20 {
-			b.record(loginError{errors.New("no")})
+			b.record(rejection(errors.New("no")))
 		}
-		b.record(binaryError{errors.New("no space left"), maxUploadBackoff})
+		b.record(backoffError{errors.New("no space left"), maxUploadBackoff})
 		if got := time.Until(b.until); got != 2*maxBackoff {
 			t.Errorf("the delay is %v, want %v", got, 2*maxBackoff)
 		}

@@ -109,10 +109,10 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 	err = a.within(ctx, a.d.timeouts.start, action, func(context.Context) error { return session.Wait() })
 	if err != nil {
 		if end := (*ssh.ExitError)(nil); errors.As(err, &end) {
-			return binaryError{fmt.Errorf("%s: %w", action, explainExit(end, output.messages(), a.d.o)), maxUploadBackoff}
+			return backoffError{fmt.Errorf("%s: %w", action, explainExit(end, output.messages(), a.d.o)), maxUploadBackoff}
 		}
 		// The connection dropped or stalled. The network may recover soon, so use the shorter backoff.
-		return binaryError{errors.Join(sendErr, err), maxBackoff}
+		return backoffError{errors.Join(sendErr, err), maxBackoff}
 	}
 	return output.annotate(uploadResult(output.results(), sendErr, bin, plat))
 }
@@ -127,14 +127,14 @@ func uploadResult(results []scriptResult, sendErr error, bin *binary, plat platf
 		case "stored":
 			return nil
 		case "unsafe":
-			return binaryError{unsafeDirError(a.rest), maxBackoff}
+			return backoffError{unsafeDirError(a.rest), maxBackoff}
 		case "full":
-			return binaryError{diskFullError(a.rest, bin, plat), maxBackoff} // almost nothing was sent, so a retry is cheap
+			return backoffError{diskFullError(a.rest, bin, plat), maxBackoff} // almost nothing was sent, so a retry is cheap
 		case "damaged":
-			return binaryError{errors.Join(sendErr, fmt.Errorf("checksum mismatch after the upload to %s on the host; the file was removed: check whether the disk is full", plat.cache)), maxUploadBackoff}
+			return backoffError{errors.Join(sendErr, fmt.Errorf("checksum mismatch after the upload to %s on the host; the file was removed: check whether the disk is full", plat.cache)), maxUploadBackoff}
 		}
 	}
-	return binaryError{errors.Join(sendErr, errors.New("the host did not confirm the upload: check for a command that is forced in authorized_keys or sshd_config")), maxUploadBackoff}
+	return backoffError{errors.Join(sendErr, errors.New("the host did not confirm the upload: check for a command that is forced in authorized_keys or sshd_config")), maxUploadBackoff}
 }
 
 // diskFullError reports how much space the host lacks. free is in KiB.

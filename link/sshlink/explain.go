@@ -23,9 +23,9 @@ func explainLogin(err error, hop Address, identity *credential) error {
 	err = safetext.ShortError(err)
 	switch {
 	case strings.Contains(text, "unable to authenticate"), strings.Contains(text, "Too many authentication failures"):
-		return loginError{fmt.Errorf("%s rejected the %s: %s (%w)", hop, identity.describe(), identity.remedy(), err)}
+		return rejection(fmt.Errorf("%s rejected the %s: %s (%w)", hop, identity.describe(), identity.remedy(), err))
 	case errors.As(err, &algorithms) && strings.Contains(text, "host key"):
-		return hostKeyError{fmt.Errorf("%s offers no host key of the known or pinned types: list its keys on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub (%w)", hop.HostPort(), err)}
+		return rejection(fmt.Errorf("%s offers no host key of the known or pinned types: list its keys on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub (%w)", hop.HostPort(), err))
 	case strings.HasSuffix(text, "EOF"), strings.Contains(text, "connection reset"):
 		return fmt.Errorf("%s closed the connection during login: check that it is an SSH server and allows this client address (%w)", hop.HostPort(), err)
 	default:
@@ -107,7 +107,7 @@ func explainStart(err error, text string, o Options) error {
 	if missing := (*ssh.ExitMissingError)(nil); errors.As(err, &missing) {
 		return why
 	}
-	return binaryError{why, maxBackoff}
+	return backoffError{why, maxBackoff}
 }
 
 func remedyFor(text string, o Options) string {

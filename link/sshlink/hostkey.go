@@ -11,7 +11,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/containerd/errdefs"
 	"golang.org/x/crypto/ssh"
@@ -54,12 +53,6 @@ func ParsePinnedKey(text string) (PinnedKey, error) {
 	}
 	return PinnedKey{fingerprint: ssh.FingerprintSHA256(key), key: key}, nil
 }
-
-// hostKeyError is a failed host key verification.
-type hostKeyError struct{ error }
-
-func (e hostKeyError) Unwrap() error             { return e.error }
-func (hostKeyError) backoffLimit() time.Duration { return maxBackoff }
 
 // checker verifies the host key of one server.
 type checker struct {
@@ -104,8 +97,8 @@ func pinnedChecker(pinned []PinnedKey) checker {
 			}
 			wanted = append(wanted, pin.fingerprint)
 		}
-		return hostKeyError{fmt.Errorf("%s presented the host key %s (%s), not the pinned %s: either another of its keys was pinned, or this is a man-in-the-middle attack; "+
-			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub", address, presented, key.Type(), strings.Join(wanted, " or "))}
+		return rejection(fmt.Errorf("%s presented the host key %s (%s), not the pinned %s: either another of its keys was pinned, or this is a man-in-the-middle attack; "+
+			"compare on the host with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub", address, presented, key.Type(), strings.Join(wanted, " or ")))
 	}
 	return c
 }

@@ -46,7 +46,7 @@ func knownChecker(files []string, address string) (checker, error) {
 	return checker{algorithms: h.algorithms(), check: func(address string, _ net.Addr, key ssh.PublicKey) error {
 		if err := h.verify(key); err != nil {
 			key = plainKey(key)
-			return hostKeyError{fmt.Errorf("%s presented the host key %s (%s), %w", address, ssh.FingerprintSHA256(key), key.Type(), err)}
+			return rejection(fmt.Errorf("%s presented the host key %s (%s), %w", address, ssh.FingerprintSHA256(key), key.Type(), err))
 		}
 		return nil
 	}}, nil
