@@ -16,6 +16,8 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // addressPeriod is how often the node IP is detected again. addressTimeout bounds one detection, which may need a DNS lookup.
@@ -67,21 +69,13 @@ func (a *address) run(ctx context.Context, clk clock.Clock, logger *slog.Logger)
 	if a.find == nil {
 		return
 	}
-	timer := clk.NewTimer(addressPeriod)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C():
-		}
+	for backoff.Sleep(ctx, clk, addressPeriod) {
 		former := a.get()
 		attempt, cancel := context.WithTimeout(ctx, addressTimeout)
 		if err := a.refresh(attempt); err == nil && a.get() != former {
 			logger.Info("Node IP changed", "address", a.get(), "former", former)
 		}
 		cancel()
-		timer.Reset(addressPeriod)
 	}
 }
 

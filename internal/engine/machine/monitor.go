@@ -125,11 +125,7 @@ func (m *Monitor) State() State {
 func (m *Monitor) Changes() <-chan struct{} { return m.changes }
 
 // Facts returns the host's latest facts, or nil until the host has first reported them.
-func (m *Monitor) Facts() *host.Facts {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.state.Facts
-}
+func (m *Monitor) Facts() *host.Facts { return m.State().Facts }
 
 // RuntimeReady returns nil if the link is up and the container runtime last reported RuntimeReady.
 func (m *Monitor) RuntimeReady() error {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 )
 
@@ -123,15 +124,8 @@ func (m *Manager) Run(ctx context.Context) {
 }
 
 func (m *Manager) watch(ctx context.Context, condition v1.NodeConditionType) {
-	timer := m.opts.Clock.NewTimer(checkPeriod)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C():
-		}
-		pause := checkPeriod
+	for pause := checkPeriod; backoff.Sleep(ctx, m.opts.Clock, pause); {
+		pause = checkPeriod
 		if m.suspect(condition) {
 			evicted, err := m.relieve(ctx, condition)
 			if err != nil && !interrupted(ctx, err) {
@@ -141,7 +135,6 @@ func (m *Manager) watch(ctx context.Context, condition v1.NodeConditionType) {
 				pause = evict.Period
 			}
 		}
-		timer.Reset(pause)
 	}
 }
 
