@@ -94,10 +94,7 @@ network and offline settings. To validate the other settings, run 'tombolo confi
 func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 	o.node.addFlags(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
-		f.Hidden = true
-		for _, beginning := range checkFlags {
-			f.Hidden = f.Hidden && !strings.HasPrefix(f.Name, beginning)
-		}
+		f.Hidden = !slices.ContainsFunc(checkFlags, func(prefix string) bool { return strings.HasPrefix(f.Name, prefix) })
 	})
 	for _, name := range []string{"host-ip", "host-network-routes", "host-network-inbound", "host-node-ports"} { // affect only pods
 		fs.Lookup(name).Hidden = true
@@ -224,21 +221,12 @@ func (o *checkOptions) configuredSources() []check.Source {
 	}
 	sources := []check.Source{bootstrap}
 	stored := filepath.Join(o.node.identity.certDir, "client-current.pem")
-	if own := certificateConfig(bootstrap.Config, stored); own != nil && o.node.identity.certDir != "" {
+	if bootstrap.Config != nil && o.node.identity.certDir != "" && isFile(stored) {
+		own := rest.AnonymousClientConfig(bootstrap.Config)
+		own.CertFile, own.KeyFile = stored, stored
 		sources = append(sources, check.Source{What: "--cert-dir " + stored, Config: own, Node: true, Renewed: true})
 	}
 	return sources
-}
-
-// certificateConfig returns a copy of bootstrap that authenticates with the client certificate at path. It returns nil if
-// bootstrap is nil or the file does not exist.
-func certificateConfig(bootstrap *rest.Config, path string) *rest.Config {
-	if bootstrap == nil || !isFile(path) {
-		return nil
-	}
-	own := rest.AnonymousClientConfig(bootstrap)
-	own.CertFile, own.KeyFile = path, path
-	return own
 }
 
 // statusLabels are the labels of the statuses in the text report.

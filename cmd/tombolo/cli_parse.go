@@ -227,16 +227,15 @@ func splitQuoted(text string) []string {
 	if err != nil || !strings.Contains(text, `"`) {
 		return splitList(text)
 	}
-	items := slices.Concat(records...)
-	for i, item := range items {
-		items[i] = strings.TrimSpace(item)
-	}
-	return slices.DeleteFunc(items, func(item string) bool { return item == "" })
+	return nonBlank(slices.Concat(records...))
 }
 
 // splitList returns the comma-separated items of text that are not blank, without surrounding spaces.
-func splitList(text string) (items []string) {
-	for item := range strings.SplitSeq(text, ",") {
+func splitList(text string) []string { return nonBlank(strings.Split(text, ",")) }
+
+// nonBlank returns the entries that are not blank, without surrounding spaces.
+func nonBlank(entries []string) (items []string) {
+	for _, item := range entries {
 		if item = strings.TrimSpace(item); item != "" {
 			items = append(items, item)
 		}

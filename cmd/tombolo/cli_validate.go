@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
@@ -85,4 +86,10 @@ func checkMetricsAddress(address string) []error {
 		return nil
 	}
 	return checkListenAddress("metrics-address", address)
+}
+
+// checkEndpoint validates the host:port of a node or a pool, which is optional.
+func checkEndpoint(flag, address string) []error {
+	err := link.CheckConnect(address)
+	return errorIf(address != "" && err != nil, "--%s %w", flag, err)
 }

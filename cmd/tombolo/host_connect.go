@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 
 	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
@@ -39,21 +40,17 @@ func (o *connectOptions) check(host *hostOptions, onHost bool) (problems []error
 	if o.address == "" {
 		return errorIf(o.proxy != "", "--proxy requires --connect: omit it, or set --connect")
 	}
-	if err := link.CheckConnect(o.address); err != nil {
-		problems = append(problems, fmt.Errorf("--connect %w", err))
-	}
+	problems = checkEndpoint("connect", o.address)
 	if onHost && host.joins() {
 		problems = append(problems, host.useJoined()...)
 	}
-	if host.listen != defaultHostListen {
-		problems = append(problems, errors.New("--listen and --connect are mutually exclusive: omit one of them"))
-	}
-	if o.proxy != "" {
-		if _, err := reverse.ParseProxy(o.proxy); err != nil {
-			problems = append(problems, fmt.Errorf("--proxy: %w", err))
-		}
-	}
-	return problems
+	return slices.Concat(problems,
+		errorIf(host.listen != defaultHostListen, "--listen and --connect are mutually exclusive: omit one of them"), o.checkProxy())
+}
+
+func (o *connectOptions) checkProxy() []error {
+	_, err := reverse.ParseProxy(o.proxy)
+	return errorIf(o.proxy != "" && err != nil, "--proxy: %w", err)
 }
 
 // useJoined selects the certificate files that "tombolo host join" wrote.

@@ -9,13 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
-	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 const defaultLeaveTimeout = 2 * time.Minute
@@ -63,14 +62,9 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 }
 
 func (o *hostLeaveOptions) validate(cmd *cobra.Command) error {
-	problems := append(o.complete(cmd), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout)...)
-	if err := link.CheckConnect(o.address); o.address != "" && err != nil {
-		problems = append(problems, fmt.Errorf("--connect %w", err))
-	}
-	if _, err := reverse.ParseProxy(o.proxy); o.proxy != "" && err != nil {
-		problems = append(problems, fmt.Errorf("--proxy: %w", err))
-	}
-	return usage(problems)
+	problems := o.complete(cmd) // sets the flags that are checked below
+	return usage(slices.Concat(problems,
+		errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout), checkEndpoint("connect", o.address), o.checkProxy()))
 }
 
 func (o *hostLeaveOptions) run(ctx context.Context, p *process) error {

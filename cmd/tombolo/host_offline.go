@@ -41,7 +41,7 @@ func newHostOfflineCommand(p *process) *cobra.Command {
 		Use:   "offline",
 		Short: "Manage this machine's offline checkpoint",
 		Long: `With --offline-max on the host and --offline on the node, the host stores a checkpoint of its pods. While the node is
-unreachable, a standby on the host restarts containers and pods from that checkpoint. 'tombolo host status' shows both.`,
+unreachable, the host's offline engine restarts containers and pods from that checkpoint. 'tombolo host status' shows both.`,
 		Example: `  tombolo host offline clear`,
 		Args:    noArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -54,10 +54,10 @@ func newHostOfflineClearCommand(p *process) *cobra.Command {
 	var rootDir, config string
 	cmd := &cobra.Command{
 		Use:   "clear",
-		Short: "Stop the standby and erase the offline checkpoint",
-		Long: `Stops the standby and erases the checkpoint with its Secrets, whether or not 'tombolo host' is running. Containers keep running,
-but the host no longer restarts them or brings them back after a reboot. The pod statuses that the standby has recorded are kept
-for the node's return.
+		Short: "Stop the offline engine and erase the offline checkpoint",
+		Long: `Stops the offline engine and erases the checkpoint with its Secrets, whether or not 'tombolo host' is running. Containers keep
+running, but the host no longer restarts them or brings them back after a reboot. The pod statuses that the offline engine has
+recorded are kept for the node's return.
 
 A node with --offline writes a new checkpoint once it reaches this host and the API server. To turn offline operation off,
 remove --offline or --offline-max.`,
@@ -79,7 +79,7 @@ remove --offline or --offline-max.`,
 			}
 			result := "There is no checkpoint to erase."
 			if existed {
-				result = "Erased the checkpoint. Containers keep running, but the standby no longer restarts them."
+				result = "Erased the checkpoint. Containers keep running, but the offline engine no longer restarts them."
 			}
 			_, err = fmt.Fprintf(p.stdout, "%s\nA node with --offline writes a new checkpoint once it reaches this host and the API server.\n", result)
 			return err

@@ -20,8 +20,8 @@ func newHostStatusCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show the link, offline operation and the pods of this machine",
-		Long: `Shows whether the node is connected, how long the host has been offline, whether the standby runs the pods, and each pod with
-its state and restarts. Run it on the host, as root. It needs no cluster and changes nothing.
+		Long: `Shows whether the node is connected, how long the host has been offline, whether the offline engine runs the pods, and each pod
+with its state and restarts. Run it on the host, as root. It needs no cluster and changes nothing.
 
 A pod is Running if one of its containers runs, Waiting if only its sandbox is ready, and otherwise Stopped. If 'tombolo host' or
 containerd is not running, the command shows the rest, warns about what is unknown, and still exits with 0.`,

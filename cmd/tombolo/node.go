@@ -153,7 +153,7 @@ func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Log
 		Files:                         o.hostFiles,
 		ServerName:                    o.serverName,
 		Listen:                        o.hostListen,
-		LinkTimeout:                   o.link.timeout,
+		LinkTimeout:                   o.linkTimeout,
 		Join:                          hostconn.Join{Dir: o.join.dir, Validity: o.join.validity},
 		RootDir:                       o.rootDir,
 		PodLogsDir:                    o.podLogsDir,

@@ -16,28 +16,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
-	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
-
-// linkOptions are the flags that apply to every kind of link between machines.
-type linkOptions struct {
-	timeout time.Duration
-}
-
-func (o *linkOptions) addFlags(fs *pflag.FlagSet) {
-	fs.DurationVar(&o.timeout, "link-timeout", liveness.DefaultTimeout, "how long both ends keep a link on which nothing arrives, from 15s to 1h. The connections of pods survive a shorter outage; the Node is NotReady after 15s regardless (tls://, ssh://, reverse://, --pool)")
-}
-
-func (o *linkOptions) check() []error {
-	if err := liveness.CheckTimeout(o.timeout); err != nil {
-		return []error{fmt.Errorf("--link-timeout %s: %w", o.timeout, err)}
-	}
-	return nil
-}
 
 func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problems []error) {
 	if o.host == "" {

@@ -93,10 +93,7 @@ func (o *networkOptions) checkInbound() []error {
 
 // parseCIDRs parses and validates a list, which may be empty.
 func parseCIDRs(texts []string, validate func([]netip.Prefix) error) (cidrs []netip.Prefix, err error) {
-	for _, text := range texts {
-		if text = strings.TrimSpace(text); text == "" {
-			continue
-		}
+	for _, text := range nonBlank(texts) {
 		cidr, err := netip.ParsePrefix(text)
 		if err != nil {
 			return nil, fmt.Errorf("%q must be a CIDR, e.g. %s", text, networknode.DefaultPool)

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
@@ -51,17 +52,17 @@ type nodeOptions struct {
 	kubeconfig string
 	identity   identityOptions
 
-	host       string
-	hostFiles  link.Files
-	serverName string
-	hostListen string
-	link       linkOptions
-	join       joinOptions
-	pool       poolOptions
-	ssh        sshOptions
-	rootDir    string
-	podLogsDir string
-	disk       diskOptions
+	host        string
+	hostFiles   link.Files
+	serverName  string
+	hostListen  string
+	linkTimeout time.Duration
+	join        joinOptions
+	pool        poolOptions
+	ssh         sshOptions
+	rootDir     string
+	podLogsDir  string
+	disk        diskOptions
 
 	credentials credentialOptions
 	plugins     pluginOptions
@@ -118,7 +119,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	o.hostFiles.Names = link.FileNames{CA: "--host-ca-file", Cert: "--host-cert-file", Key: "--host-key-file"}
 	fs.StringVar(&o.serverName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the one in --host (tls://)")
 	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address:port on which to accept the host's connection (reverse://)")
-	o.link.addFlags(fs)
+	fs.DurationVar(&o.linkTimeout, "link-timeout", liveness.DefaultTimeout, "how long both ends keep a link on which nothing arrives, from 15s to 1h. The connections of pods survive a shorter outage; the Node is NotReady after 15s regardless (tls://, ssh://, reverse://, --pool)")
 	o.join.addFlags(fs)
 	o.pool.addFlags(fs)
 	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "root directory for Tombolo's state on the host, such as pod directories and volumes (unix://, ssh://)")
@@ -214,9 +215,10 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 			sysctls = append(sysctls, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
 	}
+	linkTimeout := liveness.CheckTimeout(o.linkTimeout)
 	if err := usage(slices.Concat(
 		host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static, network, eviction,
-		shutdown, o.offline.check(s.target.Scheme), o.link.check(),
+		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
 		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.log.check(), sysctls,
 	)); err != nil {
 		return nil, err

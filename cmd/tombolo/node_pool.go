@@ -94,7 +94,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	logExposed(logger, o.keys()...)
 	return poolnode.Process{
 		Options: poolnode.Options{
-			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.link.timeout,
+			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.linkTimeout,
 			Clock: p.clock, Logger: logger,
 		},
 		Config: config, Secret: o.pool.secretName, Listen: o.hostListen, PeerListen: o.pool.listen, NodeIP: s.nodeIP,

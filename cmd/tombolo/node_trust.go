@@ -37,12 +37,12 @@ func (o *trustOptions) validate() (hostCIDRs []netip.Prefix, problems []error) {
 
 // csiPolicy restricts topology keys in a pool by default, because anyone with a token can add a host to it.
 func (o *trustOptions) csiPolicy(pool bool) provider.CSIPolicy {
-	keys := trimPatterns(o.topologyKeys)
-	return provider.CSIPolicy{Drivers: trimPatterns(o.csiDrivers), RestrictTopology: pool || len(keys) > 0, TopologyKeys: keys}
+	keys := nonBlank(o.topologyKeys)
+	return provider.CSIPolicy{Drivers: nonBlank(o.csiDrivers), RestrictTopology: pool || len(keys) > 0, TopologyKeys: keys}
 }
 
 func checkPatterns(flag string, patterns []string, check func(name string) []string) (problems []error) {
-	for _, pattern := range trimPatterns(patterns) {
+	for _, pattern := range nonBlank(patterns) {
 		name, wildcard := strings.CutSuffix(pattern, "*")
 		if wildcard {
 			name += "a"
@@ -50,13 +50,4 @@ func checkPatterns(flag string, patterns []string, check func(name string) []str
 		problems = append(problems, errorIf(len(check(name)) > 0, "--%s %q: must be a valid name, or the start of one followed by *", flag, pattern)...)
 	}
 	return problems
-}
-
-func trimPatterns(entries []string) (patterns []string) {
-	for _, entry := range entries {
-		if entry = strings.TrimSpace(entry); entry != "" {
-			patterns = append(patterns, entry)
-		}
-	}
-	return patterns
 }

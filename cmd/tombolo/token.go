@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/pflag"
 
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
-	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
@@ -130,12 +129,7 @@ func (o *tokenOptions) checkCreate() error {
 		limit = poolnode.MaxTokenValidity
 	}
 	problems := errorIf(o.validity <= 0 || o.validity > limit, "--validity %s: must be positive and at most %s", o.validity, limit)
-	if o.endpoint != "" {
-		if err := link.CheckConnect(o.endpoint); err != nil {
-			problems = append(problems, fmt.Errorf("--endpoint %w", err))
-		}
-	}
-	return usage(problems)
+	return usage(append(problems, checkEndpoint("endpoint", o.endpoint)...))
 }
 
 func newTokenListCommand(p *process) *cobra.Command {
