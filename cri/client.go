@@ -4,6 +4,7 @@
 package cri
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -58,21 +59,14 @@ type ClientOptions struct {
 
 // NewClient returns a Client that uses conn. The caller remains responsible for closing conn.
 func NewClient(conn grpc.ClientConnInterface, o ClientOptions) *Client {
-	c := &Client{
+	return &Client{
 		runtime:  runtimeapi.NewRuntimeServiceClient(conn),
 		images:   runtimeapi.NewImageServiceClient(conn),
 		identity: o.Identity,
-		timeout:  o.Timeout,
+		timeout:  cmp.Or(max(o.Timeout, 0), DefaultTimeout),
 		observe:  o.Observer,
-		clock:    o.Clock,
+		clock:    cmp.Or[clock.PassiveClock](o.Clock, clock.RealClock{}),
 	}
-	if c.timeout <= 0 {
-		c.timeout = DefaultTimeout
-	}
-	if c.clock == nil {
-		c.clock = clock.RealClock{}
-	}
-	return c
 }
 
 // Version returns the runtime's name and version.

@@ -4,12 +4,14 @@
 package cri
 
 import (
+	"slices"
 	"strconv"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	resourcehelper "k8s.io/component-helpers/resource"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/ptr"
 )
 
 // Constants that convert CPU quantities to cgroup values, as in the kubelet: shares are clamped to the kernel's bounds, and the
@@ -142,15 +144,8 @@ func unallocatedShare(pod *v1.Pod) int64 {
 
 // isSidecar reports whether c is a restartable init container of the pod.
 func isSidecar(pod *v1.Pod, c *v1.Container) bool {
-	if c.RestartPolicy == nil || *c.RestartPolicy != v1.ContainerRestartPolicyAlways {
-		return false
-	}
-	for i := range pod.Spec.InitContainers {
-		if pod.Spec.InitContainers[i].Name == c.Name {
-			return true
-		}
-	}
-	return false
+	return ptr.Deref(c.RestartPolicy, "") == v1.ContainerRestartPolicyAlways &&
+		slices.ContainsFunc(pod.Spec.InitContainers, func(other v1.Container) bool { return other.Name == c.Name })
 }
 
 // smallestRequest returns the smallest memory request among the pod's regular containers.

@@ -4,6 +4,7 @@
 package cri
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -117,18 +118,12 @@ func containerSecurity(in ContainerInput) (*runtimeapi.LinuxContainerSecurityCon
 func effectiveSecurity(pod *v1.Pod, c *v1.Container) v1.SecurityContext {
 	sc := ptr.Deref(c.SecurityContext, v1.SecurityContext{})
 	p := ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{})
-	setDefault(&sc.RunAsUser, p.RunAsUser)
-	setDefault(&sc.RunAsGroup, p.RunAsGroup)
-	setDefault(&sc.RunAsNonRoot, p.RunAsNonRoot)
-	setDefault(&sc.SELinuxOptions, p.SELinuxOptions)
-	setDefault(&sc.SeccompProfile, p.SeccompProfile)
+	sc.RunAsUser = cmp.Or(sc.RunAsUser, p.RunAsUser)
+	sc.RunAsGroup = cmp.Or(sc.RunAsGroup, p.RunAsGroup)
+	sc.RunAsNonRoot = cmp.Or(sc.RunAsNonRoot, p.RunAsNonRoot)
+	sc.SELinuxOptions = cmp.Or(sc.SELinuxOptions, p.SELinuxOptions)
+	sc.SeccompProfile = cmp.Or(sc.SeccompProfile, p.SeccompProfile)
 	return sc
-}
-
-func setDefault[T any](field **T, value *T) {
-	if *field == nil {
-		*field = value
-	}
 }
 
 // checkNonRoot rejects a runAsNonRoot container that would run as root or whose user cannot be verified.
@@ -249,9 +244,11 @@ func seccompProfile(in ContainerInput, p *v1.SeccompProfile) (*runtimeapi.Securi
 // apparmorProfile returns the first AppArmor profile set by the container, its deprecated annotation or the pod. If none is
 // set, it returns nil and the runtime applies its default.
 func apparmorProfile(pod *v1.Pod, c *v1.Container) *runtimeapi.SecurityProfile {
-	p := ptr.Deref(c.SecurityContext, v1.SecurityContext{}).AppArmorProfile
-	setDefault(&p, annotatedAppArmor(pod.Annotations[v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]))
-	setDefault(&p, ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{}).AppArmorProfile)
+	p := cmp.Or(
+		ptr.Deref(c.SecurityContext, v1.SecurityContext{}).AppArmorProfile,
+		annotatedAppArmor(pod.Annotations[v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]),
+		ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{}).AppArmorProfile,
+	)
 	if p == nil {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // Metrics is an Observer that records runtime operations under the kubelet's metric names.
@@ -22,26 +23,23 @@ const labelOperationType = "operation_type"
 
 // NewMetrics returns Metrics and registers them with r unless r is nil. It panics if they are already registered.
 func NewMetrics(r prometheus.Registerer) *Metrics {
-	m := &Metrics{
-		total: prometheus.NewCounterVec(prometheus.CounterOpts{
+	factory := promauto.With(r)
+	return &Metrics{
+		total: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_runtime_operations_total",
 			Help: "Cumulative number of runtime operations by operation type.",
 		}, []string{labelOperationType}),
-		errors: prometheus.NewCounterVec(prometheus.CounterOpts{
+		errors: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_runtime_operations_errors_total",
 			Help: "Cumulative number of runtime operation errors by operation type.",
 		}, []string{labelOperationType}),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "kubelet_runtime_operations_duration_seconds",
 			Help: "Duration in seconds of runtime operations by operation type.",
 			// The kubelet uses the same buckets.
 			Buckets: prometheus.ExponentialBuckets(.005, 2.5, 14),
 		}, []string{labelOperationType}),
 	}
-	if r != nil {
-		r.MustRegister(m.total, m.errors, m.duration)
-	}
-	return m
 }
 
 // Observe records one operation.

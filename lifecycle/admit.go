@@ -11,9 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -25,12 +23,10 @@ var preempted = &status.Failure{
 
 // admitter admits, defers or rejects new pods, and preempts pods for critical ones. Only the sync loop uses it.
 type admitter struct {
+	*podView
 	// handlers run in order for every new pod. The first rejection wins.
 	handlers admission.Handlers
 	facts    func() admission.Facts
-	view     *podView
-	pods     *podstore.Store
-	workers  *podworker.Workers
 	status   *status.Manager
 	killer   *podKiller
 	recorder eventRecorder
@@ -47,11 +43,11 @@ type admitter struct {
 // A pod that this or an earlier node process admitted is never rejected later. Such a pod has a start time in its status or, if the
 // process exited before writing it, may have sandboxes or containers.
 func (a *admitter) admit(pod *v1.Pod, final bool) bool {
-	if pod.DeletionTimestamp != nil || pod.Status.StartTime != nil || podrules.Terminal(pod.Status.Phase) || a.view.inRuntime(pod.UID) {
+	if pod.DeletionTimestamp != nil || pod.Status.StartTime != nil || podrules.Terminal(pod.Status.Phase) || a.inRuntime(pod.UID) {
 		return true
 	}
 	facts := a.facts()
-	facts.ActivePods = a.afterPreemptions(a.view.allocated())
+	facts.ActivePods = a.afterPreemptions(a.allocated())
 	preemption, rejection := a.handlers.AdmitOrPreempt(pod, facts)
 	switch {
 	case preemption != nil:
@@ -69,7 +65,7 @@ func (a *admitter) admit(pod *v1.Pod, final bool) bool {
 // admitDeferred reports whether a pod without a worker may start. If its admission was deferred, it is repeated once the pods that
 // it preempted have stopped.
 func (a *admitter) admitDeferred(pod *v1.Pod) bool {
-	if slices.ContainsFunc(a.preemptions[pod.UID], a.view.stopping) {
+	if slices.ContainsFunc(a.preemptions[pod.UID], a.stopping) {
 		return false
 	}
 	delete(a.preemptions, pod.UID)

@@ -56,13 +56,7 @@ func assemble(o Options) *Engine {
 		Sink: o.Sink, CouldHaveRunningContainers: view.couldHaveRunningContainers, Clock: o.Clock,
 		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
 	})
-	killer := &podKiller{
-		pods:     view.pods,
-		workers:  view.workers,
-		resizes:  view.resizes,
-		log:      o.Logger,
-		failures: map[types.UID]*status.Failure{},
-	}
+	killer := &podKiller{podView: view, log: o.Logger}
 	limits, nodePressure, collector := newReclaimers(o, view, killer)
 	images := image.New(image.Options{
 		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,
@@ -75,7 +69,7 @@ func assemble(o Options) *Engine {
 	})
 	beat := &heartbeat{clock: o.Clock}
 	shutdown := &shutdownManager{
-		view: view, pods: view.pods, workers: view.workers, status: statuses, killer: killer, heartbeat: beat,
+		podView: view, status: statuses, killer: killer, heartbeat: beat,
 		volumes: o.Plugins.Volumes, clock: o.Clock, log: o.Logger,
 	}
 	facts := admissionFacts(o, view, nodePressure)
@@ -93,22 +87,21 @@ func assemble(o Options) *Engine {
 	}
 	return &Engine{
 		opts: o, log: o.Logger, clock: o.Clock, recorder: recorder, metrics: metrics,
-		pods: view.pods, pleg: view.pleg, workers: view.workers, resizes: view.resizes, status: statuses,
+		podView: view, status: statuses,
 		probes: steps.probes, exits: steps.exits, gc: collector, orphans: orphans, pressure: nodePressure,
-		view: view, killer: killer, podIPs: steps.publisher.podIPs, publisher: steps.publisher, steps: steps, shutdown: shutdown,
+		killer: killer, podIPs: steps.publisher.podIPs, publisher: steps.publisher, steps: steps, shutdown: shutdown,
 		admitter: &admitter{
-			handlers: handlers, facts: facts, view: view, pods: view.pods, workers: view.workers, status: statuses, killer: killer,
+			handlers: handlers, facts: facts, podView: view, status: statuses, killer: killer,
 			recorder: recorder, metrics: metrics, preemptions: map[types.UID][]types.UID{},
 		},
 		resizeAdmitter: &resizeAdmitter{
-			facts: facts, pods: view.pods, workers: view.workers, resizes: view.resizes, machine: o.Machine,
-			limitedSwap: o.LimitedSwap, noPodCgroups: o.NoPodCgroups,
+			podView: view, facts: facts, machine: o.Machine, limitedSwap: o.LimitedSwap, noPodCgroups: o.NoPodCgroups,
 		},
 		qosCgroups: &qosCgroups{host: o.Host, noPodCgroups: o.NoPodCgroups, clock: o.Clock, log: o.Logger},
 		refresh:    newRefreshes(), heartbeat: beat, loops: loops,
 		podCleanups: []func(types.UID){
 			steps.publisher.messages.byID.Forget, steps.sync.Forget, steps.stopper.term.Forget, steps.exits.Forget, steps.probes.Remove,
-			steps.publisher.published.forget, killer.forget, o.Objects.Forget, steps.publisher.podIPs.forget,
+			steps.publisher.published.forget, killer.failures.Forget, o.Objects.Forget, steps.publisher.podIPs.forget,
 		},
 	}
 }
@@ -138,7 +131,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager,
 	var nodePressure *pressure.Manager
 	if p := o.NodePressure; p != nil {
 		evictor := &pressureEvictor{
-			pods: view.pods, workers: view.workers, pleg: view.pleg, killer: killer, gc: late, reclaimImages: p.ReclaimImages,
+			podView: view, killer: killer, gc: late, reclaimImages: p.ReclaimImages,
 			limits: limits, recorder: recorder, clock: o.Clock,
 		}
 		nodePressure = pressure.New(pressure.Options{
@@ -146,7 +139,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager,
 			ReclaimDisk: evictor.reclaimDisk, Evict: evictor.evict, Warn: p.Warn, Clock: o.Clock, Logger: log,
 		})
 	}
-	policy := &reclaimPolicy{pods: view.pods, workers: view.workers, killer: killer, machine: o.Machine, pressure: nodePressure}
+	policy := &reclaimPolicy{podView: view, killer: killer, machine: o.Machine, pressure: nodePressure}
 	collector := gc.New(gc.Options{
 		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{o.Host, o.Plugins}, Reclaimable: policy.reclaimable,
 		Pods: orphan.Removal{Pods: view.pods, Workers: view.workers, PLEG: view.pleg}.Removable, Recorder: o.Recorder, Clock: o.Clock,
@@ -229,12 +222,12 @@ func newPodSteps(
 	})
 	return &podSteps{
 		publisher: &publisher{
-			published: last, status: statuses, pods: view.pods, workers: view.workers, pleg: view.pleg, sync: syncer, probes: probes,
-			resizes: view.resizes, exits: exits, messages: messages, killer: killer, podIPs: ips, machine: o.Machine, plugins: o.Plugins,
+			published: last, status: statuses, podView: view, sync: syncer, probes: probes,
+			exits: exits, messages: messages, killer: killer, podIPs: ips, machine: o.Machine, plugins: o.Plugins,
 			clock: o.Clock, metrics: metrics,
 		},
 		stopper: &podStopper{term: term, pleg: view.pleg, messages: messages, identity: o.Identity, recorder: recorder, clock: o.Clock},
-		status:  statuses, killer: killer, pleg: view.pleg, sync: syncer, probes: probes, resizes: view.resizes, exits: exits,
+		status:  statuses, killer: killer, podView: view, sync: syncer, probes: probes, exits: exits,
 		volumes: volumes, gc: collector, machine: o.Machine, objects: o.Objects, plugins: o.Plugins,
 		recorder: recorder, clock: o.Clock, log: o.Logger,
 	}

@@ -4,6 +4,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -25,7 +26,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/orphan"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -132,16 +132,13 @@ func (o *Options) validate() error {
 
 // Engine runs the pods of one node.
 type Engine struct {
+	*podView
 	opts     Options
 	log      *slog.Logger
 	clock    clock.WithTicker
 	recorder eventRecorder
 	metrics  *metrics
 
-	pods    *podstore.Store
-	pleg    *pleg.PLEG
-	workers *podworker.Workers
-	resizes *resize.Manager
 	status  *status.Manager
 	probes  *probe.Manager
 	exits   *exithook.Runner
@@ -150,7 +147,6 @@ type Engine struct {
 	// pressure is nil without Options.NodePressure.
 	pressure *pressure.Manager
 
-	view           *podView
 	killer         *podKiller
 	podIPs         *podIPs
 	publisher      *publisher
@@ -174,9 +170,7 @@ func New(o Options) (*Engine, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.LastSeen == nil {
 		o.LastSeen = o.Heard
 	}

@@ -114,6 +114,6 @@ func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 // waitsToStart reports whether a static pod must wait for its predecessor of the same name to terminate, for the cleanup of its
 // own previous run, or for the end of a host shutdown. Housekeeping starts the pod afterwards.
 func (e *Engine) waitsToStart(pod *v1.Pod) bool {
-	return podrules.Static(pod) && (e.shutdown.inProgress.Load() && !e.view.inRuntime(pod.UID) ||
+	return podrules.Static(pod) && (e.shutdown.inProgress.Load() && !e.inRuntime(pod.UID) ||
 		e.orphans.InFlight(pod.UID) || e.workers.NameInUse(pod) || len(e.orphans.ReplacedBy(pod)) > 0)
 }

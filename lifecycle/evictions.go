@@ -11,7 +11,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
@@ -38,8 +37,7 @@ func (l *limitEvictor) evict(pod *v1.Pod, why evict.Verdict) bool {
 
 // reclaimPolicy decides which terminated pods lose their containers early to free disk space.
 type reclaimPolicy struct {
-	pods     *podstore.Store
-	workers  *podworker.Workers
+	*podView
 	killer   *podKiller
 	machine  Machine
 	pressure *pressure.Manager // nil without Options.NodePressure

@@ -29,7 +29,7 @@ func (e *Engine) UnfinishedPods() (pods []*v1.Pod, synced bool) {
 		if latest, ok := e.status.Get(pod.UID); ok {
 			pod.Status = *status.Merge(&desired.Status, &latest, false, e.clock.Now())
 		}
-		if !e.pods.Rejected(pod.UID) && !e.pods.Deferred(pod.UID) && (!podrules.Terminal(pod.Status.Phase) || e.view.stopping(pod.UID)) {
+		if !e.pods.Rejected(pod.UID) && !e.pods.Deferred(pod.UID) && (!podrules.Terminal(pod.Status.Phase) || e.stopping(pod.UID)) {
 			pods = append(pods, &pod)
 		}
 	}

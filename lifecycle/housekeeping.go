@@ -39,7 +39,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 		withStatus[uid] = struct{}{}
 	}
 	e.status.Retain(withStatus)
-	active := e.view.active()
+	active := e.active()
 	e.metrics.setPods(e.Pods(), active)
 	e.qosCgroups.update(ctx, wg, active)
 	runtimePods, _, _ := e.pleg.Observation() // the sync loop only starts after the first relist
@@ -50,7 +50,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 // resetPod drops the status, failure and exit hook state of a terminated pod that is desired again under the same UID.
 func (e *Engine) resetPod(uid types.UID) {
 	e.status.Forget(uid)
-	e.killer.forget(uid)
+	e.killer.failures.Forget(uid)
 	e.exits.Forget(uid)
 }
 

@@ -6,7 +6,6 @@ package lifecycle
 import (
 	"errors"
 	"log/slog"
-	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -14,21 +13,17 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
-	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
 // podKiller terminates the pods that the node fails, as for an eviction, a preemption or a shutdown, and records the reasons.
 type podKiller struct {
-	pods    *podstore.Store
-	workers *podworker.Workers
-	resizes *resize.Manager
-	log     *slog.Logger
+	*podView
+	log *slog.Logger
 
-	mu       sync.Mutex
-	failures map[types.UID]*status.Failure
+	failures podmap.Map[*status.Failure]
 }
 
 // kill terminates a pod within grace and fails it, without blocking. A pod that is already terminating keeps its outcome, and
@@ -38,7 +33,7 @@ func (k *podKiller) kill(pod *v1.Pod, why *status.Failure, grace time.Duration) 
 	if !ok {
 		return false
 	}
-	failed := !k.workers.TerminationRequested(pod.UID) && k.add(pod.UID, why)
+	failed := !k.workers.TerminationRequested(pod.UID) && k.failures.Add(pod.UID, why)
 	if failed {
 		k.log.Info("Killing pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "reason", why.Reason, "message", why.Message)
 	}
@@ -48,8 +43,8 @@ func (k *podKiller) kill(pod *v1.Pod, why *status.Failure, grace time.Duration) 
 
 // failOnPluginError fails the pod if its sync ended with a fatal plugin error, and reports whether it did.
 func (k *podKiller) failOnPluginError(pod *v1.Pod, err error) bool {
-	var failure *plugins.PodError
-	if !errors.As(err, &failure) || !failure.Fatal {
+	failure, ok := errors.AsType[*plugins.PodError](err)
+	if !ok || !failure.Fatal {
 		return false
 	}
 	k.kill(pod, &status.Failure{Reason: failure.Reason, Message: failure.Message}, removedGrace)
@@ -65,26 +60,8 @@ func (k *podKiller) wasEvicted(uid types.UID) bool {
 	return ok && pod.Status.Phase == v1.PodFailed && pod.Status.Reason == evict.Reason
 }
 
-// add records why a pod is failed. It returns false if the pod already has a failure.
-func (k *podKiller) add(uid types.UID, why *status.Failure) bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.failures[uid] != nil {
-		return false
-	}
-	k.failures[uid] = why
-	return true
-}
-
 // failure returns why this process failed the pod, or nil if it did not.
 func (k *podKiller) failure(uid types.UID) *status.Failure {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.failures[uid]
-}
-
-func (k *podKiller) forget(uid types.UID) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	delete(k.failures, uid)
+	why, _ := k.failures.Get(uid)
+	return why
 }

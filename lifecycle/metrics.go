@@ -5,6 +5,7 @@ package lifecycle
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -23,47 +24,44 @@ type metrics struct {
 
 func newMetrics(r prometheus.Registerer) *metrics {
 	static := []string{"static"}
-	m := &metrics{
-		rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		rejections: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_admission_rejections_total",
 			Help: "Cumulative number of pods rejected at admission, by reason.",
 		}, []string{"reason"}),
-		preemptions: prometheus.NewCounterVec(prometheus.CounterOpts{
+		preemptions: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_preemptions",
 			Help: "Cumulative number of pods preempted for a critical pod, by the resource that was lacking.",
 		}, []string{"preemption_signal"}),
-		orphans: prometheus.NewCounter(prometheus.CounterOpts{
+		orphans: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_orphaned_runtime_pods_total",
 			Help: "Cumulative number of running pods found in the runtime whose API object was confirmed to be deleted.",
 		}),
-		restarted: prometheus.NewCounterVec(prometheus.CounterOpts{
+		restarted: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_restarted_pods_total",
 			Help: "Cumulative number of pods that were removed and added again with the same UID while terminating, by whether they are static.",
 		}, static),
-		start: prometheus.NewHistogram(prometheus.HistogramOpts{
+		start: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pod_start_duration_seconds",
 			Help: "Duration in seconds from the node first seeing a pod to the pod reaching the Running phase.",
 			Buckets: []float64{
 				.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600,
 			},
 		}),
-		desired: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		desired: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "kubelet_desired_pods",
 			Help: "Number of pods that the node is instructed to run, by whether they are static.",
 		}, static),
-		active: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		active: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "kubelet_active_pods",
 			Help: "Number of pods that count as active during admission, by whether they are static.",
 		}, static),
-		mirrors: prometheus.NewGauge(prometheus.GaugeOpts{
+		mirrors: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "kubelet_mirror_pods",
 			Help: "Number of mirror pods that the node tries to create, one per static pod.",
 		}),
 	}
-	if r != nil {
-		r.MustRegister(m.rejections, m.preemptions, m.orphans, m.restarted, m.start, m.desired, m.active, m.mirrors)
-	}
-	return m
 }
 
 func (m *metrics) setPods(desired, active []*v1.Pod) {

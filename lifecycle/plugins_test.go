@@ -111,7 +111,7 @@ func TestDevicesAreAwaitedAndReleasedBeforeTerminalPhase(t *testing.T) {
 		if status := w.api.get("a").Status; status.Phase != v1.PodRunning || status.ContainerStatuses[0].State.Terminated == nil {
 			t.Errorf("before the release, the status is %+v; want Running with a terminated container", status)
 		}
-		if ranked := w.engine.view.rankable(); len(ranked) > 0 {
+		if ranked := w.engine.rankable(); len(ranked) > 0 {
 			t.Error("the stopped pod is a candidate for eviction, and would be chosen in every round")
 		}
 		d.fail(nil, nil)

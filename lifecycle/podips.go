@@ -114,8 +114,8 @@ func (p *podIPs) accept(pod *v1.Pod, ip netip.Addr) bool {
 }
 
 func readySandboxIPs(rs *cri.PodStatus) []string {
-	if len(rs.Sandboxes) == 0 || !rs.Sandboxes[0].Ready || rs.Sandboxes[0].HostNetwork {
-		return nil
+	if sandbox := rs.ReadySandbox(); sandbox != nil && !sandbox.HostNetwork {
+		return sandbox.IPs
 	}
-	return rs.Sandboxes[0].IPs
+	return nil
 }

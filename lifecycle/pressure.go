@@ -15,10 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
-	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -57,9 +54,7 @@ func pressureConditions(m *pressure.Manager) []v1.NodeConditionType {
 
 // pressureEvictor reclaims disk space and evicts pods for the pressure manager.
 type pressureEvictor struct {
-	pods          *podstore.Store
-	workers       *podworker.Workers
-	pleg          *pleg.PLEG
+	*podView
 	killer        *podKiller
 	gc            podCollector
 	reclaimImages func(context.Context) error

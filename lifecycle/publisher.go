@@ -15,12 +15,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
-	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
-	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/probe"
-	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -55,14 +51,11 @@ func (s *published) forget(uid types.UID) {
 
 // publisher generates a pod's API status from the state of the engine's components.
 type publisher struct {
+	*podView
 	published *published
 	status    *status.Manager
-	pods      *podstore.Store
-	workers   *podworker.Workers
-	pleg      *pleg.PLEG
 	sync      *podsync.Syncer
 	probes    *probe.Manager
-	resizes   *resize.Manager
 	exits     *exithook.Runner
 	messages  *messages
 	killer    *podKiller

@@ -12,7 +12,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
@@ -26,10 +25,8 @@ const (
 
 // resizeAdmitter checks in-place resizes against the node, and retries the pending ones.
 type resizeAdmitter struct {
+	*podView
 	facts        func() admission.Facts
-	pods         *podstore.Store
-	workers      *podworker.Workers
-	resizes      *resize.Manager
 	machine      Machine
 	limitedSwap  bool
 	noPodCgroups bool

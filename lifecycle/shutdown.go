@@ -18,8 +18,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/podstore"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
@@ -48,9 +48,7 @@ func (e *Engine) ShutDown(ctx context.Context, periods map[int32]time.Duration, 
 
 // shutdownManager terminates the pods before a host shutdown, and keeps new pods from starting during it.
 type shutdownManager struct {
-	view      *podView
-	pods      *podstore.Store
-	workers   *podworker.Workers
+	*podView
 	status    *status.Manager
 	killer    *podKiller
 	heartbeat *heartbeat
@@ -133,7 +131,7 @@ func (s *shutdown) activePods() []*v1.Pod {
 	if !s.manager.heartbeat.started() {
 		return nil
 	}
-	return s.manager.view.active()
+	return s.manager.active()
 }
 
 // terminate kills the pods of all groups up to the given one by end, and reports whether the pods of that group have stopped. It
@@ -186,12 +184,7 @@ func (s *shutdown) poll(ctx context.Context, end time.Time, check func() bool) b
 		if ok := check(); ok || left <= 0 {
 			return ok
 		}
-		timer := clock.NewTimer(min(left, terminationPoll))
-		select {
-		case <-ctx.Done():
-		case <-timer.C():
-		}
-		timer.Stop()
+		backoff.Sleep(ctx, clock, min(left, terminationPoll))
 	}
 	return false
 }

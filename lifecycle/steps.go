@@ -17,13 +17,11 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
-	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/probe"
-	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
@@ -31,14 +29,13 @@ import (
 
 // podSteps implements podworker.Steps. The steps of one pod run in its worker, one at a time.
 type podSteps struct {
+	*podView
 	status    *status.Manager
 	publisher *publisher
 	stopper   *podStopper
 	killer    *podKiller
-	pleg      *pleg.PLEG
 	sync      *podsync.Syncer
 	probes    *probe.Manager
-	resizes   *resize.Manager
 	exits     *exithook.Runner
 	volumes   *volume.Manager
 	gc        *gc.Collector

@@ -4,6 +4,7 @@
 package evict
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -57,9 +58,7 @@ type Manager struct {
 
 // New returns a Manager, which is idle until Run is called.
 func New(o Options) *Manager {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Manager{opts: o, metrics: newMetrics(o.Registerer), slots: make(chan struct{}, parallel), next: map[types.UID]time.Time{}}
 }
 

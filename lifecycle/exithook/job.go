@@ -62,7 +62,7 @@ func (j *job) run(ctx context.Context) error {
 	if res.err != nil {
 		j.event(v1.EventTypeWarning, "FailedPreStopHook", fmt.Sprintf("preStop hook of finished container %s failed: %v", j.Container.Name, res.err))
 	}
-	j.log.Info("Finished preStop hook of exited container", "pod", j.pod.Namespace+"/"+j.pod.Name, "uid", j.pod.UID,
+	j.opts.Logger.Info("Finished preStop hook of exited container", "pod", j.pod.Namespace+"/"+j.pod.Name, "uid", j.pod.UID,
 		"container", j.Container.Name, "outcome", string(res.outcome), "error", res.err)
 	return nil
 }

@@ -3,15 +3,14 @@
 
 package exithook
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
 func newHookCounter(r prometheus.Registerer) *prometheus.CounterVec {
-	hooks := prometheus.NewCounterVec(prometheus.CounterOpts{
+	return promauto.With(r).NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_prestop_on_exit_hooks_total",
 		Help: "Cumulative number of preStop hooks of containers that exited on their own, by outcome.",
 	}, []string{"outcome"})
-	if r != nil {
-		r.MustRegister(hooks)
-	}
-	return hooks
 }

@@ -4,6 +4,7 @@
 package exithook
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -72,20 +73,17 @@ type Options struct {
 // Runner runs the preStop hooks of containers that exited on their own.
 type Runner struct {
 	opts    Options
-	log     *slog.Logger
 	hooks   *prometheus.CounterVec
 	tracker *tracker
 }
 
 // New returns a Runner.
 func New(o Options) *Runner {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.ClockOffset == nil {
 		o.ClockOffset = func() time.Duration { return 0 }
 	}
-	return &Runner{opts: o, log: o.Logger, hooks: newHookCounter(o.Registerer), tracker: newTracker()}
+	return &Runner{opts: o, hooks: newHookCounter(o.Registerer), tracker: newTracker()}
 }
 
 // Complete reports whether an opted-in pod that is not terminating has completed on its own and must be terminated with its exit

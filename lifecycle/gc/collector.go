@@ -4,6 +4,7 @@
 package gc
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,8 @@ import (
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 )
 
 // Period is the interval between passes, the same as the kubelet's container GC period.
@@ -88,19 +91,16 @@ type Collector struct {
 	opts    Options
 	trigger chan struct{}
 
-	mu   sync.Mutex
-	busy map[types.UID]bool // pods that are being swept
+	busy podmap.Map[bool] // pods that are being swept
 }
 
 // New returns a Collector.
 func New(o Options) *Collector {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Reclaimable == nil {
 		o.Reclaimable = o.Spent
 	}
-	return &Collector{opts: o, trigger: make(chan struct{}, 1), busy: map[types.UID]bool{}}
+	return &Collector{opts: o, trigger: make(chan struct{}, 1)}
 }
 
 // Run performs a pass every Period, and after each Trigger, until ctx is canceled.

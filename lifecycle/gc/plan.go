@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
@@ -48,13 +49,8 @@ func (c *Collector) planAll(sandboxes []*runtimeapi.PodSandbox, containers []*ru
 		containersOf[uid] = append(containersOf[uid], container)
 	}
 	plans := map[types.UID]*plan{}
-	for uid := range sandboxesOf {
+	for uid := range sets.KeySet(sandboxesOf).Union(sets.KeySet(containersOf)) {
 		plans[uid] = c.planPod(uid, sandboxesOf[uid], containersOf[uid])
-	}
-	for uid := range containersOf {
-		if _, done := plans[uid]; !done {
-			plans[uid] = c.planPod(uid, nil, containersOf[uid])
-		}
 	}
 	delete(plans, "")
 	return plans

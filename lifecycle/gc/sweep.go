@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // unknownGrace is the grace period for stopping a container in an unknown state before its removal: the kubelet's minimum.
@@ -20,10 +19,10 @@ const unknownGrace = 2 * time.Second
 // sweep executes a plan, unless the pod is already being swept: the runtime rejects concurrent removals of one object. An object
 // that cannot be removed is left to the next pass, with everything that depends on it.
 func (c *Collector) sweep(ctx context.Context, p *plan) error {
-	if !c.begin(p.uid) {
+	if !c.busy.Add(p.uid, true) {
 		return nil
 	}
-	defer c.end(p.uid)
+	defer c.busy.Forget(p.uid)
 	if removable, known := c.opts.Pods(p.uid); p.deleted && !removable || !p.deleted && !known {
 		return nil // the pod's state changed after planning
 	}
@@ -53,22 +52,6 @@ func (c *Collector) sweep(ctx context.Context, p *plan) error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-func (c *Collector) begin(uid types.UID) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.busy[uid] {
-		return false
-	}
-	c.busy[uid] = true
-	return true
-}
-
-func (c *Collector) end(uid types.UID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.busy, uid)
 }
 
 // removeContainer removes a container's logs and then the container, so that no log file is orphaned. withLogs is false for a

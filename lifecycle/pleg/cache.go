@@ -4,6 +4,7 @@
 package pleg
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -176,11 +177,7 @@ func (c *cache) complete(at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.listed = at
-	for uid, e := range c.entries {
-		if e.absent && e.seen.Before(at) {
-			delete(c.entries, uid)
-		}
-	}
+	maps.DeleteFunc(c.entries, func(_ types.UID, e *entry) bool { return e.absent && e.seen.Before(at) })
 	for uid := range c.waiters {
 		c.notifyLocked(uid)
 	}

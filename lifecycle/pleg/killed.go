@@ -5,6 +5,7 @@ package pleg
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -20,16 +21,9 @@ const exitReasonDelay = time.Second
 // killedSince reports whether a container was killed, with no specific reason yet, since the given states. It returns false for nil
 // states, because the kill may then be old.
 func killedSince(before map[string]state, status *cri.PodStatus) bool {
-	if before == nil {
-		return false
-	}
-	for i := range status.Containers {
-		cs := &status.Containers[i]
-		if cs.WasKilled() && before[cs.ID] != exited {
-			return true
-		}
-	}
-	return false
+	return before != nil && slices.ContainsFunc(status.Containers, func(cs cri.ContainerStatus) bool {
+		return cs.WasKilled() && before[cs.ID] != exited
+	})
 }
 
 // delayedInspection is the follow-up inspection that fetches the exit reason of a killed container.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -26,48 +27,45 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		duration: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_relist_duration_seconds",
 			Help: "Duration in seconds of relisting all pods, excluding the concurrent inspections of changed pods.",
 		}),
-		podDuration: prometheus.NewHistogram(prometheus.HistogramOpts{
+		podDuration: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_pod_relist_duration_seconds",
 			Help: "Duration in seconds of relisting a single pod on demand, excluding its inspection.",
 		}),
-		interval: prometheus.NewHistogram(prometheus.HistogramOpts{
+		interval: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_pleg_relist_interval_seconds",
 			Help: "Interval in seconds between the starts of relists.",
 		}),
-		lastSeen: prometheus.NewGauge(prometheus.GaugeOpts{
+		lastSeen: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "kubelet_pleg_last_seen_seconds",
 			Help: "Unix time in seconds when the PLEG last observed the runtime, through a successful list or a matching digest from the host.",
 		}),
-		discarded: prometheus.NewCounter(prometheus.CounterOpts{
+		discarded: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_pleg_discard_events",
 			Help: "Number of events discarded because the event channel was full.",
 		}),
-		stale: prometheus.NewGauge(prometheus.GaugeOpts{
+		stale: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "tombolo_pleg_stale_pods",
 			Help: "Number of pods whose cached status is outdated because their inspection is slow or has failed.",
 		}),
-		mismatches: prometheus.NewCounter(prometheus.CounterOpts{
+		mismatches: factory.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_pleg_digest_mismatches_total",
 			Help: "Number of relists triggered because the host's container digest did not match the PLEG cache.",
 		}),
-		pods: prometheus.NewGauge(prometheus.GaugeOpts{
+		pods: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "kubelet_running_pods",
 			Help: "Number of pods that have a ready pod sandbox.",
 		}),
-		containers: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		containers: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "kubelet_running_containers",
 			Help: "Number of containers by state.",
 		}, []string{"container_state"}),
 	}
-	if r != nil {
-		r.MustRegister(m.duration, m.podDuration, m.interval, m.lastSeen, m.discarded, m.stale, m.mismatches, m.pods, m.containers)
-	}
-	return m
 }
 
 func (m *metrics) count(records map[types.UID]*record) {

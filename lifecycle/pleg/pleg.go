@@ -135,9 +135,7 @@ func New(o Options) *PLEG {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	o.RelistPeriod = cmp.Or(max(o.RelistPeriod, 0), DefaultRelistPeriod)
 	o.RelistThreshold = cmp.Or(max(o.RelistThreshold, 0), DefaultRelistThreshold)
 	o.InspectTimeout = cmp.Or(max(o.InspectTimeout, 0), DefaultInspectTimeout)

@@ -15,6 +15,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 )
@@ -57,13 +58,10 @@ func ProbeGRPCRequest(pod *v1.Pod, container *v1.Container, action *v1.GRPCActio
 	if err != nil {
 		return nil, actionError(pod, container, "grpc", err)
 	}
-	req := &host.GRPCRequest{
+	return &host.GRPCRequest{
 		Host: address, Port: port, UserAgent: probeUserAgent, TLS: action.Mode != nil && *action.Mode == v1.GRPCProbeModeTLS,
-	}
-	if action.Service != nil {
-		req.Service = *action.Service
-	}
-	return req, nil
+		Service: ptr.Deref(action.Service, ""),
+	}, nil
 }
 
 func httpRequest(

@@ -66,13 +66,8 @@ func RegularEverCreated(pod *v1.Pod, status *cri.PodStatus) bool {
 func hasRegularInstance(pod *v1.Pod, status *cri.PodStatus, sandboxID string) bool {
 	for i := range status.Containers {
 		instance := &status.Containers[i]
-		if sandboxID != "" && instance.SandboxID != sandboxID {
-			continue
-		}
-		for j := range pod.Spec.Containers {
-			if pod.Spec.Containers[j].Name == instance.Name {
-				return true
-			}
+		if _, kind := Find(pod, instance.Name); kind == RegularContainer && (sandboxID == "" || instance.SandboxID == sandboxID) {
+			return true
 		}
 	}
 	return false

@@ -192,10 +192,5 @@ func kindOf(pod *v1.Pod, name string) podrules.ContainerKind {
 }
 
 func anyMayRun(status *cri.PodStatus) bool {
-	for i := range status.Containers {
-		if status.Containers[i].MayRun() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(status.Containers, func(c cri.ContainerStatus) bool { return c.MayRun() })
 }

@@ -6,7 +6,6 @@ package podsync
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -26,47 +26,19 @@ type Cgroups interface {
 
 // cgroupCache holds the cgroup settings that this process applied. A missing entry only causes them to be applied again.
 type cgroupCache struct {
-	pods podMap[appliedCgroup]
+	pods podmap.Map[appliedCgroup]
 	// sandboxes holds the resources last sent to the runtime for each pod's sandbox.
-	sandboxes podMap[sandboxUpdate]
+	sandboxes podmap.Map[sandboxUpdate]
 }
 
 func (m *cgroupCache) forget(uid types.UID) {
-	m.pods.forget(uid)
-	m.sandboxes.forget(uid)
+	m.pods.Forget(uid)
+	m.sandboxes.Forget(uid)
 }
 
 type appliedCgroup struct {
 	resources host.CgroupResources
 	parent    string
-}
-
-// podMap is a map keyed by pod UID that is safe for concurrent use.
-type podMap[T any] struct {
-	mu    sync.Mutex
-	byUID map[types.UID]T
-}
-
-func (n *podMap[T]) get(uid types.UID) (value T, known bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	value, known = n.byUID[uid]
-	return value, known
-}
-
-func (n *podMap[T]) set(uid types.UID, value T) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.byUID == nil {
-		n.byUID = map[types.UID]T{}
-	}
-	n.byUID[uid] = value
-}
-
-func (n *podMap[T]) forget(uid types.UID) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	delete(n.byUID, uid)
 }
 
 // cgroupFor returns the desired pod cgroup. CPU shares follow from the pod's total requests, and huge page limits from its total
@@ -141,7 +113,7 @@ func (g *cgroupSync) widen(ctx context.Context) error {
 		return nil
 	}
 	want := g.desired
-	applied, known := g.cache.pods.get(g.pod.UID)
+	applied, known := g.cache.pods.Get(g.pod.UID)
 	switch {
 	case g.actions.CreateSandbox:
 	case known && applied.resources.Equal(want.Resources):
@@ -160,7 +132,7 @@ func (g *cgroupSync) settle(ctx context.Context) error {
 	if g.opts.Cgroups == nil {
 		return nil
 	}
-	if applied, known := g.cache.pods.get(g.pod.UID); !known || applied.resources.Equal(g.desired.Resources) {
+	if applied, known := g.cache.pods.Get(g.pod.UID); !known || applied.resources.Equal(g.desired.Resources) {
 		return nil
 	}
 	return g.set(ctx, g.desired)
@@ -180,7 +152,7 @@ func (g *cgroupSync) set(ctx context.Context, want host.PodCgroup) error {
 		return fmt.Errorf("ensuring the pod cgroup: %w", err)
 	}
 	g.parent = parent
-	g.cache.pods.set(g.pod.UID, appliedCgroup{want.Resources, parent})
+	g.cache.pods.Set(g.pod.UID, appliedCgroup{want.Resources, parent})
 	return nil
 }
 

@@ -46,7 +46,7 @@ func (s *starter) create(ctx context.Context, c *v1.Container, newest *cri.Conta
 	}
 	s.containerEvent(c, v1.EventTypeNormal, "Created", "Container created")
 	if hostsErr != nil {
-		s.syncer.unstarted.set(s.pod.UID, id)
+		s.syncer.unstarted.Set(s.pod.UID, id)
 		return "", s.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(hostsErr))
 	}
 	return id, nil

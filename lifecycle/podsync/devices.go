@@ -26,8 +26,7 @@ func (p *pass) prepareDevices(ctx context.Context) error {
 		if err == nil {
 			continue
 		}
-		var failure *plugins.PodError
-		if errors.As(err, &failure) && ctx.Err() == nil {
+		if failure, ok := errors.AsType[*plugins.PodError](err); ok && ctx.Err() == nil {
 			p.event(v1.EventTypeWarning, failure.Reason, failure.Message)
 		}
 		return fmt.Errorf("preparing devices: %w", err)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -45,37 +46,34 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		startedPods: prometheus.NewCounter(prometheus.CounterOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		startedPods: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_started_pods_total",
 			Help: "Cumulative number of pod sandbox creation attempts.",
 		}),
-		failedPods: prometheus.NewCounter(prometheus.CounterOpts{
+		failedPods: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_started_pods_errors_total",
 			Help: "Cumulative number of failed pod sandbox creations, excluding calls that got no response.",
 		}),
-		started: prometheus.NewCounterVec(prometheus.CounterOpts{
+		started: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_started_containers_total",
 			Help: "Cumulative number of container start attempts, by container type.",
 		}, []string{labelContainerType}),
-		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
+		failed: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_started_containers_errors_total",
 			Help: "Cumulative number of failed container starts, by container type and waiting reason.",
 		}, []string{labelContainerType, labelCode}),
-		sandboxDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		sandboxDuration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_run_podsandbox_duration_seconds",
 			Help:    "Duration in seconds of RunPodSandbox calls, by runtime handler.",
 			Buckets: prometheus.DefBuckets,
 		}, []string{labelHandler}),
-		sandboxErrors: prometheus.NewCounterVec(prometheus.CounterOpts{
+		sandboxErrors: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_run_podsandbox_errors_total",
 			Help: "Cumulative number of RunPodSandbox errors, including calls that got no response, by runtime handler.",
 		}, []string{labelHandler}),
 	}
-	if r != nil {
-		r.MustRegister(m.startedPods, m.failedPods, m.started, m.failed, m.sandboxDuration, m.sandboxErrors)
-	}
-	return m
 }
 
 func (m *metrics) ranSandbox(handler string, took time.Duration, err error) {

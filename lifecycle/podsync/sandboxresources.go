@@ -23,12 +23,12 @@ type sandboxUpdate struct {
 
 // sandboxCreated records that a new sandbox has the desired resources.
 func (g *cgroupSync) sandboxCreated(id string) {
-	g.cache.sandboxes.set(g.pod.UID, sandboxUpdate{id, g.desired.Resources})
+	g.cache.sandboxes.Set(g.pod.UID, sandboxUpdate{id, g.desired.Resources})
 }
 
 // lastSandboxResources returns the resources last sent for the current sandbox, or false if this process sent none.
 func (g *cgroupSync) lastSandboxResources() (host.CgroupResources, bool) {
-	last, known := g.cache.sandboxes.get(g.pod.UID)
+	last, known := g.cache.sandboxes.Get(g.pod.UID)
 	return last.resources, known && last.id == g.actions.SandboxID
 }
 
@@ -55,7 +55,7 @@ func (g *cgroupSync) updateSandbox(ctx context.Context, want host.CgroupResource
 	case err != nil:
 		return fmt.Errorf("updating the resources of sandbox %q: %w", id, err)
 	}
-	g.cache.sandboxes.set(g.pod.UID, sandboxUpdate{id, want})
+	g.cache.sandboxes.Set(g.pod.UID, sandboxUpdate{id, want})
 	return nil
 }
 

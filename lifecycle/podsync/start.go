@@ -93,7 +93,7 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 		return "", err
 	}
 	if err := ctx.Err(); err != nil {
-		s.syncer.unstarted.set(s.pod.UID, id)
+		s.syncer.unstarted.Set(s.pod.UID, id)
 		return "", err
 	}
 	if err := s.startCreated(ctx, c, id); err != nil {
@@ -123,7 +123,7 @@ func (s *starter) adopt(ctx context.Context, c *v1.Container, id, containerType 
 // startCreated starts a container. It ignores cancellation, so that a subsequent termination sees the container running.
 func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) error {
 	s.result.Acted = true
-	s.syncer.unstarted.forget(s.pod.UID)
+	s.syncer.unstarted.Forget(s.pod.UID)
 	s.syncer.loops.started(s.pod.UID, c.Name, id)
 	if c == lastToStart(s.pod, &s.actions) && postStartOf(c) == nil {
 		ctx, s.inspection = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())

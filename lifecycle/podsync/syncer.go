@@ -4,6 +4,7 @@
 package podsync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -21,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
@@ -232,20 +234,17 @@ type Syncer struct {
 	interrupted  *containermap.Map[bool]
 	cgroups      *cgroupCache
 	startLimiter *startLimiter
-	unstarted    podMap[string] // container IDs; see Unstarted
+	unstarted    podmap.Map[string] // container IDs; see Unstarted
 }
 
 // New returns a Syncer.
 func New(o Options) *Syncer {
-	s := &Syncer{
-		opts: o, log: o.Logger, metrics: newMetrics(o.Registerer), loops: newCrashLoop(o.Clock, o.ClockOffset),
+	return &Syncer{
+		opts: o, log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer),
+		loops:   newCrashLoop(o.Clock, o.ClockOffset),
 		reasons: containermap.New[waiting](), hooks: containermap.New[bool](), interrupted: containermap.New[bool](),
 		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
 	}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
-	}
-	return s
 }
 
 // WaitingReason returns why the container's last start attempt failed. ok is false if it succeeded or none was made.
@@ -257,7 +256,7 @@ func (s *Syncer) WaitingReason(uid types.UID, container string) (reason, message
 // Unstarted returns the ID of a container that a canceled sync created but did not start. It returns "" if there is none, or if
 // any container of the pod was started since.
 func (s *Syncer) Unstarted(uid types.UID) string {
-	id, _ := s.unstarted.get(uid)
+	id, _ := s.unstarted.Get(uid)
 	return id
 }
 
@@ -265,7 +264,7 @@ func (s *Syncer) Unstarted(uid types.UID) string {
 func (s *Syncer) Forget(uid types.UID) {
 	s.reasons.Forget(uid)
 	s.loops.forget(uid)
-	s.unstarted.forget(uid)
+	s.unstarted.Forget(uid)
 	s.hooks.Forget(uid)
 	s.interrupted.Forget(uid)
 	s.cgroups.forget(uid)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -20,31 +21,28 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		duration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_pod_worker_duration_seconds",
 			Help:    "Duration in seconds of one pod worker sync, including the wait for a fresh runtime status.",
 			Buckets: prometheus.DefBuckets,
 		}, []string{"operation_type"}),
-		start: prometheus.NewHistogram(prometheus.HistogramOpts{
+		start: factory.NewHistogram(prometheus.HistogramOpts{
 			Name:    "kubelet_pod_worker_start_duration_seconds",
 			Help:    "Duration in seconds from the node first seeing a pod to the start of its first sync.",
 			Buckets: prometheus.DefBuckets,
 		}),
-		containers: prometheus.NewHistogram(prometheus.HistogramOpts{
+		containers: factory.NewHistogram(prometheus.HistogramOpts{
 			Name:    "kubelet_containers_per_pod_count",
 			Help:    "Number of regular containers per pod.",
 			Buckets: prometheus.ExponentialBuckets(1, 2, 5),
 		}),
-		working: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		working: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "kubelet_working_pods",
 			Help: "Number of pods with a worker, by the phase of the worker, whether the pod is still desired, and whether it is static.",
 		}, []string{"lifecycle", "config", "static"}),
 	}
-	if r != nil {
-		r.MustRegister(m.duration, m.start, m.containers, m.working)
-	}
-	return m
 }
 
 func (m *metrics) begun(j job, waited time.Duration) {

@@ -4,6 +4,7 @@
 package podworker
 
 import (
+	"cmp"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -127,10 +128,8 @@ func graceOf(u *Update, known *v1.Pod) time.Duration {
 	switch {
 	case u.Grace != nil:
 		return max(*u.Grace, minGrace)
-	case u.Pod != nil:
-		return max(gracePeriod(u.Pod), minGrace)
-	case known != nil:
-		return max(gracePeriod(known), minGrace)
+	case u.Pod != nil, known != nil:
+		return max(gracePeriod(cmp.Or(u.Pod, known)), minGrace)
 	default:
 		return minGrace
 	}
@@ -173,10 +172,7 @@ func (s *state) shorten(d time.Time) bool {
 
 // nextDeadline returns the deadline that the update alone implies.
 func nextDeadline(s *state, u *Update, known *v1.Pod, now time.Time) time.Time {
-	pod := u.Pod
-	if pod == nil {
-		pod = known
-	}
+	pod := cmp.Or(u.Pod, known)
 	if u.Grace != nil {
 		return now.Add(max(*u.Grace, minGrace))
 	}

@@ -4,8 +4,10 @@
 package podworker
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -73,9 +75,7 @@ func New(ctx context.Context, o Options) *Workers {
 // NewUnstarted is New for a caller whose steps query the Workers. It ignores o.Steps. The result may be queried at once, but Start
 // must precede the first Update.
 func NewUnstarted(o Options) *Workers {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.LastSeen == nil {
 		o.LastSeen = o.Heard
 	}
@@ -157,11 +157,10 @@ func (w *Workers) Forget(desired map[types.UID]struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.synced = true
-	for uid, wk := range w.byUID {
-		if _, ok := desired[uid]; !ok && wk.state.finished {
-			delete(w.byUID, uid)
-		}
-	}
+	maps.DeleteFunc(w.byUID, func(uid types.UID, wk *worker) bool {
+		_, ok := desired[uid]
+		return !ok && wk.state.finished
+	})
 	w.metrics.setWorking(w.byUID, desired)
 }
 

@@ -4,6 +4,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -59,19 +60,12 @@ type worker struct {
 func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind, spec *v1.Probe) *worker {
 	w := &worker{
 		m: m, key: probeKey{c.Name, kind}, container: c, spec: spec, wake: make(chan struct{}, 1),
-		period:  positiveOr(time.Duration(spec.PeriodSeconds)*time.Second, defaultPeriod),
-		timeout: positiveOr(time.Duration(spec.TimeoutSeconds)*time.Second, defaultTimeout),
+		period:  cmp.Or(max(time.Duration(spec.PeriodSeconds)*time.Second, 0), defaultPeriod),
+		timeout: cmp.Or(max(time.Duration(spec.TimeoutSeconds)*time.Second, 0), defaultTimeout),
 	}
 	w.pod.Store(pod)
 	w.ctx, w.cancel = context.WithCancel(m.ctx)
 	return w
-}
-
-func positiveOr[T int32 | time.Duration](value, fallback T) T {
-	if value <= 0 {
-		return fallback
-	}
-	return value
 }
 
 // wakeUp triggers an immediate tick without blocking.
@@ -257,9 +251,9 @@ func (w *worker) count(outcome podrules.ProbeResult) {
 
 func (w *worker) threshold(outcome podrules.ProbeResult) int32 {
 	if outcome == podrules.ProbeFailed {
-		return positiveOr(w.spec.FailureThreshold, defaultFailureThreshold)
+		return cmp.Or(max(w.spec.FailureThreshold, 0), defaultFailureThreshold)
 	}
-	return positiveOr(w.spec.SuccessThreshold, defaultSuccessThreshold)
+	return cmp.Or(max(w.spec.SuccessThreshold, 0), defaultSuccessThreshold)
 }
 
 // publish stores a result and sends an Update if it changed.

@@ -5,6 +5,7 @@ package resize
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 
@@ -315,11 +316,9 @@ func (s *state) actual(pod *v1.Pod, c *v1.Container, instance *cri.ContainerStat
 
 // retain drops the actuated resources of containers that no longer exist.
 func (s *state) retain(status *cri.PodStatus) {
-	for id := range s.actuated {
-		if !slices.ContainsFunc(status.Containers, func(c cri.ContainerStatus) bool { return c.ID == id }) {
-			delete(s.actuated, id)
-		}
-	}
+	maps.DeleteFunc(s.actuated, func(id string, _ amounts) bool {
+		return !slices.ContainsFunc(status.Containers, func(c cri.ContainerStatus) bool { return c.ID == id })
+	})
 }
 
 // running visits each running resizable container with its newest instance.

@@ -4,6 +4,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -47,11 +48,8 @@ func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 			list = append(list, *c)
 		}
 	}
-	for _, known := range []*v1.PodStatus{g.old, &g.in.Pod.Status} {
-		if c := condition(known.Conditions, v1.DisruptionTarget); c != nil {
-			list = append(list, *c)
-			break
-		}
+	if c := cmp.Or(condition(g.old.Conditions, v1.DisruptionTarget), condition(g.in.Pod.Status.Conditions, v1.DisruptionTarget)); c != nil {
+		list = append(list, *c)
 	}
 	if f := g.in.Failure; f != nil && f.Disruption != "" && status.Reason == f.Reason {
 		list = replaceCondition(list, v1.PodCondition{

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // setDeviceHealth sets the allocatedResourcesStatus of init and regular containers.
@@ -22,8 +24,8 @@ func (g *generator) setDeviceHealth(status *v1.PodStatus) {
 				continue
 			}
 			health, known := g.in.DeviceHealth(&containers[c])
-			if before := slices.IndexFunc(old, func(s v1.ContainerStatus) bool { return s.Name == name }); !known && before >= 0 {
-				health = old[before].AllocatedResourcesStatus
+			if before := podrules.FindStatus(old, name); !known && before != nil {
+				health = before.AllocatedResourcesStatus
 			}
 			statuses[i].AllocatedResourcesStatus = health
 		}

@@ -4,6 +4,7 @@
 package status
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 
@@ -81,10 +82,7 @@ type Failure struct {
 // equal statuses. Other writers' conditions are copied from Pod.Status.
 func Generate(in Input) v1.PodStatus {
 	in = in.withDeprecatedFields()
-	g := generator{in: in, old: in.Cached}
-	if g.old == nil {
-		g.old = &in.Pod.Status
-	}
+	g := generator{in: in, old: cmp.Or(in.Cached, &in.Pod.Status)}
 	status := v1.PodStatus{
 		ObservedGeneration:         max(in.Pod.Generation, g.old.ObservedGeneration),
 		QOSClass:                   podrules.QOSClass(in.Pod),
@@ -145,12 +143,8 @@ func (g *generator) setPhase(status *v1.PodStatus) {
 		status.Reason, status.Message = g.old.Reason, g.old.Message
 	}
 	if status.Phase == api.Phase {
-		if status.Reason == "" {
-			status.Reason = api.Reason
-		}
-		if status.Message == "" {
-			status.Message = api.Message
-		}
+		status.Reason = cmp.Or(status.Reason, api.Reason)
+		status.Message = cmp.Or(status.Message, api.Message)
 	}
 }
 

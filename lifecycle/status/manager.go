@@ -4,6 +4,7 @@
 package status
 
 import (
+	"cmp"
 	"log/slog"
 	"maps"
 	"sync"
@@ -110,32 +111,19 @@ type entry struct {
 
 // NewManager returns a Manager. It writes nothing until Run is called.
 func NewManager(o Options) *Manager {
-	m := &Manager{
+	return &Manager{
 		sink:         o.Sink,
 		couldRun:     o.CouldHaveRunningContainers,
-		clock:        o.Clock,
-		log:          o.Logger,
+		clock:        cmp.Or[clock.WithTicker](o.Clock, clock.RealClock{}),
+		log:          cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
 		metrics:      newMetrics(o.Registerer),
-		parallel:     o.Parallel,
-		callTimeout:  o.CallTimeout,
+		parallel:     cmp.Or(max(o.Parallel, 0), defaultParallel),
+		callTimeout:  cmp.Or(max(o.CallTimeout, 0), defaultCallTimeout),
 		wake:         make(chan struct{}, 1),
 		pods:         map[types.UID]*entry{},
 		early:        map[types.UID]*v1.Pod{},
 		invalidSince: map[types.UID]time.Time{},
 	}
-	if m.clock == nil {
-		m.clock = clock.RealClock{}
-	}
-	if m.log == nil {
-		m.log = slog.New(slog.DiscardHandler)
-	}
-	if m.parallel <= 0 {
-		m.parallel = defaultParallel
-	}
-	if m.callTimeout <= 0 {
-		m.callTimeout = defaultCallTimeout
-	}
-	return m
 }
 
 // Get returns the pod's latest status, which may not have been written yet.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -27,21 +28,22 @@ type metrics struct {
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
+	factory := promauto.With(reg)
 	m := &metrics{
-		syncDuration: prometheus.NewHistogram(prometheus.HistogramOpts{
+		syncDuration: factory.NewHistogram(prometheus.HistogramOpts{
 			Name:    "kubelet_pod_status_sync_duration_seconds",
 			Help:    "Duration in seconds from the first unwritten change of a pod's status until the API server accepts the latest status.",
 			Buckets: []float64{0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20, 30, 45, 60},
 		}),
-		apiErrors: prometheus.NewCounterVec(prometheus.CounterOpts{
+		apiErrors: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_pod_status_api_errors_total",
 			Help: "Cumulative number of failed pod status API calls, by operation (get, patch, delete). NotFound is not counted.",
 		}, []string{"operation"}),
-		dropped: prometheus.NewCounter(prometheus.CounterOpts{
+		dropped: factory.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_pod_status_refused_total",
 			Help: "Cumulative number of pod statuses dropped because they revived a terminated container that cannot restart.",
 		}),
-		terminated: prometheus.NewCounterVec(prometheus.CounterOpts{
+		terminated: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_terminated_containers_total",
 			Help: "Cumulative number of container terminations, by container type, exit code and reason.",
 		}, []string{"container_type", "exit_code", "reason"}),
@@ -49,9 +51,6 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	// A series must start at zero, or rate() misses its first increase.
 	for _, operation := range []string{"get", "patch", "delete"} {
 		m.apiErrors.WithLabelValues(operation)
-	}
-	if reg != nil {
-		reg.MustRegister(m.syncDuration, m.apiErrors, m.dropped, m.terminated)
 	}
 	return m
 }

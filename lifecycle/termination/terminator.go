@@ -4,6 +4,7 @@
 package termination
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"time"
@@ -70,14 +71,10 @@ func New(o Options) *Terminator {
 	if o.LastSeen == nil {
 		o.LastSeen = o.Heard
 	}
-	t := &Terminator{
-		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.LastSeen, recorder: o.Recorder, log: o.Logger,
-		metrics: newMetrics(o.Registerer), tracker: newTracker(),
+	return &Terminator{
+		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.LastSeen, recorder: o.Recorder,
+		log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer), tracker: newTracker(),
 	}
-	if t.log == nil {
-		t.log = slog.New(slog.DiscardHandler)
-	}
-	return t
 }
 
 // Forget drops the cached state of a pod whose containers have all stopped.

@@ -49,8 +49,7 @@ func (e *SetUpError) Reason() string {
 	if csi, ok := errors.AsType[*plugins.VolumeError](e.Err); ok {
 		return csi.Reason()
 	}
-	var operation *operationError
-	if errors.As(e.Err, &operation) && operation.block {
+	if operation, ok := errors.AsType[*operationError](e.Err); ok && operation.block {
 		return ReasonMap
 	}
 	return ReasonMount

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -67,8 +67,7 @@ type Manager struct {
 	opts    Options
 	plugins []Plugin
 
-	mu   sync.Mutex
-	pods map[types.UID]state
+	pods podmap.Map[state]
 }
 
 // state is a snapshot of a pod's volumes. Its maps are immutable once stored.
@@ -95,7 +94,7 @@ type location struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	return &Manager{opts: o, plugins: append([]Plugin{localPlugin{o.Dirs, o.Recorder, o.Clock}}, o.Plugins...), pods: map[types.UID]state{}}
+	return &Manager{opts: o, plugins: append([]Plugin{localPlugin{o.Dirs, o.Recorder, o.Clock}}, o.Plugins...)}
 }
 
 // Prepare creates the pod's directories and sets up every volume that its containers use. Call it on every sync: it retries
@@ -125,11 +124,11 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod, recreate bool) error
 	s.recreate = recreate
 	if err := s.runAll(ctx, ensurePod); err != nil {
 		before.locations, before.written = s.locations, s.written
-		m.setState(pod.UID, before)
+		m.pods.Set(pod.UID, before)
 		return err
 	}
 	after := state{ready: !s.missing, locations: s.locations, containers: len(names), written: s.written}
-	m.setState(pod.UID, after)
+	m.pods.Set(pod.UID, after)
 	if after.ready {
 		return nil
 	}
@@ -146,7 +145,7 @@ func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
 	s := m.newSetUp(pod, before)
 	err := s.refresh(ctx)
 	before.locations, before.written = s.locations, s.written
-	m.setState(pod.UID, before)
+	m.pods.Set(pod.UID, before)
 	if err != nil {
 		return err
 	}
@@ -156,9 +155,7 @@ func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
 // Cleanup removes the pod's volumes and directory from the host, but keeps its logs. Call it once the pod has terminated for
 // good. It is idempotent.
 func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
-	m.mu.Lock()
-	delete(m.pods, uid)
-	m.mu.Unlock()
+	m.pods.Forget(uid)
 	if m.opts.CSI != nil {
 		if err := m.opts.CSI.Release(ctx, uid); err != nil {
 			_ = m.opts.Dirs.RemovePod(ctx, uid, false) // frees the emptyDir volumes, and fails like the release
@@ -172,15 +169,8 @@ func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
 }
 
 func (m *Manager) state(uid types.UID) state {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.pods[uid]
-}
-
-func (m *Manager) setState(uid types.UID, s state) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.pods[uid] = s
+	s, _ := m.pods.Get(uid)
+	return s
 }
 
 func containerNames(pod *v1.Pod) []string {

@@ -70,15 +70,8 @@ func (r Permission) remedy(id Identity) string {
 // BootstrapPermissions returns the permissions needed to request a node's client certificate. They match the Helm chart's roles.
 func BootstrapPermissions() []Permission {
 	const purpose = "to submit and watch the node's CSR"
-	var permissions []Permission
-	for _, verb := range []string{"create", "get", "list", "watch"} {
-		permissions = append(permissions, Permission{
-			Verb:     verb,
-			Group:    groupCertificates,
-			Resource: "certificatesigningrequests",
-			For:      purpose,
-		})
-	}
+	csrs := Permission{Group: groupCertificates, Resource: "certificatesigningrequests", For: purpose}
+	permissions := permissionsFor(csrs, "create", "get", "list", "watch")
 	return append(permissions, Permission{
 		Verb:        "create",
 		Group:       groupCertificates,
@@ -94,10 +87,7 @@ func BootstrapPermissions() []Permission {
 func NodePermissions(node string, renewed, clientCAFromCluster bool) []Permission {
 	var permissions []Permission
 	add := func(r Permission, verbs ...string) {
-		for _, verb := range verbs {
-			r.Verb = verb
-			permissions = append(permissions, r)
-		}
+		permissions = append(permissions, permissionsFor(r, verbs...)...)
 	}
 	add(Permission{Resource: "nodes", For: "to register the node"}, "create")
 	add(Permission{Resource: "nodes", Name: node, For: "to watch and update the Node"}, "get", "list", "watch", "patch")

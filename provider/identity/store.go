@@ -11,7 +11,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/util/certificate"
@@ -28,8 +28,7 @@ type store struct {
 	// changed is called after each new key pair is stored.
 	changed func()
 
-	mu   sync.Mutex
-	pair *tls.Certificate
+	pair atomic.Pointer[tls.Certificate]
 }
 
 var _ certificate.Store = (*store)(nil)
@@ -50,7 +49,7 @@ func openStore(dir, prefix string, logger *slog.Logger, changed func()) *store {
 	var none *certificate.NoCertKeyError
 	switch {
 	case err == nil:
-		s.pair = pair
+		s.pair.Store(pair)
 	case !errors.As(err, &none):
 		logger.Warn("Failed to read the stored certificate; requesting a new one", "dir", dir, "error", err)
 	}
@@ -100,9 +99,7 @@ func (s *store) Update(certPEM, keyPEM []byte) (*tls.Certificate, error) {
 		}
 		s.prune()
 	}
-	s.mu.Lock()
-	s.pair = &pair
-	s.mu.Unlock()
+	s.pair.Store(&pair)
 	s.changed()
 	return &pair, nil
 }
@@ -127,11 +124,7 @@ func (s *store) prune() {
 }
 
 // get returns the current key pair, or nil. The pair is shared and must not be modified.
-func (s *store) get() *tls.Certificate {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.pair
-}
+func (s *store) get() *tls.Certificate { return s.pair.Load() }
 
 // state returns the current key pair and its status at now.
 func (s *store) state(now time.Time) state {
@@ -140,11 +133,7 @@ func (s *store) state(now time.Time) state {
 }
 
 // forget drops the key pair from memory, so that a new certificate is requested.
-func (s *store) forget() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.pair = nil
-}
+func (s *store) forget() { s.pair.Store(nil) }
 
 // encode returns the PEM-encoded certificate chain and private key.
 func encode(pair *tls.Certificate) (certPEM, keyPEM []byte, err error) {

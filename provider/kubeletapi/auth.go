@@ -4,6 +4,7 @@
 package kubeletapi
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -65,10 +66,7 @@ var (
 
 // attributes returns one authorizer record per subresource, or none if the HTTP method maps to no verb.
 func (a access) attributes(u user.Info, node string, r *http.Request) []authorizer.AttributesRecord {
-	verb := a.verb
-	if verb == "" {
-		verb = verbOf(r.Method)
-	}
+	verb := cmp.Or(a.verb, verbOf(r.Method))
 	if verb == "" {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 )
@@ -98,13 +99,8 @@ func validateLogOptions(o *v1.PodLogOptions) error {
 // logRequest converts PodLogOptions to a host.LogRequest. now is the current time by the host's clock.
 func logRequest(o *v1.PodLogOptions, path, containerID string, now time.Time) host.LogRequest {
 	req := host.LogRequest{
-		Path: path, ContainerID: containerID, Follow: o.Follow, Timestamps: o.Timestamps, TailLines: -1, LimitBytes: -1,
-	}
-	if o.TailLines != nil {
-		req.TailLines = *o.TailLines
-	}
-	if o.LimitBytes != nil {
-		req.LimitBytes = *o.LimitBytes
+		Path: path, ContainerID: containerID, Follow: o.Follow, Timestamps: o.Timestamps,
+		TailLines: ptr.Deref(o.TailLines, -1), LimitBytes: ptr.Deref(o.LimitBytes, -1),
 	}
 	if o.SinceSeconds != nil {
 		req.Since = now.Add(-seconds(*o.SinceSeconds))

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // serveLogs streams a container's log.
@@ -59,7 +60,7 @@ func (s *Server) findLog(r *http.Request) (host.LogRequest, error) {
 	if err != nil {
 		return none, err
 	}
-	if _, ok := findContainer(pod, container); !ok {
+	if c, _ := podrules.Find(pod, container); c == nil {
 		return none, errNoContainer(pod, container)
 	}
 	status := s.podStatus(pod)

@@ -5,8 +5,11 @@ package kubeletapi
 
 import (
 	"net/http"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // logSource identifies the container instance whose log is requested.
@@ -75,14 +78,5 @@ func noLog(format string, args ...any) error {
 }
 
 func findContainerStatus(status *v1.PodStatus, name string) *v1.ContainerStatus {
-	for _, list := range [][]v1.ContainerStatus{
-		status.ContainerStatuses, status.InitContainerStatuses, status.EphemeralContainerStatuses,
-	} {
-		for i := range list {
-			if list[i].Name == name {
-				return &list[i]
-			}
-		}
-	}
-	return nil
+	return podrules.FindStatus(slices.Concat(status.ContainerStatuses, status.InitContainerStatuses, status.EphemeralContainerStatuses), name)
 }

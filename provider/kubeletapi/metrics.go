@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // metrics are the kubelet's HTTP server metrics. server_type is always "readwrite", because there is no read-only port.
@@ -21,27 +22,25 @@ type metrics struct {
 
 func newMetrics(r prometheus.Registerer, node string) *metrics {
 	labels := []string{"method", "path", "server_type", "long_running"}
-	m := &metrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+	factory := promauto.With(r)
+	factory.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "kubelet_node_name", Help: "The node's name. The value is always 1.", ConstLabels: prometheus.Labels{"node": node},
+	}, func() float64 { return 1 })
+	return &metrics{
+		requests: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kubelet_http_requests_total",
 			Help: "Number of HTTP requests received since the server started.",
 		}, labels),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "kubelet_http_requests_duration_seconds",
 			Help:    "Time in seconds to serve HTTP requests.",
 			Buckets: prometheus.DefBuckets,
 		}, labels),
-		inflight: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		inflight: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "kubelet_http_inflight_requests",
 			Help: "Number of HTTP requests being served.",
 		}, labels),
 	}
-	if r != nil {
-		r.MustRegister(m.requests, m.duration, m.inflight, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "kubelet_node_name", Help: "The node's name. The value is always 1.", ConstLabels: prometheus.Labels{"node": node},
-		}, func() float64 { return 1 }))
-	}
-	return m
 }
 
 // begin counts a request and returns the function to call when it finishes.

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -219,12 +221,8 @@ func (p *pipe) forwardPings(ctx context.Context, held <-chan struct{}) {
 		case <-held:
 		}
 		for left := p.untilQuiet(); left > 0; left = p.untilQuiet() {
-			timer := p.clock.NewTimer(left)
-			select {
-			case <-ctx.Done():
-				timer.Stop()
+			if !backoff.Sleep(ctx, p.clock, left) {
 				return
-			case <-timer.C():
 			}
 		}
 		p.sendPings()

@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
@@ -96,11 +97,9 @@ func (p *podStorage) describe(out *stats.PodStats, nodeFS *host.Filesystem) {
 	out.VolumeStats = p.volumes()
 	bytes, inodes := p.GetOther().GetUsedBytes(), p.GetOther().GetInodesUsed()
 	add := func(fs *stats.FsStats) {
-		if fs != nil && fs.UsedBytes != nil {
-			bytes += *fs.UsedBytes
-		}
-		if fs != nil && fs.InodesUsed != nil {
-			inodes += *fs.InodesUsed
+		if fs != nil {
+			bytes += ptr.Deref(fs.UsedBytes, 0)
+			inodes += ptr.Deref(fs.InodesUsed, 0)
 		}
 	}
 	for i := range out.Containers {

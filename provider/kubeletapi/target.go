@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 func (s *Server) pod(r *http.Request) (*v1.Pod, error) {
@@ -46,8 +47,8 @@ func (s *Server) streamContainer(r *http.Request) (*v1.Pod, *v1.Container, error
 	if err != nil {
 		return nil, nil, err
 	}
-	container, ok := findContainer(pod, r.PathValue("container"))
-	if !ok {
+	container, _ := podrules.Find(pod, r.PathValue("container"))
+	if container == nil {
 		return nil, nil, errNoContainer(pod, r.PathValue("container"))
 	}
 	return pod, container, nil
@@ -85,23 +86,6 @@ func (s *Server) podStatus(pod *v1.Pod) v1.PodStatus {
 		return status
 	}
 	return pod.Status
-}
-
-// findContainer returns the regular, init or ephemeral container with that name from the pod spec.
-func findContainer(pod *v1.Pod, name string) (*v1.Container, bool) {
-	for _, list := range [][]v1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
-		for i := range list {
-			if list[i].Name == name {
-				return &list[i], true
-			}
-		}
-	}
-	for i := range pod.Spec.EphemeralContainers {
-		if common := &pod.Spec.EphemeralContainers[i].EphemeralContainerCommon; common.Name == name {
-			return (*v1.Container)(common), true
-		}
-	}
-	return nil, false
 }
 
 // bareID strips the "<runtime>://" prefix from a container ID in a pod status.

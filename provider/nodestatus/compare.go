@@ -65,12 +65,7 @@ func containsQuantities(all, some v1.ResourceList) bool {
 }
 
 func containsAddresses(all, some []v1.NodeAddress) bool {
-	for _, address := range some {
-		if !slices.Contains(all, address) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(some, func(address v1.NodeAddress) bool { return !slices.Contains(all, address) })
 }
 
 func containsConditions(all, some []v1.NodeCondition, messages bool) bool {

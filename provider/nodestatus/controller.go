@@ -4,6 +4,7 @@
 package nodestatus
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -109,10 +110,7 @@ type Controller struct {
 
 // New returns a Controller that starts when Run is called.
 func New(o Options) *Controller {
-	logger := o.Logger
-	if logger == nil {
-		logger = slog.New(slog.DiscardHandler)
-	}
+	logger := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.SetPodCIDRs == nil {
 		o.SetPodCIDRs = o.TellPodRanges
 	}

@@ -5,15 +5,12 @@ package nodestatus
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -95,13 +92,7 @@ func (c *Controller) publishDevices(ctx context.Context) {
 	if patch == nil {
 		return
 	}
-	data, err := json.Marshal(patch)
-	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-		defer cancel()
-		_, err = c.opts.Client.CoreV1().Nodes().Patch(ctx, c.opts.Config.Name, types.StrategicMergePatchType, data, metav1.PatchOptions{}, "status")
-	}
-	if err != nil && ctx.Err() == nil {
+	if err := c.patchStatus(ctx, patch); err != nil && ctx.Err() == nil {
 		c.devicesFailedAt = c.opts.Clock.Now()
 		c.logger.Warn("Failed to update the device plugins' resources in the node status, will retry", "node", c.opts.Config.Name, "error", err)
 	}

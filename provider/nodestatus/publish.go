@@ -105,13 +105,19 @@ func (c *Controller) publishImages(ctx context.Context, s *machine.State) {
 		return
 	}
 	c.imagesAt = c.opts.Clock.Now()
-	patch, err := json.Marshal(map[string]any{"status": map[string]any{"images": list}})
-	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-		defer cancel()
-		_, err = c.opts.Client.CoreV1().Nodes().Patch(ctx, c.opts.Config.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
-	}
-	if err != nil && ctx.Err() == nil {
+	if err := c.patchStatus(ctx, map[string]any{"status": map[string]any{"images": list}}); err != nil && ctx.Err() == nil {
 		c.logger.Warn("Failed to update the image list in the node status, will retry", "node", c.opts.Config.Name, "error", err)
 	}
+}
+
+// patchStatus sends a strategic merge patch to the Node's status.
+func (c *Controller) patchStatus(ctx context.Context, patch any) error {
+	data, err := json.Marshal(patch)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	_, err = c.opts.Client.CoreV1().Nodes().Patch(ctx, c.opts.Config.Name, types.StrategicMergePatchType, data, metav1.PatchOptions{}, "status")
+	return err
 }

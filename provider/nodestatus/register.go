@@ -126,10 +126,7 @@ func (c *Controller) setRegistered(r *registration) {
 	c.mu.Lock()
 	c.registered = r
 	c.mu.Unlock()
-	select {
-	case c.view.changed <- struct{}{}: // wakes the sync loop
-	default:
-	}
+	c.SyncNow()
 }
 
 // recreate handles a failed status update. If the Node was deleted, it is recreated because the host still exists, and

@@ -4,18 +4,16 @@
 package nodestatus
 
 import (
-	"context"
-	"fmt"
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // view caches this node's Node object. It watches by name, because the Node authorizer lets a node read only its own Node.
@@ -32,22 +30,12 @@ type view struct {
 	last *v1.Node
 }
 
-var _ cache.ReflectorStore = (*view)(nil)
-
 func newView(client kubernetes.Interface, name string, clk clock.Clock) *view {
 	v := &view{name: name, changed: make(chan struct{}, 1)}
 	only := fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()
-	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = only
-			return client.CoreV1().Nodes().List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = only
-			return client.CoreV1().Nodes().Watch(ctx, opts)
-		},
-	}, client)
-	v.reflector = cache.NewReflectorWithOptions(lw, &v1.Node{}, v, cache.ReflectorOptions{Name: "node", Clock: clk})
+	lw := typedwatch.ListWatch(client, client.CoreV1().Nodes(), only, func(error) {})
+	store := typedwatch.Store[*v1.Node]{What: "node " + name, OnPut: v.put, OnDelete: v.remove, OnList: v.replace}
+	v.reflector = cache.NewReflectorWithOptions(lw, &v1.Node{}, store, cache.ReflectorOptions{Name: "node", Clock: clk})
 	return v
 }
 
@@ -65,47 +53,30 @@ func (v *view) latest() *v1.Node {
 	return v.last
 }
 
-func (v *view) Add(obj any) error { return v.put(obj) }
-
-func (v *view) Update(obj any) error { return v.put(obj) }
-
-func (v *view) put(obj any) error {
-	node, ok := obj.(*v1.Node)
-	if !ok {
-		return fmt.Errorf("watching node %s: got a %T", v.name, obj)
-	}
+func (v *view) put(node *v1.Node) {
 	if node.Name == v.name {
 		v.change(func() { v.node = node })
 	}
-	return nil
 }
 
-// Delete clears the cached Node, unless it has already been recreated with another UID.
-func (v *view) Delete(obj any) error {
-	gone, ok := obj.(*v1.Node)
-	if !ok {
-		return fmt.Errorf("watching node %s: got a %T", v.name, obj)
-	}
+// remove clears the cached Node, unless it has already been recreated with another UID.
+func (v *view) remove(gone *v1.Node) {
 	v.change(func() {
 		if v.node != nil && v.node.UID == gone.UID {
 			v.node = nil
 		}
 	})
-	return nil
 }
 
-func (v *view) Replace(list []any, _ string) error {
+func (v *view) replace(list []*v1.Node) {
 	var found *v1.Node
-	for _, obj := range list {
-		if node, ok := obj.(*v1.Node); ok && node.Name == v.name {
+	for _, node := range list {
+		if node.Name == v.name {
 			found = node
 		}
 	}
 	v.change(func() { v.node, v.synced = found, true })
-	return nil
 }
-
-func (v *view) Resync() error { return nil }
 
 func (v *view) change(f func()) {
 	v.mu.Lock()

@@ -5,7 +5,6 @@ package objects
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // errBundlesNotSynced uses the kubelet's text.
@@ -39,15 +39,14 @@ type bundles struct {
 	readers map[types.UID]struct{}
 }
 
-var _ cache.ReflectorStore = (*bundles)(nil)
-
 func newBundles(o Options) *bundles {
 	b := &bundles{
 		changed: o.Changed, clock: o.Clock, wanted: make(chan struct{}), synced: make(chan struct{}),
 		all: map[string]*certificatesv1.ClusterTrustBundle{}, readers: map[types.UID]struct{}{},
 	}
-	lw := newListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles(), "", func(error) {})
-	b.reflector = cache.NewReflectorWithOptions(lw, &certificatesv1.ClusterTrustBundle{}, b,
+	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles(), "", func(error) {})
+	store := typedwatch.Store[*certificatesv1.ClusterTrustBundle]{What: "trust bundles", OnPut: b.put, OnDelete: b.remove, OnList: b.replace}
+	b.reflector = cache.NewReflectorWithOptions(lw, &certificatesv1.ClusterTrustBundle{}, store,
 		cache.ReflectorOptions{Name: "clustertrustbundles", Clock: o.Clock})
 	return b
 }
@@ -110,43 +109,23 @@ func (b *bundles) forget(uid types.UID) {
 	delete(b.readers, uid)
 }
 
-func (b *bundles) Add(obj any) error { return b.put(obj) }
-
-func (b *bundles) Update(obj any) error { return b.put(obj) }
-
-func (b *bundles) put(obj any) error {
-	bundle, err := bundleOf(obj)
-	if err == nil {
-		b.change(func() { b.all[bundle.Name] = bundle })
-	}
-	return err
+func (b *bundles) put(bundle *certificatesv1.ClusterTrustBundle) {
+	b.change(func() { b.all[bundle.Name] = bundle })
 }
 
-func (b *bundles) Delete(obj any) error {
-	bundle, err := bundleOf(obj)
-	if err == nil {
-		b.change(func() { delete(b.all, bundle.Name) })
-	}
-	return err
+func (b *bundles) remove(bundle *certificatesv1.ClusterTrustBundle) {
+	b.change(func() { delete(b.all, bundle.Name) })
 }
 
-func (b *bundles) Replace(list []any, _ string) error {
-	all := map[string]*certificatesv1.ClusterTrustBundle{}
-	for _, obj := range list {
-		bundle, err := bundleOf(obj)
-		if err != nil {
-			return err
-		}
-		all[bundle.Name] = bundle
-	}
+func (b *bundles) replace(list []*certificatesv1.ClusterTrustBundle) {
 	b.change(func() {
-		b.all = all
+		clear(b.all)
+		for _, bundle := range list {
+			b.all[bundle.Name] = bundle
+		}
 		ensureClosed(b.synced)
 	})
-	return nil
 }
-
-func (b *bundles) Resync() error { return nil }
 
 // change applies do to the cache and notifies all readers, since any bundle may match their selectors.
 func (b *bundles) change(do func()) {
@@ -155,12 +134,4 @@ func (b *bundles) change(do func()) {
 	readers := slices.Collect(maps.Keys(b.readers))
 	b.mu.Unlock()
 	b.changed(readers)
-}
-
-func bundleOf(obj any) (*certificatesv1.ClusterTrustBundle, error) {
-	bundle, ok := obj.(*certificatesv1.ClusterTrustBundle)
-	if !ok {
-		return nil, fmt.Errorf("watching trust bundles: got a %T", obj)
-	}
-	return bundle, nil
 }

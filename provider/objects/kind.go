@@ -9,6 +9,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // kind describes how to list and watch ConfigMaps or Secrets.
@@ -17,7 +19,7 @@ type kind[T metav1.Object] struct {
 	name string
 	// example is an empty object that gives the reflector its expected type.
 	example T
-	// listWatch calls newListWatch for the objects of this kind in a namespace.
+	// listWatch calls typedwatch.ListWatch for the objects of this kind in a namespace.
 	listWatch func(namespace, selector string, observe func(error)) cache.ListerWatcher
 	// immutable reports whether the object is marked immutable.
 	immutable func(T) bool
@@ -29,7 +31,7 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 	return kind[*v1.ConfigMap]{
 		name: "configmap", example: &v1.ConfigMap{},
 		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
-			return newListWatch(client, client.CoreV1().ConfigMaps(namespace), selector, observe)
+			return typedwatch.ListWatch(client, client.CoreV1().ConfigMaps(namespace), selector, observe)
 		},
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
@@ -42,7 +44,7 @@ func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 	return kind[*v1.Secret]{
 		name: "secret", example: &v1.Secret{},
 		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
-			return newListWatch(client, client.CoreV1().Secrets(namespace), selector, observe)
+			return typedwatch.ListWatch(client, client.CoreV1().Secrets(namespace), selector, observe)
 		},
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {

@@ -3,7 +3,10 @@
 
 package objects
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
 type metrics struct {
 	watches *prometheus.GaugeVec
@@ -11,18 +14,15 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	m := &metrics{
-		watches: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+	factory := promauto.With(r)
+	return &metrics{
+		watches: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "tombolo_object_watches",
 			Help: "Number of ConfigMaps and Secrets being watched for the node's pods.",
 		}, []string{"kind"}),
-		tokens: prometheus.NewCounterVec(prometheus.CounterOpts{
+		tokens: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_token_requests_total",
 			Help: "Cumulative number of service account token requests, by outcome.",
 		}, []string{"outcome"}),
 	}
-	if r != nil {
-		r.MustRegister(m.watches, m.tokens)
-	}
-	return m
 }

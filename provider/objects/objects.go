@@ -4,6 +4,7 @@
 package objects
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -59,9 +60,7 @@ var _ lifecycle.Objects = (*Objects)(nil)
 
 // New returns an Objects whose watches start when Run is called.
 func New(o Options) *Objects {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Event == nil {
 		o.Event = func(*v1.Pod, string, string) {}
 	}

@@ -6,7 +6,6 @@ package objects
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // minWatchTimeout is the minimum timeout requested for a watch. As in the kubelet, it is long because there may be many watches.
@@ -26,20 +26,25 @@ const minWatchTimeout = 30 * time.Minute
 // watchBackoff applies after a failed list or watch. It peaks at 9 s with jitter, so volumes recover soon after an API outage.
 var watchBackoff = wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 10, Cap: 6 * time.Second}
 
-// objectWatch is the reflector store for one watch of a single object. It drops events that arrive after it was stopped or replaced.
+// objectWatch handles the events of one watch of a single object. It drops events that arrive after it was stopped or replaced.
 type objectWatch[T metav1.Object] struct {
 	watches *watches[T]
 	entry   *entry[T]
 	cancel  context.CancelFunc
 }
 
-var _ cache.ReflectorStore = (*objectWatch[*metav1.ObjectMeta])(nil)
-
 func (f *objectWatch[T]) reflector() *cache.Reflector {
 	k, name := &f.watches.kind, f.entry.name
 	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name.Name).String()
 	backoff := watchBackoff
-	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, f.failed), k.example, f, cache.ReflectorOptions{
+	store := typedwatch.Store[T]{
+		What:     k.name + " " + name.String(),
+		Prepare:  trimObject[T],
+		OnPut:    f.put,
+		OnDelete: f.remove,
+		OnList:   f.replace,
+	}
+	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, f.failed), k.example, store, cache.ReflectorOptions{
 		Name: k.name, Clock: f.watches.clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
 	})
 }
@@ -56,57 +61,32 @@ func (f *objectWatch[T]) failed(err error) {
 	}
 }
 
-func (f *objectWatch[T]) Add(obj any) error { return f.put(obj) }
-
-func (f *objectWatch[T]) Update(obj any) error { return f.put(obj) }
-
-func (f *objectWatch[T]) put(obj any) error {
-	object, err := f.objectOf(obj)
-	if err != nil {
-		return err
-	}
+func (f *objectWatch[T]) put(object T) {
 	if object.GetName() == f.entry.name.Name {
 		f.store(object, true)
 	}
-	return nil
 }
 
-func (f *objectWatch[T]) Delete(obj any) error {
-	object, err := f.objectOf(obj)
-	if err != nil {
-		return err
-	}
+func (f *objectWatch[T]) remove(object T) {
 	if object.GetName() == f.entry.name.Name {
 		var none T
 		f.store(none, false)
 	}
-	return nil
 }
 
-func (f *objectWatch[T]) Replace(list []any, _ string) error {
+func (f *objectWatch[T]) replace(list []T) {
 	var object T
 	found := false
-	for _, obj := range list {
-		listed, err := f.objectOf(obj)
-		if err != nil {
-			return err
-		}
+	for _, listed := range list {
 		if listed.GetName() == f.entry.name.Name {
 			object, found = listed, true
 		}
 	}
 	f.store(object, found)
-	return nil
 }
 
-func (f *objectWatch[T]) Resync() error { return nil }
-
-// objectOf checks the type of obj and strips its managedFields, which are unused.
-func (f *objectWatch[T]) objectOf(obj any) (T, error) {
-	object, ok := obj.(T)
-	if !ok {
-		return object, fmt.Errorf("watching %s %s: got a %T", f.watches.kind.name, f.entry.name, obj)
-	}
+// trimObject strips the managedFields, which are unused.
+func trimObject[T metav1.Object](object T) (T, error) {
 	object.SetManagedFields(nil)
 	return object, nil
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 const (
@@ -59,7 +61,7 @@ func newPodCertificates(o Options) *podCertificates {
 		wanted: make(chan struct{}), wakeup: make(chan struct{}, 1), entries: map[certificateKey]*certificate{},
 	}
 	ours := fields.OneTermEqualSelector("spec.nodeName", o.Node).String()
-	lw := newListWatch(o.Client, o.Client.CertificatesV1().PodCertificateRequests(""), ours, func(error) {})
+	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().PodCertificateRequests(""), ours, func(error) {})
 	c.requests, c.controller = cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: lw, ObjectType: &certificatesv1.PodCertificateRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{
@@ -287,9 +289,5 @@ func (c *podCertificates) due() (due []*certificate, sleep time.Duration) {
 func (c *podCertificates) forget(uid types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for key := range c.entries {
-		if key.pod == uid {
-			delete(c.entries, key)
-		}
-	}
+	maps.DeleteFunc(c.entries, func(key certificateKey, _ *certificate) bool { return key.pod == uid })
 }

@@ -5,7 +5,6 @@ package objects
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -15,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // errServicesNotSynced uses the kubelet's text.
@@ -34,12 +35,11 @@ type services struct {
 	all map[string]map[string]*v1.Service
 }
 
-var _ cache.ReflectorStore = (*services)(nil)
-
 func newServices(o Options) *services {
 	s := &services{clock: o.Clock, synced: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
-	lw := newListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), "", func(error) {})
-	s.reflector = cache.NewReflectorWithOptions(lw, &v1.Service{}, s, cache.ReflectorOptions{Name: "services", Clock: o.Clock})
+	lw := typedwatch.ListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), "", func(error) {})
+	store := typedwatch.Store[*v1.Service]{What: "services", Prepare: trimService, OnPut: s.put, OnDelete: s.remove, OnList: s.replace}
+	s.reflector = cache.NewReflectorWithOptions(lw, &v1.Service{}, store, cache.ReflectorOptions{Name: "services", Clock: o.Clock})
 	return s
 }
 
@@ -62,26 +62,13 @@ func (s *services) list(ctx context.Context, namespace string) ([]*v1.Service, e
 	return out, nil
 }
 
-func (s *services) Add(obj any) error { return s.put(obj) }
-
-func (s *services) Update(obj any) error { return s.put(obj) }
-
-func (s *services) put(obj any) error {
-	service, err := serviceOf(obj)
-	if err != nil {
-		return err
-	}
+func (s *services) put(service *v1.Service) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	indexService(s.all, service)
-	return nil
 }
 
-func (s *services) Delete(obj any) error {
-	service, err := serviceOf(obj)
-	if err != nil {
-		return err
-	}
+func (s *services) remove(service *v1.Service) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	named := s.all[service.Namespace]
@@ -89,26 +76,18 @@ func (s *services) Delete(obj any) error {
 	if len(named) == 0 {
 		delete(s.all, service.Namespace)
 	}
-	return nil
 }
 
-func (s *services) Replace(list []any, _ string) error {
+func (s *services) replace(list []*v1.Service) {
 	all := map[string]map[string]*v1.Service{}
-	for _, obj := range list {
-		service, err := serviceOf(obj)
-		if err != nil {
-			return err
-		}
+	for _, service := range list {
 		indexService(all, service)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = all
 	ensureClosed(s.synced)
-	return nil
 }
-
-func (s *services) Resync() error { return nil }
 
 func indexService(all map[string]map[string]*v1.Service, service *v1.Service) {
 	if all[service.Namespace] == nil {
@@ -117,12 +96,8 @@ func indexService(all map[string]map[string]*v1.Service, service *v1.Service) {
 	all[service.Namespace][service.Name] = service
 }
 
-// serviceOf checks the type of obj and keeps only the fields needed for environment variables: a cluster may have thousands.
-func serviceOf(obj any) (*v1.Service, error) {
-	service, ok := obj.(*v1.Service)
-	if !ok {
-		return nil, fmt.Errorf("watching services: got a %T", obj)
-	}
+// trimService keeps only the fields needed for environment variables: a cluster may have thousands.
+func trimService(service *v1.Service) (*v1.Service, error) {
 	return &v1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: service.Namespace, Name: service.Name, UID: service.UID},
 		Spec:       v1.ServiceSpec{Type: service.Spec.Type, ClusterIP: service.Spec.ClusterIP, Ports: service.Spec.Ports},

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -284,9 +285,5 @@ func (t *tokens) renew(ctx context.Context, k *token) {
 func (t *tokens) forget(uid types.UID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for key := range t.entries {
-		if key.pod == uid {
-			delete(t.entries, key)
-		}
-	}
+	maps.DeleteFunc(t.entries, func(key tokenKey, _ *token) bool { return key.pod == uid })
 }

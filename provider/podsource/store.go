@@ -10,11 +10,14 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/tools/cache"
+
+	"github.com/tombolo-dev/tombolo/provider/internal/typedwatch"
 )
 
 // store is the reflector's store. It holds the latest version of every pod by UID.
 type store struct {
+	typedwatch.Store[*v1.Pod]
+
 	// changed signals a change that the reader has not seen yet.
 	changed chan struct{}
 	// recheck signals that pods were added to unconfirmed.
@@ -30,13 +33,13 @@ type store struct {
 	synced bool
 }
 
-var _ cache.ReflectorStore = (*store)(nil)
-
 func newStore() *store {
-	return &store{
+	s := &store{
 		changed: make(chan struct{}, 1), recheck: make(chan struct{}, 1),
 		pods: snapshot{}, unconfirmed: snapshot{}, held: map[types.UID]struct{}{},
 	}
+	s.Store = typedwatch.Store[*v1.Pod]{What: "pods", Prepare: preparePod, OnPut: s.put, OnDelete: s.remove, OnList: s.replace}
+	return s
 }
 
 // read returns the current pods and whether a complete list has been seen. The map is a copy; the pods are shared.
@@ -74,36 +77,15 @@ func (s *store) unconfirmedPods() snapshot {
 // confirm removes an unconfirmed pod once its deletion is confirmed.
 func (s *store) confirm(uid types.UID) { s.change(func() { delete(s.unconfirmed, uid) }) }
 
-// Add stores a new pod.
-func (s *store) Add(obj any) error { return s.put(obj) }
-
-// Update stores a new version of a pod.
-func (s *store) Update(obj any) error { return s.put(obj) }
-
-func (s *store) put(obj any) error {
-	pod, err := podOf(obj)
-	if err != nil {
-		return err
-	}
+func (s *store) put(pod *v1.Pod) {
 	s.change(func() {
 		s.pods[pod.UID] = pod
 		delete(s.unconfirmed, pod.UID)
 	})
-	return nil
 }
 
-// Delete removes a pod by UID, leaving any other pod with the same name.
-func (s *store) Delete(obj any) error {
-	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
-		obj = tombstone.Obj
-	}
-	pod, err := podOf(obj)
-	if err != nil {
-		return err
-	}
-	s.drop(pod.UID)
-	return nil
-}
+// remove removes a pod by UID, leaving any other pod with the same name.
+func (s *store) remove(pod *v1.Pod) { s.drop(pod.UID) }
 
 // drop removes a pod without confirmation.
 func (s *store) drop(uid types.UID) {
@@ -113,15 +95,11 @@ func (s *store) drop(uid types.UID) {
 	})
 }
 
-// Replace stores a complete list and marks the source as synced. Pods that the list omits become unconfirmed instead of being
+// replace stores a complete list and marks the source as synced. Pods that the list omits become unconfirmed instead of being
 // removed, because a list can be wrong, for example while the API server's storage is being restored.
-func (s *store) Replace(list []any, _ string) error {
+func (s *store) replace(list []*v1.Pod) {
 	pods := make(snapshot, len(list))
-	for _, obj := range list {
-		pod, err := podOf(obj)
-		if err != nil {
-			return err
-		}
+	for _, pod := range list {
 		pods[pod.UID] = pod
 	}
 	s.change(func() {
@@ -140,7 +118,6 @@ func (s *store) Replace(list []any, _ string) error {
 		}
 		s.pods, s.synced = pods, true
 	})
-	return nil
 }
 
 // hold hides the pods that are new to the store. The caller holds mu.
@@ -151,9 +128,6 @@ func (s *store) hold(pods snapshot) {
 		}
 	}
 }
-
-// Resync is a no-op, because the reader diffs whole snapshots.
-func (s *store) Resync() error { return nil }
 
 // change runs f under the lock and wakes the reader.
 func (s *store) change(f func()) {
@@ -170,12 +144,8 @@ func signal(c chan struct{}) {
 	}
 }
 
-// podOf validates an object from the reflector and drops its managedFields, which are unused and often double the pod's size.
-func podOf(obj any) (*v1.Pod, error) {
-	pod, ok := obj.(*v1.Pod)
-	if !ok {
-		return nil, fmt.Errorf("watching pods: unexpected object type %T", obj)
-	}
+// preparePod validates a pod from the reflector and drops its managedFields, which are unused and often double the pod's size.
+func preparePod(pod *v1.Pod) (*v1.Pod, error) {
 	if pod.UID == "" {
 		return nil, fmt.Errorf("watching pods: pod %s/%s has no UID", pod.Namespace, pod.Name)
 	}

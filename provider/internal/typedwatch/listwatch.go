@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package objects
+package typedwatch
 
 import (
 	"context"
@@ -13,15 +13,17 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// resourceClient is the list and watch subset of a typed client-go client whose list type is L.
-type resourceClient[L runtime.Object] interface {
+// Client is the list and watch subset of a typed client-go client whose list type is L.
+type Client[L runtime.Object] interface {
 	List(ctx context.Context, opts metav1.ListOptions) (L, error)
 	Watch(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error)
 }
 
-// newListWatch returns a ListerWatcher for the objects of resource that match the field selector, which may be empty. It passes
+// ListWatch returns a ListerWatcher for the objects of resource that match the field selector, which may be empty. It passes
 // the error of every request, nil included, to observe. client is only used to detect WatchList support.
-func newListWatch[L runtime.Object](client kubernetes.Interface, resource resourceClient[L], selector string, observe func(error)) cache.ListerWatcher {
+func ListWatch[L runtime.Object](
+	client kubernetes.Interface, resource Client[L], selector string, observe func(error),
+) cache.ListerWatcher {
 	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
 			opts.FieldSelector = selector

@@ -1,0 +1,5 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package podmap stores one value per pod.
+package podmap
