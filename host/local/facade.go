@@ -18,6 +18,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local/internal/stats"
+	"github.com/tombolo-dev/tombolo/host/local/internal/usage"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/local/probe"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
@@ -224,4 +226,9 @@ func requireStopped(ctx context.Context, runtime Lister, uid types.UID) error {
 func errPodRunning(uid types.UID, what string, labels map[string]string) error {
 	return fmt.Errorf("cannot remove pod %s: its %s is running and belongs to node %q of cluster %q; use a separate machine or --root-dir for each node: %w",
 		uid, what, labels[cri.LabelNode], labels[cri.LabelCluster], errdefs.ErrFailedPrecondition)
+}
+
+// StatsService returns the gRPC service that reports storage usage and kernel counters to the kubelet API.
+func (h *Host) StatsService(runtime *cri.Client) interface{ Register(grpc.ServiceRegistrar) } {
+	return &stats.Service{Dirs: h.dirs, Runtime: runtime, SystemRoot: h.opts.SystemRoot, Timeout: usage.DefaultTimeout}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
@@ -49,4 +50,13 @@ func HookRequest(pod *v1.Pod, container *v1.Container, kind, containerID, podIP 
 func HTTPFallback(req *host.HTTPRequest) (reason, message string) {
 	return "LifecycleHTTPFallback", fmt.Sprintf(
 		"request to HTTPS lifecycle hook %s got HTTP response, retry with HTTP succeeded", req.Host)
+}
+
+// HookFailed returns the event message for a failed hook. The kubelet's message omits the cause, which may contain the hook's
+// output. A denial by the host policy has no output and is included, because the user needs the policy key.
+func HookFailed(hook string, cause error) string {
+	if errdefs.IsPermissionDenied(cause) {
+		return hook + " failed: " + cause.Error()
+	}
+	return hook + " failed"
 }

@@ -55,3 +55,20 @@ func joinClasses(a, b v1.PodQOSClass) v1.PodQOSClass {
 		return v1.PodQOSBurstable
 	}
 }
+
+// Limited reports whether the pod has a pod-level limit for the resource, or all its init and regular containers have a limit.
+func Limited(pod *v1.Pod, name v1.ResourceName) bool {
+	if resource.IsPodLevelLimitsSet(pod) {
+		if own := pod.Spec.Resources.Limits[name]; !own.IsZero() {
+			return true
+		}
+	}
+	for _, containers := range [][]v1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range containers {
+			if own := containers[i].Resources.Limits[name]; own.IsZero() {
+				return false
+			}
+		}
+	}
+	return true
+}

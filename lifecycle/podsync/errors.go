@@ -88,3 +88,15 @@ func (e *idError) Error() string { return e.text }
 
 // Unwrap returns the original error.
 func (e *idError) Unwrap() error { return e.error }
+
+// Values of state.waiting.reason for a container that failed to start. Images provides the reasons for image errors.
+const (
+	reasonConfig    = "CreateContainerConfigError"
+	reasonCreate    = "CreateContainerError"
+	reasonRun       = "RunContainerError"
+	reasonPostStart = "PostStartHookError"
+	reasonCrashLoop = "CrashLoopBackOff"
+)
+
+// waiting is the reason and message of a container's last failed start.
+type waiting struct{ reason, message string }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -93,4 +94,13 @@ func startedInit(statuses []v1.ContainerStatus) int {
 		}
 	}
 	return min(1, len(statuses))
+}
+
+// FinalWritten reports whether Finish was called for the pod and the API server has accepted the result. It is also true if there
+// is nothing to write, because the Pod object is gone or the pod has no status.
+func (m *Manager) FinalWritten(uid types.UID) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	e := m.pods[uid]
+	return e == nil || e.finished && (e.gone || e.sent == e.version && !e.withheld)
 }

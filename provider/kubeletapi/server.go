@@ -257,3 +257,7 @@ func writeText(w http.ResponseWriter, code int, text string) {
 	w.WriteHeader(code)
 	_, _ = w.Write([]byte(text))
 }
+
+// InProcess returns the server's routes without authentication and authorization, for callers in this process that have done both
+// themselves. It must never be served on a network listener.
+func (s *Server) InProcess() http.Handler { return s.mux }

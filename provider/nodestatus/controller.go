@@ -239,3 +239,6 @@ func (c *Controller) logWaiting(s *machine.State) {
 		logger.Info("Waiting for the host before registering the node")
 	}
 }
+
+// SyncNow makes the Controller recompute the Node without waiting for the next period. It does not block.
+func (c *Controller) SyncNow() { c.view.change(func() {}) }

@@ -121,3 +121,17 @@ func (c *Controller) patchStatus(ctx context.Context, patch any) error {
 	_, err = c.opts.Client.CoreV1().Nodes().Patch(ctx, c.opts.Config.Name, types.StrategicMergePatchType, data, metav1.PatchOptions{}, "status")
 	return err
 }
+
+// reportSchedulable records an event when the node is cordoned or uncordoned, or is already cordoned at startup.
+func (c *Controller) reportSchedulable() {
+	node, _ := c.view.get()
+	if node == nil || node.Spec.Unschedulable == c.cordoned {
+		return
+	}
+	c.cordoned = node.Spec.Unschedulable
+	reason := "NodeSchedulable"
+	if c.cordoned {
+		reason = "NodeNotSchedulable"
+	}
+	c.reportStatus(node.Name, reason)
+}

@@ -313,3 +313,9 @@ func (c *Controller) logState(offReason string) {
 	c.offReason = &offReason
 	c.enabled.Store(new(offReason == ""))
 }
+
+// BuiltIn reports whether the host has the built-in pod network or is about to get it. known is false until the host has responded.
+func (c *Controller) BuiltIn() (yes, known bool) {
+	builtIn := c.builtIn.Load()
+	return builtIn != nil && *builtIn, builtIn != nil
+}

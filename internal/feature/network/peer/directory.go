@@ -146,3 +146,13 @@ func (w *Watch) Informers() objectcache.Group { return objectcache.Group{w.Nodes
 func (w *Watch) Directory(pool []netip.Prefix) *Directory {
 	return NewDirectory(objectcache.List[*v1.Node](w.Nodes), objectcache.List[*coordinationv1.Lease](w.Leases), pool)
 }
+
+// Others returns the pod CIDRs of all nodes but the named one, sorted by address.
+func (d *Directory) Others(except string) (cidrs []netip.Prefix) {
+	for _, block := range d.blocks {
+		if block.owner.Name != except {
+			cidrs = append(cidrs, block.Prefix)
+		}
+	}
+	return cidrs
+}
