@@ -20,7 +20,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
-	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
@@ -153,11 +152,7 @@ func (o *tokenOptions) checkCreate() error {
 		limit = poolnode.MaxTokenValidity
 	}
 	problems := errorIf(o.validity <= 0 || o.validity > limit, "--validity %s: must be positive and at most %s", o.validity, limit)
-	if o.endpoint != "" {
-		if err := link.CheckConnect(o.endpoint); err != nil {
-			problems = append(problems, fmt.Errorf("--endpoint %w", err))
-		}
-	}
+	problems = append(problems, checkEndpoint("endpoint", o.endpoint)...)
 	if o.output != "" {
 		if err := joinscript.Format(o.output).Check(); err != nil {
 			problems = append(problems, fmt.Errorf("--output %w", err))
