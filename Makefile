@@ -51,8 +51,8 @@ help: ## Show this help
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: build
-build: ## Build bin/tombolo
-	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/ ./cmd/tombolo
+build: ## Build bin/tombolo and bin/kubectl-tombolo
+	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/ ./cmd/tombolo ./cmd/kubectl-tombolo
 
 .PHONY: image
 image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm64, and its SBOMs, without a container builder

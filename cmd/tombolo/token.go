@@ -349,13 +349,8 @@ func (o *tokenOptions) listPool(ctx context.Context, p *process) error {
 }
 
 func (o *tokenOptions) revokeInPool(ctx context.Context, p *process, r poolnode.Revocation) (err error) {
-	if r.Selectors() != 1 {
-		return usageError{errors.New("for a pool, exactly one of node names, --token, --absent and --all is required (see tombolo token list)")}
-	}
-	if r.Token != "" {
-		if r.Token, err = join.ParseID(r.Token); err != nil {
-			return usageError{fmt.Errorf("--token: %w", err)}
-		}
+	if r, err = r.Parse(); err != nil {
+		return usageError{err}
 	}
 	store, err := o.openPool(p)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -104,6 +105,19 @@ func (r Revocation) Selectors() (n int) {
 		}
 	}
 	return n
+}
+
+// Parse checks a Revocation from the command line, and reduces a complete token to its ID.
+func (r Revocation) Parse() (_ Revocation, err error) {
+	if r.Selectors() != 1 {
+		return r, errors.New("for a pool, exactly one of node names, --token, --absent and --all is required (see tombolo token list)")
+	}
+	if r.Token != "" {
+		if r.Token, err = join.ParseID(r.Token); err != nil {
+			return r, fmt.Errorf("--token: %w", err)
+		}
+	}
+	return r, nil
 }
 
 // Revoke deletes the selected tokens, releases the selected slots, and prints a line for each. It can be repeated.

@@ -118,12 +118,17 @@ func keepsClaim(pod v1.Pod) bool {
 	return staysDuringDrain(&pod) && slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
 }
 
-// drain cordons the Node, requests the termination of its pods, and returns those that have not terminated yet. After them, it
-// returns the attached volumes that are not unstaged yet.
+// drain cordons the Node for a leave request, and calls terminatePods.
 func (n node) drain(ctx context.Context, mode join.LeaveMode) (remaining []string, err error) {
 	if err := n.setLeaving(ctx, true); err != nil {
 		return nil, err
 	}
+	return n.terminatePods(ctx, mode)
+}
+
+// terminatePods requests the termination of the Node's pods, and returns those that have not terminated yet. After them, it returns
+// the attached volumes that are not unstaged yet.
+func (n node) terminatePods(ctx context.Context, mode join.LeaveMode) (remaining []string, err error) {
 	pods, err := n.pods(ctx)
 	var problems []error
 	for i := range pods {

@@ -1,0 +1,234 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"github.com/spf13/cobra"
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/rootshell"
+)
+
+const (
+	// keptTokenValidity applies with --leave-on-shutdown, where the host needs its token at each boot.
+	keptTokenValidity = 30 * 24 * time.Hour
+	readyPoll         = time.Second
+	cleanupTimeout    = 20 * time.Second
+)
+
+// joinedLine is the last line of "tombolo host install".
+var joinedLine = regexp.MustCompile(`^Joined as node ([a-z0-9.-]+)\.$`)
+
+type addOptions struct {
+	invitationOptions
+	timeout                time.Duration
+	sshOptions, identities []string
+	sshConfig              string
+}
+
+func newAddCommand(p *process) *cobra.Command {
+	var o addOptions
+	cmd := &cobra.Command{
+		Use:   "add [USER@]HOST... [-- INSTALL_FLAG...]",
+		Short: "Make machines nodes of a pool, over SSH",
+		Long: `Runs the join line on each machine through the system's ssh, and waits until its Node is Ready. A machine needs Linux, systemd
+and curl, and the user must be root or have sudo. If sudo needs a password, it is read from the terminal, or else from stdin.
+
+Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
+and a failure does not stop the others. The command can be repeated. Flags after -- are passed to 'tombolo host install'.`,
+		Example: `  kubectl tombolo add ada@192.0.2.10 ada@192.0.2.11
+  kubectl tombolo add ssh://root@192.0.2.10:2222 -i id_ed25519 -o ProxyJump=bastion --pool burst`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			destinations, err := o.complete(cmd, args)
+			if err != nil {
+				return err
+			}
+			if err := o.check(destinations); err != nil {
+				return err
+			}
+			if o.keepsToken() && !cmd.Flags().Changed("validity") {
+				o.validity = keptTokenValidity
+			}
+			return o.run(cmd.Context(), p, destinations)
+		},
+	}
+	fs := cmd.Flags()
+	o.addFlags(fs)
+	fs.DurationVar(&o.validity, "validity", time.Hour, "how long each token is valid; with --leave-on-shutdown, 720h if unset")
+	fs.DurationVar(&o.timeout, "timeout", 20*time.Minute, "how long to wait for each machine, from the SSH connection to the Ready node")
+	fs.StringArrayVarP(&o.sshOptions, "ssh-option", "o", nil, "option for ssh in the form KEY=VALUE, such as Port=2222; can be repeated")
+	fs.StringArrayVarP(&o.identities, "ssh-identity", "i", nil, "private key file for ssh; can be repeated")
+	fs.StringVarP(&o.sshConfig, "ssh-config", "F", "", "configuration file for ssh, instead of ~/.ssh/config")
+	return cmd
+}
+
+func (o *addOptions) check(destinations []string) error {
+	if len(destinations) == 0 {
+		return usagef("expected at least one machine, as [USER@]HOST")
+	}
+	if o.timeout <= 0 {
+		return usagef("--timeout %s: must be positive", o.timeout)
+	}
+	for _, destination := range destinations {
+		if err := rootshell.CheckDestination(destination); err != nil {
+			return usageError{err}
+		}
+	}
+	return nil
+}
+
+func (o *addOptions) keepsToken() bool {
+	return slices.Contains(o.installFlags, leaveOnShutdownFlag) || slices.Contains(o.installFlags, leaveOnShutdownFlag+"=true")
+}
+
+func (o *addOptions) sshArguments() (args []string) {
+	for _, option := range o.sshOptions {
+		args = append(args, "-o", option)
+	}
+	for _, file := range o.identities {
+		args = append(args, "-i", file)
+	}
+	if o.sshConfig != "" {
+		args = append(args, "-F", o.sshConfig)
+	}
+	return args
+}
+
+// run adds the machines in turn, because ssh and sudo may prompt on the one terminal. Only the summary goes to stdout.
+func (o *addOptions) run(ctx context.Context, p *process, destinations []string) error {
+	pool, err := o.openPool(ctx, p)
+	if err != nil {
+		return err
+	}
+	if _, err := pool.store.Tokens(ctx); err != nil { // fails before any prompt if the user cannot read the Secret
+		return err
+	}
+	passwords := newPasswordReader(p.stdin, p.stderr)
+	summary := tabwriter.NewWriter(p.stdout, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(summary, "MACHINE\tNODE\tSTATUS")
+	var problems []error
+	for _, destination := range destinations {
+		m := &machine{addOptions: o, process: p, pool: pool, destination: destination, node: "<none>"}
+		status := "Ready"
+		if ctx.Err() != nil {
+			status, problems = "Skipped", append(problems, fmt.Errorf("%s: skipped after the interrupt", destination))
+		} else if err := m.add(ctx, passwords); err != nil {
+			status, problems = "Failed", append(problems, fmt.Errorf("%s: %w", destination, err))
+		}
+		fmt.Fprintf(summary, "%s\t%s\t%s\n", destination, m.node, status)
+	}
+	return errors.Join(append(problems, summary.Flush())...)
+}
+
+// machine is the addition of one machine.
+type machine struct {
+	*addOptions
+	*process
+	pool        *selectedPool
+	destination string
+
+	tokenID string
+	node    string
+	joined  bool
+}
+
+func (m *machine) report(line string) {
+	fmt.Fprintf(m.stderr, "%s: %s\n", m.destination, printable(line))
+}
+
+func (m *machine) add(interrupt context.Context, passwords *passwordReader) error {
+	ctx, cancel := context.WithTimeoutCause(interrupt, m.timeout, fmt.Errorf("timed out after %s (--timeout)", m.timeout))
+	defer cancel()
+	err := rootshell.Session{
+		Destination: m.destination,
+		Options:     m.sshArguments(),
+		// A prompt that the timeout abandoned would consume the password for the next machine.
+		Password: func() (string, error) { return passwords.read(interrupt, m.destination) },
+		Script:   func() (string, error) { return m.joinLine(ctx) },
+		Stderr:   m.report,
+		Stdout: func(line string) {
+			if match := joinedLine.FindStringSubmatch(line); match != nil {
+				m.node, m.joined = match[1], true
+			}
+			m.report(line)
+		},
+	}.Run(ctx)
+	m.disposeToken(ctx)
+	if err != nil {
+		return err
+	}
+	if !m.joined {
+		return errors.New("the installation did not report a node name: check its output, and repeat the command")
+	}
+	return m.awaitReady(ctx)
+}
+
+// joinLine creates the token, so a machine that rejects the login gets none.
+func (m *machine) joinLine(ctx context.Context) (string, error) {
+	// An interrupted request could create a token whose ID is unknown.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+	defer cancel()
+	invitation, err := m.invite(ctx, m.pool)
+	if m.tokenID = invitation.Token.ID; err != nil {
+		return "", err
+	}
+	return invitation.Line(), nil
+}
+
+// disposeToken deletes the token unless the host needs it, also after an interrupt. A token that remains expires by itself.
+func (m *machine) disposeToken(ctx context.Context) {
+	if m.tokenID == "" {
+		return
+	}
+	if m.joined && m.keepsToken() {
+		m.report(fmt.Sprintf("The token %s is kept for the join at each boot. It expires in %s; repeat this command before then.", m.tokenID, m.validity))
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+	defer cancel()
+	if err := m.pool.store.DeleteToken(ctx, m.tokenID); err != nil && !errdefs.IsNotFound(err) {
+		m.report(fmt.Sprintf("Warning: the token stays valid for up to %s (%v); run kubectl tombolo token delete %s", m.validity, err, m.tokenID))
+	}
+}
+
+func (m *machine) awaitReady(ctx context.Context) error {
+	m.report("Waiting for node " + m.node + " to become Ready")
+	for state := "it was not read"; ; {
+		node, err := m.pool.client.CoreV1().Nodes().Get(ctx, m.node, metav1.GetOptions{})
+		switch {
+		case apierrors.IsForbidden(err):
+			return fmt.Errorf("node %s has joined, but its status is unknown: %w", m.node, err)
+		case apierrors.IsNotFound(err):
+			state = "it is not registered"
+		case err != nil && ctx.Err() == nil:
+			state = err.Error()
+		case err != nil:
+		case !m.pool.Owns(node):
+			return fmt.Errorf("the machine joined as node %s, but that Node does not belong to pool %s: delete the Node, or rename the pool", m.node, m.pool.Name)
+		default:
+			for _, condition := range node.Status.Conditions {
+				if condition.Type == v1.NodeReady {
+					if state = condition.Message; condition.Status == v1.ConditionTrue {
+						return nil
+					}
+				}
+			}
+		}
+		if !backoff.Sleep(ctx, m.clock, readyPoll) {
+			return fmt.Errorf("node %s has joined, but is not Ready (%s): %w; see journalctl -u tombolo-host on the machine", m.node, state, context.Cause(ctx))
+		}
+	}
+}

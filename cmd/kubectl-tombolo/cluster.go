@@ -1,0 +1,112 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"github.com/spf13/pflag"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+)
+
+// defaultRequestTimeout leaves time for a credential plugin that opens a browser.
+const defaultRequestTimeout = time.Minute
+
+// clusterOptions are kubectl's flags and --pool.
+type clusterOptions struct {
+	kubeconfig string
+	overrides  clientcmd.ConfigOverrides
+	pool       string
+}
+
+func (o *clusterOptions) addFlags(fs *pflag.FlagSet) {
+	names := clientcmd.RecommendedConfigOverrideFlags("")
+	names.ClusterOverrideFlags.APIServer.ShortName = "s"
+	names.ContextOverrideFlags.Namespace.Description = "The pool's namespace; by default, all namespaces are searched"
+	names.Timeout.Description = "How long to wait for each API request, such as 30s; 0 selects one minute"
+	clientcmd.BindOverrideFlags(&o.overrides, fs, names)
+	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "Path to the kubeconfig file; defaults to $KUBECONFIG or ~/.kube/config")
+	fs.StringVar(&o.pool, "pool", "", "The pool's name; optional if there is only one")
+}
+
+// findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
+func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolnode.Pool, error) {
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = p.cluster.kubeconfig
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &p.cluster.overrides)
+	config, err := loader.ClientConfig()
+	if clientcmd.IsEmptyConfig(err) {
+		return nil, nil, errors.New("no cluster is configured: set --kubeconfig, $KUBECONFIG or --context")
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("loading the kubeconfig: %w", err)
+	}
+	timeout := cmp.Or(config.Timeout, defaultRequestTimeout)
+	poolnode.ConfigureClient(config)
+	config.Timeout, config.UserAgent = timeout, "kubectl-tombolo/"+buildVersion()
+	client, err := p.newClient(config)
+	if err != nil {
+		return nil, nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
+	}
+
+	namespace := p.cluster.overrides.Context.Namespace
+	pools, err := poolnode.Find(ctx, client, namespace)
+	if namespace == "" && errdefs.IsPermissionDenied(err) { // the user may be confined to the context's namespace
+		if namespace, _, err = loader.Namespace(); err == nil {
+			pools, err = poolnode.Find(ctx, client, namespace)
+		}
+	}
+	switch {
+	case errdefs.IsPermissionDenied(err):
+		return nil, nil, fmt.Errorf("%w; set --namespace to the pool's namespace, or get permission there", err)
+	case err != nil:
+		return nil, nil, err
+	case len(pools) == 0 && namespace != "":
+		return nil, nil, fmt.Errorf("namespace %s has no pool: set --namespace to that of the Helm release", namespace)
+	case len(pools) == 0:
+		return nil, nil, errors.New("the cluster has no pool: install the Tombolo chart with an entry in pools, or check --context")
+	}
+	named := slices.DeleteFunc(slices.Clone(pools), func(pool poolnode.Pool) bool { return p.cluster.pool != "" && pool.Name != p.cluster.pool })
+	if len(named) == 0 {
+		return nil, nil, usagef("no pool is named %q: %s", p.cluster.pool, choices(pools))
+	}
+	return client, named, nil
+}
+
+// selectedPool is the pool that a command acts on.
+type selectedPool struct {
+	poolnode.Pool
+	client kubernetes.Interface
+	store  *poolnode.Store
+}
+
+// selectPool fails unless the flags select exactly one pool.
+func (p *process) selectPool(ctx context.Context) (*selectedPool, error) {
+	client, pools, err := p.findPools(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(pools) > 1 {
+		return nil, usagef("there are %d pools: %s", len(pools), choices(pools))
+	}
+	return &selectedPool{Pool: pools[0], client: client, store: poolnode.NewStore(client, pools[0].Secret, p.clock)}, nil
+}
+
+func choices(pools []poolnode.Pool) string {
+	var flags []string
+	for _, pool := range pools {
+		flags = append(flags, fmt.Sprintf("'--namespace %s --pool %s'", pool.Secret.Namespace, pool.Name))
+	}
+	return "select one with " + strings.Join(flags, " or ")
+}

@@ -1,0 +1,144 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/link/pki"
+)
+
+const (
+	claimAnnotation = "tombolo.dev/pool-claim"
+	testEndpoint    = "127.0.0.1:1"
+
+	kubeconfig = `{"apiVersion": "v1", "kind": "Config", "current-context": "one",
+"clusters": [{"name": "one", "cluster": {"server": "https://127.0.0.1:1"}}, {"name": "two", "cluster": {"server": "https://127.0.0.1:2"}}],
+"contexts": [{"name": "one", "context": {"cluster": "one", "namespace": "team"}}, {"name": "two", "context": {"cluster": "two"}}]}`
+)
+
+var burst = poolnode.Pool{Name: "burst", Secret: types.NamespacedName{Namespace: "tombolo", Name: "shore-burst"}}
+
+// cluster is a fake API server with the pool burst. No pod of the pool runs.
+type cluster struct {
+	*fake.Clientset
+	t     *testing.T
+	stdin string
+	// config is that of the last command's client.
+	config *rest.Config
+}
+
+func newCluster(t *testing.T) *cluster {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "kubeconfig")
+	must(t, os.WriteFile(file, []byte(kubeconfig), 0o600))
+	t.Setenv("KUBECONFIG", file)
+	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t} //nolint:staticcheck // field management would only cost time
+	c.addPool(burst)
+	return c
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (c *cluster) add(objects ...runtime.Object) {
+	for _, object := range objects {
+		must(c.t, c.Tracker().Add(object))
+	}
+}
+
+// addPool creates what the chart and the first pod create for a pool with two slots.
+func (c *cluster) addPool(pool poolnode.Pool) {
+	ca, err := pki.NewCA(joinproto.PoolCAPrefix+pool.Name, pki.Lifetime{From: time.Now(), Validity: time.Hour})
+	must(c.t, err)
+	meta := func(suffix string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: pool.Secret.Namespace, Name: pool.Secret.Name + suffix, Labels: map[string]string{poolnode.LabelPool: pool.Name}}
+	}
+	service := &v1.Service{ObjectMeta: meta("-link")}
+	service.Annotations = map[string]string{"tombolo.dev/endpoint": testEndpoint}
+	data := map[string][]byte{"version": []byte("1"), "ca.crt": ca.Pair().CertificatePEM, "ca.key": ca.Pair().KeyPEM}
+	c.add(service, &v1.Secret{ObjectMeta: meta(""), Data: data}, &coordinationv1.Lease{ObjectMeta: meta("-0")}, &coordinationv1.Lease{ObjectMeta: meta("-1")})
+}
+
+// setClaim writes the claim of burst-0. It uses the tracker, so that a reactor can call it.
+func (c *cluster) setClaim(id string) {
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: "shore-burst-0", Labels: map[string]string{poolnode.LabelPool: "burst"}}}
+	if id != "" {
+		text, err := json.Marshal(poolnode.Claim{Version: "1", ID: id, Node: "burst-0"})
+		must(c.t, err)
+		lease.Annotations = map[string]string{claimAnnotation: string(text)}
+	}
+	must(c.t, c.Tracker().Update(coordinationv1.SchemeGroupVersion.WithResource("leases"), lease, lease.Namespace))
+}
+
+func poolNode(name string, ready v1.ConditionStatus) *v1.Node {
+	return &v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolnode.NodeLabels(burst.Name, burst.Secret)},
+		Status:     v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: ready, Message: "the runtime is down"}}},
+	}
+}
+
+func (c *cluster) tokens() []poolnode.Token {
+	tokens, err := poolnode.NewStore(c, burst.Secret, clock.RealClock{}).Tokens(c.t.Context())
+	must(c.t, err)
+	return tokens
+}
+
+type result struct {
+	t              *testing.T
+	code           int
+	stdout, stderr string
+}
+
+func (c *cluster) run(args ...string) result { return c.runContext(c.t.Context(), args...) }
+
+func (c *cluster) runContext(ctx context.Context, args ...string) result {
+	var stdout, stderr bytes.Buffer
+	p := &process{
+		stdin: strings.NewReader(c.stdin), stdout: &stdout, stderr: &stderr, clock: clock.RealClock{},
+		newClient: func(config *rest.Config) (kubernetes.Interface, error) {
+			c.config = config
+			return c.Clientset, nil
+		},
+	}
+	code := p.run(ctx, args)
+	return result{t: c.t, code: code, stdout: stdout.String(), stderr: stderr.String()}
+}
+
+// expect checks the exit code, and that the output has each text. Runs of white space count as one space.
+func (r result) expect(code int, texts ...string) result {
+	r.t.Helper()
+	if r.code != code {
+		r.t.Fatalf("exit code %d, want %d\n%s%s", r.code, code, r.stdout, r.stderr)
+	}
+	for _, text := range texts {
+		if !strings.Contains(strings.Join(strings.Fields(r.stdout+r.stderr), " "), text) {
+			r.t.Errorf("the output lacks %q:\n%s%s", text, r.stdout, r.stderr)
+		}
+	}
+	return r
+}

@@ -1,0 +1,75 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+)
+
+// invitationOptions describe the join line of "add" and "token create".
+type invitationOptions struct {
+	endpoint        string
+	validity        time.Duration
+	leaveOnShutdown bool
+	proxy           string
+
+	// installFlags and at are set by complete and by openPool.
+	installFlags []string
+	at           endpoint.Endpoint
+}
+
+func (o *invitationOptions) addFlags(fs *pflag.FlagSet) {
+	fs.StringVar(&o.endpoint, "endpoint", "", "HOST:PORT or wss://HOST[/PATH] at which machines reach the pool; defaults to the address that the cluster states")
+	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool at each shutdown, and join again at each boot while the token is valid")
+	fs.StringVar(&o.proxy, "proxy", "", "URL of the proxy through which the machine reaches the pool")
+}
+
+// complete checks the flags. It takes those after "--" for the installation, and returns the arguments before them.
+func (o *invitationOptions) complete(cmd *cobra.Command, args []string) (_ []string, err error) {
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		args, o.installFlags = args[:dash], args[dash:]
+	}
+	if o.leaveOnShutdown {
+		o.installFlags = append(o.installFlags, leaveOnShutdownFlag)
+	}
+	if o.proxy != "" {
+		o.installFlags = append(o.installFlags, "--proxy="+o.proxy)
+	}
+	if err := joinscript.CheckFlags(o.installFlags); err != nil {
+		return nil, usageError{err}
+	}
+	if o.validity <= 0 || o.validity > poolnode.MaxTokenValidity {
+		return nil, usagef("--validity %s: must be positive and at most %s", o.validity, poolnode.MaxTokenValidity)
+	}
+	if o.endpoint != "" {
+		if o.at, err = endpoint.Parse(o.endpoint); err != nil {
+			return nil, usagef("--endpoint %w", err)
+		}
+	}
+	return args, nil
+}
+
+const leaveOnShutdownFlag = "--leave-on-shutdown"
+
+// openPool selects the pool, and finds its address unless --endpoint is set.
+func (o *invitationOptions) openPool(ctx context.Context, p *process) (*selectedPool, error) {
+	pool, err := p.selectPool(ctx)
+	if err == nil && o.endpoint == "" {
+		o.at, err = discovery.Endpoint(ctx, pool.client, pool.Secret)
+	}
+	return pool, err
+}
+
+func (o *invitationOptions) invite(ctx context.Context, pool *selectedPool) (joinscript.Invitation, error) {
+	return pool.store.Invite(ctx, o.validity, o.at, o.installFlags...)
+}

@@ -1,0 +1,84 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+)
+
+func newRemoveCommand(p *process) *cobra.Command {
+	r := poolnode.Removal{Clock: p.clock, Progress: p.stderr}
+	cmd := &cobra.Command{
+		Use:   "remove NODE",
+		Short: "Drain a node, and release its slot",
+		Long: `Cordons a pool's node, evicts its pods, releases its slot, and waits until the Node is deleted. Evictions respect
+PodDisruptionBudgets. Pods without a controller and the data in emptyDir volumes are lost.
+
+If pods remain after --timeout, the node stays cordoned in the pool, unless --force is set. Tombolo stays installed on the machine
+until you run 'tombolo host uninstall' there.`,
+		Example: `  kubectl tombolo remove burst-3
+
+  # for a machine that is gone
+  kubectl tombolo remove burst-3 --force --timeout 0s`,
+		Args: exactArgs(1, "one node name (see kubectl tombolo token list)"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if r.Timeout < 0 {
+				return usagef("--timeout %s: must not be negative", r.Timeout)
+			}
+			client, pools, err := p.findPools(cmd.Context())
+			if err != nil {
+				return err
+			}
+			r.Client, r.Node = client, strings.TrimPrefix(args[0], "node/")
+			if r.Pool, err = poolOf(cmd.Context(), client, pools, r.Node); err != nil {
+				return err
+			}
+			if err := r.Run(cmd.Context()); err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(p.stdout, "node %s removed; to remove Tombolo from the machine, run there: sudo tombolo host uninstall\n", r.Node)
+			return err
+		},
+	}
+	cmd.Flags().DurationVar(&r.Timeout, "timeout", 5*time.Minute, "how long to wait for the pods to terminate")
+	cmd.Flags().BoolVar(&r.Force, "force", false, "after --timeout, release the node anyway, which deletes its pods regardless of PodDisruptionBudgets")
+	return cmd
+}
+
+// poolOf returns the pool of a node. A host that has joined but never connected has no Node, so then the name decides.
+func poolOf(ctx context.Context, client kubernetes.Interface, pools []poolnode.Pool, name string) (none poolnode.Pool, _ error) {
+	node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+	missing := apierrors.IsNotFound(err)
+	if err != nil && !missing {
+		return none, fmt.Errorf("reading Node %s: %w", name, err)
+	}
+	pools = slices.DeleteFunc(pools, func(pool poolnode.Pool) bool {
+		if missing {
+			return pool.Name != name[:max(0, strings.LastIndex(name, "-"))]
+		}
+		return !pool.Owns(node)
+	})
+	switch {
+	case len(pools) == 1:
+		return pools[0], nil
+	case len(pools) > 1:
+		return none, usagef("node %s does not exist, and %d pools could have it: %s", name, len(pools), choices(pools))
+	case missing:
+		return none, fmt.Errorf("node %s does not exist: see kubectl get nodes", name)
+	case node.Labels[poolnode.LabelPool] != "":
+		return none, fmt.Errorf("node %s belongs to a pool %s that was not found: check --namespace and --pool", name, node.Labels[poolnode.LabelPool])
+	}
+	return none, fmt.Errorf("node %s does not belong to a pool, so nothing was changed: use kubectl drain for other nodes", name)
+}

@@ -1,0 +1,155 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/containerd/errdefs"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+const (
+	removalPoll = time.Second
+	// freeTimeout is how long a slot's pod gets to delete its Node after the release.
+	freeTimeout = 2 * time.Minute
+)
+
+// Removal drains a pool's node with an administrator's credentials, and releases its slot.
+type Removal struct {
+	Client kubernetes.Interface
+	Clock  clock.Clock
+	Pool   Pool
+	Node   string
+	// Timeout limits the drain. When it has passed, Force releases the slot although pods remain.
+	Timeout time.Duration
+	Force   bool
+	// Progress receives one line per step.
+	Progress io.Writer
+}
+
+// removal is a Removal in progress. It applies to one claim, because the next host of the slot gets the same node name.
+type removal struct {
+	Removal
+	store *Store
+	node  node
+	slot  Slot
+}
+
+// Run returns when the Node is deleted and the slot is free. A repeated Run continues an interrupted one.
+func (r Removal) Run(ctx context.Context) error {
+	store := NewStore(r.Client, r.Pool.Secret, r.Clock)
+	// Reading the Secret too keeps a user who cannot release the slot from draining the node.
+	_, slots, err := store.Read(ctx)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(slots, func(s Slot) bool { return s.Claim != nil && s.Claim.Node == r.Node })
+	if i < 0 {
+		return fmt.Errorf("no host of pool %s is node %s: see kubectl tombolo token list, and remove a leftover Node with kubectl delete node", r.Pool.Name, r.Node)
+	}
+	run := removal{Removal: r, store: store, node: node{name: r.Node, poolID: r.Pool.id(), own: r.Client}, slot: slots[i]}
+	if run.slot.Claim.Released == "" {
+		if err := run.drain(ctx); err != nil {
+			return err
+		}
+	}
+	if err := store.Release(ctx, run.slot.Index, run.slot.Claim.ID, ReasonRevoked); err != nil {
+		return fmt.Errorf("releasing the slot of node %s: %w", r.Node, err)
+	}
+	return run.awaitFree(ctx)
+}
+
+// cordon sets an administrator's cordon, because the pool undoes that of a leave request when the requests stop.
+func (r removal) cordon(ctx context.Context) error {
+	existing, err := r.node.get(ctx)
+	if existing == nil || existing.Spec.Unschedulable && !metav1.HasAnnotation(existing.ObjectMeta, annotationLeaving) {
+		return err
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}},"spec":{"unschedulable":true}}`, existing.UID, annotationLeaving)
+	if _, err := r.Client.CoreV1().Nodes().Patch(ctx, r.Node, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		return fmt.Errorf("cordoning node %s: %w", r.Node, apierr.Classify(err))
+	}
+	fmt.Fprintf(r.Progress, "node %s cordoned\n", r.Node)
+	return nil
+}
+
+// evict takes one step of the drain. Nothing remains if the claim has ended.
+func (r removal) evict(ctx context.Context) (remaining []string, _ error) {
+	current, err := r.store.slot(ctx, r.slot.Index)
+	if err != nil || !current.Claim.continues(r.slot.Claim.ID) {
+		return nil, err
+	}
+	if err := r.cordon(ctx); err != nil {
+		return nil, err
+	}
+	return r.node.terminatePods(ctx, join.LeaveEvict)
+}
+
+func (r removal) drain(ctx context.Context) error {
+	if r.slot.Absent {
+		fmt.Fprintf(r.Progress, "the host of node %s is disconnected, so its pods cannot terminate; --force --timeout 0s does not wait for them\n", r.Node)
+	}
+	for start, reported := r.Clock.Now(), ""; ; {
+		remaining, err := r.evict(ctx)
+		if err == nil && len(remaining) == 0 {
+			return nil
+		}
+		if errdefs.IsPermissionDenied(err) && !r.Force || errdefs.IsAlreadyExists(err) || ctx.Err() != nil && err != nil {
+			return err
+		}
+		state := "waiting for " + strings.Join(remaining, ", ")
+		if err != nil {
+			state = err.Error()
+		}
+		if r.Clock.Since(start) >= r.Timeout {
+			if r.Force {
+				fmt.Fprintf(r.Progress, "releasing node %s before its drain is complete: %s\n", r.Node, state)
+				return nil
+			}
+			return fmt.Errorf("node %s was not drained within %s, and stays in the pool: %s\n"+
+				"a PodDisruptionBudget may block the eviction: repeat the command, add --force to delete the remaining pods, or run kubectl uncordon %[1]s",
+				r.Node, r.Timeout, state)
+		}
+		if state != reported {
+			reported = state
+			fmt.Fprintln(r.Progress, state)
+		}
+		if !backoff.Sleep(ctx, r.Clock, removalPoll) {
+			return fmt.Errorf("draining node %s (repeat the command, or run kubectl uncordon %[1]s): %w", r.Node, ctx.Err())
+		}
+	}
+}
+
+// awaitFree waits until the slot's pod has freed the slot, which it does after it has deleted the Node and its pods.
+func (r removal) awaitFree(ctx context.Context) error {
+	for start := r.Clock.Now(); ; {
+		current, err := r.store.slot(ctx, r.slot.Index)
+		if err == nil && !current.Claim.continues(r.slot.Claim.ID) {
+			return nil
+		}
+		if r.Clock.Since(start) >= freeTimeout {
+			if err != nil {
+				return fmt.Errorf("the slot of node %s is released, but the Node may still exist: %w", r.Node, err)
+			}
+			return fmt.Errorf("the slot of node %s is released, but its pod has not removed the Node within %s: see kubectl -n %s logs %s",
+				r.Node, freeTimeout, r.Pool.Secret.Namespace, NodeName(r.Pool.Secret.Name, r.slot.Index))
+		}
+		if !backoff.Sleep(ctx, r.Clock, removalPoll) {
+			return fmt.Errorf("waiting for the pool to delete the released node %s: %w", r.Node, ctx.Err())
+		}
+	}
+}
