@@ -30,31 +30,64 @@ func reference(t *testing.T, root *cobra.Command) string {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	out.Write(introduction)
+	out.WriteString(strings.Replace(string(introduction), "<!-- commands -->\n", commandTable(root), 1))
 	for _, e := range exitCodes {
 		fmt.Fprintf(&out, "| %d | %s |\n", e.code, e.meaning)
 	}
-	var describe func(cmd *cobra.Command)
-	describe = func(cmd *cobra.Command) {
-		fmt.Fprintf(&out, "\n## %s\n\n%s.\n\nUsage: `%s`\n\n```text\n%s\n```\n", cmd.CommandPath(), cmd.Short, cmd.UseLine(), cmd.Example)
-		table := ""
-		cmd.Flags().SortFlags = false
-		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden && f.Name != "help" {
-				table += referenceRow(f, cmd)
-			}
-		})
-		if table != "" {
-			fmt.Fprintf(&out, "\n| flag | environment | key | default | meaning |\n|---|---|---|---|---|\n%s", table)
-		}
-		for _, sub := range cmd.Commands() {
-			describe(sub)
-		}
+	node, _, err := root.Find([]string{"node"})
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, cmd := range root.Commands() {
-		describe(cmd)
+	for _, cmd := range descendants(root) {
+		fmt.Fprintf(&out, "\n## %s\n\n%s.\n\nUsage: `%s`\n\n```text\n%s\n```\n", cmd.CommandPath(), cmd.Short, cmd.UseLine(), cmd.Example)
+		out.WriteString(flagTable(cmd, node))
 	}
 	return out.String()
+}
+
+// descendants returns the commands below cmd, each before its own subcommands.
+func descendants(cmd *cobra.Command) (out []*cobra.Command) {
+	for _, sub := range cmd.Commands() {
+		out = append(append(out, sub), descendants(sub)...)
+	}
+	return out
+}
+
+func commandLink(cmd *cobra.Command) string {
+	return fmt.Sprintf("[`%s`](#%s)", cmd.CommandPath(), strings.ReplaceAll(cmd.CommandPath(), " ", "-"))
+}
+
+// commandTable lists the top-level commands.
+func commandTable(root *cobra.Command) string {
+	table := "| command | purpose |\n|---|---|\n"
+	for _, cmd := range root.Commands() {
+		table += fmt.Sprintf("| %s | %s |\n", commandLink(cmd), cmd.Short)
+	}
+	return table
+}
+
+// flagTable describes the flags of cmd. Those that are identical in the command node are only named.
+func flagTable(cmd, node *cobra.Command) (out string) {
+	var rows, shared []string
+	cmd.Flags().SortFlags = false
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Hidden || f.Name == "help" {
+			return
+		}
+		row := referenceRow(f, cmd)
+		if same := node.Flags().Lookup(f.Name); cmd != node && same != nil && !same.Hidden && referenceRow(same, cmd) == row {
+			shared = append(shared, "`--"+f.Name+"`")
+		} else {
+			rows = append(rows, row)
+		}
+	})
+	if len(rows) > 0 {
+		out = "\n| flag | environment | key | default | meaning |\n|---|---|---|---|---|\n" + strings.Join(rows, "")
+	}
+	if len(shared) > 0 {
+		out += fmt.Sprintf("\nFlags shared with %s: %s.\n", commandLink(node), strings.Join(shared, ", "))
+	}
+	return out
 }
 
 func referenceRow(f *pflag.Flag, cmd *cobra.Command) string {
