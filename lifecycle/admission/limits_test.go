@@ -51,14 +51,23 @@ func TestLimitsDocumentIsCurrent(t *testing.T) {
 
 func limitsTables() string {
 	var b strings.Builder
-	table := func(title, prefix string, lists ...[]rule) {
+	table := func(title, prefix string, rules []rule) {
 		fmt.Fprintf(&b, "\n### %s\n\n| Field | Status | Notes |\n|---|---|---|\n", title)
-		for _, rules := range lists {
-			for _, r := range rules {
-				if r.verdict != nested {
-					fmt.Fprintf(&b, "| `%s` | %s | %s |\n", strings.TrimPrefix(prefix+r.path, "spec."), what(r), r.note)
-				}
+		// Fields with the same status and note share a row.
+		var outcomes []string
+		fields := map[string][]string{}
+		for _, r := range rules {
+			if r.verdict == nested {
+				continue
 			}
+			outcome := what(r) + " | " + r.note
+			if fields[outcome] == nil {
+				outcomes = append(outcomes, outcome)
+			}
+			fields[outcome] = append(fields[outcome], "`"+strings.TrimPrefix(prefix+r.path, "spec.")+"`")
+		}
+		for _, outcome := range outcomes {
+			fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(fields[outcome], ", "), outcome)
 		}
 	}
 	table("Pod", "", podRules)
