@@ -199,7 +199,7 @@ linters:
       alias: # every feature has packages of these names
         - pkg: github.com/tombolo-dev/tombolo/internal/feature/(\w+)/(node|engine|host|pb)
           alias: ${1}${2}
-        - pkg: github.com/tombolo-dev/tombolo/internal/hostd/(reset|service|status)
+        - pkg: github.com/tombolo-dev/tombolo/internal/hostd/(install|reset|service|status)
           alias: host$1
 
     modernize:

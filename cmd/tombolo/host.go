@@ -130,7 +130,10 @@ With --stdio the host serves the single node that started it over SSH, and exits
 	}
 	o.addFlags(cmd.Flags())
 	p.addConfigFlag(cmd, kindHost, func() error { return o.validate(false) })
-	cmd.AddCommand(newHostJoinCommand(p), newHostLeaveCommand(p), newHostStatusCommand(p), newHostOfflineCommand(p), newHostResetCommand(p))
+	cmd.AddCommand(
+		newHostInstallCommand(p), newHostUninstallCommand(p), newHostJoinCommand(p), newHostLeaveCommand(p),
+		newHostStatusCommand(p), newHostOfflineCommand(p), newHostResetCommand(p),
+	)
 	return cmd
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
@@ -37,6 +38,8 @@ type hostJoinOptions struct {
 	name    string
 	timeout time.Duration
 	service serviceOptions
+	// invitation is the TOKEN@HOST:PORT in the argument.
+	invitation string
 }
 
 func newHostJoinCommand(p *process) *cobra.Command {
@@ -60,45 +63,64 @@ Other users of this machine can see a token on the command line in the process l
 
   # a spot machine in a pool, with the token in a private file
   tombolo host join - --install-service --leave-on-shutdown < token`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return usageError{errors.New("expected one argument: TOKEN@host:port as printed by tombolo token create, or - to read it from stdin")}
-			}
-			return nil
-		},
+		Args: oneInvitation,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, p, args[0]) },
 	}
-	fs := cmd.Flags()
+	o.addFlags(cmd.Flags())
+	o.service.addFlags(cmd.Flags())
+	return cmd
+}
+
+func oneInvitation(_ *cobra.Command, args []string) error {
+	if len(args) != 1 {
+		return usageError{errors.New("expected one argument: TOKEN@host:port as printed by tombolo token create, or - to read it from stdin")}
+	}
+	return nil
+}
+
+// addFlags registers the flags that "tombolo host install" has too.
+func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 	o.memberOptions.addFlags(fs)
 	fs.StringVar(&o.name, "name", "", "name that the certificate must be issued for; defaults to this host's current name or, on the first join, the name that the node assigns. Not for pools")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through, as for tombolo host")
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the node or pool is unreachable; 0 makes one attempt. A rejection is never retried")
-	o.service.addFlags(fs)
-	return cmd
 }
 
-func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, invitation string) error {
+// joiner validates the flags and the argument, and sets o.invitation.
+func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation string) (none poolhost.Joiner, _ error) {
 	if invitation == "-" {
 		text, err := io.ReadAll(io.LimitReader(p.stdin, maxInvitation))
 		if err != nil {
-			return fmt.Errorf("reading the token: %w", err)
+			return none, fmt.Errorf("reading the token: %w", err)
 		}
 		invitation = string(text)
 	}
 	invitation, err := findInvitation(invitation)
 	if err != nil {
-		return usageError{err}
+		return none, usageError{err}
 	}
-	problems := slices.Concat(o.complete(cmd), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
+	problems := slices.Concat(o.complete(cmd, p), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
 	token, endpoint, err := join.ParseInvitation(invitation)
 	if err != nil {
 		problems = append(problems, err)
 	} else if err := link.CheckConnect(endpoint); err != nil {
 		problems = append(problems, err)
 	}
-	o.address = endpoint
+	o.invitation, o.address = invitation, endpoint
 	proxy, err := o.proxyURL(p.lookupEnv)
 	if err := usage(append(problems, err)); err != nil {
+		return none, err
+	}
+	return poolhost.Joiner{
+		Member: o.machine(p).Membership(), Token: token, Address: o.address, Proxy: proxy, Name: o.name,
+		Out: p.stdout, ConnectCommand: o.connectCommand(),
+		Retrier: poolhost.Retrier{Deadline: p.clock.Now().Add(o.timeout), Clock: p.clock, Progress: p.stderr},
+	}, nil
+}
+
+func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) error {
+	j, err := o.joiner(cmd, p, argument)
+	if err != nil {
 		return err
 	}
 	if o.service.install {
@@ -106,17 +128,12 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, invitation string)
 			return fmt.Errorf("--install-service: %w", err)
 		}
 	}
-	j := poolhost.Joiner{
-		Member: o.machine(p).Membership(), Token: token, Address: o.address, Proxy: proxy, Name: o.name,
-		Out: p.stdout, ConnectCommand: o.connectCommand(),
-		Retrier: poolhost.Retrier{Deadline: p.clock.Now().Add(o.timeout), Clock: p.clock, Progress: p.stderr},
-	}
 	ctx := cmd.Context()
 	if err := j.Join(ctx); err != nil {
 		return explainInterruption(ctx, err)
 	}
 	if o.service.install {
-		return explainInterruption(ctx, o.installService(ctx, p, invitation, j))
+		return explainInterruption(ctx, o.installService(ctx, p, j))
 	}
 	_, err = fmt.Fprintf(p.stdout, "Next, run: %s\n", j.ConnectCommand)
 	return err
@@ -171,18 +188,13 @@ func (o *serviceOptions) check(rootDir string) []error {
 }
 
 // installService installs and starts the units of a host that has joined.
-func (o *hostJoinOptions) installService(ctx context.Context, p *process, invitation string, j poolhost.Joiner) error {
-	environment, err := o.serviceEnvironment(j.Record().Proxy)
+func (o *hostJoinOptions) installService(ctx context.Context, p *process, j poolhost.Joiner) error {
+	service, err := o.newService(j)
 	if err != nil {
 		return err
 	}
-	service := hostservice.Service{RootDir: filepath.Clean(o.rootDir), Certificate: j.Member.Files.Pair(), Environment: environment}
 	result := "The service " + hostservice.HostUnit + " is enabled and started."
 	if o.service.leaveOnShutdown {
-		if !j.Member.Exists() {
-			return fmt.Errorf("--leave-on-shutdown applies only to a pool, but %s is a single node: repeat the command without it", o.address)
-		}
-		service.Invitation = invitation
 		result += " The host leaves the pool at shutdown and joins again at boot."
 	}
 	if err := p.system.Install(ctx, service); err != nil {
@@ -190,6 +202,24 @@ func (o *hostJoinOptions) installService(ctx context.Context, p *process, invita
 	}
 	_, err = fmt.Fprintln(p.stdout, result)
 	return err
+}
+
+// newService returns the settings of the units, for a host that has joined.
+func (o *hostJoinOptions) newService(j poolhost.Joiner) (hostservice.Service, error) {
+	environment, err := o.serviceEnvironment(j.Record().Proxy)
+	service := hostservice.Service{
+		RootDir:       filepath.Clean(o.rootDir),
+		Certificate:   j.Member.Files.Pair(),
+		Environment:   environment,
+		OwnContainerd: o.containerd == hostinstall.Socket,
+	}
+	if o.service.leaveOnShutdown {
+		if !j.Member.Exists() {
+			return service, fmt.Errorf("--leave-on-shutdown applies only to a pool, but %s is a single node: repeat the command without it", o.address)
+		}
+		service.Invitation = o.invitation
+	}
+	return service, err
 }
 
 // serviceEnvironment returns the settings of this join for the units. It omits defaults, which would override the owner's settings.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 )
@@ -45,37 +46,43 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
   tombolo host leave --force --timeout 0s`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := o.validate(cmd); err != nil {
+			if err := o.validate(cmd, p); err != nil {
 				return err
 			}
 			p.requireGracefulStop()
-			return explainInterruption(cmd.Context(), o.run(cmd.Context(), p))
+			return explainInterruption(cmd.Context(), o.machine(p).Membership().Leave(cmd.Context(), o.leaveOptions(p)))
 		},
 	}
-	fs := cmd.Flags()
+	o.addFlags(cmd.Flags())
+	cmd.Flags().BoolVar(&o.force, "force", false, "remove the pods and the certificate even if the pool cannot be reached; the pool frees the slot after its releaseAfter")
+	return cmd
+}
+
+// addFlags registers the flags that "tombolo host uninstall" has too.
+func (o *hostLeaveOptions) addFlags(fs *pflag.FlagSet) {
 	o.memberOptions.addFlags(fs)
 	fs.StringVar(&o.address, "connect", "", "host:port of the pool; defaults to the address that the host joined")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through; defaults to the proxy that the host joined through")
 	fs.DurationVar(&o.timeout, "timeout", defaultLeaveTimeout, "how long pods get to terminate before the slot is released; 0 releases it immediately")
-	fs.BoolVar(&o.force, "force", false, "remove the pods and the certificate even if the pool cannot be reached; the pool frees the slot after its releaseAfter")
-	return cmd
 }
 
-func (o *hostLeaveOptions) validate(cmd *cobra.Command) error {
-	problems := o.complete(cmd) // sets the flags that are checked below
+func (o *hostLeaveOptions) validate(cmd *cobra.Command, p *process) error {
+	problems := o.complete(cmd, p) // sets the flags that are checked below
 	return usage(slices.Concat(problems,
 		errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout), checkEndpoint("connect", o.address), o.checkProxy()))
 }
 
-func (o *hostLeaveOptions) run(ctx context.Context, p *process) error {
-	return o.machine(p).Membership().Leave(ctx, poolhost.LeaveOptions{
+func (o *hostLeaveOptions) leaveOptions(p *process) poolhost.LeaveOptions {
+	return poolhost.LeaveOptions{
 		Address: o.address, Timeout: o.timeout, Force: o.force, Out: p.stdout,
 		Proxy: func(address, joinedThrough string) (*url.URL, error) {
 			return (&connectOptions{address: address, proxy: cmp.Or(o.proxy, joinedThrough)}).proxyURL(p.lookupEnv)
 		},
-		Warn: func(err error) { fmt.Fprintf(p.stderr, "Warning: %s\n", sanitize(err.Error())) },
-	})
+		Warn: p.warn,
+	}
 }
+
+func (p *process) warn(err error) { fmt.Fprintf(p.stderr, "Warning: %s\n", sanitize(err.Error())) }
 
 // explainInterruption replaces an error that a signal caused. A canceled context would otherwise count as a graceful shutdown.
 func explainInterruption(ctx context.Context, err error) error {

@@ -6,6 +6,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,8 +15,32 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
+	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	"github.com/tombolo-dev/tombolo/link"
 )
+
+// locateHost fills the unset flags of a subcommand of "tombolo host" from the HostConfig at config, and then from the record of
+// "tombolo host install", unless they name another root directory.
+func (p *process) locateHost(cmd *cobra.Command, config string) error {
+	if err := applyHostConfig(cmd, config); err != nil {
+		return err
+	}
+	record, err := hostinstall.ReadRecord(p.system)
+	if record == nil {
+		return err
+	}
+	if root := cmd.Flags().Lookup("root"); isSet(root) && filepath.Clean(root.Value.String()) != filepath.Clean(record.RootDir) {
+		return nil
+	}
+	for name, value := range map[string]string{"root": record.RootDir, "containerd": record.Socket, "pod-logs-dir": record.PodLogsDir} {
+		if flag := cmd.Flags().Lookup(name); flag != nil && !isSet(flag) {
+			err = errors.Join(err, flag.Value.Set(value))
+		}
+	}
+	return err
+}
+
+func isSet(flag *pflag.Flag) bool { return flag.Changed || flag.Value.String() != flag.DefValue }
 
 // applyHostConfig fills the unset flags of a subcommand of "tombolo host" from the HostConfig at path, unless path is empty. It
 // ignores the keys for flags that only "tombolo host" has.
@@ -66,8 +91,8 @@ func (o *memberOptions) addFlags(fs *pflag.FlagSet) {
 }
 
 // complete fills the unset flags from --config and validates these.
-func (o *memberOptions) complete(cmd *cobra.Command) []error {
-	if err := applyHostConfig(cmd, o.config); err != nil {
+func (o *memberOptions) complete(cmd *cobra.Command, p *process) []error {
+	if err := p.locateHost(cmd, o.config); err != nil {
 		return []error{err}
 	}
 	o.containerd = socketPath(o.containerd)

@@ -67,7 +67,7 @@ remove --offline or --offline-max.`,
   tombolo host offline clear --config /etc/tombolo/host.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := applyHostConfig(cmd, config); err != nil {
+			if err := p.locateHost(cmd, config); err != nil {
 				return err
 			}
 			if err := usage(checkAbsolute("root", rootDir)); err != nil {

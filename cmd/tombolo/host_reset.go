@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
@@ -35,7 +36,8 @@ from 'tombolo host join' and the offline checkpoint, the pod network, and the bi
 the user who ran sudo.
 
 It keeps images, the data of hostPath and local volumes, other containers, the pods of other root directories, and the files that
-you installed, such as /etc/tombolo, the systemd unit and this binary. IP forwarding stays enabled.
+you installed, such as /etc/tombolo, the systemd unit and this binary. IP forwarding stays enabled. After
+'tombolo host install', use 'tombolo host uninstall', which also removes the units and Tombolo's containerd.
 
 Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead. The command can be repeated safely.`,
 		Example: `  tombolo host reset
@@ -44,7 +46,7 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
   tombolo host reset --force --config /etc/tombolo/host.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := o.complete(cmd); err != nil {
+			if err := o.complete(cmd, p); err != nil {
 				return err
 			}
 			return o.run(cmd.Context(), p)
@@ -60,8 +62,8 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
 }
 
 // complete fills the unset flags from --config and validates them.
-func (o *hostResetOptions) complete(cmd *cobra.Command) error {
-	if err := applyHostConfig(cmd, o.config); err != nil {
+func (o *hostResetOptions) complete(cmd *cobra.Command, p *process) error {
+	if err := p.locateHost(cmd, o.config); err != nil {
 		return err
 	}
 	o.containerd = socketPath(o.containerd)
@@ -73,6 +75,9 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 	report, err := o.machine(p).Reset(ctx, sshCacheDirs(p), o.force)
 	if err == nil {
 		report.Left = append(report.Left, "images, the data of hostPath and local volumes, the files that you installed, and the IP forwarding setting")
+		if o.containerd == hostinstall.Socket {
+			report.Left = append(report.Left, "the units of tombolo host install, which tombolo host uninstall removes")
+		}
 	} else if ctx.Err() != nil { // a canceled context would otherwise count as a graceful shutdown
 		err = errors.New("interrupted: run the command again to finish the reset")
 	}

@@ -31,7 +31,7 @@ containerd is not running, the command shows the rest, warns about what is unkno
   tombolo host status --config /etc/tombolo/host.yaml -o json`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := applyHostConfig(cmd, config); err != nil {
+			if err := p.locateHost(cmd, config); err != nil {
 				return err
 			}
 			socket := socketPath(containerd)

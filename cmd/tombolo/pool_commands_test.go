@@ -42,6 +42,7 @@ type commandPool struct {
 	store   *poolnode.Store
 	address string
 	system  hostservice.System
+	effects *fakeEffects
 }
 
 func newCommandPool(t *testing.T, size int) *commandPool {
@@ -98,6 +99,9 @@ func (c *commandPool) start(ctx context.Context, args ...string) (out *output, w
 		},
 		stdout: out, stderr: out, clock: fastClock{}, system: c.system,
 		poolClient: func(string) (kubernetes.Interface, error) { return c.api, nil },
+	}
+	if c.effects != nil {
+		p.effects, p.clock = c.effects, c.effects
 	}
 	code := make(chan int, 1)
 	go func() { code <- p.run(ctx, args) }()

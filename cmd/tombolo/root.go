@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
@@ -49,6 +50,7 @@ type process struct {
 	// poolClient connects to the API server that holds a pool's state, and system is this machine's systemd.
 	poolClient func(kubeconfig string) (kubernetes.Interface, error)
 	system     hostservice.System
+	effects    hostinstall.Effects
 	// graceful receives a value once the running subcommand needs a graceful shutdown.
 	graceful chan struct{}
 
@@ -84,7 +86,7 @@ var errFindings = errors.New("preflight checks failed")
 func run(ctx context.Context, args []string, lookupEnv func(string) (string, bool), stdin io.Reader, stdout, stderr io.Writer) int {
 	p := &process{
 		lookupEnv: lookupEnv, stdin: stdin, stdout: stdout, stderr: stderr, clock: clock.RealClock{},
-		poolClient: newPoolClient, system: hostservice.Local(),
+		poolClient: newPoolClient, system: hostservice.Local(), effects: hostinstall.Local{},
 	}
 	return p.run(ctx, args)
 }

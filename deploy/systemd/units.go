@@ -19,3 +19,8 @@ var JoinedDropIn string
 //
 //go:embed tombolo-pool.service
 var PoolUnit string
+
+// ContainerdUnit is tombolo-containerd.service, the containerd instance of "tombolo host install".
+//
+//go:embed tombolo-containerd.service
+var ContainerdUnit string

@@ -17,17 +17,17 @@ import (
 // Check returns the reason why Install would fail, if it is known in advance. It changes nothing.
 func (m System) Check() error {
 	if _, err := exec.LookPath(m.Systemctl); err != nil {
-		return fmt.Errorf("this machine has no systemd (%w): omit the flag, and start tombolo host with its init system", err)
+		return fmt.Errorf("this machine has no systemd (%w): run tombolo host join without --install-service, and start tombolo host with its init system", err)
 	}
 	dir := filepath.Join(m.Root, unitDir)
 	if err := unix.Access(dir, unix.W_OK); errors.Is(err, unix.EROFS) {
-		return fmt.Errorf("cannot write to %s (%w): omit the flag, and add the unit to the machine's image", dir, err)
+		return fmt.Errorf("cannot write to %s (%w): run tombolo host join without --install-service, and add the unit to the machine's image", dir, err)
 	} else if err != nil {
 		return fmt.Errorf("cannot write to %s (%w): run the command as root", dir, err)
 	}
 	for _, path := range []string{environmentPath, dropInPath} {
 		if _, err := m.writableDir(path); err != nil {
-			return fmt.Errorf("%w: make it a writable directory, or omit the flag", err)
+			return fmt.Errorf("%w: make it a writable directory, or run tombolo host join without --install-service", err)
 		}
 	}
 	_, err := m.chooseBinaryPath()
@@ -38,16 +38,22 @@ func (m System) Check() error {
 func (m System) chooseBinaryPath() (string, error) {
 	var problems []error
 	for _, path := range []string{binaryPath, fallbackBinaryPath} {
-		dir, err := m.writableDir(path)
-		if err == nil && isNoExec(dir) {
-			err = fmt.Errorf("%s is on a noexec mount", dir)
-		}
+		err := m.CheckExecutable(path)
 		if err == nil {
 			return path, nil
 		}
 		problems = append(problems, err)
 	}
-	return "", fmt.Errorf("the binary cannot be installed: %w; %w: make one of them a writable directory, or omit the flag", problems[0], problems[1])
+	return "", fmt.Errorf("the binary cannot be installed: %w; %w: make one of them a writable directory, or run tombolo host join without --install-service", problems[0], problems[1])
+}
+
+// CheckExecutable returns the reason why a binary cannot be created and executed at path, which is relative to Root.
+func (m System) CheckExecutable(path string) error {
+	dir, err := m.writableDir(path)
+	if err == nil && isNoExec(dir) {
+		return fmt.Errorf("%s is on a noexec mount", dir)
+	}
+	return err
 }
 
 // writableDir returns the nearest existing directory above a file, or the reason why the file cannot be created.

@@ -17,6 +17,9 @@ import (
 const (
 	HostUnit = "tombolo-host.service"
 	PoolUnit = "tombolo-pool.service"
+	// ContainerdUnit is the containerd instance of "tombolo host install", and SystemContainerdUnit the machine's own.
+	ContainerdUnit       = "tombolo-containerd.service"
+	SystemContainerdUnit = "containerd.service"
 )
 
 // The installed files, relative to System.Root. The units refer to the first three.
@@ -33,6 +36,9 @@ const (
 // fallbackBinaryPath replaces binaryPath where /usr is read-only, as on Flatcar.
 const fallbackBinaryPath = "opt/bin/tombolo"
 
+// restartMarkerPath exists from the first change of a file until the restart, so that a run that was killed in between is completed.
+const restartMarkerPath = "run/tombolo-host.restart"
+
 // scopeDropIn matters with the systemd cgroup driver, where each container is a scope that systemd stops at shutdown.
 const scopeDropIn = `# Installed by tombolo host join --leave-on-shutdown. systemd stops the containers only after the node has been drained.
 [Unit]
@@ -46,6 +52,8 @@ type Service struct {
 	Environment map[string]string
 	// Invitation is TOKEN@HOST:PORT. If it is set, the host leaves its pool at shutdown and joins with this token at boot.
 	Invitation string
+	// OwnContainerd makes the units depend on ContainerdUnit instead of SystemContainerdUnit.
+	OwnContainerd bool
 }
 
 type file struct {
@@ -61,11 +69,11 @@ func (s Service) hostFiles(binary string) []file {
 		environment = fmt.Appendf(environment, "%s=%s\n", name, quote(s.Environment[name]))
 	}
 	dropIn := fmt.Sprintf("%s\n[Unit]\nRequiresMountsFor=%s\nConditionPathExists=%s\n",
-		withBinary(systemd.JoinedDropIn, binary), escapeSpecifiers(quote(s.RootDir)), escapeSpecifiers(s.Certificate))
+		s.adapt(systemd.JoinedDropIn, binary), escapeSpecifiers(quote(s.RootDir)), escapeSpecifiers(s.Certificate))
 	return []file{
 		{environmentPath, environment, 0o600}, // a proxy URL can contain a password
 		{dropInPath, []byte(dropIn), 0o644},
-		{unitDir + HostUnit, []byte(withBinary(systemd.HostUnit, binary)), 0o644},
+		{unitDir + HostUnit, []byte(s.adapt(systemd.HostUnit, binary)), 0o644},
 	}
 }
 
@@ -74,12 +82,17 @@ func (s Service) poolFiles(binary string) []file {
 	return []file{
 		{tokenPath, []byte(s.Invitation + "\n"), 0o600},
 		{scopeDropInPath, []byte(scopeDropIn), 0o644},
-		{unitDir + PoolUnit, []byte(withBinary(systemd.PoolUnit, binary)), 0o644},
+		{unitDir + PoolUnit, []byte(s.adapt(systemd.PoolUnit, binary)), 0o644},
 	}
 }
 
-// withBinary returns a unit that runs the binary at this path.
-func withBinary(unit, binary string) string { return strings.ReplaceAll(unit, binaryPath, binary) }
+// adapt returns a unit that runs the binary at this path, and depends on the containerd that runs the pods.
+func (s Service) adapt(unit, binary string) string {
+	if s.OwnContainerd {
+		unit = strings.ReplaceAll(unit, SystemContainerdUnit, ContainerdUnit)
+	}
+	return strings.ReplaceAll(unit, binaryPath, binary)
+}
 
 // quote returns text as one word of a unit file or an environment file.
 func quote(text string) string {

@@ -6,12 +6,11 @@ package service
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,60 +44,61 @@ func (m System) Install(ctx context.Context, s Service) error {
 	if err != nil {
 		return err
 	}
-	changed, err := m.writeAll(append([]file{{path, binary, 0o755}}, s.hostFiles(path)...))
-	if err != nil {
-		return err
+	files := append([]file{{path, binary, 0o755}}, s.hostFiles(path)...)
+	if slices.ContainsFunc(files, func(f file) bool { return !isCurrent(filepath.Join(m.Root, f.path), f) }) {
+		if err := m.writeAll(slices.Insert(files, 0, file{restartMarkerPath, nil, 0o600})); err != nil {
+			return err
+		}
 	}
 	commands := [][]string{{"daemon-reload"}, {"enable", HostUnit}, {"start", HostUnit}}
-	if changed {
+	if m.Exists(restartMarkerPath) {
 		commands[2][0] = "restart"
 	}
 	if s.Invitation == "" {
 		err = m.removePoolUnit(ctx)
 	} else {
-		_, err = m.writeAll(s.poolFiles(path))
+		err = m.writeAll(s.poolFiles(path))
 		commands = append(commands, []string{"enable", "--now", PoolUnit}) // a restart would drain the node
 	}
 	if err != nil {
 		return err
 	}
 	for _, args := range commands {
-		if err := m.systemctl(ctx, args...); err != nil {
+		if err := m.Run(ctx, args...); err != nil {
 			return err
 		}
 	}
-	return nil
+	return m.Remove(restartMarkerPath)
 }
 
 // removePoolUnit removes what an earlier installation with an Invitation left. It does not stop the unit, which would leave the pool.
 func (m System) removePoolUnit(ctx context.Context) error {
-	if _, err := os.Stat(filepath.Join(m.Root, unitDir, PoolUnit)); errors.Is(err, fs.ErrNotExist) {
+	if !m.HasUnit(PoolUnit) {
 		return nil
 	}
-	if err := m.systemctl(ctx, "disable", PoolUnit); err != nil {
+	if err := m.Run(ctx, "disable", PoolUnit); err != nil {
 		return err
 	}
-	for _, f := range (Service{}).poolFiles(binaryPath) {
-		if err := os.Remove(filepath.Join(m.Root, f.path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
+	return m.Remove(tokenPath, scopeDropInPath, unitDir+PoolUnit)
 }
 
-// writeAll replaces the files that differ, and reports whether there were any.
-func (m System) writeAll(files []file) (changed bool, err error) {
+// WriteFile replaces the file at path, which is relative to Root, unless it has this content.
+func (m System) WriteFile(path string, content []byte) error {
+	return m.writeAll([]file{{path, content, 0o644}})
+}
+
+// writeAll replaces the files that differ.
+func (m System) writeAll(files []file) error {
 	for _, f := range files {
 		path := filepath.Join(m.Root, f.path)
 		if isCurrent(path, f) {
 			continue
 		}
 		if err := write(path, f); err != nil {
-			return false, fmt.Errorf("writing %s: %w", path, err)
+			return fmt.Errorf("writing %s: %w", path, err)
 		}
-		changed = true
 	}
-	return changed, nil
+	return nil
 }
 
 func isCurrent(path string, f file) bool {
@@ -124,7 +124,8 @@ func write(path string, f file) error {
 	return atomicfile.Write(root, name, "."+name+".new", f.content, f.mode)
 }
 
-func (m System) systemctl(ctx context.Context, args ...string) error {
+// Run runs systemctl. Its error includes the output.
+func (m System) Run(ctx context.Context, args ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, systemctlTimeout)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, m.Systemctl, args...).CombinedOutput() //nolint:gosec // the arguments are constants

@@ -77,6 +77,16 @@ func TestInstallRestartsTheHostOnlyAfterAChange(t *testing.T) {
 	wantFile(t, m, binaryPath, 0o755, "# newer\n")
 }
 
+func TestInstallRestartsTheHostAfterAnInterruptedUpgrade(t *testing.T) {
+	m, s := newSystem(t), newService()
+	interrupted := m
+	interrupted.Systemctl = "false"
+	if err := interrupted.Install(t.Context(), s); err == nil {
+		t.Fatal("Install succeeded without systemctl")
+	}
+	install(t, m, s, "daemon-reload", "enable "+HostUnit, "restart "+HostUnit)
+}
+
 func TestPoolUnitIsAddedAndRemovedWithoutStoppingIt(t *testing.T) {
 	m, s := newSystem(t), newService()
 	for _, step := range []struct{ invitation, verb string }{{"first@pool:1", "restart "}, {"second@pool:1", "start "}} {

@@ -66,6 +66,12 @@ func call(ctx context.Context, rootDir, command string) (resp response, err erro
 	return resp, fmt.Errorf("calling the host process at %s: %w", filepath.Join(rootDir, SocketName), err)
 }
 
+// Connected reports whether a host process runs and is connected to its node.
+func Connected(ctx context.Context, rootDir string) bool {
+	resp, err := call(ctx, rootDir, commandStatus)
+	return err == nil && resp.Link.State == LinkConnected
+}
+
 // Clear stops the offline engine and erases the checkpoint, and reports whether there was one. The journal remains, and containers keep
 // running. Without a host process, Clear locks the root directory and erases the files itself.
 func Clear(ctx context.Context, rootDir string) (existed bool, err error) {

@@ -74,8 +74,7 @@ func (a *Agent) findOtherNetwork(ctx context.Context) (problem string, err error
 	if err != nil {
 		return "", fmt.Errorf("listing the host's sandboxes: %w", err)
 	}
-	sockets, _ := os.ReadFile("/proc/net/unix")
-	if slices.ContainsFunc(sandboxes, isKubelets) || strings.Contains(string(sockets), " "+kubeletSocket+"\n") {
+	if slices.ContainsFunc(sandboxes, isKubelets) || KubeletRuns() {
 		return "a kubelet runs on the host and owns its pod network: install a CNI configuration", nil
 	}
 	if current, _ := router.Current(); current.RootDir == a.opts.RootDir && len(current.PodCIDRs) > 0 {
@@ -115,6 +114,12 @@ func (s *setup) classify(rootDir string, hasProgram bool, policy Policy) {
 	case s.kind == networkpb.PodNetwork_POD_NETWORK_EXTERNAL && s.network.Bridge == "":
 		s.captureProblem = "the host's CNI configuration does not use the bridge plugin with isGateway: change it, or remove it to get the built-in pod network"
 	}
+}
+
+// KubeletRuns reports whether a kubelet listens in this network namespace.
+func KubeletRuns() bool {
+	sockets, _ := os.ReadFile("/proc/net/unix")
+	return strings.Contains(string(sockets), " "+kubeletSocket+"\n")
 }
 
 func isKubelets(sandbox *runtimeapi.PodSandbox) bool {

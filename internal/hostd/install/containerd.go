@@ -1,0 +1,183 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"context"
+	"crypto/sha256"
+	_ "embed" // for go:embed
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/moby/sys/mountinfo"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/deploy/systemd"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+)
+
+// Socket is the socket of tombolo-containerd.service.
+const Socket = stateDir + "/containerd.sock"
+
+// The paths that the unit and containerd.toml name.
+const (
+	stateDir   = "/run/tombolo-containerd"
+	dataDir    = "/var/lib/tombolo-containerd"
+	configDir  = "/etc/tombolo/containerd"
+	configPath = configDir + "/config.toml"
+	importsDir = configDir + "/conf.d"
+	cniConfDir = configDir + "/cni"
+	cniBinDir  = "/opt/tombolo/cni"
+	unitBinary = "/usr/bin/containerd"
+)
+
+const (
+	minContainerd = "1.6"
+	installByHand = "install containerd " + minContainerd + " or later and runc, for example Docker's package containerd.io"
+	// startTimeout is how long a containerd that is starting gets to serve CRI.
+	startTimeout = time.Minute
+)
+
+// binDirs are the PATH of a systemd service, in which containerd looks for runc.
+var binDirs = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
+
+//go:embed containerd.toml
+var baseConfig string
+
+const nvidiaConfig = `
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.nvidia]
+  runtime_type = "io.containerd.runc.v2"
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.nvidia.options]
+  BinaryName = %q
+  SystemdCgroup = true
+`
+
+// containerdConfig returns the instance's configuration. nvidia is the path of nvidia-container-runtime, or "".
+func containerdConfig(nvidia string) []byte {
+	if nvidia == "" {
+		return []byte(baseConfig)
+	}
+	return fmt.Appendf([]byte(baseConfig), nvidiaConfig, nvidia)
+}
+
+func checksum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
+
+// find returns the path of an installed binary, or "".
+func (i *Installer) find(name string) string {
+	for _, dir := range binDirs {
+		if path := filepath.Join(dir, name); exists(i.path(path)) {
+			return path
+		}
+	}
+	return ""
+}
+
+// checkContainerd returns the reason why the installed containerd cannot run pods.
+func (i *Installer) checkContainerd(ctx context.Context) error {
+	for _, name := range []string{"containerd", "runc"} {
+		if i.find(name) == "" {
+			return fmt.Errorf("%s is in none of %s: %s", name, strings.Join(binDirs, ", "), installByHand)
+		}
+	}
+	out, err := i.run(ctx, probeTimeout, "containerd", "--version")
+	if err != nil {
+		return fmt.Errorf("%w: %s", err, installByHand)
+	}
+	if fields := strings.Fields(out); len(fields) > 2 && olderThan(fields[2], minContainerd) {
+		return fmt.Errorf("this machine has containerd %s: %s", fields[2], installByHand)
+	}
+	return nil
+}
+
+// startInstance installs and starts tombolo-containerd.service, and waits until it serves CRI. It never restarts it.
+func (i *Installer) startInstance(ctx context.Context) error {
+	if !i.System.Exists(configPath) {
+		config := containerdConfig(i.find("nvidia-container-runtime"))
+		i.record.ConfigSHA256 = checksum(config)
+		if err := i.saveRecord(); err != nil {
+			return err
+		}
+		if err := i.System.WriteFile(configPath, config); err != nil {
+			return err
+		}
+	}
+	unit := strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1)
+	err := errors.Join(os.MkdirAll(i.path(importsDir), 0o755), i.System.WriteFile(hostservice.UnitPath(hostservice.ContainerdUnit), []byte(unit)))
+	if err != nil {
+		return err
+	}
+	if err := i.System.Run(ctx, "daemon-reload"); err != nil {
+		return err
+	}
+	if err = i.System.Run(ctx, "enable", "--now", hostservice.ContainerdUnit); err == nil {
+		i.poll(ctx, startTimeout, func() bool {
+			err = i.Effects.Runtime(ctx, i.Machine).Err
+			return err == nil
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("%s does not serve CRI (%w): see journalctl -u tombolo-containerd", hostservice.ContainerdUnit, err)
+	}
+	return nil
+}
+
+// removeInstance removes tombolo-containerd.service with its images. The pods must be gone.
+func (i *Installer) removeInstance(ctx context.Context) error {
+	for _, dir := range []string{stateDir, dataDir} {
+		if err := requireNoMounts(i.path(dir)); err != nil {
+			return err
+		}
+	}
+	if err := i.System.Disable(ctx, hostservice.ContainerdUnit); err != nil {
+		return err
+	}
+	if config, err := os.ReadFile(i.path(configPath)); err == nil && checksum(config) == i.record.ConfigSHA256 {
+		if err := i.System.Remove(configPath); err != nil {
+			return err
+		}
+	}
+	err := errors.Join(
+		removeContents(i.path(stateDir)), removeContents(i.path(dataDir)),
+		cni.Uninstall(cri.CNIConfig{ConfDir: i.path(cniConfDir), BinDirs: []string{i.path(cniBinDir)}}, filepath.Clean(i.Machine.RootDir)),
+		i.System.Remove(hostservice.UnitPath(hostservice.ContainerdUnit)),
+	)
+	i.System.RemoveEmpty(stateDir, dataDir, importsDir, cniConfDir, configDir, cniBinDir, filepath.Dir(cniBinDir))
+	return err
+}
+
+// requireNoMounts fails if a container still uses dir. A recursive removal would follow its mounts into the owner's data.
+func requireNoMounts(dir string) error {
+	dir, err := filepath.EvalSymlinks(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	mounts, err := mountinfo.GetMounts(func(m *mountinfo.Info) (skip, stop bool) { return !strings.HasPrefix(m.Mountpoint, dir+"/"), false })
+	if err == nil && len(mounts) > 0 {
+		return fmt.Errorf("%s is still mounted: remove the containers that remain (ctr --address %s) or reboot, and repeat the command", mounts[0].Mountpoint, Socket)
+	}
+	return err
+}
+
+// removeContents keeps dir itself, which may be a mount point or a symlink of the owner.
+func removeContents(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	for _, entry := range entries {
+		if entry.Name() != "lost+found" {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, entry.Name())))
+		}
+	}
+	return err
+}

@@ -1,0 +1,265 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/host/local"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+const (
+	pollPeriod = time.Second
+	// minConnectTimeout covers the start of the host process and of the slot's node.
+	minConnectTimeout = 2 * time.Minute
+	// rollBackTimeout is how long a rollback retries an unreachable pool.
+	rollBackTimeout = 20 * time.Second
+)
+
+// Installer installs or uninstalls once. All fields are required.
+type Installer struct {
+	System  hostservice.System
+	Effects Effects
+	// Machine has the socket of the machine's own containerd, unless the user or the Record names another.
+	Machine daemon.Machine
+	// Out receives the progress and the result.
+	Out  io.Writer
+	Warn func(error)
+
+	record *Record
+}
+
+// Options configure Install.
+type Options struct {
+	// Joiner needs no Member, Out and Retrier.Deadline.
+	Joiner poolhost.Joiner
+	// Service returns the units' settings for a containerd socket.
+	Service func(socket string) (hostservice.Service, error)
+	// ChosenSocket is set if Machine.Socket is not merely the default.
+	ChosenSocket bool
+	// Timeout is how long an unreachable pool is retried.
+	Timeout time.Duration
+}
+
+// Install makes the machine a node, and returns once the host is connected. If the first installation of a pool's host fails, Install
+// frees the slot and undoes its changes.
+func (i *Installer) Install(ctx context.Context, o Options) error {
+	facts := i.Effects.Facts()
+	unlock, err := i.begin(facts)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	first := !i.System.HasUnit(hostservice.HostUnit) && !i.rootUsed()
+	i.progress("Checking this machine.")
+	if err := i.preflight(ctx, facts, o.ChosenSocket, first); err != nil {
+		return err
+	}
+	if i.record == nil {
+		i.record = i.newRecord()
+	}
+	// A former member may have pods to remove before it joins again, which needs containerd.
+	member := i.Machine.Membership()
+	wasMember := member.Exists()
+	joined := !wasMember || !i.rootUsed()
+	if joined {
+		if err := i.join(ctx, o); err != nil {
+			return err
+		}
+	}
+	if err := i.setUp(ctx, o, joined); err != nil {
+		if !first || wasMember || !member.Exists() || ctx.Err() != nil { // a single node's token cannot be used twice
+			return err
+		}
+		return i.rollBack(ctx, o, err)
+	}
+	cert, err := member.Files.Leaf()
+	if err != nil {
+		return err
+	}
+	i.progress("Waiting for the host to connect.")
+	timeout := max(o.Timeout, minConnectTimeout)
+	if !i.poll(ctx, timeout, func() bool { return i.Effects.Connected(ctx, i.Machine) }) {
+		return fmt.Errorf("the host joined as %s but has not connected within %s, and keeps trying: see journalctl -u tombolo-host, "+
+			"or run tombolo host uninstall to give up", cert.Subject.CommonName, timeout)
+	}
+	i.progress("Joined as node %s.", cert.Subject.CommonName)
+	return nil
+}
+
+// begin excludes other installers and reads the record. It locks a directory, so that no lock file remains.
+func (i *Installer) begin(facts Facts) (unlock func(), err error) {
+	if err := facts.checkAccess(); err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(i.path(hostservice.UnitPath("")))
+	if err != nil {
+		return nil, err
+	}
+	if errors.Is(unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
+		err = errors.New("another tombolo host install or uninstall is running: wait until it exits")
+	} else if i.record, err = ReadRecord(i.System); i.record != nil {
+		err = i.record.checkLocation(i.Machine)
+	}
+	if err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return func() { _ = dir.Close() }, nil
+}
+
+// preflight changes nothing on the machine. It sets Machine.Socket to the containerd that will run the pods.
+func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, first bool) error {
+	runtime := i.observeRuntime(ctx, chosenSocket)
+	warning, err := facts.check(chosenSocket, runtime.HasCNI)
+	if err != nil {
+		return err
+	}
+	if err := i.System.Check(); err != nil {
+		return err
+	}
+	own, err := runtime.needsOwnInstance()
+	if err != nil {
+		return err
+	}
+	if own {
+		i.Machine.Socket, runtime.ImageDir = Socket, dataDir
+		if err := i.System.CheckExecutable(cniBinDir + "/tombolo"); err != nil {
+			return fmt.Errorf("the CNI plugin cannot be installed: %w: make %s a writable directory that allows execution", err, cniBinDir)
+		}
+		if !i.needsPackage() {
+			if err := i.checkContainerd(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	if first { // a node under DiskPressure can still be upgraded
+		err = checkDisk(i.Effects.Filesystem(i.Machine.RootDir), host.EvictNodeFS)
+		if err == nil && runtime.ImageDir != "" {
+			err = checkDisk(i.Effects.Filesystem(runtime.ImageDir), host.EvictImageFS)
+		}
+	}
+	if err == nil && warning != nil {
+		i.Warn(warning)
+	}
+	return err
+}
+
+func (i *Installer) observeRuntime(ctx context.Context, chosenSocket bool) runtimeFacts {
+	if i.record == nil && !chosenSocket && i.System.HasUnit(hostservice.ContainerdUnit) { // the record was lost
+		i.Machine.Socket = Socket
+	}
+	pods, _ := os.ReadDir(filepath.Join(i.Machine.RootDir, local.PodsDir))
+	f := runtimeFacts{
+		socket: i.Machine.Socket, fixed: chosenSocket || i.record != nil || len(pods) > 0,
+		enabled: i.systemContainerdEnabled(ctx), hasBinary: i.find("containerd") != "",
+	}
+	_, f.hasPackageManager = i.findPackageManager()
+	i.poll(ctx, startTimeout, func() bool { // at boot, containerd may still be starting
+		f.Runtime = i.Effects.Runtime(ctx, i.Machine)
+		return f.Err == nil || f.WithoutCRI || !f.enabled || f.socket == Socket
+	})
+	return f
+}
+
+func (i *Installer) needsPackage() bool {
+	return i.find("containerd") == "" || i.record != nil && i.record.InstallingPackage
+}
+
+// join is idempotent. If a new host is rejected, it removes the key that it generated.
+func (i *Installer) join(ctx context.Context, o Options) error {
+	j := o.Joiner
+	i.progress("Joining %s.", j.Address)
+	j.Member, j.Out, j.Retrier.Deadline = i.Machine.Membership(), io.Discard, i.Machine.Clock.Now().Add(o.Timeout)
+	hadKey := exists(j.Member.Files.Dir)
+	err := j.Join(ctx)
+	if !hadKey && (errors.Is(err, join.ErrRefused) || errors.Is(err, join.ErrWrongPeer)) {
+		return errors.Join(err, i.removeUnusedRoot())
+	}
+	return err
+}
+
+// setUp provides containerd, joins unless the host has just done so, and installs the service.
+func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
+	if err := i.saveRecord(); err != nil {
+		return err
+	}
+	if i.Machine.Socket == Socket {
+		if i.needsPackage() {
+			if err := i.installPackage(ctx); err != nil {
+				return err
+			}
+			if err := i.checkContainerd(ctx); err != nil {
+				return err
+			}
+			joined = false // the pool may have released the slot meanwhile
+		}
+		i.progress("Starting %s.", hostservice.ContainerdUnit)
+		if err := i.startInstance(ctx); err != nil {
+			return err
+		}
+	} else {
+		i.progress("Using the containerd at %s.", i.Machine.Socket)
+	}
+	if !joined {
+		if err := i.join(ctx, o); err != nil {
+			return err
+		}
+	}
+	service, err := o.Service(i.Machine.Socket)
+	if err != nil {
+		return err
+	}
+	i.progress("Starting %s.", hostservice.HostUnit)
+	if err := i.System.Install(ctx, service); err != nil {
+		return fmt.Errorf("installing the service: %w", err)
+	}
+	return nil
+}
+
+// rollBack undoes a first installation that failed with cause. The binary may be a temporary download, so the user could not do it.
+func (i *Installer) rollBack(ctx context.Context, o Options, cause error) error {
+	i.progress("Freeing the slot and undoing the installation, because it failed.")
+	i.Out = io.Discard
+	leave := poolhost.LeaveOptions{Proxy: func(string, string) (*url.URL, error) { return o.Joiner.Proxy, nil }, Timeout: rollBackTimeout}
+	if err := i.uninstall(ctx, leave); err != nil {
+		return fmt.Errorf("%w\nthe installation was not undone, so repeat the command or run tombolo host uninstall: %w", cause, err)
+	}
+	return cause
+}
+
+// poll calls done at least once, and reports whether it returned true within timeout.
+func (i *Installer) poll(ctx context.Context, timeout time.Duration, done func() bool) bool {
+	clock := i.Machine.Clock
+	for start := clock.Now(); !done(); {
+		if clock.Since(start) >= timeout || !backoff.Sleep(ctx, clock, pollPeriod) {
+			return false
+		}
+	}
+	return true
+}
+
+// rootUsed reports whether a host process has run with the root directory.
+func (i *Installer) rootUsed() bool {
+	return exists(filepath.Join(i.Machine.RootDir, rootdir.LockFile))
+}
+
+func (i *Installer) path(path string) string { return filepath.Join(i.System.Root, path) }
+
+func (i *Installer) progress(format string, args ...any) { fmt.Fprintf(i.Out, format+"\n", args...) }

@@ -1,0 +1,118 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/host"
+	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
+	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
+)
+
+const probeTimeout = 15 * time.Second
+
+// Effects are the calls to the kernel, containerd and the host process. All are idempotent, and the Installer retries.
+type Effects interface {
+	Facts() Facts
+	// Filesystem returns the filesystem on which dir is or would be. Its sizes are zero if they are unknown.
+	Filesystem(dir string) host.Filesystem
+	Runtime(context.Context, daemon.Machine) Runtime
+	// Connected reports whether the host process is connected to its node.
+	Connected(context.Context, daemon.Machine) bool
+	Reset(ctx context.Context, m daemon.Machine, force bool) (hostreset.Report, error)
+}
+
+// Runtime is the state of the containerd at a socket.
+type Runtime struct {
+	// Err is nil if it serves CRI. WithoutCRI is set if it responds, but does not.
+	Err        error
+	WithoutCRI bool
+	// HasCNI reports whether it has a pod network. ImageDir is where it stores images, if that is known.
+	HasCNI   bool
+	ImageDir string
+}
+
+// Local implements Effects on this machine.
+type Local struct{}
+
+// Facts implements Effects. The kernel loads the network modules that it has.
+func (Local) Facts() Facts {
+	release, _ := os.ReadFile("/proc/sys/kernel/osrelease")
+	return Facts{
+		Root:           os.Geteuid() == 0,
+		Systemd:        exists("/run/systemd/system"),
+		Kubelet:        networkhost.KubeletRuns(),
+		Kernel:         strings.TrimSpace(string(release)),
+		Controllers:    cgroupControllers("/sys/fs/cgroup"),
+		PodNetwork:     router.CheckKernel(router.PodNetwork),
+		ClusterNetwork: router.CheckKernel(router.PodNetwork | router.ClusterNetwork),
+	}
+}
+
+func cgroupControllers(mount string) (names []string) {
+	if list, err := os.ReadFile(filepath.Join(mount, "cgroup.controllers")); err == nil {
+		return strings.Fields(string(list))
+	}
+	hierarchies, _ := os.ReadDir(mount) // cgroup v1
+	for _, entry := range hierarchies {
+		names = append(names, strings.Split(entry.Name(), ",")...)
+	}
+	return names
+}
+
+// Filesystem implements Effects.
+func (Local) Filesystem(dir string) host.Filesystem {
+	var stat unix.Statfs_t
+	for parent := dir; unix.Statfs(parent, &stat) != nil && parent != filepath.Dir(parent); {
+		parent = filepath.Dir(parent)
+	}
+	block := uint64(stat.Bsize) //nolint:gosec // a block size is positive
+	return host.Filesystem{Path: dir, CapacityBytes: stat.Blocks * block, AvailableBytes: stat.Bavail * block, Inodes: stat.Files, InodesAvailable: stat.Ffree}
+}
+
+// Runtime implements Effects.
+func (Local) Runtime(ctx context.Context, m daemon.Machine) Runtime {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	client, closeClient, err := m.Dial()
+	if err != nil {
+		return Runtime{Err: err}
+	}
+	defer closeClient()
+	cni, err := client.CNIConfig(ctx)
+	if err != nil {
+		return Runtime{Err: err, WithoutCRI: errdefs.IsNotImplemented(err)}
+	}
+	runtime := Runtime{HasCNI: cni.Ready}
+	if info, _ := client.ImageFsInfo(ctx); len(info.GetImageFilesystems()) > 0 {
+		runtime.ImageDir = info.GetImageFilesystems()[0].GetFsId().GetMountpoint()
+	}
+	return runtime
+}
+
+// Connected implements Effects.
+func (Local) Connected(ctx context.Context, m daemon.Machine) bool {
+	return hoststatus.Connected(ctx, m.RootDir)
+}
+
+// Reset implements Effects.
+func (Local) Reset(ctx context.Context, m daemon.Machine, force bool) (hostreset.Report, error) {
+	return m.Reset(ctx, nil, force)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

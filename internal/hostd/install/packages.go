@@ -1,0 +1,151 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// packageTimeout bounds a command of the package manager, and the wait for its lock, which automatic updates hold at the first boot.
+const packageTimeout = 15 * time.Minute
+
+// packageManager has the command lines of one package manager. Only install is required.
+type packageManager struct {
+	// repair completes an installation that was killed, and update fetches the package lists.
+	repair, update, install []string
+}
+
+var packageManagers = []packageManager{
+	{
+		repair: []string{"dpkg", "--force-confold", "--configure", "--pending"},
+		update: []string{"apt-get", "-q", "update"},
+		install: []string{
+			"apt-get", "-q", "install", "-y", "--no-install-recommends", "--no-remove", "-o", "Dpkg::Options::=--force-confold", "containerd",
+		},
+	},
+	{install: []string{"dnf", "install", "-y", "containerd"}},
+	{install: []string{"zypper", "--non-interactive", "install", "--no-recommends", "containerd"}},
+}
+
+// lockMessages are how apt-get, dpkg and zypper report that another process holds their lock. dnf waits for its lock.
+var lockMessages = []string{"Could not get lock", "locked by another process", "System management is locked"}
+
+func (i *Installer) findPackageManager() (packageManager, bool) {
+	for _, manager := range packageManagers {
+		if i.find(manager.install[0]) != "" {
+			return manager, true
+		}
+	}
+	return packageManager{}, false
+}
+
+// installPackage installs containerd, and leaves the package's containerd.service disabled: it would idle, and remain after an
+// uninstallation. Docker starts that unit as a dependency, so it can still be installed later.
+func (i *Installer) installPackage(ctx context.Context) error {
+	manager, ok := i.findPackageManager()
+	if !ok {
+		return errors.New("this machine has neither apt-get, dnf nor zypper: " + installByHand)
+	}
+	i.progress("Installing the containerd package with %s.", manager.install[0])
+	interrupted := i.record.InstallingPackage
+	i.record.InstallingPackage = true
+	if err := i.saveRecord(); err != nil {
+		return err
+	}
+	// The mask keeps the package from starting the unit, which would create its directories.
+	if err := i.System.Run(ctx, "mask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
+		return err
+	}
+	if interrupted {
+		_ = i.runUnlocked(ctx, manager.repair) // install reports what is still broken
+	}
+	updateErr := i.runUnlocked(ctx, manager.update) // one broken repository need not prevent the installation
+	if err := i.runUnlocked(ctx, manager.install); err != nil {
+		if updateErr != nil {
+			err = fmt.Errorf("%w (after %w)", err, updateErr)
+		}
+		return fmt.Errorf("installing the containerd package: %w: repair the package manager's sources, or %s", err, installByHand)
+	}
+	return i.finishPackage(ctx)
+}
+
+// finishPackage removes the mask of installPackage, and disables the unit unless Docker has come to use it since a run was killed.
+func (i *Installer) finishPackage(ctx context.Context) error {
+	if err := i.System.Run(ctx, "unmask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
+		return err
+	}
+	if i.systemContainerdEnabled(ctx) && i.System.Run(ctx, "is-active", "docker.service") != nil {
+		if err := i.System.Run(ctx, "disable", "--now", hostservice.SystemContainerdUnit); err != nil {
+			return err
+		}
+	}
+	i.record.InstallingPackage = false
+	return i.saveRecord()
+}
+
+func (i *Installer) systemContainerdEnabled(ctx context.Context) bool {
+	return i.System.Run(ctx, "is-enabled", hostservice.SystemContainerdUnit) == nil
+}
+
+// runUnlocked repeats a command for as long as another process holds the package manager's lock.
+func (i *Installer) runUnlocked(ctx context.Context, command []string) (err error) {
+	if command == nil {
+		return nil
+	}
+	announce := sync.OnceFunc(func() { i.progress("Waiting for another process to release the package manager's lock.") })
+	i.poll(ctx, packageTimeout, func() bool {
+		var out string
+		out, err = i.run(ctx, packageTimeout, command[0], command[1:]...)
+		locked := err != nil && slices.ContainsFunc(lockMessages, func(message string) bool { return strings.Contains(out, message) })
+		if locked {
+			announce()
+		}
+		return !locked
+	})
+	return err
+}
+
+// run runs an installed binary and returns its output. An interrupted package manager leaves its database broken, so the command has
+// its own session, writes to no pipe, and continues if ctx is canceled or this process dies.
+func (i *Installer) run(ctx context.Context, timeout time.Duration, name string, args ...string) (string, error) {
+	if err := ctx.Err(); err != nil {
+		return "", err
+	}
+	fd, err := unix.MemfdCreate("output", unix.MFD_CLOEXEC)
+	if err != nil {
+		return "", fmt.Errorf("running %s: %w", name, err)
+	}
+	output := os.NewFile(uintptr(fd), "output")
+	defer output.Close()
+	deadline, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+	cmd := exec.CommandContext(deadline, i.path(i.find(name)), args...) //nolint:gosec // the arguments are constants
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = output, output, &syscall.SysProcAttr{Setsid: true}
+	// needrestart would restart the owner's services. dpkg needs the sbin directories, which su leaves out.
+	cmd.Env = append(os.Environ(), "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1", "PATH="+strings.Join(binDirs, ":"))
+	err = cmd.Run()
+	out, _ := os.ReadFile(fmt.Sprintf("/proc/self/fd/%d", fd))
+	if deadline.Err() != nil {
+		err = fmt.Errorf("no result within %s", timeout)
+	}
+	if err != nil {
+		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+		return string(out), fmt.Errorf("%s failed: %w: %s", name, err, safetext.Printable(strings.Join(lines[max(0, len(lines)-3):], " ")))
+	}
+	return string(out), nil
+}
