@@ -35,9 +35,8 @@ choose_proxy() {
 		case $argument in --proxy=*) proxy=${argument#*=} ;; esac
 		previous=$argument
 	done
-	export https_proxy="${proxy:-${HTTPS_PROXY:-${https_proxy:-}}}" no_proxy="${NO_PROXY:-${no_proxy:-}}"
-	[ -z "$proxy" ] || no_proxy=
-	unset HTTPS_PROXY NO_PROXY
+	direct=
+	[ -n "$proxy" ] || proxy=${HTTPS_PROXY:-${https_proxy:-}} direct=${NO_PROXY:-${no_proxy:-}}
 }
 
 # get downloads a file of the pool, and leaves curl's message in $why. It gives up on errors that a retry cannot fix.
@@ -46,7 +45,7 @@ get() {
 	shift
 	# The pin replaces the check of the certificate chain.
 	[ -z "$pin" ] || set -- --insecure --pinnedpubkey "$pin" "$@"
-	why=$(curl -fsSg --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
+	why=$(https_proxy=$proxy curl -fsSg --noproxy "$direct" --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
 	case $? in
 	23) fail "the download does not fit into ${dir%/*} ($why): free up space there, or set TMPDIR" ;;
 	33) rm -f "$file" ;; # a proxy does not support resuming
@@ -57,8 +56,7 @@ get() {
 
 verified() { [ -f "$file" ] && [ "$(sha256sum <"$file")" = "$sum  -" ]; }
 
-# try_download continues the download. A binary is named by its checksum, because the pool's pods differ during an upgrade.
-try_download() {
+choose_binary() {
 	get SHA256SUMS -o "$dir/sums" || return
 	sum=
 	while read -r candidate name; do
@@ -68,6 +66,15 @@ try_download() {
 		fail "the pool has no binary for linux/$arch: run the pool from an image that contains /usr/local/lib/tombolo/tombolo-linux-$arch" ;;
 	esac
 	file=$dir/$sum
+}
+
+# try_download continues the download. A binary is named by its checksum, because the pool's pods differ during an upgrade. The
+# choice is repeated at growing intervals: at a fixed one, a round-robin load balancer could pick the wrong pods every time.
+try_download() {
+	if [ "$attempt" -ge "$next_choice" ]; then
+		choose_binary || return
+		next_choice=$((attempt + (interval += 1)))
+	fi
 	if get "tombolo-$sum" --continue-at - -o "$file"; then
 		verified || fail "the binary from $url has the wrong checksum, so nothing was installed: check the proxies on the way, and run the line again"
 	else
@@ -77,7 +84,7 @@ try_download() {
 
 download() {
 	echo "Downloading tombolo for linux/$arch from $url"
-	attempt=1 reported=
+	attempt=1 next_choice=1 interval=0 reported=
 	until try_download; do
 		[ $((attempt += 1)) -le 150 ] || fail "the download from $url failed 150 times ($why): check the network and the pool's pods, and run the line again"
 		[ "$why" = "$reported" ] || printf 'Retrying the download (%s)\n' "$why"
@@ -86,16 +93,26 @@ download() {
 	done
 }
 
-# as_root runs the binary $1. sudo drops the environment and every user can read arguments, so the proxy settings, which may contain
-# a password, precede the token on stdin.
+# The installation and the package manager need these variables. sudo drops them, and every user can read arguments, so their values,
+# which may contain a password, precede the token on stdin.
+passed='TOMBOLO_PROXY HTTPS_PROXY https_proxy HTTP_PROXY http_proxy NO_PROXY no_proxy SSL_CERT_FILE SSL_CERT_DIR'
+
+write_input() {
+	for name in $passed; do
+		eval "printf '%s\\n' \"\${$name:-}\""
+	done
+	printf '%s\n' "$invitation"
+}
+
+# as_root reads the variables that $1 names, and runs the binary $2.
 # shellcheck disable=SC2016
 as_root='set -eu
-for name in HTTPS_PROXY NO_PROXY TOMBOLO_PROXY; do
+for name in $1; do
 	read -r value
 	[ -z "$value" ] || export "$name=$value"
 done
-binary=$1
-shift
+binary=$2
+shift 2
 if ! "$binary" version </dev/null >/dev/null 2>&1; then # the directory is mounted noexec
 	copy=$(mktemp /usr/local/bin/.tombolo.XXXXXX)
 	trap "rm -f $copy" EXIT
@@ -122,6 +139,6 @@ trap 'exit 1' HUP INT TERM
 file=$dir/none
 download
 chmod 700 "$file"
-printf '%s\n' "$https_proxy" "$no_proxy" "${TOMBOLO_PROXY:-}" "$invitation" | $sudo sh -c "$as_root" sh "$file" "$@"
+write_input | $sudo sh -c "$as_root" sh "$passed" "$file" "$@"
 exit
 }

@@ -1,0 +1,42 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"regexp"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+func TestTokenCreateOutput(t *testing.T) {
+	c := newCommandPool(t, 1)
+	create := func(code int, text string, args ...string) string {
+		return c.want(code, text, append([]string{"token", "create"}, args...)...)
+	}
+	create(exitUsage, `--output "yaml": must be shell or cloud-init`, "-o", "yaml")
+	create(exitUsage, "--output applies only to a pool", "-o", "shell", "--pool-secret=", "--join-dir", t.TempDir())
+	create(exitUsage, "must be a flag of tombolo host install", "-o", "shell", "--", "spot")
+	create(exitUsage, "leave-on-shutdown", "--", "--leave-on-shutdown")
+	create(exitFailure, "set --endpoint", "-o", "shell")
+	if tokens, err := c.store.Tokens(t.Context()); err != nil || len(tokens) > 0 {
+		t.Errorf("the failed commands created %d tokens: %v", len(tokens), err)
+	}
+
+	line := create(exitSuccess, "https://"+c.address+"/join.sh", "-o", "shell", "--endpoint", c.address)
+	printed := regexp.MustCompile(`^echo (\S+) \| sh -c .* sh\n$`).FindStringSubmatch(line)
+	if printed == nil {
+		t.Fatalf("the output is not one line: %q", line)
+	}
+	c.want(exitSuccess, "burst-0", newPoolMachine(t).host("join", printed[1])...)
+
+	noError(t, c.api.Tracker().Add(&v1.Service{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "tombolo", Name: "state-link", Annotations: map[string]string{"tombolo.dev/endpoint": "wss://example.com/burst"},
+	}}))
+	data := create(exitSuccess, "#cloud-config\n", "--output", "cloud-init", "--", "--leave-on-shutdown")
+	if !regexp.MustCompile(` https://example.com/burst/join.sh.* sh --leave-on-shutdown;`).MatchString(data) {
+		t.Errorf("the user data lacks the Service's address or the flag:\n%s", data)
+	}
+}

@@ -1,0 +1,80 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package joinscript
+
+import (
+	"crypto/x509"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+// The tests of package download run the line and the script against the real handler.
+
+func TestLine(t *testing.T) {
+	token, err := join.NewToken(&x509.Certificate{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const pinned = "-k --pinnedpubkey sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= "
+	for _, tc := range []struct {
+		endpoint         string
+		flags            []string
+		echo, curl, tail string
+	}{
+		{"pool.example.com:8470", nil, "TOKEN@pool.example.com:8470", pinned + "https://pool.example.com:8470/join.sh", ""},
+		{"[2001:db8::1]:443", nil, "'TOKEN@[2001:db8::1]:443'", pinned + "'https://[2001:db8::1]/join.sh'", ""},
+		{"wss://example.com/burst", []string{"--root", "/a b"}, "TOKEN@wss://example.com/burst", "https://example.com/burst/join.sh", " --root '/a b'"},
+		{
+			"wss://example.com:8443", []string{"--proxy=http://p:1"},
+			"TOKEN@wss://example.com:8443", "--noproxy '' -x http://p:1 https://example.com:8443/join.sh", " --proxy=http://p:1",
+		},
+	} {
+		at, err := endpoint.Parse(tc.endpoint)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Replace(Invitation{Token: token, Endpoint: at, Flags: tc.flags}.Render(Shell), token.Text(), "TOKEN", 1)
+		if want := "echo " + tc.echo + ` | sh -c "$(curl -fsSg -m30 --retry 3 --retry-connrefused ` + tc.curl + `; echo exit 1)" sh` + tc.tail + "\n"; got != want {
+			t.Errorf("got  %swant %s", got, want)
+		}
+	}
+}
+
+func TestCheckFlags(t *testing.T) {
+	for _, flags := range [][]string{{"leave-on-shutdown"}, {"--root", "a\nb"}, {"--root=\u2028"}} {
+		if err := CheckFlags(flags); !errdefs.IsInvalidArgument(err) {
+			t.Errorf("CheckFlags(%q) = %v", flags, err)
+		}
+	}
+	if err := CheckFlags([]string{"--root", "/a b"}); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestTruncatedScriptDoesNotParse cuts the script at and within each line, and appends what the join line appends.
+func TestTruncatedScriptDoesNotParse(t *testing.T) {
+	whole := Script(Pin{})
+	parses := func(text string) bool {
+		return exec.CommandContext(t.Context(), "sh", "-n", "-c", text+"exit 1").Run() == nil
+	}
+	if !parses(whole) {
+		t.Fatal("the whole script does not parse")
+	}
+	end := 0
+	for line := range strings.Lines(strings.TrimSuffix(whole, "\n")) {
+		start := end
+		end += len(line)
+		for _, cut := range []int{(start + end) / 2, end} {
+			if cut > 1 && parses(whole[:cut]) { // the first byte alone gives the unknown command "{exit"
+				t.Errorf("the script parses if it ends within %q", line)
+			}
+		}
+	}
+}

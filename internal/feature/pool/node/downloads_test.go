@@ -1,0 +1,55 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"crypto/sha256"
+	"crypto/tls"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+)
+
+func TestEveryPodServesDownloadsWithThePinnedKey(t *testing.T) {
+	p := newTestPool(t, 2).published()
+	invitation, err := p.store.Invite(t.Context(), time.Hour, endpoint.Endpoint{})
+	p.must(err)
+	p.apiDown.Store(true)
+	for i, protocols := range [][]string{{"h2", "http/1.1"}, nil} {
+		client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, NextProtos: protocols}}}
+		response, err := client.Get("https://" + p.members[i].address + "/join.sh")
+		p.must(err)
+		script, err := io.ReadAll(response.Body)
+		p.must(err)
+		p.must(response.Body.Close())
+		if sha256.Sum256(response.TLS.PeerCertificates[0].RawSubjectPublicKeyInfo) != invitation.Pin || !strings.Contains(string(script), invitation.Pin.String()) {
+			t.Errorf("the key or the script of pod %d does not have the invitation's pin", i)
+		}
+	}
+}
+
+func TestDownloadersDoNotEvictJoins(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	dial := func(protocol string) *tls.Conn {
+		conn, err := tls.Dial("tcp", p.members[0].address, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{protocol}})
+		p.must(err)
+		t.Cleanup(func() { _ = conn.Close() })
+		return conn
+	}
+	joining := dial(joinproto.Protocol)
+	for range maxGuests + 1 {
+		dial("http/1.1")
+	}
+	var response joinproto.Response
+	p.must(joinproto.Send(joining, joinproto.Request{}))
+	p.must(joinproto.Receive(joining, &response))
+	if !strings.Contains(response.Refusal, "neither a token nor a certificate") {
+		t.Errorf("the response is %+v", response)
+	}
+}
