@@ -186,7 +186,7 @@ generate: ## Generate code from the protocol definitions
 	$(WITH_PARTS) buf generate
 
 .PHONY: verify
-verify: generate ## Fail if generated code or go.mod is stale
+verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin is not portable
 	@git diff --exit-code -- '*.pb.go'
 	@new="$$(git ls-files --others --exclude-standard -- '*.pb.go')"; [[ -z "$$new" ]] || { echo "not committed: $$new" >&2; exit 1; }
 	@$(WITH_PARTS) buf lint
@@ -194,6 +194,9 @@ verify: generate ## Fail if generated code or go.mod is stale
 	go mod tidy -diff
 	go vet ./...
 	cd tools && go mod tidy -diff && go vet ./...
+	go -C tools/parts/actionlint tool actionlint $(abspath $(wildcard .github/workflows/*.yaml))
+	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/kubectl-tombolo
+	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/kubectl-tombolo
 
 .PHONY: clean
 clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cache
