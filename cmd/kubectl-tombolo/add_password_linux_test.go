@@ -1,0 +1,51 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+func TestPasswordPromptHidesInputAndRestoresTerminal(t *testing.T) {
+	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	must(t, err)
+	defer keyboard.Close()
+	must(t, unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
+	must(t, err)
+	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	must(t, err)
+	defer terminal.Close()
+	var prompts strings.Builder
+	reader := newPasswordReader(terminal, &prompts)
+	echoes := func() bool {
+		state, err := unix.IoctlGetTermios(reader.terminal, unix.TCGETS)
+		return err != nil || state.Lflag&unix.ECHO != 0
+	}
+	whenHidden := func(act func()) {
+		if wait.PollUntilContextCancel(t.Context(), time.Millisecond, true, func(context.Context) (bool, error) { return !echoes(), nil }) == nil {
+			act()
+		}
+	}
+
+	go whenHidden(func() { fmt.Fprintln(keyboard, "pass word") })
+	if password, err := reader.read(t.Context(), "ada@edge"); err != nil || password != "pass word" || !strings.Contains(prompts.String(), "ada@edge") {
+		t.Fatalf("the prompt %q returned %q: %v", &prompts, password, err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	go whenHidden(interrupt)
+	if _, err := reader.read(ctx, "ada@edge"); !errors.Is(err, context.Canceled) || !echoes() {
+		t.Errorf("after an interrupt, the error is %v and the echo is %t", err, echoes())
+	}
+}
