@@ -45,7 +45,7 @@ func reconnectBackoff() wait.Backoff {
 
 // ConnectorOptions configures a Connector.
 type ConnectorOptions struct {
-	// Address is the node's host:port.
+	// Address is the node's host:port, or wss://host[:port][/path] behind an ingress.
 	Address string
 	// Certificates holds the host's certificate and the CA bundle that verifies the node.
 	Certificates *Certificates

@@ -81,7 +81,7 @@ func TestUnauthenticatedPeerLogsAreRateLimited(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, _ = io.WriteString(raw, "GET / HTTP/1.1\r\n\r\n")
+			_, _ = io.WriteString(raw, "POST / HTTP/1.1\r\n\r\n")
 			_, _ = io.Copy(io.Discard, raw)
 			_ = raw.Close()
 			if address == served.address {

@@ -5,9 +5,12 @@ package link
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/url"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
@@ -18,7 +21,11 @@ func Join(ctx context.Context, address string, proxy *url.URL, token join.Token,
 	if err != nil {
 		return nil, err
 	}
-	return join.Ask(ctx, dial, serverName, token, request)
+	id, err := join.Ask(ctx, dial, serverName, token, request)
+	if e, _ := endpoint.Parse(address); isAlert(err) && !e.WebSocket { // an HTTPS server rejects the ALPN protocol
+		err = fmt.Errorf("%w (if the address is that of an ingress, use wss://%s)", err, address)
+	}
+	return id, err
 }
 
 // Renew requests a new certificate from the node at address, authenticating with the current one.
@@ -41,13 +48,19 @@ func (c *Certificates) Leave(ctx context.Context, address string, proxy *url.URL
 
 // nodeDialer returns the TLS server name and the dial function for a node's address.
 func nodeDialer(address string, proxy *url.URL) (serverName string, dial join.Dial, err error) {
-	if err := CheckConnect(address); err != nil {
+	e, err := endpoint.Parse(address)
+	if err != nil {
 		return "", nil, err
 	}
 	dialAddress := reverse.Dialer(dialTCP)
 	if proxy != nil {
 		dialAddress = reverse.Through(proxy, dialTCP)
 	}
-	serverName, _, err = net.SplitHostPort(address)
-	return serverName, func(ctx context.Context) (net.Conn, error) { return dialAddress(ctx, address) }, err
+	return e.Host, func(ctx context.Context) (net.Conn, error) {
+		socket, err := dialAddress(ctx, e.Address())
+		if err != nil || !e.WebSocket {
+			return socket, err
+		}
+		return wss.Client(ctx, socket, e, nil)
+	}, nil
 }

@@ -14,9 +14,9 @@ import (
 	"net"
 	"syscall"
 
-	"github.com/containerd/errdefs"
-
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/link/reverse"
@@ -46,8 +46,8 @@ func newReverse(o Options, t *tracker) (Acceptor, error) {
 	}
 	t.setWaiting(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
 	options := reverse.Options{
-		Listener: listener, Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.JoinServer), Explain: o.Certificates.explainHost,
-		Refused: t.refused, Logger: o.Logger, Registerer: o.Registerer,
+		Listener: wss.Listen(listener, nil), Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.JoinServer),
+		Explain: o.Certificates.explainHost, Refused: t.refused, Logger: o.Logger, Registerer: o.Registerer,
 	}
 	if o.JoinServer != nil {
 		options.Check, options.Until = o.JoinServer.Check, o.JoinServer.Until
@@ -124,10 +124,8 @@ func isUnverified(err error) bool {
 	return errors.As(err, &unverified)
 }
 
-// CheckConnect validates a node's host:port. Errors are InvalidArgument.
+// CheckConnect validates a node's host:port or wss://host[:port][/path]. Errors are InvalidArgument.
 func CheckConnect(address string) error {
-	if _, err := ParseTarget(SchemeTLS + "://" + address); err != nil {
-		return fmt.Errorf("%q: must be the node's host:port, with a port from 1 to 65535: %w", address, errdefs.ErrInvalidArgument)
-	}
-	return nil
+	_, err := endpoint.Parse(address)
+	return err
 }

@@ -196,7 +196,8 @@ func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 		t.Errorf("%d metrics, %v", n, err)
 	}
 	made := host.(*acceptedConn).conn.Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
-	taken := node.(*conn).Conn.(interface{ NetConn() net.Conn }).NetConn()
+	type wrapper interface{ NetConn() net.Conn }
+	taken := node.(*conn).Conn.(wrapper).NetConn().(wrapper).NetConn()
 	for end, raw := range map[string]net.Conn{"host": made, "node": taken} {
 		if got := userTimeout(t, raw); got != tcpUserTimeout {
 			t.Errorf("the kernel of the %s waits %s for an acknowledgement", end, got)
@@ -369,7 +370,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 		"another protocol": {&tls.Config{NextProtos: []string{"h2"}, Certificates: []tls.Certificate{certificate}}, "unsupported application protocols"},
 		"no protocol":      {&tls.Config{Certificates: []tls.Certificate{certificate}}, "did not negotiate the protocol tombolo-link/1"},
 		"an old version":   {&tls.Config{NextProtos: []string{reverse.Protocol}, Certificates: []tls.Certificate{certificate}, MaxVersion: tls.VersionTLS12}, "unsupported versions"},
-		"a browser":        {nil, "plain HTTP"},
+		"an HTTP POST":     {nil, "plain HTTP"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newReverseNode(t, a.files(a.node(valid())))
@@ -380,7 +381,7 @@ func TestNodeRejectsPeersOfAnotherProtocol(t *testing.T) {
 			defer raw.Close()
 			answer := io.Reader(raw)
 			if tc.config == nil {
-				_, err = io.WriteString(raw, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+				_, err = io.WriteString(raw, "POST / HTTP/1.1\r\nHost: x\r\n\r\n")
 			} else {
 				tc.config.InsecureSkipVerify = true
 				secured := tls.Client(raw, tc.config)

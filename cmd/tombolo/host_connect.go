@@ -8,13 +8,16 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
 	"golang.org/x/net/http/httpproxy"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
@@ -26,7 +29,7 @@ type connectOptions struct {
 }
 
 func (o *connectOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.address, "connect", "", "host:port of the node to dial instead of listening on --listen; the node must run with --host reverse://NAME")
+	fs.StringVar(&o.address, "connect", "", "host:port of the node, or wss://host[:port][/path] of its ingress, to dial instead of listening on --listen; the node must run with --host reverse://NAME")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy for --connect, as http://[user:password@]host:port; defaults to HTTPS_PROXY unless NO_PROXY matches the node")
 }
 
@@ -79,7 +82,8 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 		HTTPSProxy: cmp.Or(env("HTTPS_PROXY"), env("https_proxy")),
 		NoProxy:    cmp.Or(env("NO_PROXY"), env("no_proxy")),
 	}
-	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: o.address})
+	e, _ := endpoint.Parse(o.address) // the callers report an invalid address
+	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: e.Address()})
 	if err != nil {
 		return nil, errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")
 	}
@@ -91,4 +95,26 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 		return nil, fmt.Errorf("HTTPS_PROXY: %w", err)
 	}
 	return proxy, nil
+}
+
+// trustEnvironment returns the variables that select the trust store for a wss:// address, with absolute paths, for a systemd unit.
+func (o *connectOptions) trustEnvironment(lookupEnv func(string) (string, bool)) (map[string]string, error) {
+	environment := map[string]string{}
+	if e, _ := endpoint.Parse(o.address); !e.WebSocket {
+		return environment, nil
+	}
+	for _, name := range []string{"SSL_CERT_FILE", "SSL_CERT_DIR"} {
+		value, _ := lookupEnv(name)
+		paths := filepath.SplitList(value)
+		for i, path := range paths {
+			var err error
+			if paths[i], err = filepath.Abs(path); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		}
+		if len(paths) > 0 {
+			environment[name] = strings.Join(paths, string(filepath.ListSeparator))
+		}
+	}
+	return environment, nil
 }

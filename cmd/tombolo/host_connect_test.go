@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -139,6 +140,31 @@ func TestProxyURL(t *testing.T) {
 		}
 		if !strings.HasPrefix(got, tc.want) || tc.want == "" && got != "" || strings.Contains(got, "secret") {
 			t.Errorf("%s: %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestProxyURLMatchesTheHostOfAWebSocketEndpoint(t *testing.T) {
+	env := map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": "inside.example.com"}
+	for address, proxied := range map[string]bool{"wss://inside.example.com/burst": false, "wss://outside.example.com/burst": true} {
+		u, err := (&connectOptions{address: address}).proxyURL(func(name string) (string, bool) { v, ok := env[name]; return v, ok })
+		if err != nil || (u != nil) != proxied {
+			t.Errorf("%s has the proxy %v, %v", address, u, err)
+		}
+	}
+}
+
+func TestServiceGetsTheTrustStoreOfAWebSocketJoin(t *testing.T) {
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	env := map[string]string{"SSL_CERT_FILE": "ca.crt", "SSL_CERT_DIR": "/etc/a:b"}
+	p := &process{lookupEnv: func(name string) (string, bool) { v, ok := env[name]; return v, ok }}
+	for address, want := range map[string][2]string{"wss://example.com": {dir + "/ca.crt", "/etc/a:" + dir + "/b"}, "example.com:8470": {}} {
+		got, err := (&hostJoinOptions{connectOptions: connectOptions{address: address}}).serviceEnvironment(p, "")
+		if err != nil || got["TOMBOLO_CONNECT"] != address || [2]string{got["SSL_CERT_FILE"], got["SSL_CERT_DIR"]} != want {
+			t.Errorf("%s: the environment is %v, %v; want %q", address, got, err, want)
 		}
 	}
 }

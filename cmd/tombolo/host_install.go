@@ -37,7 +37,7 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 				Joiner: j, Timeout: o.timeout, ChosenSocket: isSet(cmd.Flags().Lookup("containerd")) && o.containerd != hostinstall.Socket,
 				Service: func(socket string) (hostservice.Service, error) {
 					o.containerd = socket
-					return o.newService(j)
+					return o.newService(p, j)
 				},
 			}))
 		},

@@ -51,6 +51,8 @@ func newHostJoinCommand(p *process) *cobra.Command {
 --root. The token pins the issuer's CA. Afterwards 'tombolo host --connect HOST:PORT' needs no certificate flags and renews the
 certificate automatically; --install-service runs it as a systemd service. An interrupted join can be retried with the same token.
 
+Behind an ingress, the address is wss://HOST[:PORT][/PATH]. The machine's trust store or SSL_CERT_FILE verifies the ingress.
+
 A pool assigns the host a free slot and its node name. If the host still holds a slot, the command changes nothing. If its slot
 was released, the command removes the pods of the former node and joins again.
 
@@ -189,7 +191,7 @@ func (o *serviceOptions) check(rootDir string) []error {
 
 // installService installs and starts the units of a host that has joined.
 func (o *hostJoinOptions) installService(ctx context.Context, p *process, j poolhost.Joiner) error {
-	service, err := o.newService(j)
+	service, err := o.newService(p, j)
 	if err != nil {
 		return err
 	}
@@ -205,8 +207,8 @@ func (o *hostJoinOptions) installService(ctx context.Context, p *process, j pool
 }
 
 // newService returns the settings of the units, for a host that has joined.
-func (o *hostJoinOptions) newService(j poolhost.Joiner) (hostservice.Service, error) {
-	environment, err := o.serviceEnvironment(j.Record().Proxy)
+func (o *hostJoinOptions) newService(p *process, j poolhost.Joiner) (hostservice.Service, error) {
+	environment, err := o.serviceEnvironment(p, j.Record().Proxy)
 	service := hostservice.Service{
 		RootDir:       filepath.Clean(o.rootDir),
 		Certificate:   j.Member.Files.Pair(),
@@ -223,8 +225,11 @@ func (o *hostJoinOptions) newService(j poolhost.Joiner) (hostservice.Service, er
 }
 
 // serviceEnvironment returns the settings of this join for the units. It omits defaults, which would override the owner's settings.
-func (o *hostJoinOptions) serviceEnvironment(proxy string) (map[string]string, error) {
-	environment := map[string]string{}
+func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[string]string, error) {
+	environment, err := o.trustEnvironment(p.lookupEnv)
+	if err != nil {
+		return nil, err
+	}
 	set := func(flag, value, defaultValue string) {
 		if value != defaultValue {
 			environment[settings.EnvName(flag)] = value

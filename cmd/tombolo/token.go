@@ -140,7 +140,7 @@ Without --endpoint, both formats use the address that the pool's Service states.
 	}
 	o.addFlags(cmd.Flags())
 	cmd.Flags().DurationVar(&o.validity, "validity", defaultTokenValidity, "how long the token is valid, at most 168h; for a pool, 24h if unset and at most 8760h")
-	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port at which the host reaches the node or pool; if set, the complete join command is printed")
+	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which the host reaches the node or pool; if set, the complete join command is printed")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", "for a pool: shell prints a line that installs everything and joins, and cloud-init prints user data that does")
 	return cmd
 }

@@ -88,6 +88,8 @@ type ServerOptions struct {
 	LeaderFile string
 	// While Successor waits, a silent connection is closed without waiting for the node's ConnOptions.Timeout. Optional.
 	Successor Successor
+	// Window is the connection's receive window in bytes, like ConnOptions.Window. Optional.
+	Window int32
 	// Version is the Tombolo version that Hello reports along with the supported protocol range.
 	Version string
 	Clock   clock.WithDelayedExecution
@@ -149,7 +151,7 @@ func (s *Server) newGRPC(creds credentials.TransportCredentials) *grpc.Server {
 		grpc.MaxRecvMsgSize(cri.MaxMessageBytes),
 		grpc.MaxSendMsgSize(cri.MaxMessageBytes),
 		grpc.InitialWindowSize(streamWindow),
-		grpc.InitialConnWindowSize(connectionWindow),
+		grpc.InitialConnWindowSize(cmp.Or(s.options.Window, connectionWindow)),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveMinInterval, PermitWithoutStream: true}),
 		grpc.UnaryInterceptor(s.intercept),

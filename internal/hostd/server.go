@@ -22,6 +22,8 @@ type ServerOptions struct {
 	// PersistOwner keeps the fencing state across restarts. Set it if more than one node can connect to the host.
 	PersistOwner bool
 	Registerer   prometheus.Registerer
+	// Window limits the data in flight from the node, in bytes.
+	Window int32
 	// Offline decides whether the node or the host itself runs the pods.
 	Offline OfflineGate
 }
@@ -46,7 +48,7 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 	options := remote.ServerOptions{
 		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Extensions: s.services(o.Policy), Credentials: o.Credentials,
 		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
-		Successor: successor{s.options.RootDir},
+		Successor: successor{s.options.RootDir}, Window: o.Window,
 	}
 	if o.Offline != nil {
 		options.Gate, options.Extensions = o.Offline, services{options.Extensions, o.Offline}

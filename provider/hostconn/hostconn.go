@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -165,6 +166,9 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 	if target.Scheme == link.SchemeReverse {
 		options.ConnectTimeout = reverseTimeout
 		options.Down = func() error { return to.State().Err }
+	}
+	if slot, ok := o.Acceptor.(interface{ WebSocket() bool }); ok && slot.WebSocket() {
+		options.Window = wss.Window
 	}
 	return connectRemote(o, to, options)
 }

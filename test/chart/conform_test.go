@@ -39,6 +39,8 @@ func TestManifestsMatchKubernetesSchemas(t *testing.T) {
 	for _, values := range []string{"one", "full", "pool"} {
 		manifests["values "+values] = template(t, release(values))
 	}
+	manifests["an Ingress"] = template(t, release("pool", "pools[0].ingress.host=a.example.com", "pools[0].ingress.className=nginx",
+		"pools[0].ingress.tlsSecret=tls", "pools[0].ingress.from[0].podSelector.matchLabels.app=nginx"))
 	for _, version := range KubernetesVersions() {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

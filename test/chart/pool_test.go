@@ -102,12 +102,18 @@ func TestSelectorsDistinguishPools(t *testing.T) {
 func TestSchemaRejectsMalformedPools(t *testing.T) {
 	needHelm(t)
 	for set, want := range map[string]string{
-		"pools[0].size=0":             "/pools/0/size", // an empty list of resourceNames would match every node
-		"pools[0].size=1001":          "/pools/0/size",
-		"pools[1].name=more":          "size",
-		"pools[0].name=a.b":           "/pools/0/name",
-		"pools[0].releaseAfter=1d":    "/pools/0/releaseAfter",
-		"pools[0].link=reverse://far": "link",
+		"pools[0].size=0":                                     "/pools/0/size", // an empty list of resourceNames would match every node
+		"pools[0].size=1001":                                  "/pools/0/size",
+		"pools[1].name=more":                                  "size",
+		"pools[0].name=a.b":                                   "/pools/0/name",
+		"pools[0].releaseAfter=1d":                            "/pools/0/releaseAfter",
+		"pools[0].link=reverse://far":                         "link",
+		"pools[0].endpoint=example.com":                       "/pools/0/endpoint",
+		"pools[0].endpoint=https://example.com":               "/pools/0/endpoint",
+		"pools[0].ingress.className=nginx":                    "host",
+		"pools[0].ingress.host=*.example.com":                 "/pools/0/ingress",
+		"pools[0].ingress.host=a,pools[0].ingress.path=burst": "/pools/0/ingress",
+		"pools[0].httpRoute.host=a":                           "parentRefs",
 	} {
 		if _, err := Template(t.Context(), release("pool", set)); err == nil || !strings.Contains(strings.ReplaceAll(err.Error(), "pools.0.", "/pools/0/"), want) {
 			t.Errorf("%s: got %v, want an error with %q", set, err, want)

@@ -32,11 +32,15 @@ the same fields service and sourceCIDRs, and is indented for its place. */}}
 {{- define "tombolo.linkIngress" }}
     - ports:
         - port: link
-      {{- with .sourceCIDRs }}
+      {{- $controllers := (or .ingress .httpRoute dict).from }}
+      {{- if or .sourceCIDRs $controllers }}
       from:
-        {{- range . }}
+        {{- range .sourceCIDRs }}
         - ipBlock:
             cidr: {{ . | quote }}
+        {{- end }}
+        {{- with $controllers }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- end }}
 {{- end }}

@@ -11,6 +11,21 @@ resourceNames would match every object. */}}
 {{- include "tombolo.merge" (list (include "tombolo.labels" .root | fromYaml) (dict "tombolo.dev/pool" .name)) -}}
 {{- end -}}
 
+{{/* For an entry of pools, the address that its hosts join, if the values state one. */}}
+{{- define "tombolo.poolEndpoint" -}}
+{{- $route := or .ingress .httpRoute -}}
+{{- if .endpoint -}}
+{{- .endpoint -}}
+{{- else if $route -}}
+wss://{{ $route.host }}{{ trimSuffix "/" (default "" $route.path) }}
+{{- end -}}
+{{- end -}}
+
+{{/* For an entry of pools, the type of its Service. A route needs no load balancer. */}}
+{{- define "tombolo.poolServiceType" -}}
+{{- dig "service" "type" (ternary "ClusterIP" "LoadBalancer" (not (empty (or .ingress .httpRoute)))) . -}}
+{{- end -}}
+
 {{/* Fails an upgrade that would delete the Lease of a claimed slot, by shrinking, renaming or removing its pool. */}}
 {{- define "tombolo.checkClaimedSlots" -}}
 {{- if .Release.IsUpgrade -}}
@@ -36,6 +51,7 @@ resourceNames would match every object. */}}
 {{- define "tombolo.checkPools" -}}
 {{- $full := include "tombolo.fullname" . -}}
 {{- $seen := dict -}}
+{{- $routes := dict -}}
 {{- range $pool := .Values.pools -}}
 {{- if hasKey $seen .name -}}
 {{- fail (printf "pools: %q is listed twice; pool names must be unique" .name) -}}
@@ -63,8 +79,18 @@ resourceNames would match every object. */}}
 {{- if regexMatch "^(0+h)?(0+m)?(0*[12]?[0-9]s)?$" (default "10m" .releaseAfter) -}}
 {{- fail (printf "pools: releaseAfter of %s is %s; set at least 30s" .name .releaseAfter) -}}
 {{- end -}}
+{{- if and .ingress .httpRoute -}}
+{{- fail (printf "pools: %s sets both ingress and httpRoute; omit one of them" .name) -}}
+{{- end -}}
+{{- with or .ingress .httpRoute -}}
+{{- $address := printf "%s%s" .host (trimSuffix "/" (default "" .path)) -}}
+{{- if hasKey $routes $address -}}
+{{- fail (printf "pools: %s and %s both have the route %s; set a different host or path for each" (get $routes $address) $pool.name $address) -}}
+{{- end -}}
+{{- $_ := set $routes $address $pool.name -}}
+{{- end -}}
 {{- $service := default dict .service -}}
-{{- if and (eq (default "LoadBalancer" $service.type) "ClusterIP") (or $service.externalTrafficPolicy $service.nodePort) -}}
+{{- if and (eq (include "tombolo.poolServiceType" .) "ClusterIP") (or $service.externalTrafficPolicy $service.nodePort) -}}
 {{- fail (printf "pools: the Service of %s has type ClusterIP; omit service.externalTrafficPolicy and service.nodePort" .name) -}}
 {{- end -}}
 {{- range $value, $port := dict "kubeletAPI.port" $.Values.kubeletAPI.port "metrics.port" $.Values.metrics.port "cluster.peerPort" (include "tombolo.peerPort" $) -}}

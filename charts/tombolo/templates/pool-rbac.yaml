@@ -46,6 +46,11 @@ rules:
     resources: [leases]
     resourceNames: {{ include "tombolo.perSlot" (list $name .size) }}
     verbs: [get, update]
+  # tombolo token create finds the pool's address there.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: ["{{ $name }}-link"]
+    verbs: [get]
 {{- range $kind := list "ClusterRole" "Role" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -29,16 +29,22 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
-  {{- with dig "service" "annotations" dict . }}
+  {{- $annotations := deepCopy (dig "service" "annotations" dict .) }}
+  {{- /* tombolo token create and the kubectl plugin read this annotation. */}}
+  {{- with include "tombolo.poolEndpoint" . }}{{ $_ := set $annotations "tombolo.dev/endpoint" . }}{{ end }}
+  {{- with $annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  {{- include "tombolo.linkExposure" . }}
+  {{- include "tombolo.linkExposure" (merge (dict "service" (dict "type" (include "tombolo.poolServiceType" .))) .) }}
   selector:
     {{- $selector | nindent 4 }}
   ports:
     {{- include "tombolo.linkPort" . }}
+      {{- if .httpRoute }}
+      appProtocol: kubernetes.io/ws
+      {{- end }}
 {{- if $.Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

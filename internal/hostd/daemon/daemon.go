@@ -86,7 +86,7 @@ func (o *Options) run(ctx context.Context, revoked func()) (err error) {
 		err = errors.Join(err, stack.Close(stopping))
 	}()
 	serverOptions := hostd.ServerOptions{
-		Credentials: nodes.credentials, Policy: rules, Registerer: registry,
+		Credentials: nodes.credentials, Policy: rules, Registerer: registry, Window: nodes.window,
 		PersistOwner: !o.Stdio && o.Connect == "", // only a listening host can be reached by competing nodes
 	}
 	if o.Stack.Inspect {

@@ -20,6 +20,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/remote"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
@@ -35,6 +37,8 @@ type access struct {
 	// credentials perform the mTLS handshake or, with --connect, report its result. They are nil with --stdio.
 	credentials credentials.TransportCredentials
 	listen      func(context.Context) (net.Listener, error)
+	// window is the flow-control window for data from the node, or 0 for the default.
+	window int32
 	// renew, if set, renews the certificate of a joined host until the context is canceled.
 	renew func(context.Context)
 	// revoked is called when the node reports that the host's certificate was revoked. It may be set until listen is called.
@@ -99,6 +103,9 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 		logger.Info("Connecting through a proxy", "proxy", proxy.Host)
 	}
 	nodes := &access{}
+	if e, _ := endpoint.Parse(o.Connect); e.WebSocket { // NewConnector reports an invalid address
+		nodes.window = wss.Window
+	}
 	connector, err := link.NewConnector(link.ConnectorOptions{
 		Address:      o.Connect,
 		Certificates: certificates,

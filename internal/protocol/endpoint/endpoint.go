@@ -50,7 +50,7 @@ func Parse(text string) (Endpoint, error) {
 	rest, webSocket := strings.CutPrefix(text, webSocketScheme)
 	if !webSocket {
 		if strings.Contains(text, "://") {
-			return invalid("unsupported scheme: must be the node's host:port, or wss://host[:port][/path] behind an ingress with TLS")
+			return invalid("must be the node's host:port, or wss://host[:port][/path] behind an ingress; no other scheme is supported")
 		}
 		host, port, err := net.SplitHostPort(text)
 		if err != nil || !IsHost(host) || !IsPort(port) {

@@ -30,7 +30,7 @@ func TestParse(t *testing.T) {
 func TestParseRejectsInvalidEndpoints(t *testing.T) {
 	for remedy, texts := range map[string][]string{
 		"must be the node's host:port, with": {"", "example.com", "example.com:0", ":8470", "example.com:8470/path", "1.2.3.999:1"},
-		"unsupported scheme":                 {"ws://example.com", "https://example.com", "tls://example.com:8470"},
+		"no other scheme":                    {"ws://example.com", "https://example.com", "tls://example.com:8470"},
 		"must be wss://":                     {"wss://", "wss://a:", "wss://a:65536", "wss://user@a", "wss://2001:db8::1", "wss://a?b"},
 		"the path must":                      {"wss://a//", "wss://a/b?c", "wss://a/b c", "wss://a/../b", "wss://a/$(b)", "wss://a/%2e"},
 	} {

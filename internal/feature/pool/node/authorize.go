@@ -158,9 +158,13 @@ func (m *Member) until(claimID string) (time.Time, error) {
 
 // claimConns is the link.Acceptor of the node that runs for one claim.
 type claimConns struct {
-	acceptor *reverse.Acceptor
-	claimID  string
+	acceptor  *reverse.Acceptor
+	claimID   string
+	webSocket bool
 }
+
+// WebSocket reports whether the host connects through an ingress. The node needs to know before the host connects.
+func (c claimConns) WebSocket() bool { return c.webSocket }
 
 // Dial skips a connection of another claim, whose handshake overlapped a release.
 func (c claimConns) Dial(ctx context.Context) (net.Conn, error) {

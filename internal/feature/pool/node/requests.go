@@ -12,11 +12,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -55,7 +57,7 @@ func (m *Member) handle(ctx context.Context, conn *tls.Conn) (response joinproto
 	}
 	switch chain := conn.ConnectionState().PeerCertificates; {
 	case request.TokenID != "":
-		response, err = m.join(ctx, request, conn.RemoteAddr().String())
+		response, err = m.join(ctx, request, conn.RemoteAddr())
 		return response, resultJoined, err
 	case len(chain) == 0:
 		return response, "", fmt.Errorf("%w: the host presented neither a token nor a certificate", errBadRequest)
@@ -98,7 +100,7 @@ func parseCSR(request joinproto.Request) (*x509.CertificateRequest, error) {
 	return csr, nil
 }
 
-func (m *Member) join(ctx context.Context, request joinproto.Request, peer string) (none joinproto.Response, _ error) {
+func (m *Member) join(ctx context.Context, request joinproto.Request, from net.Addr) (none joinproto.Response, _ error) {
 	if err := m.screenToken(ctx, request); err != nil {
 		return none, err
 	}
@@ -119,13 +121,14 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, peer strin
 	m.claiming.Lock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
 	claim, err := m.o.Store.claim(ctx, m.o.Pool, Claim{
-		ID:       rand.Text() + "-" + request.TokenID,
-		Key:      key[:],
-		Hostname: hostname,
-		Token:    request.TokenID,
-		Peer:     peer,
-		Joined:   m.o.Clock.Now(),
-	}, func(slot Slot) bool { return m.isDown(probing, slot, peer) })
+		ID:        rand.Text() + "-" + request.TokenID,
+		Key:       key[:],
+		Hostname:  hostname,
+		Token:     request.TokenID,
+		Peer:      from.String(),
+		WebSocket: wss.IsIngress(from),
+		Joined:    m.o.Clock.Now(),
+	}, func(slot Slot) bool { return m.isDown(probing, slot, from.String()) })
 	cancel()
 	m.claiming.Unlock()
 	if err != nil {
@@ -138,7 +141,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, peer strin
 	} else if err != nil {
 		return none, err
 	}
-	m.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", peer, "token", request.TokenID)
+	m.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", from.String(), "token", request.TokenID)
 	response, _, err := m.issue(claim.Node, claim.ID, csr)
 	return response, err
 }

@@ -19,8 +19,10 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
+	"github.com/tombolo-dev/tombolo/internal/util/inbox"
 )
 
 const (
@@ -44,7 +46,7 @@ const (
 type router struct {
 	*Member
 	// links yields this pod's joins and links, and https its downloads.
-	links, https *inbox
+	links, https *inbox.Listener
 	limiter      *connlimit.Limiter
 	group        sync.WaitGroup
 	// guests tracks the connections that this pod serves although they do not name its slot, and downloaders those for downloads.
@@ -53,7 +55,7 @@ type router struct {
 
 func newRouter(m *Member) *router {
 	return &router{
-		Member: m, links: newInbox(m.o.Listener.Addr()), https: newInbox(m.o.Listener.Addr()),
+		Member: m, links: inbox.New(m.o.Listener.Addr()), https: inbox.New(m.o.Listener.Addr()),
 		limiter: connlimit.New(maxUnrouted), guests: connlimit.New(maxGuests), downloaders: connlimit.New(maxDownloaders),
 	}
 }
@@ -64,7 +66,7 @@ type route func(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err 
 
 // run serves both listeners until ctx is canceled, and then closes the connections that it passes on.
 func (r *router) run(ctx context.Context) {
-	r.group.Go(func() { r.listen(ctx, r.o.Listener, r.fromHost) })
+	r.group.Go(func() { r.listen(ctx, wss.Listen(r.o.Listener, r.downloads), r.fromHost) })
 	r.group.Go(func() { r.listen(ctx, r.o.PeerListener, r.fromPeer) })
 	r.group.Wait()
 }
@@ -108,9 +110,9 @@ type downloadConn struct{ net.Conn }
 
 func (r *router) deliver(conn net.Conn) {
 	if _, ok := conn.(downloadConn); ok {
-		r.https.deliver(conn)
+		r.https.Deliver(conn)
 	} else {
-		r.links.deliver(conn)
+		r.links.Deliver(conn)
 	}
 }
 

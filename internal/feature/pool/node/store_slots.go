@@ -81,6 +81,8 @@ type Claim struct {
 	Token    string    `json:"token"`
 	Peer     string    `json:"peer"`
 	Joined   time.Time `json:"joined"`
+	// WebSocket is true if the host joined over wss://. It only selects the flow-control window, so losing it is harmless.
+	WebSocket bool `json:"webSocket,omitempty"`
 	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
 	Released string `json:"released,omitempty"`
 	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of

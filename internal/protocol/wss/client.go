@@ -1,0 +1,93 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package wss
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// Client performs the outer TLS handshake and the upgrade on socket, which is connected to e. It closes socket on failure. roots
+// verifies the ingress; if it is nil, the machine's trust store does. Errors name the remedy.
+func Client(ctx context.Context, socket net.Conn, e endpoint.Endpoint, roots *x509.CertPool) (net.Conn, error) {
+	stop := context.AfterFunc(ctx, func() { _ = socket.Close() })
+	ws, err := upgrade(ctx, socket, e, roots)
+	if !stop() {
+		return nil, fmt.Errorf("waiting for the ingress to open a WebSocket: %w", ctx.Err())
+	}
+	if err != nil {
+		_ = socket.Close()
+		return nil, err
+	}
+	return &conn{Conn: socket, ws: ws}, nil
+}
+
+func upgrade(ctx context.Context, socket net.Conn, e endpoint.Endpoint, roots *x509.CertPool) (*websocket.Conn, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: e.Host, RootCAs: roots, NextProtos: []string{"http/1.1"}}
+	secured := tls.Client(socket, config)
+	if err := secured.HandshakeContext(ctx); err != nil {
+		return nil, fmt.Errorf("performing the TLS handshake with the ingress: %w: %s", safetext.ShortError(err), explainTLS(err, e))
+	}
+	outer := &carrier{Conn: secured}
+	dialer := websocket.Dialer{
+		NetDialTLSContext: func(context.Context, string, string) (net.Conn, error) { return outer, nil },
+		WriteBufferSize:   frameSize,
+	}
+	// The final slash avoids the redirect with which nginx completes the path of a location.
+	ws, response, err := dialer.DialContext(ctx, e.String()+"/", http.Header{"User-Agent": {"tombolo"}}) //nolint:bodyclose // the library buffers the body
+	switch {
+	case errors.Is(err, websocket.ErrBadHandshake) && response != nil:
+		return nil, fmt.Errorf("the server returned %q instead of opening a WebSocket: %s", safetext.Short(response.Status), explainStatus(response))
+	case err != nil:
+		return nil, fmt.Errorf("opening a WebSocket: %w: check that the ingress and every proxy allow WebSocket", safetext.ShortError(err))
+	}
+	outer.upgraded.Store(true)
+	return ws, nil
+}
+
+// explainTLS returns the remedy for a failure of the outer TLS handshake.
+func explainTLS(err error, e endpoint.Endpoint) string {
+	switch {
+	case errors.As(err, &x509.UnknownAuthorityError{}):
+		return "add the CA of the ingress or of the inspecting proxy to this machine's trust store, or set SSL_CERT_FILE to a file with that CA"
+	case errors.As(err, &x509.HostnameError{}):
+		return "check the endpoint's host name, and that the route's TLS Secret has a certificate for it"
+	case errors.As(err, &x509.CertificateInvalidError{}):
+		return "renew the route's certificate, or correct this machine's clock"
+	case errors.As(err, &tls.RecordHeaderError{}):
+		return "the port does not serve TLS; use the HTTPS port of the ingress"
+	case errors.Is(err, io.EOF):
+		return "check that the ingress serves HTTPS for " + e.Host
+	}
+	return "check that the ingress serves HTTPS for " + e.Host + "; without an ingress, use the endpoint " + e.Address()
+}
+
+// explainStatus returns the cause of a failed upgrade, and the remedy.
+func explainStatus(response *http.Response) string {
+	switch code := response.StatusCode; {
+	case code/100 == 3:
+		return fmt.Sprintf("it redirects to %q, and a host follows no redirect; use the final address as the endpoint, or exempt the route from redirects and logins",
+			safetext.Short(response.Header.Get("Location")))
+	case code == http.StatusUnauthorized, code == http.StatusForbidden, code == http.StatusProxyAuthRequired:
+		return "the ingress, a firewall or a proxy denies the request; allow WebSocket for this host, and exempt the route from authentication"
+	case code == http.StatusNotFound:
+		return "no route matches; check the endpoint's host name and path against the Ingress or HTTPRoute"
+	case code == http.StatusTooManyRequests:
+		return "the ingress or a proxy limits the rate of requests; raise that limit if this persists"
+	case code/100 == 5:
+		return "the ingress cannot reach its backend; check that the Tombolo pods are Ready and as new as this host, that NetworkPolicy admits the ingress, and that the backend protocol is HTTP"
+	}
+	return "the upgrade did not reach Tombolo; enable WebSocket in the ingress and in every proxy, and check the endpoint's path"
+}
