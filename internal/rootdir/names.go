@@ -3,6 +3,7 @@
 
 package rootdir
 
+// The entries of the root directory.
 const (
 	// LockFile exists in every root directory that a host process has used. That process holds an flock on it, and writes its PID.
 	LockFile = "lock"
@@ -19,6 +20,7 @@ const (
 )
 
 // The files in LinkDir.
+// The entries of the root directory.
 const (
 	LinkLockFile       = "lock"
 	LinkPairFile       = "host.pem"

@@ -34,6 +34,8 @@ const (
 )
 
 // NodeLabels returns the labels that the Nodes of a pool must have. The ID survives a reinstallation with the same Secret name.
+//
+//nolint:revive // the name refers to the Node object, not to this package
 func NodeLabels(pool string, secret types.NamespacedName) map[string]string {
 	id := sha256.Sum256([]byte(secret.String()))
 	return map[string]string{LabelPool: pool, labelPoolID: hex.EncodeToString(id[:8])}

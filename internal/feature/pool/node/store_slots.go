@@ -104,6 +104,8 @@ func (c *Claim) continues(id string) bool {
 }
 
 // NodeName returns the name of a slot's Node.
+//
+//nolint:revive // the name refers to the Node object, not to this package
 func NodeName(pool string, slot int) string { return pool + "-" + strconv.Itoa(slot) }
 
 // indexOf is the inverse of NodeName. Leases are named in the same way.
