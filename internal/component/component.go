@@ -56,7 +56,8 @@ type Status interface {
 type Env struct {
 	*Hooks
 	Settings settings.Pods
-	// EngineOptions are those of the engine that will be built. A Component may change them.
+	// EngineOptions are those of the engine that will be built. A Component may change them, and must wrap a callback that is
+	// already set. The pod settings are filled in later, from Settings.
 	EngineOptions *lifecycle.Options
 	Engine        *engine.Handle
 	Status        Status
