@@ -28,6 +28,9 @@ func TestPasswordPromptHidesInputAndRestoresTerminal(t *testing.T) {
 	defer terminal.Close()
 	var prompts strings.Builder
 	reader := newPasswordReader(terminal, &prompts)
+	// The abandoned read uses its descriptor after the test, so that descriptor stays open and cannot be reused.
+	reader.terminal, err = unix.FcntlInt(uintptr(reader.terminal), unix.F_DUPFD_CLOEXEC, 0)
+	must(t, err)
 	echoes := func() bool {
 		state, err := unix.IoctlGetTermios(reader.terminal, unix.TCGETS)
 		return err != nil || state.Lflag&unix.ECHO != 0
