@@ -258,6 +258,17 @@ func TestInstallLearnsOfFullPoolBeforeThePackage(t *testing.T) {
 	wantContains(t, m.calls(), false, "apt-get")
 }
 
+func TestInstallWithUnreachablePoolLeavesOnlyAKey(t *testing.T) {
+	m := newBareMachine(t)
+	closed := listenLoopback(t)
+	noError(t, closed.Close())
+	before := m.files()
+	m.want(exitFailure, "connection refused", m.command("install", strings.Replace(m.invitation, m.address, closed.Addr().String(), 1), "--timeout=0s")...)
+	wantContains(t, m.calls(), false, "apt-get")
+	m.want(exitSuccess, "not installed", m.command("uninstall")...)
+	m.wantFiles(before)
+}
+
 func TestInstallCompletesAnInterruptedPackage(t *testing.T) {
 	m := newBareMachine(t)
 	m.script("dpkg", "")

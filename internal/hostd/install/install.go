@@ -85,10 +85,10 @@ func (i *Installer) Install(ctx context.Context, o Options) error {
 		}
 	}
 	if err := i.setUp(ctx, o, joined); err != nil {
-		if !first || wasMember || !member.Exists() || ctx.Err() != nil { // a single node's token cannot be used twice
-			return err
+		if first && !wasMember && member.Exists() && ctx.Err() == nil { // a single node's token could not be used again
+			return i.rollBack(ctx, o, err)
 		}
-		return i.rollBack(ctx, o, err)
+		return fmt.Errorf("%w; the installation is incomplete, and repeating the command continues it", err)
 	}
 	cert, err := member.Files.Leaf()
 	if err != nil {

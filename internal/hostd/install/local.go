@@ -79,7 +79,13 @@ func (Local) Filesystem(dir string) host.Filesystem {
 		parent = filepath.Dir(parent)
 	}
 	block := uint64(stat.Bsize) //nolint:gosec // a block size is positive
-	return host.Filesystem{Path: dir, CapacityBytes: stat.Blocks * block, AvailableBytes: stat.Bavail * block, Inodes: stat.Files, InodesAvailable: stat.Ffree}
+	return host.Filesystem{
+		Path:            dir,
+		CapacityBytes:   stat.Blocks * block,
+		AvailableBytes:  stat.Bavail * block,
+		Inodes:          stat.Files,
+		InodesAvailable: stat.Ffree,
+	}
 }
 
 // Runtime implements Effects.

@@ -36,7 +36,11 @@ func (i *Installer) Uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 		i.record = &Record{}
 	default:
 		i.progress("Tombolo is not installed on this machine.")
-		return nil
+		if i.rootUsed() || exists(i.Machine.Membership().Files.Pair()) {
+			i.progress("Left %s, which tombolo host reset removes.", i.Machine.RootDir)
+			return nil
+		}
+		return i.removeUnusedRoot() // a join that did not reach the pool has left its key
 	}
 	if err := i.uninstall(ctx, leave); err != nil {
 		return err
