@@ -75,6 +75,10 @@ func TestHostPolicyIsolatesTheHost(t *testing.T) {
 		c.LivenessProbe, c.ReadinessProbe = probe(v1.ProbeHandler{HTTPGet: get}), probe(v1.ProbeHandler{HTTPGet: get})
 		c.Lifecycle = &v1.Lifecycle{PostStart: &v1.LifecycleHandler{HTTPGet: get}, PreStop: &v1.LifecycleHandler{HTTPGet: get}}
 	}))))
+	// This pod has no probes, whose warnings would use up its budget of 25 events on a slow machine.
+	hooked := k.awaitPodReady(k.create(k.pod("hooked", sleep, grace(5), main(func(c *v1.Container) {
+		c.Lifecycle = running.Spec.Containers[0].Lifecycle
+	}))))
 	if before.connections.Load() == 0 {
 		t.Fatal("a probe does not reach the host's loopback interface without a policy")
 	}
@@ -139,8 +143,9 @@ chmod +x *; exec httpd -f -p 8080 -h /www`, &service.port), hostPort(8080), subP
 	}
 	connections := before.connections.Load()
 	k.remove(running)
+	k.remove(hooked)
 	k.remove(allowed)
-	k.awaitEvent(running, "FailedPreStopHook", toHost)
+	k.awaitEvent(hooked, "FailedPreStopHook", toHost)
 	k.awaitMark("hook")
 	k.awaitGone(allowed, usual)
 	if n := service.connections.Load() + before.connections.Load() - connections; n > 0 {
