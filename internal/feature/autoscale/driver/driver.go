@@ -1,0 +1,89 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package driver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/tombolo-dev/tombolo/link/join"
+)
+
+// Protocol is the value of TOMBOLO_DRIVER_PROTOCOL.
+const Protocol = "1"
+
+// Driver runs a driver executable with this process's environment. It is safe for concurrent use. Its errors are single printable
+// lines that contain the driver's stderr and no token, so they can be logged and published in events. The error of a call that
+// timed out wraps context.DeadlineExceeded.
+type Driver struct {
+	Path string
+	// Pool is the value of TOMBOLO_POOL.
+	Pool string
+	// Timeout limits each call. It must be positive.
+	Timeout time.Duration
+}
+
+// Create starts the machine with the cloud-init user data, unless it exists.
+func (d Driver) Create(ctx context.Context, name, userData string) error {
+	_, err := d.call(ctx, userData, "create", name)
+	return err
+}
+
+// Delete removes the machine, if it exists. List may report the machine until the removal is complete.
+func (d Driver) Delete(ctx context.Context, name string) error {
+	_, err := d.call(ctx, "", "delete", name)
+	return err
+}
+
+// List returns the names of the pool's machines. Each is a DNS label and occurs once. List never returns a partial result.
+func (d Driver) List(ctx context.Context) ([]string, error) {
+	out, err := d.call(ctx, "", "list")
+	if err != nil {
+		return nil, err
+	}
+	names, err := out.names()
+	if err != nil {
+		return nil, fmt.Errorf("driver list: %w%s", err, out.stderrSuffix(""))
+	}
+	return names, nil
+}
+
+func (d Driver) call(ctx context.Context, stdin string, args ...string) (*output, error) {
+	out := &output{}
+	if err := d.run(ctx, stdin, args, out); err != nil {
+		return nil, fmt.Errorf("driver %s: %w%s", strings.Join(args, " "), err, out.stderrSuffix(stdin))
+	}
+	return out, nil
+}
+
+// names parses the output of list.
+func (o *output) names() ([]string, error) {
+	switch {
+	case o.stdout.truncated:
+		return nil, fmt.Errorf("the output exceeds %d bytes", maxOutputBytes)
+	case o.unclosed:
+		return nil, errors.New("a background process kept stdout or stderr open, so the output may be incomplete")
+	}
+	var names []string
+	seen := map[string]bool{}
+	for i, line := range strings.Split(string(o.stdout.data), "\n") {
+		name := strings.TrimSuffix(line, "\r")
+		switch {
+		case strings.TrimSpace(name) == "":
+			continue
+		case len(validation.IsDNS1123Label(name)) > 0:
+			return nil, fmt.Errorf("line %d is %.100q: each line must be one machine's name, a DNS label", i+1, join.Redact(name))
+		case seen[name]:
+			return nil, fmt.Errorf("line %d repeats %q: delete one of the machines, and make create idempotent", i+1, name)
+		}
+		seen[name] = true
+		names = append(names, name)
+	}
+	return names, nil
+}
