@@ -1,0 +1,39 @@
+#!/bin/sh
+# A Tombolo driver for AWS EC2. README.md describes the variables and the IAM permissions.
+set -eu
+[ "${TOMBOLO_DRIVER_PROTOCOL:-}" = 1 ] || { echo "TOMBOLO_DRIVER_PROTOCOL must be 1" >&2; exit 2; }
+export AWS_PAGER=
+
+# instances prints the field $2 of the pool's instances whose name matches $1. The CLI follows the pages.
+instances() {
+	aws ec2 describe-instances --page-size 1000 --output text --query "Reservations[].Instances[].[$2]" --filters \
+		"Name=tag:tombolo.dev/pool,Values=${TOMBOLO_POOL:?}" "Name=tag:tombolo.dev/machine,Values=$1" \
+		Name=instance-state-name,Values=pending,running,stopping,stopped,shutting-down
+}
+
+case ${1:-} in
+create)
+	name=${2:?}
+	case ${EC2_SPOT:-false} in
+	true) set -- --instance-market-options 'MarketType=spot,SpotOptions={SpotInstanceType=one-time,InstanceInterruptionBehavior=terminate}' ;;
+	false) set -- ;;
+	*) echo "EC2_SPOT must be true or false" >&2; exit 2 ;;
+	esac
+	ids=$(instances "$name" InstanceId </dev/null)
+	[ -z "$ids" ] || exit 0
+	# EC2 lists a new instance only after a delay. The client token prevents a second one in the meantime.
+	token=$(printf %s "$TOMBOLO_POOL/$name" | sha256sum)
+	tags="{Key=Name,Value=$name},{Key=tombolo.dev/machine,Value=$name},{Key=tombolo.dev/pool,Value=$TOMBOLO_POOL}"
+	aws ec2 run-instances --count 1 --client-token "${token%% *}" --user-data file:///dev/stdin "$@" \
+		--launch-template "LaunchTemplateName=${EC2_LAUNCH_TEMPLATE:?must be the name of a launch template}" \
+		--tag-specifications "ResourceType=instance,Tags=[$tags]" >/dev/null
+	;;
+delete)
+	ids=$(instances "${2:?}" InstanceId)
+	for id in $ids; do
+		aws ec2 terminate-instances --instance-ids "$id" >/dev/null
+	done
+	;;
+list) instances '*' "Tags[?Key=='tombolo.dev/machine'].Value | [0]" ;;
+*) echo "usage: $0 create NAME | delete NAME | list" >&2; exit 2 ;;
+esac

@@ -1,0 +1,27 @@
+#!/bin/sh
+# A Tombolo driver for Hetzner Cloud. It has not been tried. README.md describes the variables.
+set -eu
+[ "${TOMBOLO_DRIVER_PROTOCOL:-}" = 1 ] || { echo "TOMBOLO_DRIVER_PROTOCOL must be 1" >&2; exit 2; }
+label=tombolo.dev/pool=${TOMBOLO_POOL:?}
+
+list() { hcloud server list --selector "$label" --output noheader --output columns=name; }
+
+# exists ends the script if the request fails, so that a failure never counts as absence.
+exists() {
+	names=$(list </dev/null) || exit
+	printf '%s\n' "$names" | tr -d ' ' | grep -qxF "$1"
+}
+
+case ${1:-} in
+create) # Hetzner rejects a second server with the same name.
+	exists "${2:?}" || hcloud server create --name "$2" --label "$label" --user-data-from-file - \
+		--type "${HCLOUD_TYPE:?must be a server type}" --location "${HCLOUD_LOCATION:?must be a location}" \
+		--image "${HCLOUD_IMAGE:-debian-13}" --ssh-key "${HCLOUD_SSH_KEY:?must be the name of an SSH key}" >/dev/null
+	;;
+delete) if exists "${2:?}"; then hcloud server delete "$2" >/dev/null; fi ;;
+list)
+	names=$(list)
+	printf '%s\n' "$names" | tr -d ' '
+	;;
+*) echo "usage: $0 create NAME | delete NAME | list" >&2; exit 2 ;;
+esac

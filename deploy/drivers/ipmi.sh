@@ -1,0 +1,49 @@
+#!/bin/sh
+# A Tombolo driver that powers your own servers on and off. It has not been tried on a BMC. README.md describes the setup.
+set -eu
+[ "${TOMBOLO_DRIVER_PROTOCOL:-}" = 1 ] || { echo "TOMBOLO_DRIVER_PROTOCOL must be 1" >&2; exit 2; }
+# Each server has a directory, named after its BMC, with its NoCloud seed. The server is in use while that has a meta-data file.
+cd "${IPMI_SEED_DIR:?must be the directory of the seeds}/${TOMBOLO_POOL:?}"
+exec 9<.
+flock 9
+
+power() { ipmitool -I lanplus -H "$bmc" -U "${IPMI_USER:?}" -E chassis power "$1" </dev/null; }
+is_off() { [ "$(power status)" = "Chassis Power is off" ]; }
+name_of() { [ ! -e "$bmc/meta-data" ] || sed -n 's/^instance-id: //p' "$bmc/meta-data"; }
+
+# find_server sets $bmc to the server that has the name $1.
+find_server() {
+	for bmc in *; do
+		name=$(name_of) || exit
+		[ "$name" != "$1" ] || return 0
+	done
+	return 1
+}
+
+assign_server() {
+	for bmc in *; do
+		if [ -d "$bmc" ] && [ ! -e "$bmc/meta-data" ] && is_off; then
+			cat >"$bmc/user-data"
+			echo "instance-id: $1" >"$bmc/new" # a new ID makes cloud-init run the user data
+			mv "$bmc/new" "$bmc/meta-data"
+			return
+		fi
+	done
+	echo "no server in $PWD is unused and powered off" >&2
+	exit 1
+}
+
+case ${1:-} in
+create)
+	find_server "${2:?}" || assign_server "$2"
+	power on >/dev/null
+	;;
+delete)
+	find_server "${2:?}" || exit 0
+	is_off || power off >/dev/null
+	until is_off; do sleep 2; done
+	rm -f "$bmc/user-data" "$bmc/meta-data"
+	;;
+list) for bmc in *; do name_of; done ;;
+*) echo "usage: $0 create NAME | delete NAME | list" >&2; exit 2 ;;
+esac
