@@ -1,0 +1,33 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package autoscale creates machines for a pool's Pending pods and deletes idle ones, by calling a driver.
+//
+// Each step observes the stored state, the driver's list, the pool and the cluster. The pure function decide turns that observation into
+// the next state and a plan. The step stores the state with a compare-and-swap before it executes the plan. Every effect thus follows
+// from a recorded decision, and neither a restart nor a second leader exceeds the maximum.
+//
+// A machine's name ends in the ID of its single-use token, and so does the ID of its claim. The list and the claims therefore suffice
+// to map machines to Nodes after the state is lost.
+//
+// # Permissions
+//
+// SECRET is the name of the pool's Secret. The chart creates the ConfigMap without data and the Lease without a holder.
+//
+//	In the pool's namespace:
+//	  secrets     SECRET             get, update
+//	  configmaps  SECRET-autoscaler  get, update   the state; the events about machines and the driver refer to this object
+//	  leases      SECRET-autoscaler  get, update   leader election
+//	  leases      SECRET-N           update        releases
+//	  leases                         list
+//	  services    SECRET-link        get           unless the endpoint is set
+//	In the cluster:
+//	  pods, daemonsets, nodes        list, watch
+//	  nodes       POOL-N             get, patch    cordons
+//	  namespaces  kube-system        get           its UID keeps the machines of two clusters apart
+//	  events                         create, patch
+//
+// # Concurrency
+//
+// One goroutine runs the steps. The driver calls of one step run concurrently, and never two for one machine.
+package autoscale

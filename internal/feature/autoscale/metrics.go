@@ -1,0 +1,73 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
+
+// Values of the label "state".
+const (
+	stateBooting  = "booting"
+	stateReady    = "ready"
+	stateNotReady = "not_ready"
+	stateDeleting = "deleting"
+)
+
+// Values of the label "verb".
+const (
+	verbCreate = "create"
+	verbDelete = "delete"
+	verbList   = "list"
+)
+
+var machineStates = []string{stateBooting, stateReady, stateNotReady, stateDeleting}
+
+type metrics struct {
+	machines                  *prometheus.GaugeVec
+	seconds, joinFailures     prometheus.Counter
+	driverCalls, driverErrors *prometheus.CounterVec
+	// total is the number of machines at the time counted.
+	total   int
+	counted time.Time
+}
+
+// newMetrics registers the autoscaler's metrics. registerer may be nil.
+func newMetrics(registerer prometheus.Registerer, pool string, maxMachines int) *metrics {
+	factory := promauto.With(registerer)
+	opts := func(name, help string) prometheus.Opts {
+		return prometheus.Opts{Name: name, Help: help, ConstLabels: prometheus.Labels{"pool": pool}}
+	}
+	factory.NewGauge(prometheus.GaugeOpts(opts("tombolo_autoscaler_max_machines", "Upper limit of the pool's machines."))).Set(float64(maxMachines))
+	m := &metrics{
+		machines: factory.NewGaugeVec(prometheus.GaugeOpts(opts("tombolo_autoscaler_machines",
+			"Machines of the pool by state: booting, ready, not_ready or deleting. Only the leader reports them.")), []string{"state"}),
+		seconds: factory.NewCounter(prometheus.CounterOpts(opts("tombolo_autoscaler_machine_seconds_total",
+			"Time that the pool's machines have existed, in any state."))),
+		joinFailures: factory.NewCounter(prometheus.CounterOpts(opts("tombolo_autoscaler_join_failures_total",
+			"Machines that were created, but never became a Ready node."))),
+		driverCalls: factory.NewCounterVec(prometheus.CounterOpts(opts("tombolo_autoscaler_driver_calls_total",
+			"Calls of the driver by verb.")), []string{"verb"}),
+		driverErrors: factory.NewCounterVec(prometheus.CounterOpts(opts("tombolo_autoscaler_driver_errors_total",
+			"Calls of the driver that failed, timed out or printed malformed output, by verb.")), []string{"verb"}),
+	}
+	for _, verb := range []string{verbCreate, verbDelete, verbList} {
+		m.driverCalls.WithLabelValues(verb)
+		m.driverErrors.WithLabelValues(verb)
+	}
+	return m
+}
+
+// countMachines publishes the number of machines in each state, and accounts for the time since the previous call.
+func (m *metrics) countMachines(now time.Time, byState map[string]int) {
+	m.seconds.Add(float64(m.total) * max(now.Sub(m.counted), 0).Seconds())
+	m.total, m.counted = 0, now
+	for _, state := range machineStates {
+		m.machines.WithLabelValues(state).Set(float64(byState[state]))
+		m.total += byState[state]
+	}
+}
