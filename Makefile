@@ -94,7 +94,7 @@ test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suit
 # e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
-test-full: verify lint compat unit fuzz e2e e2e-vm image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit fuzz e2e e2e-vm drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group dra
 	$(WITH_PARTS) go run ./test/conformance -group csi
@@ -143,6 +143,13 @@ e2e e2e-quick:
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 10 minutes or more
 	@$(PARTS) build unit testbed vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 60m $(ARGS) ./test/vm
+
+.PHONY: drivers
+drivers: AWS_TOOLS = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/aws
+drivers: ## Test deploy/drivers with QEMU, and with the AWS CLI against moto on loopback; needs micromamba
+	@command -v qemu-system-x86_64 >/dev/null || $(PARTS) system qemu-system-x86
+	@[[ -x "$(AWS_TOOLS)/bin/aws" && -x "$(AWS_TOOLS)/bin/moto_server" ]] || micromamba create -y -p "$(AWS_TOOLS)" -c conda-forge awscli=2 moto=5
+	PATH="$(AWS_TOOLS)/bin:$$PATH" TOMBOLO_TEST_DRIVERS=1 go test -count=1 -vet=off -timeout 30m $(ARGS) ./internal/feature/autoscale/driver
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')

@@ -1,0 +1,96 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package driver
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+// CheckPool is the pool of Check's machine, which keeps it apart from the machines of real pools.
+const CheckPool = "tombolo-check"
+
+const (
+	checkUserData = "#cloud-config\n# This machine belongs to tombolo autoscale check-driver, and can be deleted.\nruncmd: [\"true\"]\n"
+	listPeriod    = 2 * time.Second
+)
+
+// rule is one requirement of the protocol. If an essential one fails, the later ones cannot be checked.
+type rule struct {
+	text      string
+	essential bool
+	check     func(context.Context) error
+}
+
+// Check creates and deletes one machine with the driver at path, prints a verdict for each rule, and reports whether all passed.
+// timeout limits each call, and each wait for list to show a change. Check deletes the machine even if ctx is canceled.
+func Check(ctx context.Context, path string, timeout time.Duration, out io.Writer) (passed bool) {
+	d, name := Driver{Path: path, Pool: CheckPool, Timeout: timeout}, CheckPool+"-"+strings.ToLower(rand.Text()[:8])
+	fmt.Fprintf(out, "This check starts a real machine, %s, which may cost money, and then deletes it.\n", name)
+	created := false
+	create := func(ctx context.Context) error { created = true; return d.Create(ctx, name, checkUserData) }
+	remove := func(ctx context.Context) error { return d.Delete(ctx, name) }
+	passed, skip := true, false
+	for _, r := range []rule{
+		{"list prints nothing for a pool without machines", true, func(ctx context.Context) error { return d.awaitList(ctx, 0) }},
+		{"create succeeds", true, create},
+		{"a repeated create succeeds", false, create},
+		{"list prints the machine's name once", false, func(ctx context.Context) error { return d.awaitList(ctx, timeout, name) }},
+		{"list omits the machines of other pools", false, func(ctx context.Context) error { return d.checkOtherPool(ctx, name) }},
+		{"delete succeeds", true, remove},
+		{"a repeated delete succeeds", false, remove},
+		{"list omits the deleted machine", true, func(ctx context.Context) error { return d.awaitList(ctx, timeout) }},
+		{"delete succeeds for a machine that does not exist", false, remove},
+	} {
+		if skip || ctx.Err() != nil {
+			passed = false
+			fmt.Fprintf(out, "SKIP  %s\n", r.text)
+		} else if err := r.check(ctx); err != nil {
+			passed, skip = false, r.essential
+			fmt.Fprintf(out, "FAIL  %s: %v\n", r.text, err)
+		} else {
+			fmt.Fprintf(out, "PASS  %s\n", r.text)
+		}
+	}
+	if created && !passed {
+		if err := remove(context.WithoutCancel(ctx)); err != nil {
+			fmt.Fprintf(out, "The cleanup failed: %v\n", err)
+		}
+		fmt.Fprintf(out, "The check has called delete, but the driver may be faulty: verify that no machine named %s remains.\n", name)
+	}
+	return passed
+}
+
+// awaitList repeats list for at most timeout, until it prints exactly want.
+func (d Driver) awaitList(ctx context.Context, timeout time.Duration, want ...string) error {
+	var got []string
+	err := wait.PollUntilContextTimeout(ctx, listPeriod, timeout, true, func(context.Context) (_ bool, err error) {
+		got, err = d.List(ctx) // a call has its own timeout
+		if err != nil {
+			return false, errors.New(err.Error()) // not wrapped, because a call's timeout is not the wait's
+		}
+		return slices.Equal(got, want), nil
+	})
+	if wait.Interrupted(err) && ctx.Err() == nil {
+		return fmt.Errorf("it prints %q instead of %q for TOMBOLO_POOL=%s", got[:min(len(got), 10)], want, d.Pool)
+	}
+	return err
+}
+
+// checkOtherPool accepts a failed list, because a driver may serve only the pools that it was set up for.
+func (d Driver) checkOtherPool(ctx context.Context, name string) error {
+	d.Pool += "-other"
+	if names, _ := d.List(ctx); slices.Contains(names, name) {
+		return fmt.Errorf("it prints %s also for TOMBOLO_POOL=%s", name, d.Pool)
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,228 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package driver
+
+import (
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// deployed returns a driver of deploy/drivers. The tests that need QEMU or the AWS CLI run only in make drivers.
+func deployed(t *testing.T, name string, needsTools bool) Driver {
+	t.Helper()
+	if needsTools && os.Getenv("TOMBOLO_TEST_DRIVERS") == "" {
+		t.Skip("run make drivers")
+	}
+	return Driver{Path: filepath.Join("../../../../deploy/drivers", name), Pool: "ns.burst", Timeout: 5 * time.Minute}
+}
+
+func wantConformance(t *testing.T, d Driver) {
+	t.Helper()
+	if !Check(t.Context(), d.Path, d.Timeout, t.Output()) {
+		t.Fatal("the driver does not follow the protocol")
+	}
+}
+
+// fakeCommand puts a script first on the PATH.
+func fakeCommand(t *testing.T, name, text string) Driver {
+	t.Helper()
+	fake := script(t, text)
+	must(t, os.Symlink(fake.Path, filepath.Join(filepath.Dir(fake.Path), name)))
+	t.Setenv("PATH", filepath.Dir(fake.Path)+":"+os.Getenv("PATH"))
+	return fake
+}
+
+func TestQEMUDriver(t *testing.T) {
+	d, dir := deployed(t, "qemu.sh", true), t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, "disk"), make([]byte, 1<<20), 0o600))
+	for name, value := range map[string]string{
+		"QEMU_STATE_DIR": dir, "QEMU_IMAGE": filepath.Join(dir, "disk"), "QEMU_IMAGE_FORMAT": "raw", "QEMU_ARGS": "-S -m 16", // never boots
+	} {
+		t.Setenv(name, value)
+	}
+	wantConformance(t, d)
+	// A PID file that survived a reboot names another process.
+	must(t, os.MkdirAll(filepath.Join(dir, d.Pool, "stale"), 0o700))
+	must(t, os.WriteFile(filepath.Join(dir, d.Pool, "stale/pid"), fmt.Append(nil, os.Getpid()), 0o600))
+	wantList(t, d)
+	must(t, d.Delete(t.Context(), "stale"))
+}
+
+func TestHetznerDriverWithFakeCLI(t *testing.T) {
+	d := deployed(t, "hetzner.sh", false)
+	fake := fakeCommand(t, "hcloud", `[ ! -e down ] || exit 1
+touch servers
+case $2 in
+create) ! grep -q " $4$" servers && echo "$6 $4" >>servers && cat >user-data ;;
+delete) grep -q " $3$" servers && sed -i "/ $3$/d" servers ;;
+list) sed -n "s|^$4 \(.*\)|\1   |p" servers ;;
+esac`)
+	for _, name := range []string{"HCLOUD_TYPE", "HCLOUD_LOCATION", "HCLOUD_SSH_KEY"} {
+		t.Setenv(name, "x")
+	}
+	wantConformance(t, d)
+	if got := written(fake, "user-data"); got != strings.TrimSpace(checkUserData) {
+		t.Errorf("the user data is %q", got)
+	}
+	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "down"), nil, 0o600))
+	if _, err := d.List(t.Context()); err == nil || d.Delete(t.Context(), "a") == nil {
+		t.Error("the driver hides a failed request")
+	}
+}
+
+func TestIPMIDriverWithFakeCLI(t *testing.T) {
+	d, seeds := deployed(t, "ipmi.sh", false), t.TempDir()
+	fake := fakeCommand(t, "ipmitool", `case ${10} in
+status) echo "Chassis Power is $(cat "$4" 2>/dev/null || echo off)" ;;
+*) echo "${10}" >"$4" ;;
+esac`)
+	t.Setenv("IPMI_SEED_DIR", seeds)
+	t.Setenv("IPMI_USER", "admin")
+	if _, err := d.List(t.Context()); err == nil {
+		t.Error("list succeeds although the seeds are lost")
+	}
+	for _, dir := range []string{CheckPool + "/spare", d.Pool + "/busy", d.Pool + "/free"} {
+		must(t, os.MkdirAll(filepath.Join(seeds, dir), 0o700))
+	}
+	wantConformance(t, d)
+	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "busy"), []byte("on"), 0o600))
+	must(t, d.Create(t.Context(), "a", "data"))
+	if err := d.Create(t.Context(), "b", "data"); err == nil || !strings.Contains(err.Error(), "is unused and powered off") {
+		t.Errorf("create without a free server: %v", err)
+	}
+	wantList(t, d, "a")
+	if data, _ := os.ReadFile(filepath.Join(seeds, d.Pool, "free/user-data")); string(data) != "data" || written(fake, "free") != "on" || written(fake, "spare") != "off" {
+		t.Errorf("the user data is %q, and the power %q and %q", data, written(fake, "free"), written(fake, "spare"))
+	}
+}
+
+// ec2 is moto on loopback, behind a proxy that records the requests and shortens the pages.
+type ec2 struct {
+	mu       sync.Mutex
+	requests []url.Values
+}
+
+func startEC2(t *testing.T) *ec2 {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	address := listener.Addr().String()
+	must(t, listener.Close())
+	e := &ec2{}
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.forward(w, r, address) }))
+	t.Cleanup(proxy.Close)
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
+			t.Setenv(name, "")
+			must(t, os.Unsetenv(name))
+		}
+	}
+	for name, value := range map[string]string{
+		"AWS_ENDPOINT_URL": proxy.URL, "AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
+		"AWS_REGION": "eu-west-1", "AWS_CONFIG_FILE": os.DevNull, "AWS_SHARED_CREDENTIALS_FILE": os.DevNull, "AWS_MAX_ATTEMPTS": "1",
+		"no_proxy": "127.0.0.1", "HOME": t.TempDir(),
+	} {
+		t.Setenv(name, value)
+	}
+	moto := exec.CommandContext(t.Context(), "moto_server", "-H", "127.0.0.1", "-p", strings.TrimPrefix(address, "127.0.0.1:"))
+	must(t, moto.Start())
+	t.Cleanup(func() { _ = moto.Wait() })
+	eventually(t, "moto listens", func() bool {
+		conn, err := net.Dial("tcp", address)
+		return err == nil && conn.Close() == nil
+	})
+	return e
+}
+
+func (e *ec2) forward(w http.ResponseWriter, r *http.Request, address string) {
+	_ = r.ParseForm()
+	if r.PostForm.Has("MaxResults") {
+		r.PostForm.Set("MaxResults", "1")
+	}
+	e.mu.Lock()
+	e.requests = append(e.requests, r.PostForm)
+	e.mu.Unlock()
+	request, _ := http.NewRequestWithContext(r.Context(), http.MethodPost, "http://"+address, strings.NewReader(r.PostForm.Encode()))
+	request.Header = r.Header
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+		return
+	}
+	defer response.Body.Close()
+	w.WriteHeader(response.StatusCode)
+	_, _ = io.Copy(w, response.Body)
+}
+
+// with returns the recorded requests that have a parameter.
+func (e *ec2) with(parameter string) (found []url.Values) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, request := range e.requests {
+		if request.Has(parameter) {
+			found = append(found, request)
+		}
+	}
+	return found
+}
+
+func TestAWSDriver(t *testing.T) {
+	d := deployed(t, "aws.sh", true)
+	e := startEC2(t)
+	aws := func(args ...string) string {
+		out, err := exec.CommandContext(t.Context(), "aws", append([]string{"ec2", "--output", "text"}, args...)...).CombinedOutput()
+		if err != nil {
+			t.Fatalf("aws %v: %v: %s", args, err, out)
+		}
+		return strings.TrimSpace(string(out))
+	}
+	image := aws("describe-images", "--query", "Images[0].ImageId")
+	aws("create-launch-template", "--launch-template-name", "hosts", "--launch-template-data", "InstanceType=t3.small,ImageId="+image)
+	t.Setenv("EC2_LAUNCH_TEMPLATE", "hosts")
+	wantConformance(t, d)
+	if launches := e.with("UserData"); len(launches) != 1 || launches[0].Has("InstanceMarketOptions.MarketType") ||
+		launches[0].Get("UserData") != base64.StdEncoding.EncodeToString([]byte(checkUserData)) {
+		t.Errorf("want one on-demand launch with the user data: %v", launches)
+	}
+
+	t.Setenv("EC2_SPOT", "true")
+	must(t, d.Create(t.Context(), "a", "data"))
+	must(t, d.Create(t.Context(), "a-2", "data"))
+	spot := strings.Fields(aws("describe-instances", "--query", "Reservations[].Instances[?InstanceLifecycle=='spot'].InstanceId"))
+	if len(spot) != 2 {
+		t.Fatalf("the spot instances are %q", spot)
+	}
+	aws("stop-instances", "--instance-ids", spot[1])
+	if wantList(t, d, "a", "a-2"); len(e.with("NextToken")) == 0 {
+		t.Error("list has requested no second page")
+	}
+	must(t, d.Delete(t.Context(), "a"))
+	wantList(t, d, "a-2")
+
+	// The driver now finds no instance, as right after a launch. moto ignores client tokens, so the test compares them.
+	must(t, d.Create(t.Context(), "a", "data"))
+	launches := e.with("UserData")
+	first, other, repeated := launches[1].Get("ClientToken"), launches[2].Get("ClientToken"), launches[3].Get("ClientToken")
+	if first != repeated || first == other || !regexp.MustCompile(`^\w{1,64}$`).MatchString(first) {
+		t.Errorf("the client tokens of a, a-2 and a are %s, %s and %s", first, other, repeated)
+	}
+
+	t.Setenv("EC2_LAUNCH_TEMPLATE", "missing")
+	if err := d.Create(t.Context(), "b", "data"); err == nil || !strings.Contains(err.Error(), "InvalidLaunchTemplateName") {
+		t.Errorf("create with an unknown template: %v", err)
+	}
+}
