@@ -100,6 +100,7 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 		fs.Lookup(name).Hidden = true
 	}
 	fs.Lookup("pool-listen").Hidden, fs.Lookup("pool-release-after").Hidden = true, true
+	fs.Lookup("pool-provider-id-prefix").Hidden = true
 	// Link errors appear in the findings, so logging them would duplicate them.
 	level := fs.Lookup("log-level")
 	o.node.log.level, level.DefValue = "error", "error"

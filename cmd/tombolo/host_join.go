@@ -22,6 +22,7 @@ import (
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -35,9 +36,10 @@ const defaultJoinTimeout = time.Minute
 type hostJoinOptions struct {
 	memberOptions
 	connectOptions
-	name    string
-	timeout time.Duration
-	service serviceOptions
+	name       string
+	providerID string
+	timeout    time.Duration
+	service    serviceOptions
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
 }
@@ -84,6 +86,7 @@ func oneInvitation(_ *cobra.Command, args []string) error {
 func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 	o.memberOptions.addFlags(fs)
 	fs.StringVar(&o.name, "name", "", "name that the certificate must be issued for; defaults to this host's current name or, on the first join, the name that the node assigns. Not for pools")
+	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of the Node, e.g. aws:///eu-west-1a/i-0abc, by which cluster-autoscaler finds the machine. Only for a pool with a providerIDPrefix")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through, as for tombolo host")
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the node or pool is unreachable; 0 makes one attempt. A rejection is never retried")
 }
@@ -102,6 +105,9 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		return none, usageError{err}
 	}
 	problems := slices.Concat(o.complete(cmd, p), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
+	if err := joinproto.CheckProviderID(o.providerID); err != nil && cmd.Flags().Changed("provider-id") {
+		problems = append(problems, fmt.Errorf("--provider-id %q: %w", o.providerID, err))
+	}
 	token, endpoint, err := join.ParseInvitation(invitation)
 	if err != nil {
 		problems = append(problems, err)
@@ -114,7 +120,7 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		return none, err
 	}
 	return poolhost.Joiner{
-		Member: o.machine(p).Membership(), Token: token, Address: o.address, Proxy: proxy, Name: o.name,
+		Member: o.machine(p).Membership(), Token: token, Address: o.address, Proxy: proxy, Name: o.name, ProviderID: o.providerID,
 		Out: p.stdout, ConnectCommand: o.connectCommand(),
 		Retrier: poolhost.Retrier{Deadline: p.clock.Now().Add(o.timeout), Clock: p.clock, Progress: p.stderr},
 	}, nil
@@ -220,6 +226,10 @@ func (o *hostJoinOptions) newService(p *process, j poolhost.Joiner) (hostservice
 			return service, fmt.Errorf("--leave-on-shutdown applies only to a pool, but %s is a single node: repeat the command without it", o.address)
 		}
 		service.Invitation = o.invitation
+		// The join at boot needs the ID, even if a repeated installation has omitted the flag.
+		if id := j.Member.ProviderID(); id != "" && err == nil {
+			environment[settings.EnvName("provider-id")] = id
+		}
 	}
 	return service, err
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"maps"
 	"net/netip"
@@ -18,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -37,6 +39,7 @@ type poolOptions struct {
 	secret       string
 	listen       string
 	releaseAfter time.Duration
+	idPrefix     string
 	// secretName is secret as checkPool has parsed it.
 	secretName types.NamespacedName
 }
@@ -47,6 +50,7 @@ func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.secret, "pool-secret", "", "namespace/name of the initially empty Secret for the pool's CA and tokens; the Leases <name>-<slot> hold the slots (--pool)")
 	fs.StringVar(&o.listen, "pool-listen", defaultPoolListen, "address:port on which to accept connections from the pool's other processes, which dial it at --node-ip (--pool)")
 	fs.DurationVar(&o.releaseAfter, "pool-release-after", defaultReleaseAfter, "how long a host may stay disconnected until its Node is deleted, its certificate is revoked and its slot is freed (--pool)")
+	fs.StringVar(&o.idPrefix, "pool-provider-id-prefix", "", "accept a host's --provider-id as its Node's spec.providerID if it starts with this prefix, e.g. aws:///; if unset, such a host is rejected (--pool)")
 }
 
 // checkPool validates the flags of a pool, which replace --name and --host.
@@ -64,6 +68,9 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolnode.LabelPool),
 		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
 	)
+	if err := joinproto.CheckProviderIDPrefix(p.idPrefix); err != nil && p.idPrefix != "" {
+		problems = append(problems, fmt.Errorf("--pool-provider-id-prefix %q: %w", p.idPrefix, err))
+	}
 	for _, flag := range [][2]string{
 		{"name", o.name}, {"host", o.host}, {"join-dir", o.join.dir}, {"bootstrap-kubeconfig", o.identity.bootstrapKubeconfig},
 		{"host-ca-file", o.hostFiles.CAFile}, {"host-cert-file", o.hostFiles.CertFile}, {"host-key-file", o.hostFiles.KeyFile},
@@ -75,8 +82,9 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 
 // checkUnused rejects pool flags without --pool.
 func (o *poolOptions) checkUnused() []error {
-	return errorIf(o.slot != 0 || o.secret != "" || cmp.Or(o.listen, defaultPoolListen) != defaultPoolListen || cmp.Or(o.releaseAfter, defaultReleaseAfter) != defaultReleaseAfter,
-		"--pool-slot, --pool-secret, --pool-listen and --pool-release-after require --pool: omit them, or set --pool")
+	return append(errorIf(o.slot != 0 || o.secret != "" || cmp.Or(o.listen, defaultPoolListen) != defaultPoolListen || cmp.Or(o.releaseAfter, defaultReleaseAfter) != defaultReleaseAfter,
+		"--pool-slot, --pool-secret, --pool-listen and --pool-release-after require --pool: omit them, or set --pool"),
+		errorIf(o.idPrefix != "", "--pool-provider-id-prefix requires --pool: omit it, or set --pool")...)
 }
 
 // runPool serves one slot of a pool until ctx is canceled.
@@ -95,15 +103,16 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	return poolnode.Process{
 		Options: poolnode.Options{
 			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.linkTimeout,
-			Clock: p.clock, Logger: logger,
+			ProviderIDPrefix: o.pool.idPrefix, Clock: p.clock, Logger: logger,
 		},
 		Config: config, Secret: o.pool.secretName, Listen: o.hostListen, PeerListen: o.pool.listen, NodeIP: s.nodeIP,
 		MetricsAddress: o.identity.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,
 		NewNode: func() *poolnode.Instance {
 			registry, health := serving.NewRegistry(), &provider.Health{}
-			return &poolnode.Instance{Metrics: registry, Live: health.Live, Run: func(ctx context.Context, host link.Acceptor) error {
+			return &poolnode.Instance{Metrics: registry, Live: health.Live, Run: func(ctx context.Context, host link.Acceptor, providerID string) error {
 				options := slot.providerOptions(p, s, config, logger)
 				options.Host.Acceptor, options.Registry, options.Health = host, registry, health
+				options.ProviderID = cmp.Or(providerID, options.ProviderID)
 				return provider.Run(ctx, options)
 			}}
 		},

@@ -13,18 +13,21 @@ import (
 func TestPoolFlags(t *testing.T) {
 	const pool = "--pool=burst --pool-secret=ns/state --node-ip=192.0.2.1 "
 	for args, problem := range map[string]string{
-		pool + "--pool-slot=3":                             "",
-		pool + "--name=a":                                  "--name does not apply to a pool",
-		pool + "--host=tls://a:1":                          "--host does not apply to a pool",
-		pool + "--offline":                                 "--offline and --pool are mutually exclusive",
-		pool + "--pool-release-after=29s":                  "must be at least 30s",
-		pool + "--pool-slot=-1":                            "--pool-slot",
-		pool + "--pool=Burst":                              `--pool "Burst"`,
-		pool + "--pool-secret=state":                       "must be namespace/name",
-		pool + "--node-ip=0.0.0.0":                         "--node-ip is required with --pool",
-		pool + "--host-ssh-sudo":                           "applies only to ssh://",
-		pool + "--node-labels=tombolo.dev/pool=other":      "the pool sets this label",
-		"--name=a --host=unix:///a.sock --pool-secret=a/b": "require --pool",
+		pool + "--pool-slot=3":                                             "",
+		pool + "--pool-provider-id-prefix=aws:///":                         "",
+		pool + "--pool-provider-id-prefix=aws":                             "must start with PROVIDER://",
+		"--name=a --host=unix:///a.sock --pool-provider-id-prefix=aws:///": "requires --pool",
+		pool + "--name=a":                                                  "--name does not apply to a pool",
+		pool + "--host=tls://a:1":                                          "--host does not apply to a pool",
+		pool + "--offline":                                                 "--offline and --pool are mutually exclusive",
+		pool + "--pool-release-after=29s":                                  "must be at least 30s",
+		pool + "--pool-slot=-1":                                            "--pool-slot",
+		pool + "--pool=Burst":                                              `--pool "Burst"`,
+		pool + "--pool-secret=state":                                       "must be namespace/name",
+		pool + "--node-ip=0.0.0.0":                                         "--node-ip is required with --pool",
+		pool + "--host-ssh-sudo":                                           "applies only to ssh://",
+		pool + "--node-labels=tombolo.dev/pool=other":                      "the pool sets this label",
+		"--name=a --host=unix:///a.sock --pool-secret=a/b":                 "require --pool",
 	} {
 		o := &nodeOptions{}
 		flags := pflag.NewFlagSet("node", pflag.ContinueOnError)

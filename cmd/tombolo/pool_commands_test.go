@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -62,7 +63,7 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 		member := poolnode.New(poolnode.Options{
 			Pool: "burst", Slot: slot, Store: c.store, AsNode: c.api, Listener: public, PeerListener: peers, PeerAddress: peers.Addr().String(),
 			ReleaseAfter: time.Hour, Validity: time.Hour, Clock: fastClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
-			RunNode: holdConnections,
+			RunNode: holdConnections, ProviderIDPrefix: "aws:///",
 		})
 		var running sync.WaitGroup
 		running.Go(func() { _ = member.Run(t.Context()) })
@@ -73,7 +74,7 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 }
 
 // holdConnections stands in for a node.
-func holdConnections(ctx context.Context, host link.Acceptor) error {
+func holdConnections(ctx context.Context, host link.Acceptor, _ string) error {
 	for ctx.Err() == nil {
 		if conn, err := host.Dial(ctx); err == nil {
 			context.AfterFunc(ctx, func() { _ = conn.Close() })
@@ -223,6 +224,22 @@ func TestPoolTokenIsReusableUntilItIsDeleted(t *testing.T) {
 	c.want(exitSuccess, "token "+id+" deleted", "token", "delete", id)
 	c.want(exitFailure, "unknown token", newPoolMachine(t).host("join", invitation, "--timeout=1h")...)
 	c.awaitClaimed(2)
+}
+
+func TestHostJoinsWithProviderID(t *testing.T) {
+	const id = "aws:///eu-west-1a/i-0abc"
+	c, m := newCommandPool(t, 2), newPoolMachine(t)
+	invitation, _ := c.token()
+	c.want(exitUsage, `--provider-id "": must start with`, m.host("join", invitation, "--provider-id=")...)
+	c.want(exitUsage, "a part of the ID is missing", m.host("join", invitation, "--provider-id=aws:///eu-west-1a/")...)
+	c.want(exitSuccess, "Joined as burst-0", m.host("join", invitation, "--provider-id", id)...)
+	c.want(exitSuccess, "already holds this slot", m.host("join", invitation, "--provider-id", id)...)
+	c.want(exitFailure, "which cannot change", m.host("join", invitation, "--provider-id", id+"d")...)
+	c.want(exitFailure, "node burst-0 already has", newPoolMachine(t).host("join", invitation, "--provider-id", id, "--timeout=1h")...)
+	c.want(exitSuccess, "joins again at boot", m.host("join", invitation, "--install-service", "--leave-on-shutdown")...)
+	if env := readText(t, c.system.Root, "etc/tombolo/joined.env"); !regexp.MustCompile(`TOMBOLO_PROVIDER_ID="?` + id).MatchString(env) {
+		t.Errorf("the join at boot lacks the ID:\n%s", env)
+	}
 }
 
 func TestPoolRevocationSelectsHosts(t *testing.T) {

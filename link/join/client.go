@@ -56,6 +56,8 @@ type Request struct {
 	Key []byte
 	// Hostname identifies the machine to the operator of a pool. Optional.
 	Hostname string
+	// ProviderID is the requested spec.providerID of the Node. If it is set, only a pool that accepts it issues a certificate.
+	ProviderID string
 }
 
 // Ask requests a certificate with a join token. serverName is sent as SNI, for routing only.
@@ -66,10 +68,11 @@ func Ask(ctx context.Context, dial Dial, serverName string, token Token, request
 		VerifyConnection:   func(state tls.ConnectionState) error { return verifyByHash(state, token) },
 	}
 	return exchange(ctx, dial, config, request, joinproto.Request{
-		TokenID:  token.ID,
-		Secret:   token.secret[:],
-		Pools:    true,
-		Hostname: request.Hostname,
+		TokenID:    token.ID,
+		Secret:     token.secret[:],
+		Pools:      request.ProviderID == "",
+		Hostname:   request.Hostname,
+		ProviderID: request.ProviderID,
 	})
 }
 
@@ -133,6 +136,9 @@ func roundTrip(ctx context.Context, dial Dial, config *tls.Config, message joinp
 		return response, fmt.Errorf("performing the TLS handshake: %w", err)
 	}
 	if !strings.HasPrefix(secured.ConnectionState().PeerCertificates[0].Issuer.CommonName, joinproto.PoolCAPrefix) {
+		if message.ProviderID != "" {
+			return response, fmt.Errorf("%w: only a pool accepts a provider ID from its host: set --provider-id on the node instead", ErrRefused)
+		}
 		message.Pools, message.Hostname = false, ""
 	}
 	if err := joinproto.Send(secured, message); err != nil {
@@ -146,6 +152,8 @@ func roundTrip(ctx context.Context, dial Dial, config *tls.Config, message joinp
 	switch reason := safetext.Printable(response.Refusal); {
 	case reason == "":
 		return response, nil
+	case message.ProviderID != "" && strings.Contains(reason, joinproto.OutdatedHost):
+		return response, fmt.Errorf("%w: the pool's release does not support provider IDs: upgrade the pool, or omit --provider-id", ErrRefused)
 	case response.Temporary:
 		return response, fmt.Errorf("the node failed to handle the request: %s", reason)
 	case response.Revoked:

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net"
 	"slices"
@@ -17,10 +18,11 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// A node of release 5b7372f rejects a request with any other field.
-func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
+// askStub joins a peer whose CA has this name, and which sends response. It returns the fields that the peer received.
+func askStub(t *testing.T, caName string, request Request, response string) ([]string, error) {
+	t.Helper()
 	life := pki.Lifetime{From: time.Now(), Validity: time.Hour}
-	ca, err := pki.NewCA("tombolo pool", life) // the CA of a host that is named pool
+	ca, err := pki.NewCA(caName, life)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,14 +45,37 @@ func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
 		defer node.Close()
 		var fields map[string]json.RawMessage
 		config := &tls.Config{Certificates: []tls.Certificate{own}, NextProtos: []string{Protocol}, SessionTicketsDisabled: true}
-		_ = json.NewDecoder(tls.Server(node, config)).Decode(&fields)
+		conn := tls.Server(node, config)
+		if json.NewDecoder(conn).Decode(&fields) == nil {
+			_, _ = conn.Write([]byte(response))
+		}
 		received <- slices.Sorted(maps.Keys(fields))
 	}()
-	_, err = Ask(t.Context(), func(context.Context) (net.Conn, error) { return host, nil }, "node", token, Request{Key: pair.KeyPEM, Hostname: "vm"})
-	if got, want := <-received, []string{"request", "secret", "tokenID"}; !slices.Equal(got, want) {
+	request.Key = pair.KeyPEM
+	_, err = Ask(t.Context(), func(context.Context) (net.Conn, error) { return host, nil }, "node", token, request)
+	return <-received, err
+}
+
+// A node of release 5b7372f rejects a request with any other field.
+func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
+	got, err := askStub(t, "tombolo pool", Request{Hostname: "vm"}, "") // the CA of a host that is named pool
+	if want := []string{"request", "secret", "tokenID"}; !slices.Equal(got, want) {
 		t.Errorf("fields = %v, want %v (join: %v)", got, want, err)
 	}
 	if err == nil || !strings.Contains(err.Error(), "closed the connection without a response") {
 		t.Errorf("error without a response = %v", err)
+	}
+}
+
+func TestProviderIDIsNeverDroppedSilently(t *testing.T) {
+	request := Request{ProviderID: "aws:///a/i-1"}
+	if got, err := askStub(t, "tombolo edge-1", request, ""); len(got) > 0 || !errors.Is(err, ErrRefused) {
+		t.Errorf("a single node received %v: %v", got, err)
+	}
+	// A pool of release da01937 sends this response to a request without the field pools.
+	got, err := askStub(t, "tombolo pool burst", request,
+		`{"refusal":"invalid request: this token is for a pool, which the host's release does not support: upgrade tombolo on the host"}`)
+	if slices.Contains(got, "pools") || !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "upgrade the pool") {
+		t.Errorf("an older pool received %v: %v", got, err)
 	}
 }

@@ -75,12 +75,32 @@ func (a *CA) SignHost(name string, request *x509.CertificateRequest, life Lifeti
 
 // SignPoolHost is like SignHost, but the certificate also names a pool and the claim on one of its slots.
 func (a *CA) SignPoolHost(name, pool, claim string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
+	return a.SignPoolMachine(name, pool, claim, "", request, life)
+}
+
+// SignPoolMachine is like SignPoolHost, but the certificate also names the machine's provider ID, unless that is empty.
+func (a *CA) SignPoolMachine(name, pool, claim, providerID string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
 	template, err := hostTemplate(name, nil, life)
 	if err != nil {
 		return nil, err
 	}
 	template.Subject.OrganizationalUnit, template.Subject.SerialNumber = []string{poolUnitPrefix + pool}, claim
+	if providerID != "" {
+		template.Subject.OrganizationalUnit = append(template.Subject.OrganizationalUnit, providerIDUnitPrefix+providerID)
+	}
 	return a.signRequest(template, request)
+}
+
+const providerIDUnitPrefix = "provider-id "
+
+// ProviderIDOf returns the provider ID that SignPoolMachine put into cert, or "".
+func ProviderIDOf(cert *x509.Certificate) string {
+	for _, unit := range cert.Subject.OrganizationalUnit {
+		if id, ok := strings.CutPrefix(unit, providerIDUnitPrefix); ok {
+			return id
+		}
+	}
+	return ""
 }
 
 // PoolOf returns the pool and the claim that SignPoolHost put into cert, or empty strings for any other certificate.

@@ -107,6 +107,10 @@ func NotRun() map[Key]string {
 		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                  needsVM,
 		{tutorial, `kubectl delete namespace tutorial`}:                                                     needsVM,
 
+		{"docs/burst.md", `   kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
+
+		{"deploy/drivers/README.md", "EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh"}: "it needs EC2; make drivers runs the check against moto",
+
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
 		{pools, "helm install shore charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}:             poolSteps,

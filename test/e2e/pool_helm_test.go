@@ -64,9 +64,13 @@ func TestPoolWithHelm(t *testing.T) {
 	must(t, err)
 	awaitSpread(k, map[string]int{ordinary.name: 1})
 	begin := time.Now()
-	must(t, p.join(first))
+	must(t, p.join(first, "--provider-id", "metal://rack/1"))
 	awaitSpread(k, map[string]int{ordinary.name: 1, helmPoolNode0: 1})
 	t.Logf("from the join command to the first Ready pod: %.1f s", time.Since(begin).Seconds())
+
+	if id := k.kubectl("get", "node", helmPoolNode0, "-o", "jsonpath={.spec.providerID}"); id != "metal://rack/1" {
+		t.Errorf("the Node has the provider ID %q, not its host's", id)
+	}
 
 	onFirst := &tester{T: t, site: first, namespace: k.namespace}
 	held := onFirst.hold(k.create(pinnedPod(k, "held", helmPoolNode0)))
@@ -105,7 +109,7 @@ func TestPoolWithHelm(t *testing.T) {
 	awaitLogOfNode(k, successor, helmPoolNode0)
 	node, err := k.client().CoreV1().Nodes().Get(t.Context(), helmPoolNode0, metav1.GetOptions{})
 	must(t, err)
-	if node.Labels["example.com/left-over"] != "" || node.Spec.Unschedulable {
+	if node.Labels["example.com/left-over"] != "" || node.Spec.Unschedulable || node.Spec.ProviderID != "tombolo://"+helmPoolNode0 {
 		t.Errorf("the new Node inherited labels %v or the spec %+v", node.Labels, node.Spec)
 	}
 	sandboxes, err := third.host.Crictl(t.Context(), "pods", "-q")
@@ -129,7 +133,7 @@ func installHelmPool(t *testing.T, from *site, name string) *helmPool {
 	e := from.env
 	must(t, e.importImage(t, from))
 	r := releaseOf(t, from, name, fmt.Sprintf(`pools:
-  - {name: %s, size: 1, releaseAfter: 30s, labels: {example.com/%s: "true"}, service: {type: ClusterIP}}
+  - {name: %s, size: 1, releaseAfter: 30s, providerIDPrefix: "metal://", labels: {example.com/%s: "true"}, service: {type: ClusterIP}}
 `, name, name))
 	r.Set = []string{"identity.approver.enabled=true"}
 	p := &helmPool{release: r, endpoint: e.newSite(name), object: r.Name + "-tombolo-" + name}
@@ -181,8 +185,8 @@ func (p *helmPool) boot(name string) *site {
 }
 
 // join runs the join command on a machine. The testbed's hosts have no systemd, so it then starts tombolo host in place of the unit.
-func (p *helmPool) join(s *site) error {
-	if err := joinHost(p.Context(), s, p.token); err != nil {
+func (p *helmPool) join(s *site, flags ...string) error {
+	if err := joinHost(p.Context(), s, p.token, flags...); err != nil {
 		return err
 	}
 	return s.startHost()

@@ -187,6 +187,9 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- with .releaseAfter }}
             - {name: TOMBOLO_POOL_RELEASE_AFTER, value: {{ quote . }}}
             {{- end }}
+            {{- with .providerIDPrefix }}
+            - {name: TOMBOLO_POOL_PROVIDER_ID_PREFIX, value: {{ quote . }}}
+            {{- end }}
             {{- with .joinValidity }}
             - {name: TOMBOLO_JOIN_VALIDITY, value: {{ quote . }}}
             {{- end }}

@@ -34,6 +34,7 @@ tests:
         - name: burst
           size: 1
           releaseAfter: 1h30m
+          providerIDPrefix: aws:///
           joinValidity: 24h
           labels: {zone: sea}
           taints: []
@@ -44,6 +45,7 @@ tests:
           resources: &own {requests: {cpu: 1}, limits: {cpu: 2}, claims: [{name: b}]}
     asserts:
       - contains: {path: *env, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: 1h30m}}
+      - contains: {path: *env, content: {name: TOMBOLO_POOL_PROVIDER_ID_PREFIX, value: 'aws:///'}}
       - contains: {path: *env, content: {name: TOMBOLO_JOIN_VALIDITY, value: 24h}}
       - contains: {path: *env, content: {name: TOMBOLO_CLUSTER_NETWORK, value: 'off'}}
       - contains: {path: *args, content: --node-labels=zone=sea}

@@ -24,6 +24,9 @@ type Request struct {
 	// Only pools receive these fields, because nodes of release 5b7372f reject unknown ones.
 	Pools    bool   `json:"pools,omitempty"`
 	Hostname string `json:"hostname,omitempty"`
+	// ProviderID is the requested spec.providerID of the Node. It replaces Pools, so that a pool of release da01937, which would
+	// ignore the ID, rejects the join.
+	ProviderID string `json:"providerID,omitempty"`
 	// Leave, if set, is the join.LeaveMode of a request to leave a pool.
 	Leave string `json:"leave,omitempty"`
 }

@@ -28,7 +28,9 @@ type Joiner struct {
 	Address string
 	Proxy   *url.URL
 	Name    string
-	Retrier Retrier
+	// ProviderID is optional. Only a pool accepts it.
+	ProviderID string
+	Retrier    Retrier
 	// Out receives the progress and the result. ConnectCommand is the command line that errors suggest to a host that has joined.
 	Out            io.Writer
 	ConnectCommand string
@@ -45,7 +47,7 @@ func (j Joiner) Join(ctx context.Context) error {
 		if err := j.Member.Forget(ctx); err != nil {
 			return err
 		}
-	} else if cert, byToken := files.Joined(j.Token); byToken && (name == "" || name == cert.Subject.CommonName) {
+	} else if cert, byToken := files.Joined(j.Token); byToken && j.ProviderID == "" && (name == "" || name == cert.Subject.CommonName) {
 		return j.printResult("The host already joined with this token. To get a new certificate, join with a new token (tombolo token create).\n")
 	}
 	id, err := j.requestCertificate(ctx)
@@ -81,6 +83,10 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("checking whether this host is still node %s of the pool at %s: %w", cert.Subject.CommonName, j.Address, err)
 	}
+	if joinedAs := pki.ProviderIDOf(cert); j.ProviderID != "" && j.ProviderID != joinedAs {
+		return true, fmt.Errorf("--provider-id %s: this host is node %s with the provider ID %q, which cannot change: run tombolo host leave first, "+
+			"or tombolo host reset if this machine is a clone of that host", j.ProviderID, cert.Subject.CommonName, joinedAs)
+	}
 	if err := j.Member.Write(j.Record()); err != nil {
 		return true, err
 	}
@@ -104,7 +110,7 @@ func (j Joiner) requestCertificate(ctx context.Context) (*join.Identity, error) 
 		return nil, err
 	}
 	hostname, _ := os.Hostname() // only for tombolo token list
-	request, currentName := join.Request{Name: j.Name, Key: key, Hostname: hostname}, ""
+	request, currentName := join.Request{Name: j.Name, Key: key, Hostname: hostname, ProviderID: j.ProviderID}, ""
 	if current, err := files.Leaf(); err == nil && request.Name == "" {
 		currentName = current.Subject.CommonName
 		request.Name = currentName

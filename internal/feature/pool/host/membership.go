@@ -54,6 +54,15 @@ func (m Membership) Claim() (pool, claim string) {
 	return pki.PoolOf(cert)
 }
 
+// ProviderID returns the provider ID in the host's certificate, or "".
+func (m Membership) ProviderID() string {
+	cert, err := m.Files.Leaf()
+	if err != nil {
+		return ""
+	}
+	return pki.ProviderIDOf(cert)
+}
+
 // Exists reports whether the host has joined a pool and has not completely left it.
 func (m Membership) Exists() bool {
 	_, err := os.Stat(m.recordPath())

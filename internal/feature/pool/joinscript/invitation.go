@@ -67,7 +67,7 @@ func (i Invitation) Line() string {
 	if !i.Endpoint.WebSocket {
 		curl = append(curl, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
 	}
-	if proxy := proxyIn(i.Flags); proxy != "" {
+	if proxy := valueOf("--proxy", i.Flags); proxy != "" {
 		curl = append(curl, "--noproxy", "", "-x", proxy)
 	}
 	curl = append(curl, i.Endpoint.URL()+"/"+ScriptFile)
@@ -77,8 +77,13 @@ func (i Invitation) Line() string {
 }
 
 // UserData returns a cloud-config that runs the line at the first boot. cloud-init runs runcmd as a script that only root can read.
+// If --provider-id contains a Jinja expression, the user data is a template, which cloud-init fills in with the machine's instance data.
 func (i Invitation) UserData() string {
-	return `#cloud-config
+	header := ""
+	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
+		header = "## template: jinja\n"
+	}
+	return header + `#cloud-config
 runcmd:
   - |
     # The retries outlast a network that is still coming up, and a pool that is briefly full.
@@ -90,16 +95,16 @@ runcmd:
 `
 }
 
-// proxyIn returns the last value of --proxy, or "".
-func proxyIn(flags []string) (proxy string) {
+// valueOf returns the last value of a flag, or "".
+func valueOf(name string, flags []string) (last string) {
 	for n, flag := range flags {
-		if value, ok := strings.CutPrefix(flag, "--proxy="); ok {
-			proxy = value
-		} else if n > 0 && flags[n-1] == "--proxy" {
-			proxy = flag
+		if value, ok := strings.CutPrefix(flag, name+"="); ok {
+			last = value
+		} else if n > 0 && flags[n-1] == name {
+			last = flag
 		}
 	}
-	return proxy
+	return last
 }
 
 // plainWord matches words that no shell expands.

@@ -57,6 +57,8 @@ func (m *Member) watchHost(ctx context.Context, claim *Claim) {
 		switch gone, claimed, err := m.countAbsent(ctx, unpaused >= m.o.ReleaseAfter); {
 		case err != nil:
 			unpaused = 0
+		case absent >= m.o.ReleaseAfter && m.isScaledDown(ctx, claim):
+			m.releaseAbsent(ctx, claim)
 		case 2*gone > claimed:
 			if unpaused = 0; absent >= nextEvent {
 				nextEvent = absent + pausedEventPeriod

@@ -111,12 +111,13 @@ func (m *Member) reclaim(ctx context.Context, claimID string, cert *x509.Certifi
 		default:
 			rejection, slot.Absent = nil, false
 			slot.Claim = &Claim{
-				Version: formatVersion,
-				ID:      claimID,
-				Node:    m.node.name,
-				Key:     key[:],
-				Token:   tokenOf(claimID),
-				Joined:  m.o.Clock.Now(),
+				Version:    formatVersion,
+				ID:         claimID,
+				Node:       m.node.name,
+				Key:        key[:],
+				Token:      tokenOf(claimID),
+				Joined:     m.o.Clock.Now(),
+				ProviderID: pki.ProviderIDOf(cert),
 			}
 			if holder != nil {
 				slot.Claim.Replaces = holder.ID

@@ -125,9 +125,9 @@ func (p *testPool) start(slot int) *testMember {
 	m := &testMember{address: hosts.Addr().String(), conns: make(chan net.Conn, 16)}
 	m.Member = New(Options{
 		Pool: "burst", Slot: slot, Store: p.store, AsNode: p.api, Listener: hosts, PeerListener: peers, PeerAddress: peers.Addr().String(),
-		ReleaseAfter: testReleaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
-		RunNode: func(ctx context.Context, host link.Acceptor) error {
-			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: NodeName("burst", slot), Labels: NodeLabels("burst", testSecret)}})
+		ProviderIDPrefix: "aws:///", ReleaseAfter: testReleaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
+		RunNode: func(ctx context.Context, host link.Acceptor, providerID string) error {
+			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: NodeName("burst", slot), Labels: NodeLabels("burst", testSecret)}, Spec: v1.NodeSpec{ProviderID: providerID}})
 			m.runs.Add(1)
 			for conn, err := host.Dial(ctx); err == nil; conn, err = host.Dial(ctx) {
 				stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
@@ -214,7 +214,12 @@ func (p *testPool) request() join.Request {
 // join joins a new host through the pod of a slot.
 func (p *testPool) join(through int) *link.Certificates {
 	p.t.Helper()
-	id, err := link.Join(p.t.Context(), p.members[through].address, nil, p.token, p.request())
+	return p.joinWith(through, p.request())
+}
+
+func (p *testPool) joinWith(through int, request join.Request) *link.Certificates {
+	p.t.Helper()
+	id, err := link.Join(p.t.Context(), p.members[through].address, nil, p.token, request)
 	p.must(err)
 	files := join.Files{Dir: p.t.TempDir(), Clock: clock.RealClock{}}
 	p.must(files.Write(p.t.Context(), id))

@@ -36,7 +36,7 @@ const (
 	anonymousBurst = 100
 )
 
-// Options configure a Member. Only Watcher, LinkTimeout and Registerer are optional.
+// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
@@ -52,8 +52,11 @@ type Options struct {
 	ReleaseAfter, Validity time.Duration
 	// LinkTimeout is how long the pod keeps a silent connection that it passes on to another pod.
 	LinkTimeout time.Duration
+	// ProviderIDPrefix is the required start of a provider ID that a host reports. If it is empty, a host may report none.
+	ProviderIDPrefix string
 	// RunNode runs the slot's node, with NodeLabels, until ctx is canceled. It is called once per claim, never concurrently.
-	RunNode func(ctx context.Context, host link.Acceptor) error
+	// providerID is empty unless the host reported one.
+	RunNode func(ctx context.Context, host link.Acceptor, providerID string) error
 
 	Clock      clock.Clock
 	Logger     *slog.Logger

@@ -85,7 +85,7 @@ func refusal(err error) (result string, response joinproto.Response) {
 	case errors.Is(err, errRevoked):
 		response.Revoked = true
 		return resultRefusedCertificate, response
-	case !errors.Is(err, errStarting) && !errors.Is(err, errReleasing):
+	case !errors.Is(err, errStarting) && !errors.Is(err, errReleasing) && !errors.Is(err, errContested):
 		response.Refusal = "internal error; see the log of the pool's pods"
 	}
 	response.Temporary = true
@@ -111,27 +111,34 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 	switch {
 	case err != nil:
 		return none, err
-	case !request.Pools:
-		return none, fmt.Errorf("%w: this token is for a pool, which the host's release does not support: upgrade tombolo on the host", errBadRequest)
+	case !request.Pools && request.ProviderID == "":
+		return none, fmt.Errorf("%w: %s: upgrade tombolo on the host", errBadRequest, joinproto.OutdatedHost)
 	case csr.Subject.CommonName != "":
 		return none, fmt.Errorf("%w: the pool assigns the host's name: omit --name, and run tombolo host reset if the host has joined a single node", errBadRequest)
+	}
+	if err := checkProviderID(request.ProviderID, m.o.ProviderIDPrefix); err != nil {
+		return none, err
 	}
 	key := sha256.Sum256(csr.RawSubjectPublicKeyInfo)
 	hostname := safetext.ASCII(request.Hostname[:min(len(request.Hostname), maxHostname)])
 	m.claiming.Lock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
 	claim, err := m.o.Store.claim(ctx, m.o.Pool, Claim{
-		ID:        rand.Text() + "-" + request.TokenID,
-		Key:       key[:],
-		Hostname:  hostname,
-		Token:     request.TokenID,
-		Peer:      from.String(),
-		WebSocket: wss.IsIngress(from),
-		Joined:    m.o.Clock.Now(),
+		ID:         rand.Text() + "-" + request.TokenID,
+		Key:        key[:],
+		Hostname:   hostname,
+		Token:      request.TokenID,
+		Peer:       from.String(),
+		WebSocket:  wss.IsIngress(from),
+		Joined:     m.o.Clock.Now(),
+		ProviderID: request.ProviderID,
 	}, func(slot Slot) bool { return m.isDown(probing, slot, from.String()) })
 	cancel()
 	m.claiming.Unlock()
 	if err != nil {
+		return none, err
+	}
+	if err := m.confirmUnique(ctx, claim); err != nil {
 		return none, err
 	}
 	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails.
@@ -142,7 +149,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		return none, err
 	}
 	m.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", from.String(), "token", request.TokenID)
-	response, _, err := m.issue(claim.Node, claim.ID, csr)
+	response, _, err := m.issue(claim.Node, claim.ID, claim.ProviderID, csr)
 	return response, err
 }
 
@@ -200,17 +207,17 @@ func (m *Member) renew(ctx context.Context, presented *x509.Certificate, request
 	if err != nil {
 		return none, err
 	}
-	response, cert, err := m.issue(m.node.name, claimID, csr)
+	response, cert, err := m.issue(m.node.name, claimID, pki.ProviderIDOf(presented), csr)
 	if err == nil {
 		m.accepted(claimID, cert)
 	}
 	return response, err
 }
 
-func (m *Member) issue(name, claimID string, csr *x509.CertificateRequest) (joinproto.Response, *x509.Certificate, error) {
+func (m *Member) issue(name, claimID, providerID string, csr *x509.CertificateRequest) (joinproto.Response, *x509.Certificate, error) {
 	now := m.o.Clock.Now()
 	life := pki.Lifetime{From: now, Validity: min(m.o.Validity, m.ca.Certificate().NotAfter.Sub(now))}
-	cert, err := m.ca.SignPoolHost(name, m.o.Pool, claimID, csr, life)
+	cert, err := m.ca.SignPoolMachine(name, m.o.Pool, claimID, providerID, csr, life)
 	if err != nil {
 		return joinproto.Response{}, nil, err
 	}

@@ -83,6 +83,8 @@ type Claim struct {
 	Joined   time.Time `json:"joined"`
 	// WebSocket is true if the host joined over wss://. It only selects the flow-control window, so losing it is harmless.
 	WebSocket bool `json:"webSocket,omitempty"`
+	// ProviderID is the spec.providerID of the Node, if the host reported one. The claim's certificates repeat it.
+	ProviderID string `json:"providerID,omitempty"`
 	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
 	Released string `json:"released,omitempty"`
 	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of
@@ -221,7 +223,12 @@ func (s *Store) claim(ctx context.Context, pool string, claim Claim, down func(S
 		}
 		retrying = true
 		slot, err := chooseSlot(slots, claim.Key)
-		if stored = slot.Claim; err != nil || stored != nil {
+		if stored = slot.Claim; stored != nil && stored.ProviderID != claim.ProviderID {
+			return fmt.Errorf("%w: an interrupted join of this host had another --provider-id: run tombolo token revoke %s", errBadRequest, stored.Node)
+		} else if stored != nil {
+			return nil
+		}
+		if err := cmp.Or(checkUnique(slots, &claim), err); err != nil {
 			return err
 		}
 		// A slot whose pod is down is the last resort.

@@ -1,0 +1,78 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+)
+
+// taintScaleDown is the taint that cluster-autoscaler sets before it drains a Node and terminates its machine.
+const taintScaleDown = "ToBeDeletedByClusterAutoscaler"
+
+// errContested is temporary: a retry finds the provider ID either free or held.
+var errContested = errors.New("another claim with this provider ID is being created or released")
+
+// checkProviderID returns an error unless the pool accepts id, which may be empty.
+func checkProviderID(id, prefix string) error {
+	if id == "" {
+		return nil
+	}
+	switch err := joinproto.CheckProviderID(id); {
+	case err != nil:
+		return fmt.Errorf("%w: --provider-id: %w", errBadRequest, err)
+	case prefix == "":
+		return fmt.Errorf("%w: the pool accepts no provider IDs: set its providerIDPrefix, or omit --provider-id", errBadRequest)
+	case !strings.HasPrefix(id, prefix):
+		return fmt.Errorf("%w: --provider-id %s must start with the pool's providerIDPrefix, %s", errBadRequest, id, prefix)
+	}
+	return nil
+}
+
+// checkUnique returns an error if another claim has the provider ID of claim. A released claim counts, because its Node may exist.
+func checkUnique(slots []Slot, claim *Claim) error {
+	for _, slot := range slots {
+		switch other := slot.Claim; {
+		case claim.ProviderID == "" || other == nil || other.ID == claim.ID || other.ProviderID != claim.ProviderID:
+		case other.Released != "":
+			return errContested
+		default:
+			return fmt.Errorf("%w: node %s already has the provider ID %s: if that was this machine, run tombolo token revoke %[2]s",
+				errBadRequest, other.Node, claim.ProviderID)
+		}
+	}
+	return nil
+}
+
+// confirmUnique withdraws a stored claim if another pod has stored its provider ID in another Lease at the same time. Each pod reads
+// after its write, so at least one of them sees both claims.
+func (m *Member) confirmUnique(ctx context.Context, claim *Claim) error {
+	if claim.ProviderID == "" {
+		return nil
+	}
+	slots, err := m.o.Store.Slots(ctx)
+	if err != nil || checkUnique(slots, claim) == nil {
+		return err
+	}
+	index, _ := indexOf(m.o.Pool, claim.Node)
+	return cmp.Or(m.o.Store.Release(ctx, index, claim.ID, ReasonRevoked), errContested)
+}
+
+// isScaledDown reports whether cluster-autoscaler has decided to remove the machine of a claim. That explains the host's absence, so
+// its release is not paused. Otherwise the last Node of a group would stay forever.
+func (m *Member) isScaledDown(ctx context.Context, claim *Claim) bool {
+	if claim.ProviderID == "" {
+		return false
+	}
+	existing, _ := m.node.get(ctx) // the next poll retries
+	return existing != nil && slices.ContainsFunc(existing.Spec.Taints, func(t v1.Taint) bool { return t.Key == taintScaleDown })
+}
