@@ -6,8 +6,13 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/pem"
 	"net"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -49,6 +54,33 @@ func joinableHost(t *testing.T, name string) (c *hostconn.Connection, address, d
 		}
 	})
 	return c, address, dir
+}
+
+// The command runs in a child process, because a process reads SSL_CERT_FILE only once.
+func TestSingleNodeAcceptsAJoinThroughAnIngress(t *testing.T) {
+	const variable = "TOMBOLO_TEST_INVITATION"
+	if invitation := os.Getenv(variable); invitation != "" {
+		if code, out, errs := execute("host", "join", invitation, "--root", t.TempDir(), "--timeout=0s"); !strings.Contains(out, "Joined as edge-1") {
+			t.Errorf("exit %d, %q, %s", code, out, errs)
+		}
+		return
+	}
+	_, address, dir := joinable(t)
+	ingress := httptest.NewTLSServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address}))
+	defer ingress.Close()
+	ca := filepath.Join(t.TempDir(), "ca.crt")
+	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ingress.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, command, _ := execute("token", "create", "--join-dir", dir, "--endpoint", "wss://"+ingress.Listener.Addr().String()+"/edge-1")
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), variable+"="+command, "SSL_CERT_FILE="+ca)
+	if out, err := child.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	if _, listed, _ := execute("token", "list", "--join-dir", dir); !strings.Contains(listed, " by ") {
+		t.Errorf("the token is unused:\n%s", listed)
+	}
 }
 
 func TestHostJoinWithToken(t *testing.T) {

@@ -72,6 +72,12 @@ func (c *acceptedConn) Close() error {
 	return c.Conn.Close()
 }
 
+// IsDetached reports whether conn is an accepted connection with a plain HTTP request, which the listener's handler serves.
+func IsDetached(conn net.Conn) bool {
+	accepted, ok := conn.(*acceptedConn)
+	return ok && accepted.detached.Load()
+}
+
 // NetConn returns the socket.
 func (c *acceptedConn) NetConn() net.Conn { return c.Conn }
 

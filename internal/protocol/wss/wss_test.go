@@ -156,7 +156,13 @@ func TestListenerServesPlainRequestsAfterTheCallerCloses(t *testing.T) {
 	closed := make(chan struct{}, 10)
 	mux := http.NewServeMux()
 	mux.HandleFunc("/burst/file", func(w http.ResponseWriter, _ *http.Request) { <-closed; _, _ = io.WriteString(w, "content") })
-	node := startNode(t, mux, func(c net.Conn) { echo(c); _ = c.Close(); closed <- struct{}{} })
+	node := startNode(t, mux, func(c net.Conn) {
+		if echo(c); !IsDetached(c) {
+			t.Error("the connection of a plain request is not detached")
+		}
+		_ = c.Close()
+		closed <- struct{}{}
+	})
 	for _, tc := range [][2]string{{"/burst/file", "200 OK content"}, {"/", "200 OK ok"}, {"/burst/healthz", "200 OK ok"}, {"/other", "404"}} {
 		response, err := http.Get("http://" + node + tc[0])
 		if err != nil {

@@ -92,6 +92,7 @@ func (r *router) listen(ctx context.Context, listener net.Listener, decide route
 			release()
 			cancel()
 			switch {
+			case wss.IsDetached(conn):
 			case err != nil:
 				r.rejectLog.Warn("Failed to route connection", "peer", conn.RemoteAddr().String(), "error", err)
 				_ = conn.Close()
@@ -120,6 +121,9 @@ func (r *router) deliver(conn net.Conn) {
 // that do not exist.
 func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
 	name, https, replay := peekHello(ctx, conn)
+	if wss.IsDetached(conn) { // downloads and health checks through an ingress must not evict joins
+		return nil, nil, nil
+	}
 	if https {
 		return downloadConn{limit(r.downloaders, replay)}, nil, nil
 	}
