@@ -53,7 +53,7 @@ func newCluster(t *testing.T) *cluster {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	must(t, os.WriteFile(file, []byte(kubeconfig), 0o600))
 	t.Setenv("KUBECONFIG", file)
-	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t} //nolint:staticcheck // field management would only cost time
+	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t}
 	c.addPool(burst)
 	return c
 }

@@ -18,14 +18,14 @@ import (
 )
 
 const (
-	passwordMarker = "tombolo-sudo-password"
-	readyMarker    = "tombolo-root-shell"
+	promptMarker = "tombolo-sudo-prompt"
+	readyMarker  = "tombolo-root-shell"
 
 	// bootstrap replaces the remote shell by one of root. A shell may read ahead, so nothing is sent until a marker requests it. The
 	// newline in sudo's prompt makes that marker a complete line.
 	bootstrap = `shell='echo; echo ` + readyMarker + `; exec sh'; [ "$(id -u)" != 0 ] || eval "$shell"; ` +
 		`command -v sudo >/dev/null || { echo 'sudo is not installed' >&2; exit 1; }; ` +
-		`exec sudo -S -p '` + passwordMarker + "\n" + `' sh -c "$shell"` + "\n"
+		`exec sudo -S -p '` + promptMarker + "\n" + `' sh -c "$shell"` + "\n"
 
 	// sshFailed is the exit status with which ssh reports its own errors.
 	sshFailed = 255
@@ -123,7 +123,7 @@ func (c *conversation) onStdout(line string) {
 }
 
 func (c *conversation) onStderr(line string) {
-	if !c.started && strings.HasSuffix(line, passwordMarker) {
+	if !c.started && strings.HasSuffix(line, promptMarker) {
 		c.send(c.Password)
 		return
 	}
