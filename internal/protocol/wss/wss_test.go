@@ -223,7 +223,7 @@ func TestClientErrorsNameTheRemedy(t *testing.T) {
 		"denied":     {handler: status(403), want: []string{"403 Forbidden", "allow WebSocket"}},
 		"rate limit": {handler: status(429), want: []string{"429", "raise that limit"}},
 		"web site":   {handler: status(200), want: []string{"200 OK", "check the endpoint's path"}},
-		"redirect":   {handler: http.RedirectHandler("https://login.example.com/", 302), want: []string{"login.example.com", "final address"}},
+		"redirect":   {handler: http.RedirectHandler("https://login.example.com/", http.StatusFound), want: []string{"login.example.com", "final address"}},
 		"no upgrade": {
 			handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { r.Header.Del("Upgrade"); proxyTo(node).ServeHTTP(w, r) }),
 			want:    []string{"426 Upgrade Required", "enable WebSocket"},
