@@ -156,7 +156,13 @@ func TestListenerServesPlainRequestsAfterTheCallerCloses(t *testing.T) {
 	closed := make(chan struct{}, 10)
 	mux := http.NewServeMux()
 	mux.HandleFunc("/burst/file", func(w http.ResponseWriter, _ *http.Request) { <-closed; _, _ = io.WriteString(w, "content") })
-	node := startNode(t, mux, func(c net.Conn) { echo(c); _ = c.Close(); closed <- struct{}{} })
+	node := startNode(t, mux, func(c net.Conn) {
+		if echo(c); !IsDetached(c) {
+			t.Error("the connection of a plain request is not detached")
+		}
+		_ = c.Close()
+		closed <- struct{}{}
+	})
 	for _, tc := range [][2]string{{"/burst/file", "200 OK content"}, {"/", "200 OK ok"}, {"/burst/healthz", "200 OK ok"}, {"/other", "404"}} {
 		response, err := http.Get("http://" + node + tc[0])
 		if err != nil {
@@ -217,7 +223,7 @@ func TestClientErrorsNameTheRemedy(t *testing.T) {
 		"denied":     {handler: status(403), want: []string{"403 Forbidden", "allow WebSocket"}},
 		"rate limit": {handler: status(429), want: []string{"429", "raise that limit"}},
 		"web site":   {handler: status(200), want: []string{"200 OK", "check the endpoint's path"}},
-		"redirect":   {handler: http.RedirectHandler("https://login.example.com/", 302), want: []string{"login.example.com", "final address"}},
+		"redirect":   {handler: http.RedirectHandler("https://login.example.com/", http.StatusFound), want: []string{"login.example.com", "final address"}},
 		"no upgrade": {
 			handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { r.Header.Del("Upgrade"); proxyTo(node).ServeHTTP(w, r) }),
 			want:    []string{"426 Upgrade Required", "enable WebSocket"},
