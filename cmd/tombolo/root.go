@@ -68,6 +68,7 @@ var subcommands = []func(*process) *cobra.Command{
 	newCheckCommand,
 	newPKICommand,
 	newTokenCommand,
+	newAutoscaleCommand,
 	newApproverCommand,
 	newConfigCommand,
 	newCompletionCommand,

@@ -49,7 +49,9 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES")
 	for _, t := range tokens {
 		state := "valid"
-		if s.clock.Now().After(t.Expires) {
+		if t.usedUp() {
+			state = "used"
+		} else if s.clock.Now().After(t.Expires) {
 			state = "expired"
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339))

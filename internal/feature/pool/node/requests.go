@@ -74,7 +74,7 @@ func (m *Member) handle(ctx context.Context, conn *tls.Conn) (response joinproto
 func refusal(err error) (result string, response joinproto.Response) {
 	response.Refusal = err.Error()
 	switch {
-	case errors.Is(err, errUnknownToken), errors.Is(err, errExpiredToken):
+	case errors.Is(err, errUnknownToken), errors.Is(err, errExpiredToken), errors.Is(err, errUsedToken):
 		return resultRefusedToken, response
 	case errors.Is(err, errFull):
 		return resultRefusedFull, response
@@ -104,7 +104,11 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 	if err := m.screenToken(ctx, request); err != nil {
 		return none, err
 	}
-	if err := m.checkToken(ctx, request); err != nil {
+	tokens, err := m.o.Store.Tokens(ctx)
+	if err == nil {
+		err = checkToken(tokens, request.TokenID, request.Secret, m.o.Clock.Now())
+	}
+	if err != nil {
 		return none, err
 	}
 	csr, err := parseCSR(request)
@@ -120,6 +124,9 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		return none, err
 	}
 	key := sha256.Sum256(csr.RawSubjectPublicKeyInfo)
+	if _, err := checkUse(tokens, request.TokenID, request.Secret, key[:], m.o.Clock.Now()); err != nil {
+		return none, err
+	}
 	hostname := safetext.ASCII(request.Hostname[:min(len(request.Hostname), maxHostname)])
 	m.claiming.Lock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
@@ -141,8 +148,10 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 	if err := m.confirmUnique(ctx, claim); err != nil {
 		return none, err
 	}
-	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails.
-	if err := m.checkToken(ctx, request); errors.Is(err, errUnknownToken) {
+	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails. A limited token is
+	// used only now, so that a full pool does not use it up.
+	err = m.o.Store.useToken(ctx, request.TokenID, request.Secret, key[:])
+	if errors.Is(err, errUnknownToken) || errors.Is(err, errUsedToken) && claim.Token == request.TokenID {
 		index, _ := indexOf(m.o.Pool, claim.Node)
 		return none, cmp.Or(m.o.Store.Release(ctx, index, claim.ID, ReasonRevoked), err)
 	} else if err != nil {
@@ -176,14 +185,6 @@ func (m *Member) screenToken(ctx context.Context, request joinproto.Request) err
 		case <-waiting.Done():
 		}
 	}
-}
-
-func (m *Member) checkToken(ctx context.Context, request joinproto.Request) error {
-	tokens, err := m.o.Store.Tokens(ctx)
-	if err != nil {
-		return err
-	}
-	return checkToken(tokens, request.TokenID, request.Secret, m.o.Clock.Now())
 }
 
 // isDown reports whether the pod of a slot is known not to accept connections. Once ctx has ended, no pod is.

@@ -90,3 +90,19 @@ func (s *Store) RevokeMissing(ctx context.Context, token string) error {
 	}
 	return s.record(ctx, releases{Tokens: []string{token}})
 }
+
+// ReleasedTokens returns the IDs of the tokens that have a claim among the recent releases.
+func (s *Store) ReleasedTokens(ctx context.Context) (map[string]bool, error) {
+	secret, err := s.readSecret(ctx)
+	if err != nil {
+		return nil, err
+	}
+	record, err := releasesOf(secret)
+	tokens := map[string]bool{}
+	for _, slot := range record.Slots {
+		for _, r := range slot.Last {
+			tokens[tokenOf(r.ID)] = true
+		}
+	}
+	return tokens, err
+}

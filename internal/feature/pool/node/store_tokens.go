@@ -4,6 +4,8 @@
 package node
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -34,6 +36,7 @@ const (
 var (
 	errUnknownToken = errors.New("unknown token: it was deleted, or expired more than a week ago; create a new one with tombolo token create")
 	errExpiredToken = errors.New("the token has expired")
+	errUsedToken    = errors.New("another host has used the token: create a new one with tombolo token create")
 )
 
 // Token is the stored form of a join token.
@@ -42,6 +45,38 @@ type Token struct {
 	// Hash is the SHA-256 hash of the secret.
 	Hash    []byte    `json:"hash"`
 	Expires time.Time `json:"expires"`
+	// Limit is nil for a token that admits any number of hosts.
+	Limit *TokenLimit `json:"limit,omitempty"`
+}
+
+// TokenLimit restricts a token to a number of hosts.
+type TokenLimit struct {
+	Version string `json:"version"`
+	// Hash replaces Token.Hash, so that a pod whose release knows no limits rejects the token.
+	Hash []byte `json:"hash"`
+	Uses int    `json:"uses"`
+	// Keys are the hashes of the public keys that have used the token. Each of them can repeat its join.
+	Keys [][]byte `json:"keys,omitempty"`
+	// Machine is the name of the machine that the autoscaler created the token for.
+	Machine string `json:"machine,omitempty"`
+}
+
+// secretHash returns nil for a limit in a newer format, which thus matches no secret.
+func (t Token) secretHash() []byte {
+	switch {
+	case t.Limit == nil:
+		return t.Hash
+	case t.Limit.Version == formatVersion:
+		return t.Limit.Hash
+	}
+	return nil
+}
+
+// usedUp reports whether the token admits no further host.
+func (t Token) usedUp() bool { return t.Limit != nil && len(t.Limit.Keys) >= t.Limit.Uses }
+
+func (t Token) usedBy(key []byte) bool {
+	return t.Limit != nil && slices.ContainsFunc(t.Limit.Keys, func(k []byte) bool { return bytes.Equal(k, key) })
 }
 
 // tokensOf returns the tokens in the order of their IDs. A damaged record has no hash, so it matches no secret.
@@ -69,7 +104,12 @@ func (s *Store) Tokens(ctx context.Context) ([]Token, error) {
 }
 
 // CreateToken creates a token with which any number of hosts can join until it expires.
-func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (token join.Token, err error) {
+func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (join.Token, error) {
+	return s.createToken(ctx, Token{Expires: s.clock.Now().Add(validity)})
+}
+
+// createToken stores record with the hash of a new secret. The ID is random unless record has one.
+func (s *Store) createToken(ctx context.Context, record Token) (token join.Token, err error) {
 	err = s.updateSecret(ctx, func(secret *v1.Secret) (bool, error) {
 		ca, err := s.parseCA(secret)
 		if err != nil {
@@ -83,14 +123,28 @@ func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (token 
 				delete(secret.Data, tokenKeyPrefix+old.ID)
 			}
 		}
-		secret.Data[tokenKeyPrefix+token.ID], err = json.Marshal(Token{Hash: token.SecretHash(), Expires: s.clock.Now().Add(validity)})
+		token.ID = cmp.Or(record.ID, token.ID)
+		if _, exists := secret.Data[tokenKeyPrefix+token.ID]; exists {
+			return false, fmt.Errorf("creating token %s: %w", token.ID, errdefs.ErrAlreadyExists)
+		}
+		if record.Limit != nil {
+			record.Limit.Version, record.Limit.Hash = formatVersion, token.SecretHash()
+		} else {
+			record.Hash = token.SecretHash()
+		}
+		secret.Data[tokenKeyPrefix+token.ID], err = json.Marshal(record)
 		return true, err
 	})
 	return token, err
 }
 
 // Invite creates a token, and returns it with everything else that the join line needs. flags are for "tombolo host install".
-func (s *Store) Invite(ctx context.Context, validity time.Duration, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
+func (s *Store) Invite(ctx context.Context, validity time.Duration, at endpoint.Endpoint, flags ...string) (joinscript.Invitation, error) {
+	return s.InviteWith(ctx, Token{Expires: s.clock.Now().Add(validity)}, at, flags...)
+}
+
+// InviteWith is Invite for a token with the expiry and the limit of record, and with its ID if it has one.
+func (s *Store) InviteWith(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
 	}
@@ -106,7 +160,7 @@ func (s *Store) Invite(ctx context.Context, validity time.Duration, at endpoint.
 	if err != nil {
 		return none, err
 	}
-	token, err := s.CreateToken(ctx, validity)
+	token, err := s.createToken(ctx, record)
 	return joinscript.Invitation{Token: token, Endpoint: at, Pin: identity.Pin, Flags: flags}, err
 }
 
@@ -125,11 +179,36 @@ func (s *Store) DeleteToken(ctx context.Context, id string) error {
 func checkToken(tokens []Token, id string, secret []byte, now time.Time) error {
 	hash := sha256.Sum256(secret)
 	i := slices.IndexFunc(tokens, func(t Token) bool { return t.ID == id })
-	if i < 0 || subtle.ConstantTimeCompare(tokens[i].Hash, hash[:]) != 1 {
+	if i < 0 || subtle.ConstantTimeCompare(tokens[i].secretHash(), hash[:]) != 1 {
 		return errUnknownToken
 	}
 	if now.After(tokens[i].Expires) {
 		return fmt.Errorf("%w (%s): create a new one with tombolo token create", errExpiredToken, tokens[i].Expires.UTC().Format(time.RFC3339))
 	}
 	return nil
+}
+
+// checkUse is checkToken for the host that has key. It returns the token.
+func checkUse(tokens []Token, id string, secret, key []byte, now time.Time) (Token, error) {
+	if err := checkToken(tokens, id, secret, now); err != nil {
+		return Token{}, err
+	}
+	token := tokens[slices.IndexFunc(tokens, func(t Token) bool { return t.ID == id })]
+	if token.usedUp() && !token.usedBy(key) {
+		return token, errUsedToken
+	}
+	return token, nil
+}
+
+// useToken checks a token, and counts the host that has key toward its limit. The compare-and-swap decides between concurrent joins.
+func (s *Store) useToken(ctx context.Context, id string, secret, key []byte) error {
+	return s.updateSecret(ctx, func(stored *v1.Secret) (bool, error) {
+		token, err := checkUse(tokensOf(stored), id, secret, key, s.clock.Now())
+		if err != nil || token.Limit == nil || token.usedBy(key) {
+			return false, err
+		}
+		token.Limit.Keys = append(token.Limit.Keys, key)
+		stored.Data[tokenKeyPrefix+id], err = json.Marshal(token)
+		return true, err
+	})
 }

@@ -1,0 +1,146 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/rest"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/util/serving"
+)
+
+// autoscaleOptions are the flags of "tombolo autoscale".
+type autoscaleOptions struct {
+	autoscale.Options
+	kubeconfig, secret, metricsAddress              string
+	resources, labels, systemReserved, kubeReserved map[string]string
+	taints                                          []string
+	log                                             logOptions
+}
+
+func newAutoscaleCommand(p *process) *cobra.Command {
+	o := &autoscaleOptions{}
+	cmd := &cobra.Command{
+		Use:   "autoscale",
+		Short: "Create a pool's machines for Pending pods, and delete idle ones",
+		Long: `Creates a machine when unschedulable pods would fit on it, and deletes a machine whose node has run only DaemonSet and static pods
+for --idle-time. The driver is an executable with the verbs create, delete and list. Each machine joins the pool with a single-use
+token in its user data. Hosts that joined in another way are left alone, and do not count toward --min and --max.
+
+The Helm chart runs this command for each pool that sets autoscale. One process per pool acts at a time. Stopping it deletes no machine.`,
+		Example: `  tombolo autoscale --pool burst --pool-secret tombolo/shore-tombolo-burst --driver ./aws.sh --max 10 --machine-resources cpu=4,memory=15Gi`,
+		Args:    noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.validate(cmd.Flags().Changed("max")); err != nil {
+				return err
+			}
+			return o.run(cmd.Context(), p)
+		},
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the autoscaler's credentials; if unset, the pod's service account is used")
+	fs.StringVar(&o.Pool, "pool", "", "name of the pool")
+	fs.StringVar(&o.secret, "pool-secret", "", "namespace/name of the pool's Secret; the ConfigMap and the Lease <name>-autoscaler hold the autoscaler's state")
+	fs.StringVar(&o.Driver, "driver", "", "path of the executable that creates, deletes and lists machines")
+	fs.IntVar(&o.Min, "min", 0, "number of machines to keep even if they are idle")
+	fs.IntVar(&o.Max, "max", 0, "most machines that may exist at once, including those that are booting or being deleted; required")
+	fs.DurationVar(&o.IdleTime, "idle-time", 10*time.Minute, "how long a node must be idle until its machine is deleted")
+	fs.DurationVar(&o.ScaleUpDelay, "scale-up-delay", 10*time.Second, "how long a pod must be unschedulable until it gets a machine; a longer delay gives another autoscaler the first chance")
+	fs.DurationVar(&o.JoinTimeout, "join-timeout", 15*time.Minute, "how long a new machine may take to become a Ready node until it is deleted")
+	fs.DurationVar(&o.DriverTimeout, "driver-timeout", 2*time.Minute, "how long a call of the driver may take")
+	fs.StringToStringVar(&o.resources, "machine-resources", nil, "capacity of a machine's node, e.g. cpu=4,memory=15Gi,nvidia.com/gpu=1; cpu and memory are required, and pods defaults to 110")
+	fs.StringToStringVar(&o.systemReserved, "system-reserved", nil, "the value of this flag of the pool's nodes")
+	fs.StringToStringVar(&o.kubeReserved, "kube-reserved", nil, "the value of this flag of the pool's nodes")
+	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels of the pool's Nodes, as comma-separated key=value pairs; kubernetes.io/arch defaults to amd64")
+	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints of the pool's Nodes, as comma-separated key=value:effect; "" for none`)
+	fs.StringVar(&o.Endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which machines reach the pool; if unset, the address that the pool's Service states")
+	fs.StringArrayVar(&o.InstallFlags, "install-flag", nil, "flag that machines pass to tombolo host install, e.g. --install-flag=--leave-on-shutdown; can be repeated")
+	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP; if unset, they are not served")
+	o.log.addFlags(fs)
+	return cmd
+}
+
+// validate completes the Options, and reports all invalid flags together.
+func (o *autoscaleOptions) validate(hasMax bool) error {
+	secret, secretProblems := parseNamespacedName("pool-secret", o.secret, "the pool's Secret", false)
+	capacity, capacityProblems := parseMachineResources(o.resources)
+	system, systemProblems := parseReserved("system-reserved", o.systemReserved)
+	kube, kubeProblems := parseReserved("kube-reserved", o.kubeReserved)
+	taints, taintProblems := parseTaints(strings.Join(o.taints, ","))
+	o.Secret, o.Template = secret, autoscale.Template{Labels: o.labels, Taints: taints, Allocatable: autoscale.Allocatable(capacity, system, kube)}
+	_, driverErr := exec.LookPath(o.Driver)
+	flagsErr := joinscript.CheckFlags(o.InstallFlags)
+	return usage(slices.Concat(
+		errorIf(o.Pool == "", "--pool is required: set the pool's name"),
+		errorIf(o.Pool != "" && len(validation.IsDNS1123Label(o.Pool)) > 0, "--pool %q: must be the pool's name, a DNS label", o.Pool), secretProblems,
+		errorIf(o.Driver == "", "--driver is required: set the path of the driver's executable"),
+		errorIf(o.Driver != "" && driverErr != nil, "--driver %q: must be an executable file: %v", o.Driver, errors.Unwrap(driverErr)),
+		errorIf(!hasMax, "--max is required: set the most machines that may exist at once"),
+		checkAtLeast("min", o.Min, 0), errorIf(hasMax && o.Max < max(o.Min, 0), "--max %d: must be at least --min (%d)", o.Max, max(o.Min, 0)),
+		errorIf(o.IdleTime <= 0, "--idle-time %s: must be positive", o.IdleTime),
+		errorIf(o.ScaleUpDelay < 0, "--scale-up-delay %s: must not be negative", o.ScaleUpDelay),
+		errorIf(o.JoinTimeout <= 0, "--join-timeout %s: must be positive", o.JoinTimeout),
+		errorIf(o.DriverTimeout <= 0, "--driver-timeout %s: must be positive", o.DriverTimeout),
+		capacityProblems, systemProblems, kubeProblems, checkLabels(o.labels), taintProblems, checkEndpoint("endpoint", o.Endpoint),
+		errorIf(flagsErr != nil, "--install-flag %v", flagsErr), checkMetricsAddress(o.metricsAddress), o.log.check(),
+	))
+}
+
+// parseMachineResources parses --machine-resources.
+func parseMachineResources(values map[string]string) (capacity v1.ResourceList, problems []error) {
+	capacity = v1.ResourceList{v1.ResourcePods: *resource.NewQuantity(defaultMaxPods, resource.DecimalSI)}
+	standard := []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage, v1.ResourcePods}
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		name, parse := v1.ResourceName(key), parseSize
+		if name == v1.ResourceCPU {
+			parse = resource.ParseQuantity
+		}
+		extended := (strings.Contains(key, "/") || strings.HasPrefix(key, v1.ResourceHugePagesPrefix)) && len(validation.IsQualifiedName(key)) == 0
+		switch quantity, err := parse(values[key]); {
+		case !extended && !slices.Contains(standard, name):
+			problems = append(problems, fmt.Errorf("--machine-resources %q: must be cpu, memory, ephemeral-storage, pods, hugepages-SIZE or a name such as nvidia.com/gpu", key))
+		case err != nil || quantity.Sign() <= 0:
+			problems = append(problems, fmt.Errorf("--machine-resources %s=%q: must be a positive quantity, e.g. 4 or 16Gi", key, values[key]))
+		default:
+			capacity[name] = quantity
+		}
+	}
+	return capacity, append(problems, errorIf(values["cpu"] == "" || values["memory"] == "", "--machine-resources must have cpu and memory, e.g. cpu=4,memory=15Gi")...)
+}
+
+// run scales the pool until ctx is canceled.
+func (o *autoscaleOptions) run(ctx context.Context, p *process) (err error) {
+	if o.Logger, err = o.log.logger(p.stderr); err != nil {
+		return err
+	}
+	if o.Client, err = newClient(o.kubeconfig, "autoscale", func(config *rest.Config) { config.QPS, config.Burst = 50, 100 }); err != nil {
+		return err
+	}
+	registry, healthy := serving.NewRegistry(), func() error { return nil }
+	stop, err := serving.StartHealth(ctx, o.metricsAddress, registry, healthy, healthy, o.Logger)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, stop()) }()
+	o.Hostname, _ = os.Hostname() // it only names the leader
+	o.Clock, o.Registerer = p.clock, registry
+	p.requireGracefulStop()
+	o.Logger.Info("Starting autoscaler", "version", buildVersion(), "pool", o.Pool, "min", o.Min, "max", o.Max)
+	return autoscale.Run(ctx, o.Options)
+}

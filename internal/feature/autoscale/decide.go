@@ -1,0 +1,236 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+)
+
+const (
+	// listLag is how long after a call of create the list may lack the machine.
+	listLag = time.Minute
+	// vanishTime is how long the list must lack a machine that it has shown until the machine counts as gone.
+	vanishTime = 30 * time.Second
+	// settleTime is how long the scheduler gets to use a new node, and bindTime how long a binding may be in flight after a cordon.
+	settleTime = 30 * time.Second
+	bindTime   = 4 * time.Second
+	// period is the longest time between two steps, and shortPeriod the shortest.
+	period      = 10 * time.Second
+	shortPeriod = 2 * time.Second
+
+	createBackoff, maxCreateBackoff = 30 * time.Second, 30 * time.Minute
+	groupBackoff, maxGroupBackoff   = 5 * time.Minute, 2 * time.Hour
+)
+
+// Policy is the part of the Options on which decisions depend.
+type Policy struct {
+	Pool                                               string
+	Min, Max                                           int
+	IdleTime, ScaleUpDelay, JoinTimeout, DriverTimeout time.Duration
+	Template                                           Template
+}
+
+// observation is the input of a decision. Its parts were read in the order of the fields.
+type observation struct {
+	state state
+	// results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
+	results map[string]result
+	// listed holds the names with the pool's prefix from a call of list that began at listedAt. It is nil if the call failed.
+	listedAt time.Time
+	listed   map[string]bool
+	now      time.Time
+	// members holds, by machine, what the pool knows. It also has the claims of hosts that are not the autoscaler's.
+	members   map[string]member
+	freeSlots int
+	// unexplained is true if a Node of the pool runs pods, but has no claim that identifies its host.
+	unexplained bool
+	pending     []*v1.Pod
+	daemons     []*v1.Pod
+	// cordoned lists the Nodes that have the autoscaler's cordon.
+	cordoned []string
+	// newNames are unused names for the machines of this step.
+	newNames []string
+}
+
+type result int
+
+const (
+	created result = iota + 1
+	createFailed
+	deleted
+)
+
+// member is the pool's and the cluster's view of one machine.
+type member struct {
+	// token is true if the machine's single-use token exists, and used if a host has joined with it.
+	token, used bool
+	// released is true if the pool has recorded a release of the machine's claim.
+	released bool
+	// claims are the active claims. There are several only while two hosts compete for the token.
+	claims []claim
+	// nodeName is empty without a claim. absent is true if the slot's pod reports the host as disconnected.
+	nodeName string
+	absent   bool
+	// node is nil unless a claim's Node exists. It and pods are fresh reads if the record's phase is not running.
+	node *v1.Node
+	pods []*v1.Pod
+	// lastBusy is when a workload was last seen on the node, which covers the pods that come and go between two steps.
+	lastBusy time.Time
+}
+
+type claim struct {
+	slot int
+	id   string
+}
+
+// plan is the output of a decision. Its effects may be executed only after its state has been stored.
+type plan struct {
+	state state
+	// create and remove name machines. A removal deletes the token, releases the claims and then calls delete.
+	create, remove []string
+	// cordon and uncordon name Nodes.
+	cordon, uncordon []string
+	notices          []notice
+	// verdicts explains the decision for each of the pending pods that has waited long enough.
+	verdicts []verdict
+	// counts has the number of machines by state, and next is the time until the next step.
+	counts map[string]int
+	next   time.Duration
+}
+
+// notice is an event about a machine.
+type notice struct{ kind, reason, message string }
+
+type verdict struct {
+	pod *v1.Pod
+	// starting is true if a machine is started for the pod.
+	starting bool
+	message  string
+}
+
+// decision is the work in progress of decide.
+type decision struct {
+	Policy
+	observation
+	plan plan
+	// machines is plan.state.Machines, and names has its keys in order.
+	machines map[string]machine
+	names    []string
+	// listDoubted is true if the list lacks a machine whose host is connected, so that it proves the absence of no other.
+	listDoubted bool
+}
+
+// decide returns the next state and the effects that lead to it. It is pure.
+func decide(policy Policy, o observation) plan {
+	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}}
+	maps.Copy(d.machines, o.state.Machines)
+	d.plan = plan{
+		state:  state{Version: stateVersion, Machines: d.machines, Create: o.state.Create, Groups: o.state.Groups},
+		counts: map[string]int{},
+		next:   period,
+	}
+	if o.listed == nil {
+		for _, pod := range o.pending {
+			d.reject(pod, "its driver fails to list the machines")
+		}
+	} else {
+		d.adopt()
+		for _, name := range d.names {
+			d.track(name)
+		}
+		for _, name := range d.names {
+			d.judge(name)
+		}
+		needed := d.scaleUp()
+		d.scaleDown(needed)
+		d.act()
+	}
+	for name, m := range d.machines {
+		d.plan.counts[m.state(d.members[name])]++
+	}
+	return d.plan
+}
+
+func (m machine) state(view member) string {
+	switch {
+	case m.Phase == deleting:
+		return stateDeleting
+	case view.ready():
+		return stateReady
+	case m.Ready.IsZero():
+		return stateBooting
+	}
+	return stateNotReady
+}
+
+func (d *decision) notify(kind, reason, format string, args ...any) {
+	d.plan.notices = append(d.plan.notices, notice{kind, reason, fmt.Sprintf(format, args...)})
+}
+
+// lasted reports whether a condition that began at start, or never if that is zero, has held for duration.
+func (d *decision) lasted(start time.Time, duration time.Duration) bool {
+	return !start.IsZero() && !d.now.Before(start.Add(duration))
+}
+
+// since returns the time at which a condition began, given the previous value, or zero if it does not hold.
+func (d *decision) since(holds bool, previous time.Time) time.Time {
+	switch {
+	case !holds:
+		return time.Time{}
+	case previous.IsZero():
+		return d.now
+	}
+	return previous
+}
+
+// newMachine returns the record of a machine whose call of create may still be ahead.
+func (d *decision) newMachine() machine {
+	return machine{Phase: running, Created: d.now, Appears: d.now.Add(d.DriverTimeout + listLag)}
+}
+
+// adopt adds a record for each machine that the list or a token names. Its timeouts start now, as the state may just have been lost.
+func (d *decision) adopt() {
+	known := maps.Clone(d.listed)
+	for name, view := range d.members {
+		known[name] = known[name] || view.token
+	}
+	for _, name := range slices.Sorted(maps.Keys(known)) {
+		if _, recorded := d.machines[name]; known[name] && !recorded {
+			d.machines[name] = d.newMachine()
+			d.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
+		}
+	}
+	d.names = slices.Sorted(maps.Keys(d.machines))
+}
+
+// act derives the effects from the phases, so that a later step repeats any that were interrupted.
+func (d *decision) act() {
+	keep := map[string]bool{}
+	for _, name := range d.names {
+		m, view := d.machines[name], d.members[name]
+		if m.Phase != running && view.node != nil {
+			keep[view.node.Name] = true
+		}
+		switch m.Phase {
+		case draining:
+			if d.plan.next = shortPeriod; view.node != nil && !view.node.Spec.Unschedulable {
+				d.plan.cordon = append(d.plan.cordon, view.node.Name)
+			}
+		case deleting:
+			remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, d.listedAt.Before(m.Appears)
+			switch {
+			case !remains && !mayAppear && d.results[name] == deleted:
+				delete(d.machines, name)
+			case remains || !mayAppear || !m.Deleted:
+				d.plan.remove = append(d.plan.remove, name)
+			}
+		}
+	}
+	d.plan.uncordon = slices.DeleteFunc(slices.Clone(d.cordoned), func(node string) bool { return keep[node] })
+}

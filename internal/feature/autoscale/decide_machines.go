@@ -1,0 +1,140 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+)
+
+const (
+	annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+	reasonNeverJoined           = "MachineNeverJoined"
+)
+
+// connected reports whether the machine evidently exists. A claim is not enough, because its slot's pod may be down.
+func (m member) connected() bool { return m.ready() && !m.absent }
+
+func (m member) ready() bool {
+	return m.node != nil && slices.ContainsFunc(m.node.Status.Conditions, func(c v1.NodeCondition) bool {
+		return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue
+	})
+}
+
+// busy reports whether the node has a workload. A disconnected host never confirms the termination of its evicted pods.
+func (m member) busy() bool {
+	return slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool { return isWorkload(pod) && (!m.absent || pod.DeletionTimestamp == nil) })
+}
+
+func (m member) protected() bool {
+	return m.node != nil && m.node.Annotations[annotationScaleDownDisabled] == "true"
+}
+
+// track updates the times in a machine's record.
+func (d *decision) track(name string) {
+	m, view := d.machines[name], d.members[name]
+	switch d.results[name] {
+	case created, createFailed:
+		m.Appears = d.listedAt.Add(listLag)
+	case deleted:
+		m.Deleted = true
+	}
+	if d.listed[name] {
+		m.Appears = time.Time{}
+	}
+	if m.Ready.IsZero() && view.ready() && m.Phase == running {
+		m.Ready, d.plan.state.Create.Failures = d.now, 0
+		d.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", name, view.node.Name, d.now.Sub(m.Created).Round(time.Second))
+	}
+	m.Missing = d.since(!d.listed[name] && !d.listedAt.Before(m.Appears), m.Missing)
+	m.Unclaimed = d.since(len(view.claims) == 0, m.Unclaimed)
+	m.Cordoned = d.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
+	if m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle); !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
+		m.Idle = view.lastBusy
+	}
+	if m.Phase != deleting && !m.Missing.IsZero() && view.connected() {
+		if d.listDoubted = true; d.lasted(m.Missing, 2*time.Minute) { // the pool takes less time to notice a vanished host
+			d.notify(v1.EventTypeWarning, "DriverListIncomplete", "The driver does not list machine %s, although its node %s is Ready", name, view.node.Name)
+		}
+	}
+	d.machines[name] = m
+}
+
+// judge deletes a machine that has failed, and takes back a removal whose node has turned out to be in use.
+func (d *decision) judge(name string) {
+	m, view := d.machines[name], d.members[name]
+	switch reason, why := d.failure(name); {
+	case m.Phase == deleting:
+		if view.connected() && view.busy() {
+			m.Phase, m.Deleted = running, false
+			d.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", name, view.node.Name)
+		}
+	case reason != "":
+		m.Phase = deleting
+		d.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", name, why)
+		if reason == reasonNeverJoined || d.results[name] == createFailed {
+			d.plan.state.Create = d.plan.state.Create.fail(d.now, createBackoff, maxCreateBackoff)
+		}
+	}
+	d.machines[name] = m
+}
+
+// failure returns the event reason and the explanation for deleting a machine other than for idleness, or "".
+func (d *decision) failure(name string) (reason, why string) {
+	m, view := d.machines[name], d.members[name]
+	neverJoined := m.Ready.IsZero() && view.token
+	switch {
+	case d.results[name] == createFailed && len(view.claims) == 0:
+		return "MachineNotCreated", "its creation failed"
+	case d.lasted(m.Missing, vanishTime) && !d.listDoubted && !d.unexplained:
+		reason, why = "MachineVanished", "the driver does not list it"
+	case len(view.claims) > 0:
+		if m.Ready.IsZero() && d.lasted(m.Created, d.JoinTimeout) && !view.busy() && !view.protected() {
+			return reasonNeverJoined, "its node is not Ready after " + d.JoinTimeout.String()
+		}
+	case d.unexplained && (view.used || !view.token):
+		// The machine may be the one that runs the pods of the unexplained Node.
+	case view.released:
+		reason, why = "MachineReleased", "the pool has released its host"
+	case d.lasted(m.Unclaimed, d.JoinTimeout):
+		reason, why = "MachineUnclaimed", "it has held no slot for "+d.JoinTimeout.String()
+	}
+	if reason != "" && neverJoined {
+		return reasonNeverJoined, "it has never been a Ready node, and " + why
+	}
+	return reason, why
+}
+
+// scaleDown drains and deletes idle machines, except those in needed.
+func (d *decision) scaleDown(needed map[string]bool) {
+	spare := -d.Min
+	for _, name := range d.names {
+		if d.machines[name].Phase != deleting && d.members[name].ready() {
+			spare++
+		}
+	}
+	for _, name := range d.names {
+		m, view := d.machines[name], d.members[name]
+		if m.Phase == deleting {
+			continue
+		}
+		// A node that is not Ready does not count toward the minimum, so that it is replaced.
+		idle := m.Settled && d.lasted(m.Idle, d.IdleTime) && !view.protected() && !needed[name] && (spare > 0 || !view.ready())
+		switch {
+		case !idle:
+			m.Phase, m.Cordoned = running, time.Time{}
+		case m.Phase == draining && view.node == nil || d.lasted(m.Cordoned, bindTime):
+			m.Phase = deleting
+			d.notify(v1.EventTypeNormal, "ScaleDown", "Deleting machine %s, because it has been idle for %s", name, d.IdleTime)
+		default:
+			m.Phase = draining
+		}
+		if idle && view.ready() {
+			spare--
+		}
+		d.machines[name] = m
+	}
+}

@@ -1,0 +1,144 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/containerd/errdefs"
+	"golang.org/x/sync/errgroup"
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+)
+
+// annotationCordon marks a cordon that the autoscaler set.
+const annotationCordon = "tombolo.dev/autoscaler-cordon"
+
+// execute performs the effects of a stored plan, and returns the outcomes of its driver calls.
+func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]result {
+	var group errgroup.Group
+	group.SetLimit(maxCalls)
+	var mu sync.Mutex
+	results := map[string]result{}
+	run := func(name string, effect func() (result, error)) {
+		group.Go(func() error {
+			outcome, err := effect()
+			s.warn(ctx, err)
+			mu.Lock()
+			defer mu.Unlock()
+			results[name] = outcome
+			return nil
+		})
+	}
+	// The records assume that the calls of create end within the driver's timeout of the decision, however long the step was delayed.
+	creating, cancel := context.WithTimeout(ctx, s.DriverTimeout+listLag/4-s.Clock.Since(o.now))
+	defer cancel()
+	for _, name := range p.create {
+		run(name, func() (result, error) { return s.create(creating, o, name) })
+	}
+	for _, node := range p.cordon {
+		s.warn(ctx, s.patchNode(ctx, node, `{"metadata":{"annotations":{%q:"true"}},"spec":{"unschedulable":true}}`))
+	}
+	for _, node := range p.uncordon {
+		s.warn(ctx, s.patchNode(ctx, node, `{"metadata":{"annotations":{%q:null}},"spec":{"unschedulable":false}}`))
+	}
+	for _, name := range p.remove {
+		run(name, func() (result, error) { return s.remove(ctx, name, o.members[name]) })
+	}
+	_ = group.Wait() // every function returns nil
+	return results
+}
+
+func (s *scaler) create(ctx context.Context, o observation, name string) (_ result, err error) {
+	var at endpoint.Endpoint
+	if s.Endpoint == "" {
+		at, err = discovery.Endpoint(ctx, s.Client, s.Secret)
+	} else {
+		at, err = endpoint.Parse(s.Endpoint)
+	}
+	if err != nil {
+		return createFailed, fmt.Errorf("preparing machine %s: %w", name, err)
+	}
+	token := poolnode.Token{ID: s.tokenID(name), Expires: o.now.Add(s.JoinTimeout), Limit: &poolnode.TokenLimit{Uses: 1, Machine: name}}
+	s.writing.Lock()
+	invitation, err := s.store.InviteWith(ctx, token, at, s.InstallFlags...)
+	s.writing.Unlock()
+	if err != nil {
+		return createFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)
+	}
+	if !s.called(ctx, verbCreate, s.driver.Create(ctx, name, invitation.UserData())) {
+		return createFailed, nil
+	}
+	return created, nil
+}
+
+// remove calls delete only after the pool has recorded the release of the machine's claims.
+func (s *scaler) remove(ctx context.Context, name string, view member) (result, error) {
+	if err := s.expel(ctx, name, view); err != nil {
+		return 0, fmt.Errorf("releasing machine %s: %w", name, err)
+	}
+	if !s.called(ctx, verbDelete, s.driver.Delete(ctx, name)) {
+		return 0, nil
+	}
+	return deleted, nil
+}
+
+func (s *scaler) expel(ctx context.Context, name string, view member) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	if view.token { // the token goes first, so that the host cannot join again
+		if err := s.store.DeleteToken(ctx, s.tokenID(name)); err != nil && !errdefs.IsNotFound(err) {
+			return err
+		}
+	}
+	for _, c := range view.claims {
+		reason := poolnode.ReasonLeft
+		if view.absent {
+			reason = poolnode.ReasonAbsent
+		}
+		if err := s.store.Release(ctx, c.slot, c.id, reason); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// patchNode applies a merge patch, whose format has one verb for annotationCordon.
+func (s *scaler) patchNode(ctx context.Context, name, format string) error {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	_, err := s.Client.CoreV1().Nodes().Patch(ctx, name, types.MergePatchType, fmt.Appendf(nil, format, annotationCordon), metav1.PatchOptions{})
+	if err != nil && !apierrors.IsNotFound(err) {
+		return fmt.Errorf("changing the cordon of Node %s: %w", name, apierr.Classify(err))
+	}
+	return nil
+}
+
+// called accounts for a call of the driver, and reports whether it succeeded.
+func (s *scaler) called(ctx context.Context, verb string, err error) bool {
+	if s.metrics.driverCalls.WithLabelValues(verb).Inc(); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+		s.metrics.driverErrors.WithLabelValues(verb).Inc()
+		s.events.notify(notice{v1.EventTypeWarning, "DriverFailed", err.Error()})
+	}
+	return err == nil
+}
+
+// warn reports an error unless the autoscaler is stopping. err may be nil.
+func (s *scaler) warn(ctx context.Context, err error) {
+	if err != nil && ctx.Err() == nil {
+		s.events.notify(notice{v1.EventTypeWarning, "ScalingFailed", err.Error()})
+	}
+}

@@ -1,0 +1,147 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+)
+
+const (
+	// maxCalls limits the driver processes that run at once, and the machines that one step creates.
+	maxCalls     = 8
+	tokenIDBytes = 6
+)
+
+// machineName returns the name of the machine that has the token with this ID. tokenID is its inverse.
+func (s *scaler) machineName(tokenID string) string { return s.driver.Pool + "-" + tokenID }
+
+func (s *scaler) tokenID(machine string) string {
+	return strings.TrimPrefix(machine, s.machineName(""))
+}
+
+// observe reads everything but the state, which the caller must have read before.
+func (s *scaler) observe(ctx context.Context, stored state) (observation, error) {
+	o := observation{state: stored, results: s.results, listedAt: s.Clock.Now()}
+	if names, err := s.driver.List(ctx); s.called(ctx, verbList, err) {
+		o.listed = map[string]bool{}
+		for _, name := range names {
+			if strings.HasPrefix(name, s.machineName("")) {
+				o.listed[name] = true
+			}
+		}
+	}
+	o.now = s.Clock.Now()
+	for range maxCalls {
+		id := make([]byte, tokenIDBytes)
+		_, _ = rand.Read(id) // it never fails
+		o.newNames = append(o.newNames, s.machineName(hex.EncodeToString(id)))
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	owners, err := s.observePool(ctx, &o)
+	if err != nil {
+		return o, err
+	}
+	s.observeCluster(&o, owners)
+	for name, m := range stored.Machines {
+		if view := o.members[name]; m.Phase != running && view.nodeName != "" {
+			if view.node, view.pods, err = s.readNode(ctx, view.nodeName); err != nil {
+				return o, err
+			}
+			o.members[name] = view
+		}
+	}
+	return o, nil
+}
+
+// observePool reads the tokens and the claims. It returns, by node name, the machine of each claim that identifies its host.
+func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[string]string, _ error) {
+	released, err := s.store.ReleasedTokens(ctx)
+	if err != nil {
+		return nil, err
+	}
+	tokens, slots, err := s.store.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	o.members, owners = map[string]member{}, map[string]string{}
+	for id := range released {
+		o.members[s.machineName(id)] = member{released: true}
+	}
+	winners := map[string][][]byte{}
+	for _, t := range tokens {
+		if name := s.machineName(t.ID); t.Limit != nil && t.Limit.Machine == name {
+			o.members[name], winners[name] = member{token: true, used: len(t.Limit.Keys) > 0, released: released[t.ID]}, t.Limit.Keys
+		}
+	}
+	for _, slot := range slots {
+		c := slot.Claim
+		if c == nil && slot.Address != "" {
+			o.freeSlots++
+		}
+		if c == nil || c.ID == "" || c.Lost || c.Released != "" {
+			continue
+		}
+		name := s.machineName(c.Token)
+		view := o.members[name]
+		view.claims = append(view.claims, claim{slot.Index, c.ID})
+		// The Node of a host that lost the competition for the token is not the machine's. A restored claim may have a renewed key.
+		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
+			view.absent, view.nodeName = slot.Absent, poolnode.NodeName(s.Pool, slot.Index)
+		}
+		o.members[name], owners[poolnode.NodeName(s.Pool, slot.Index)] = view, name
+	}
+	return owners, nil
+}
+
+func (s *scaler) observeCluster(o *observation, owners map[string]string) {
+	o.daemons = cached[*v1.Pod](s.watches.daemonSets)
+	nodes, pods := map[string]*v1.Node{}, map[string][]*v1.Pod{}
+	for _, node := range cached[*v1.Node](s.watches.nodes) {
+		if nodes[node.Name] = node; metav1.HasAnnotation(node.ObjectMeta, annotationCordon) {
+			o.cordoned = append(o.cordoned, node.Name)
+		}
+	}
+	for _, pod := range cached[*v1.Pod](s.watches.pods) {
+		if node := pod.Spec.NodeName; nodes[node] != nil || owners[node] != "" {
+			pods[node] = append(pods[node], pod)
+			o.unexplained = o.unexplained || owners[node] == "" && isWorkload(pod) && pod.DeletionTimestamp == nil
+		} else if isPending(pod) {
+			o.pending = append(o.pending, pod)
+		}
+	}
+	for name, view := range o.members {
+		view.node, view.pods, view.lastBusy = nodes[view.nodeName], pods[view.nodeName], s.watches.busyAt(view.nodeName)
+		o.members[name] = view
+	}
+}
+
+// readNode reads a Node, which may be missing, and then its pods. A cordon that it reports thus precedes the list of pods.
+func (s *scaler) readNode(ctx context.Context, name string) (node *v1.Node, pods []*v1.Pod, err error) {
+	if node, err = s.Client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{}); apierrors.IsNotFound(err) {
+		node = nil
+	} else if err != nil {
+		return nil, nil, fmt.Errorf("reading Node %s: %w", name, apierr.Classify(err))
+	}
+	list, err := s.Client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, metav1.ListOptions{FieldSelector: "spec.nodeName=" + name + "," + unfinishedPods})
+	if err != nil {
+		return nil, nil, fmt.Errorf("listing the pods of Node %s: %w", name, apierr.Classify(err))
+	}
+	for i := range list.Items {
+		pods = append(pods, &list.Items[i])
+	}
+	return node, pods, nil
+}

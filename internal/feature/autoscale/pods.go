@@ -1,0 +1,44 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// isWorkload reports whether a pod needs its node: it is unfinished, and neither a DaemonSet pod nor a static pod.
+func isWorkload(pod *v1.Pod) bool {
+	_, static := pod.Annotations[v1.MirrorPodAnnotationKey]
+	owner := metav1.GetControllerOfNoCopy(pod)
+	return !static && (owner == nil || owner.Kind != "DaemonSet") && pod.Status.Phase != v1.PodSucceeded && pod.Status.Phase != v1.PodFailed
+}
+
+// isPending reports whether a pod waits for a new node. A pod with a nominated node waits for a preemption instead.
+func isPending(pod *v1.Pod) bool {
+	return pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil && len(pod.Spec.SchedulingGates) == 0 && pod.Status.NominatedNodeName == "" &&
+		isWorkload(pod) && slices.ContainsFunc(pod.Status.Conditions, isUnschedulable)
+}
+
+func isUnschedulable(c v1.PodCondition) bool {
+	return c.Type == v1.PodScheduled && c.Status == v1.ConditionFalse && c.Reason == v1.PodReasonUnschedulable
+}
+
+func unschedulableSince(pod *v1.Pod) time.Time {
+	if i := slices.IndexFunc(pod.Status.Conditions, isUnschedulable); i >= 0 && !pod.Status.Conditions[i].LastTransitionTime.IsZero() {
+		return pod.Status.Conditions[i].LastTransitionTime.Time
+	}
+	return pod.CreationTimestamp.Time
+}
+
+// groupOf returns the key of a pod's backoff. The pods of one controller share it, so that a replacement inherits it.
+func groupOf(pod *v1.Pod) string {
+	if owner := metav1.GetControllerOfNoCopy(pod); owner != nil {
+		return string(owner.UID)
+	}
+	return string(pod.UID)
+}

@@ -1,0 +1,187 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/driver"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	apiTimeout = 30 * time.Second
+	// maxPoolPrefix leaves room in a DNS label for the hash and the token's ID.
+	maxPoolPrefix = 40
+)
+
+// Options configure Run. Endpoint, InstallFlags and Registerer are optional.
+type Options struct {
+	Policy
+	Secret types.NamespacedName
+	// Driver is the path of the driver's executable.
+	Driver string
+	// Endpoint is where machines reach the pool. InstallFlags are for their "tombolo host install".
+	Endpoint     string
+	InstallFlags []string
+	// Hostname names this process in the leader's Lease.
+	Hostname string
+	// Client must have no request timeout, because it also watches.
+	Client     kubernetes.Interface
+	Clock      clock.Clock
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// scaler runs the steps of the leader.
+type scaler struct {
+	Options
+	driver  driver.Driver
+	store   *poolnode.Store
+	watches *watches
+	events  *events
+	metrics *metrics
+	// results holds the outcomes of driver calls until a stored state reflects them.
+	results map[string]result
+	// writing serializes the writes to the pool's Secret, which would only conflict with each other.
+	writing sync.Mutex
+}
+
+// Run waits until this process is the leader, and then scales the pool until ctx is canceled. Losing the Lease is an error.
+func Run(ctx context.Context, o Options) error {
+	s := &scaler{Options: o, metrics: newMetrics(o.Registerer, o.Pool, o.Max)}
+	elected, done := make(chan context.Context, 1), make(chan struct{})
+	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Lock: &resourcelock.LeaseLock{
+			LeaseMeta:  metav1.ObjectMeta{Namespace: o.Secret.Namespace, Name: o.Secret.Name + objectSuffix},
+			Client:     o.Client.CoordinationV1(),
+			LockConfig: resourcelock.ResourceLockConfig{Identity: o.Hostname + "_" + rand.Text()},
+		},
+		LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second, ReleaseOnCancel: true,
+		Callbacks: leaderelection.LeaderCallbacks{OnStartedLeading: func(ctx context.Context) { elected <- ctx }, OnStoppedLeading: func() {}},
+	})
+	if err != nil {
+		return fmt.Errorf("configuring the leader election: %w", err)
+	}
+	electing, resign := context.WithCancel(ctx)
+	go func() {
+		defer close(done)
+		elector.Run(electing)
+	}()
+	select {
+	case leading := <-elected:
+		err = s.lead(leading)
+	case <-done:
+	}
+	resign()
+	<-done
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err == nil || errors.Is(err, context.Canceled) {
+		err = fmt.Errorf("lost the leader's Lease %s%s", o.Secret, objectSuffix)
+	}
+	return err
+}
+
+// lead runs steps until ctx is canceled.
+func (s *scaler) lead(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if err := s.start(ctx, &running); err != nil {
+		return err
+	}
+	s.Logger.Info("Leading the pool's autoscaling", "pool", s.Pool, "driver_pool", s.driver.Pool)
+	for {
+		next, err := s.step(ctx)
+		s.warn(ctx, err)
+		if !backoff.Sleep(ctx, s.Clock, shortPeriod) {
+			return nil
+		}
+		timer := s.Clock.NewTimer(next - shortPeriod)
+		select {
+		case <-timer.C():
+		case <-s.watches.wake:
+		case <-ctx.Done():
+		}
+		timer.Stop()
+	}
+}
+
+func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
+	reading, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	cluster, err := s.Client.CoreV1().Namespaces().Get(reading, metav1.NamespaceSystem, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("reading the namespace kube-system, whose UID identifies the cluster: %w", apierr.Classify(err))
+	}
+	s.driver = driver.Driver{Path: s.Driver, Pool: driverPool(s.Pool, s.Secret, cluster.UID), Timeout: s.DriverTimeout}
+	s.store, s.events = poolnode.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
+	labels := map[string]string{}
+	maps.Copy(labels, s.Template.Labels)
+	maps.Copy(labels, poolnode.NodeLabels(s.Pool, s.Secret))
+	s.Template.Labels = labels
+	s.watches, err = startWatches(ctx, s.Options, running)
+	return err
+}
+
+// driverPool returns the value of TOMBOLO_POOL. It differs between clusters, which would otherwise delete each other's machines in a
+// shared cloud account, and survives a reinstallation. It is a stored format, because machines are tagged with it.
+func driverPool(pool string, secret types.NamespacedName, cluster types.UID) string {
+	hash := sha256.Sum256([]byte(string(cluster) + "/" + secret.String()))
+	return fmt.Sprintf("%s-%x", strings.TrimRight(pool[:min(len(pool), maxPoolPrefix)], "-"), hash[:4])
+}
+
+// step observes, decides, stores and executes once. It returns the time until the next step.
+func (s *scaler) step(ctx context.Context) (time.Duration, error) {
+	stored, object, err := s.readState(ctx)
+	if object != nil {
+		s.events.subject.UID = object.UID
+	}
+	if err != nil {
+		return period, err
+	}
+	o, err := s.observe(ctx, stored)
+	if err != nil {
+		return period, err
+	}
+	p := decide(s.Policy, o)
+	if o.listed != nil {
+		if err := s.writeState(ctx, object, p.state, len(p.remove)+len(p.cordon)+len(p.uncordon) > 0); err != nil {
+			return period, err
+		}
+	}
+	s.metrics.countMachines(o.now, p.counts)
+	for _, n := range p.notices {
+		if s.events.notify(n); n.reason == reasonNeverJoined {
+			s.metrics.joinFailures.Inc()
+		}
+	}
+	s.events.explain(o.now, p.verdicts)
+	if o.listed != nil {
+		s.results = s.execute(ctx, o, p)
+	}
+	return p.next, nil
+}

@@ -1,0 +1,104 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+)
+
+const (
+	// objectSuffix follows the name of the pool's Secret in the names of the ConfigMap and the Lease.
+	objectSuffix = "-autoscaler"
+	stateKey     = "state"
+	stateVersion = "1"
+)
+
+// state is what the autoscaler stores between steps.
+type state struct {
+	Version string `json:"version"`
+	// Machines has, by name, every machine that exists or may yet appear. Each one counts toward the maximum.
+	Machines map[string]machine `json:"machines,omitempty"`
+	// Create delays all new machines after one has failed. Groups delays those for the pods that a new node left Pending.
+	Create retry            `json:"create,omitzero"`
+	Groups map[string]retry `json:"groups,omitempty"`
+}
+
+type phase string
+
+const (
+	running phase = "running"
+	// draining means that the node is idle, and is being cordoned and checked again.
+	draining phase = "draining"
+	deleting phase = "deleting"
+)
+
+// machine is the record of one machine.
+type machine struct {
+	Phase   phase     `json:"phase"`
+	Created time.Time `json:"created"`
+	// Appears is the latest time at which the list may first show the machine. It is zero once the list has.
+	Appears time.Time `json:"appears,omitzero"`
+	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
+	Ready   time.Time `json:"ready,omitzero"`
+	Settled bool      `json:"settled,omitempty"`
+	// These are the times since which the machine has been missing from the list, without a claim, idle and cordoned.
+	Missing   time.Time `json:"missing,omitzero"`
+	Unclaimed time.Time `json:"unclaimed,omitzero"`
+	Idle      time.Time `json:"idle,omitzero"`
+	Cordoned  time.Time `json:"cordoned,omitzero"`
+	// Deleted is true once a call of delete has succeeded.
+	Deleted bool `json:"deleted,omitempty"`
+}
+
+type retry struct {
+	Failures int       `json:"failures"`
+	Until    time.Time `json:"until"`
+}
+
+// fail doubles the delay. Failures during a delay share its cause, and do not extend it.
+func (b retry) fail(now time.Time, initial, limit time.Duration) retry {
+	if now.Before(b.Until) {
+		return b
+	}
+	return retry{Failures: b.Failures + 1, Until: now.Add(min(initial<<min(b.Failures, 16), limit))}
+}
+
+func (s *scaler) readState(ctx context.Context) (stored state, object *v1.ConfigMap, err error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	name := s.Secret.String() + objectSuffix
+	if object, err = s.Client.CoreV1().ConfigMaps(s.Secret.Namespace).Get(ctx, s.Secret.Name+objectSuffix, metav1.GetOptions{}); err != nil {
+		return stored, nil, fmt.Errorf("reading the ConfigMap %s, which the chart creates: %w", name, apierr.Classify(err))
+	}
+	if text, ok := object.Data[stateKey]; ok && (json.Unmarshal([]byte(text), &stored) != nil || stored.Version != stateVersion) {
+		err = fmt.Errorf("the key %s of the ConfigMap %s is damaged or was written by a newer release: upgrade Tombolo, or remove the key: %w",
+			stateKey, name, errdefs.ErrFailedPrecondition)
+	}
+	return stored, object, err
+}
+
+// writeState stores next unless the ConfigMap has changed since it was read. With confirm, it checks that even if next is unchanged.
+func (s *scaler) writeState(ctx context.Context, object *v1.ConfigMap, next state, confirm bool) error {
+	text, err := json.Marshal(next)
+	if err != nil || !confirm && object.Data[stateKey] == string(text) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	object = object.DeepCopy()
+	object.Data = map[string]string{stateKey: string(text), "driverPool": s.driver.Pool} // the second key is for administrators
+	if _, err := s.Client.CoreV1().ConfigMaps(object.Namespace).Update(ctx, object, metav1.UpdateOptions{}); err != nil {
+		return fmt.Errorf("updating the ConfigMap %s: %w", object.Name, apierr.Classify(err))
+	}
+	return nil
+}
