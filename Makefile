@@ -141,7 +141,7 @@ e2e e2e-quick:
 
 .PHONY: e2e-vm
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 10 minutes or more
-	@$(PARTS) build unit testbed vm
+	@$(PARTS) build unit testbed network vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 60m $(ARGS) ./test/vm
 
 .PHONY: conformance

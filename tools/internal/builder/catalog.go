@@ -205,7 +205,10 @@ func Sets() []Set {
 			Name: "plugins-extra", Why: "make conformance: the other plugins of the DRA and CSI groups, after plugins",
 			Parts: []string{"csi-resizer", "livenessprobe", "sample-device-plugin"},
 		},
-		{Name: "vm", Why: "make e2e-vm: a virtual machine, after testbed", Needs: []string{"e2fsprogs", "mmdebstrap", "qemu-system-x86"}},
+		{
+			Name: "vm", Why: "make e2e-vm: a virtual machine and the tutorial's servers, after testbed",
+			Needs: []string{"docker-registry", "dpkg-dev", "e2fsprogs", "mmdebstrap", "nginx", "openssh-client", "qemu-system-x86"},
+		},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},

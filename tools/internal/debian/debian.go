@@ -34,6 +34,7 @@ func known() map[string]probe {
 		"buildah":         {command: "buildah"},
 		"ca-certificates": {files: []string{"/etc/ssl/certs/ca-certificates.crt"}},
 		"curl":            {files: []string{"/usr/bin/curl"}},
+		"dpkg-dev":        {command: "dpkg-scanpackages"},
 		"e2fsprogs":       {command: "mkfs.ext4"},
 		"gcc":             {command: "gcc"},
 		"iproute2":        {command: "ip"},

@@ -34,8 +34,9 @@ func servers() map[string]server {
 				"usr/lib/openssh/sshd-auth":    "-oSshdAuthPath=",
 			},
 		},
-		"nginx":      {programs: []string{"usr/sbin/nginx"}}, // apt and grep depend on its libraries
-		"prometheus": {programs: []string{"usr/bin/prometheus", "usr/bin/promtool"}},
+		"docker-registry": {programs: []string{"usr/bin/docker-registry"}},
+		"nginx":           {programs: []string{"usr/sbin/nginx"}}, // apt and grep depend on its libraries
+		"prometheus":      {programs: []string{"usr/bin/prometheus", "usr/bin/promtool"}},
 	}
 }
 
