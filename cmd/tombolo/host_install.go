@@ -57,7 +57,8 @@ func newHostUninstallCommand(p *process) *cobra.Command {
 what 'tombolo host reset' removes, the systemd units, tombolo-containerd.service with its images, and the installed binary.
 
 It keeps the containerd package, everything in another containerd except for Tombolo's pods, the data of hostPath and local volumes,
-and the files that you added to /etc/tombolo. IP forwarding stays enabled. The command can be repeated after an interruption.`,
+and the files that you added to /etc/tombolo. It disables IPv4 forwarding if that was off before and the machine has only one
+network interface. The command can be repeated after an interruption.`,
 		Example: `  tombolo host uninstall
 
   # the pool no longer exists

@@ -32,6 +32,8 @@ type Record struct {
 	ConfigSHA256 string `json:"configSHA256,omitempty"`
 	// Binary is the installed binary. It is empty if the owner had put one there.
 	Binary string `json:"binary,omitempty"`
+	// ForwardingWasOff is set if IPv4 forwarding was disabled before.
+	ForwardingWasOff bool `json:"forwardingWasOff,omitempty"`
 	// NewDirs did not exist before. Uninstall removes those that are empty, in this order.
 	NewDirs []string `json:"newDirs,omitempty"`
 }
@@ -58,7 +60,7 @@ func ReadRecord(system hostservice.System) (*Record, error) {
 
 func (i *Installer) newRecord() *Record {
 	m := i.Machine
-	r := &Record{Version: recordVersion, Socket: m.Socket, RootDir: m.RootDir, PodLogsDir: m.PodLogsDir}
+	r := &Record{Version: recordVersion, Socket: m.Socket, RootDir: m.RootDir, PodLogsDir: m.PodLogsDir, ForwardingWasOff: i.forwardingIsOff()}
 	if binary := i.System.BinaryPath(); i.System.Installed() || !i.System.Exists(binary) {
 		r.Binary = binary
 	}

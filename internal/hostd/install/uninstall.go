@@ -66,6 +66,7 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 	if err := i.removeHost(ctx, leave.Force); err != nil {
 		return err
 	}
+	i.restoreForwarding()
 	if i.record.InstallingPackage {
 		if err := i.finishPackage(ctx); err != nil {
 			return err
