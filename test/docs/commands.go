@@ -24,7 +24,7 @@ const (
 	reverse     = "docs/link-reverse.md"
 	ssh         = "docs/link-ssh.md"
 	tutorial    = "docs/tutorial.md"
-	needsVM     = "it needs a registry and a machine with systemd: make e2e-vm"
+	tutorialVM  = "TestTutorial"
 	firstHour   = "TestFirstHour"
 	demo        = "TestDemo"
 	poolSteps   = "it needs a load balancer; TestPoolWithHelm runs these commands with its own names and address"
@@ -35,6 +35,15 @@ const (
 func Run() map[Key]string {
 	return map[Key]string{
 		{readme, "make demo"}: demo,
+
+		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=0.1.0`}:                         tutorialVM,
+		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version 0.1.0 \`}: tutorialVM,
+		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                  tutorialVM,
+		{tutorial, `kubectl tombolo token create`}:                                                          tutorialVM,
+		{tutorial, `kubectl create namespace tutorial`}:                                                     tutorialVM,
+		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                tutorialVM,
+		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                  tutorialVM,
+		{tutorial, `kubectl delete namespace tutorial`}:                                                     tutorialVM,
 
 		{manualGuide, "make build"}:       firstHour,
 		{manualGuide, "tombolo pki init"}: firstHour,
@@ -97,15 +106,6 @@ func NotRun() map[Key]string {
 
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}: "the tutorial has the same commands",
 		{readme, "make test"}: makeTargets,
-
-		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=0.1.0`}:                         needsVM,
-		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version 0.1.0 \`}: needsVM,
-		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                  needsVM,
-		{tutorial, `kubectl tombolo token create`}:                                                          needsVM,
-		{tutorial, `kubectl create namespace tutorial`}:                                                     needsVM,
-		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                needsVM,
-		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                  needsVM,
-		{tutorial, `kubectl delete namespace tutorial`}:                                                     needsVM,
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 

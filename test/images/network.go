@@ -45,15 +45,24 @@ func findTools(ctx context.Context) (Layer, error) {
 		if err != nil {
 			return nil, fmt.Errorf("finding a tool for the images: %w; install the package %s", err, tool.pkg)
 		}
-		out, err := exec.CommandContext(ctx, "ldd", path).Output()
+		layer, err = withProgram(ctx, layer, File{Path: "/usr/local/bin/" + strings.TrimSuffix(tool.command, ".openbsd"), Source: path})
 		if err != nil {
-			return nil, fmt.Errorf("listing the libraries of %s: %w", path, err)
+			return nil, err
 		}
-		layer = append(layer, File{Path: "/usr/local/bin/" + strings.TrimSuffix(tool.command, ".openbsd"), Source: path})
-		for field := range strings.FieldsSeq(string(out)) {
-			if library := (File{Path: field, Source: field}); filepath.IsAbs(field) && !slices.Contains(layer, library) {
-				layer = append(layer, library)
-			}
+	}
+	return layer, nil
+}
+
+// withProgram adds a dynamically linked binary and its shared libraries to a layer.
+func withProgram(ctx context.Context, layer Layer, program File) (Layer, error) {
+	out, err := exec.CommandContext(ctx, "ldd", program.Source).Output()
+	if err != nil {
+		return nil, fmt.Errorf("listing the libraries of %s: %w", program.Source, err)
+	}
+	layer = append(layer, program)
+	for field := range strings.FieldsSeq(string(out)) {
+		if library := (File{Path: field, Source: field}); filepath.IsAbs(field) && !slices.Contains(layer, library) {
+			layer = append(layer, library)
 		}
 	}
 	return layer, nil

@@ -17,6 +17,7 @@
 //	<cache>/vm/<key>/disk.ext4   the userland
 //	<cache>/vm/<key>/vmlinuz     Debian's kernel for clouds, booted directly
 //	<cache>/vm/<key>/initrd      loads drivers, puts the files of this run onto the disk and hands over to systemd
+//	<cache>/vm/<key>/apt         Debian's containerd, for a machine that starts without one
 //	<cache>/logs/vm-image.log    what making them has printed
 //
 // The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. A machine writes to a

@@ -90,29 +90,48 @@ func bootEdge(t *testing.T, o Options) *edge {
 // bootMachine boots a machine that has containerd, and the tombolo binary in payloadDir.
 func bootMachine(t *testing.T, o Options) *edge {
 	t.Helper()
+	e := startCluster(t, testbed.Options{})
+	e.buildBinary()
+	o.Files = []File{{Path: "/tombolo", Mode: 0o755, Source: e.binary}}
+	e.boot(o)
+	return e
+}
+
+// startCluster returns an edge that has no machine yet.
+func startCluster(t *testing.T, o testbed.Options) *edge {
+	t.Helper()
 	if os.Getenv(enableVariable) == "" {
 		t.Skipf("an end-to-end test on a virtual machine: run make e2e-vm, or set %s=1 and run as root", enableVariable)
 	}
-	e := &edge{T: t, cluster: testbed.StartT(t, testbed.Options{Log: os.Stdout}), node: &nodeProcess{}}
+	o.Log = os.Stdout
+	return &edge{T: t, cluster: testbed.StartT(t, o), node: &nodeProcess{}}
+}
+
+func (e *edge) buildBinary() {
+	e.Helper()
 	e.binary = filepath.Join(e.cluster.StateDir(), "tombolo")
-	build := e.cluster.Command(t.Context(), "go", "build", "-trimpath", "-ldflags=-s -w", "-o", e.binary, "../../cmd/tombolo")
+	build := e.cluster.Command(e.Context(), "go", "build", "-trimpath", "-ldflags=-s -w", "-o", e.binary, "../../cmd/tombolo")
 	build.Env = append(build.Env, "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building tombolo: %v\n%s", err, out)
+		e.Fatalf("building tombolo: %v\n%s", err, out)
 	}
+}
+
+// boot starts the machine, and saves its diagnostics if the test fails.
+func (e *edge) boot(o Options) {
+	e.Helper()
 	var err error
-	o.Name, o.Log, o.Files = nodeName, os.Stdout, []File{{Path: "/tombolo", Mode: 0o755, Source: e.binary}}
-	e.machine, err = Start(t.Context(), e.cluster, o)
-	must(t, err)
-	t.Cleanup(func() {
+	o.Name, o.Log = nodeName, os.Stdout
+	e.machine, err = Start(e.Context(), e.cluster, o)
+	must(e.T, err)
+	e.Cleanup(func() {
 		if err := e.node.unexpectedExit(); err != nil {
-			t.Error(err)
+			e.Error(err)
 		}
-		if t.Failed() {
+		if e.Failed() {
 			e.report()
 		}
 	})
-	return e
 }
 
 // report saves the machine's diagnostics.

@@ -60,8 +60,6 @@ func containerdFiles(bin, archive string, pods netip.Prefix) (files, readOnly []
 		return nil, nil, err
 	}
 	files = []File{
-		// Without a machine ID, systemd treats this as the first boot and enables every service.
-		{Path: "/etc/machine-id", Data: machineID(pods) + "\n"},
 		{Path: "/etc/containerd/config.toml", Data: containerdConfig},
 		{Path: "/etc/systemd/system/containerd.service", Data: containerdUnit},
 		{Path: "/etc/systemd/system/multi-user.target.wants/containerd.service", Link: "/etc/systemd/system/containerd.service"},

@@ -28,10 +28,11 @@ var buildScript string
 var initScript string
 
 // packages returns the packages that are installed in addition to Debian's essential ones. containerd and the other host software come from
-// the parts.
+// the parts, or from the image's apt repository.
 func packages() []string {
 	return []string{
 		"systemd-sysv", "dbus", "apparmor", "kmod", "iproute2", "iptables", "mount", "openssh-server", "procps", "util-linux",
+		"apt", "ca-certificates", "curl", "nftables", "sudo",
 	}
 }
 
@@ -41,6 +42,9 @@ type image struct{ dir string }
 func (i image) disk() string   { return filepath.Join(i.dir, "disk.ext4") }
 func (i image) kernel() string { return filepath.Join(i.dir, "vmlinuz") }
 func (i image) initrd() string { return filepath.Join(i.dir, "initrd") }
+
+// repository is a flat apt repository with Debian's containerd and the packages that it needs on this image.
+func (i image) repository() string { return filepath.Join(i.dir, "apt") }
 
 // imageKey is a hash of an image's inputs.
 func imageKey(suite, arch string) string {

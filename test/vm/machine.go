@@ -36,6 +36,8 @@ type Options struct {
 	Files []File
 	// NoCNI omits the CNI plugins and their configuration, so that a node installs the built-in pod network.
 	NoCNI bool
+	// NoContainerd omits containerd, runc, the CNI plugins and the images, as on a newly installed machine. See [Machine.AptRepository].
+	NoContainerd bool
 	// Reboots lets the machine reboot. Otherwise a reboot, which also follows a kernel panic, powers it off.
 	Reboots bool
 	// Log receives progress messages with durations.
@@ -45,6 +47,7 @@ type Options struct {
 // A Machine is a running virtual machine.
 type Machine struct {
 	name    string
+	image   image
 	port    *testbed.Port
 	process *testbed.Process
 	login   login
@@ -53,8 +56,8 @@ type Machine struct {
 	client *ssh.Client
 }
 
-// Start boots a machine and returns when root can log in and its containerd is ready and has the test images. The machine stops with the
-// cluster.
+// Start boots a machine and returns when root can log in and its containerd, if any, is ready and has the test images. The machine stops
+// with the cluster.
 func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, error) {
 	if _, err := exec.LookPath(emulator); err != nil {
 		return nil, fmt.Errorf("booting a virtual machine: %w: run go run -C tools ./cmd/parts build vm", err)
@@ -72,10 +75,13 @@ func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, 
 	if err != nil {
 		return nil, err
 	}
-	m := &Machine{name: o.Name, port: port}
-	err = m.boot(ctx, cluster, img, o)
+	m := &Machine{name: o.Name, image: img, port: port}
+	err = m.boot(ctx, cluster, o)
 	if err == nil {
 		fmt.Fprintf(o.Log, "virtual machine: %s is up at %s (%.0f s)\n", o.Name, m.Address(), time.Since(begin).Seconds())
+		if o.NoContainerd {
+			return m, nil
+		}
 		err = m.importImages(ctx)
 	}
 	if err != nil {
@@ -85,7 +91,7 @@ func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, 
 	return m, nil
 }
 
-func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, img image, o Options) error {
+func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, o Options) error {
 	dir := filepath.Join(cluster.StateDir(), "machines", m.name)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -95,23 +101,18 @@ func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, img image,
 	if m.login, keys, err = newLogin(m.Address()); err != nil {
 		return err
 	}
-	archive, err := cluster.ImageArchive(ctx)
+	files, readOnly, err := m.runtimeFiles(ctx, cluster, o)
 	if err != nil {
 		return err
 	}
-	files, readOnly, err := containerdFiles(cluster.Bin(), archive, m.port.PodCIDR())
-	if err != nil {
-		return err
-	}
-	if o.NoCNI {
-		files = slices.DeleteFunc(files, func(f File) bool { return strings.Contains(f.Path, "/cni/") })
-	}
+	// Without a machine ID, systemd treats this as the first boot and enables every service.
+	files = append(files, File{Path: "/etc/machine-id", Data: machineID(m.port.PodCIDR()) + "\n"})
 	payload, err := makePayload(ctx, dir, append(keys, files...), append(readOnly, o.Files...))
 	if err != nil {
 		return err
 	}
 	line := hardware{
-		name: m.name, image: img, payload: payload, tap: m.port.Interface(), address: m.port.Address(), gateway: cluster.Address(),
+		name: m.name, image: m.image, payload: payload, tap: m.port.Interface(), address: m.port.Address(), gateway: cluster.Address(),
 		reboots: o.Reboots,
 	}.command()
 	cmd := cluster.Command(context.WithoutCancel(ctx), line[0], line[1:]...)
@@ -120,6 +121,22 @@ func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, img image,
 		return err
 	}
 	return m.awaitLogin(ctx)
+}
+
+// runtimeFiles returns the files of the container runtime that the options select.
+func (m *Machine) runtimeFiles(ctx context.Context, cluster *testbed.Cluster, o Options) (files, readOnly []File, err error) {
+	if o.NoContainerd {
+		return nil, nil, nil
+	}
+	archive, err := cluster.ImageArchive(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	files, readOnly, err = containerdFiles(cluster.Bin(), archive, m.port.PodCIDR())
+	if o.NoCNI {
+		files = slices.DeleteFunc(files, func(f File) bool { return strings.Contains(f.Path, "/cni/") })
+	}
+	return files, readOnly, err
 }
 
 // importImages gives containerd the test images.
@@ -162,6 +179,9 @@ func (m *Machine) Name() string { return m.name }
 
 // Address is its address on the network of the hosts.
 func (m *Machine) Address() netip.Addr { return m.port.Address().Addr() }
+
+// AptRepository is a local directory with a flat, unsigned apt repository of Debian's containerd and its dependencies.
+func (m *Machine) AptRepository() string { return m.image.repository() }
 
 // ConsoleFile is the file with the machine's console output.
 func (m *Machine) ConsoleFile() string { return m.process.LogFile() }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the disk, the kernel and the initial RAM disk of the virtual machine in the folder OUT:
+# Makes the disk, the kernel, the initial RAM disk and the apt repository of the virtual machine in the folder OUT:
 #   build.sh OUT SUITE PACKAGES INIT SOURCES...
 # SOURCES are files in the format of apt's sources.list. One line for each step goes to standard output, the rest to standard error.
 set -eu
@@ -9,12 +9,19 @@ root=$out/root
 kernel=linux-image-cloud-$(dpkg --print-architecture)
 
 echo "userland of Debian $suite"
-# The kernel is fetched while mmdebstrap has its lists of packages. The package $kernel is empty and depends on the newest one.
+mkdir -p "$out/apt/partial"
+# The kernel and containerd are fetched while mmdebstrap has its lists of packages. The package $kernel is empty and depends on the newest one.
 mmdebstrap --mode=root --variant=essential --include="$packages" \
 	--dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt=force-unsafe-io \
 	--customize-hook='export APT_CONFIG="$MMDEBSTRAP_APT_CONFIG"; cd "'"$out"'" && apt-get download \
 		"$(apt-cache depends '"$kernel"' | sed -n "s/^ *Depends: \(linux-image-[0-9].*\)/\1/p" | head -n 1)" >&2' \
+	--customize-hook='APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get install --yes --download-only \
+		-o Dir::Cache::archives="'"$out"'/apt" containerd >&2' \
 	"$suite" "$root" "$@"
+(cd "$out/apt" && rm -rf partial lock && dpkg-scanpackages . > Packages)
+# The machine uses neither the package sources nor the resolver of the machine that builds it.
+rm -f "$root"/etc/apt/sources.list "$root"/etc/apt/sources.list.d/*
+: > "$root/etc/resolv.conf"
 # There is no udev, which a terminal would wait for, and no file system but the root.
 for unit in getty@tty1 serial-getty@ttyS0; do
 	ln -s /dev/null "$root/etc/systemd/system/$unit.service"
