@@ -25,9 +25,8 @@ const (
 
 // TestHostInstall joins one machine to a pool of one slot again and again: first without containerd, and then with a containerd that is
 // configured like Docker's.
-func TestHostInstall(t *testing.T) { installRepeatedly(startSite(t)) }
-
-func installRepeatedly(s *site) {
+func TestHostInstall(t *testing.T) {
+	s := startSite(t)
 	s.do("go install ./cmd/kubectl-tombolo")
 	s.deploy("0.1.0")
 	line := s.joinLine("")

@@ -13,9 +13,8 @@ import (
 )
 
 // TestTutorial runs the shell blocks of docs/tutorial.md as written and in their order, with a machine that has no containerd.
-func TestTutorial(t *testing.T) { followTutorial(startSite(t)) }
-
-func followTutorial(s *site) {
+func TestTutorial(t *testing.T) {
+	s := startSite(t)
 	registered, err := docs.RunBy(repository, "TestTutorial")
 	must(s.T, err)
 	before, transcript := s.inventory(), ""
