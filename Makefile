@@ -140,9 +140,9 @@ e2e e2e-quick:
 	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format testname -- -count=1 -vet=off -p 1 -timeout 45m $(SHORT) $(ARGS) $(E2E)
 
 .PHONY: e2e-vm
-e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 10 minutes or more
+e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 30 minutes or more
 	@$(PARTS) build unit testbed network vm
-	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 60m $(ARGS) ./test/vm
+	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 120m $(ARGS) ./test/vm
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')

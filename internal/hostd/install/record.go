@@ -60,7 +60,13 @@ func ReadRecord(system hostservice.System) (*Record, error) {
 
 func (i *Installer) newRecord() *Record {
 	m := i.Machine
-	r := &Record{Version: recordVersion, Socket: m.Socket, RootDir: m.RootDir, PodLogsDir: m.PodLogsDir, ForwardingWasOff: i.forwardingIsOff()}
+	r := &Record{
+		Version:          recordVersion,
+		Socket:           m.Socket,
+		RootDir:          m.RootDir,
+		PodLogsDir:       m.PodLogsDir,
+		ForwardingWasOff: i.forwardingIsOff(),
+	}
 	if binary := i.System.BinaryPath(); i.System.Installed() || !i.System.Exists(binary) {
 		r.Binary = binary
 	}
