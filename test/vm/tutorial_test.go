@@ -22,7 +22,7 @@ func TestTutorial(t *testing.T) {
 		transcript += s.do(block.Text) + "\n"
 	}
 	for _, promised := range []string{
-		`(?m)^Joined as node burst-0\.`,
+		`(?m) burst-0 +Ready$`,
 		`(?m)^backend-\S+ +1/1 +Running .* worker `,
 		`(?m)^web-\S+ +1/1 +Running .* burst-0 `,
 		`Hello from backend-`,
