@@ -97,13 +97,15 @@ func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.U
 	return proxy, nil
 }
 
+var trustVariables = []string{"SSL_CERT_FILE", "SSL_CERT_DIR"}
+
 // trustEnvironment returns the variables that select the trust store for a wss:// address, with absolute paths, for a systemd unit.
 func (o *connectOptions) trustEnvironment(lookupEnv func(string) (string, bool)) (map[string]string, error) {
 	environment := map[string]string{}
 	if e, _ := endpoint.Parse(o.address); !e.WebSocket {
 		return environment, nil
 	}
-	for _, name := range []string{"SSL_CERT_FILE", "SSL_CERT_DIR"} {
+	for _, name := range trustVariables {
 		value, _ := lookupEnv(name)
 		paths := filepath.SplitList(value)
 		for i, path := range paths {

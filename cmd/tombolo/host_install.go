@@ -4,10 +4,15 @@
 package main
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 func newHostInstallCommand(p *process) *cobra.Command {
@@ -28,8 +33,14 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
   tombolo host install - --leave-on-shutdown --proxy http://proxy.example.com:3128 < token`,
 		Args: oneInvitation,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.keepSettings(cmd, p, "proxy", "config"); err != nil {
+				return err
+			}
 			j, err := o.joiner(cmd, p, args[0])
 			if err != nil {
+				return err
+			}
+			if err := o.keepLeaveOnShutdown(cmd, p, j); err != nil {
 				return err
 			}
 			p.requireGracefulStop()
@@ -65,6 +76,9 @@ network interface. The command can be repeated after an interruption.`,
   tombolo host uninstall --force --timeout 0s`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.keepSettings(cmd, p); err != nil {
+				return err
+			}
 			if err := o.validate(cmd, p); err != nil {
 				return err
 			}
@@ -79,4 +93,43 @@ network interface. The command can be repeated after an interruption.`,
 
 func (o *memberOptions) installer(p *process) *hostinstall.Installer {
 	return &hostinstall.Installer{System: p.system, Effects: p.effects, Machine: o.machine(p), Out: p.stdout, Warn: p.warn}
+}
+
+// keepSettings fills unset flags from the installed service: those that locate the host, and names. It also restores its trust store.
+func (o *memberOptions) keepSettings(cmd *cobra.Command, p *process, names ...string) error {
+	if err := applyHostConfig(cmd, o.config); err != nil { // a config file that is named now takes precedence
+		return err
+	}
+	installed, err := p.system.Environment()
+	if err != nil {
+		return err
+	}
+	if record, _ := hostinstall.ReadRecord(p.system); record == nil { // locateHost applies a record, or reports its error
+		names = append(names, "root", "containerd", "pod-logs-dir")
+	}
+	for _, name := range names {
+		if value := installed[settings.EnvName(name)]; value != "" && !isSet(cmd.Flags().Lookup(name)) {
+			err = cmp.Or(err, cmd.Flags().Set(name, value))
+		}
+	}
+	for _, name := range trustVariables {
+		if _, ok := p.lookupEnv(name); !ok && installed[name] != "" {
+			err = cmp.Or(err, p.effects.Setenv(name, installed[name]))
+		}
+	}
+	return err
+}
+
+// keepLeaveOnShutdown keeps the installed pool unit unless the flag is set. On a member of the pool it also keeps the stored token, because
+// the token of an upgrade may be short-lived.
+func (o *hostJoinOptions) keepLeaveOnShutdown(cmd *cobra.Command, p *process, j poolhost.Joiner) error {
+	stored, err := p.system.Invitation()
+	if stored == "" || isSet(cmd.Flags().Lookup("leave-on-shutdown")) {
+		return err
+	}
+	o.service.leaveOnShutdown = true
+	if token, _, err := join.ParseInvitation(stored); err == nil && j.Member.Exists() {
+		o.invitation = token.Text() + "@" + o.address
+	}
+	return nil
 }

@@ -31,12 +31,18 @@ type fakeEffects struct {
 	system, own  hostinstall.Runtime
 	disconnected bool
 	resetErr     error
+	env          map[string]string
 }
 
 func (f *fakeEffects) Facts() hostinstall.Facts          { return f.facts }
 func (f *fakeEffects) Filesystem(string) host.Filesystem { return f.disk }
 func (f *fakeEffects) Now() time.Time                    { return time.Now().Add(f.skipped) }
 func (f *fakeEffects) Since(t time.Time) time.Duration   { return f.Now().Sub(t) }
+
+func (f *fakeEffects) Setenv(name, value string) error {
+	f.env[name] = value
+	return nil
+}
 
 func (f *fakeEffects) Connected(context.Context, daemon.Machine) bool {
 	if f.disconnected {
@@ -76,8 +82,8 @@ const (
 printf '#!/bin/sh\n%s\n' '` + fakeContainerd + `' > containerd; /bin/chmod +x containerd; : > runc; : > ../../log/enabled`
 	fakeSystemctl = `case "$*" in
 is-enabled*) [ -e ../../log/enabled ] ;;
-is-active*) exit 3 ;;
-"disable --now containerd.service") /bin/rm ../../log/enabled ;;
+is-active*) [ -e ../../log/active ] ;;
+"disable containerd.service") /bin/rm ../../log/enabled ;;
 esac`
 )
 
@@ -86,6 +92,7 @@ func newBareMachine(t *testing.T) *bareMachine {
 	m := &bareMachine{commandPool: newCommandPool(t, 1)}
 	m.invitation, _ = m.token()
 	m.effects = &fakeEffects{
+		env:    map[string]string{},
 		facts:  hostinstall.Facts{Root: true, Systemd: true, Kernel: "6.1.0-18-amd64", Controllers: []string{"cpu", "memory", "pids"}},
 		system: hostinstall.Runtime{Err: errors.New("no such file")},
 	}
@@ -172,7 +179,7 @@ func TestInstallOnBareMachineIsRepeatableAndUndone(t *testing.T) {
 	before := m.files()
 	m.install("--leave-on-shutdown")
 	wantContains(t, m.calls(), true, "mask --runtime containerd.service\napt-get -q update\napt-get -q update\napt-get -q install",
-		"unmask --runtime containerd.service", "disable --now containerd.service", "enable --now tombolo-containerd.service", "restart tombolo-host")
+		"unmask --runtime containerd.service", "disable containerd.service", "enable --now tombolo-containerd.service", "restart tombolo-host")
 	wantContains(t, readText(t, m.path("etc/tombolo/joined.env")), true, hostinstall.Socket)
 	wantContains(t, readText(t, m.path("etc/systemd/system/tombolo-host.service")), true, "Wants=tombolo-containerd.service")
 	wantContains(t, readText(t, m.path("etc/systemd/system/tombolo-pool.service")), true, " tombolo-containerd.service")
@@ -182,7 +189,7 @@ func TestInstallOnBareMachineIsRepeatableAndUndone(t *testing.T) {
 	wantContains(t, m.calls(), false, "apt-get", "restart", "disable")
 	m.want(exitFailure, "this machine was installed with "+hostinstall.Socket, m.command("install", m.invitation, "--containerd", m.path("c.sock"))...)
 
-	m.write("var/lib/tombolo-containerd/images/layer", "")
+	m.write("var/lib/tombolo-containerd/io.containerd.content.v1.content/layer", "")
 	m.want(exitSuccess, "Left the pool.", "host", "uninstall") // the record has the directories
 	m.awaitClaimed(0)
 	m.wantFiles(before)
@@ -276,7 +283,7 @@ func TestInstallCompletesAnInterruptedPackage(t *testing.T) {
 	m.write("etc/tombolo/install.json", `{"version": 1, "installingPackage": true, "containerd": "`+hostinstall.Socket+`", "root": "`+
 		m.path("var/lib/tombolo")+`", "podLogsDir": "`+m.path("var/log/pods")+`"}`)
 	m.install()
-	wantContains(t, m.calls(), true, "dpkg --force-confold --configure --pending", "apt-get -q install", "unmask", "disable --now containerd.service")
+	wantContains(t, m.calls(), true, "dpkg --force-confold --configure --pending", "apt-get -q install", "unmask", "disable containerd.service")
 }
 
 func TestUninstallNeedsForceWithoutThePool(t *testing.T) {

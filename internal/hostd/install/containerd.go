@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,6 +42,8 @@ const (
 const (
 	minContainerd = "1.6"
 	installByHand = "install containerd " + minContainerd + " or later and runc, for example Docker's package containerd.io"
+	// pluginPrefix starts the names of the directories in which containerd stores its data.
+	pluginPrefix = "io.containerd."
 	// startTimeout is how long a containerd that is starting gets to serve CRI.
 	startTimeout = time.Minute
 )
@@ -130,13 +133,10 @@ func (i *Installer) startInstance(ctx context.Context) error {
 
 // removeInstance removes tombolo-containerd.service with its images. The pods must be gone.
 func (i *Installer) removeInstance(ctx context.Context) error {
-	for _, dir := range []string{stateDir, dataDir} {
-		if err := requireNoMounts(i.path(dir)); err != nil {
+	if i.System.HasUnit(hostservice.ContainerdUnit) { // without the unit, the directories hold nothing of ours
+		if err := i.removeData(ctx); err != nil {
 			return err
 		}
-	}
-	if err := i.System.Disable(ctx, hostservice.ContainerdUnit); err != nil {
-		return err
 	}
 	if config, err := os.ReadFile(i.path(configPath)); err == nil && checksum(config) == i.record.ConfigSHA256 {
 		if err := i.System.Remove(configPath); err != nil {
@@ -144,11 +144,46 @@ func (i *Installer) removeInstance(ctx context.Context) error {
 		}
 	}
 	err := errors.Join(
-		removeContents(i.path(stateDir)), removeContents(i.path(dataDir)),
 		cni.Uninstall(cri.CNIConfig{ConfDir: i.path(cniConfDir), BinDirs: []string{i.path(cniBinDir)}}, filepath.Clean(i.Machine.RootDir)),
 		i.System.Remove(hostservice.UnitPath(hostservice.ContainerdUnit)),
 	)
-	i.System.RemoveEmpty(stateDir, dataDir, importsDir, cniConfDir, configDir, cniBinDir, filepath.Dir(cniBinDir))
+	i.System.RemoveEmpty(importsDir, cniConfDir, configDir, cniBinDir, filepath.Dir(cniBinDir))
+	return err
+}
+
+// removeData stops the instance and removes what it stored. dataDir may be the owner's mount point or symlink, with other files in it.
+func (i *Installer) removeData(ctx context.Context) error {
+	if err := errors.Join(requireNoMounts(i.path(stateDir)), requireNoMounts(i.path(dataDir))); err != nil {
+		return err
+	}
+	if err := i.System.Disable(ctx, hostservice.ContainerdUnit); err != nil {
+		return err
+	}
+	state, stateErr := entries(i.path(stateDir), "")
+	data, err := entries(i.path(dataDir), pluginPrefix)
+	for _, path := range slices.Concat(state, data, []string{i.path(dataDir + "/tmpmounts")}) {
+		err = errors.Join(err, os.RemoveAll(path))
+	}
+	if err := errors.Join(stateErr, err); err != nil {
+		return err
+	}
+	i.System.RemoveEmpty(stateDir, dataDir+"/opt/bin", dataDir+"/opt/lib", dataDir+"/opt", dataDir) // containerd puts no file in opt
+	left, err := entries(i.path(dataDir), "")
+	for _, path := range left {
+		i.progress("Left %s, which containerd did not create.", filepath.Join(dataDir, filepath.Base(path)))
+	}
+	return err
+}
+
+// checkDataDir rejects the data of another containerd, which the instance would share and an uninstallation would remove.
+func (i *Installer) checkDataDir() error {
+	if i.record != nil || i.System.HasUnit(hostservice.ContainerdUnit) {
+		return nil
+	}
+	data, err := entries(i.path(dataDir), pluginPrefix)
+	if len(data) > 0 {
+		return fmt.Errorf("%s holds the data of another containerd (%s): move that data, or link the path to another directory", dataDir, filepath.Base(data[0]))
+	}
 	return err
 }
 
@@ -168,16 +203,16 @@ func requireNoMounts(dir string) error {
 	return err
 }
 
-// removeContents keeps dir itself, which may be a mount point or a symlink of the owner.
-func removeContents(dir string) error {
-	entries, err := os.ReadDir(dir)
+// entries returns the paths in dir whose names start with prefix.
+func entries(dir string, prefix string) (paths []string, _ error) {
+	all, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return nil, nil
 	}
-	for _, entry := range entries {
-		if entry.Name() != "lost+found" {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, entry.Name())))
+	for _, entry := range all {
+		if name := entry.Name(); name != "lost+found" && strings.HasPrefix(name, prefix) {
+			paths = append(paths, filepath.Join(dir, name))
 		}
 	}
-	return err
+	return paths, err
 }

@@ -6,6 +6,7 @@ package install
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -43,4 +44,22 @@ func TestMountBelowTheDataDirectoryPreventsItsRemoval(t *testing.T) {
 	t.Cleanup(func() { _ = unix.Unmount(rootfs, unix.MNT_DETACH) })
 	wantError(t, "below", requireNoMounts(dir), rootfs+" is still mounted")
 	wantError(t, "the directory itself", requireNoMounts(rootfs), "")
+}
+
+func TestUnitRaisesTheInotifyLimitAndNeverLowersIt(t *testing.T) {
+	const sysctl = "/proc/sys/fs/inotify/max_user_instances"
+	_, script, _ := strings.Cut(systemd.ContainerdUnit, "\nExecStartPre=-/bin/sh -c '")
+	script, _, _ = strings.Cut(script, "'\n")
+	if !strings.Contains(script, sysctl) {
+		t.Fatalf("the unit does not set %s", sysctl)
+	}
+	file := filepath.Join(t.TempDir(), "limit")
+	script = strings.NewReplacer("$$", "$", sysctl, file).Replace(script)
+	for before, want := range map[string]string{"128\n": "8192\n", "65536\n": "65536\n"} {
+		wantError(t, "write", os.WriteFile(file, []byte(before), 0o644), "")
+		wantError(t, "run", exec.CommandContext(t.Context(), "sh", "-c", script).Run(), "")
+		if got, _ := os.ReadFile(file); string(got) != want {
+			t.Errorf("the limit %q became %q, want %q", before, got, want)
+		}
+	}
 }

@@ -44,6 +44,8 @@ type Installer struct {
 	Warn func(error)
 
 	record *Record
+	// proxyEnv holds the defaults of the package manager's proxy variables.
+	proxyEnv []string
 }
 
 // Options configure Install.
@@ -117,6 +119,8 @@ func (i *Installer) begin(facts Facts) (unlock func(), err error) {
 		err = errors.New("another tombolo host install or uninstall is running: wait until it exits")
 	} else if i.record, err = ReadRecord(i.System); i.record != nil {
 		err = i.record.checkLocation(i.Machine)
+	} else if err == nil {
+		err = i.checkJoinedLocation()
 	}
 	if err != nil {
 		return nil, errors.Join(err, dir.Close())
@@ -140,6 +144,9 @@ func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, fi
 	}
 	if own {
 		i.Machine.Socket, runtime.ImageDir = Socket, dataDir
+		if err := i.checkDataDir(); err != nil {
+			return err
+		}
 		if err := i.System.CheckExecutable(cniBinDir + "/tombolo"); err != nil {
 			return fmt.Errorf("the CNI plugin cannot be installed: %w: make %s a writable directory that allows execution", err, cniBinDir)
 		}
@@ -202,7 +209,7 @@ func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 	}
 	if i.Machine.Socket == Socket {
 		if i.needsPackage() {
-			if err := i.installPackage(ctx); err != nil {
+			if err := i.installPackage(ctx, o.Joiner.Proxy); err != nil {
 				return err
 			}
 			if err := i.checkContainerd(ctx); err != nil {
@@ -239,7 +246,11 @@ func (i *Installer) rollBack(ctx context.Context, o Options, cause error) error 
 	i.Out = io.Discard
 	leave := poolhost.LeaveOptions{Proxy: func(string, string) (*url.URL, error) { return o.Joiner.Proxy, nil }, Timeout: rollBackTimeout}
 	if err := i.uninstall(ctx, leave); err != nil {
-		return fmt.Errorf("%w\nthe installation was not undone, so repeat the command or run tombolo host uninstall: %w", cause, err)
+		remedy := "repeat the join line or the command"
+		if binary := i.System.BinaryPath(); i.System.Installed() && binary != "" && i.System.Exists(binary) {
+			remedy += ", or run " + binary + " host uninstall"
+		}
+		return fmt.Errorf("%w\nthe installation was not undone, so %s: %w", cause, remedy, err)
 	}
 	return cause
 }

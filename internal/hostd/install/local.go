@@ -26,6 +26,8 @@ const probeTimeout = 15 * time.Second
 // Effects are the calls to the kernel, containerd and the host process. All are idempotent, and the Installer retries.
 type Effects interface {
 	Facts() Facts
+	// Setenv sets a variable of this process, such as those from which crypto/x509 loads the trust store.
+	Setenv(name, value string) error
 	// Filesystem returns the filesystem on which dir is or would be. Its sizes are zero if they are unknown.
 	Filesystem(dir string) host.Filesystem
 	Runtime(context.Context, daemon.Machine) Runtime
@@ -60,6 +62,9 @@ func (Local) Facts() Facts {
 		ClusterNetwork: router.CheckKernel(router.PodNetwork | router.ClusterNetwork),
 	}
 }
+
+// Setenv implements Effects.
+func (Local) Setenv(name, value string) error { return os.Setenv(name, value) }
 
 func cgroupControllers(mount string) (names []string) {
 	if list, err := os.ReadFile(filepath.Join(mount, "cgroup.controllers")); err == nil {

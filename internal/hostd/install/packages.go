@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"slices"
@@ -56,7 +57,7 @@ func (i *Installer) findPackageManager() (packageManager, bool) {
 
 // installPackage installs containerd, and leaves the package's containerd.service disabled: it would idle, and remain after an
 // uninstallation. Docker starts that unit as a dependency, so it can still be installed later.
-func (i *Installer) installPackage(ctx context.Context) error {
+func (i *Installer) installPackage(ctx context.Context, proxy *url.URL) error {
 	manager, ok := i.findPackageManager()
 	if !ok {
 		return errors.New("this machine has neither apt-get, dnf nor zypper: " + installByHand)
@@ -67,35 +68,59 @@ func (i *Installer) installPackage(ctx context.Context) error {
 	if err := i.saveRecord(); err != nil {
 		return err
 	}
-	// The mask keeps the package from starting the unit, which would create its directories.
-	if err := i.System.Run(ctx, "mask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
-		return err
+	if proxy != nil {
+		i.proxyEnv = []string{"http_proxy=" + proxy.String(), "https_proxy=" + proxy.String()}
 	}
-	if interrupted {
-		_ = i.runUnlocked(ctx, manager.repair) // install reports what is still broken
+	err := i.runPackageManager(ctx, manager, interrupted)
+	ctx = context.WithoutCancel(ctx) // an interruption must not leave the mask
+	if err != nil && i.checkContainerd(ctx) == nil {
+		i.Warn(fmt.Errorf("containerd works, although the package manager reported an error: %w", err))
+		err = nil
 	}
-	updateErr := i.runUnlocked(ctx, manager.update) // one broken repository need not prevent the installation
-	if err := i.runUnlocked(ctx, manager.install); err != nil {
-		if updateErr != nil {
-			err = fmt.Errorf("%w (after %w)", err, updateErr)
-		}
-		return fmt.Errorf("installing the containerd package: %w: repair the package manager's sources, or %s", err, installByHand)
+	if err != nil {
+		err = fmt.Errorf("installing the containerd package: %w: repair the package manager's sources, or %s", err, installByHand)
 	}
-	return i.finishPackage(ctx)
+	partial := err != nil && i.find("containerd") != ""
+	return errors.Join(err, i.finishPackage(ctx, partial))
 }
 
-// finishPackage removes the mask of installPackage, and disables the unit unless Docker has come to use it since a run was killed.
-func (i *Installer) finishPackage(ctx context.Context) error {
-	if err := i.System.Run(ctx, "unmask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
-		return err
-	}
-	if i.systemContainerdEnabled(ctx) && i.System.Run(ctx, "is-active", "docker.service") != nil {
-		if err := i.System.Run(ctx, "disable", "--now", hostservice.SystemContainerdUnit); err != nil {
+func (i *Installer) runPackageManager(ctx context.Context, manager packageManager, interrupted bool) error {
+	if !i.systemContainerdActive(ctx) { // the mask keeps the package from starting the unit, which would create its directories
+		if err := i.System.Run(ctx, "mask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
 			return err
 		}
 	}
-	i.record.InstallingPackage = false
+	if interrupted {
+		_ = i.runUnlocked(ctx, manager.repair) // install reports what is still broken
+		if i.checkContainerd(ctx) == nil {     // the package could replace a containerd that the owner has installed since
+			return nil
+		}
+	}
+	updateErr := i.runUnlocked(ctx, manager.update) // one broken repository need not prevent the installation
+	err := i.runUnlocked(ctx, manager.install)
+	if err != nil && updateErr != nil {
+		return fmt.Errorf("%w (after %w)", err, updateErr)
+	}
+	return err
+}
+
+// finishPackage removes the mask of installPackage, and disables the unit unless someone has started it since a run was killed.
+// partial makes the next run repair the package.
+func (i *Installer) finishPackage(ctx context.Context, partial bool) error {
+	if err := i.System.Run(ctx, "unmask", "--runtime", hostservice.SystemContainerdUnit); err != nil {
+		return err
+	}
+	if i.systemContainerdEnabled(ctx) && !i.systemContainerdActive(ctx) {
+		if err := i.System.Run(ctx, "disable", hostservice.SystemContainerdUnit); err != nil {
+			return err
+		}
+	}
+	i.record.InstallingPackage = partial
 	return i.saveRecord()
+}
+
+func (i *Installer) systemContainerdActive(ctx context.Context) bool {
+	return i.System.Run(ctx, "is-active", hostservice.SystemContainerdUnit) == nil
 }
 
 func (i *Installer) systemContainerdEnabled(ctx context.Context) bool {
@@ -137,7 +162,8 @@ func (i *Installer) run(ctx context.Context, timeout time.Duration, name string,
 	cmd := exec.CommandContext(deadline, i.path(i.find(name)), args...) //nolint:gosec // the arguments are constants
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = output, output, &syscall.SysProcAttr{Setsid: true}
 	// needrestart would restart the owner's services. dpkg needs the sbin directories, which su leaves out.
-	cmd.Env = append(os.Environ(), "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1", "PATH="+strings.Join(binDirs, ":"))
+	cmd.Env = slices.Concat(i.proxyEnv, os.Environ(),
+		[]string{"LC_ALL=C", "DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1", "PATH=" + strings.Join(binDirs, ":")})
 	err = cmd.Run()
 	out, _ := os.ReadFile(fmt.Sprintf("/proc/self/fd/%d", fd))
 	if deadline.Err() != nil {

@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -89,6 +90,21 @@ func (r *Record) checkLocation(m daemon.Machine) error {
 		}
 	}
 	return nil
+}
+
+// checkJoinedLocation is checkLocation for a host of "tombolo host join --install-service", which has no record.
+func (i *Installer) checkJoinedLocation() error {
+	env, err := i.System.Environment()
+	if err != nil {
+		return err
+	}
+	m := i.Machine
+	joined := Record{
+		RootDir:    cmp.Or(env["TOMBOLO_ROOT"], m.RootDir),
+		Socket:     cmp.Or(env["TOMBOLO_CONTAINERD"], m.Socket),
+		PodLogsDir: cmp.Or(env["TOMBOLO_POD_LOGS_DIR"], m.PodLogsDir),
+	}
+	return joined.checkLocation(m)
 }
 
 func (i *Installer) saveRecord() error {

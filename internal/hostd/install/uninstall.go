@@ -68,7 +68,7 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 	}
 	i.restoreForwarding()
 	if i.record.InstallingPackage {
-		if err := i.finishPackage(ctx); err != nil {
+		if err := i.finishPackage(ctx, false); err != nil {
 			return err
 		}
 	}
