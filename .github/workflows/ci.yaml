@@ -17,6 +17,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
+      - name: Free up disk space # the tests need 20 GB, and a runner guarantees 14 GB
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup /opt/hostedtoolcache/CodeQL
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the compatibility tests build the releases from the history

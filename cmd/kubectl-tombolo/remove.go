@@ -48,7 +48,7 @@ until you run 'tombolo host uninstall' there.`,
 			if err := r.Run(cmd.Context()); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(p.stdout, "node %s removed; to remove Tombolo from the machine, run there: sudo tombolo host uninstall\n", r.Node)
+			_, err = fmt.Fprintf(p.stdout, "node %s removed; to remove Tombolo from the machine, run there: sudo /usr/local/bin/tombolo host uninstall\n", r.Node)
 			return err
 		},
 	}

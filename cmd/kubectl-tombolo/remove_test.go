@@ -70,7 +70,7 @@ func TestRemoveWaitsForBudgetThenReleases(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r, attempts := newRemoval(t), 0
 		r.budget = func() bool { attempts++; return attempts > 30 }
-		r.run("remove", "node/burst-0").expect(0, "cordoned", "waiting for shop/web", "node burst-0 removed", "tombolo host uninstall")
+		r.run("remove", "node/burst-0").expect(0, "cordoned", "waiting for shop/web", "node burst-0 removed", "sudo /usr/local/bin/tombolo host uninstall")
 		r.expectSteps("evict web", "release")
 	})
 }

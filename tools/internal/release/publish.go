@@ -5,6 +5,7 @@ package release
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 )
@@ -21,6 +23,9 @@ const pingTimeout = 30 * time.Second
 // Publish pushes the image, and then the chart that names it. It writes their references and the command that installs them to out.
 // Credentials come from the Docker config. Publish can be repeated.
 func (r *Release) Publish(ctx context.Context, out io.Writer) error {
+	if r.Repository.RegistryStr() == name.DefaultRegistry || r.host() == "registry-1.docker.io" {
+		return errors.New("REGISTRY names Docker Hub, which has no nested repositories such as charts/tombolo: use another registry, for example ghcr.io")
+	}
 	plainHTTP, err := r.checkRegistry(ctx)
 	if err != nil {
 		return err

@@ -200,3 +200,15 @@ func TestRepositoryRejectsInvalidRegistry(t *testing.T) {
 		}
 	}
 }
+
+func TestPublishRejectsDockerHubBeforeItConnects(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	repository, err := Repository("docker.io/team", false)
+	if err == nil {
+		err = (&Release{Repository: repository}).Publish(ctx, io.Discard)
+	}
+	if err == nil || !strings.Contains(err.Error(), "no nested repositories") {
+		t.Errorf("Publish returned %v", err)
+	}
+}

@@ -78,7 +78,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serveText does not wait in the queue, so that a join line always starts.
 func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	if !h.queue.texts.Allow() {
+	if !h.queue.texts.Allow() || !h.queue.spend(len(text)) {
 		rejectAsBusy(w)
 		return
 	}
@@ -116,6 +116,11 @@ func (h *Handler) serveBinary(w http.ResponseWriter, r *http.Request, sum string
 }
 
 func (h *Handler) send(w http.ResponseWriter, r *http.Request, name string) (result string) {
+	if h.queue.exhausted() {
+		h.log.Warn("Rejected a download, because this pod has used up its download budget; restart the pod to reset it")
+		rejectAsBusy(w)
+		return resultBusy
+	}
 	turn := h.queue.enter(w, r)
 	if turn == nil {
 		rejectAsBusy(w)

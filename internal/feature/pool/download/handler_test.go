@@ -215,3 +215,29 @@ func TestTextsAreRateLimited(t *testing.T) {
 		}
 	})
 }
+
+func TestBudgetLimitsTheDownloadsUntilItRefills(t *testing.T) {
+	const size = 1 << 20
+	binary := strings.Repeat("x", size)
+	h, path := newTestPool(t).pod(binary), pathOf(binary)
+	bubble.Test(t, func(t *testing.T) {
+		scaled := defaultLimits
+		scaled.budget, scaled.budgetPerHour = 2*size+size/2, size
+		h.queue = newQueue(scaled, clock.RealClock{})
+		for range 4 {
+			request(h, http.MethodGet, path)
+		}
+		if served, cut, busy := h.count(resultServed), h.count(resultInterrupted), h.count(resultBusy); served != 2 || cut != 1 || busy != 1 {
+			t.Errorf("%v downloads were served, %v interrupted and %v rejected, want 2, 1 and 1", served, cut, busy)
+		}
+		for i := 0; request(h, http.MethodGet, "/join.sh").Code == http.StatusOK; i++ {
+			if i == 100 {
+				t.Fatal("the script does not count toward the budget")
+			}
+		}
+		time.Sleep(time.Hour)
+		if got := request(h, http.MethodGet, path).Body.Len(); got != size {
+			t.Errorf("after an hour, the download has %d bytes", got)
+		}
+	})
+}

@@ -23,6 +23,8 @@ type limits struct {
 	stall, slice, total time.Duration
 	// bytesPerSecond is shared by all binaries. textsPerSecond limits the requests for the script and the checksums.
 	bytesPerSecond, textsPerSecond int
+	// budget bounds the bytes of all responses, because egress is billed. It regains budgetPerHour.
+	budget, budgetPerHour int
 }
 
 var defaultLimits = limits{
@@ -34,6 +36,8 @@ var defaultLimits = limits{
 	total:          10 * time.Minute,
 	bytesPerSecond: 32 << 20,
 	textsPerSecond: 200,
+	budget:         32 << 30, // about 400 binaries
+	budgetPerHour:  256 << 20,
 }
 
 const (
@@ -52,17 +56,25 @@ type queue struct {
 	turns        chan struct{} // blocked senders proceed in the order of their arrival
 	waiters      atomic.Int64
 	bytes, texts *rate.Limiter
+	remaining    *rate.Limiter // of the budget
 }
 
 func newQueue(l limits, clk clock.Clock) *queue {
 	return &queue{
-		limits: l,
-		clock:  clk,
-		turns:  make(chan struct{}, l.active),
-		bytes:  rate.NewLimiter(rate.Limit(l.bytesPerSecond), byteBurst),
-		texts:  rate.NewLimiter(rate.Limit(l.textsPerSecond), textBurstSeconds*l.textsPerSecond),
+		limits:    l,
+		clock:     clk,
+		turns:     make(chan struct{}, l.active),
+		bytes:     rate.NewLimiter(rate.Limit(l.bytesPerSecond), byteBurst),
+		texts:     rate.NewLimiter(rate.Limit(l.textsPerSecond), textBurstSeconds*l.textsPerSecond),
+		remaining: rate.NewLimiter(rate.Limit(float64(l.budgetPerHour)/time.Hour.Seconds()), l.budget),
 	}
 }
+
+// exhausted reports whether the budget is too low to start a response.
+func (q *queue) exhausted() bool { return q.remaining.TokensAt(q.clock.Now()) < byteBurst }
+
+// spend takes n bytes from the budget, if it has them.
+func (q *queue) spend(n int) bool { return q.remaining.AllowN(q.clock.Now(), n) }
 
 // enter waits for a turn. It returns nil if the queue is full or the wait takes too long.
 func (q *queue) enter(w http.ResponseWriter, r *http.Request) *turn {
@@ -92,7 +104,7 @@ type turn struct {
 func (t *turn) leave() { <-t.q.turns }
 
 func (t *turn) Write(p []byte) (n int, _ error) {
-	if age := t.q.clock.Since(t.started); age > t.q.total || age > t.q.slice && t.q.waiters.Load() > 0 {
+	if age := t.q.clock.Since(t.started); age > t.q.total || age > t.q.slice && t.q.waiters.Load() > 0 || !t.q.spend(len(p)) {
 		t.err = errTurnEnded
 	} else if t.err = t.q.bytes.WaitN(t.ctx, len(p)); t.err == nil {
 		_ = http.NewResponseController(t.ResponseWriter).SetWriteDeadline(t.q.clock.Now().Add(t.q.stall)) // Write reports a closed connection

@@ -103,6 +103,18 @@ func TestLineFailsWithItsDownload(t *testing.T) {
 	t.Run("no script", func(t *testing.T) {
 		newMachine(t, "sh").fails(newTestPool(t).serve(http.NotFoundHandler()).invitation.Line(), "404")
 	})
+	for name, message := range map[string]string{"join.sh": "curl: (47)", "SHA256SUMS": "responds with a redirect"} {
+		t.Run("redirect of "+name, func(t *testing.T) {
+			p, route := newTestPool(t), http.NewServeMux()
+			route.Handle("/", p.pod(stubBinary("v1", 0)))
+			route.HandleFunc("/"+name, func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Location", "/login")
+				w.WriteHeader(http.StatusFound)
+				_, _ = io.WriteString(w, "exit 0\n")
+			})
+			newMachine(t, "sh").fails(p.serve(route).invitation.Line(), message)
+		})
+	}
 	t.Run("empty script", func(t *testing.T) {
 		p := newTestPool(t).serve(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 		if _, _, status := newMachine(t, "sh").run(p.invitation.Line()); status == 0 {

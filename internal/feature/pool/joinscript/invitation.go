@@ -63,7 +63,8 @@ func (i Invitation) Render(format Format) string {
 // Line returns the join line for a POSIX shell, without a newline. Further flags can be appended to it. The token stays out of all
 // process arguments, because echo is a builtin, provided that the line itself is no argument: pass it to a shell on stdin.
 func (i Invitation) Line() string {
-	curl := []string{"curl", "-fsSg", "-m30", "--retry", "3", "--retry-connrefused"}
+	// Without -L, curl would print the body of a redirect, and the shell would run it.
+	curl := []string{"curl", "-fsSgL", "--max-redirs", "0", "-m30", "--retry", "3", "--retry-connrefused"}
 	if !i.Endpoint.WebSocket {
 		curl = append(curl, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
 	}

@@ -45,10 +45,11 @@ get() {
 	shift
 	# The pin replaces the check of the certificate chain.
 	[ -z "$pin" ] || set -- --insecure --pinnedpubkey "$pin" "$@"
-	why=$(https_proxy=$proxy curl -fsSg --noproxy "$direct" --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
+	why=$(https_proxy=$proxy curl -fsSgL --max-redirs 0 --noproxy "$direct" --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
 	case $? in
 	23) fail "the download does not fit into ${dir%/*} ($why): free up space there, or set TMPDIR" ;;
 	33) rm -f "$file" ;; # a proxy does not support resuming
+	47) fail "$url responds with a redirect ($why): let the ingress pass this path to the pool without a login" ;;
 	60 | 90) fail "$url did not authenticate ($why): check the address and the proxy" ;;
 	esac
 	return 1

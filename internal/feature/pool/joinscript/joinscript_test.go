@@ -41,7 +41,7 @@ func TestLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := strings.Replace(Invitation{Token: token, Endpoint: at, Flags: tc.flags}.Render(Shell), token.Text(), "TOKEN", 1)
-		if want := "echo " + tc.echo + ` | sh -c "$(curl -fsSg -m30 --retry 3 --retry-connrefused ` + tc.curl + `; echo exit 1)" sh` + tc.tail + "\n"; got != want {
+		if want := "echo " + tc.echo + ` | sh -c "$(curl -fsSgL --max-redirs 0 -m30 --retry 3 --retry-connrefused ` + tc.curl + `; echo exit 1)" sh` + tc.tail + "\n"; got != want {
 			t.Errorf("got  %swant %s", got, want)
 		}
 	}
