@@ -11,12 +11,6 @@ import (
 )
 
 const (
-	// retransmitLimit replaces TCP's limit of two minutes between retransmissions. With that limit, an outage is followed by a delay
-	// of up to the same length.
-	retransmitLimit = 2 * time.Second
-	// fallbackLimit is retransmitLimit for kernels without TCP_RTO_MAX_MS. The kernel drops the connection if this process does not
-	// run for about that long during an outage.
-	fallbackLimit = 5 * time.Second
 	// heldUserTimeout is a TCP_USER_TIMEOUT that never expires before a Conn's own timeout.
 	heldUserTimeout = 2 * MaxTimeout
 	// caRecovery is the lowest tcpi_ca_state in which a socket retransmits.
