@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,6 +33,8 @@ type Record struct {
 	ConfigSHA256 string `json:"configSHA256,omitempty"`
 	// Binary is the installed binary. It is empty if the owner had put one there.
 	Binary string `json:"binary,omitempty"`
+	// ForwardingWasOff is set if IPv4 forwarding was disabled before.
+	ForwardingWasOff bool `json:"forwardingWasOff,omitempty"`
 	// NewDirs did not exist before. Uninstall removes those that are empty, in this order.
 	NewDirs []string `json:"newDirs,omitempty"`
 }
@@ -58,7 +61,13 @@ func ReadRecord(system hostservice.System) (*Record, error) {
 
 func (i *Installer) newRecord() *Record {
 	m := i.Machine
-	r := &Record{Version: recordVersion, Socket: m.Socket, RootDir: m.RootDir, PodLogsDir: m.PodLogsDir}
+	r := &Record{
+		Version:          recordVersion,
+		Socket:           m.Socket,
+		RootDir:          m.RootDir,
+		PodLogsDir:       m.PodLogsDir,
+		ForwardingWasOff: i.forwardingIsOff(),
+	}
 	if binary := i.System.BinaryPath(); i.System.Installed() || !i.System.Exists(binary) {
 		r.Binary = binary
 	}
@@ -81,6 +90,21 @@ func (r *Record) checkLocation(m daemon.Machine) error {
 		}
 	}
 	return nil
+}
+
+// checkJoinedLocation is checkLocation for a host of "tombolo host join --install-service", which has no record.
+func (i *Installer) checkJoinedLocation() error {
+	env, err := i.System.Environment()
+	if err != nil {
+		return err
+	}
+	m := i.Machine
+	joined := Record{
+		RootDir:    cmp.Or(env["TOMBOLO_ROOT"], m.RootDir),
+		Socket:     cmp.Or(env["TOMBOLO_CONTAINERD"], m.Socket),
+		PodLogsDir: cmp.Or(env["TOMBOLO_POD_LOGS_DIR"], m.PodLogsDir),
+	}
+	return joined.checkLocation(m)
 }
 
 func (i *Installer) saveRecord() error {

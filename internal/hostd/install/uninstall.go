@@ -66,8 +66,9 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 	if err := i.removeHost(ctx, leave.Force); err != nil {
 		return err
 	}
+	i.restoreForwarding()
 	if i.record.InstallingPackage {
-		if err := i.finishPackage(ctx); err != nil {
+		if err := i.finishPackage(ctx, false); err != nil {
 			return err
 		}
 	}
