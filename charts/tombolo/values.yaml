@@ -144,6 +144,11 @@ gateway:
     limits:
       memory: 512Mi
 
+burst:
+  # -- Create a MutatingAdmissionPolicy, if the cluster serves that API, that lets the new pods of a namespace with the label
+  # `tombolo.dev/burst=true` spill onto the nodes. See [Burst](../../docs/burst.md#let-pods-burst).
+  admissionPolicy: true
+
 offline:
   # -- Create a MutatingAdmissionPolicy that keeps an outage from evicting the new pods that select a node with `offline.enabled`. Needs
   # Kubernetes 1.36 or later. See [Offline operation](../../docs/offline.md#tolerations).

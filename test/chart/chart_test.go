@@ -80,7 +80,7 @@ func TestRenderedManifestsMatchGoldenFiles(t *testing.T) {
 
 func TestNotes(t *testing.T) {
 	needHelm(t)
-	for name, values := range map[string]string{"none": "", "one": "one", "full": "full", "pool": "pool"} {
+	for name, values := range map[string]string{"none": "", "one": "one", "full": "full", "pool": "pool", "autoscale": "autoscale"} {
 		r := release(values)
 		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, r.Args()...)...)
 		if err != nil {
@@ -120,7 +120,7 @@ func TestReadmeDocumentsEveryValue(t *testing.T) {
 
 func TestHelmLint(t *testing.T) {
 	needHelm(t)
-	for _, values := range []string{"one", "full", "pool"} {
+	for _, values := range []string{"one", "full", "pool", "autoscale"} {
 		out, err := Helm(t.Context(), "lint", "--strict", "--values", filepath.Join("testdata", values+".yaml"), chartDir)
 		if err != nil {
 			t.Errorf("%v\n%s", err, out)
@@ -353,7 +353,8 @@ func requireRestricted(t *testing.T, what string, spec map[string]any) {
 		}
 	}
 	containers, _, _ := unstructured.NestedSlice(spec, "containers")
-	for _, c := range containers {
+	initContainers, _, _ := unstructured.NestedSlice(spec, "initContainers")
+	for _, c := range append(containers, initContainers...) {
 		security, _, _ := unstructured.NestedMap(c.(map[string]any), "securityContext")
 		want := map[string]any{
 			"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true,

@@ -36,7 +36,7 @@ func TestManifestsMatchKubernetesSchemas(t *testing.T) {
 		t.Fatal(err)
 	}
 	manifests := map[string]string{"deploy/kubernetes": string(plain)}
-	for _, values := range []string{"one", "full", "pool"} {
+	for _, values := range []string{"one", "full", "pool", "autoscale"} {
 		manifests["values "+values] = template(t, release(values))
 	}
 	manifests["an Ingress"] = template(t, release("pool", "pools[0].ingress.host=a.example.com", "pools[0].ingress.className=nginx",

@@ -23,7 +23,8 @@ import (
 )
 
 // TestMonitoring runs the alert rules and the dashboard's queries in a real Prometheus. The fleet has a tls:// node with its host,
-// an ssh:// node and a pool with one claimed and one free slot. Prometheus also scrapes a real kubelet, and the tls:// node twice.
+// an ssh:// node and a pool with one claimed slot, one free slot and an autoscaler. Prometheus also scrapes a real kubelet, and the
+// tls:// node twice.
 func TestMonitoring(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -223,7 +224,7 @@ func (p prometheusServer) checkTarget(ctx context.Context, target monitoring.Tar
 // watchedPool is a pool with two slots and one host.
 type watchedPool struct {
 	secret  string   // namespace/name
-	metrics []string // --metrics-address by slot
+	metrics []string // --metrics-address by slot, and last that of the autoscaler
 	host    *site
 }
 
@@ -250,8 +251,17 @@ func startWatchedPool(k *tester, name string) *watchedPool {
 			"--metrics-address", pool.metrics[slot]))
 		must(k.T, err)
 	}
+	k.kubectl("create", "configmap", name+"-autoscaler")
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name + "-autoscaler"}}
+	_, err := k.client().CoordinationV1().Leases(k.namespace).Create(k.Context(), lease, metav1.CreateOptions{})
+	must(k.T, err)
+	pool.metrics = append(pool.metrics, freeAddress())
+	// As a driver, true lists no machine.
+	_, err = c.Run(lease.Name, c.Command(context.Background(), k.env.binary, "autoscale", "--kubeconfig", c.Kubeconfig(),
+		"--pool", name, "--pool-secret", pool.secret, "--driver", "true", "--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
+		"--endpoint", pool.host.listenAddress(), "--metrics-address", pool.metrics[len(pool.metrics)-1]))
+	must(k.T, err)
 	pool.host.closeAfter(k.T)
-	var err error
 	pool.host.host, err = c.AddHost(k.Context(), pool.host.name, testbed.HostOptions{BehindNAT: true})
 	must(k.T, err)
 	return pool

@@ -200,3 +200,39 @@ groups:
         annotations:
           summary: Most hosts of a pool are absent, so their slots are not released.
           description: Pool {{ $labels.pool }} keeps the slots of {{ $value }} absent hosts. Check its load balancer. If the machines are gone, run "tombolo token revoke --absent".
+
+  - name: tombolo-autoscaling
+    rules:
+      - alert: TomboloAutoscalerDown
+        expr: |
+          max by (pool) (last_over_time(tombolo_autoscaler_max_machines[1d]) and on (job, instance, pod) up == 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape an autoscaler.
+          description: The autoscaler of pool {{ $labels.pool }} is down or unreachable. While it is down, no machine is created or deleted.
+      # The window is long, because the autoscaler backs off after a failure.
+      - alert: TomboloAutoscalerDriverFailing
+        expr: |
+          sum by (pool, verb) (increase(tombolo_autoscaler_driver_errors_total[30m]))
+          / sum by (pool, verb) (increase(tombolo_autoscaler_driver_calls_total[30m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: An autoscaler's driver is failing.
+          description: Most {{ $labels.verb }} calls of the driver of pool {{ $labels.pool }} fail. The autoscaler's events and log have the driver's stderr.
+      - alert: TomboloAutoscalerMachinesNotJoining
+        expr: |
+          sum by (pool) (increase(tombolo_autoscaler_join_failures_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: New machines do not become nodes.
+          description: A machine of pool {{ $labels.pool }} did not become a Ready node in time. Read a new machine's cloud-init log, and check that it reaches the pool.
+      - alert: TomboloAutoscalerDeletionStuck
+        expr: |
+          max by (pool) (tombolo_autoscaler_machines{state="deleting"}) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Machines are not being deleted.
+          description: Pool {{ $labels.pool }} has been deleting machines for an hour, and they may still be billed. Check them in the cloud.

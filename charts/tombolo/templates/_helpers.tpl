@@ -251,6 +251,7 @@ kubernetes.io/hostname. admission.yaml keeps the nodes from dropping their label
 {{- end -}}
 {{- include "tombolo.checkNetwork" . -}}
 {{- include "tombolo.checkPools" . -}}
+{{- include "tombolo.checkAutoscalers" . -}}
 {{- if include "tombolo.approver" . -}}
 {{- if not (include "tombolo.servingCertificate" .) -}}
 {{- fail "identity.approver.enabled: the nodes request no serving certificates; set identity.servingCertificate to true" -}}
@@ -279,4 +280,40 @@ kubernetes.io/hostname. admission.yaml keeps the nodes from dropping their label
   kind: User
   name: {{ printf "system:node:%s" . | quote }}
 {{- end }}
+{{- end -}}
+
+{{/* The API version in which the cluster serves MutatingAdmissionPolicy, or nothing. */}}
+{{- define "tombolo.mutatingPolicyVersion" -}}
+{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" -}}
+admissionregistration.k8s.io/v1
+{{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
+admissionregistration.k8s.io/v1beta1
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if the values ask for the policy of burst.yaml. Values reused from an older chart lack the key. */}}
+{{- define "tombolo.burstPolicy" -}}
+{{- if and (or .Values.nodes .Values.pools) (dig "admissionPolicy" true (default dict .Values.burst)) }}true{{ end -}}
+{{- end -}}
+
+{{/* The pod spec's fields that place the approver and the autoscalers, and pull their images. */}}
+{{- define "tombolo.controllerPlacement" -}}
+{{- with .Values.priorityClassName -}}
+priorityClassName: {{ quote . }}
+{{ end -}}
+{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" -}}
+{{- with get $.Values $field -}}
+{{ $field }}:
+  {{- toYaml . | nindent 2 }}
+{{ end -}}
+{{- end -}}
+affinity:
+  {{- /* Pod affinities in the values are meant for the node pods. */}}
+  {{- pick (include "tombolo.affinity" . | fromYaml) "nodeAffinity" | toYaml | nindent 2 }}
+{{- end -}}
+
+{{/* The labels that the Nodes of .entry register with. */}}
+{{- define "tombolo.nodeLabels" -}}
+{{- $platform := ternary (dict "kubernetes.azure.com/managed" "false") dict (eq (default "" .root.Values.platform) "aks") -}}
+{{- include "tombolo.merge" (list $platform .root.Values.nodeDefaults.labels .entry.labels (dict "tombolo.dev/virtual-node" "true")) -}}
 {{- end -}}

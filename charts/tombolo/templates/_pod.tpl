@@ -4,8 +4,6 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- $root := .root }}
 {{- $pool := default false .pool }}
 {{- $defaults := $root.Values.nodeDefaults }}
-{{- $platformLabels := dict }}
-{{- if eq (default "" $root.Values.platform) "aks" }}{{ $platformLabels = dict "kubernetes.azure.com/managed" "false" }}{{ end }}
 {{- /* Settings that depend on the platform are variables, which both extraArgs and extraEnv override. */}}
 {{- $platformEnv := dict }}
 {{- with $root }}
@@ -25,7 +23,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- range .expose }}{{ $_ := set $podLabels (print "expose.tombolo.dev/" .name) "true" }}{{ end }}
 {{- $taints := $defaults.taints }}
 {{- if hasKey . "taints" }}{{ $taints = .taints }}{{ end }}
-{{- $labels := include "tombolo.merge" (list $platformLabels $defaults.labels .labels (dict "tombolo.dev/virtual-node" "true")) | fromYaml }}
+{{- $labels := include "tombolo.nodeLabels" (dict "root" $root "entry" .) | fromYaml }}
 {{- with $defaults.allowedHostCIDRs }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_HOST_CIDRS" (join "," .) }}{{ end }}
 {{- with $defaults.allowedCSIDrivers }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_CSI_DRIVERS" (join "," .) }}{{ end }}
 {{- with $defaults.allowedTopologyKeys }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_TOPOLOGY_KEYS" (join "," .) }}{{ end }}

@@ -117,24 +117,7 @@ spec:
       serviceAccountName: {{ quote $name }}
       automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ quote . }}
-      {{- end }}
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      affinity:
-        {{- /* Pod affinities in the values are meant for the node pods. */}}
-        {{- pick (include "tombolo.affinity" . | fromYaml) "nodeAffinity" | toYaml | nindent 8 }}
+      {{- include "tombolo.controllerPlacement" . | nindent 6 }}
       securityContext:
         {{- include "tombolo.podSecurityContext" . | nindent 8 }}
       containers:

@@ -15,6 +15,26 @@ spec:
     - name: metrics
       port: {{ .Values.metrics.port }}
       targetPort: metrics
+{{- if include "tombolo.autoscaledPools" . | fromJsonArray }}
+---
+# This Service has the same labels, so the ServiceMonitor selects it too.
+apiVersion: v1
+kind: Service
+metadata:
+  name: "{{ include "tombolo.fullname" . }}--autoscaler-metrics"
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "tombolo.selectedLabels" (dict "root" .) | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "tombolo.autoscalerSelector" . | nindent 4 }}
+  ports:
+    - name: metrics
+      port: {{ .Values.metrics.port }}
+      targetPort: metrics
+{{- end }}
 {{- if .Values.metrics.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -475,3 +475,60 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples: []
+
+  - name: an autoscaler that stops answering raises an alert, and one that was replaced does not
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_autoscaler_max_machines{job="tombolo", instance="a", pool="bad"}', values: 3 3 stale}
+      - {series: 'up{job="tombolo", instance="a"}', values: 1 1 0x20}
+      - {series: 'tombolo_autoscaler_max_machines{job="tombolo", instance="b", pool="good"}', values: 3 3 stale}
+      - {series: 'up{job="tombolo", instance="b"}', values: 1 0 stale}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDown", severity="warning", pool="bad"}', value: 1}
+
+  - name: a verb that keeps failing raises an alert, and a single failure does not
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_autoscaler_driver_calls_total{job="tombolo", instance="a", pool="spot", verb="create"}', values: 0 1 2x5 3x20}
+      - {series: 'tombolo_autoscaler_driver_errors_total{job="tombolo", instance="a", pool="spot", verb="create"}', values: 0 1 2x5 3x20}
+      - {series: 'tombolo_autoscaler_driver_calls_total{job="tombolo", instance="a", pool="spot", verb="list"}', values: 0+1x30}
+      - {series: 'tombolo_autoscaler_driver_errors_total{job="tombolo", instance="a", pool="spot", verb="list"}', values: 0 1x30}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDriverFailing", severity="warning", pool="spot", verb="create"}', value: 1}
+
+  - name: a machine that never joins raises an alert for an hour
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_autoscaler_join_failures_total{job="tombolo", instance="a", pool="spot"}', values: 0 0 1x70}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerMachinesNotJoining", severity="warning", pool="spot"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 63m
+        exp_samples: []
+
+  - name: only a deletion that lasts an hour raises an alert
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_autoscaler_machines{job="tombolo", instance="a", pool="bad", state="deleting"}', values: 1x70}
+      - {series: 'tombolo_autoscaler_machines{job="tombolo", instance="b", pool="good", state="deleting"}', values: 1x5 0x65}
+      - {series: 'tombolo_autoscaler_machines{job="tombolo", instance="b", pool="good", state="ready"}', values: 1x70}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDeletionStuck", severity="warning", pool="bad"}', value: 1}

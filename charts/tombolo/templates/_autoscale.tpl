@@ -1,0 +1,47 @@
+{{/* The pools that have an autoscaler, as a JSON list. Each has these fields added: object (the name of its StatefulSet and Secret) and
+autoscaler (the name of the autoscaler's objects). */}}
+{{- define "tombolo.autoscaledPools" -}}
+{{- $pools := list -}}
+{{- range .Values.pools -}}
+{{- $object := printf "%s-%s" (include "tombolo.fullname" $) .name -}}
+{{- if .autoscale }}{{ $pools = append $pools (merge (dict "object" $object "autoscaler" (print $object "-autoscaler")) .) }}{{ end -}}
+{{- end -}}
+{{- toJson $pools -}}
+{{- end -}}
+
+{{/* Selects the release's autoscaler pods. It must not match the selectors of the node pods. */}}
+{{- define "tombolo.autoscalerSelector" -}}
+app.kubernetes.io/name: "{{ .Chart.Name }}-autoscaler"
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{/* The part of tombolo.check that concerns pools[].autoscale. */}}
+{{- define "tombolo.checkAutoscalers" -}}
+{{- range $pool := include "tombolo.autoscaledPools" . | fromJsonArray -}}
+{{- range include "tombolo.entries" $ | fromJsonArray -}}
+{{- if eq .account $pool.autoscaler -}}
+{{- fail (printf "pools: the autoscaler of %s and %s %s would share the ServiceAccount %s; rename one of them" $pool.name (lower .kind) .name .account) -}}
+{{- end -}}
+{{- end -}}
+{{- $max := dig "max" .size .autoscale | int -}}
+{{- if gt $max (int .size) -}}
+{{- fail (printf "pools: autoscale.max of %s is %d, but each machine needs a slot; set at most %d, or raise size" .name $max (int .size)) -}}
+{{- end -}}
+{{- if gt (int .autoscale.min) $max -}}
+{{- fail (printf "pools: autoscale.min of %s is %d; set at most autoscale.max (%d)" .name (int .autoscale.min) $max) -}}
+{{- end -}}
+{{- $resources := default dict .autoscale.resources -}}
+{{- if not (and $resources.cpu $resources.memory) -}}
+{{- fail (printf "pools: autoscale.resources of %s needs cpu and memory; set them to the capacity of one machine" .name) -}}
+{{- end -}}
+{{- if eq (empty .autoscale.driver.script) (empty .autoscale.driver.command) -}}
+{{- fail (printf "pools: autoscale.driver of %s needs exactly one of script and command; pass a script with --set-file, or set command to an executable in the image" .name) -}}
+{{- end -}}
+{{- if and .autoscale.driver.script (not (hasPrefix "#!" .autoscale.driver.script)) -}}
+{{- fail (printf "pools: autoscale.driver.script of %s must begin with #!; pass the file's content with --set-file, not its path with --set" .name) -}}
+{{- end -}}
+{{- if and (eq (include "tombolo.poolServiceType" .) "ClusterIP" "NodePort") (not (include "tombolo.poolEndpoint" .)) -}}
+{{- fail (printf "pools: the machines of %s need an address to join, but the pool has no load balancer or route; set endpoint" .name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,102 @@
+{{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
+{{- $name := .autoscaler }}
+{{- $role := printf "%s-%s:autoscaler-%s" (include "tombolo.fullname" $) $.Release.Namespace .name }}
+{{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
+{{- if $.Values.serviceAccount.create }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+  {{- with .autoscale.serviceAccountAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+automountServiceAccountToken: false
+{{- end }}
+{{- if $.Values.rbac.create }}
+---
+# The autoscaler simulates the scheduler, reports its decisions on the pods, and cordons only the pool's nodes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ quote $role }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [nodes, pods]
+    verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [nodes]
+    resourceNames: {{ include "tombolo.perSlot" (list .name .size) }}
+    verbs: [get, patch]
+  # The UID of this namespace keeps the machines of two clusters apart.
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [kube-system]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
+---
+# Lets the autoscaler create tokens, release slots and keep its own state.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ quote $role }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ quote .object }}]
+    verbs: [get, update]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ quote $name }}]
+    verbs: [get, update]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [{{ quote $name }}]
+    verbs: [get, update]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: {{ include "tombolo.perSlot" (list .object .size) }}
+    verbs: [update]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: ["{{ .object }}-link"]
+    verbs: [get]
+{{- range $kind := list "ClusterRole" "Role" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  name: {{ quote $role }}
+  {{- if eq $kind "Role" }}
+  namespace: {{ quote $.Release.Namespace }}
+  {{- end }}
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ $kind }}
+  name: {{ quote $role }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ quote $name }}
+    namespace: {{ quote $.Release.Namespace }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,215 @@
+{{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
+{{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
+{{- /* The pods lack the label tombolo.dev/pool, by which users and tools select the slots' pods. */}}
+{{- $selector := set (include "tombolo.autoscalerSelector" $ | fromYaml) "tombolo.dev/autoscaler" .name }}
+{{- $driver := .autoscale.driver }}
+{{- $defaults := $.Values.nodeDefaults }}
+{{- $nodeLabels := include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml }}
+{{- $machine := include "tombolo.merge" (list (dict "pods" (default $defaults.maxPods .maxPods)) .autoscale.resources .capacity) | fromYaml }}
+{{- $env := dict "HOME" (dict "name" "HOME" "value" "/tmp") }}
+{{- range include "tombolo.apiEnv" $ | fromYamlArray }}{{ $_ := set $env .name . }}{{ end }}
+{{- range $driver.env }}{{ $_ := unset $env .name }}{{ end }}
+---
+# The autoscaler writes its state here. The template sets none of it, so that an upgrade keeps it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ quote .autoscaler }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+---
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: {{ quote .autoscaler }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec: {}
+{{- if $driver.script }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "{{ .object }}-driver"
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+data:
+  driver: {{ toJson $driver.script }}
+{{- end }}
+{{- if $.Values.networkPolicy.enabled }}
+---
+# Egress stays open, because networkPolicy.egress is meant for the node pods, which need no access to the driver's cloud.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ quote .autoscaler }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- toYaml $selector | nindent 6 }}
+  policyTypes:
+    - Ingress
+  ingress:
+    - ports:
+        - port: {{ $.Values.metrics.port }}
+      from:
+        {{- $.Values.networkPolicy.metricsFrom | default (list (dict "namespaceSelector" dict)) | toYaml | nindent 8 }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ quote .autoscaler }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  replicas: 1
+  strategy:
+    type: Recreate
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      {{- toYaml $selector | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "tombolo.selectedLabels" (dict "root" $ "labels" (include "tombolo.merge" (list .autoscale.podLabels $selector) | fromYaml)) | nindent 8 }}
+      annotations:
+        kubectl.kubernetes.io/default-container: autoscaler
+    spec:
+      serviceAccountName: {{ quote .autoscaler }}
+      automountServiceAccountToken: false # the projected volume "account" provides the token
+      enableServiceLinks: false
+      shareProcessNamespace: true # the sandbox then reaps the processes that a driver leaves behind
+      {{- include "tombolo.controllerPlacement" $ | nindent 6 }}
+      securityContext:
+        {{- include "tombolo.podSecurityContext" $ | nindent 8 }}
+      initContainers:
+        # The autoscaler runs in the driver's image, which has the shell and the cloud's CLI.
+        - name: copy-binary
+          image: {{ include "tombolo.image" $ | quote }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          args: [autoscale, copy-binary, /tombolo/bin/tombolo]
+          resources:
+            requests:
+              cpu: 10m
+              memory: 32Mi
+            limits:
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: tombolo-binary
+              mountPath: /tombolo/bin
+      containers:
+        - name: autoscaler
+          image: {{ quote $driver.image }}
+          command: [/tombolo/bin/tombolo]
+          args:
+            - autoscale
+            - {{ print "--pool=" .name | quote }}
+            - {{ printf "--pool-secret=%s/%s" $.Release.Namespace .object | quote }}
+            - {{ include "tombolo.literal" (print "--driver=" (default "/tombolo/script/driver" $driver.command)) }}
+            - --min={{ int .autoscale.min }}
+            - --max={{ dig "max" .size .autoscale | int }}
+            {{- $durations := dict "idle-time" .autoscale.idleTime "scale-up-delay" .autoscale.scaleUpDelay "join-timeout" .autoscale.joinTimeout "driver-timeout" $driver.timeout }}
+            {{- range $flag, $duration := $durations }}
+            {{- with $duration }}
+            - --{{ $flag }}={{ . }}
+            {{- end }}
+            {{- end }}
+            {{- range $resource, $quantity := $machine }}
+            - {{ printf "--machine-resources=%s=%s" $resource (toJson $quantity | trimAll "\"") | quote }}
+            {{- end }}
+            {{- range $key, $value := $nodeLabels }}
+            - {{ printf "--node-labels=%s=%s" $key $value | quote }}
+            {{- end }}
+            - {{ print "--register-with-taints=" (dig "taints" $defaults.taints . | join ",") | quote }}
+            {{- range concat $defaults.extraArgs (default list .extraArgs) }}
+            {{- if regexMatch "^--(system|kube)-reserved=" . }}
+            - {{ quote . }}
+            {{- end }}
+            {{- end }}
+            - --metrics-address=:{{ $.Values.metrics.port }}
+            - --log-format={{ $.Values.logFormat }}
+            - --v={{ $.Values.logLevel | int }}
+            {{- range .autoscale.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            {{- range $env }}
+            - {{ toJson . }}
+            {{- end }}
+            {{- with $driver.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with $driver.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          ports:
+            - name: metrics
+              containerPort: {{ $.Values.metrics.port }}
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: metrics
+            periodSeconds: 20
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: metrics
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            {{- /* No limit: the caches grow with the cluster's pods, and a cloud's CLI may need hundreds of MiB for each call. */}}
+            {{- dig "resources" (dict "requests" (dict "cpu" "50m" "memory" "256Mi")) $driver | toYaml | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+            - name: tombolo-binary
+              mountPath: /tombolo/bin
+              readOnly: true
+            - name: tombolo-tmp
+              mountPath: /tmp
+            {{- if $driver.script }}
+            - name: tombolo-script
+              mountPath: /tombolo/script
+              readOnly: true
+            {{- end }}
+            {{- with $driver.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        {{- include "tombolo.accountVolume" $ | nindent 8 }}
+        - name: tombolo-binary
+          emptyDir: {}
+        - name: tombolo-tmp
+          emptyDir: {}
+        {{- if $driver.script }}
+        - name: tombolo-script
+          configMap:
+            name: "{{ .object }}-driver"
+            defaultMode: 0555
+        {{- end }}
+        {{- with $driver.volumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+{{- end }}
