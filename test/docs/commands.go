@@ -11,6 +11,7 @@ func (b Block) Key() Key { return Key{b.File, b.First()} }
 
 const (
 	readme      = "README.md"
+	burstGuide  = "docs/burst.md"
 	chartGuide  = "charts/tombolo/README.md"
 	checkGuide  = "docs/check.md"
 	cliGuide    = "docs/cli.md"
@@ -120,6 +121,9 @@ func NotRun() map[Key]string {
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --absent"}:                       "TestPoolKeepsDataWithoutARelease runs it for its own release",
 		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                "it needs systemd: make e2e-vm",
 		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                              "it needs systemd: make e2e-vm",
+
+		{burstGuide, `helm install shore charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
+		{burstGuide, "kubectl -n tombolo events --for configmap/shore-tombolo-burst-autoscaler"}:                       "TestAutoscaleWithHelm runs it with its own names",
 
 		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
 		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",
