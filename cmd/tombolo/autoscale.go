@@ -84,7 +84,16 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 	system, systemProblems := parseReserved("system-reserved", o.systemReserved)
 	kube, kubeProblems := parseReserved("kube-reserved", o.kubeReserved)
 	taints, taintProblems := parseTaints(strings.Join(o.taints, ","))
-	o.Secret, o.Template = secret, autoscale.Template{Labels: o.labels, Taints: taints, Allocatable: autoscale.Allocatable(capacity, system, kube)}
+	o.Secret, o.Template = secret, autoscale.Template{
+		Labels:      o.labels,
+		Taints:      taints,
+		Allocatable: autoscale.Allocatable(capacity, system, kube),
+	}
+	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
+		left, set := o.Template.Allocatable[name]
+		capacityProblems = append(capacityProblems, errorIf(set && left.Sign() <= 0,
+			"--machine-resources %s=%s leaves no %[1]s for pods after the node's reservations: raise it, or check its unit", name, o.resources[string(name)])...)
+	}
 	_, driverErr := exec.LookPath(o.Driver)
 	flagsErr := joinscript.CheckFlags(o.InstallFlags)
 	return usage(slices.Concat(

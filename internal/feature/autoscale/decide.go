@@ -17,6 +17,8 @@ const (
 	listLag = time.Minute
 	// vanishTime is how long the list must lack a machine that it has shown until the machine counts as gone.
 	vanishTime = 30 * time.Second
+	// noticeTime exceeds the time that the pool takes to notice a vanished host.
+	noticeTime = 2 * time.Minute
 	// settleTime is how long the scheduler gets to use a new node, and bindTime how long a binding may be in flight after a cordon.
 	settleTime = 30 * time.Second
 	bindTime   = 4 * time.Second
@@ -74,6 +76,8 @@ type member struct {
 	released bool
 	// claims are the active claims. There are several only while two hosts compete for the token.
 	claims []claim
+	// named is true if a claim names the machine, which no claim of a host that joined by hand does.
+	named bool
 	// nodeName is empty without a claim. absent is true if the slot's pod reports the host as disconnected.
 	nodeName string
 	absent   bool
@@ -194,11 +198,11 @@ func (d *decision) newMachine() machine {
 	return machine{Phase: running, Created: d.now, Appears: d.now.Add(d.DriverTimeout + listLag)}
 }
 
-// adopt adds a record for each machine that the list or a token names. Its timeouts start now, as the state may just have been lost.
+// adopt adds a record for each machine that the list, a token or a claim names. Its timeouts start now, as the state may just have been lost.
 func (d *decision) adopt() {
 	known := maps.Clone(d.listed)
 	for name, view := range d.members {
-		known[name] = known[name] || view.token
+		known[name] = known[name] || view.token || view.named
 	}
 	for _, name := range slices.Sorted(maps.Keys(known)) {
 		if _, recorded := d.machines[name]; known[name] && !recorded {
@@ -227,6 +231,7 @@ func (d *decision) act() {
 			switch {
 			case !remains && !mayAppear && d.results[name] == deleted:
 				delete(d.machines, name)
+			case d.mayBeInUse(view) && !m.Deleted:
 			case remains || !mayAppear || !m.Deleted:
 				d.plan.remove = append(d.plan.remove, name)
 			}

@@ -43,7 +43,7 @@ func (d *decision) track(name string) {
 		m.Deleted = true
 	}
 	if d.listed[name] {
-		m.Appears = time.Time{}
+		m.Appears, m.Unlisted = time.Time{}, false
 	}
 	if m.Ready.IsZero() && view.ready() && m.Phase == running {
 		m.Ready, d.plan.state.Create.Failures = d.now, 0
@@ -56,7 +56,8 @@ func (d *decision) track(name string) {
 		m.Idle = view.lastBusy
 	}
 	if m.Phase != deleting && !m.Missing.IsZero() && view.connected() {
-		if d.listDoubted = true; d.lasted(m.Missing, 2*time.Minute) { // the pool takes less time to notice a vanished host
+		if d.listDoubted = true; d.lasted(m.Missing, noticeTime) {
+			m.Unlisted = true
 			d.notify(v1.EventTypeWarning, "DriverListIncomplete", "The driver does not list machine %s, although its node %s is Ready", name, view.node.Name)
 		}
 	}
@@ -82,6 +83,11 @@ func (d *decision) judge(name string) {
 	d.machines[name] = m
 }
 
+// mayBeInUse reports whether a machine without a claim may be the one that runs the pods of an unexplained Node.
+func (d *decision) mayBeInUse(view member) bool {
+	return d.unexplained && len(view.claims) == 0 && (view.used || !view.token)
+}
+
 // failure returns the event reason and the explanation for deleting a machine other than for idleness, or "".
 func (d *decision) failure(name string) (reason, why string) {
 	m, view := d.machines[name], d.members[name]
@@ -89,14 +95,13 @@ func (d *decision) failure(name string) (reason, why string) {
 	switch {
 	case d.results[name] == createFailed && len(view.claims) == 0:
 		return "MachineNotCreated", "its creation failed"
-	case d.lasted(m.Missing, vanishTime) && !d.listDoubted && !d.unexplained:
+	case d.mayBeInUse(view):
+	case d.lasted(m.Missing, vanishTime) && !m.Unlisted && !d.listDoubted:
 		reason, why = "MachineVanished", "the driver does not list it"
 	case len(view.claims) > 0:
 		if m.Ready.IsZero() && d.lasted(m.Created, d.JoinTimeout) && !view.busy() && !view.protected() {
 			return reasonNeverJoined, "its node is not Ready after " + d.JoinTimeout.String()
 		}
-	case d.unexplained && (view.used || !view.token):
-		// The machine may be the one that runs the pods of the unexplained Node.
 	case view.released:
 		reason, why = "MachineReleased", "the pool has released its host"
 	case d.lasted(m.Unclaimed, d.JoinTimeout):

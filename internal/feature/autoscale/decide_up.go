@@ -147,7 +147,7 @@ func (d *decision) bins(shape shape, candidates []candidate) (bins []bin) {
 		switch {
 		case m.Phase == deleting || !m.Missing.IsZero() && !view.connected():
 		case !m.Settled:
-			if view.token || len(view.claims) > 0 {
+			if (view.token || len(view.claims) > 0) && !d.lasted(m.Created, d.JoinTimeout) {
 				bins = append(bins, b)
 			}
 		case !view.connected() || view.node.Spec.Unschedulable && m.Phase == running && !slices.Contains(d.cordoned, view.node.Name):

@@ -47,7 +47,12 @@ func startEvents(ctx context.Context, o Options) *events {
 	return &events{
 		recorder: broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: "tombolo-autoscaler", Host: o.Pool}),
 		logger:   o.Logger,
-		subject:  &v1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: o.Secret.Namespace, Name: o.Secret.Name + objectSuffix},
+		subject: &v1.ObjectReference{
+			APIVersion: "v1",
+			Kind:       "ConfigMap",
+			Namespace:  o.Secret.Namespace,
+			Name:       o.Secret.Name + objectSuffix,
+		},
 	}
 }
 

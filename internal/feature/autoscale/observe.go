@@ -83,7 +83,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 	}
 	winners := map[string][][]byte{}
 	for _, t := range tokens {
-		if name := s.machineName(t.ID); t.Limit != nil && t.Limit.Machine == name {
+		if name := s.machineName(t.ID); t.Machine() == name {
 			o.members[name], winners[name] = member{token: true, used: len(t.Limit.Keys) > 0, released: released[t.ID]}, t.Limit.Keys
 		}
 	}
@@ -97,7 +97,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 		}
 		name := s.machineName(c.Token)
 		view := o.members[name]
-		view.claims = append(view.claims, claim{slot.Index, c.ID})
+		view.claims, view.named = append(view.claims, claim{slot.Index, c.ID}), view.named || c.Machine == name
 		// The Node of a host that lost the competition for the token is not the machine's. A restored claim may have a renewed key.
 		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
 			view.absent, view.nodeName = slot.Absent, poolnode.NodeName(s.Pool, slot.Index)

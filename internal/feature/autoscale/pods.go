@@ -35,7 +35,7 @@ func unschedulableSince(pod *v1.Pod) time.Time {
 	return pod.CreationTimestamp.Time
 }
 
-// groupOf returns the key of a pod's backoff. The pods of one controller share it, so that a replacement inherits it.
+// groupOf returns the key of a pod's backoff. The pods of one controller share it, because they have the same constraints.
 func groupOf(pod *v1.Pod) string {
 	if owner := metav1.GetControllerOfNoCopy(pod); owner != nil {
 		return string(owner.UID)

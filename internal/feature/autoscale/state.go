@@ -56,6 +56,8 @@ type machine struct {
 	Unclaimed time.Time `json:"unclaimed,omitzero"`
 	Idle      time.Time `json:"idle,omitzero"`
 	Cordoned  time.Time `json:"cordoned,omitzero"`
+	// Unlisted is true if the list has long lacked the machine while its host was connected, and so proves nothing about it.
+	Unlisted bool `json:"unlisted,omitempty"`
 	// Deleted is true once a call of delete has succeeded.
 	Deleted bool `json:"deleted,omitempty"`
 }

@@ -125,7 +125,11 @@ func strip(object any, pool string) any {
 		}
 		return pod
 	case *v1.Node:
-		node := &v1.Node{ObjectMeta: identity(&o.ObjectMeta), Spec: o.Spec, Status: v1.NodeStatus{Allocatable: o.Status.Allocatable, Conditions: o.Status.Conditions}}
+		node := &v1.Node{
+			ObjectMeta: identity(&o.ObjectMeta),
+			Spec:       o.Spec,
+			Status:     v1.NodeStatus{Allocatable: o.Status.Allocatable, Conditions: o.Status.Conditions},
+		}
 		node.Annotations = only(o.Annotations, annotationScaleDownDisabled, annotationCordon)
 		return node
 	}

@@ -124,7 +124,8 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		return none, err
 	}
 	key := sha256.Sum256(csr.RawSubjectPublicKeyInfo)
-	if _, err := checkUse(tokens, request.TokenID, request.Secret, key[:], m.o.Clock.Now()); err != nil {
+	token, err := checkUse(tokens, request.TokenID, request.Secret, key[:], m.o.Clock.Now())
+	if err != nil {
 		return none, err
 	}
 	hostname := safetext.ASCII(request.Hostname[:min(len(request.Hostname), maxHostname)])
@@ -139,6 +140,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		WebSocket:  wss.IsIngress(from),
 		Joined:     m.o.Clock.Now(),
 		ProviderID: request.ProviderID,
+		Machine:    token.Machine(),
 	}, func(slot Slot) bool { return m.isDown(probing, slot, from.String()) })
 	cancel()
 	m.claiming.Unlock()

@@ -85,6 +85,8 @@ type Claim struct {
 	WebSocket bool `json:"webSocket,omitempty"`
 	// ProviderID is the spec.providerID of the Node, if the host reported one. The claim's certificates repeat it.
 	ProviderID string `json:"providerID,omitempty"`
+	// Machine is the TokenLimit.Machine of the token. A claim that is restored from a certificate lacks it.
+	Machine string `json:"machine,omitempty"`
 	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
 	Released string `json:"released,omitempty"`
 	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of

@@ -72,6 +72,14 @@ func (t Token) secretHash() []byte {
 	return nil
 }
 
+// Machine returns the name of the machine that the token is for, or "".
+func (t Token) Machine() string {
+	if t.Limit == nil {
+		return ""
+	}
+	return t.Limit.Machine
+}
+
 // usedUp reports whether the token admits no further host.
 func (t Token) usedUp() bool { return t.Limit != nil && len(t.Limit.Keys) >= t.Limit.Uses }
 

@@ -17,7 +17,7 @@ import (
 )
 
 func (p *testPool) singleUseToken() join.Token {
-	token, err := p.store.createToken(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1}})
+	token, err := p.store.createToken(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1, Machine: "vm-1"}})
 	p.must(err)
 	return token
 }
@@ -33,6 +33,9 @@ func TestSingleUseTokenAdmitsOneKey(t *testing.T) {
 	_, err := link.Join(t.Context(), p.members[0].address, nil, token, p.request())
 	if !errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), "another host has used the token") || p.slot(1).Claim != nil {
 		t.Errorf("second host: error = %v, claim = %+v", err, p.slot(1).Claim)
+	}
+	if claim := p.slot(0).Claim; claim.Machine != "vm-1" {
+		t.Errorf("the claim %+v does not name the token's machine", claim)
 	}
 	var table strings.Builder
 	if p.must(p.store.WriteTables(t.Context(), &table)); !strings.Contains(table.String(), token.ID+"   used") {

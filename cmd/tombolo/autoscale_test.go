@@ -1,0 +1,38 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+)
+
+func TestAutoscaleRejectsBadFlags(t *testing.T) {
+	const valid = "--pool burst --pool-secret ns/state --driver /bin/sh --max 3 --machine-resources cpu=4,memory=16Gi,nvidia.com/gpu=1 "
+	for args, want := range map[string]string{
+		valid:                                   "--kubeconfig is required",
+		"--pool burst":                          "--max is required",
+		"--max 1":                               "--driver is required",
+		"--machine-resources cpu=1":             "must have cpu and memory",
+		valid + "--pool a.b":                    `--pool "a.b"`,
+		valid + "--min 4":                       "--max 3: must be at least --min (4)",
+		valid + "--driver /etc/passwd":          "must be an executable file",
+		valid + "--machine-resources gpu=1":     "a name such as nvidia.com/gpu",
+		valid + "--machine-resources pods=0":    "must be a positive quantity",
+		valid + "--kube-reserved cpu=4":         "leaves no cpu for pods",
+		valid + "--machine-resources memory=16": "leaves no memory for pods",
+		valid + "--idle-time 0s":                "--idle-time 0s: must be positive",
+		valid + "--register-with-taints a":      "key=value:effect",
+		valid + "--install-flag word":           "must be a flag of tombolo host install",
+	} {
+		var out bytes.Buffer
+		noEnv := func(string) (string, bool) { return "", false }
+		t.Setenv("KUBERNETES_SERVICE_HOST", "")
+		code := run(t.Context(), append([]string{"autoscale"}, strings.Fields(args)...), noEnv, nil, &out, &out)
+		if code != exitUsage || !strings.Contains(out.String(), want) {
+			t.Errorf("%s: exit code %d and %q, want a usage error with %q", args, code, out.String(), want)
+		}
+	}
+}

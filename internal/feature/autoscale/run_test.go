@@ -1,0 +1,309 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/client-go/tools/record"
+	testingclock "k8s.io/utils/clock/testing"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/link/pki"
+)
+
+// fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb print its input and fail.
+const fileDriver = `#!/bin/sh
+cd "${0%/*}/machines" || exit
+[ ! -e "../fail-$1" ] || { echo "quota exceeded" >&2; cat >&2; exit 1; }
+case $1 in
+create) cat >"$2" ;;
+delete) rm -f "$2" ;;
+list) ls ;;
+esac
+`
+
+// rig runs the effects against a fake API server and a real driver process.
+type rig struct {
+	t *testing.T
+	*scaler
+	api   *fake.Clientset
+	clock *testingclock.FakeClock
+	dir   string
+}
+
+func newRig(t *testing.T) *rig {
+	r := &rig{t: t, clock: testingclock.NewFakeClock(time.Now()), dir: t.TempDir()}
+	ca, err := pki.NewCA("pool", pki.Lifetime{From: r.clock.Now(), Validity: time.Hour})
+	r.must(err)
+	meta := func(name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: "ns", Name: name, Annotations: map[string]string{"tombolo.dev/pool-address": "127.0.0.1:1"}}
+	}
+	r.api = fake.NewSimpleClientset( //nolint:staticcheck // field management is slow, and no test applies
+		&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system", UID: "cluster"}}, &v1.ConfigMap{ObjectMeta: meta("state-autoscaler")},
+		&v1.Secret{ObjectMeta: meta("state"), Data: map[string][]byte{"version": []byte("1"), "ca.crt": ca.Pair().CertificatePEM, "ca.key": ca.Pair().KeyPEM}},
+		&coordinationv1.Lease{ObjectMeta: meta("state-0")}, &coordinationv1.Lease{ObjectMeta: meta("state-1")},
+		&coordinationv1.Lease{ObjectMeta: meta("state-autoscaler")},
+	)
+	r.must(os.Mkdir(filepath.Join(r.dir, "machines"), 0o755))
+	r.must(os.WriteFile(filepath.Join(r.dir, "driver"), []byte(fileDriver), 0o755))
+	r.scaler = &scaler{metrics: newMetrics(nil, "burst", 3), Options: Options{
+		Policy: testPolicy(), Secret: types.NamespacedName{Namespace: "ns", Name: "state"}, Driver: filepath.Join(r.dir, "driver"),
+		Endpoint: "pool.example.com:8470", Client: r.api, Clock: r.clock, Logger: slog.New(slog.DiscardHandler),
+	}}
+	return r
+}
+
+// started starts the watches. The fake API server loses the changes between a list and its watch, so it waits for the watches too.
+func (r *rig) started() *rig {
+	var running sync.WaitGroup
+	r.t.Cleanup(running.Wait)
+	r.must(r.start(r.t.Context(), &running))
+	r.eventually("the watches run", func() bool {
+		return len(slices.DeleteFunc(r.api.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() != "watch" })) == 3
+	})
+	return r
+}
+
+func (r *rig) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *rig) eventually(what string, is func() bool) {
+	r.t.Helper()
+	if wait.PollUntilContextTimeout(r.t.Context(), 5*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return is(), nil }) != nil {
+		r.t.Fatalf("timed out waiting until %s", what)
+	}
+}
+
+func (r *rig) stepAfter(d time.Duration) {
+	r.t.Helper()
+	r.clock.Step(d)
+	_, err := r.step(r.t.Context())
+	r.must(err)
+}
+
+func (r *rig) machines() (names []string) {
+	entries, err := os.ReadDir(filepath.Join(r.dir, "machines"))
+	r.must(err)
+	for _, entry := range entries {
+		names = append(names, entry.Name())
+	}
+	return names
+}
+
+func (r *rig) awaitEvent(reason, text string) (message string) {
+	r.t.Helper()
+	r.eventually("the event "+reason+" exists", func() bool {
+		list, err := r.api.CoreV1().Events("").List(r.t.Context(), metav1.ListOptions{})
+		r.must(err)
+		return slices.ContainsFunc(list.Items, func(e v1.Event) bool {
+			message = e.Message
+			return e.Reason == reason && strings.Contains(e.Message, text)
+		})
+	})
+	return message
+}
+
+// join does what the pool does when a host joins with a token.
+func (r *rig) join(slot int, token string) {
+	leases, name := r.api.CoordinationV1().Leases("ns"), poolnode.NodeName("burst", slot)
+	lease, err := leases.Get(r.t.Context(), fmt.Sprint("state-", slot), metav1.GetOptions{})
+	r.must(err)
+	text, _ := json.Marshal(poolnode.Claim{Version: "1", ID: "claim-" + token, Node: name, Token: token, Joined: r.clock.Now()})
+	lease.Annotations["tombolo.dev/pool-claim"] = string(text)
+	_, err = leases.Update(r.t.Context(), lease, metav1.UpdateOptions{})
+	r.must(err)
+	r.must(r.api.Tracker().Add(&v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolnode.NodeLabels("burst", r.Secret)},
+		Status:     v1.NodeStatus{Allocatable: r.Template.Allocatable, Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}},
+	}))
+	r.eventually("the Node is cached", func() bool { _, ok, _ := r.watches.nodes.GetStore().GetByKey(name); return ok })
+}
+
+func (r *rig) addPod() {
+	r.must(r.api.Tracker().Add(pendingPod("web", "1", r.clock.Now().Add(-time.Minute))))
+	<-r.watches.wake
+}
+
+func valueOf(metric prometheus.Metric) float64 {
+	var m dto.Metric
+	_ = metric.Write(&m)
+	return m.GetCounter().GetValue() + m.GetGauge().GetValue()
+}
+
+func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
+	r := newRig(t).started()
+	r.must(os.WriteFile(filepath.Join(r.dir, "machines", "other"), nil, 0o644))
+	r.join(1, "byhand")
+	r.addPod()
+	r.stepAfter(0)
+	name := r.machines()[0]
+	r.awaitEvent("TriggeredScaleUp", "Pool burst starts machine "+name)
+	tokens, err := r.store.Tokens(t.Context())
+	r.must(err)
+	userData, err := os.ReadFile(filepath.Join(r.dir, "machines", name))
+	r.must(err)
+	if len(tokens) != 1 || tokens[0].Machine() != name || tokens[0].Limit.Uses != 1 || !strings.Contains(string(userData), "tombolo1."+tokens[0].ID) {
+		t.Fatalf("tokens = %+v for machine %s with the user data\n%s", tokens, name, userData)
+	}
+
+	r.join(0, tokens[0].ID)
+	r.must(r.api.CoreV1().Pods("app").Delete(t.Context(), "web", metav1.DeleteOptions{}))
+	r.eventually("the pod is gone", func() bool { return len(r.watches.pods.GetStore().List()) == 0 })
+	r.stepAfter(0)
+	r.stepAfter(time.Hour)
+	if ready, seconds := valueOf(r.metrics.machines.WithLabelValues(stateReady)), valueOf(r.metrics.seconds); ready != 1 || seconds != 3600 {
+		t.Errorf("%v machines are ready after %v machine-seconds", ready, seconds)
+	}
+	if node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{}); err != nil || !node.Spec.Unschedulable {
+		t.Fatalf("the idle Node is not cordoned: %v", err)
+	}
+
+	// The watch has not delivered a pod that the API server has.
+	var hidden atomic.Bool
+	hidden.Store(true)
+	r.api.Lock()
+	r.api.ReactionChain = slices.Insert(r.api.ReactionChain, 0, clienttesting.Reactor(&clienttesting.SimpleReactor{
+		Verb: "list", Resource: "pods", Reaction: func(clienttesting.Action) (bool, runtime.Object, error) {
+			return hidden.Load(), &v1.PodList{Items: []v1.Pod{{Spec: v1.PodSpec{NodeName: "burst-0"}}}}, nil
+		},
+	}))
+	r.api.Unlock()
+	r.eventually("the cordon is cached", func() bool {
+		return slices.ContainsFunc(cached[*v1.Node](r.watches.nodes), func(n *v1.Node) bool { return n.Spec.Unschedulable })
+	})
+	r.stepAfter(time.Minute)
+	if node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{}); err != nil || node.Spec.Unschedulable {
+		t.Fatalf("the Node with a pod is still cordoned: %v", err)
+	}
+	hidden.Store(false)
+
+	r.eventually("the machine is deleted", func() bool { r.stepAfter(time.Minute); return len(r.machines()) == 1 })
+	r.stepAfter(0)
+	tokens, slots, err := r.store.Read(t.Context())
+	r.must(err)
+	stored, _, err := r.readState(t.Context())
+	r.must(err)
+	if r.machines()[0] != "other" || len(tokens)+len(stored.Machines) > 0 || slots[0].Claim.Released == "" || slots[1].Claim.Released != "" {
+		t.Errorf("machines = %v, tokens = %v, state = %+v, claims = %+v and %+v", r.machines(), tokens, stored, slots[0].Claim, slots[1].Claim)
+	}
+}
+
+func TestDriverFailureIsAnEventWithoutTheToken(t *testing.T) {
+	for _, verb := range []string{verbList, verbCreate} {
+		r := newRig(t).started()
+		r.must(os.WriteFile(filepath.Join(r.dir, "fail-"+verb), nil, 0o644))
+		r.addPod()
+		r.stepAfter(0)
+		r.stepAfter(0)
+		if message := r.awaitEvent("DriverFailed", "quota exceeded"); tokenSecret.MatchString(message) {
+			t.Errorf("%s: the event contains a token: %s", verb, message)
+		}
+		r.awaitEvent("NotTriggerScaleUp", "Pool burst starts no machine")
+		tokens, err := r.store.Tokens(t.Context())
+		if r.must(err); len(tokens)+len(r.machines()) > 0 || valueOf(r.metrics.driverErrors.WithLabelValues(verb)) == 0 {
+			t.Errorf("%s: tokens = %v and machines = %v, or the error was not counted", verb, tokens, r.machines())
+		}
+	}
+}
+
+var tokenSecret = regexp.MustCompile(`tombolo1\.\w+\.[\w-]{20}`)
+
+func TestStepWithoutAStoredStateHasNoEffect(t *testing.T) {
+	for want, change := range map[string]func(*rig){
+		"another leader": func(r *rig) {
+			r.api.PrependReactor("update", "configmaps", func(action clienttesting.Action) (bool, runtime.Object, error) {
+				return true, nil, apierrors.NewConflict(action.GetResource().GroupResource(), "", errors.New("another leader"))
+			})
+		},
+		"newer release": func(r *rig) {
+			_, err := r.api.CoreV1().ConfigMaps("ns").Update(t.Context(), &v1.ConfigMap{
+				ObjectMeta: metav1.ObjectMeta{Name: "state-autoscaler"}, Data: map[string]string{stateKey: `{"version":"2"}`},
+			}, metav1.UpdateOptions{})
+			r.must(err)
+		},
+	} {
+		r := newRig(t)
+		change(r)
+		r.started().addPod()
+		if _, err := r.step(t.Context()); err == nil || !strings.Contains(err.Error(), want) || len(r.machines()) > 0 {
+			t.Errorf("error = %v and machines = %v, want %q and none", err, r.machines(), want)
+		}
+	}
+}
+
+func TestRunLeadsAndGivesUpTheLease(t *testing.T) {
+	r := newRig(t)
+	r.Min = 1
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan error, 1)
+	go func() { done <- Run(ctx, r.Options) }()
+	r.eventually("the minimum exists", func() bool { return len(r.machines()) == 1 })
+	cancel()
+	err := <-done
+	lease, getErr := r.api.CoordinationV1().Leases("ns").Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
+	if r.must(getErr); !errors.Is(err, context.Canceled) || *lease.Spec.HolderIdentity != "" {
+		t.Errorf("error = %v, holder = %q", err, *lease.Spec.HolderIdentity)
+	}
+}
+
+func TestPodEventsAreRateLimitedAndNotRepeated(t *testing.T) {
+	recorder := record.NewFakeRecorder(1000)
+	e := &events{recorder: recorder}
+	var verdicts []verdict
+	for i := range podEventsPerStep + 10 {
+		verdicts = append(verdicts, verdict{pod: pendingPod(fmt.Sprint(i), "1", epoch), message: "why"})
+	}
+	for _, want := range []int{podEventsPerStep, len(verdicts), len(verdicts)} {
+		if e.explain(epoch, verdicts); len(recorder.Events) != want {
+			t.Errorf("%d events, want %d", len(recorder.Events), want)
+		}
+	}
+}
+
+func TestDaemonSetRequestsDefaultToLimits(t *testing.T) {
+	set := &appsv1.DaemonSet{}
+	set.Spec.Template.Spec.Containers = []v1.Container{{Resources: v1.ResourceRequirements{
+		Limits: resources("cpu", "2", "memory", "1Gi"), Requests: resources("cpu", "1"),
+	}}}
+	if got := requestsOf(strip(set, "burst").(*v1.Pod)); got.Cpu().String() != "1" || got.Memory().String() != "1Gi" {
+		t.Errorf("requests = %v", got)
+	}
+}
+
+func TestDriverPoolIsStableAndDiffersBetweenClusters(t *testing.T) {
+	secret := types.NamespacedName{Namespace: "ns", Name: "state"}
+	if a, b := driverPool("burst", secret, "a"), driverPool("burst", secret, "b"); a != "burst-7a95bc87" || a == b {
+		t.Errorf("names = %s and %s", a, b)
+	}
+}

@@ -1,0 +1,322 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func resources(pairs ...string) v1.ResourceList {
+	list := v1.ResourceList{}
+	for pair := range slices.Chunk(pairs, 2) {
+		list[v1.ResourceName(pair[0])] = resource.MustParse(pair[1])
+	}
+	return list
+}
+
+func testPolicy() Policy {
+	return Policy{
+		Pool: "burst", Max: 3, IdleTime: 2 * time.Minute, ScaleUpDelay: 10 * time.Second, JoinTimeout: 5 * time.Minute, DriverTimeout: time.Minute,
+		Template: Template{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+	}
+}
+
+func pendingPod(name, cpu string, since time.Time) *v1.Pod {
+	return &v1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name, UID: types.UID(name)},
+		Spec:       v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
+		Status: v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{
+			Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable, LastTransitionTime: metav1.NewTime(since),
+		}}},
+	}
+}
+
+func ownedBy(pod *v1.Pod, kind string) *v1.Pod {
+	pod.OwnerReferences = []metav1.OwnerReference{{Kind: kind, UID: types.UID(kind), Controller: new(true)}}
+	return pod
+}
+
+// vm is a machine in the simulated cloud, and what the pool knows of it. Its Node has its name.
+type vm struct {
+	// The machine exists from created until gone, if that is set. The list shows it from visible until hidden.
+	created, visible, boots, gone, hidden time.Time
+	token, used, released                 bool
+	// claimLost is when a lost claim returns, and offline when a disconnected host does.
+	claimLost, offline        time.Time
+	node, cordoned, protected bool
+}
+
+// world simulates a cloud, a pool and a scheduler around decide, and checks the money rules at every effect.
+type world struct {
+	t testing.TB
+	Policy
+	now     time.Time
+	random  *rand.Rand
+	slots   int
+	vms     map[string]*vm
+	pods    []*v1.Pod
+	stored  []byte
+	results map[string]result
+	serial  int
+	last    plan
+	// creates counts the calls of create.
+	creates int
+
+	// faults is the probability of each fault in a step. The others are faults that last.
+	faults                               float64
+	listFails, listEmpty, broken, noCash bool
+	// evicts is true if the pods of a destroyed machine are evicted after five minutes.
+	evicts bool
+	// places reports whether the scheduler accepts a node for a pod that fits it.
+	places func(pod *v1.Pod, neighbors []*v1.Pod) bool
+}
+
+func newWorld(t testing.TB, seed uint64) *world {
+	return &world{
+		t: t, Policy: testPolicy(), now: epoch, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
+		places: func(*v1.Pod, []*v1.Pod) bool { return true },
+	}
+}
+
+func (w *world) fault() bool { return w.random.Float64() < w.faults }
+
+func (w *world) within(limit time.Duration) time.Time {
+	return w.now.Add(time.Duration(w.random.Int64N(int64(limit))))
+}
+
+func (w *world) names() []string { return slices.Sorted(maps.Keys(w.vms)) }
+
+func (w *world) addPods(n int, cpu string) []*v1.Pod {
+	for range n {
+		w.serial++
+		w.pods = append(w.pods, pendingPod(fmt.Sprint("pod-", w.serial), cpu, w.now))
+	}
+	return w.pods[len(w.pods)-n:]
+}
+
+func (w *world) podsOn(node string) (pods []*v1.Pod) {
+	for _, pod := range w.pods {
+		if pod.Spec.NodeName == node {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
+}
+
+// alive returns the machines that cost money, or will because their creation is in flight.
+func (w *world) alive() []string {
+	return slices.DeleteFunc(w.names(), func(name string) bool { return w.vms[name].created.IsZero() || !w.vms[name].gone.IsZero() })
+}
+
+func (w *world) connected(m *vm) bool {
+	return m.node && !w.now.Before(m.offline) && (m.gone.IsZero() || w.now.Sub(m.gone) < 25*time.Second)
+}
+
+func (w *world) destroy(m *vm) {
+	if m.gone.IsZero() && !m.created.IsZero() && !w.now.Before(m.created) {
+		m.gone, m.hidden = w.now, w.within(40*time.Second)
+	}
+}
+
+// advance lets time pass, hosts join and the scheduler place pods.
+func (w *world) advance(d time.Duration) {
+	w.now = w.now.Add(d)
+	for _, name := range w.names() {
+		m := w.vms[name]
+		if m.token && !m.used && m.gone.IsZero() && !m.boots.IsZero() && !w.now.Before(m.boots) {
+			m.used, m.node = true, true
+		}
+		if !m.token && !m.node && !m.hidden.IsZero() && w.now.Sub(m.hidden) > time.Minute {
+			delete(w.vms, name)
+			continue
+		}
+		if w.evicts && !m.gone.IsZero() && w.now.Sub(m.gone) > 5*time.Minute {
+			w.evict(name)
+		}
+		if w.connected(m) && !m.cordoned {
+			w.schedule(name)
+		}
+	}
+}
+
+func (w *world) schedule(node string) {
+	for _, pod := range w.podsOn("") {
+		neighbors, used := w.podsOn(node), pod.Spec.Containers[0].Resources.Requests.Cpu().MilliValue()
+		for _, other := range neighbors {
+			used += other.Spec.Containers[0].Resources.Requests.Cpu().MilliValue()
+		}
+		if used <= 4000 && w.places(pod, neighbors) {
+			pod.Spec.NodeName = node
+		}
+	}
+}
+
+func (w *world) observe() observation {
+	o := observation{results: w.results, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
+	if w.stored != nil {
+		if err := json.Unmarshal(w.stored, &o.state); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	if !w.listFails && !w.fault() {
+		o.listed = map[string]bool{}
+	}
+	for range maxCalls {
+		w.serial++
+		o.newNames = append(o.newNames, "m"+strconv.Itoa(w.serial))
+	}
+	for _, name := range w.names() {
+		m := w.vms[name]
+		if o.listed != nil && !w.listEmpty && !m.created.IsZero() && !w.now.Before(m.visible) && (m.gone.IsZero() || w.now.Before(m.hidden)) {
+			o.listed[name] = true
+		}
+		view := member{token: m.token, used: m.token && m.used, released: m.released}
+		if m.node {
+			if o.freeSlots--; m.cordoned {
+				o.cordoned = append(o.cordoned, name)
+			}
+			if w.now.Before(m.claimLost) {
+				o.unexplained = o.unexplained || len(w.podsOn(name)) > 0
+			} else {
+				view.named = true
+				view.claims, view.absent, view.node, view.pods = []claim{{id: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
+			}
+		}
+		o.members[name] = view
+	}
+	return o
+}
+
+func (w *world) nodeOf(name string) *v1.Node {
+	m := w.vms[name]
+	node := &v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{annotationScaleDownDisabled: fmt.Sprint(m.protected)}},
+		Spec:       v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+	}
+	if w.connected(m) {
+		node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}
+	}
+	return node
+}
+
+// step mirrors scaler.step. A fault kills the process before any of its effects.
+func (w *world) step() {
+	o := w.observe()
+	p := decide(w.Policy, o)
+	w.last = p
+	text, _ := json.Marshal(p.state)
+	if o.listed == nil {
+		o.state.Version = stateVersion
+		if before, _ := json.Marshal(o.state); string(before) != string(text) || len(slices.Concat(p.create, p.remove, p.cordon, p.uncordon)) > 0 {
+			w.t.Fatalf("%s: a failed list led to %+v", w.now, p)
+		}
+		return
+	}
+	effects := []func(){func() { w.stored, w.results = text, map[string]result{} }}
+	for _, name := range p.create {
+		effects = append(effects, func() { w.vms[name] = &vm{token: true} }, func() { w.create(name) })
+	}
+	for _, node := range p.cordon {
+		effects = append(effects, func() { w.schedule(node); w.vms[node].cordoned = true }) // a binding may be in flight
+	}
+	for _, node := range p.uncordon {
+		effects = append(effects, func() { w.vms[node].cordoned = false })
+	}
+	for _, name := range p.remove {
+		if w.vms[name] == nil {
+			w.vms[name] = &vm{}
+		}
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) }, func() { w.remove(name) })
+	}
+	for _, effect := range append(effects, func() {}) {
+		if w.fault() {
+			w.results = nil
+			w.advance(15 * time.Second)
+			return
+		}
+		effect()
+	}
+}
+
+func (w *world) create(name string) {
+	m := w.vms[name]
+	w.creates++
+	if w.results[name] = created; w.noCash || w.fault() {
+		if w.results[name] = createFailed; w.noCash || w.random.IntN(2) == 0 {
+			return
+		}
+	}
+	// The cloud may act after the call has ended, and list the machine later still.
+	m.created = w.within(10 * time.Second)
+	if m.visible = w.within(45 * time.Second).Add(10 * time.Second); !w.broken && !w.fault() {
+		m.boots = w.within(time.Minute).Add(10 * time.Second)
+	}
+	if alive := w.alive(); len(alive) > w.Max {
+		w.t.Fatalf("%s: the machines %v exceed the maximum of %d", w.now, alive, w.Max)
+	}
+}
+
+func (w *world) checkUnused(name string) {
+	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || len(w.podsOn(name)) > 0) {
+		w.t.Fatalf("%s: machine %s is removed while it is in use: %+v\n%s", w.now, name, m, w.stored)
+	}
+}
+
+func (w *world) release(name string, view member) {
+	if w.checkUnused(name); len(view.claims) > 0 {
+		w.free(name)
+	}
+}
+
+// free does what the pool does after a release. Controllers replace the pods.
+func (w *world) free(name string) {
+	m := w.vms[name]
+	m.node, m.cordoned, m.released = false, false, true
+	w.evict(name)
+}
+
+func (w *world) evict(name string) {
+	for _, pod := range w.podsOn(name) {
+		pod.Spec.NodeName, pod.Status.Conditions[0].LastTransitionTime = "", metav1.NewTime(w.now)
+	}
+}
+
+func (w *world) remove(name string) {
+	w.checkUnused(name)
+	if w.fault() {
+		return
+	}
+	if w.destroy(w.vms[name]); !w.fault() {
+		w.results[name] = deleted
+	}
+}
+
+func (w *world) run(d time.Duration) {
+	for end := w.now.Add(d); w.now.Before(end); {
+		w.step()
+		w.advance(w.last.next)
+	}
+}
+
+// expect checks the numbers of machines and of pending pods.
+func (w *world) expect(when string, machines, pending int) {
+	w.t.Helper()
+	if len(w.alive()) != machines || len(w.podsOn("")) != pending {
+		w.t.Fatalf("%s: the machines are %v and %d pods are pending, want %d and %d\n%s", when, w.alive(), len(w.podsOn("")), machines, pending, w.stored)
+	}
+}
