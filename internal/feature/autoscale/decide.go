@@ -227,9 +227,10 @@ func (d *decision) act() {
 				d.plan.cordon = append(d.plan.cordon, view.node.Name)
 			}
 		case deleting:
-			remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, d.listedAt.Before(m.Appears)
+			remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, !m.Appears.IsZero()
 			switch {
-			case !remains && !mayAppear && d.results[name] == deleted:
+			// Only a call of delete that began when the machine could no longer appear is final.
+			case !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted:
 				delete(d.machines, name)
 			case d.mayBeInUse(view) && !m.Deleted:
 			case remains || !mayAppear || !m.Deleted:

@@ -42,14 +42,15 @@ func (d *decision) track(name string) {
 	case deleted:
 		m.Deleted = true
 	}
-	if d.listed[name] {
-		m.Appears, m.Unlisted = time.Time{}, false
+	if d.listed[name] || !d.listedAt.Before(m.Appears) {
+		m.Appears = time.Time{}
 	}
+	m.Unlisted = m.Unlisted && !d.listed[name]
 	if m.Ready.IsZero() && view.ready() && m.Phase == running {
 		m.Ready, d.plan.state.Create.Failures = d.now, 0
 		d.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", name, view.node.Name, d.now.Sub(m.Created).Round(time.Second))
 	}
-	m.Missing = d.since(!d.listed[name] && !d.listedAt.Before(m.Appears), m.Missing)
+	m.Missing = d.since(!d.listed[name] && m.Appears.IsZero(), m.Missing)
 	m.Unclaimed = d.since(len(view.claims) == 0, m.Unclaimed)
 	m.Cordoned = d.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
 	if m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle); !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {

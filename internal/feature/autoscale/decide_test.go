@@ -197,6 +197,19 @@ func TestPodDuringTheCordonKeepsTheMachine(t *testing.T) {
 	}
 }
 
+func TestDeleteBeforeAMachineCanAppearIsNotFinal(t *testing.T) {
+	w := newWorld(t, 1)
+	o := w.observe()
+	o.state.Machines, o.results = map[string]machine{"late": {Phase: deleting, Appears: w.now, Deleted: true}}, map[string]result{"late": deleted}
+	p := decide(w.Policy, o)
+	if len(p.remove) != 1 || len(p.state.Machines) != 1 {
+		t.Fatalf("remove = %v and machines = %v, want a second call of delete", p.remove, p.state.Machines)
+	}
+	if o.state = p.state; len(decide(w.Policy, o).state.Machines) > 0 {
+		t.Error("the record outlives the second call")
+	}
+}
+
 func TestFutileMachinesBackOff(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup func(*world)

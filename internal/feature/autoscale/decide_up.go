@@ -42,6 +42,7 @@ func (d *decision) reject(pod *v1.Pod, why string) {
 func (d *decision) scaleUp() (needed map[string]bool) {
 	shape := newShape(d.Template, d.daemons)
 	candidates := d.candidates(shape)
+	d.keepBackoffs(candidates)
 	bins := d.bins(shape, candidates)
 	needed = map[string]bool{}
 	allowed, limit := d.allowance()
@@ -128,22 +129,35 @@ func (d *decision) candidates(shape shape) (candidates []candidate) {
 	return candidates
 }
 
-// bins returns the room on the machines that are idle, new or booting. It backs off the pods that the scheduler has declined to place
-// on such a node. The room on other nodes is not counted, because the scheduler knows of it.
-func (d *decision) bins(shape shape, candidates []candidate) (bins []bin) {
+// keepBackoffs drops the backoffs of the groups that have no pending pod.
+func (d *decision) keepBackoffs(candidates []candidate) {
 	d.plan.state.Groups = map[string]retry{}
 	for _, c := range candidates {
 		if b, ok := d.state.Groups[groupOf(c.pod)]; ok {
 			d.plan.state.Groups[groupOf(c.pod)] = b
 		}
 	}
+}
+
+// settle reports whether the scheduler's time to use a new node ends in this step.
+func (d *decision) settle(name string, shape shape) bool {
+	m := d.machines[name]
+	// A device plugin publishes its resources only some time after the node is Ready.
+	if m.Settled || !d.lasted(m.Ready, settleTime) || !shape.offeredBy(d.members[name].node) && !d.lasted(m.Created, d.JoinTimeout) {
+		return false
+	}
+	m.Settled = true
+	d.machines[name] = m
+	return true
+}
+
+// bins returns the room on the machines that are idle, new or booting. It backs off the pods that the scheduler has declined to place
+// on such a node. The room on other nodes is not counted, because the scheduler knows of it.
+func (d *decision) bins(shape shape, candidates []candidate) (bins []bin) {
 	for _, name := range d.names {
+		settles := d.settle(name, shape)
 		m, view := d.machines[name], d.members[name]
 		b := bin{name: name, room: shape.roomAfter(view.pods)}
-		// A device plugin publishes its resources only some time after the node is Ready.
-		settles := !m.Settled && d.lasted(m.Ready, settleTime) && (shape.offeredBy(view.node) || d.lasted(m.Created, d.JoinTimeout))
-		m.Settled = m.Settled || settles
-		d.machines[name] = m
 		switch {
 		case m.Phase == deleting || !m.Missing.IsZero() && !view.connected():
 		case !m.Settled:

@@ -71,12 +71,9 @@ func (w *world) disturb() {
 	case 8:
 		m.claimLost = w.within(2 * w.JoinTimeout)
 	case 9:
-		// While the list lies, a disconnected host cannot be told from a vanished one.
-		if !w.listEmpty && !w.now.Before(m.visible) {
-			m.offline = w.within(4 * time.Minute)
-		}
+		w.disconnect(m)
 	case 10:
-		w.listEmpty = !w.listEmpty && !w.anyVM(func(m *vm) bool { return w.now.Before(m.offline) || w.now.Before(m.claimLost) })
+		w.toggleEmptyList()
 	case 11:
 		m.protected = m.node && !m.cordoned && !w.now.Before(m.claimLost) && len(w.podsOn(name)) > 0
 	case 12, 13:
@@ -87,6 +84,17 @@ func (w *world) disturb() {
 	if w.listEmpty || m.protected {
 		m.claimLost = time.Time{}
 	}
+}
+
+// disconnect and toggleEmptyList exclude each other: while the list lies, a disconnected host cannot be told from a vanished one.
+func (w *world) disconnect(m *vm) {
+	if !w.listEmpty && !w.now.Before(m.visible) {
+		m.offline = w.within(4 * time.Minute)
+	}
+}
+
+func (w *world) toggleEmptyList() {
+	w.listEmpty = !w.listEmpty && !w.anyVM(func(m *vm) bool { return w.now.Before(m.offline) || w.now.Before(m.claimLost) })
 }
 
 func (w *world) anyVM(is func(*vm) bool) bool {

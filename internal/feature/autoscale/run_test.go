@@ -65,7 +65,7 @@ func newRig(t *testing.T) *rig {
 	meta := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: "ns", Name: name, Annotations: map[string]string{"tombolo.dev/pool-address": "127.0.0.1:1"}}
 	}
-	r.api = fake.NewSimpleClientset( //nolint:staticcheck // field management is slow, and no test applies
+	r.api = fake.NewSimpleClientset(
 		&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system", UID: "cluster"}}, &v1.ConfigMap{ObjectMeta: meta("state-autoscaler")},
 		&v1.Secret{ObjectMeta: meta("state"), Data: map[string][]byte{"version": []byte("1"), "ca.crt": ca.Pair().CertificatePEM, "ca.key": ca.Pair().KeyPEM}},
 		&coordinationv1.Lease{ObjectMeta: meta("state-0")}, &coordinationv1.Lease{ObjectMeta: meta("state-1")},

@@ -46,7 +46,7 @@ const (
 type machine struct {
 	Phase   phase     `json:"phase"`
 	Created time.Time `json:"created"`
-	// Appears is the latest time at which the list may first show the machine. It is zero once the list has.
+	// Appears is the latest time at which the list may first show the machine. It is zero after that, or once the list has.
 	Appears time.Time `json:"appears,omitzero"`
 	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
 	Ready   time.Time `json:"ready,omitzero"`

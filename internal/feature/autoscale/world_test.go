@@ -267,7 +267,7 @@ func (w *world) create(name string) {
 		m.boots = w.within(time.Minute).Add(10 * time.Second)
 	}
 	if alive := w.alive(); len(alive) > w.Max {
-		w.t.Fatalf("%s: the machines %v exceed the maximum of %d", w.now, alive, w.Max)
+		w.t.Fatalf("%s: the machines %v exceed the maximum of %d (empty list: %t)\n%s", w.now, alive, w.Max, w.listEmpty, w.stored)
 	}
 }
 
