@@ -172,7 +172,7 @@ func (c *hostCloud) requireIdle(name string) {
 func (c *hostCloud) powerOff(name string) {
 	m := c.settledMachine(name)
 	c.mu.Lock()
-	present := c.machines[name] != nil
+	present := m != nil && c.machines[name] == m
 	delete(c.machines, name)
 	c.mu.Unlock()
 	if !present || m.host == nil {
