@@ -27,6 +27,7 @@ const (
 	shortPeriod = 2 * time.Second
 
 	createBackoff, maxCreateBackoff = 30 * time.Second, 30 * time.Minute
+	deleteBackoff, maxDeleteBackoff = 30 * time.Second, 15 * time.Minute
 	groupBackoff, maxGroupBackoff   = 5 * time.Minute, 2 * time.Hour
 )
 
@@ -66,6 +67,7 @@ const (
 	created result = iota + 1
 	createFailed
 	deleted
+	deleteFailed
 )
 
 // member is the pool's and the cluster's view of one machine.
@@ -229,6 +231,7 @@ func (d *decision) act() {
 		case deleting:
 			remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, !m.Appears.IsZero()
 			switch {
+			case m.Unlisted && m.Deleted && !remains, d.now.Before(m.Delete.Until):
 			// Only a call of delete that began when the machine could no longer appear is final.
 			case !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted:
 				delete(d.machines, name)

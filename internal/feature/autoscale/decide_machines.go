@@ -13,6 +13,7 @@ import (
 const (
 	annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 	reasonNeverJoined           = "MachineNeverJoined"
+	reasonListIncomplete        = "DriverListIncomplete"
 )
 
 // connected reports whether the machine evidently exists. A claim is not enough, because its slot's pod may be down.
@@ -40,7 +41,9 @@ func (d *decision) track(name string) {
 	case created, createFailed:
 		m.Appears = d.listedAt.Add(listLag)
 	case deleted:
-		m.Deleted = true
+		m.Deleted, m.Delete = true, retry{}
+	case deleteFailed:
+		m.Delete = m.Delete.fail(d.now, deleteBackoff, maxDeleteBackoff)
 	}
 	if d.listed[name] || !d.listedAt.Before(m.Appears) {
 		m.Appears = time.Time{}
@@ -52,15 +55,17 @@ func (d *decision) track(name string) {
 	}
 	m.Missing = d.since(!d.listed[name] && m.Appears.IsZero(), m.Missing)
 	m.Unclaimed = d.since(len(view.claims) == 0, m.Unclaimed)
+	m.NotReady = d.since(!view.ready(), m.NotReady)
 	m.Cordoned = d.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
 	if m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle); !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
 		m.Idle = view.lastBusy
 	}
 	if m.Phase != deleting && !m.Missing.IsZero() && view.connected() {
-		if d.listDoubted = true; d.lasted(m.Missing, noticeTime) {
-			m.Unlisted = true
-			d.notify(v1.EventTypeWarning, "DriverListIncomplete", "The driver does not list machine %s, although its node %s is Ready", name, view.node.Name)
-		}
+		d.listDoubted, m.Unlisted = true, m.Unlisted || d.lasted(m.Missing, noticeTime)
+	}
+	if m.Unlisted {
+		d.notify(v1.EventTypeWarning, reasonListIncomplete, "The driver did not list machine %s while its node was Ready, so it counts toward the maximum: "+
+			"correct the driver's list, or delete the machine by hand and then remove the key %s from this ConfigMap", name, stateKey)
 	}
 	d.machines[name] = m
 }
@@ -127,8 +132,11 @@ func (d *decision) scaleDown(needed map[string]bool) {
 		if m.Phase == deleting {
 			continue
 		}
-		// A node that is not Ready does not count toward the minimum, so that it is replaced.
-		idle := m.Settled && d.lasted(m.Idle, d.IdleTime) && !view.protected() && !needed[name] && (spare > 0 || !view.ready())
+		// A node that is not Ready does not count toward the minimum. It is replaced only after the idle time, as its link may return.
+		surplus := spare > 0 || !view.ready() && (spare == 0 || d.lasted(m.NotReady, d.IdleTime))
+		// The removal waits until track knows whether the list misses the machine, which a call of delete would miss too.
+		doubted := view.connected() && !d.listed[name] && !m.Unlisted
+		idle := m.Settled && d.lasted(m.Idle, d.IdleTime) && !view.protected() && !needed[name] && surplus && !doubted
 		switch {
 		case !idle:
 			m.Phase, m.Cordoned = running, time.Time{}

@@ -143,6 +143,11 @@ func TestMachineLifecycle(t *testing.T) {
 			w.run(3 * time.Minute)
 			m.offline = w.now.Add(time.Hour)
 		}, time.Hour, true, 1},
+		"short outage at the minimum": {func(w *world, m *vm) {
+			w.pods, w.Min = nil, 1
+			w.run(2 * w.IdleTime)
+			m.offline = w.now.Add(w.IdleTime - period)
+		}, time.Hour, true, 1},
 		"idle and disconnected at the minimum": {func(w *world, m *vm) {
 			w.pods, w.Min, m.offline = nil, 1, w.now.Add(time.Hour)
 		}, 5 * time.Minute, false, 1},
@@ -207,6 +212,62 @@ func TestDeleteBeforeAMachineCanAppearIsNotFinal(t *testing.T) {
 	}
 	if o.state = p.state; len(decide(w.Policy, o).state.Machines) > 0 {
 		t.Error("the record outlives the second call")
+	}
+}
+
+func TestUnlistedMachinesCountUntilTheyAreListedOrCleared(t *testing.T) {
+	for name, remedy := range map[string]func(*world){
+		"the driver is corrected": func(*world) {},
+		"an administrator clears the state": func(w *world) {
+			for _, m := range w.vms {
+				w.destroy(m)
+			}
+			w.stored = nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.IdleTime, w.listEmpty, w.deleteMisses = time.Second, true, true
+			for range w.Max + 2 { // the world checks the maximum
+				w.addPods(1, "3")
+				w.run(90 * time.Second)
+				w.pods = nil
+				w.run(10 * time.Minute)
+			}
+			if w.expect("with the faulty driver", w.Max, 0); w.deletes != w.Max {
+				t.Errorf("%d calls of delete, want %d", w.deletes, w.Max)
+			}
+			w.listEmpty, w.deleteMisses = false, false
+			remedy(w)
+			w.run(2 * w.JoinTimeout)
+			if w.expect("after the remedy", 0, 0); len(w.last.state.Machines) > 0 {
+				t.Errorf("records remain: %s", w.stored)
+			}
+		})
+	}
+}
+
+func TestFailingDeleteBacksOff(t *testing.T) {
+	w, _ := busyWorld(t)
+	w.pods, w.deleteFails = nil, true
+	if w.run(time.Hour); w.deletes < 5 || w.deletes > 9 {
+		t.Errorf("%d calls of delete in an hour, want 5 to 9", w.deletes)
+	}
+	w.deleteFails = false
+	w.run(maxDeleteBackoff + period)
+	w.expect("after the driver has recovered", 0, 0)
+}
+
+func TestGroupBackoffLastsUntilItExpires(t *testing.T) {
+	w := newWorld(t, 1)
+	w.stored = fmt.Appendf(nil, `{"version":"1","groups":{"Job":{"failures":1,"until":%q}}}`, timestamp(w.now.Add(groupBackoff)))
+	w.run(time.Minute)
+	ownedBy(w.addPods(1, "1")[0], "Job")
+	w.run(time.Minute)
+	w.expect("during the backoff", 0, 1)
+	w.pods = nil
+	if w.run(groupBackoff); len(w.last.state.Groups) > 0 {
+		t.Errorf("the backoff outlives its end: %s", w.stored)
 	}
 }
 

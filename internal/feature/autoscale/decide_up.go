@@ -129,9 +129,14 @@ func (d *decision) candidates(shape shape) (candidates []candidate) {
 	return candidates
 }
 
-// keepBackoffs drops the backoffs of the groups that have no pending pod.
+// keepBackoffs drops the backoffs that have expired, unless their group has a pending pod, whose next backoff must be longer.
 func (d *decision) keepBackoffs(candidates []candidate) {
 	d.plan.state.Groups = map[string]retry{}
+	for group, b := range d.state.Groups {
+		if d.now.Before(b.Until) {
+			d.plan.state.Groups[group] = b
+		}
+	}
 	for _, c := range candidates {
 		if b, ok := d.state.Groups[groupOf(c.pod)]; ok {
 			d.plan.state.Groups[groupOf(c.pod)] = b

@@ -89,7 +89,7 @@ func (s *scaler) remove(ctx context.Context, name string, view member) (result, 
 		return 0, fmt.Errorf("releasing machine %s: %w", name, err)
 	}
 	if !s.called(ctx, verbDelete, s.driver.Delete(ctx, name)) {
-		return 0, nil
+		return deleteFailed, nil
 	}
 	return deleted, nil
 }

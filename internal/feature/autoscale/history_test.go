@@ -31,6 +31,7 @@ func TestRandomHistories(t *testing.T) {
 			w.addPods(w.Max, "3")
 			w.run(2*w.JoinTimeout + w.IdleTime) // the last lost claim returns
 			for end := w.now.Add(maxCreateBackoff + 2*w.JoinTimeout); w.now.Before(end) && (len(w.podsOn("")) > 0 || len(w.alive()) < w.Max); {
+				w.clearUnlisted()
 				w.run(time.Minute)
 			}
 			w.expect("after the faults", w.Max, 0)
@@ -99,6 +100,16 @@ func (w *world) toggleEmptyList() {
 
 func (w *world) anyVM(is func(*vm) bool) bool {
 	return slices.ContainsFunc(w.alive(), func(name string) bool { return is(w.vms[name]) })
+}
+
+// clearUnlisted does what the event DriverListIncomplete asks of an administrator once the machine is gone.
+func (w *world) clearUnlisted() {
+	for _, m := range w.last.state.Machines {
+		if m.Unlisted && m.Deleted {
+			w.loseState(false)
+			return
+		}
+	}
 }
 
 // loseState empties the ConfigMap, and with tokens the Secret too. A machine that then has no trace at all cannot be counted, so the

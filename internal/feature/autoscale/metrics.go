@@ -53,7 +53,7 @@ func newMetrics(registerer prometheus.Registerer, pool string, maxMachines int) 
 		driverCalls: factory.NewCounterVec(prometheus.CounterOpts(opts("tombolo_autoscaler_driver_calls_total",
 			"Calls of the driver by verb.")), []string{"verb"}),
 		driverErrors: factory.NewCounterVec(prometheus.CounterOpts(opts("tombolo_autoscaler_driver_errors_total",
-			"Calls of the driver that failed, timed out or printed malformed output, by verb.")), []string{"verb"}),
+			"Calls of the driver that failed, timed out or printed malformed or incomplete output, by verb.")), []string{"verb"}),
 	}
 	for _, verb := range []string{verbCreate, verbDelete, verbList} {
 		m.driverCalls.WithLabelValues(verb)

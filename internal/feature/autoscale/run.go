@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -181,6 +182,9 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		if s.events.notify(n); n.reason == reasonNeverJoined {
 			s.metrics.joinFailures.Inc()
 		}
+	}
+	if slices.ContainsFunc(p.notices, func(n notice) bool { return n.reason == reasonListIncomplete }) {
+		s.metrics.driverErrors.WithLabelValues(verbList).Inc()
 	}
 	s.events.explain(o.now, p.verdicts)
 	if o.listed != nil {

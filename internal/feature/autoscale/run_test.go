@@ -237,6 +237,21 @@ func TestDriverFailureIsAnEventWithoutTheToken(t *testing.T) {
 	}
 }
 
+func TestUnlistedMachineIsAListError(t *testing.T) {
+	r := newRig(t).started()
+	_, object, err := r.readState(t.Context())
+	r.must(err)
+	unlisted := map[string]machine{r.machineName("a"): {Phase: deleting, Unlisted: true}}
+	r.must(r.writeState(t.Context(), object, state{Version: stateVersion, Machines: unlisted}, false))
+	r.must(os.WriteFile(filepath.Join(r.dir, "fail-delete"), nil, 0o644))
+	r.stepAfter(0)
+	r.stepAfter(0)
+	r.awaitEvent(reasonListIncomplete, "remove the key state")
+	if lists, deletes := valueOf(r.metrics.driverErrors.WithLabelValues(verbList)), valueOf(r.metrics.driverErrors.WithLabelValues(verbDelete)); lists != 2 || deletes != 1 {
+		t.Errorf("list has %v errors and delete %v, want 2 and 1", lists, deletes)
+	}
+}
+
 var tokenSecret = regexp.MustCompile(`tombolo1\.\w+\.[\w-]{20}`)
 
 func TestStepWithoutAStoredStateHasNoEffect(t *testing.T) {

@@ -51,15 +51,19 @@ type machine struct {
 	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
 	Ready   time.Time `json:"ready,omitzero"`
 	Settled bool      `json:"settled,omitempty"`
-	// These are the times since which the machine has been missing from the list, without a claim, idle and cordoned.
+	// These are the times since which the machine has been missing from the list, without a claim, not Ready, idle and cordoned.
 	Missing   time.Time `json:"missing,omitzero"`
 	Unclaimed time.Time `json:"unclaimed,omitzero"`
+	NotReady  time.Time `json:"notReady,omitzero"`
 	Idle      time.Time `json:"idle,omitzero"`
 	Cordoned  time.Time `json:"cordoned,omitzero"`
 	// Unlisted is true if the list has long lacked the machine while its host was connected, and so proves nothing about it.
+	// Neither does a call of delete, so the record stays until the list shows the machine or an administrator removes the state.
 	Unlisted bool `json:"unlisted,omitempty"`
 	// Deleted is true once a call of delete has succeeded.
 	Deleted bool `json:"deleted,omitempty"`
+	// Delete delays the next call of delete after one has failed, because a call that hangs stalls its step.
+	Delete retry `json:"delete,omitzero"`
 }
 
 type retry struct {

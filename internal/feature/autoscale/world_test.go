@@ -74,12 +74,13 @@ type world struct {
 	results map[string]result
 	serial  int
 	last    plan
-	// creates counts the calls of create.
-	creates int
+	// creates and deletes count the calls of the driver.
+	creates, deletes int
 
 	// faults is the probability of each fault in a step. The others are faults that last.
 	faults                               float64
 	listFails, listEmpty, broken, noCash bool
+	deleteFails, deleteMisses            bool
 	// evicts is true if the pods of a destroyed machine are evicted after five minutes.
 	evicts bool
 	// places reports whether the scheduler accepts a node for a pod that fits it.
@@ -298,10 +299,14 @@ func (w *world) evict(name string) {
 
 func (w *world) remove(name string) {
 	w.checkUnused(name)
-	if w.fault() {
+	w.deletes++
+	if w.results[name] = deleteFailed; w.deleteFails || w.fault() {
 		return
 	}
-	if w.destroy(w.vms[name]); !w.fault() {
+	if !w.deleteMisses {
+		w.destroy(w.vms[name])
+	}
+	if !w.fault() {
 		w.results[name] = deleted
 	}
 }
