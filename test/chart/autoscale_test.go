@@ -4,6 +4,7 @@
 package chart
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +34,17 @@ func TestAutoscalerMayChangeOnlyThePoolsObjects(t *testing.T) {
 		if strings.HasSuffix(line, " []") && (has("secrets") || !slices.ContainsFunc([]string{" list ", " watch ", " events "}, has)) {
 			t.Errorf("not limited to names: %s", line)
 		}
+	}
+}
+
+func TestPoolsAdmissionPolicyCoversTheAutoscaler(t *testing.T) {
+	r := release("autoscale")
+	users := `"system:node:burst-1","system:serviceaccount:` + r.Namespace + ":" + autoscaler + `"]`
+	if !slices.ContainsFunc(objects(t, r), func(o *unstructured.Unstructured) bool {
+		conditions, _, _ := unstructured.NestedSlice(o.Object, "spec", "matchConditions")
+		return o.GetKind() == "ValidatingAdmissionPolicy" && strings.Contains(fmt.Sprint(conditions), users)
+	}) {
+		t.Errorf("no policy matches the users %s", users)
 	}
 }
 

@@ -13,11 +13,20 @@ comma-separated key=value:effect. */}}
   "users" (keys $named | sortAlpha | toJson)
   "required" (print (toJson $named) "[request.userInfo.username]")) }}
 {{- end }}
+{{- $autoscalers := dict }}
+{{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
+{{- $_ := set $autoscalers .name (printf "system:serviceaccount:%s:%s" $.Release.Namespace .autoscaler) }}
+{{- end }}
 {{- range .Values.pools }}
+{{- $users := include "tombolo.perSlot" (list (print "system:node:" .name) .size) }}
+{{- /* The autoscaler may patch the pool's Nodes. Its cordons pass, because they change no label and no taint. */}}
+{{- with get $autoscalers .name }}
+{{- $users = append (fromJsonArray $users) . | toJson }}
+{{- end }}
 {{- $policies = append $policies (dict
   "name" (print $prefix "-pool-" .name)
   "labels" (include "tombolo.poolObjectLabels" (dict "root" $ "name" .name))
-  "users" (include "tombolo.perSlot" (list (print "system:node:" .name) .size))
+  "users" $users
   "required" (include "tombolo.requiredTaints" (dict "root" $ "entry" .) | toJson)) }}
 {{- end }}
 {{- range $policies }}
