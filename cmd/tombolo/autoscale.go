@@ -70,7 +70,7 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels of the pool's Nodes, as comma-separated key=value pairs; kubernetes.io/arch defaults to amd64")
 	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints of the pool's Nodes, as comma-separated key=value:effect; "" for none`)
 	fs.StringVar(&o.Endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which machines reach the pool; if unset, the address that the pool's Service states")
-	fs.StringArrayVar(&o.InstallFlags, "install-flag", nil, "flag that machines pass to tombolo host install, e.g. --install-flag=--leave-on-shutdown; can be repeated")
+	fs.StringArrayVar(&o.InstallFlags, "install-flag", nil, "flag that machines pass to tombolo host install, e.g. --install-flag=--proxy=http://proxy.example.com:3128; can be repeated")
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP; if unset, they are not served")
 	o.log.addFlags(fs)
 	cmd.AddCommand(newCheckDriverCommand(p), newCopyBinaryCommand())

@@ -110,6 +110,7 @@ func NotRun() map[Key]string {
 
 		{"docs/burst.md", `   kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
 
+		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap shore-tombolo-burst-autoscaler"}:             "it needs a cloud image and KVM",
 		{"deploy/drivers/README.md", "EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh"}: "it needs EC2; make drivers runs the check against moto",
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
@@ -122,6 +123,7 @@ func NotRun() map[Key]string {
 		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                "it needs systemd: make e2e-vm",
 		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                              "it needs systemd: make e2e-vm",
 
+		{burstGuide, "kubectl create namespace tombolo"}:                                                               "it needs AWS credentials",
 		{burstGuide, `helm install shore charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
 		{burstGuide, "kubectl -n tombolo events --for configmap/shore-tombolo-burst-autoscaler"}:                       "TestAutoscaleWithHelm runs it with its own names",
 
