@@ -86,6 +86,8 @@ func (f *objectWatch[T]) replace(list []T) {
 }
 
 // trimObject strips the managedFields, which are unused.
+//
+//nolint:unparam // typedwatch.Store.Prepare has this signature
 func trimObject[T metav1.Object](object T) (T, error) {
 	object.SetManagedFields(nil)
 	return object, nil

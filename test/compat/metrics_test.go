@@ -56,9 +56,19 @@ func metricNamesIn(file *ast.File) (names []string) {
 		if text := stringValue(node); snakeCase.MatchString(text) {
 			names = append(names, prefix+text)
 		}
-		return !isLogCall(node)
+		return !isLogCall(node) && !isEnvLookup(node)
 	})
 	return names
+}
+
+// isEnvLookup reports whether node reads an environment variable, such as https_proxy.
+func isEnvLookup(node ast.Node) bool {
+	call, ok := node.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	function, ok := call.Fun.(*ast.Ident)
+	return ok && function.Name == "env"
 }
 
 // isLogCall reports whether node calls a logger, whose keys are in snake case as well.
