@@ -20,8 +20,8 @@
 //	<cache>/vm/<key>/apt         Debian's containerd, for a machine that starts without one
 //	<cache>/logs/vm-image.log    what making them has printed
 //
-// The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. A machine writes to a
-// temporary overlay, so the cached disk never changes.
+// The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. The autoscaler's test
+// adds cloud-init, and thus has its own disk. A machine writes to a temporary overlay, so the cached disk never changes.
 //
 // Nothing is left behind: the emulator process, its network device and the files of the run belong to the testbed and are removed with it,
 // also after a crash. Its console is <LogDir>/<name>-console.log.

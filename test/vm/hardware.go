@@ -29,22 +29,28 @@ type hardware struct {
 	reboots bool
 }
 
-// command is the command line of the emulator. The console is its standard output. Unless reboots is set, a reboot or a kernel panic
-// terminates the emulator.
+// command is the command line of the emulator. The console is its standard output.
 func (h hardware) command() []string {
+	return append([]string{
+		// Other processes get priority over the emulator.
+		"nice", "-n", "10", emulator, "-name", h.name, "-nodefaults", "-display", "none", "-serial", "stdio",
+		"-drive", "if=virtio,format=raw,snapshot=on,file=" + h.image.disk(),
+	}, h.arguments()...)
+}
+
+// arguments describe everything but the console and the first disk. Unless reboots is set, a reboot or a kernel panic terminates the
+// emulator.
+func (h hardware) arguments() []string {
 	onReboot := "shutdown"
 	if h.reboots {
 		onReboot = "reset"
 	}
 	return []string{
-		// Other processes get priority over the emulator.
-		"nice", "-n", "10", emulator,
-		"-name", h.name, "-machine", "q35", "-accel", "tcg,thread=multi",
+		"-machine", "q35", "-accel", "tcg,thread=multi",
 		// Five-level paging makes each lookup a fifth slower on an emulated CPU.
 		"-cpu", "max,la57=off", "-smp", strconv.Itoa(vCPUs), "-m", strconv.Itoa(memoryMiB),
-		"-no-user-config", "-nodefaults", "-action", "reboot=" + onReboot, "-display", "none", "-monitor", "none", "-serial", "stdio",
+		"-no-user-config", "-action", "reboot=" + onReboot, "-monitor", "none",
 		"-kernel", h.image.kernel(), "-initrd", h.image.initrd(), "-append", h.kernelArguments(),
-		"-drive", "if=virtio,format=raw,snapshot=on,file=" + h.image.disk(),
 		"-drive", "if=virtio,format=raw,readonly=on,file=" + h.payload,
 		"-netdev", "tap,id=net,script=no,downscript=no,ifname=" + h.tap,
 		"-device", "virtio-net-pci,netdev=net,romfile=,mac=" + h.mac(),

@@ -46,10 +46,13 @@ func (i image) initrd() string { return filepath.Join(i.dir, "initrd") }
 // repository is a flat apt repository with Debian's containerd and the packages that it needs on this image.
 func (i image) repository() string { return filepath.Join(i.dir, "apt") }
 
+// packageList returns the packages of an image with extra ones, in mmdebstrap's format.
+func packageList(extra []string) string { return strings.Join(append(packages(), extra...), ",") }
+
 // imageKey is a hash of an image's inputs.
-func imageKey(suite, arch string) string {
+func imageKey(suite, arch string, extra ...string) string {
 	h := sha256.New()
-	for _, field := range []string{suite, arch, strings.Join(packages(), ","), buildScript, initScript} {
+	for _, field := range []string{suite, arch, packageList(extra), buildScript, initScript} {
 		fmt.Fprintf(h, "%d:%s", len(field), field)
 	}
 	return hex.EncodeToString(h.Sum(nil))[:12]
@@ -58,13 +61,14 @@ func imageKey(suite, arch string) string {
 // buildTimeout bounds an image build, which takes two or three minutes on an idle machine.
 const buildTimeout = 30 * time.Minute
 
-// provideImage returns the image from the cache directory, and builds it if it is missing. It writes each step to log.
-func provideImage(ctx context.Context, cache string, log io.Writer) (image, error) {
+// provideImage returns the image from the cache directory, and builds it if it is missing. It writes each step to log. Each set of
+// extra packages has its own image.
+func provideImage(ctx context.Context, cache string, log io.Writer, extra ...string) (image, error) {
 	suite, files, err := sources("/")
 	if err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
-	img := image{dir: filepath.Join(cache, "vm", imageKey(suite, runtime.GOARCH))}
+	img := image{dir: filepath.Join(cache, "vm", imageKey(suite, runtime.GOARCH, extra...))}
 	if _, err := os.Stat(img.dir); err == nil {
 		return img, nil
 	}
@@ -82,7 +86,7 @@ func provideImage(ctx context.Context, cache string, log io.Writer) (image, erro
 	if err := os.Chmod(work, 0o755); err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
-	if err := build(ctx, work, filepath.Join(cache, "logs", "vm-image.log"), suite, files, log); err != nil {
+	if err := build(ctx, work, filepath.Join(cache, "logs", "vm-image.log"), suite, packageList(extra), files, log); err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	if err := os.Rename(work, img.dir); err != nil && !errors.Is(err, os.ErrExist) {
@@ -92,7 +96,7 @@ func provideImage(ctx context.Context, cache string, log io.Writer) (image, erro
 }
 
 // build runs the script in new namespaces, so that its mounts and processes never outlive it.
-func build(ctx context.Context, work, logFile, suite string, files []string, progress io.Writer) error {
+func build(ctx context.Context, work, logFile, suite, include string, files []string, progress io.Writer) error {
 	begin := time.Now()
 	scripts := map[string]string{"build.sh": buildScript, "init.sh": initScript}
 	for name, text := range scripts {
@@ -109,7 +113,7 @@ func build(ctx context.Context, work, logFile, suite string, files []string, pro
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "unshare", append([]string{
 		"--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc",
-		"sh", filepath.Join(work, "build.sh"), work, suite, strings.Join(packages(), ","), filepath.Join(work, "init.sh"),
+		"sh", filepath.Join(work, "build.sh"), work, suite, include, filepath.Join(work, "init.sh"),
 	}, files...)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	cmd.Stderr = log

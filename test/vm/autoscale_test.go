@@ -1,0 +1,199 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package vm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// TestAutoscaledMachine follows one machine of the QEMU driver from a Pending pod to its deletion. Only cloud-init and the autoscaler's
+// user data make it a node.
+func TestAutoscaledMachine(t *testing.T) {
+	// The slot's serving certificate is self-signed.
+	e := startCluster(t, testbed.Options{APIServerFlags: []string{"--kubelet-certificate-authority="}})
+	e.buildBinary()
+	qemu := e.prepareHypervisor()
+	_, endpoint, _ := strings.Cut(e.startPool(), "@")
+	e.startAutoscaler(endpoint, qemu)
+
+	pod := e.start("burst", "echo running; "+untilTerminated, func(p *v1.Pod) { p.Spec.Containers[0].Resources.Requests = amounts("500m", "256Mi") })
+	pod = e.await(pod, "is unschedulable", unschedulable)
+	pending := conditionTime(pod, v1.PodScheduled)
+	dir, started := e.awaitEmulator(qemu)
+	e.Log("The driver has started", filepath.Base(dir))
+
+	e.eventually("the machine has booted", func() error {
+		_, err := e.machine.Run(t.Context(), "test -e /var/lib/cloud/instance/scripts/runcmd")
+		return err
+	})
+	e.Log("cloud-init has read the user data")
+	claim := e.awaitClaim()
+	if name := filepath.Base(dir); claim.Hostname != name || !strings.HasSuffix(name, "-"+claim.Token) {
+		t.Errorf("host %s joined with token %s, want machine %s with its own token", claim.Hostname, claim.Token, name)
+	}
+	e.Log("The host has joined")
+	pod = e.await(pod, "is Ready", ready)
+	e.awaitLog(pod, "running")
+	e.logStartup(pending, started, conditionTime(pod, v1.PodReady))
+	e.requireCleanUserDataRun(dir)
+
+	e.remove(pod)
+	e.awaitNoMachine(qemu, dir)
+}
+
+// startAutoscaler scales the pool of startPool with the QEMU driver. Its process has the administrator's credentials.
+func (e *edge) startAutoscaler(endpoint string, qemu hypervisor) {
+	e.Helper()
+	const name = poolName + "-autoscaler"
+	e.kubectl("create", "configmap", name)
+	_, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceDefault).Create(e.Context(),
+		&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	must(e.T, err)
+	cmd := e.cluster.Command(context.Background(), e.binary, "autoscale",
+		"--pool", poolName, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig(), "--endpoint", endpoint,
+		"--driver", repository+"/deploy/drivers/qemu.sh", "--max=1", "--machine-resources=cpu=2,memory=1800Mi", "--register-with-taints=",
+		"--idle-time=15s", "--join-timeout="+(3*usual).String())
+	cmd.Env = append(cmd.Env, qemu.env...)
+	process, err := e.cluster.Run("tombolo-autoscale", cmd)
+	must(e.T, err)
+	e.Cleanup(func() { e.Logf("The autoscaler's log ends with:\n%s", process.LogTail(20)) })
+	e.eventually("the autoscaler leads", func() error {
+		if log := process.LogTail(20); !strings.Contains(log, "Leading the pool's autoscaling") {
+			return errors.New(log)
+		}
+		return nil
+	})
+}
+
+func unschedulable(pod *v1.Pod) error {
+	if !slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Reason == v1.PodReasonUnschedulable }) {
+		return fmt.Errorf("its conditions are %+v", pod.Status.Conditions)
+	}
+	return nil
+}
+
+// conditionTime returns the last transition of a condition that the pod has.
+func conditionTime(pod *v1.Pod, kind v1.PodConditionType) time.Time {
+	conditions := pod.Status.Conditions
+	return conditions[slices.IndexFunc(conditions, func(c v1.PodCondition) bool { return c.Type == kind })].LastTransitionTime.Time
+}
+
+// awaitEmulator returns the directory of the only machine, and the time at which its emulator started.
+func (e *edge) awaitEmulator(qemu hypervisor) (dir string, started time.Time) {
+	e.Helper()
+	e.eventually("the driver starts a machine", func() error {
+		dirs := qemu.machines()
+		if len(dirs) != 1 {
+			return fmt.Errorf("the machines are %q", dirs)
+		}
+		info, err := os.Stat(filepath.Join(dirs[0], "pid"))
+		if err == nil {
+			dir, started = dirs[0], info.ModTime()
+		}
+		return err
+	})
+	return dir, started
+}
+
+// claim returns the claim of the pool's only slot, or nil.
+func (e *edge) claim() (*poolnode.Claim, error) {
+	store := poolnode.NewStore(e.cluster.Client(), types.NamespacedName{Namespace: v1.NamespaceDefault, Name: poolName}, clock.RealClock{})
+	_, slots, err := store.Read(e.Context())
+	if err != nil {
+		return nil, err
+	}
+	return slots[0].Claim, nil
+}
+
+func (e *edge) awaitClaim() (claim *poolnode.Claim) {
+	e.Helper()
+	e.eventually("the host joins", func() (err error) {
+		if claim, err = e.claim(); err == nil && claim == nil {
+			err = errors.New("the slot is free")
+		}
+		return err
+	})
+	return claim
+}
+
+// logStartup logs the phases that docs/burst.md reports. The conditions' times have a resolution of one second.
+func (e *edge) logStartup(pending, started, podReady time.Time) {
+	e.Helper()
+	startOf := func(unit string) time.Time {
+		uptime, err := time.ParseDuration(e.on("systemctl show --value --property=ExecMainStartTimestampMonotonic "+unit) + "us")
+		must(e.T, err)
+		return started.Add(uptime)
+	}
+	// cloud-final runs the user data. The host claims its slot before it installs containerd, so the claim does not end the installation.
+	booted, installed := startOf("cloud-final"), startOf("tombolo-host")
+	node, err := e.readyNode(poolNode)
+	must(e.T, err)
+	conditions := node.Status.Conditions
+	nodeReady := conditions[slices.IndexFunc(conditions, func(c v1.NodeCondition) bool { return c.Type == v1.NodeReady })].LastTransitionTime.Time
+	e.Logf("Pending to Ready: %.0f s (decision %.0f s, boot %.0f s, installation %.0f s, connection to Ready node %.0f s, pod start %.0f s)",
+		podReady.Sub(pending).Seconds(), started.Sub(pending).Seconds(), booted.Sub(started).Seconds(), installed.Sub(booted).Seconds(),
+		nodeReady.Sub(installed).Seconds(), podReady.Sub(nodeReady).Seconds())
+}
+
+// requireCleanUserDataRun checks that cloud-init reports success, and that no log of the machine contains the token.
+func (e *edge) requireCleanUserDataRun(dir string) {
+	e.Helper()
+	e.awaitOutput("systemctl is-active cloud-final || true", "active")
+	output := e.on("cat /var/log/cloud-init-output.log")
+	e.Logf("cloud-init printed:\n%s", output)
+	if result := e.on("cat /run/cloud-init/result.json"); !strings.Contains(result, "DataSourceNoCloud") || !strings.Contains(result, `"errors": []`) {
+		e.Errorf("the result of cloud-init is %s, want the NoCloud data source and no errors", result)
+	}
+	userData, err := os.ReadFile(filepath.Join(dir, "seed/user-data"))
+	must(e.T, err)
+	console, err := os.ReadFile(filepath.Join(dir, "console.log"))
+	must(e.T, err)
+	token, _, found := strings.Cut(invitation.FindString(string(userData)), "@")
+	if !found {
+		e.Fatal("the user data has no token")
+	}
+	if strings.Contains(output+string(console)+e.on("cat /var/log/cloud-init.log; journalctl --no-pager"), token) {
+		e.Error("the machine has logged the token")
+	}
+}
+
+// awaitNoMachine waits until the emulator, its directory, the claim and the Node are gone.
+func (e *edge) awaitNoMachine(qemu hypervisor, dir string) {
+	e.Helper()
+	e.eventually("the idle machine is deleted", func() error {
+		claim, err := e.claim()
+		if err != nil {
+			return err
+		}
+		nodes, err := e.cluster.Client().CoreV1().Nodes().List(e.Context(), metav1.ListOptions{})
+		if dirs := qemu.machines(); err == nil && (claim != nil || len(nodes.Items)+len(dirs) > 0) {
+			err = fmt.Errorf("the claim is %+v, the machines are %q, and there are %d Nodes", claim, dirs, len(nodes.Items))
+		}
+		return err
+	})
+	commands, err := filepath.Glob("/proc/[0-9]*/cmdline")
+	must(e.T, err)
+	for _, file := range commands {
+		if command, _ := os.ReadFile(file); strings.Contains(string(command), filepath.Join(dir, "pid")) { // a process may exit meanwhile
+			e.Errorf("the emulator still runs: %s", file)
+		}
+	}
+}
