@@ -109,12 +109,16 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 		MetricsAddress: o.identity.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,
 		NewNode: func() *poolnode.Instance {
 			registry, health := serving.NewRegistry(), &provider.Health{}
-			return &poolnode.Instance{Metrics: registry, Live: health.Live, Run: func(ctx context.Context, host link.Acceptor, providerID string) error {
-				options := slot.providerOptions(p, s, config, logger)
-				options.Host.Acceptor, options.Registry, options.Health = host, registry, health
-				options.ProviderID = cmp.Or(providerID, options.ProviderID)
-				return provider.Run(ctx, options)
-			}}
+			return &poolnode.Instance{
+				Metrics: registry,
+				Live:    health.Live,
+				Run: func(ctx context.Context, host link.Acceptor, providerID string) error {
+					options := slot.providerOptions(p, s, config, logger)
+					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
+					options.ProviderID = cmp.Or(providerID, options.ProviderID)
+					return provider.Run(ctx, options)
+				},
+			}
 		},
 	}.Run(ctx)
 }

@@ -35,7 +35,11 @@ func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed f
 		if err != nil {
 			return grpcutil.ToNative(ctx, err)
 		}
-		pods := host.PodsChanged{UIDs: convertStrings[types.UID](message.GetUids()), Digest: message.GetDigest(), Digests: message.GetPodDigests()}
+		pods := host.PodsChanged{
+			UIDs:    convertStrings[types.UID](message.GetUids()),
+			Digest:  message.GetDigest(),
+			Digests: message.GetPodDigests(),
+		}
 		if err := changed(pods); err != nil {
 			return err
 		}

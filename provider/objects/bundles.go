@@ -45,7 +45,12 @@ func newBundles(o Options) *bundles {
 		all: map[string]*certificatesv1.ClusterTrustBundle{}, readers: map[types.UID]struct{}{},
 	}
 	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles(), "", func(error) {})
-	store := typedwatch.Store[*certificatesv1.ClusterTrustBundle]{What: "trust bundles", OnPut: b.put, OnDelete: b.remove, OnList: b.replace}
+	store := typedwatch.Store[*certificatesv1.ClusterTrustBundle]{
+		What:     "trust bundles",
+		OnPut:    b.put,
+		OnDelete: b.remove,
+		OnList:   b.replace,
+	}
 	b.reflector = cache.NewReflectorWithOptions(lw, &certificatesv1.ClusterTrustBundle{}, store,
 		cache.ReflectorOptions{Name: "clustertrustbundles", Clock: o.Clock})
 	return b

@@ -212,7 +212,11 @@ func (b *builder) makeBase(ctx context.Context) error {
 
 // assemble runs command image and reads its output.
 func (b *builder) assemble(ctx context.Context) (v1.ImageIndex, error) {
-	programs, err := image.Build(ctx, "..", strings.Split(image.Architectures, ","), image.Stamp{Version: b.version, Commit: b.commit, Created: b.created})
+	programs, err := image.Build(ctx, "..", strings.Split(image.Architectures, ","), image.Stamp{
+		Version: b.version,
+		Commit:  b.commit,
+		Created: b.created,
+	})
 	if err != nil {
 		return nil, err
 	}
