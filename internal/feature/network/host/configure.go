@@ -176,17 +176,20 @@ func (a *Agent) maintain() {
 		case <-a.ctx.Done():
 			return
 		case <-renew.C():
-			a.mu.Lock()
 			a.renewRemote()
-			a.mu.Unlock()
 		case <-repair.C():
 			a.repair()
 		}
 	}
 }
 
-// renewRemote requires a.mu.
 func (a *Agent) renewRemote() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.renewRemoteLocked()
+}
+
+func (a *Agent) renewRemoteLocked() {
 	if a.plane != nil && a.plane.hasRemoteBackends() {
 		a.logFailure(a.plane.setRemote(a.linkResponds()))
 	}

@@ -66,7 +66,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 			a.inbound.Store(a.router)
 		}
 	}
-	a.renewRemote()
+	a.renewRemoteLocked()
 	return &networkpb.ConfigureResponse{
 		DnsServers: networkpb.Strings(p.capture.DNSServers),
 		Warnings:   p.warnings,
