@@ -81,6 +81,13 @@ func TestAutoscaleWithHelm(t *testing.T) {
 	p.requireCreated(scaledPoolMax)
 	p.awaitEvent(&pods[0], "TriggeredScaleUp", scaledPoolName)
 	p.requireServed(pods)
+	// A machine that vanishes before the autoscaler has seen it Ready counts as one that never joined.
+	eventually(t, usual, "an event for each Ready machine", func() error {
+		if strings.Count(p.machineEvents(), "MachineReady") < scaledPoolMax {
+			return errNotYet
+		}
+		return nil
+	})
 
 	t.Log("The autoscaler is killed during list, while a pod waits for more than max.")
 	p.kubectl("scale", "deployment", "web", fmt.Sprint("--replicas=", scaledPoolMax+1))
@@ -114,8 +121,7 @@ func TestAutoscaleWithHelm(t *testing.T) {
 	p.remove(waiting)
 	p.awaitSize(0)
 	p.requireCreated(scaledPoolMax + 2)
-	events, err := p.env.cluster.Kubectl(t.Context(), "-n", p.release.Namespace, "events", "--for", "configmap/"+p.release.Name+"-tombolo-"+scaledPoolName+"-autoscaler")
-	must(t, err)
+	events := p.machineEvents()
 	for _, reason := range []string{"MachineVanished", "ScaleDown", "MachineNeverJoined"} {
 		if !strings.Contains(events, reason) {
 			t.Errorf("the autoscaler reported no %s:\n%s", reason, events)
@@ -178,6 +184,14 @@ func (p *scaledPool) awaitSize(n int) (serving []v1.Pod) {
 		return nil
 	})
 	return serving
+}
+
+func (p *scaledPool) machineEvents() string {
+	p.Helper()
+	object := "configmap/" + p.release.Name + "-tombolo-" + scaledPoolName + "-autoscaler"
+	events, err := p.env.cluster.Kubectl(p.Context(), "-n", p.release.Namespace, "events", "--for", object)
+	must(p.T, err)
+	return events
 }
 
 func (p *scaledPool) requireCreated(want int) {
