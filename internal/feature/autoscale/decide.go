@@ -229,17 +229,23 @@ func (d *decision) act() {
 				d.plan.cordon = append(d.plan.cordon, view.node.Name)
 			}
 		case deleting:
-			remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, !m.Appears.IsZero()
-			switch {
-			case m.Unlisted && m.Deleted && !remains, d.now.Before(m.Delete.Until):
-			// Only a call of delete that began when the machine could no longer appear is final.
-			case !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted:
-				delete(d.machines, name)
-			case d.mayBeInUse(view) && !m.Deleted:
-			case remains || !mayAppear || !m.Deleted:
-				d.plan.remove = append(d.plan.remove, name)
-			}
+			d.continueDeletion(name)
 		}
 	}
 	d.plan.uncordon = slices.DeleteFunc(slices.Clone(d.cordoned), func(node string) bool { return keep[node] })
+}
+
+// continueDeletion repeats the removal of a machine, or drops its record once the machine is gone for good.
+func (d *decision) continueDeletion(name string) {
+	m, view := d.machines[name], d.members[name]
+	remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, !m.Appears.IsZero()
+	switch {
+	case m.Unlisted && m.Deleted && !remains, d.now.Before(m.Delete.Until):
+	// Only a call of delete that began when the machine could no longer appear is final.
+	case !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted:
+		delete(d.machines, name)
+	case d.mayBeInUse(view) && !m.Deleted:
+	case remains || !mayAppear || !m.Deleted:
+		d.plan.remove = append(d.plan.remove, name)
+	}
 }

@@ -60,6 +60,13 @@ func (d *decision) track(name string) {
 	if m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle); !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
 		m.Idle = view.lastBusy
 	}
+	d.machines[name] = m
+	d.trackUnlisted(name)
+}
+
+// trackUnlisted marks a machine that the driver omits although its host is connected.
+func (d *decision) trackUnlisted(name string) {
+	m, view := d.machines[name], d.members[name]
 	if m.Phase != deleting && !m.Missing.IsZero() && view.connected() {
 		d.listDoubted, m.Unlisted = true, m.Unlisted || d.lasted(m.Missing, noticeTime)
 	}
@@ -119,6 +126,14 @@ func (d *decision) failure(name string) (reason, why string) {
 	return reason, why
 }
 
+// removable reports whether a machine has been idle for long enough, and nothing protects it.
+func (d *decision) removable(name string) bool {
+	m, view := d.machines[name], d.members[name]
+	// The removal waits until trackUnlisted knows whether the list misses the machine, which a call of delete would miss too.
+	doubted := view.connected() && !d.listed[name] && !m.Unlisted
+	return m.Settled && d.lasted(m.Idle, d.IdleTime) && !view.protected() && !doubted
+}
+
 // scaleDown drains and deletes idle machines, except those in needed.
 func (d *decision) scaleDown(needed map[string]bool) {
 	spare := -d.Min
@@ -134,9 +149,7 @@ func (d *decision) scaleDown(needed map[string]bool) {
 		}
 		// A node that is not Ready does not count toward the minimum. It is replaced only after the idle time, as its link may return.
 		surplus := spare > 0 || !view.ready() && (spare == 0 || d.lasted(m.NotReady, d.IdleTime))
-		// The removal waits until track knows whether the list misses the machine, which a call of delete would miss too.
-		doubted := view.connected() && !d.listed[name] && !m.Unlisted
-		idle := m.Settled && d.lasted(m.Idle, d.IdleTime) && !view.protected() && !needed[name] && surplus && !doubted
+		idle := surplus && !needed[name] && d.removable(name)
 		switch {
 		case !idle:
 			m.Phase, m.Cordoned = running, time.Time{}
