@@ -13,6 +13,7 @@ modules:
   - path: internal/feature/resolvconf/pb
   - path: internal/feature/nodelogs/pb
   - path: internal/feature/stats/pb
+  - path: internal/feature/upgrade/pb
 lint:
   use:
     - STANDARD
