@@ -17,6 +17,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/rootshell"
@@ -49,7 +50,7 @@ and curl, and the user must be root or have sudo. If sudo needs a password, it i
 
 Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
 and a failure does not stop the others. The command can be repeated. Flags after -- are passed to 'tombolo host install'.`,
-		Example: `  kubectl tombolo add ada@192.0.2.10 ada@192.0.2.11
+		Example: `  kubectl tombolo add ada@192.0.2.10 ada@192.0.2.11 --labels site=berlin
   kubectl tombolo add ssh://root@192.0.2.10:2222 -i id_ed25519 -o ProxyJump=bastion --pool burst`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			destinations, err := o.complete(cmd, args)
@@ -181,7 +182,7 @@ func (m *machine) joinLine(ctx context.Context) (string, error) {
 	// An interrupted request could create a token whose ID is unknown.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
-	invitation, err := m.invite(ctx, m.pool)
+	invitation, err := m.invite(ctx, m.process, m.pool)
 	if m.tokenID = invitation.Token.ID; err != nil {
 		return "", err
 	}
@@ -204,6 +205,15 @@ func (m *machine) disposeToken(ctx context.Context) {
 	}
 }
 
+// checkLabels fails for a machine that had joined before with other labels, because such a machine does not use the token.
+func (m *machine) checkLabels(node *v1.Node) error {
+	if wanted := labels.Set(m.limit.Labels); !labels.SelectorFromValidatedSet(wanted).Matches(labels.Set(node.Labels)) {
+		return fmt.Errorf("the machine had already joined as node %s, which lacks the labels %s: run kubectl tombolo remove %[1]s and add it again, "+
+			"or set them with kubectl label", m.node, wanted)
+	}
+	return nil
+}
+
 func (m *machine) awaitReady(ctx context.Context) error {
 	m.report("Waiting for node " + m.node + " to become Ready")
 	for state := "it was not read"; ; {
@@ -222,7 +232,7 @@ func (m *machine) awaitReady(ctx context.Context) error {
 			for _, condition := range node.Status.Conditions {
 				if condition.Type == v1.NodeReady {
 					if state = condition.Message; condition.Status == v1.ConditionTrue {
-						return nil
+						return m.checkLabels(node)
 					}
 				}
 			}

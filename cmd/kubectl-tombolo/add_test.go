@@ -180,3 +180,24 @@ func TestAddWithoutSSH(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	c.run("add", "root@burst-0").expect(exitFailure, "install an OpenSSH client")
 }
+
+func TestAddGivesEachMachineTheLabels(t *testing.T) {
+	m := newMachines(t)
+	m.run("add", "root@burst-2", "--labels", "kubernetes.io/arch=arm64").expect(exitUsage, "reserved for Tombolo")
+	for _, name := range []string{"burst-2", "burst-3"} {
+		node := poolNode(name, v1.ConditionTrue)
+		node.Labels["site"] = "berlin"
+		m.add(node)
+	}
+	m.run("add", "root@burst-2", "root@burst-3", "--labels", "site=berlin", "--leave-on-shutdown").expect(0, "burst-2 Ready", "burst-3 Ready")
+	tokens := m.tokens()
+	for _, token := range tokens {
+		if token.Limit == nil || token.Limit.Labels["site"] != "berlin" || token.Limit.Uses != 0 {
+			t.Errorf("token %s has the limit %+v", token.ID, token.Limit)
+		}
+	}
+	if len(tokens) != 2 {
+		t.Errorf("the pool has %d tokens, want 2", len(tokens))
+	}
+	m.run("add", "root@burst-2", "--labels", "site=paris").expect(exitFailure, "already joined as node burst-2, which lacks the labels site=paris")
+}

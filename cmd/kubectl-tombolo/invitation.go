@@ -22,6 +22,7 @@ type invitationOptions struct {
 	validity        time.Duration
 	leaveOnShutdown bool
 	proxy           string
+	limit           poolnode.TokenLimit
 
 	// installFlags and at are set by complete and by openPool.
 	installFlags []string
@@ -32,6 +33,7 @@ func (o *invitationOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.endpoint, "endpoint", "", "HOST:PORT or wss://HOST[/PATH] at which machines reach the pool; defaults to the address that the cluster states")
 	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool at each shutdown, and join again at each boot while the token is valid")
 	fs.StringVar(&o.proxy, "proxy", "", "URL of the proxy through which the machine reaches the pool")
+	fs.StringToStringVar(&o.limit.Labels, "labels", nil, "labels of the machines' Nodes, as comma-separated key=value pairs, such as site=berlin")
 }
 
 // complete checks the flags. It takes those after "--" for the installation, and returns the arguments before them.
@@ -46,6 +48,9 @@ func (o *invitationOptions) complete(cmd *cobra.Command, args []string) (_ []str
 		o.installFlags = append(o.installFlags, "--proxy="+o.proxy)
 	}
 	if err := joinscript.CheckFlags(o.installFlags); err != nil {
+		return nil, usageError{err}
+	}
+	if err := o.limit.Check(); err != nil {
 		return nil, usageError{err}
 	}
 	if o.validity <= 0 || o.validity > poolnode.MaxTokenValidity {
@@ -70,6 +75,11 @@ func (o *invitationOptions) openPool(ctx context.Context, p *process) (*selected
 	return pool, err
 }
 
-func (o *invitationOptions) invite(ctx context.Context, pool *selectedPool) (joinscript.Invitation, error) {
-	return pool.store.Invite(ctx, o.validity, o.at, o.installFlags...)
+// record describes a token that is created now.
+func (o *invitationOptions) record(p *process) poolnode.Token {
+	return o.limit.Token(p.clock.Now().Add(o.validity))
+}
+
+func (o *invitationOptions) invite(ctx context.Context, p *process, pool *selectedPool) (joinscript.Invitation, error) {
+	return pool.store.Invite(ctx, o.record(p), o.at, o.installFlags...)
 }

@@ -27,9 +27,10 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create [-- INSTALL_FLAG...]",
 		Short: "Create a join token, and print the line that joins a machine with it",
-		Long: `Creates a token with which any number of machines can join until it expires, and prints the line to run on them. Flags after --
-are passed to 'tombolo host install'.`,
+		Long: `Creates a token with which machines can join until it expires or has no uses left, and prints the line to run on them. Flags
+after -- are passed to 'tombolo host install'.`,
 		Example: `  kubectl tombolo token create
+  kubectl tombolo token create --uses 3 --labels site=berlin
   kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, format := cmd.Context(), joinscript.Format(output)
@@ -50,7 +51,7 @@ are passed to 'tombolo host install'.`,
 			if err != nil {
 				return err
 			}
-			invitation, err := o.invite(ctx, pool)
+			invitation, err := o.invite(ctx, p, pool)
 			if err != nil {
 				return err
 			}
@@ -60,6 +61,7 @@ are passed to 'tombolo host install'.`,
 	}
 	o.addFlags(cmd.Flags())
 	cmd.Flags().DurationVar(&o.validity, "validity", poolnode.DefaultTokenValidity, "how long the token is valid, at most 8760h")
+	cmd.Flags().IntVar(&o.limit.Uses, "uses", 0, "how many machines can join with the token, at most 1000; 0 means no limit")
 	cmd.Flags().StringVarP(&output, "output", "o", string(joinscript.Shell), "shell for the join line, cloud-init for user data, or token for only the token")
 	return cmd
 }
@@ -69,7 +71,7 @@ func (p *process) printToken(cmd *cobra.Command, o invitationOptions) error {
 	if err != nil {
 		return err
 	}
-	token, err := pool.store.CreateToken(cmd.Context(), o.validity)
+	token, err := pool.store.CreateTokenWith(cmd.Context(), o.record(p))
 	if err != nil {
 		return err
 	}

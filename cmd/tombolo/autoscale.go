@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 )
 
@@ -107,7 +108,7 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 		errorIf(o.ScaleUpDelay < 0, "--scale-up-delay %s: must not be negative", o.ScaleUpDelay),
 		errorIf(o.JoinTimeout <= 0, "--join-timeout %s: must be positive", o.JoinTimeout),
 		errorIf(o.DriverTimeout <= 0, "--driver-timeout %s: must be positive", o.DriverTimeout),
-		capacityProblems, systemProblems, kubeProblems, checkLabels(o.labels), taintProblems, checkEndpoint("endpoint", o.Endpoint),
+		capacityProblems, systemProblems, kubeProblems, nodelabel.Check("node-labels", o.labels), taintProblems, checkEndpoint("endpoint", o.Endpoint),
 		errorIf(flagsErr != nil, "--install-flag %v", flagsErr), checkMetricsAddress(o.metricsAddress), o.log.check(),
 	))
 }

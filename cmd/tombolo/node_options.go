@@ -18,13 +18,12 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation"
-	kubeletapis "k8s.io/kubelet/pkg/apis"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -217,7 +216,7 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 	}
 	linkTimeout := liveness.CheckTimeout(o.linkTimeout)
 	if err := usage(slices.Concat(
-		host, hostIPs, addressType, serving, checkLabels(o.labels), taints, capacity, static, network, eviction,
+		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.labels), taints, capacity, static, network, eviction,
 		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
 		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.log.check(), sysctls,
 	)); err != nil {
@@ -299,28 +298,6 @@ func (o *nodeOptions) checkCluster() []error {
 
 // listen returns the address:port of the kubelet API.
 func (o *nodeOptions) listen() string { return net.JoinHostPort(o.address, strconv.Itoa(o.port)) }
-
-// checkLabels rejects labels that are invalid or that the NodeRestriction admission plugin forbids a node to set.
-func checkLabels(labels map[string]string) []error {
-	var problems []error
-	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		problems = append(problems, checkFormat("node-labels", key, validation.IsQualifiedName(key))...)
-		if why := validation.IsValidLabelValue(labels[key]); len(why) > 0 {
-			problems = append(problems, fmt.Errorf("--node-labels %s=%q: %s", safetext.Escape(key), labels[key], strings.Join(why, "; ")))
-		}
-		if reservedLabel(key) && !kubeletapis.IsKubeletLabel(key) {
-			problems = append(problems, fmt.Errorf("--node-labels %q: a node may not set this kubernetes.io or k8s.io label on itself; use a key under %s, or set the label with kubectl",
-				key, strings.Join(kubeletapis.KubeletLabelNamespaces(), " or ")))
-		}
-	}
-	return problems
-}
-
-// reservedLabel reports whether key is in the kubernetes.io or k8s.io label namespace.
-func reservedLabel(key string) bool {
-	prefix, _, ok := strings.Cut(key, "/")
-	return ok && (strings.HasSuffix("."+prefix, ".kubernetes.io") || strings.HasSuffix("."+prefix, ".k8s.io"))
-}
 
 // parseCapacity parses --capacity.
 func parseCapacity(values map[string]string) (capacity v1.ResourceList, problems []error) {

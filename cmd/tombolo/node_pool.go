@@ -9,12 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -87,14 +87,17 @@ func (o *poolOptions) checkUnused() []error {
 		errorIf(o.idPrefix != "", "--pool-provider-id-prefix requires --pool: omit it, or set --pool")...)
 }
 
+// slotLabels returns the labels of a claim's Node. The token's labels override --node-labels, so that a label that the pool gets
+// later does not move a host to another site.
+func (o *nodeOptions) slotLabels(claim *poolnode.Claim) map[string]string {
+	return labels.Merge(labels.Merge(o.labels, claim.Labels), poolnode.NodeLabels(o.pool.name, o.pool.secretName))
+}
+
 // runPool serves one slot of a pool until ctx is canceled.
 func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) error {
 	slot := *o
 	slot.name = poolnode.NodeName(o.pool.name, o.pool.slot)
 	slot.host, slot.identity.impersonate = link.SchemeReverse+"://"+slot.name, true
-	slot.labels = map[string]string{}
-	maps.Copy(slot.labels, o.labels)
-	maps.Copy(slot.labels, poolnode.NodeLabels(o.pool.name, o.pool.secretName))
 	config, _, err := slot.restConfig()
 	if err := errors.Join(err, o.checkFiles()); err != nil {
 		return err
@@ -112,10 +115,10 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 			return &poolnode.Instance{
 				Metrics: registry,
 				Live:    health.Live,
-				Run: func(ctx context.Context, host link.Acceptor, providerID string) error {
+				Run: func(ctx context.Context, host link.Acceptor, claim *poolnode.Claim) error {
 					options := slot.providerOptions(p, s, config, logger)
 					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
-					options.ProviderID = cmp.Or(providerID, options.ProviderID)
+					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
 					return provider.Run(ctx, options)
 				},
 			}

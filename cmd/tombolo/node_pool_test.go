@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 )
 
 func TestPoolFlags(t *testing.T) {
@@ -38,5 +40,16 @@ func TestPoolFlags(t *testing.T) {
 		if _, err := o.validate(); (err == nil) != (problem == "") || err != nil && !strings.Contains(err.Error(), problem) {
 			t.Errorf("%s: error = %v, want %q", args, err, problem)
 		}
+	}
+}
+
+func TestSlotLabelsBelongToOneClaim(t *testing.T) {
+	o := &nodeOptions{labels: map[string]string{"type": "edge", "site": "none"}, pool: poolOptions{name: "burst"}}
+	first := o.slotLabels(&poolnode.Claim{Labels: map[string]string{"site": "berlin", "rack": "2", poolnode.LabelPool: "other"}})
+	if first["type"] != "edge" || first["site"] != "berlin" || first["rack"] != "2" || first[poolnode.LabelPool] != "burst" {
+		t.Errorf("the first host's Node has the labels %v", first)
+	}
+	if next := o.slotLabels(&poolnode.Claim{}); next["site"] != "none" || next["rack"] != "" {
+		t.Errorf("the next host's Node has the labels %v", next)
 	}
 }

@@ -74,7 +74,7 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 }
 
 // holdConnections stands in for a node.
-func holdConnections(ctx context.Context, host link.Acceptor, _ string) error {
+func holdConnections(ctx context.Context, host link.Acceptor, _ *poolnode.Claim) error {
 	for ctx.Err() == nil {
 		if conn, err := host.Dial(ctx); err == nil {
 			context.AfterFunc(ctx, func() { _ = conn.Close() })

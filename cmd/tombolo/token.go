@@ -36,6 +36,7 @@ type tokenOptions struct {
 	validity   time.Duration
 	endpoint   string
 	output     string
+	limit      poolnode.TokenLimit
 }
 
 func (o *tokenOptions) addFlags(fs *pflag.FlagSet) {
@@ -75,7 +76,7 @@ func newTokenCommand(p *process) *cobra.Command {
 		Use:   "token",
 		Short: "Manage join tokens and revoke host certificates",
 		Long: `A node's join token lets one host get a certificate from that node, once. Run these commands where the node runs, with the
-node's --join-dir. A pool's token lets any number of hosts join until it expires; select the pool with --pool-secret. In the pod
+node's --join-dir. A pool's token lets many hosts join until it expires; select the pool with --pool-secret. In the pod
 of a node or a pool, these flags are already set.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470
 
@@ -95,7 +96,7 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 		Use:   "create [-- INSTALL_FLAG...]",
 		Short: "Create a join token",
 		Long: `Creates a join token and prints it. A node's token is single-use, and a pool's is reusable. With --endpoint, prints the complete
-command to run on the host.
+command to run on the host. --uses limits the hosts that a pool's token admits, and --labels sets labels on their Nodes.
 
 For a pool, --output shell prints one line that downloads tombolo from the pool and runs 'tombolo host install', so the host needs
 only curl and systemd. --output cloud-init prints user data that runs this line. Flags after -- are passed to the installation.
@@ -105,6 +106,7 @@ Without --endpoint, both formats use the address that the pool's Service states.
 
   # in a pool's pod
   tombolo token create --output shell
+  tombolo token create --output shell --uses 3 --labels site=berlin
   tombolo token create --endpoint pool.example.com:8470 --output cloud-init -- --leave-on-shutdown`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if o.output != "" && cmd.ArgsLenAtDash() == 0 {
@@ -122,11 +124,7 @@ Without --endpoint, both formats use the address that the pool's Service states.
 			if o.output != "" {
 				return o.invite(cmd.Context(), p, installFlags)
 			}
-			store, err := o.openTokens(p)
-			if err != nil {
-				return err
-			}
-			token, err := store.CreateToken(cmd.Context(), o.validity)
+			token, err := o.createToken(cmd.Context(), p)
 			if err != nil {
 				return err
 			}
@@ -142,6 +140,8 @@ Without --endpoint, both formats use the address that the pool's Service states.
 	cmd.Flags().DurationVar(&o.validity, "validity", defaultTokenValidity, "how long the token is valid, at most 168h; for a pool, 24h if unset and at most 8760h")
 	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which the host reaches the node or pool; if set, the complete join command is printed")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", "for a pool: shell prints a line that installs everything and joins, and cloud-init prints user data that does")
+	cmd.Flags().IntVar(&o.limit.Uses, "uses", 0, "for a pool: how many hosts can join with the token, at most 1000; 0 means no limit")
+	cmd.Flags().StringToStringVar(&o.limit.Labels, "labels", nil, "for a pool: labels of the Nodes of the hosts that join with the token, as comma-separated key=value pairs")
 	return cmd
 }
 
@@ -159,7 +159,22 @@ func (o *tokenOptions) checkCreate() error {
 		}
 		problems = append(problems, errorIf(!o.inPool(), "--output applies only to a pool: omit it, or set --pool-secret")...)
 	}
-	return usage(problems)
+	if !o.inPool() {
+		problems = append(problems, errorIf(o.limit.Uses != 0, "--uses applies only to a pool, because a node's token is single-use: omit it, or set --pool-secret")...)
+		problems = append(problems, errorIf(len(o.limit.Labels) > 0, "--labels applies only to a pool: omit it, and set the node's --node-labels")...)
+	}
+	return usage(append(problems, o.limit.Check()))
+}
+
+func (o *tokenOptions) createToken(ctx context.Context, p *process) (join.Token, error) {
+	store, err := o.openTokens(p)
+	if err != nil {
+		return join.Token{}, err
+	}
+	if pool, ok := store.(*poolnode.Store); ok {
+		return pool.CreateTokenWith(ctx, o.limit.Token(p.clock.Now().Add(o.validity)))
+	}
+	return store.CreateToken(ctx, o.validity)
 }
 
 // invite creates a pool's token, and prints it in the format of --output.
@@ -180,7 +195,7 @@ func (o *tokenOptions) invite(ctx context.Context, p *process, installFlags []st
 	if err != nil {
 		return err
 	}
-	invitation, err := poolnode.NewStore(client, secret, p.clock).Invite(ctx, o.validity, at, installFlags...)
+	invitation, err := poolnode.NewStore(client, secret, p.clock).Invite(ctx, o.limit.Token(p.clock.Now().Add(o.validity)), at, installFlags...)
 	if err != nil {
 		return err
 	}

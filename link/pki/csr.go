@@ -75,11 +75,11 @@ func (a *CA) SignHost(name string, request *x509.CertificateRequest, life Lifeti
 
 // SignPoolHost is like SignHost, but the certificate also names a pool and the claim on one of its slots.
 func (a *CA) SignPoolHost(name, pool, claim string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
-	return a.SignPoolMachine(name, pool, claim, "", request, life)
+	return a.SignPoolMachine(name, pool, claim, "", nil, request, life)
 }
 
-// SignPoolMachine is like SignPoolHost, but the certificate also names the machine's provider ID, unless that is empty.
-func (a *CA) SignPoolMachine(name, pool, claim, providerID string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
+// SignPoolMachine is like SignPoolHost, but the certificate also has the provider ID and the labels of the machine's Node, if any.
+func (a *CA) SignPoolMachine(name, pool, claim, providerID string, labels map[string]string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
 	template, err := hostTemplate(name, nil, life)
 	if err != nil {
 		return nil, err
@@ -88,10 +88,28 @@ func (a *CA) SignPoolMachine(name, pool, claim, providerID string, request *x509
 	if providerID != "" {
 		template.Subject.OrganizationalUnit = append(template.Subject.OrganizationalUnit, providerIDUnitPrefix+providerID)
 	}
+	for key, value := range labels {
+		template.Subject.OrganizationalUnit = append(template.Subject.OrganizationalUnit, labelUnitPrefix+key+"="+value)
+	}
 	return a.signRequest(template, request)
 }
 
-const providerIDUnitPrefix = "provider-id "
+const (
+	providerIDUnitPrefix = "provider-id "
+	labelUnitPrefix      = "label "
+)
+
+// LabelsOf returns the labels that SignPoolMachine put into cert.
+func LabelsOf(cert *x509.Certificate) map[string]string {
+	labels := map[string]string{}
+	for _, unit := range cert.Subject.OrganizationalUnit {
+		if label, ok := strings.CutPrefix(unit, labelUnitPrefix); ok {
+			key, value, _ := strings.Cut(label, "=")
+			labels[key] = value
+		}
+	}
+	return labels
+}
 
 // ProviderIDOf returns the provider ID that SignPoolMachine put into cert, or "".
 func ProviderIDOf(cert *x509.Certificate) string {

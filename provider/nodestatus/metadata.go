@@ -9,12 +9,13 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
+
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // NoProviderID is the value of Config.ProviderID that registers the Node without a provider ID.
@@ -80,7 +81,7 @@ func restoreMetadata(node, deleted *v1.Node) (omitted []string) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(deleted.Labels)) {
 		switch {
-		case restrictedLabel(key):
+		case nodelabel.Restricted(key):
 			omitted = append(omitted, key)
 		case !slices.Contains(enforcedLabels, key):
 			metav1.SetMetaDataLabel(&node.ObjectMeta, key, deleted.Labels[key])
@@ -92,11 +93,4 @@ func restoreMetadata(node, deleted *v1.Node) (omitted []string) {
 		}
 	}
 	return omitted
-}
-
-// restrictedLabel reports whether the NodeRestriction admission plugin forbids a node to set the label on itself.
-func restrictedLabel(key string) bool {
-	prefix, _, ok := strings.Cut(key, "/")
-	reserved := ok && (strings.HasSuffix("."+prefix, ".kubernetes.io") || strings.HasSuffix("."+prefix, ".k8s.io"))
-	return reserved && !kubeletapis.IsKubeletLabel(key)
 }

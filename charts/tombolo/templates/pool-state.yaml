@@ -12,6 +12,9 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
+  annotations:
+    # A token may not set these labels.
+    tombolo.dev/pool-labels: {{ include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml | keys | sortAlpha | join "," | quote }}
 type: Opaque
 {{- range include "tombolo.perSlot" (list $name .size) | fromJsonArray }}
 ---

@@ -26,6 +26,14 @@ tests:
       - equal:
           path: &resources 'spec.template.spec.containers[0].resources'
           value: {requests: {cpu: 7m, memory: 70Mi}, limits: {memory: 700Mi}, claims: [{name: a}]}
+  - it: lists the labels that a token may not set
+    template: templates/pool-state.yaml
+    documentIndex: 0
+    set:
+      pools:
+        - {name: burst, size: 1, labels: {zone: sea}}
+    asserts:
+      - equal: {path: 'metadata.annotations["tombolo.dev/pool-labels"]', value: 'tombolo.dev/virtual-node,type,zone'}
   - it: passes the settings of an entry to its pods
     template: templates/pool.yaml
     documentIndex: 0
@@ -100,7 +108,10 @@ tests:
     asserts:
       - hasDocuments: {count: 4}
       - notExists: {path: data}
+      - equal: {path: metadata.annotations, value: {tombolo.dev/pool-labels: 'tombolo.dev/virtual-node,type'}}
+        documentIndex: 0
       - notExists: {path: metadata.annotations}
+        documentSelector: {path: kind, value: Lease, matchMany: true}
       - equal: {path: metadata.name, value: shore-tombolo-burst-2}
         documentIndex: 3
   - it: creates an admission policy by default

@@ -72,7 +72,7 @@ func (s *scaler) create(ctx context.Context, o observation, name string) (_ resu
 	}
 	token := poolnode.Token{ID: s.tokenID(name), Expires: o.now.Add(s.JoinTimeout), Limit: &poolnode.TokenLimit{Uses: 1, Machine: name}}
 	s.writing.Lock()
-	invitation, err := s.store.InviteWith(ctx, token, at, s.InstallFlags...)
+	invitation, err := s.store.Invite(ctx, token, at, s.InstallFlags...)
 	s.writing.Unlock()
 	if err != nil {
 		return createFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)

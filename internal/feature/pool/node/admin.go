@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -46,7 +47,8 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	}
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES")
+	limits := optionalColumns(slices.ContainsFunc(tokens, func(t Token) bool { return t.Limit != nil }))
+	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES"+limits.format("USES", "LABELS"))
 	for _, t := range tokens {
 		state := "valid"
 		if t.usedUp() {
@@ -54,19 +56,35 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 		} else if s.clock.Now().After(t.Expires) {
 			state = "expired"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339))
+		limit, uses := t.limit(), "<unlimited>"
+		if limit.Uses > 0 {
+			uses = fmt.Sprintf("%d/%d", len(limit.Keys), limit.Uses)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339), limits.format(uses, labels.FormatLabels(limit.Labels)))
 	}
 	_ = table.Flush() // writing to memory cannot fail
-	fmt.Fprintln(table, "\nNODE\tSTATE\tHOSTNAME\tADDRESS\tTOKEN\tJOINED")
 	claimed := ClaimedSlots(slots)
+	labeled := optionalColumns(slices.ContainsFunc(claimed, func(s Slot) bool { return len(s.Claim.Labels) > 0 }))
+	fmt.Fprintln(table, "\nNODE\tSTATE\tHOSTNAME\tADDRESS\tTOKEN\tJOINED"+labeled.format("LABELS"))
 	for _, slot := range claimed {
 		c := slot.Claim
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), slot.State(),
-			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), slot.State(),
+			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339),
+			labeled.format(labels.FormatLabels(c.Labels)))
 	}
 	_ = table.Flush()
 	_, err = fmt.Fprintf(out, "%s\n%d of %d slots are claimed\n", text.String(), len(claimed), len(slots))
 	return err
+}
+
+// optionalColumns is true if a table shows its last columns. They are omitted unless a row needs them, which keeps the released format.
+type optionalColumns bool
+
+func (shown optionalColumns) format(cells ...string) string {
+	if !shown {
+		return ""
+	}
+	return "\t" + strings.Join(cells, "\t")
 }
 
 // State describes a slot that has a claim.

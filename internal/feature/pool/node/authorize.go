@@ -118,6 +118,7 @@ func (m *Member) reclaim(ctx context.Context, claimID string, cert *x509.Certifi
 				Token:      tokenOf(claimID),
 				Joined:     m.o.Clock.Now(),
 				ProviderID: pki.ProviderIDOf(cert),
+				Labels:     pki.LabelsOf(cert),
 			}
 			if holder != nil {
 				slot.Claim.Replaces = holder.ID

@@ -18,7 +18,7 @@ import (
 
 func TestEveryPodServesDownloadsWithThePinnedKey(t *testing.T) {
 	p := newTestPool(t, 2).published()
-	invitation, err := p.store.Invite(t.Context(), time.Hour, endpoint.Endpoint{})
+	invitation, err := p.store.Invite(t.Context(), Token{Expires: p.clock.Now().Add(time.Hour)}, endpoint.Endpoint{})
 	p.must(err)
 	p.apiDown.Store(true)
 	for i, protocols := range [][]string{{"h2", "http/1.1"}, nil} {

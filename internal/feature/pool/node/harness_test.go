@@ -19,6 +19,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -126,8 +127,8 @@ func (p *testPool) start(slot int) *testMember {
 	m.Member = New(Options{
 		Pool: "burst", Slot: slot, Store: p.store, AsNode: p.api, Listener: hosts, PeerListener: peers, PeerAddress: peers.Addr().String(),
 		ProviderIDPrefix: "aws:///", ReleaseAfter: testReleaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
-		RunNode: func(ctx context.Context, host link.Acceptor, providerID string) error {
-			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: NodeName("burst", slot), Labels: NodeLabels("burst", testSecret)}, Spec: v1.NodeSpec{ProviderID: providerID}})
+		RunNode: func(ctx context.Context, host link.Acceptor, claim *Claim) error {
+			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: NodeName("burst", slot), Labels: labels.Merge(claim.Labels, NodeLabels("burst", testSecret))}, Spec: v1.NodeSpec{ProviderID: claim.ProviderID}})
 			m.runs.Add(1)
 			for conn, err := host.Dial(ctx); err == nil; conn, err = host.Dial(ctx) {
 				stop := context.AfterFunc(ctx, func() { _ = conn.Close() })

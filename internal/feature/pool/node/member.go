@@ -54,9 +54,9 @@ type Options struct {
 	LinkTimeout time.Duration
 	// ProviderIDPrefix is the required start of a provider ID that a host reports. If it is empty, a host may report none.
 	ProviderIDPrefix string
-	// RunNode runs the slot's node, with NodeLabels, until ctx is canceled. It is called once per claim, never concurrently.
-	// providerID is empty unless the host reported one.
-	RunNode func(ctx context.Context, host link.Acceptor, providerID string) error
+	// RunNode runs the slot's node until ctx is canceled, with NodeLabels and the claim's labels and provider ID. It is called once
+	// per claim, never concurrently, and must not modify the claim.
+	RunNode func(ctx context.Context, host link.Acceptor, claim *Claim) error
 
 	Clock      clock.Clock
 	Logger     *slog.Logger

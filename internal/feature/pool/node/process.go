@@ -28,7 +28,7 @@ type Instance struct {
 	Metrics prometheus.Gatherer
 	Live    func() error
 	// Run has the contract of Options.RunNode.
-	Run func(ctx context.Context, host link.Acceptor, providerID string) error
+	Run func(ctx context.Context, host link.Acceptor, claim *Claim) error
 }
 
 // Process is "tombolo node --pool": a Member with its API clients, listeners and metrics endpoint.
@@ -59,9 +59,9 @@ func (p Process) Run(ctx context.Context) (err error) {
 	current.Store(p.NewNode())
 	options, logger, registry := p.Options, p.Options.Logger, prometheus.NewRegistry()
 	options.Logger, options.Registerer = logger.With("part", "pool"), registry
-	options.RunNode = func(ctx context.Context, host link.Acceptor, providerID string) error {
+	options.RunNode = func(ctx context.Context, host link.Acceptor, claim *Claim) error {
 		defer current.Store(p.NewNode())
-		return current.Load().Run(ctx, host, providerID)
+		return current.Load().Run(ctx, host, claim)
 	}
 	if err := p.connect(ctx, &options); err != nil {
 		return err

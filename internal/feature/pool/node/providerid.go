@@ -19,8 +19,8 @@ import (
 // taintScaleDown is the taint that cluster-autoscaler sets before it drains a Node and terminates its machine.
 const taintScaleDown = "ToBeDeletedByClusterAutoscaler"
 
-// errContested is temporary: a retry finds the provider ID either free or held.
-var errContested = errors.New("another claim with this provider ID is being created or released")
+// errContested is temporary: a retry finds the key or the provider ID either free or held.
+var errContested = errors.New("another claim with this key or provider ID is being created or released")
 
 // checkProviderID returns an error unless the pool accepts id, which may be empty.
 func checkProviderID(id, prefix string) error {
@@ -53,14 +53,15 @@ func checkUnique(slots []Slot, claim *Claim) error {
 	return nil
 }
 
-// confirmUnique withdraws a stored claim if another pod has stored its provider ID in another Lease at the same time. Each pod reads
-// after its write, so at least one of them sees both claims.
-func (m *Member) confirmUnique(ctx context.Context, claim *Claim) error {
-	if claim.ProviderID == "" {
+// confirmUnique withdraws a stored claim if another pod has stored its provider ID or its key in another Lease at the same time. Each
+// pod reads after its write, so at least one of them sees both claims. The key matters if the token counts it as one use.
+func (m *Member) confirmUnique(ctx context.Context, claim *Claim, token Token) error {
+	if claim.ProviderID == "" && token.limit().Uses == 0 {
 		return nil
 	}
 	slots, err := m.o.Store.Slots(ctx)
-	if err != nil || checkUnique(slots, claim) == nil {
+	sharesKey := func(slot Slot) bool { return slot.Claim.heldBy(claim.Key) && slot.Claim.ID != claim.ID }
+	if err != nil || checkUnique(slots, claim) == nil && !slices.ContainsFunc(slots, sharesKey) {
 		return err
 	}
 	index, _ := indexOf(m.o.Pool, claim.Node)

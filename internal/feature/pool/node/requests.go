@@ -140,6 +140,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		WebSocket:  wss.IsIngress(from),
 		Joined:     m.o.Clock.Now(),
 		ProviderID: request.ProviderID,
+		Labels:     token.limit().Labels,
 		Machine:    token.Machine(),
 	}, func(slot Slot) bool { return m.isDown(probing, slot, from.String()) })
 	cancel()
@@ -147,7 +148,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 	if err != nil {
 		return none, err
 	}
-	if err := m.confirmUnique(ctx, claim); err != nil {
+	if err := m.confirmUnique(ctx, claim, token); err != nil {
 		return none, err
 	}
 	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails. A limited token is
@@ -160,7 +161,7 @@ func (m *Member) join(ctx context.Context, request joinproto.Request, from net.A
 		return none, err
 	}
 	m.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", from.String(), "token", request.TokenID)
-	response, _, err := m.issue(claim.Node, claim.ID, claim.ProviderID, csr)
+	response, _, err := m.issue(claim.Node, claim.ID, claim.ProviderID, claim.Labels, csr)
 	return response, err
 }
 
@@ -210,17 +211,17 @@ func (m *Member) renew(ctx context.Context, presented *x509.Certificate, request
 	if err != nil {
 		return none, err
 	}
-	response, cert, err := m.issue(m.node.name, claimID, pki.ProviderIDOf(presented), csr)
+	response, cert, err := m.issue(m.node.name, claimID, pki.ProviderIDOf(presented), pki.LabelsOf(presented), csr)
 	if err == nil {
 		m.accepted(claimID, cert)
 	}
 	return response, err
 }
 
-func (m *Member) issue(name, claimID, providerID string, csr *x509.CertificateRequest) (joinproto.Response, *x509.Certificate, error) {
+func (m *Member) issue(name, claimID, providerID string, labels map[string]string, csr *x509.CertificateRequest) (joinproto.Response, *x509.Certificate, error) {
 	now := m.o.Clock.Now()
 	life := pki.Lifetime{From: now, Validity: min(m.o.Validity, m.ca.Certificate().NotAfter.Sub(now))}
-	cert, err := m.ca.SignPoolMachine(name, m.o.Pool, claimID, providerID, csr, life)
+	cert, err := m.ca.SignPoolMachine(name, m.o.Pool, claimID, providerID, labels, csr, life)
 	if err != nil {
 		return joinproto.Response{}, nil, err
 	}

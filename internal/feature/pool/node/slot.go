@@ -138,7 +138,7 @@ func (m *Member) serveClaim(ctx context.Context, claim *Claim) error {
 			done <- nil
 			return
 		}
-		done <- m.o.RunNode(ctx, claimConns{acceptor: m.acceptor.Load(), claimID: claim.ID, webSocket: claim.WebSocket}, claim.ProviderID)
+		done <- m.o.RunNode(ctx, claimConns{acceptor: m.acceptor.Load(), claimID: claim.ID, webSocket: claim.WebSocket}, claim)
 	}()
 	m.sinceLeave.Store(0) // the previous pod may have received a request
 	m.watchHost(ctx, claim)

@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -85,6 +86,8 @@ type Claim struct {
 	WebSocket bool `json:"webSocket,omitempty"`
 	// ProviderID is the spec.providerID of the Node, if the host reported one. The claim's certificates repeat it.
 	ProviderID string `json:"providerID,omitempty"`
+	// Labels are the token's labels for the Node. The claim's certificates repeat them.
+	Labels map[string]string `json:"labels,omitempty"`
 	// Machine is the TokenLimit.Machine of the token. A claim that is restored from a certificate lacks it.
 	Machine string `json:"machine,omitempty"`
 	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
@@ -103,6 +106,11 @@ func tokenOf(claimID string) string {
 
 // active reports whether c has this ID and has not been released. c may be nil.
 func (c *Claim) active(id string) bool { return c != nil && c.ID == id && c.Released == "" }
+
+// heldBy reports whether c was created for this key and has not been released. c may be nil.
+func (c *Claim) heldBy(key []byte) bool {
+	return c != nil && c.Released == "" && bytes.Equal(c.Key, key)
+}
 
 // continues reports whether c has this ID, or took over the placeholder that had it. c may be nil.
 func (c *Claim) continues(id string) bool {
@@ -224,11 +232,15 @@ func (s *Store) claim(ctx context.Context, pool string, claim Claim, down func(S
 			shuffleForKey(slots, claim.Key)
 		}
 		retrying = true
+		for i, slot := range slots {
+			// A pod of release da01937 would register the Node without the labels, so its slot counts as not started.
+			if len(claim.Labels) > 0 && slot.Claim == nil && slot.recorder != slot.Address {
+				slots[i].Address = ""
+			}
+		}
 		slot, err := chooseSlot(slots, claim.Key)
-		if stored = slot.Claim; stored != nil && stored.ProviderID != claim.ProviderID {
-			return fmt.Errorf("%w: an interrupted join of this host had another --provider-id: run tombolo token revoke %s", errBadRequest, stored.Node)
-		} else if stored != nil {
-			return nil
+		if stored = slot.Claim; stored != nil {
+			return checkRepeated(stored, &claim)
 		}
 		if err := cmp.Or(checkUnique(slots, &claim), err); err != nil {
 			return err
@@ -244,6 +256,17 @@ func (s *Store) claim(ctx context.Context, pool string, claim Claim, down func(S
 	return stored, err
 }
 
+// checkRepeated returns an error if a repeated join requests another Node than the stored claim describes.
+func checkRepeated(stored, repeated *Claim) error {
+	switch {
+	case stored.ProviderID != repeated.ProviderID:
+		return fmt.Errorf("%w: an interrupted join of this host had another --provider-id: run tombolo token revoke %s", errBadRequest, stored.Node)
+	case !maps.Equal(stored.Labels, repeated.Labels):
+		return fmt.Errorf("%w: an interrupted join of this host had a token with other labels: run tombolo token revoke %s", errBadRequest, stored.Node)
+	}
+	return nil
+}
+
 // shuffleForKey reorders all slots, claimed or not, in the same way for every call with one key. Concurrent retries with that key thus
 // choose the same slot.
 func shuffleForKey(slots []Slot, key []byte) {
@@ -253,10 +276,7 @@ func shuffleForKey(slots []Slot, key []byte) {
 
 // chooseSlot returns the slot that key holds, or else the first one that can be claimed.
 func chooseSlot(slots []Slot, key []byte) (Slot, error) {
-	held := func(slot Slot) bool {
-		return slot.Claim != nil && slot.Claim.Released == "" && bytes.Equal(slot.Claim.Key, key)
-	}
-	if i := slices.IndexFunc(slots, held); i >= 0 {
+	if i := slices.IndexFunc(slots, func(slot Slot) bool { return slot.Claim.heldBy(key) }); i >= 0 {
 		return slots[i], nil
 	}
 	exhausted := fmt.Errorf("%w: all %d slots are claimed; raise the pool's size, or wait until a host leaves", errFull, len(slots))

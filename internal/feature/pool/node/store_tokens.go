@@ -19,6 +19,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/download"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
@@ -36,7 +37,7 @@ const (
 var (
 	errUnknownToken = errors.New("unknown token: it was deleted, or expired more than a week ago; create a new one with tombolo token create")
 	errExpiredToken = errors.New("the token has expired")
-	errUsedToken    = errors.New("another host has used the token: create a new one with tombolo token create")
+	errUsedToken    = errors.New("the token has no uses left: create a new one with tombolo token create")
 )
 
 // Token is the stored form of a join token.
@@ -45,20 +46,8 @@ type Token struct {
 	// Hash is the SHA-256 hash of the secret.
 	Hash    []byte    `json:"hash"`
 	Expires time.Time `json:"expires"`
-	// Limit is nil for a token that admits any number of hosts.
+	// Limit is nil for a token that admits any number of hosts and has no labels.
 	Limit *TokenLimit `json:"limit,omitempty"`
-}
-
-// TokenLimit restricts a token to a number of hosts.
-type TokenLimit struct {
-	Version string `json:"version"`
-	// Hash replaces Token.Hash, so that a pod whose release knows no limits rejects the token.
-	Hash []byte `json:"hash"`
-	Uses int    `json:"uses"`
-	// Keys are the hashes of the public keys that have used the token. Each of them can repeat its join.
-	Keys [][]byte `json:"keys,omitempty"`
-	// Machine is the name of the machine that the autoscaler created the token for.
-	Machine string `json:"machine,omitempty"`
 }
 
 // secretHash returns nil for a limit in a newer format, which thus matches no secret.
@@ -72,19 +61,17 @@ func (t Token) secretHash() []byte {
 	return nil
 }
 
+// limit returns the token's limit, or the zero value.
+func (t Token) limit() TokenLimit { return ptr.Deref(t.Limit, TokenLimit{}) }
+
 // Machine returns the name of the machine that the token is for, or "".
-func (t Token) Machine() string {
-	if t.Limit == nil {
-		return ""
-	}
-	return t.Limit.Machine
-}
+func (t Token) Machine() string { return t.limit().Machine }
 
 // usedUp reports whether the token admits no further host.
-func (t Token) usedUp() bool { return t.Limit != nil && len(t.Limit.Keys) >= t.Limit.Uses }
+func (t Token) usedUp() bool { return t.limit().Uses > 0 && len(t.Limit.Keys) >= t.Limit.Uses }
 
 func (t Token) usedBy(key []byte) bool {
-	return t.Limit != nil && slices.ContainsFunc(t.Limit.Keys, func(k []byte) bool { return bytes.Equal(k, key) })
+	return slices.ContainsFunc(t.limit().Keys, func(k []byte) bool { return bytes.Equal(k, key) })
 }
 
 // tokensOf returns the tokens in the order of their IDs. A damaged record has no hash, so it matches no secret.
@@ -113,14 +100,17 @@ func (s *Store) Tokens(ctx context.Context) ([]Token, error) {
 
 // CreateToken creates a token with which any number of hosts can join until it expires.
 func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (join.Token, error) {
-	return s.createToken(ctx, Token{Expires: s.clock.Now().Add(validity)})
+	return s.CreateTokenWith(ctx, Token{Expires: s.clock.Now().Add(validity)})
 }
 
-// createToken stores record with the hash of a new secret. The ID is random unless record has one.
-func (s *Store) createToken(ctx context.Context, record Token) (token join.Token, err error) {
+// CreateTokenWith stores record with the hash of a new secret. The ID is random unless record has one.
+func (s *Store) CreateTokenWith(ctx context.Context, record Token) (token join.Token, err error) {
 	err = s.updateSecret(ctx, func(secret *v1.Secret) (bool, error) {
 		ca, err := s.parseCA(secret)
 		if err != nil {
+			return false, err
+		}
+		if err := record.limit().checkPoolLabels(secret); err != nil {
 			return false, err
 		}
 		if token, err = join.NewToken(ca.Certificate()); err != nil {
@@ -146,13 +136,8 @@ func (s *Store) createToken(ctx context.Context, record Token) (token join.Token
 	return token, err
 }
 
-// Invite creates a token, and returns it with everything else that the join line needs. flags are for "tombolo host install".
-func (s *Store) Invite(ctx context.Context, validity time.Duration, at endpoint.Endpoint, flags ...string) (joinscript.Invitation, error) {
-	return s.InviteWith(ctx, Token{Expires: s.clock.Now().Add(validity)}, at, flags...)
-}
-
-// InviteWith is Invite for a token with the expiry and the limit of record, and with its ID if it has one.
-func (s *Store) InviteWith(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
+// Invite calls CreateTokenWith, and returns the token with everything else that the join line needs. flags are for "tombolo host install".
+func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
 	}
@@ -168,7 +153,7 @@ func (s *Store) InviteWith(ctx context.Context, record Token, at endpoint.Endpoi
 	if err != nil {
 		return none, err
 	}
-	token, err := s.createToken(ctx, record)
+	token, err := s.CreateTokenWith(ctx, record)
 	return joinscript.Invitation{Token: token, Endpoint: at, Pin: identity.Pin, Flags: flags}, err
 }
 
@@ -212,7 +197,7 @@ func checkUse(tokens []Token, id string, secret, key []byte, now time.Time) (Tok
 func (s *Store) useToken(ctx context.Context, id string, secret, key []byte) error {
 	return s.updateSecret(ctx, func(stored *v1.Secret) (bool, error) {
 		token, err := checkUse(tokensOf(stored), id, secret, key, s.clock.Now())
-		if err != nil || token.Limit == nil || token.usedBy(key) {
+		if err != nil || token.limit().Uses == 0 || token.usedBy(key) {
 			return false, err
 		}
 		token.Limit.Keys = append(token.Limit.Keys, key)

@@ -17,7 +17,7 @@ import (
 )
 
 func (p *testPool) singleUseToken() join.Token {
-	token, err := p.store.createToken(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1, Machine: "vm-1"}})
+	token, err := p.store.CreateTokenWith(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1, Machine: "vm-1"}})
 	p.must(err)
 	return token
 }
@@ -31,7 +31,7 @@ func TestSingleUseTokenAdmitsOneKey(t *testing.T) {
 		}
 	}
 	_, err := link.Join(t.Context(), p.members[0].address, nil, token, p.request())
-	if !errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), "another host has used the token") || p.slot(1).Claim != nil {
+	if !errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), "no uses left") || p.slot(1).Claim != nil {
 		t.Errorf("second host: error = %v, claim = %+v", err, p.slot(1).Claim)
 	}
 	if claim := p.slot(0).Claim; claim.Machine != "vm-1" {

@@ -1,0 +1,43 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodelabel
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+	kubeletapis "k8s.io/kubelet/pkg/apis"
+)
+
+// Check returns an error for each label in the value of flag that is invalid or Restricted.
+func Check(flag string, labels map[string]string) (problems []error) {
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
+		if why := validation.IsQualifiedName(key); len(why) > 0 {
+			problems = append(problems, fmt.Errorf("--%s %q: %s", flag, key, strings.Join(why, "; ")))
+			continue
+		}
+		if why := validation.IsValidLabelValue(labels[key]); len(why) > 0 {
+			problems = append(problems, fmt.Errorf("--%s %s=%q: %s", flag, key, labels[key], strings.Join(why, "; ")))
+		}
+		if Restricted(key) {
+			problems = append(problems, fmt.Errorf("--%s %q: a node may not set this kubernetes.io or k8s.io label on itself; use a key under %s, or set the label with kubectl",
+				flag, key, strings.Join(kubeletapis.KubeletLabelNamespaces(), " or ")))
+		}
+	}
+	return problems
+}
+
+// Restricted reports whether the NodeRestriction admission plugin forbids a node to set the label on itself.
+func Restricted(key string) bool {
+	return (InDomain(key, "kubernetes.io") || InDomain(key, "k8s.io")) && !kubeletapis.IsKubeletLabel(key)
+}
+
+// InDomain reports whether the prefix of key is domain or one of its subdomains.
+func InDomain(key, domain string) bool {
+	prefix, _, ok := strings.Cut(key, "/")
+	return ok && strings.HasSuffix("."+prefix, "."+domain)
+}
