@@ -108,6 +108,8 @@ type plan struct {
 	// counts has the number of machines by state, and next is the time until the next step.
 	counts map[string]int
 	next   time.Duration
+	// joinFailures counts the machines that are deleted because they never joined. listErrors is 1 if the driver's list is incomplete.
+	joinFailures, listErrors int
 }
 
 // notice is an event about a machine.

@@ -71,6 +71,7 @@ func (d *decision) trackUnlisted(name string) {
 		d.listDoubted, m.Unlisted = true, m.Unlisted || d.lasted(m.Missing, noticeTime)
 	}
 	if m.Unlisted {
+		d.plan.listErrors = 1
 		d.notify(v1.EventTypeWarning, reasonListIncomplete, "The driver did not list machine %s while its node was Ready, so it counts toward the maximum: "+
 			"correct the driver's list, or delete the machine by hand and then remove the key %s from this ConfigMap", name, stateKey)
 	}
@@ -89,6 +90,9 @@ func (d *decision) judge(name string) {
 	case reason != "":
 		m.Phase = deleting
 		d.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", name, why)
+		if reason == reasonNeverJoined {
+			d.plan.joinFailures++
+		}
 		if reason == reasonNeverJoined || d.results[name] == createFailed {
 			d.plan.state.Create = d.plan.state.Create.fail(d.now, createBackoff, maxCreateBackoff)
 		}

@@ -350,3 +350,17 @@ func BenchmarkDecide(b *testing.B) {
 		b.Errorf("a decision takes %s", each)
 	}
 }
+
+func TestPlanCountsAJoinFailureOnce(t *testing.T) {
+	w := newWorld(t, 1)
+	o := w.observe()
+	late := o.now.Add(-w.JoinTimeout)
+	o.state.Machines = map[string]machine{"late": {Phase: running, Created: late, Unclaimed: late}}
+	o.listed, o.members = map[string]bool{"late": true}, map[string]member{"late": {token: true}}
+	for _, want := range []int{1, 0} {
+		p := decide(w.Policy, o)
+		if o.state = p.state; p.joinFailures != want {
+			t.Errorf("joinFailures = %d, want %d", p.joinFailures, want)
+		}
+	}
+}

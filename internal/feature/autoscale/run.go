@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -172,23 +171,25 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		return period, err
 	}
 	p := decide(s.Policy, o)
-	if o.listed != nil {
-		if err := s.writeState(ctx, object, p.state, len(p.remove)+len(p.cordon)+len(p.uncordon) > 0); err != nil {
-			return period, err
-		}
+	if o.listed == nil { // without a list, the plan only explains why pods wait
+		s.report(o.now, p)
+		return p.next, nil
 	}
-	s.metrics.countMachines(o.now, p.counts)
-	for _, n := range p.notices {
-		if s.events.notify(n); n.reason == reasonNeverJoined {
-			s.metrics.joinFailures.Inc()
-		}
+	if err := s.writeState(ctx, object, p.state, len(p.remove)+len(p.cordon)+len(p.uncordon) > 0); err != nil {
+		return period, err
 	}
-	if slices.ContainsFunc(p.notices, func(n notice) bool { return n.reason == reasonListIncomplete }) {
-		s.metrics.driverErrors.WithLabelValues(verbList).Inc()
-	}
-	s.events.explain(o.now, p.verdicts)
-	if o.listed != nil {
-		s.results = s.execute(ctx, o, p)
-	}
+	s.report(o.now, p)
+	s.results = s.execute(ctx, o, p)
 	return p.next, nil
+}
+
+// report publishes the metrics and the events of a plan.
+func (s *scaler) report(now time.Time, p plan) {
+	s.metrics.countMachines(now, p.counts)
+	s.metrics.joinFailures.Add(float64(p.joinFailures))
+	s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.listErrors))
+	for _, n := range p.notices {
+		s.events.notify(n)
+	}
+	s.events.explain(now, p.verdicts)
 }
