@@ -27,7 +27,14 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- with $defaults.allowedHostCIDRs }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_HOST_CIDRS" (join "," .) }}{{ end }}
 {{- with $defaults.allowedCSIDrivers }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_CSI_DRIVERS" (join "," .) }}{{ end }}
 {{- with $defaults.allowedTopologyKeys }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_TOPOLOGY_KEYS" (join "," .) }}{{ end }}
-{{- with $defaults.linkTimeout }}{{ $_ := set $features.env "TOMBOLO_LINK_TIMEOUT" . }}{{ end }}
+{{- with $defaults.linkTimeout }}
+{{- $seconds := 0.0 }}
+{{- range regexFindAll "[0-9.]+[smh]" . -1 }}
+{{- $seconds = addf $seconds (mulf (trimAll "smh" .) (get (dict "s" 1 "m" 60 "h" 3600) (trunc -1 .))) }}
+{{- end }}
+{{- if or (lt $seconds 15.0) (gt $seconds 3600.0) }}{{ fail (printf "nodeDefaults.linkTimeout is %s; set it from 15s to 1h" .) }}{{ end }}
+{{- $_ := set $features.env "TOMBOLO_LINK_TIMEOUT" . }}
+{{- end }}
 {{- if dig "offline" "enabled" false . }}
 {{- $_ := set $labels "tombolo.dev/offline-node" "true" }}
 {{- $_ := set $features.env "TOMBOLO_OFFLINE" "true" }}

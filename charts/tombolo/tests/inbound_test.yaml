@@ -84,6 +84,38 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_HOST_NODE_PORTS, value: 'true'}}
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_EGRESS_CIDRS, value: '10.20.0.0/16:5432,[fd00::5]:53'}}
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_LINK_TIMEOUT, value: 2m}}
+  - it: rejects the link timeout 14s
+    template: templates/deployment.yaml
+    set:
+      nodeDefaults: {linkTimeout: 14s}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - failedTemplate: {errorPattern: 'nodeDefaults.linkTimeout is 14s; set it from 15s to 1h'}
+  - it: rejects the link timeout 1h0.5s
+    template: templates/deployment.yaml
+    set:
+      nodeDefaults: {linkTimeout: 1h0.5s}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - failedTemplate: {errorPattern: 'nodeDefaults.linkTimeout is 1h0.5s; set it from 15s to 1h'}
+  - it: accepts the link timeout 15s
+    template: templates/deployment.yaml
+    set:
+      nodeDefaults: {linkTimeout: 15s}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_LINK_TIMEOUT, value: 15s}}
+  - it: accepts the link timeout 0.5h30m
+    template: templates/deployment.yaml
+    set:
+      nodeDefaults: {linkTimeout: 0.5h30m}
+      nodes:
+        - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_LINK_TIMEOUT, value: 0.5h30m}}
   - it: passes the bounds on what a host reports
     template: templates/deployment.yaml
     set:
