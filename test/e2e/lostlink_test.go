@@ -65,22 +65,22 @@ func lostLink(k *tester) {
 
 	must(k.T, k.host.Disconnect(k.Context()))
 	cut := time.Now()
-	var told v1.NodeCondition
+	var condition v1.NodeCondition
 	eventually(k.T, 2*linkLossTimeout, "the node is NotReady", func() (err error) {
-		if told, err = k.readyCondition(k.Context()); err == nil && told.Status == v1.ConditionTrue {
+		if condition, err = k.readyCondition(k.Context()); err == nil && condition.Status == v1.ConditionTrue {
 			return errNotYet
 		}
 		return err
 	})
 	noticed := time.Since(cut)
-	k.Logf("NotReady after %.1f s of silence: %s", noticed.Seconds(), told.Message)
+	k.Logf("NotReady after %.1f s of silence: %s", noticed.Seconds(), condition.Message)
 	if noticed > linkLossTimeout+reportDelay {
 		k.Errorf("the node says so after %s", noticed)
 	}
-	if told.Reason != "HostLinkDown" {
-		k.Errorf("the reason is %s", told.Reason)
+	if condition.Reason != "HostLinkDown" {
+		k.Errorf("the reason is %s", condition.Reason)
 	}
-	words := requireSince(k, told.Message, cut)
+	words := requireSince(k, condition.Message, cut)
 	if out, err := command(); err == nil || !strings.Contains(out, "closed before the command's exit status was received") {
 		k.Errorf("a command that ran then: %v, %q", err, out)
 	}

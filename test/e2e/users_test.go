@@ -93,7 +93,7 @@ sleep 1d & while :; do wait; done`
 	must(t, s.startHost())
 	s.restartNode(t)
 	must(t, s.awaitReady(t.Context()))
-	eventually(t, usual, "the program of pod a is told to end", func() error { // the Node's status may be stale
+	eventually(t, usual, "the program of pod a receives the stop signal", func() error { // the Node's status may be stale
 		_, err := k.tryKubectl(nil, "exec", "a", "--", "sh", "-c", "{ sleep 1; kill 1; } </dev/null >/dev/null 2>&1 &") // a lost response would cause a second kill
 		return err
 	})

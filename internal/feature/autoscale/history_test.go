@@ -87,7 +87,7 @@ func (w *world) disturb() {
 	}
 }
 
-// disconnect and toggleEmptyList exclude each other: while the list lies, a disconnected host cannot be told from a vanished one.
+// disconnect and toggleEmptyList exclude each other: while the list lies, a disconnected host looks like a vanished one.
 func (w *world) disconnect(m *vm) {
 	if !w.listEmpty && !w.now.Before(m.visible) {
 		m.offline = w.within(4 * time.Minute)

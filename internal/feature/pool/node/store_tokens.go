@@ -30,7 +30,7 @@ import (
 const (
 	// tokenKeyPrefix precedes a token's ID in the Secret's keys.
 	tokenKeyPrefix = "token-"
-	// tokenRetention is how long an expired token is kept, so that a host can be told that it expired.
+	// tokenRetention is how long an expired token is kept, so that the pool reports it as expired rather than unknown.
 	tokenRetention = 7 * 24 * time.Hour
 )
 
