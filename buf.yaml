@@ -4,6 +4,7 @@ version: v2
 modules:
   - path: host/hostpb
   - path: internal/protocol/batch/batchpb
+  - path: internal/protocol/proberepeat/proberepeatpb
   - path: internal/feature/imagecreds/pb
   - path: internal/feature/eviction/pb
   - path: internal/feature/network/pb

@@ -36,6 +36,13 @@ func (c *Client) ExecSync(
 	return resp, err
 }
 
+// ObserveExecSync notifies the Observer of a successful ExecSync that another process made on this client's behalf.
+func (c *Client) ObserveExecSync(took time.Duration) {
+	if c.observe != nil {
+		c.observe.Observe("exec_sync", took, nil)
+	}
+}
+
 // isExecTimeout reports whether err is containerd's response to a command timeout. An RPC timeout has the same error class,
 // so only the message distinguishes the two.
 func isExecTimeout(err error, timeout int64) bool {

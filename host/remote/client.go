@@ -6,6 +6,7 @@ package remote
 import (
 	"context"
 	"maps"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -24,8 +26,11 @@ type ClientOptions struct {
 }
 
 type client struct {
-	host  hostpb.HostServiceClient
-	clock clock.WithDelayedExecution
+	host     hostpb.HostServiceClient
+	repeater proberepeatpb.ProbeRepeatServiceClient
+	clock    clock.WithDelayedExecution
+	// repetitions counts the probes that the host is repeating.
+	repetitions atomic.Int32
 }
 
 var _ host.Host = (*client)(nil)
@@ -36,7 +41,7 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) host.Host {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &client{host: hostpb.NewHostServiceClient(conn), clock: o.Clock}
+	return &client{host: hostpb.NewHostServiceClient(conn), repeater: proberepeatpb.NewProbeRepeatServiceClient(conn), clock: o.Clock}
 }
 
 // call makes a unary call with a timeout, unless that is noDeadline, and converts the error to an errdefs class.

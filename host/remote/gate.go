@@ -63,11 +63,20 @@ func (s *Server) Local() (conn *grpc.ClientConn, closeConn func(), err error) {
 		return nil, nil, err
 	}
 	server := s.newGRPC(insecure.NewCredentials())
+	s.engines.Add(1)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) }) // an in-memory listener fails only when it is closed
 	return conn, func() {
 		conn.Close()
 		server.Stop()
 		serving.Wait()
+		s.engines.Add(-1)
 	}, nil
+}
+
+// inControl reports whether the caller of an admitted call may still act: neither another node process nor an engine in this process
+// has taken over since.
+func (s *Server) inControl(ctx context.Context) bool {
+	node, process := fencing.Caller(ctx)
+	return node == "" || s.engines.Load() == 0 && s.calls.fence.IsActive(node, process)
 }

@@ -21,6 +21,10 @@ func (c *client) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeR
 	if err != nil {
 		return nil, err
 	}
+	return probeResultFromWire(resp)
+}
+
+func probeResultFromWire(resp *hostpb.ProbeResponse) (*host.ProbeResult, error) {
 	outcome, err := outcomeFromWire(resp.GetOutcome())
 	if err != nil {
 		return nil, err
@@ -37,8 +41,12 @@ func (s *service) Probe(ctx context.Context, r *hostpb.ProbeRequest) (*hostpb.Pr
 	if err != nil {
 		return nil, grpcutil.ToStatus(err)
 	}
+	return probeResultToWire(result), nil
+}
+
+func probeResultToWire(result *host.ProbeResult) *hostpb.ProbeResponse {
 	outcome := cmp.Or(outcomesToWire[result.Outcome], hostpb.ProbeOutcome_PROBE_OUTCOME_FAILURE)
-	return &hostpb.ProbeResponse{Outcome: outcome, Output: result.Output}, nil
+	return &hostpb.ProbeResponse{Outcome: outcome, Output: result.Output}
 }
 
 func probeToWire(req host.ProbeRequest) *hostpb.ProbeRequest {

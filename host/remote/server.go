@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -27,6 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -109,6 +111,7 @@ type Server struct {
 	relays    *sync.WaitGroup // Dial relay goroutines, which may outlive their handlers
 	mutations *mutations
 	calls     *interceptor
+	engines   atomic.Int32 // number of open Local connections
 }
 
 // NewServer returns a Server. The caller must call Serve, which also releases its goroutines.
@@ -180,10 +183,15 @@ func (s *Server) register(server *grpc.Server) {
 		return
 	}
 	facts.facts = o.Host
-	hostpb.RegisterHostServiceServer(server, &service{factsService: facts, host: o.Host, guard: guard, relays: s.relays})
+	hostService := &service{factsService: facts, host: o.Host, guard: guard, relays: s.relays}
+	hostpb.RegisterHostServiceServer(server, hostService)
 	forwarder := &runtimeForwarder{to: runtime, mutations: s.mutations, guard: guard}
 	runtimeapi.RegisterRuntimeServiceServer(server, forwarder)
 	batchpb.RegisterBatchServiceServer(server, &batchService{calls: dispatcher{runtime: forwarder, intercept: s.intercept}})
+	proberepeatpb.RegisterProbeRepeatServiceServer(server, &probeRepeatService{
+		network: hostService, inControl: s.inControl, clock: o.Clock,
+		runtime: cri.NewClient(dispatcher{runtime: forwarder, intercept: guard.Intercept}, cri.ClientOptions{}),
+	})
 	runtimeapi.RegisterImageServiceServer(server, &imageForwarder{to: images, mutations: s.mutations})
 }
 

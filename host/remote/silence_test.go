@@ -27,6 +27,7 @@ type cutLink struct {
 	server *Server
 	cut    atomic.Bool
 	dials  atomic.Int32
+	probes atomic.Int32
 	// ended holds when the host's handlers returned.
 	logEnded, watchEnded chan time.Time
 }
@@ -52,6 +53,11 @@ func (h stallingHost) WatchPods(ctx context.Context, _ host.WatchRequest, _ func
 	<-ctx.Done()
 	h.link.watchEnded <- time.Now()
 	return ctx.Err()
+}
+
+func (h stallingHost) Probe(context.Context, host.ProbeRequest) (*host.ProbeResult, error) {
+	h.link.probes.Add(1)
+	return &host.ProbeResult{Outcome: host.ProbeSuccess}, nil
 }
 
 func (stallingHost) ListPods(context.Context) ([]types.UID, error) { return nil, nil }

@@ -7,6 +7,11 @@
 // Acting on results is left to package podsync (kills) and package status (reporting). A probe that gets no response because
 // the link, the host or the runtime is down implies nothing about the container, so it is neither counted nor reported.
 //
+// # Repetition
+//
+// If the Prober is a proberepeat.Repeater, a worker hands a succeeding probe to the host until an attempt is not a plain success
+// or the container changes. The metrics count only the successes that the host has reported.
+//
 // # Clocks
 //
 // initialDelaySeconds counts from when this process first saw the container running, because the container's start time comes

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -64,6 +65,8 @@ type Manager struct {
 	results results
 	updates chan Update
 	started time.Time
+	// repeater is nil if Options.Prober cannot repeat probes.
+	repeater proberepeat.Repeater
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -92,6 +95,7 @@ func New(o Options) *Manager {
 		opts: o, metrics: newMetrics(o.Registerer), updates: make(chan Update), started: o.Clock.Now(),
 		results: results{by: map[resultKey]podrules.ProbeResult{}}, pods: map[types.UID]*podProbes{},
 	}
+	m.repeater, _ = o.Prober.(proberepeat.Repeater)
 	m.log = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
@@ -158,6 +162,7 @@ func (m *Manager) ensure(
 		if kind != podrules.ReadinessProbe || m.results.get(kind, w.containerID()) != podrules.ProbeSucceeded {
 			w.wakeUp()
 		}
+		signal(w.check)
 		return
 	}
 	w := newWorker(m, pod, c, kind, spec)

@@ -37,6 +37,7 @@ type response struct {
 	out  string
 	err  error
 	hang bool
+	took time.Duration
 }
 
 // world has containers that return the configured probe responses.
@@ -113,6 +114,7 @@ func (w *world) try(ctx context.Context, id string) response {
 		<-ctx.Done()
 		return response{err: ctx.Err()}
 	}
+	time.Sleep(a.took)
 	return a
 }
 

@@ -38,6 +38,7 @@ type worker struct {
 
 	pod    atomic.Pointer[v1.Pod] // latest version of the pod
 	wake   chan struct{}
+	check  chan struct{} // signals that the target of a repetition may have changed
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -55,11 +56,13 @@ type worker struct {
 	consecutive int32
 	// next is the time of the next periodic tick.
 	next time.Time
+	// steady is set while the latest attempt was a plain success that further successes cannot change, so that the host can repeat it.
+	steady *repetition
 }
 
 func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind, spec *v1.Probe) *worker {
 	w := &worker{
-		m: m, key: probeKey{c.Name, kind}, container: c, spec: spec, wake: make(chan struct{}, 1),
+		m: m, key: probeKey{c.Name, kind}, container: c, spec: spec, wake: make(chan struct{}, 1), check: make(chan struct{}, 1),
 		period:  cmp.Or(max(time.Duration(spec.PeriodSeconds)*time.Second, 0), defaultPeriod),
 		timeout: cmp.Or(max(time.Duration(spec.TimeoutSeconds)*time.Second, 0), defaultTimeout),
 	}
@@ -69,9 +72,11 @@ func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind
 }
 
 // wakeUp triggers an immediate tick without blocking.
-func (w *worker) wakeUp() {
+func (w *worker) wakeUp() { signal(w.wake) }
+
+func signal(c chan<- struct{}) {
 	select {
-	case w.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -126,6 +131,9 @@ func (w *worker) run(wait time.Duration) {
 		}
 		begin := clk.Now()
 		w.next = begin.Add(w.tick(begin, woken))
+		for w.steady != nil {
+			w.repeat()
+		}
 	}
 }
 
@@ -165,7 +173,7 @@ func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 		return min(left, w.period)
 	}
 	w.probed = true
-	w.probe(pod, rs, cs.ID)
+	w.probe(pod, target{cs.ID, w.m.opts.PodIP(pod, rs)})
 	return w.period
 }
 
@@ -202,11 +210,20 @@ func (w *worker) due(id string) bool {
 		w.m.results.get(podrules.StartupProbe, id) == podrules.ProbeSucceeded
 }
 
-// probe runs the probe and records its outcome in events, metrics and the threshold count.
-func (w *worker) probe(pod *v1.Pod, rs *cri.PodStatus, id string) {
+// probe runs the probe and records its outcome.
+func (w *worker) probe(pod *v1.Pod, to target) {
 	begin := w.m.opts.Clock.Now()
-	result, err := w.runWithRetries(pod, rs, id)
-	took := w.m.opts.Clock.Since(begin)
+	var result *host.ProbeResult
+	p, err := w.resolve(pod, to)
+	if err == nil {
+		result, err = w.runWithRetries(p, maxAttempts)
+	}
+	w.record(repetition{p, to}, result, err, w.m.opts.Clock.Since(begin))
+}
+
+// record records the outcome of a probe in events, metrics and the threshold count.
+func (w *worker) record(r repetition, result *host.ProbeResult, err error, took time.Duration) {
+	pod := w.pod.Load()
 	switch {
 	case w.ctx.Err() != nil:
 		return
@@ -229,6 +246,9 @@ func (w *worker) probe(pod *v1.Pod, rs *cri.PodStatus, id string) {
 	}
 	w.m.metrics.count(w, label, took)
 	w.count(outcome)
+	if w.m.repeater != nil && result.Outcome == host.ProbeSuccess && !w.hold && w.m.results.get(w.key.kind, r.containerID) == outcome {
+		w.steady = &r
+	}
 }
 
 // count records an outcome and publishes it once it reaches the success or failure threshold.

@@ -165,6 +165,13 @@ func (f *Fence) Admit(ctx context.Context, method string) error {
 	return nil
 }
 
+// IsActive reports whether the process that Caller returned is the one in control. Unlike Admit, it does not renew the ownership.
+func (f *Fence) IsActive(node, process string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return node == f.owner && process == f.active
+}
+
 // Owner returns the owner, or "", and the time of its last call, which is zero if it has not called this process.
 func (f *Fence) Owner() (name string, lastSeen time.Time) {
 	f.mu.Lock()
