@@ -160,6 +160,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/upgrade/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/hostd, desc: *host}
         status-codes:
           list-mode: lax

@@ -8,11 +8,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
+	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
@@ -25,6 +27,9 @@ const (
 	defaultPodLogsDir       = "/var/log/pods" // same as the kubelet
 	defaultHostListen       = ":8470"
 )
+
+// allowUpgradesFlag is the consent of the host's owner to upgrades over the link.
+const allowUpgradesFlag = "allow-upgrades"
 
 // hostOptions are the flags of "tombolo host".
 type hostOptions struct {
@@ -42,6 +47,8 @@ type hostOptions struct {
 	nodes          []string
 	policy         string
 	offline        hostOfflineOptions
+	allowUpgrades  bool
+	upgradeTimeout time.Duration
 	metricsAddress string
 	log            logOptions
 }
@@ -57,6 +64,8 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept mTLS connections from nodes")
 	o.connect.addFlags(fs)
 	o.offline.addFlags(fs)
+	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the node replace this binary with its own version. The cluster can then run any program as root on this machine, regardless of --policy")
+	fs.DurationVar(&o.upgradeTimeout, "upgrade-timeout", upgradehost.DefaultTimeout, "how long a new binary may run without the node's confirmation before the host reverts to the old one")
 	fs.BoolVar(&o.stdio, "stdio", false, "serve a single node on stdin and stdout and exit when it disconnects. Used by ssh://. No TLS: the caller is trusted")
 	fs.BoolVar(&o.inspect, "inspect", false, "read-only mode that serves only machine and runtime information and can run next to a host process that serves pods. Requires --stdio. Used by tombolo check over ssh://")
 	fs.StringVar(&o.files.CertFile, "tls-cert-file", "", "TLS certificate of this host, created by tombolo pki host")
@@ -86,6 +95,7 @@ func (o *hostOptions) validate(onHost bool) error {
 func (o *hostOptions) checkServing() []error {
 	malformed := func(name string) bool { return name == "" || name != strings.TrimSpace(name) }
 	return slices.Concat(
+		errorIf(o.upgradeTimeout <= 0, "--upgrade-timeout %s: must be positive", o.upgradeTimeout),
 		errorIf(o.inspect, "--inspect requires --stdio: set both or neither"),
 		errorIf(o.files.CertFile == "" && !o.joins(), "--tls-cert-file is required: create a certificate with tombolo pki host"),
 		errorIf(o.files.KeyFile == "" && !o.joins(), "--tls-private-key-file is required: use the key that was created with the certificate"),
@@ -151,6 +161,7 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Opti
 			return proxy, usage([]error{err})
 		},
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
+		AllowUpgrades: o.allowUpgrades, UpgradeTimeout: o.upgradeTimeout,
 		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,
 	}
 }
@@ -167,5 +178,6 @@ func (o *hostOptions) checkStdio() []error {
 		errorIf(o.files.KeyFile != "", conflict, "tls-private-key-file"),
 		errorIf(o.files.CAFile != "", conflict, "client-ca-file"),
 		errorIf(len(o.nodes) > 0, conflict, "node-name"),
+		errorIf(o.allowUpgrades, conflict, allowUpgradesFlag),
 	)
 }

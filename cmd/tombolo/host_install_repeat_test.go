@@ -89,6 +89,34 @@ func TestRepeatedInstallKeepsTheSettings(t *testing.T) {
 	}
 }
 
+func TestInstallKeepsTheConsentToUpgradesUntilItIsWithdrawn(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	m.write("usr/local/bin/other", "")
+	before := m.files()
+	const consent = `TOMBOLO_ALLOW_UPGRADES="true"`
+	m.write("etc/host.yaml", "apiVersion: tombolo.dev/v1alpha1\nkind: HostConfig\nallowUpgrades: true\n")
+	for _, tt := range []struct {
+		flags []string
+		want  bool
+	}{
+		{nil, false},
+		{[]string{"--allow-upgrades"}, true},
+		{nil, true},
+		{[]string{"--allow-upgrades=false"}, false},
+		{[]string{"--config", m.path("etc/host.yaml")}, false}, // the service reads the file itself
+	} {
+		m.install(tt.flags...)
+		wantContains(t, readText(t, m.path("etc/tombolo/joined.env")), tt.want, consent)
+	}
+	m.write("usr/local/bin/.tombolo.upgrade/previous", "old")
+	if err := os.Remove(m.path("etc/host.yaml")); err != nil {
+		t.Fatal(err)
+	}
+	m.want(exitSuccess, "Uninstalled", m.command("uninstall")...)
+	m.wantFiles(before)
+}
+
 func TestInstallAndUninstallFindAHostThatJoinedWithAService(t *testing.T) {
 	for _, upgrade := range []bool{false, true} {
 		m := newBareMachine(t)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -40,6 +41,8 @@ type hostJoinOptions struct {
 	providerID string
 	timeout    time.Duration
 	service    serviceOptions
+	// allowUpgrades is passed on to the service.
+	allowUpgrades bool
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
 }
@@ -88,6 +91,7 @@ func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.name, "name", "", "name that the certificate must be issued for; defaults to this host's current name or, on the first join, the name that the node assigns. Not for pools")
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of the Node, e.g. aws:///eu-west-1a/i-0abc, by which cluster-autoscaler finds the machine. Only for a pool with a providerIDPrefix")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through, as for tombolo host")
+	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the cluster upgrade the installed binary. The cluster can then run any program as root on this machine, regardless of the host policy")
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the node or pool is unreachable; 0 makes one attempt. A rejection is never retried")
 }
 
@@ -152,6 +156,9 @@ func (o *hostJoinOptions) connectCommand() string {
 	command := "tombolo host --connect " + o.address
 	if o.rootDir != defaultRootDir {
 		command += " --root " + o.rootDir
+	}
+	if o.allowUpgrades {
+		command += " --" + allowUpgradesFlag
 	}
 	return command
 }
@@ -248,6 +255,7 @@ func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[stri
 	set("connect", o.address, "")
 	set("root", o.rootDir, "")
 	set("proxy", proxy, "")
+	set(allowUpgradesFlag, strconv.FormatBool(o.allowUpgrades), "false")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
 	if o.config != "" {

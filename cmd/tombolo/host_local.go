@@ -63,7 +63,8 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 	hostFlags, merged := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(hostOptions).addFlags(hostFlags)
 	hostFlags.VisitAll(func(f *pflag.Flag) {
-		if own := cmd.Flags().Lookup(f.Name); own != nil {
+		// A copy of the consent in the service's environment would outlast its removal from the file.
+		if own := cmd.Flags().Lookup(f.Name); own != nil && f.Name != allowUpgradesFlag {
 			f = own
 		}
 		merged.AddFlag(f)

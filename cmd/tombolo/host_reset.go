@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
@@ -74,6 +75,9 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 	p.requireGracefulStop()
 	report, err := o.machine(p).Reset(ctx, sshCacheDirs(p), o.force)
 	if err == nil {
+		err = removeUpgradeFiles(&report)
+	}
+	if err == nil {
 		report.Left = append(report.Left, "images, the data of hostPath and local volumes, the files that you installed, and the IP forwarding setting")
 		if o.containerd == hostinstall.Socket {
 			report.Left = append(report.Left, "the units of tombolo host install, which tombolo host uninstall removes")
@@ -86,6 +90,19 @@ func (o *hostResetOptions) run(ctx context.Context, p *process) error {
 	}
 	for _, text := range report.Left {
 		fmt.Fprintf(p.stdout, "Left %s.\n", text)
+	}
+	return err
+}
+
+// removeUpgradeFiles removes what upgrades have stored beside this binary.
+func removeUpgradeFiles(report *hostreset.Report) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	dir, err := upgradehost.RemoveFiles(self)
+	if dir != "" && err == nil {
+		report.Removed = append(report.Removed, dir)
 	}
 	return err
 }

@@ -40,6 +40,7 @@ var builtins = []struct {
 	{open: openStats},
 	{open: openNodeLogs},
 	{open: openShutdown},
+	{open: openUpgrade},
 }
 
 // component is the open host side of a feature. All fields are optional.
@@ -156,6 +157,15 @@ func openShutdown(_ context.Context, s *Stack) (component, error) {
 		close:      infallible(inhibitor.Close),
 		closePhase: closeAfterUnlock, // the machine's shutdown stays delayed while hooks finish
 	}, nil
+}
+
+func openUpgrade(_ context.Context, s *Stack) (component, error) {
+	service := s.options.Upgrade
+	if service == nil {
+		return component{}, nil
+	}
+	service.RemoveStaleCandidate()
+	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
 }
 
 // services are the gRPC services beside HostService and CRI. An older host may lack any of them.

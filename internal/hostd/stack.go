@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/link"
 )
@@ -36,6 +37,8 @@ type Options struct {
 	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS fallback. Without it, in-flight
 	// calls are canceled at exit, and the host's network is left alone.
 	Program string
+	// Upgrade is nil for ssh:// and unix://, where the host runs the node's binary.
+	Upgrade *upgradehost.Service
 	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet.
 	NoPlugins bool
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.

@@ -177,13 +177,19 @@ func (e *edge) put(path, data string) {
 // reset reboots the machine without stopping any process, and waits until it is back.
 func (e *edge) reset() {
 	e.Helper()
+	awaitReset(e, func() { e.on("sync; (sleep 1; echo b > /proc/sysrq-trigger) < /dev/null > /dev/null 2>&1 &") })
+}
+
+// awaitReset calls cause, and waits until the machine has booted again.
+func awaitReset(e *edge, cause func()) {
+	e.Helper()
 	boots := func() int {
 		console, err := os.ReadFile(e.machine.ConsoleFile())
 		must(e.T, err)
 		return strings.Count(string(console), "Linux version")
 	}
 	before := boots()
-	e.on("sync; (sleep 1; echo b > /proc/sysrq-trigger) < /dev/null > /dev/null 2>&1 &")
+	cause()
 	e.machine.drop() // the reset would not close the connection
 	e.eventually("the kernel boots", func() error {
 		if boots() == before {

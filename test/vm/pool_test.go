@@ -93,10 +93,12 @@ func (e *edge) startPool() string {
 		return strconv.Itoa(number)
 	}
 	endpoint := net.JoinHostPort(ip, port())
-	e.runNode("node",
-		"--pool", poolName, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig(), "--client-ca-file", e.cluster.CAFile(),
+	e.node.command = []string{
+		"node", "--pool", poolName, "--pool-secret", "default/" + poolName, "--kubeconfig", e.cluster.Kubeconfig(), "--client-ca-file", e.cluster.CAFile(),
 		"--node-ip", ip, "--address", ip, "--port", port(), "--listen", endpoint, "--pool-listen", net.JoinHostPort(ip, port()),
-		"--register-with-taints=", "--pod-cidr=10.251.0.0/24", "--peer-port=-1")
+		"--register-with-taints=", "--pod-cidr=10.251.0.0/24", "--peer-port=-1",
+	}
+	e.runNode(e.node.command...)
 	e.eventually("the pool has created its CA", func() error {
 		secret, err := e.cluster.Client().CoreV1().Secrets(v1.NamespaceDefault).Get(e.Context(), poolName, metav1.GetOptions{})
 		if err == nil && len(secret.Data) == 0 {

@@ -18,7 +18,9 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
@@ -31,7 +33,7 @@ const hookStopTimeout = 2 * time.Second
 
 // Options configure the host process.
 type Options struct {
-	// Stack needs no registerers, observer or LinkLogger, because Run sets them.
+	// Stack needs no registerers, observer, LinkLogger or Upgrade, because Run sets them.
 	Stack hostd.Options
 	// Stdio serves one node on Stdin and Stdout. Otherwise the host dials Connect or, if that is empty, listens on Listen.
 	Stdio           bool
@@ -46,12 +48,45 @@ type Options struct {
 	// Each of these is off if it is unset.
 	PolicyFile, MetricsAddress, OfflineKeyFile string
 	OfflineMax                                 time.Duration
+	// AllowUpgrades lets the node replace the binary, and UpgradeTimeout limits the new binary's trial.
+	AllowUpgrades  bool
+	UpgradeTimeout time.Duration
 	// Loaded is called once the files have been read, and Opened once the process needs a graceful shutdown.
 	Loaded, Opened func()
 }
 
-// Run serves nodes until ctx is canceled. A host in a pool serves one slot claim after another.
+// Run serves nodes until ctx is canceled. During an upgrade, it replaces the process.
 func Run(ctx context.Context, o Options) error {
+	if o.Stdio {
+		return o.serveClaims(ctx, nil)
+	}
+	return upgradehost.Run(ctx, upgradehost.Options{
+		Allowed:     o.AllowUpgrades,
+		Timeout:     o.UpgradeTimeout,
+		Version:     o.Stack.Version,
+		Logger:      o.Stack.Logger,
+		Check:       o.check,
+		Serve:       o.serveClaims,
+		Supervising: o.Opened,
+	})
+}
+
+// check loads the files that run loads, and changes nothing.
+func (o *Options) check(ctx context.Context) error {
+	quiet := slog.New(slog.DiscardHandler)
+	_, accessErr := o.access(func() {}, quiet, serving.NewRegistry())
+	_, policyErr := o.loadPolicy(quiet)
+	_, keyErr := loadOfflineKey(o.OfflineKeyFile)
+	providers, err := imagecredshost.Load(ctx, o.Stack.ImageCredentials, o.Stack.Clock, quiet)
+	if err == nil {
+		providers.Close()
+	}
+	return errors.Join(accessErr, policyErr, keyErr, err)
+}
+
+// serveClaims serves nodes until ctx is canceled. A host in a pool serves one slot claim after another.
+func (o *Options) serveClaims(ctx context.Context, upgrade *upgradehost.Service) error {
+	o.Stack.Upgrade = upgrade
 	if !o.joined() {
 		return o.run(ctx, func() {})
 	}

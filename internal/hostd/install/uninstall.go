@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
@@ -115,6 +117,11 @@ func (i *Installer) removeUnusedRoot() error {
 func (i *Installer) removeFiles(ctx context.Context) error {
 	if err := i.System.RemoveUnits(ctx); err != nil {
 		return err
+	}
+	if binary := cmp.Or(i.record.Binary, i.System.BinaryPath()); binary != "" {
+		if _, err := upgradehost.RemoveFiles(i.path(binary)); err != nil {
+			return err
+		}
 	}
 	if i.record.Binary != "" {
 		if err := i.System.Remove(i.record.Binary); err != nil {

@@ -1,0 +1,127 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
+)
+
+// DefaultTimeout is the default of Options.Timeout. It outlasts a short link outage and a restart of the node's pod.
+const DefaultTimeout = 5 * time.Minute
+
+// Options configure Run.
+type Options struct {
+	// Allowed is the consent of the host's owner. Without it, no file is changed.
+	Allowed bool
+	// Timeout limits a candidate's check, and then its trial.
+	Timeout time.Duration
+	Version string
+	Logger  *slog.Logger
+	// Check validates the host's configuration. It runs beside the serving process, and must change nothing.
+	Check func(context.Context) error
+	// Serve is the host process. It serves the Service until ctx is canceled.
+	Serve func(ctx context.Context, service *Service) error
+	// Supervising is called once the process needs a graceful shutdown without Serve.
+	Supervising func()
+}
+
+// Run calls Serve, unless an upgrade gives this process another role. During an upgrade it replaces the process instead of returning.
+func Run(ctx context.Context, o Options) error {
+	current, err := currentStep()
+	if err != nil {
+		return err
+	}
+	if o.Allowed {
+		reapInheritedChildren()
+	}
+	switch current.Role {
+	case roleCheck:
+		return o.Check(ctx)
+	case roleSupervisor:
+		return o.supervise(ctx, current)
+	case roleInstalled, roleTrial:
+	}
+	serving, restart := context.WithCancel(ctx)
+	defer restart()
+	service := &Service{options: o, step: current, restart: restart}
+	err = o.Serve(serving, service)
+	staged := service.staged.Load()
+	if staged == nil || ctx.Err() != nil {
+		return err
+	}
+	if err != nil {
+		o.Logger.Warn("Failed to stop cleanly before the upgrade", "error", err)
+	}
+	return staged.exec(binaries.Own, roleSupervisor)
+}
+
+// supervise runs the trial, and then executes the installed binary. A trial that ctx interrupts is no failure, so the node repeats it.
+func (o *Options) supervise(ctx context.Context, s step) error {
+	o.Supervising()
+	o.Logger.Info("Starting the new binary on trial", "sha256", s.SHA256, "timeout", o.Timeout)
+	err := o.runTrial(ctx, s)
+	switch {
+	case ctx.Err() != nil:
+		s.Binary.removeCandidate()
+		return nil
+	case err == nil:
+		o.Logger.Info("Installed the new binary; restarting", "sha256", s.SHA256, "binary", s.Binary)
+	default:
+		o.Logger.Error("Failed to upgrade; reverting to the installed binary", "sha256", s.SHA256, "error", err)
+		if err := s.Binary.recordFailure(s.SHA256, s.Attempt, err.Error()); err != nil {
+			o.Logger.Error("Failed to record the failed upgrade; the node may send the binary again", "error", err)
+		}
+	}
+	return s.exec(string(s.Binary), roleInstalled)
+}
+
+// runTrial returns nil if the candidate has become the installed binary. It looks only after the candidate has exited, so a
+// confirmation cannot race with the timeout.
+func (o *Options) runTrial(ctx context.Context, s step) error {
+	candidate, err := os.Stat(s.Binary.path(candidateFile))
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+	defer cancel()
+	cmd := s.command(ctx, s.Binary.path(candidateFile), roleTrial)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	// With KillMode=process, the candidate would outlive a killed supervisor and keep the root directory locked. The kernel sends this
+	// signal when the starting thread exits.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	err = cmd.Run()
+	switch installed, _ := os.Stat(string(s.Binary)); {
+	case os.SameFile(installed, candidate):
+		return nil
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return fmt.Errorf("the node did not confirm the new binary within %s (--upgrade-timeout)", o.Timeout)
+	case cmd.ProcessState == nil:
+		return fmt.Errorf("starting the new binary: %w", err)
+	default:
+		return fmt.Errorf("the new binary exited before the node confirmed it (%s)", cmd.ProcessState)
+	}
+}
+
+// reapInheritedChildren waits for the processes that were started before an exec, such as tombolo-dns, so that they leave no zombies.
+func reapInheritedChildren() {
+	children, _ := os.ReadFile(fmt.Sprintf("/proc/self/task/%d/children", os.Getpid()))
+	for field := range strings.FieldsSeq(string(children)) {
+		if pid, err := strconv.Atoi(field); err == nil {
+			go syscall.Wait4(pid, nil, 0, nil) //nolint:errcheck // only reaps the process
+		}
+	}
+}

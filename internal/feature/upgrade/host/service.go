@@ -1,0 +1,226 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"sync/atomic"
+
+	"github.com/containerd/errdefs"
+	"golang.org/x/sys/unix"
+	"google.golang.org/grpc"
+
+	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// The limits of a header.
+const (
+	maxSize    = 512 << 20
+	maxAttempt = 256
+)
+
+type uploadStream = grpc.ClientStreamingServer[upgradepb.UploadRequest, upgradepb.UploadResponse]
+
+// Service is UpgradeService. It is safe for concurrent use.
+type Service struct {
+	upgradepb.UnimplementedUpgradeServiceServer
+	options Options
+	step    step
+	restart func()
+	own     binaries.Finder
+
+	// files is held while the installation's files change.
+	files sync.Mutex
+	// staged is set once a candidate has passed its check, and confirmed once this process's binary is installed.
+	staged    atomic.Pointer[step]
+	confirmed atomic.Bool
+}
+
+// Register adds UpgradeService to a server.
+func (s *Service) Register(server grpc.ServiceRegistrar) {
+	upgradepb.RegisterUpgradeServiceServer(server, s)
+}
+
+// RemoveStaleCandidate removes what a killed upload or trial has left. The caller must have locked the root directory.
+func (s *Service) RemoveStaleCandidate() {
+	if s.denial() == nil && s.step.Role == roleInstalled {
+		s.step.Binary.removeCandidate()
+	}
+}
+
+// denial returns why the binary must not or cannot be replaced, or nil.
+func (s *Service) denial() error {
+	if !s.options.Allowed {
+		return errors.New("the host's owner has not allowed upgrades: set --allow-upgrades on the host")
+	}
+	if s.step.Binary == "" {
+		return errors.New("the path of the host's binary is unknown: mount /proc")
+	}
+	dir := filepath.Dir(string(s.step.Binary))
+	if err := unix.Access(dir, unix.W_OK); err != nil {
+		return fmt.Errorf("the host's binary is in %s: %w: install it in a writable directory", dir, err)
+	}
+	return nil
+}
+
+// GetState implements UpgradeService.
+func (s *Service) GetState(context.Context, *upgradepb.GetStateRequest) (*upgradepb.GetStateResponse, error) {
+	own, err := s.own.Find("", binaries.Own, runtime.GOARCH)
+	if err != nil {
+		return nil, grpcutil.ToStatus(err)
+	}
+	state := &upgradepb.GetStateResponse{
+		Version:              s.options.Version,
+		Sha256:               own.Sum,
+		Architecture:         runtime.GOARCH,
+		Allowed:              true,
+		AwaitingConfirmation: s.step.Role == roleTrial && !s.confirmed.Load(),
+		Failure:              s.step.Binary.lastFailure(),
+	}
+	if err := s.denial(); err != nil {
+		state.Allowed, state.DeniedReason = false, err.Error()
+	}
+	return state, nil
+}
+
+// Upload implements UpgradeService.
+func (s *Service) Upload(stream uploadStream) error {
+	if err := s.stage(stream); err != nil {
+		return grpcutil.ToStatus(err)
+	}
+	defer s.restart()
+	return stream.SendAndClose(&upgradepb.UploadResponse{})
+}
+
+// stage receives and checks a candidate.
+func (s *Service) stage(stream uploadStream) error {
+	if err := s.denial(); err != nil {
+		return fmt.Errorf("%w: %w", err, errdefs.ErrPermissionDenied)
+	}
+	if !s.files.TryLock() {
+		return fmt.Errorf("another upload is in progress: %w", errdefs.ErrAborted)
+	}
+	defer s.files.Unlock()
+	if s.step.Role == roleTrial || s.staged.Load() != nil {
+		return fmt.Errorf("an upgrade is in progress: %w", errdefs.ErrFailedPrecondition)
+	}
+	first, err := stream.Recv()
+	if err != nil {
+		return fmt.Errorf("receiving the header: %w", err)
+	}
+	header, binary := first.GetHeader(), s.step.Binary
+	if err := checkHeader(header, binary.lastFailure()); err != nil {
+		return err
+	}
+	s.options.Logger.Info("Receiving a new binary", "sha256", header.GetSha256(), "size", header.GetSize())
+	if err := binary.receive(header, &chunkReader{stream: stream}); err != nil {
+		binary.removeCandidate()
+		if isDiskFull(err) {
+			return fmt.Errorf("%w: free up %d MiB in %s: %w", err, header.GetSize()>>20+1, binary.path(""), errdefs.ErrResourceExhausted)
+		}
+		return fmt.Errorf("receiving the binary: %w", err)
+	}
+	next := step{Binary: binary, SHA256: header.GetSha256(), Attempt: header.GetAttempt()}
+	if err := s.check(stream.Context(), next); err != nil {
+		return err
+	}
+	s.staged.Store(&next)
+	return nil
+}
+
+// checkHeader returns an error if the header is invalid, or repeats the last failure, which may be nil.
+func checkHeader(h *upgradepb.Header, last *upgradepb.Failure) error {
+	switch sum, _ := hex.DecodeString(h.GetSha256()); {
+	case len(sum) != sha256.Size || hex.EncodeToString(sum) != h.GetSha256():
+		return fmt.Errorf("header.sha256: must be 64 lowercase hexadecimal digits: %w", errdefs.ErrInvalidArgument)
+	case h.GetSize() <= 0 || h.GetSize() > maxSize:
+		return fmt.Errorf("header.size %d: must be between 1 and %d: %w", h.GetSize(), maxSize, errdefs.ErrInvalidArgument)
+	case len(h.GetAttempt()) > maxAttempt:
+		return fmt.Errorf("header.attempt: must have at most %d bytes: %w", maxAttempt, errdefs.ErrInvalidArgument)
+	case last.GetSha256() == h.GetSha256() && last.GetAttempt() == h.GetAttempt():
+		return fmt.Errorf("this binary has failed before: %s: %w", last.GetReason(), errdefs.ErrFailedPrecondition)
+	}
+	return nil
+}
+
+// check lets the candidate validate the configuration, and records a failure. The running binary validates it too, because the files
+// may have changed since it started, and a revert needs it to start again.
+func (s *Service) check(ctx context.Context, next step) error {
+	limited, cancel := context.WithTimeout(ctx, s.options.Timeout)
+	defer cancel()
+	for _, binary := range []struct{ name, path string }{{"new", next.Binary.path(candidateFile)}, {"running", binaries.Own}} {
+		out, err := next.command(limited, binary.path, roleCheck).CombinedOutput()
+		if ctx.Err() != nil {
+			next.Binary.removeCandidate()
+			return ctx.Err()
+		}
+		if err != nil {
+			reason := safetext.Excerpt(fmt.Sprintf("the %s binary failed to check the host's configuration (%v): %s", binary.name, err, bytes.TrimSpace(out)))
+			s.options.Logger.Error("Rejected the new binary", "sha256", next.SHA256, "reason", reason)
+			return errors.Join(fmt.Errorf("%s: %w", reason, errdefs.ErrFailedPrecondition), next.Binary.recordFailure(next.SHA256, next.Attempt, reason))
+		}
+	}
+	return nil
+}
+
+// Confirm implements UpgradeService.
+func (s *Service) Confirm(ctx context.Context, req *upgradepb.ConfirmRequest) (*upgradepb.ConfirmResponse, error) {
+	return &upgradepb.ConfirmResponse{}, grpcutil.ToStatus(s.confirm(ctx, req.GetSha256()))
+}
+
+func (s *Service) confirm(ctx context.Context, sum string) error {
+	state, err := s.GetState(ctx, nil)
+	switch {
+	case err != nil:
+		return err
+	case state.GetSha256() != sum:
+		return fmt.Errorf("the running binary is %s: %w", state.GetSha256(), errdefs.ErrFailedPrecondition)
+	case s.step.Role != roleTrial:
+		return nil
+	case !state.GetAllowed():
+		return fmt.Errorf("%s: %w", state.GetDeniedReason(), errdefs.ErrPermissionDenied)
+	}
+	s.files.Lock()
+	defer s.files.Unlock()
+	if s.confirmed.Load() {
+		return nil
+	}
+	defer s.restart() // after a failure, the supervisor reverts
+	if err := s.step.Binary.commit(); err != nil {
+		s.options.Logger.Error("Failed to install the new binary", "error", err)
+		return fmt.Errorf("installing the new binary: %w", err)
+	}
+	s.confirmed.Store(true)
+	return nil
+}
+
+// chunkReader reads the chunks of an upload.
+type chunkReader struct {
+	stream uploadStream
+	chunk  []byte
+}
+
+func (r *chunkReader) Read(p []byte) (int, error) {
+	for len(r.chunk) == 0 {
+		req, err := r.stream.Recv()
+		if err != nil {
+			return 0, err
+		}
+		r.chunk = req.GetChunk()
+	}
+	n := copy(p, r.chunk)
+	r.chunk = r.chunk[n:]
+	return n, nil
+}

@@ -1,0 +1,197 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package vm
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+)
+
+const (
+	installedBinary = "/usr/local/bin/tombolo"
+	upgradeDir      = "/usr/local/bin/.tombolo.upgrade"
+	mainPID         = "systemctl show --property=MainPID --value tombolo-host"
+)
+
+// upgradeSite is a pool with one host, whose node is restarted with other binaries.
+type upgradeSite struct {
+	*edge
+	// join installs the units, old is the binary that it installs, and next is another version.
+	join, old, next string
+	pod             *v1.Pod
+}
+
+// TestHostUpgrade upgrades a host that runs under the units of "tombolo host join". Each subtest starts where the previous one ended.
+func TestHostUpgrade(t *testing.T) {
+	s := upgradeSite{edge: bootMachine(t, Options{NoCNI: true, Reboots: true})}
+	s.old, s.next = s.binary, s.build("main.version=9.9.9")
+	s.join = payloadDir + "/tombolo host join " + s.startPool() + " --install-service --leave-on-shutdown"
+	s.Log(s.on(s.join))
+	s.awaitNewPoolNode("")
+	s.pod = s.run("kept", untilTerminated, func(*v1.Pod) {})
+	for _, tt := range []struct {
+		name string
+		test func(upgradeSite)
+	}{
+		{"nothing is replaced without consent", upgradeSite.withoutConsent},
+		{"a binary that crashes is reverted", upgradeSite.crashes},
+		{"a binary that never connects is reverted", upgradeSite.neverConnects},
+		{"an upgrade keeps a pod and a hook running", upgradeSite.succeeds},
+		{"a power cut leaves a working host", upgradeSite.powerCuts},
+	} {
+		part := s
+		if !t.Run(tt.name, func(t *testing.T) { part.edge = s.part(t); tt.test(part) }) {
+			return
+		}
+	}
+}
+
+func (s upgradeSite) withoutConsent() {
+	s.runNodeFrom(s.next)
+	s.awaitState(upgrade.Disabled, "--allow-upgrades")
+	s.requireBinary(s.old)
+	s.on("test ! -e " + upgradeDir)
+}
+
+func (s upgradeSite) crashes() {
+	s.offerBadBinary("crash")
+	s.Log(s.on(s.join + " --allow-upgrades"))
+	pid := s.on(mainPID)
+	s.awaitState(upgrade.Failed, "exited before the node confirmed it (exit status 2)")
+	s.requireUndisturbed(s.old, pid)
+}
+
+func (s upgradeSite) neverConnects() {
+	s.put("/etc/tombolo/environment", "TOMBOLO_UPGRADE_TIMEOUT=45s\n")
+	pid := s.on("systemctl restart tombolo-host && rm /etc/tombolo/environment && " + mainPID)
+	s.offerBadBinary("hang")
+	s.awaitState(upgrade.Failed, "did not confirm the new binary within 45s")
+	s.requireUndisturbed(s.old, pid)
+}
+
+func (s upgradeSite) succeeds() {
+	pid := s.on("systemctl restart tombolo-host && " + mainPID) // restores the default timeout
+	s.run("hooked", untilTerminated, func(p *v1.Pod) {
+		withSlowHook(p)
+		p.Spec.TerminationGracePeriodSeconds = new(int64(3600))
+		p.Spec.Containers[0].Lifecycle.PreStop.Exec.Command[2] = "echo begin >> /hooks/log; until [ -e /hooks/gate ]; do sleep 2; done; echo end >> /hooks/log"
+	})
+	s.kubectl("delete", "pod", "hooked", "--wait=false")
+	s.awaitOutput("cat /var/hooks/log", "begin")
+
+	s.runNodeFrom(s.next)
+	s.awaitState(upgrade.Current, "")
+	s.requireUndisturbed(s.next, pid)
+	s.awaitOutput("sha256sum < "+upgradeDir+"/previous", s.sum(s.old))
+	s.awaitOutput("sha256sum < /opt/cni/bin/tombolo", s.sum(s.next))
+
+	s.on("touch /var/hooks/gate")
+	s.kubectl("wait", "--for=delete", "pod/hooked", "--timeout="+usual.String())
+	s.awaitOutput("cat /var/hooks/log", "begin\nend")
+	s.requireNone("zombies", "grep -ls 'State:.Z' /proc/[0-9]*/status || true")
+	s.requireNoDenials()
+}
+
+// powerCuts returns to the old binary, and cuts the power during its trial and then right after its rename.
+func (s upgradeSite) powerCuts() {
+	s.cutPower(`until grep -qa supervisor /proc/$(`+mainPID+`)/environ; do sleep 1; done`, func() { s.runNodeFrom(s.old) })
+	s.stopNode() // or it would repeat the upgrade before the test has looked
+	s.requireBinary(s.next)
+
+	// The loop starts no process, so that it reacts within milliseconds.
+	renamed := `mkfifo /run/idle; exec 3< ` + installedBinary + ` 4<> /run/idle; while [ ` + installedBinary + ` -ef /dev/fd/3 ]; do read -t 0.01 -u 4; done`
+	s.cutPower(renamed, func() { s.runNodeFrom(s.old) })
+	// If the rename was lost, the node repeats the upgrade.
+	s.requireBinary(s.old)
+	s.awaitState(upgrade.Current, "")
+	s.run("after-power-cut", untilTerminated, func(*v1.Pod) {})
+}
+
+// cutPower calls start, and resets the machine without flushing its page cache once a bash script has returned.
+func (s upgradeSite) cutPower(script string, start func()) {
+	s.Helper()
+	s.put("/run/cut", script+"\necho b > /proc/sysrq-trigger\n")
+	awaitReset(s.edge, func() {
+		s.on("sync; setsid bash /run/cut < /dev/null > /dev/null 2>&1 &")
+		start()
+	})
+}
+
+// build returns a tombolo binary with a variable set.
+func (s upgradeSite) build(variable string, flags ...string) string {
+	s.Helper()
+	binary := filepath.Join(s.TempDir(), "tombolo")
+	args := slices.Concat([]string{"build", "-trimpath", "-ldflags=-s -w -X " + variable, "-o", binary}, flags, []string{"../../cmd/tombolo"})
+	build := s.cluster.Command(s.Context(), "go", args...)
+	build.Env = append(build.Env, "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		s.Fatalf("building tombolo: %v\n%s", err, out)
+	}
+	return binary
+}
+
+func (s upgradeSite) runNodeFrom(binary string) {
+	s.Helper()
+	s.stopNode()
+	node := *s.edge
+	node.binary = binary
+	node.runNode(s.node.command...)
+}
+
+func (s upgradeSite) offerBadBinary(fault string) {
+	s.Helper()
+	overlay := filepath.Join(s.TempDir(), "overlay.json")
+	must(s.T, os.WriteFile(overlay, []byte(`{"Replace": {"../../cmd/tombolo/fault.go": "testdata/fault.go"}}`), 0o644))
+	s.runNodeFrom(s.build("main.fault="+fault, "-overlay="+overlay))
+}
+
+func (s upgradeSite) awaitState(state upgrade.State, message string) {
+	s.Helper()
+	s.eventually("the upgrade is "+string(state), func() error {
+		node, err := s.cluster.Client().CoreV1().Nodes().Get(s.Context(), poolNode, metav1.GetOptions{})
+		if err != nil {
+			return err
+		}
+		if a := node.Annotations; a[upgrade.AnnotationState] != string(state) || !strings.Contains(a[upgrade.AnnotationMessage], message) {
+			return fmt.Errorf("the annotations are %v", a)
+		}
+		return nil
+	})
+}
+
+// sum returns what sha256sum prints for a local file on its stdin.
+func (s upgradeSite) sum(file string) string {
+	s.Helper()
+	data, err := os.ReadFile(file)
+	must(s.T, err)
+	return fmt.Sprintf("%x  -", sha256.Sum256(data))
+}
+
+// requireBinary waits until the service's main process runs the installed binary, and that equals the local file.
+func (s upgradeSite) requireBinary(file string) {
+	s.Helper()
+	s.awaitOutput("test /proc/$("+mainPID+")/exe -ef "+installedBinary+" && sha256sum < "+installedBinary, s.sum(file))
+}
+
+// requireUndisturbed checks that the host runs the binary and serves its node, and that neither the service nor the pod has restarted.
+func (s upgradeSite) requireUndisturbed(binary, pid string) {
+	s.Helper()
+	s.requireBinary(binary)
+	s.on("test ! -e " + upgradeDir + "/tombolo")
+	if now := s.on(mainPID); now != pid {
+		s.Errorf("the main process is %s, was %s", now, pid)
+	}
+	s.awaitNewPoolNode("")
+	s.requireSame(s.pod)
+}
