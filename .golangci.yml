@@ -137,6 +137,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/upgrade/node, desc: *node}
         autoscale:
           list-mode: lax
           files: ["**/internal/feature/autoscale/*.go", "!$test"]

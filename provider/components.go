@@ -21,6 +21,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 	return slices.DeleteFunc([]component.Component{
 		networknode.Component(network, o.Offline.Enabled),
 		shutdownnode.Component(o.ShutdownGracePeriods),
+		o.upgradeComponent(conn),
 		o.offlineComponent(clients, conn), // must be last, because it reads what the others set
 	}, func(c component.Component) bool { return c == nil }), nil
 }

@@ -103,6 +103,9 @@ type Options struct {
 	// Offline configures offline operation.
 	Offline Offline
 
+	// HostUpgrades configures upgrades of the host's binary over the link.
+	HostUpgrades HostUpgrades
+
 	// StaticPods configures the sources of static pods.
 	StaticPods StaticPods
 

@@ -154,6 +154,10 @@ offline:
   # Kubernetes 1.36 or later. See [Offline operation](../../docs/offline.md#tolerations).
   admissionPolicy: false
 
+hostUpgrades:
+  # -- How many hosts of this release [upgrade their binary](../../docs/host-upgrades.md) at once. 0 pauses upgrades. A change restarts no pod.
+  maxParallel: 1
+
 identity:
   # -- Let each node's service account impersonate that node. If false, each node requests a client certificate, which some managed
   # clusters do not issue. Pools always impersonate.

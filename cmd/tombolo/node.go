@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -127,6 +128,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		ServingSigner:        o.identity.servingSigner,
 		ClientCAFromCluster:  o.identity.clientCAFromCluster,
 		Host:                 o.hostOptions(p, s.ssh, logger),
+		HostUpgrades:         provider.HostUpgrades{Binary: binaries.Own, Dir: binaries.ImageDir, Lease: s.upgradeLease},
 		StaticPods:           s.static,
 		UnsafeSysctls:        o.unsafeSysctls,
 		CSI:                  o.trust.csiPolicy(o.pool.name != ""),

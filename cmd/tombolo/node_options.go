@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
@@ -51,17 +52,18 @@ type nodeOptions struct {
 	kubeconfig string
 	identity   identityOptions
 
-	host        string
-	hostFiles   link.Files
-	serverName  string
-	hostListen  string
-	linkTimeout time.Duration
-	join        joinOptions
-	pool        poolOptions
-	ssh         sshOptions
-	rootDir     string
-	podLogsDir  string
-	disk        diskOptions
+	host         string
+	hostFiles    link.Files
+	serverName   string
+	hostListen   string
+	linkTimeout  time.Duration
+	upgradeLease string
+	join         joinOptions
+	pool         poolOptions
+	ssh          sshOptions
+	rootDir      string
+	podLogsDir   string
+	disk         diskOptions
 
 	credentials credentialOptions
 	plugins     pluginOptions
@@ -119,6 +121,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.serverName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the one in --host (tls://)")
 	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address:port on which to accept the host's connection (reverse://)")
 	fs.DurationVar(&o.linkTimeout, "link-timeout", liveness.DefaultTimeout, "how long both ends keep a link on which nothing arrives, from 15s to 1h. The connections of pods survive a shorter outage; the Node is NotReady after 15s regardless (tls://, ssh://, reverse://, --pool)")
+	fs.StringVar(&o.upgradeLease, "host-upgrade-lease", "", "namespace/name of an existing Lease through which nodes take turns to upgrade their hosts, and stop at the first failure; if unset, the node upgrades its host as soon as the host allows it (tls://, reverse://, --pool)")
 	o.join.addFlags(fs)
 	o.pool.addFlags(fs)
 	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "root directory for Tombolo's state on the host, such as pod directories and volumes (unix://, ssh://)")
@@ -179,10 +182,11 @@ type nodeSettings struct {
 	addressType v1.NodeAddressType
 	taints      []v1.Taint
 	// capacity is nil unless --capacity overrides a resource.
-	capacity v1.ResourceList
-	static   provider.StaticPods
-	network  provider.Network
-	eviction *evict.Policy
+	capacity     v1.ResourceList
+	static       provider.StaticPods
+	network      provider.Network
+	eviction     *evict.Policy
+	upgradeLease types.NamespacedName
 }
 
 // validate parses the flags and reports all invalid ones together, each with its name and a remedy.
@@ -214,11 +218,13 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 			sysctls = append(sysctls, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
 	}
+	var lease []error
+	s.upgradeLease, lease = parseNamespacedName("host-upgrade-lease", o.upgradeLease, "a Lease", true)
 	linkTimeout := liveness.CheckTimeout(o.linkTimeout)
 	if err := usage(slices.Concat(
 		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.labels), taints, capacity, static, network, eviction,
 		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
-		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.log.check(), sysctls,
+		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.log.check(), sysctls, lease,
 	)); err != nil {
 		return nil, err
 	}

@@ -151,6 +151,25 @@ subjects:
     namespace: "tombolo"
 
 ---
+# Source: tombolo/templates/host-upgrades.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo:host-upgrades"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: tombolo-0.1.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: ["tombolo-host-upgrades"]
+    verbs: [get, update]
+
+---
 # Source: tombolo/templates/rbac-network.yaml
 # Lets each node claim a block of the pod pool with a Lease, and see who holds the others. This role cannot change or delete a Lease.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -168,6 +187,28 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create, list, watch]
+
+---
+# Source: tombolo/templates/host-upgrades.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo:host-upgrades"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: tombolo-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo:host-upgrades"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo-edge-1"
+    namespace: "tombolo"
 
 ---
 # Source: tombolo/templates/rbac-network.yaml
@@ -312,6 +353,7 @@ spec:
             - {name: TOMBOLO_IMPERSONATE_NODE, value: "true"}
             - {name: TOMBOLO_CERT_DIR, value: /var/lib/tombolo/certificates}
             - {name: TOMBOLO_CLIENT_CA_FROM_CLUSTER, value: "true"}
+            - {name: TOMBOLO_HOST_UPGRADE_LEASE, value: "tombolo/tombolo-host-upgrades"}
             - {name: TOMBOLO_PEER_PORT, value: "8471"}
             - {name: TOMBOLO_HOST, value: "tls://192.0.2.10:8470"}
             - {name: TOMBOLO_HOST_CA_FILE, value: /etc/tombolo/link/ca.crt}
@@ -383,6 +425,24 @@ spec:
           secret:
             secretName: "edge-1-link"
             defaultMode: 0440
+
+---
+# Source: tombolo/templates/host-upgrades.yaml
+# The nodes record their turns in another annotation, which the template does not set, so that an upgrade or a rollback keeps it.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: "tombolo-host-upgrades"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: tombolo-0.1.0
+  annotations:
+    tombolo.dev/max-parallel-host-upgrades: "1"
+spec: {}
 
 ---
 # Source: tombolo/templates/admission.yaml

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
@@ -95,10 +96,12 @@ type Connection struct {
 	// Target is the link target in canonical form.
 	Target string
 
-	link  *link.Link
-	node  atomic.Pointer[string]
-	skew  atomic.Pointer[skew]
-	close func(context.Context) error
+	link *link.Link
+	node atomic.Pointer[string]
+	// version is the host's version.
+	version atomic.Pointer[string]
+	skew    atomic.Pointer[skew]
+	close   func(context.Context) error
 }
 
 // Connect creates a connection without waiting for the host: calls fail with Unavailable while the host is unreachable. An error
@@ -217,7 +220,7 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 	if err != nil {
 		return nil, errors.Join(err, stack.Close(context.Background()))
 	}
-	return &Connection{
+	c := &Connection{
 		CRI:        stack.CRI,
 		Host:       stack.Host,
 		Facts:      stack.Facts,
@@ -225,12 +228,17 @@ func connectLocal(o Options, target link.Target) (*Connection, error) {
 		Target:     target.String(),
 		link:       stack.Link,
 		close:      stack.Close,
-	}, nil
+	}
+	c.version.Store(&o.Version)
+	return c, nil
 }
 
 // Introduce sets the description of the node that subsequent calls send to the host. The host uses it for fencing: it rejects
 // other nodes while this one is active, and older processes of the same node. Introduce has no effect with unix://.
 func (c *Connection) Introduce(node string) { c.node.Store(&node) }
+
+// HostVersion returns the Tombolo version that the host last reported, as short printable ASCII. It is empty before the first connection.
+func (c *Connection) HostVersion() string { return ptr.Deref(c.version.Load(), "") }
 
 // LastSeen returns when data was last received from the host, or the zero time if none has been.
 func (c *Connection) LastSeen() time.Time { return c.link.LastSeen() }
@@ -270,6 +278,7 @@ type skew struct {
 // concurrently.
 func (c *Connection) negotiated(o Options) func(host string, err error) {
 	return func(host string, err error) {
+		c.version.Store(&host)
 		previous := c.skew.Load()
 		switch {
 		case err == nil:

@@ -167,6 +167,25 @@ groups:
           summary: A TLS host presented an expired or wrong certificate.
           description: Node {{ $labels.node }} rejected its host's certificate. Unless the certificate has expired, suspect a man-in-the-middle attack.
 
+  - name: tombolo-host-upgrades
+    rules:
+      - alert: TomboloHostUpgradeFailed
+        expr: |
+          max by (node) (tombolo_host_upgrade_state{state="Failed"} * on (job, instance, pod) group_left (node) kubelet_node_name) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: A host's upgrade failed.
+          description: The host of {{ $labels.node }} rejected or reverted the node's binary, or did not return. The Node's annotation tombolo.dev/host-upgrade-message has the cause and the remedy.
+      # One failure stops every node of a release, so the alert counts them.
+      - alert: TomboloHostUpgradesStopped
+        expr: |
+          count(max by (node) (tombolo_host_upgrade_state{state="Stopped"} * on (job, instance, pod) group_left (node) kubelet_node_name) == 1)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Host upgrades have stopped.
+          description: '{{ $value }} hosts are not being upgraded. The annotation tombolo.dev/host-upgrade-message of their Nodes has the cause and the remedy.'
+
   - name: tombolo-pools
     rules:
       - alert: TomboloPoolNearlyFull

@@ -35,6 +35,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- if or (lt $seconds 15.0) (gt $seconds 3600.0) }}{{ fail (printf "nodeDefaults.linkTimeout is %s; set it from 15s to 1h" .) }}{{ end }}
 {{- $_ := set $features.env "TOMBOLO_LINK_TIMEOUT" . }}
 {{- end }}
+{{- if not .ssh }}{{ $_ := set $features.env "TOMBOLO_HOST_UPGRADE_LEASE" (printf "%s/%s-host-upgrades" $root.Release.Namespace (include "tombolo.fullname" $root)) }}{{ end }}
 {{- if dig "offline" "enabled" false . }}
 {{- $_ := set $labels "tombolo.dev/offline-node" "true" }}
 {{- $_ := set $features.env "TOMBOLO_OFFLINE" "true" }}

@@ -17,13 +17,13 @@ tests:
       - hasDocuments: {count: 1}
       - containsDocument: {apiVersion: monitoring.coreos.com/v1, kind: PrometheusRule, name: shore-tombolo, namespace: tombolo}
       - equal: {path: metadata.labels.release, value: prometheus}
-      - lengthEqual: {path: spec.groups, count: 4}
+      - lengthEqual: {path: spec.groups, count: 5}
   - it: omits excluded alerts, and a group without alerts
     set:
       metrics:
         prometheusRule: {enabled: true, exclude: [TomboloNodeNotReady, TomboloPoolNearlyFull, TomboloPoolJoinsRejected, TomboloPoolHostAbsent, TomboloPoolReleasesPaused]}
     asserts:
-      - lengthEqual: {path: spec.groups, count: 3}
+      - lengthEqual: {path: spec.groups, count: 4}
       - equal: {path: 'spec.groups[0].rules[0].alert', value: TomboloNodeUnreachable}
   - it: rejects an unknown alert
     set: {metrics: {prometheusRule: {enabled: true, exclude: [TomboloLinkDwon]}}}

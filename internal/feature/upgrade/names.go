@@ -3,7 +3,7 @@
 
 package upgrade
 
-// Annotations of a Node. The node's own annotations keep their last values while the host is unreachable.
+// Annotations of a Node.
 const (
 	// AnnotationVersion is the version that the host reported when it last connected.
 	AnnotationVersion = "tombolo.dev/host-version"
@@ -13,13 +13,15 @@ const (
 	AnnotationMessage = "tombolo.dev/host-upgrade-message"
 	// AnnotationHold is set by an operator. Unless its value is "false", the host keeps its binary.
 	AnnotationHold = "tombolo.dev/hold-host-upgrade"
+	// AnnotationRetry is set by an operator. Each new value lets the host try a binary again that has failed on it.
+	AnnotationRetry = "tombolo.dev/retry-host-upgrade"
 )
 
-// Gauges of a node. Each has one series, whose value is 1.
+// Gauges of a node.
 const (
-	// MetricVersion has the label "version".
+	// MetricVersion has one series, with the label "version".
 	MetricVersion = "tombolo_host_version_info"
-	// MetricState has the label "state".
+	// MetricState has the label "state", and is 1 for the current State and 0 for the others.
 	MetricState = "tombolo_host_upgrade_state"
 )
 
@@ -33,12 +35,12 @@ const (
 	Disabled State = "Disabled"
 	// Held means that the Node has AnnotationHold.
 	Held State = "Held"
-	// Waiting means that the host waits for its turn, or for another attempt at the transfer.
+	// Waiting means that the host is not connected, or waits for its turn or for another attempt at the transfer.
 	Waiting State = "Waiting"
 	// Upgrading means that the host receives the binary, restarts, or awaits the confirmation.
 	Upgrading State = "Upgrading"
 	// Failed means that the host rejected or reverted the binary, or did not return.
 	Failed State = "Failed"
-	// Stopped means that the upgrade of another host failed.
+	// Stopped means that the upgrade of another host failed, or that the node cannot use the release's Lease.
 	Stopped State = "Stopped"
 )

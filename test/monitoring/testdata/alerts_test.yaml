@@ -532,3 +532,27 @@ tests:
         eval_time: 60m
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDeletionStuck", severity="warning", pool="bad"}', value: 1}
+
+  - name: a failed host upgrade raises an alert at once, and the stopped ones raise a single alert later
+    interval: 1m
+    input_series:
+      - {series: 'kubelet_node_name{job="tombolo", instance="a", node="edge-1"}', values: 1x20}
+      - {series: 'kubelet_node_name{job="tombolo", instance="b", node="edge-2"}', values: 1x20}
+      - {series: 'kubelet_node_name{job="tombolo", instance="c", node="edge-3"}', values: 1x20}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Failed"}', values: 0 1x19}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Stopped"}', values: 0x20}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="b", state="Stopped"}', values: 0 1x19}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="c", state="Stopped"}', values: 0 1x19}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 0m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloHostUpgradeFailed", severity="warning", node="edge-1"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 16m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloHostUpgradeFailed", severity="warning", node="edge-1"}', value: 1}
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloHostUpgradesStopped", severity="warning"}', value: 1}

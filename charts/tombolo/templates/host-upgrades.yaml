@@ -1,0 +1,52 @@
+{{- $accounts := list }}
+{{- range .Values.nodes }}{{ if not .ssh }}{{ $accounts = append $accounts (include "tombolo.short" .name) }}{{ end }}{{ end }}
+{{- range .Values.pools }}{{ $accounts = append $accounts .name }}{{ end }}
+{{- if $accounts }}
+{{- $prefix := include "tombolo.fullname" . }}
+{{- $name := print $prefix "-host-upgrades" }}
+# The nodes record their turns in another annotation, which the template does not set, so that an upgrade or a rollback keeps it.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+  annotations:
+    {{- /* Values reused from an older chart lack hostUpgrades. */}}
+    tombolo.dev/max-parallel-host-upgrades: {{ dig "maxParallel" 1 (default dict .Values.hostUpgrades) | int | quote }}
+spec: {}
+{{- if .Values.rbac.create }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "{{ $prefix }}:host-upgrades"
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [{{ quote $name }}]
+    verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "{{ $prefix }}:host-upgrades"
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "{{ $prefix }}:host-upgrades"
+subjects:
+  {{- range $accounts }}
+  - kind: ServiceAccount
+    name: "{{ $prefix }}-{{ . }}"
+    namespace: {{ quote $.Release.Namespace }}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,48 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+// Options configure host upgrades.
+type Options struct {
+	// Node and Version are the node's name and version.
+	Node, Version string
+	// Binary is the binary for this process's architecture, and Dir contains the others. Without Binary, no host is upgraded.
+	Binary, Dir string
+	// Lease holds the state that the nodes of a release share. If it is zero, the node does not wait for others.
+	Lease types.NamespacedName
+	// Managed is set if the node starts the host side itself, which therefore needs no upgrade.
+	Managed bool
+	// HostVersion returns the sanitized version that the host last reported, or "".
+	HostVersion func() string
+	// CheckRuntime calls the host's container runtime, and returns an error unless the runtime is ready.
+	CheckRuntime func(context.Context) error
+}
+
+// Component returns host upgrades. Their state survives a component.Restart, so that an outage does not reset the backoff.
+func Component(o Options) component.Component {
+	u := &upgrader{Options: o, rollout: rollout{lease: o.Lease, node: o.Node, target: o.Version}, metrics: newMetrics()}
+	return func(env *component.Env) (component.Run, error) {
+		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
+		u.runtimeReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.LinkDown
+		// The NodeRestriction admission plugin denies a node's identity every Lease but its own.
+		u.rollout.leases = cmp.Or(env.Account, env.Client).CoordinationV1().Leases(o.Lease.Namespace)
+		env.Registerer.MustRegister(u.metrics.version, u.metrics.state)
+		return component.Infallible(func(ctx context.Context) {
+			for backoff.Sleep(ctx, env.Clock, stepPeriod) {
+				u.step(ctx)
+			}
+		}), nil
+	}
+}

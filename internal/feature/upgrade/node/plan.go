@@ -1,0 +1,89 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// status is what the Node's annotations show.
+type status struct {
+	state   upgrade.State
+	message string
+}
+
+// observation is the input of plan.
+type observation struct {
+	// host is the host's last report. It is nil before the first one, and while the host restarts.
+	host *upgradepb.GetStateResponse
+	// sum is the hash of the node's binary for the host's architecture. disabled, if set, is why the host cannot be upgraded.
+	sum, disabled string
+	// held and attempt are from the Node's annotations.
+	held    bool
+	attempt string
+	own     turn
+	now     time.Time
+}
+
+type action int
+
+const (
+	none action = iota
+	// release gives up the node's turn, if it has one.
+	release
+	// fail stops the rollout.
+	fail
+	confirm
+	// send starts an upgrade if the rollout allows it. Its status depends on the outcome.
+	send
+)
+
+// remedy completes the message of a failure.
+const remedy = ". Deploy another version, or annotate this Node: a new value of " + upgrade.AnnotationRetry + " tries again, and " +
+	upgrade.AnnotationHold + "=true skips this host"
+
+// plan decides the next step.
+func plan(o observation) (action, status) {
+	onTrial, failure := o.host.GetAwaitingConfirmation(), o.host.GetFailure()
+	switch runsTarget := o.host != nil && o.host.GetSha256() == o.sum; {
+	case o.disabled != "":
+		return release, status{upgrade.Disabled, o.disabled}
+	case runsTarget && onTrial: // also if held, because a revert would count as a failure
+		return confirm, status{upgrade.Upgrading, "The new binary awaits the node's confirmation"}
+	case runsTarget:
+		return release, status{state: upgrade.Current}
+	case o.held:
+		return release, status{upgrade.Held, "Remove the annotation " + upgrade.AnnotationHold + " to upgrade this host"}
+	case o.host == nil:
+		return planWithoutHost(o.own, o.now)
+	case onTrial:
+		return none, status{upgrade.Waiting, "The host is trying a binary other than the node's, and will revert it"}
+	case failure.GetSha256() != o.sum || failure.GetAttempt() != o.attempt:
+		return send, status{}
+	}
+	s := status{upgrade.Failed, "The host rejected or reverted the binary: " + safetext.Excerpt(failure.GetReason()) + remedy}
+	// Only the holder of a turn records a failure, so the same failure does not stop a rollout that an operator has resumed.
+	if o.own.Phase == sending || o.own.Phase == restarting {
+		return fail, s
+	}
+	return none, s
+}
+
+func planWithoutHost(own turn, now time.Time) (action, status) {
+	switch {
+	case own.Phase == failed:
+		return none, status{upgrade.Failed, "The host rejected or reverted the binary, and is not connected" + remedy}
+	case own.missing(now):
+		return none, status{upgrade.Failed, fmt.Sprintf("The host did not return within %s of its upgrade. Check the machine, or annotate this Node with %s=true",
+			lifetimes[restarting], upgrade.AnnotationHold)}
+	case own.Phase == restarting:
+		return none, status{upgrade.Upgrading, "The host is restarting"}
+	}
+	return release, status{upgrade.Waiting, "The host is not connected"}
+}

@@ -1,0 +1,259 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+const (
+	// stepPeriod is the interval of steps. An idle step makes no call.
+	stepPeriod  = 2 * time.Second
+	callTimeout = 20 * time.Second
+	// apiPeriod is how often a node reads the Lease while it waits, and retries a failed API request.
+	apiPeriod = 10 * time.Second
+	// settleTime is how long a new binary must keep one connection before it is confirmed.
+	settleTime = 10 * time.Second
+	// restartTimeout is how long a host that should restart may keep its connection before the node requests its state again.
+	restartTimeout = 2 * time.Minute
+	// The backoff between transfers is long, because links are metered.
+	minBackoff, maxBackoff = time.Minute, 24 * time.Hour
+)
+
+// upgrader observes the host and the Node, and carries out plan.
+type upgrader struct {
+	Options
+	env                    *component.Env
+	host                   upgradepb.UpgradeServiceClient
+	runtimeReady, linkDown func() error
+	logger                 *slog.Logger
+	metrics                metrics
+	rollout                rollout
+	finder                 binaries.Finder
+
+	// report, binary and disabled are from the last GetState. It is repeated when the link changes, or at fetchAt unless that is zero.
+	report          *upgradepb.GetStateResponse
+	binary          *binaries.Binary
+	disabled        string
+	linkAt, fetchAt time.Time
+	fetches         wait.Backoff
+
+	// status was last published. After a failed patch, the next one waits until patchAt.
+	status  status
+	patchAt time.Time
+	// The Lease is not read again before leaseAt, and obstacle explains that.
+	leaseAt  time.Time
+	obstacle status
+
+	// transfers is the backoff of the current attempt. No transfer starts before sendAt, and interruption explains that.
+	attempt      string
+	transfers    wait.Backoff
+	sendAt       time.Time
+	interruption status
+}
+
+func (u *upgrader) step(ctx context.Context) {
+	node := u.env.Status.Node()
+	if node == nil {
+		return
+	}
+	if u.Managed {
+		u.publish(ctx, node, status{state: upgrade.Current})
+		return
+	}
+	u.fetch(ctx)
+	if !u.rollout.loaded && u.disabled == "" {
+		u.useLease(func() error { return u.rollout.load(ctx) })
+	}
+	// The hash has a fixed length, whatever the annotation holds.
+	if attempt := fmt.Sprintf("%x", sha256.Sum256([]byte(node.Annotations[upgrade.AnnotationRetry]))); attempt != u.attempt {
+		u.attempt, u.transfers, u.sendAt = attempt, backoff.Exponential(minBackoff, maxBackoff), time.Time{}
+	}
+	o := observation{host: u.report, disabled: u.disabled, held: held(node), attempt: u.attempt, own: u.rollout.own, now: u.env.Clock.Now()}
+	if u.binary != nil {
+		o.sum = u.binary.Sum
+	}
+	next, s := plan(o)
+	switch next {
+	case release:
+		u.release(ctx)
+	case fail:
+		u.useLease(func() error { return u.rollout.set(ctx, turn{Target: u.Version, Phase: failed}) })
+	case confirm:
+		if err := u.confirm(ctx); err != nil {
+			s.message += ": " + safetext.Short(err.Error())
+		}
+	case send:
+		s = u.start(ctx, node)
+	}
+	if ctx.Err() == nil {
+		u.publish(ctx, node, s)
+	}
+}
+
+func held(node *v1.Node) bool {
+	if node == nil {
+		return false
+	}
+	value, ok := node.Annotations[upgrade.AnnotationHold]
+	return ok && value != "false"
+}
+
+// useLease calls use, unless the Lease has recently failed or had no turn for this node. use may set u.obstacle.
+func (u *upgrader) useLease(use func() error) {
+	if u.env.Clock.Now().Before(u.leaseAt) {
+		return
+	}
+	u.obstacle = status{}
+	if err := use(); err != nil {
+		u.obstacle = status{upgrade.Stopped, "Failed to coordinate with the other nodes: " + err.Error()}
+		u.logger.Debug("Failed to coordinate host upgrades, will retry", "error", err)
+	}
+	if u.obstacle != (status{}) {
+		u.leaseAt = u.env.Clock.Now().Add(apiPeriod)
+	}
+}
+
+func (u *upgrader) release(ctx context.Context) {
+	if u.rollout.own != (turn{}) {
+		u.useLease(func() error { return u.rollout.set(ctx, turn{}) })
+	}
+}
+
+// fetch requests the host's state if that is due.
+func (u *upgrader) fetch(ctx context.Context) {
+	now := u.env.Clock.Now()
+	if changed := u.env.LinkChanged(); !changed.Equal(u.linkAt) {
+		u.linkAt, u.fetchAt, u.fetches = changed, now, backoff.Exponential(stepPeriod, time.Hour)
+		if u.report.GetAwaitingConfirmation() { // a trial is judged on one connection
+			u.report = nil
+		}
+	}
+	if u.fetchAt.IsZero() || now.Before(u.fetchAt) || u.linkDown() != nil {
+		return
+	}
+	call, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	report, err := u.host.GetState(call, &upgradepb.GetStateRequest{})
+	if err = grpcutil.ToNative(ctx, err); err != nil && !errdefs.IsNotImplemented(err) {
+		u.fetchAt = now.Add(u.fetches.Step())
+		u.logger.Debug("Failed to get the host's upgrade state, will retry", "error", safetext.ShortError(err))
+		return
+	}
+	u.report, u.binary, u.disabled, u.fetchAt = report, nil, "", time.Time{}
+	switch arch := report.GetArchitecture(); {
+	case err != nil:
+		u.disabled = "This version of the host has no upgrades over the link: replace its binary on the machine"
+	case !report.GetAllowed():
+		u.disabled = "The host does not accept upgrades: " + safetext.Short(report.GetDeniedReason())
+	case u.Binary == "":
+		u.disabled = "The program that embeds the node has not set Options.HostUpgrades.Binary"
+	case binaries.Machines[arch] == 0: // the architecture becomes part of a path
+		u.disabled = fmt.Sprintf("The host reports the unknown architecture %q", safetext.Short(arch))
+	default:
+		if u.binary, err = u.finder.Find(u.Dir, u.Binary, arch); err != nil {
+			u.disabled = fmt.Sprintf("The node needs %s in %s: %v", binaries.Name(arch), u.Dir, err)
+		}
+	}
+}
+
+// awaitRestart discards the host's report, and has the next one requested on a new connection.
+func (u *upgrader) awaitRestart() { u.report, u.fetchAt = nil, u.env.Clock.Now().Add(restartTimeout) }
+
+// confirm accepts the binary on trial once it has kept its connection and reaches the runtime.
+func (u *upgrader) confirm(ctx context.Context) error {
+	if u.env.Clock.Since(u.linkAt) < settleTime {
+		return nil
+	}
+	call, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if err := u.CheckRuntime(call); err != nil {
+		return err
+	}
+	_, err := u.host.Confirm(call, &upgradepb.ConfirmRequest{Sha256: u.binary.Sum})
+	if err != nil {
+		u.fetchAt = u.env.Clock.Now()
+		return grpcutil.ToNative(ctx, err)
+	}
+	u.awaitRestart()
+	return nil
+}
+
+// start takes a turn and sends the binary, unless the host or the rollout is not ready for that.
+func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
+	now := u.env.Clock.Now()
+	switch {
+	case now.Before(u.sendAt):
+		u.release(ctx)
+		return u.interruption
+	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // a host in that state could not be confirmed
+		u.release(ctx)
+		return status{upgrade.Waiting, "The host is not connected, or its container runtime is not ready"}
+	}
+	u.useLease(func() (err error) {
+		u.obstacle, err = u.rollout.advance(ctx, sending, now)
+		return err
+	})
+	if u.obstacle != (status{}) {
+		return u.obstacle
+	}
+	sendingStatus := status{upgrade.Upgrading, "The host is receiving " + u.Version}
+	u.env.Status.Event(v1.EventTypeNormal, reasonStarted, fmt.Sprintf("Upgrading the host from %s to %s", u.HostVersion(), u.Version))
+	u.publish(ctx, node, sendingStatus)
+	t := transfer{host: u.host, clock: u.env.Clock, proceed: func(last bool) error { return u.renew(ctx, last) }}
+	u.finish(t.run(ctx, u.binary, u.attempt))
+	return sendingStatus
+}
+
+// renew keeps the turn during a transfer. Before the last chunk, it records that the host may restart.
+func (u *upgrader) renew(ctx context.Context, last bool) error {
+	now, next := u.env.Clock.Now(), sending
+	switch {
+	case held(u.env.Status.Node()):
+		return errors.New("the host was held")
+	case last:
+		next = restarting
+	case u.rollout.own.active(now.Add(lifetimes[sending] / 2)):
+		return nil
+	}
+	obstacle, err := u.rollout.advance(ctx, next, now)
+	switch {
+	case obstacle != (status{}):
+		return errors.New(obstacle.message)
+	case last || !u.rollout.own.active(now): // a shorter outage of the API server does not waste the transfer
+		return err
+	}
+	return nil
+}
+
+// finish starts the backoff after every transfer, because a host may also accept a binary and then not run it.
+func (u *upgrader) finish(err error) {
+	now, cause := u.env.Clock.Now(), "the host restarted without the binary"
+	u.awaitRestart()
+	// The response to a complete transfer may be lost in the host's restart.
+	if err != nil && (u.rollout.own.Phase != restarting || !errdefs.IsUnavailable(err)) {
+		u.fetchAt, cause = now, safetext.Short(err.Error())
+		u.env.Status.Event(v1.EventTypeWarning, reasonInterrupted, "Failed to send the binary: "+cause)
+	}
+	u.sendAt = now.Add(u.transfers.Step())
+	u.interruption = status{upgrade.Waiting, fmt.Sprintf("The next transfer starts at %s, or with a new value of %s. The last one failed: %s",
+		u.sendAt.UTC().Format(time.RFC3339), upgrade.AnnotationRetry, cause)}
+}

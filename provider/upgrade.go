@@ -1,0 +1,41 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package provider
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	upgradenode "github.com/tombolo-dev/tombolo/internal/feature/upgrade/node"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
+)
+
+// HostUpgrades configures upgrades of a tls:// or reverse:// host. With the zero value, the node only publishes the host's version.
+type HostUpgrades struct {
+	// Binary is the tombolo binary for this process's architecture. A file tombolo-linux-ARCH in Dir takes precedence.
+	Binary, Dir string
+	// Lease corresponds to --host-upgrade-lease.
+	Lease types.NamespacedName
+}
+
+func (o *Options) upgradeComponent(conn *hostconn.Connection) component.Component {
+	target, _ := link.ParseTarget(conn.Target) // the target is in canonical form
+	runtime := cri.NewClient(conn.CRI, cri.ClientOptions{})
+	return upgradenode.Component(upgradenode.Options{
+		Node: o.Name, Version: o.Version, Binary: o.HostUpgrades.Binary, Dir: o.HostUpgrades.Dir, Lease: o.HostUpgrades.Lease,
+		Managed: target.Scheme == link.SchemeUnix || target.Scheme == link.SchemeSSH, HostVersion: conn.HostVersion,
+		CheckRuntime: func(ctx context.Context) error {
+			status, err := runtime.Status(ctx)
+			if err != nil {
+				return err
+			}
+			return (&machine.State{Runtime: status}).RuntimeError()
+		},
+	})
+}
