@@ -32,7 +32,7 @@ type Options struct {
 
 // Component returns host upgrades. Their state survives a component.Restart, so that an outage does not reset the backoff.
 func Component(o Options) component.Component {
-	u := &upgrader{Options: o, rollout: rollout{lease: o.Lease, node: o.Node, target: o.Version}, metrics: newMetrics()}
+	u := newUpgrader(o)
 	return func(env *component.Env) (component.Run, error) {
 		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
 		u.runtimeReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.LinkDown

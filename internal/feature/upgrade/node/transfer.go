@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	chunkBytes = 16 << 10
+	chunkBytes = 8 << 10
 	maxWindow  = 2 << 20
 	// queueDelay is the latency that a transfer may add to other calls.
 	queueDelay = 100 * time.Millisecond

@@ -70,6 +70,10 @@ type upgrader struct {
 	interruption status
 }
 
+func newUpgrader(o Options) *upgrader {
+	return &upgrader{Options: o, rollout: rollout{lease: o.Lease, node: o.Node, target: o.Version}, metrics: newMetrics()}
+}
+
 func (u *upgrader) step(ctx context.Context) {
 	node := u.env.Status.Node()
 	if node == nil {

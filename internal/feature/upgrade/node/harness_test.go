@@ -1,0 +1,280 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	grpcstatus "google.golang.org/grpc/status"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
+)
+
+var (
+	leaseName = types.NamespacedName{Namespace: "tombolo", Name: "host-upgrades"}
+	errDown   = grpcstatus.Error(codes.Unavailable, "the link is down")
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// writeBinary returns the path of a file that gzip cannot shrink.
+func writeBinary(t *testing.T, version string, size int) string {
+	t.Helper()
+	content := make([]byte, size)
+	_, _ = rand.NewChaCha8(sha256.Sum256([]byte(version))).Read(content)
+	path := filepath.Join(t.TempDir(), "tombolo")
+	must(t, os.WriteFile(path, content, 0o644))
+	return path
+}
+
+// fakeHost is a host behind a link with an unlimited buffer. It needs a synctest bubble.
+type fakeHost struct {
+	installed, trial    string
+	failure             *upgradepb.Failure
+	denied, arch        string
+	stateErr, uploadErr error
+	runtimeErr          error
+	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
+	reverts, vanishes bool
+	down              bool
+	changed           time.Time
+	calls, uploads    int
+	// onChunk is called for each chunk.
+	onChunk func()
+
+	// The link carries rate bytes per second, unless that is zero. Its buffer is empty at drained, and delays holds its backlogs.
+	rate      int
+	roundTrip time.Duration
+	drained   time.Time
+	delays    []time.Duration
+}
+
+func newFakeHost() *fakeHost {
+	return &fakeHost{installed: "old", arch: runtime.GOARCH, changed: time.Now()}
+}
+
+func (h *fakeHost) connect(up bool) {
+	time.Sleep(time.Millisecond)
+	h.down, h.changed = !up, time.Now()
+}
+
+func (h *fakeHost) restart() { h.connect(!h.vanishes) }
+
+func (h *fakeHost) linkDown() error {
+	if h.down {
+		return errDown
+	}
+	return nil
+}
+
+func (h *fakeHost) GetState(context.Context, *upgradepb.GetStateRequest, ...grpc.CallOption) (*upgradepb.GetStateResponse, error) {
+	h.calls++
+	time.Sleep(max(time.Until(h.drained), 0) + h.roundTrip)
+	if h.stateErr != nil {
+		return nil, h.stateErr
+	}
+	state := &upgradepb.GetStateResponse{Sha256: h.installed, Architecture: h.arch, Allowed: h.denied == "", DeniedReason: h.denied, Failure: h.failure}
+	if h.trial != "" {
+		state.Sha256, state.AwaitingConfirmation = h.trial, true
+	}
+	return state, h.linkDown()
+}
+
+func (h *fakeHost) Confirm(_ context.Context, req *upgradepb.ConfirmRequest, _ ...grpc.CallOption) (*upgradepb.ConfirmResponse, error) {
+	if req.GetSha256() != h.trial {
+		return nil, grpcstatus.Error(codes.FailedPrecondition, "another binary is running")
+	}
+	h.installed, h.trial, h.failure = h.trial, "", nil
+	h.restart()
+	return nil, errDown // the response is lost
+}
+
+func (h *fakeHost) Upload(context.Context, ...grpc.CallOption) (grpc.ClientStreamingClient[upgradepb.UploadRequest, upgradepb.UploadResponse], error) {
+	h.uploads++
+	return &fakeUpload{host: h}, nil
+}
+
+type fakeUpload struct {
+	grpc.ClientStream
+	host   *fakeHost
+	header *upgradepb.Header
+	data   bytes.Buffer
+}
+
+func (u *fakeUpload) Send(req *upgradepb.UploadRequest) error {
+	h := u.host
+	if u.header == nil {
+		u.header = req.GetHeader()
+		return nil
+	}
+	if h.uploadErr != nil {
+		return io.EOF
+	}
+	if h.onChunk != nil {
+		h.onChunk()
+	}
+	u.data.Write(req.GetChunk())
+	if h.rate > 0 {
+		backlog := max(time.Until(h.drained), 0) + time.Duration(len(req.GetChunk()))*time.Second/time.Duration(h.rate)
+		h.drained, h.delays = time.Now().Add(backlog), append(h.delays, backlog)
+	}
+	return nil
+}
+
+func (u *fakeUpload) CloseAndRecv() (*upgradepb.UploadResponse, error) {
+	h := u.host
+	if h.uploadErr != nil {
+		return nil, h.uploadErr
+	}
+	reader, err := gzip.NewReader(&u.data)
+	if err != nil {
+		return nil, err
+	}
+	content, err := io.ReadAll(reader)
+	if err != nil || fmt.Sprintf("%x", sha256.Sum256(content)) != u.header.GetSha256() || int64(len(content)) != u.header.GetSize() {
+		return nil, errors.Join(errors.New("the data does not match the header"), err)
+	}
+	if h.reverts {
+		h.failure = &upgradepb.Failure{Sha256: u.header.GetSha256(), Attempt: u.header.GetAttempt(), Reason: "it\x1b crashed"}
+	} else {
+		h.trial = u.header.GetSha256()
+	}
+	h.restart()
+	return &upgradepb.UploadResponse{}, nil
+}
+
+// member is a node process with its host. It is also the node's status controller.
+type member struct {
+	*fakeHost
+	fleet   *fleet
+	name    string
+	process *upgrader
+	events  []string
+}
+
+func (m *member) Node() *v1.Node {
+	node, err := m.fleet.client.Tracker().Get(v1.SchemeGroupVersion.WithResource("nodes"), "", m.name)
+	must(m.fleet.t, err)
+	return node.(*v1.Node)
+}
+
+func (m *member) Event(_, reason, _ string) { m.events = append(m.events, reason) }
+func (m *member) SyncNow()                  {}
+
+// start replaces the node process.
+func (m *member) start(version string) {
+	f := m.fleet
+	m.process = newUpgrader(Options{
+		Node: m.name, Version: version, Binary: writeBinary(f.t, version, 4*chunkBytes), Lease: f.lease,
+		HostVersion: func() string { return "v1" }, CheckRuntime: func(context.Context) error { return m.runtimeErr },
+	})
+	u := m.process
+	u.env = &component.Env{Status: m, Client: f.client, Clock: clock.RealClock{}, LinkChanged: func() time.Time { return m.changed }}
+	u.host, u.logger, u.rollout.leases = m.fakeHost, slog.New(slog.DiscardHandler), f.client.CoordinationV1().Leases(leaseName.Namespace)
+	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }
+}
+
+func (m *member) annotate(key, value string) {
+	node := m.Node()
+	metav1.SetMetaDataAnnotation(&node.ObjectMeta, key, value)
+	_, err := m.fleet.client.CoreV1().Nodes().Update(m.fleet.t.Context(), node, metav1.UpdateOptions{})
+	must(m.fleet.t, err)
+}
+
+func (m *member) wantMessage(part string) {
+	m.fleet.t.Helper()
+	if got := m.Node().Annotations[upgrade.AnnotationMessage]; !strings.Contains(got, part) {
+		m.fleet.t.Errorf("the message of %s is %q, want %q in it", m.name, got, part)
+	}
+}
+
+// fleet steps its members in order, on one goroutine.
+type fleet struct {
+	t       *testing.T
+	client  *fake.Clientset
+	lease   types.NamespacedName
+	members []*member
+	// peak is the highest number of hosts that were on trial at once.
+	peak int
+}
+
+func newFleet(t *testing.T, size, limit int) *fleet {
+	f := &fleet{t: t, lease: leaseName, client: fake.NewSimpleClientset(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		Namespace: leaseName.Namespace, Name: leaseName.Name, Annotations: map[string]string{annotationLimit: strconv.Itoa(limit)},
+	}})}
+	for i := range size {
+		m := &member{fakeHost: newFakeHost(), fleet: f, name: fmt.Sprint("edge-", i)}
+		must(t, f.client.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: m.name}}))
+		m.start("v2")
+		f.members = append(f.members, m)
+	}
+	return f
+}
+
+// run steps the members that have a process for a time.
+func (f *fleet) run(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(stepPeriod) {
+		onTrial := 0
+		for _, m := range f.members {
+			if m.process != nil {
+				m.process.step(f.t.Context())
+			}
+			if m.trial != "" {
+				onTrial++
+			}
+		}
+		f.peak = max(f.peak, onTrial)
+	}
+}
+
+func (f *fleet) want(states ...upgrade.State) {
+	f.t.Helper()
+	var got []upgrade.State
+	for _, m := range f.members {
+		got = append(got, upgrade.State(m.Node().Annotations[upgrade.AnnotationState]))
+	}
+	if !slices.Equal(got, states) {
+		f.t.Fatalf("the states are %v, want %v", got, states)
+	}
+}
+
+func (f *fleet) editLease(edit func(annotations map[string]string)) {
+	leases := f.client.CoordinationV1().Leases(leaseName.Namespace)
+	lease, err := leases.Get(f.t.Context(), leaseName.Name, metav1.GetOptions{})
+	must(f.t, err)
+	edit(lease.Annotations)
+	_, err = leases.Update(f.t.Context(), lease, metav1.UpdateOptions{})
+	must(f.t, err)
+}
