@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
@@ -56,6 +58,8 @@ type ConnectorOptions struct {
 	// Revoked is called each time an authenticated node reports that the host's certificate was revoked. The next attempt waits for
 	// it, and Close cancels its context. Optional.
 	Revoked func(context.Context)
+	// Expired is like Revoked, for a pool that requests the renewal of an expired certificate. Optional.
+	Expired func(context.Context)
 	// Clock defaults to the real clock.
 	Clock clock.Clock
 	// Logger logs link state changes and connection failures. Optional.
@@ -144,6 +148,9 @@ func (c *Connector) Accept() (net.Conn, error) {
 			if c.o.Revoked != nil {
 				c.o.Revoked(c.ctx)
 			}
+		}
+		if c.o.Expired != nil && strings.HasSuffix(err.Error(), joinproto.ExpiredHost) {
+			c.o.Expired(c.ctx)
 		}
 	}
 }

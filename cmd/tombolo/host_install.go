@@ -29,11 +29,14 @@ first installs the containerd package with apt-get, dnf or zypper if the machine
 The command can be repeated, and restarts no container. A newer binary upgrades the service. 'tombolo host uninstall' undoes it.`,
 		Example: `  tombolo host install - < token
 
+  # an edge site that keeps its pods running for 30 days without the cluster
+  tombolo host install - --offline-max 720h < token
+
   # a spot machine behind a proxy
   tombolo host install - --leave-on-shutdown --proxy http://proxy.example.com:3128 < token`,
 		Args: oneInvitation,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.keepSettings(cmd, p, "proxy", "config", allowUpgradesFlag); err != nil {
+			if err := o.keepSettings(cmd, p, "proxy", "config", allowUpgradesFlag, "offline-max", "offline-key-file"); err != nil {
 				return err
 			}
 			j, err := o.joiner(cmd, p, args[0])
@@ -54,6 +57,7 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 		},
 	}
 	o.addFlags(cmd.Flags())
+	o.offline.addFlags(cmd.Flags())
 	cmd.Flags().Lookup("containerd").Usage = "socket of a containerd that serves CRI; if unset, the command finds or provides one"
 	cmd.Flags().BoolVar(&o.service.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool when the machine shuts down, and join again at boot; stores the token in /etc/tombolo")
 	return cmd

@@ -117,6 +117,21 @@ func TestInstallKeepsTheConsentToUpgradesUntilItIsWithdrawn(t *testing.T) {
 	m.wantFiles(before)
 }
 
+func TestInstallStoresTheOfflineSettingsOfItsFlags(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	stored := func() string { return readText(t, m.path("etc/tombolo/joined.env")) }
+	m.want(exitUsage, "--offline-key-file requires --offline-max", m.command("install", m.invitation, "--offline-key-file=/mnt/key")...)
+	m.want(exitUsage, "absolute", m.command("install", m.invitation, "--offline-max=1h", "--offline-key-file=key")...)
+	m.install("--offline-max=720h", "--offline-key-file=/mnt/key")
+	m.install()
+	wantContains(t, stored(), true, `TOMBOLO_OFFLINE_MAX="720h0m0s"`, `TOMBOLO_OFFLINE_KEY_FILE="/mnt/key"`)
+	m.install("--offline-max=0", "--offline-key-file=")
+	m.write("etc/host.yaml", "apiVersion: tombolo.dev/v1alpha1\nkind: HostConfig\nofflineMax: 1h\n")
+	m.install("--config", m.path("etc/host.yaml"))
+	wantContains(t, stored(), false, "TOMBOLO_OFFLINE")
+}
+
 func TestInstallAndUninstallFindAHostThatJoinedWithAService(t *testing.T) {
 	for _, upgrade := range []bool{false, true} {
 		m := newBareMachine(t)

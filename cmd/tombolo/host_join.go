@@ -43,6 +43,8 @@ type hostJoinOptions struct {
 	service    serviceOptions
 	// allowUpgrades is passed on to the service.
 	allowUpgrades bool
+	// offline is set only by "tombolo host install".
+	offline hostOfflineOptions
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
 }
@@ -109,6 +111,9 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		return none, usageError{err}
 	}
 	problems := slices.Concat(o.complete(cmd, p), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
+	if problems = append(problems, o.offline.check(false)...); o.offline.keyFile != "" {
+		problems = append(problems, checkAbsolute("offline-key-file", o.offline.keyFile)...)
+	}
 	if err := joinproto.CheckProviderID(o.providerID); err != nil && cmd.Flags().Changed("provider-id") {
 		problems = append(problems, fmt.Errorf("--provider-id %q: %w", o.providerID, err))
 	}
@@ -258,6 +263,8 @@ func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[stri
 	set(allowUpgradesFlag, strconv.FormatBool(o.allowUpgrades), "false")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
+	set("offline-max", o.offline.max.String(), "0s")
+	set("offline-key-file", o.offline.keyFile, "")
 	if o.config != "" {
 		config, err := filepath.Abs(o.config)
 		if err != nil {

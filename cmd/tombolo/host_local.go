@@ -63,8 +63,8 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 	hostFlags, merged := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(hostOptions).addFlags(hostFlags)
 	hostFlags.VisitAll(func(f *pflag.Flag) {
-		// A copy of the consent in the service's environment would outlast its removal from the file.
-		if own := cmd.Flags().Lookup(f.Name); own != nil && f.Name != allowUpgradesFlag {
+		// A copy of an opt-in in the service's environment would outlast its removal from the file.
+		if own := cmd.Flags().Lookup(f.Name); own != nil && f.Name != allowUpgradesFlag && !strings.HasPrefix(f.Name, "offline-") {
 			f = own
 		}
 		merged.AddFlag(f)

@@ -44,12 +44,34 @@ type poolOptions struct {
 	secretName types.NamespacedName
 }
 
+// durationOrNever is a duration flag that also accepts "never".
+type durationOrNever time.Duration
+
+func (*durationOrNever) Type() string { return "duration" }
+
+func (d *durationOrNever) String() string {
+	if time.Duration(*d) == poolnode.Never {
+		return "never"
+	}
+	return time.Duration(*d).String()
+}
+
+func (d *durationOrNever) Set(text string) error {
+	value, err := time.ParseDuration(text)
+	if text == "never" {
+		value, err = poolnode.Never, nil
+	}
+	*d = durationOrNever(value)
+	return err
+}
+
 func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.name, "pool", "", "name of a pool of interchangeable hosts. The process serves one slot: it runs the Node <pool>-<slot> while a host holds the slot, by impersonation. Replaces --name and --host")
 	fs.IntVar(&o.slot, "pool-slot", 0, "index of this process's slot, which is the ordinal of its StatefulSet pod (--pool)")
 	fs.StringVar(&o.secret, "pool-secret", "", "namespace/name of the initially empty Secret for the pool's CA and tokens; the Leases <name>-<slot> hold the slots (--pool)")
 	fs.StringVar(&o.listen, "pool-listen", defaultPoolListen, "address:port on which to accept connections from the pool's other processes, which dial it at --node-ip (--pool)")
-	fs.DurationVar(&o.releaseAfter, "pool-release-after", defaultReleaseAfter, "how long a host may stay disconnected until its Node is deleted, its certificate is revoked and its slot is freed (--pool)")
+	o.releaseAfter = defaultReleaseAfter
+	fs.Var((*durationOrNever)(&o.releaseAfter), "pool-release-after", "how long a host may stay disconnected until its Node is deleted, its certificate is revoked and its slot is freed; never keeps the slot, renews expired certificates and allows --offline (--pool)")
 	fs.StringVar(&o.idPrefix, "pool-provider-id-prefix", "", "accept a host's --provider-id as its Node's spec.providerID if it starts with this prefix, e.g. aws:///; if unset, such a host is rejected (--pool)")
 }
 
@@ -62,9 +84,10 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 	problems := slices.Concat(
 		checkFormat("pool", p.name, validation.IsDNS1123Label(poolnode.NodeName(p.name, max(p.slot, 0)))),
 		checkAtLeast("pool-slot", p.slot, 0), secret, checkListenAddress("pool-listen", p.listen), checkListenAddress("listen", o.hostListen),
-		errorIf(p.releaseAfter < minReleaseAfter, "--pool-release-after %s: must be at least %s", p.releaseAfter, minReleaseAfter),
+		errorIf(p.releaseAfter < minReleaseAfter, "--pool-release-after %s: must be at least %s, or never", p.releaseAfter, minReleaseAfter),
 		errorIf(!nodeIP.IsValid() || nodeIP.IsUnspecified(), "--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
-		errorIf(o.offline.Enabled, "--offline and --pool are mutually exclusive, because a pool deletes the Node of a disconnected host: omit one of them"),
+		errorIf(o.offline.Enabled && p.releaseAfter != poolnode.Never,
+			"--offline in a pool requires --pool-release-after=never, because a release deletes the Node of a disconnected host: set it, or omit --offline"),
 		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolnode.LabelPool),
 		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
 	)

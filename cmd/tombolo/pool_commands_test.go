@@ -48,6 +48,11 @@ type commandPool struct {
 
 func newCommandPool(t *testing.T, size int) *commandPool {
 	t.Helper()
+	return startCommandPool(t, size, time.Hour, time.Hour)
+}
+
+func startCommandPool(t *testing.T, size int, releaseAfter, validity time.Duration) *commandPool {
+	t.Helper()
 	secret := types.NamespacedName{Namespace: "tombolo", Name: "state"}
 	c := &commandPool{T: t, api: fake.NewSimpleClientset(&v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: secret.Name}})}
 	c.store = poolnode.NewStore(c.api, secret, clock.RealClock{})
@@ -62,7 +67,7 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 		log := &output{}
 		member := poolnode.New(poolnode.Options{
 			Pool: "burst", Slot: slot, Store: c.store, AsNode: c.api, Listener: public, PeerListener: peers, PeerAddress: peers.Addr().String(),
-			ReleaseAfter: time.Hour, Validity: time.Hour, Clock: fastClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
+			ReleaseAfter: releaseAfter, Validity: validity, Clock: fastClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 			RunNode: holdConnections, ProviderIDPrefix: "aws:///",
 		})
 		var running sync.WaitGroup
@@ -477,4 +482,30 @@ func TestCheckReportsThePool(t *testing.T) {
 func TestHostLeaveHelp(t *testing.T) {
 	_, out, _ := execute("host", "leave", "--help")
 	golden(t, "host-leave-help", out)
+}
+
+func TestJoinWithAnExpiredCertificate(t *testing.T) {
+	for releaseAfter, node := range map[time.Duration]string{poolnode.Never: "burst-0", time.Hour: "burst-1"} {
+		c := startCommandPool(t, 2, releaseAfter, time.Nanosecond)
+		invitation, _ := c.token()
+		m := newPoolMachine(t)
+		c.want(exitSuccess, "Joined as burst-0.", m.host("join", invitation)...)
+		m.runPod()
+		c.want(exitSuccess, "Joined as "+node+".", m.host("join", invitation)...)
+		m.wantPod(releaseAfter == poolnode.Never)
+	}
+}
+
+func TestLeaveErasesTheOfflineCheckpoint(t *testing.T) {
+	c := newCommandPool(t, 1)
+	invitation, _ := c.token()
+	m := newPoolMachine(t)
+	c.want(exitSuccess, "Joined as burst-0.", m.host("join", invitation)...)
+	m.runPod()
+	noError(t, os.MkdirAll(m.path("root/offline/entries"), 0o700))
+	noError(t, os.WriteFile(m.path("root/offline/entries/node"), nil, 0o600))
+	c.want(exitSuccess, "Left the pool.", m.host("leave")...)
+	if _, err := os.Stat(m.path("root/offline")); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the checkpoint remains: %v", err)
+	}
 }

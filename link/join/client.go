@@ -76,7 +76,7 @@ func Ask(ctx context.Context, dial Dial, serverName string, token Token, request
 	})
 }
 
-// Renew requests a certificate for a new key. config must present the host's valid certificate and verify the node's.
+// Renew requests a certificate for a new key. config must present the host's certificate and verify the node's.
 func Renew(ctx context.Context, dial Dial, config *tls.Config, name string) (*Identity, error) {
 	key, err := pki.NewKey()
 	if err != nil {

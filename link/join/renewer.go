@@ -72,6 +72,13 @@ func (r *Renewer) Run(ctx context.Context) {
 	}
 }
 
+// RenewNow makes one attempt and logs its result, whatever the local clock says about the certificate. It may overlap with Run.
+func (r *Renewer) RenewNow(ctx context.Context) {
+	if cert, err := r.o.Files.Leaf(); err == nil { // Run reports an unreadable certificate
+		r.renew(ctx, cert)
+	}
+}
+
 func lifetimeOf(cert *x509.Certificate) time.Duration { return cert.NotAfter.Sub(cert.NotBefore) }
 
 // untilRenewal returns the time until a third of the certificate's lifetime remains. If the clock is before NotBefore, the age is
@@ -92,7 +99,7 @@ func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 	if err != nil {
 		if ctx.Err() == nil {
 			r.o.Logger.Warn("Failed to renew the host certificate", "not_after", cert.NotAfter, "error", err,
-				"remedy", "if the certificate is revoked or expires, run tombolo host join with a new token")
+				"remedy", "if the certificate is revoked, or expires outside a persistent pool, run tombolo host join with a new token")
 		}
 		return false
 	}

@@ -25,6 +25,8 @@ type Host struct {
 	// Slot is valid after Join, and Process after Connect.
 	Slot    int
 	Process *testbed.Process
+	// Args are further flags for Connect.
+	Args []string
 
 	pool *Pool
 }
@@ -79,6 +81,7 @@ func (h *Host) Join(ctx context.Context, invitation string) error {
 // Connect starts "tombolo host --connect" without waiting for it.
 func (h *Host) Connect(ctx context.Context) (err error) {
 	args := h.arguments("--connect", h.pool.Balancer.Address(), "--image-gc-high-threshold=100") // no registry has the images
+	args = append(args, h.Args...)
 	h.Process, err = h.Run("tombolo-host", h.Command(context.WithoutCancel(ctx), h.pool.options.Binary, args...))
 	return err
 }

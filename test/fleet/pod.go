@@ -45,12 +45,14 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 		return err
 	}
 	// A real control plane has its own CPUs. Here, a hundred pods of equal priority would starve it.
-	p.Process, err = cluster.Run(NodeName(p.Slot), cluster.Command(context.WithoutCancel(ctx), "nice", options.Binary, "node",
+	cmd := cluster.Command(context.WithoutCancel(ctx), "nice", options.Binary, "node",
 		"--pool", Name, "--pool-slot", strconv.Itoa(p.Slot), "--pool-secret", namespace+"/"+stateName,
 		"--pool-release-after", options.ReleaseAfter.String(), "--kubeconfig", p.pool.kubeconfig(),
 		"--node-ip", p.address.String(), "--address", p.address.String(), "--listen", p.port(linkPort),
 		"--pool-listen", p.port(forwardPort), "--peer-port", strconv.Itoa(peerPort), "--metrics-address", p.port(metricsPort),
-		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints="))
+		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=")
+	cmd.Args = append(cmd.Args, options.NodeArgs...)
+	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)
 	p.pool.Balancer.setBackend(p.Slot, p.port(linkPort))
 	return err
 }

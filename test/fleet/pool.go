@@ -19,11 +19,13 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// Options configure a Pool. All fields are required.
+// Options configure a Pool. Only NodeArgs is optional.
 type Options struct {
 	Binary       string // tombolo
 	Size         int
 	ReleaseAfter time.Duration
+	// NodeArgs follow the other flags of each pod, and so override them.
+	NodeArgs []string
 }
 
 // A Pool is a running pool. A testbed has room for one.
@@ -87,9 +89,9 @@ func (p *Pool) Token(ctx context.Context, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// Invitation creates a token, and returns it as TOKEN@HOST:PORT.
-func (p *Pool) Invitation(ctx context.Context, validity time.Duration) (string, error) {
-	out, err := p.Token(ctx, "create", "--endpoint", p.Balancer.Address(), "--validity", validity.String())
+// Invitation creates a token with further flags, and returns it as TOKEN@HOST:PORT.
+func (p *Pool) Invitation(ctx context.Context, validity time.Duration, flags ...string) (string, error) {
+	out, err := p.Token(ctx, append([]string{"create", "--endpoint", p.Balancer.Address(), "--validity", validity.String()}, flags...)...)
 	for word := range strings.FieldsSeq(out) {
 		if strings.HasSuffix(word, "@"+p.Balancer.Address()) {
 			return word, nil

@@ -70,14 +70,21 @@ wss://{{ $route.host }}{{ trimSuffix "/" (default "" $route.path) }}
 {{- end -}}
 {{- end -}}
 {{- $args := concat $.Values.nodeDefaults.extraArgs (default list .extraArgs) -}}
-{{- if or (hasKey . "offline") (has "--offline" $args) (has "--offline=true" $args) -}}
-{{- fail (printf "pools: %s cannot use offline operation, because a pool releases a disconnected host; omit offline and --offline, or list the host in nodes" .name) -}}
+{{- $persistent := eq (default "" .releaseAfter) "never" -}}
+{{- if and (not $persistent) (or (dig "offline" "enabled" false .) (has "--offline" $args) (has "--offline=true" $args)) -}}
+{{- fail (printf "pools: %s cannot use offline operation, because it releases a disconnected host; set releaseAfter: never and omit autoscale, or omit offline and --offline" .name) -}}
+{{- end -}}
+{{- if and $persistent .autoscale -}}
+{{- fail (printf "pools: %s cannot use autoscale with releaseAfter: never, because the autoscaler deletes disconnected machines; omit autoscale, or omit releaseAfter and offline" .name) -}}
+{{- end -}}
+{{- if and (dig "offline" "persistSecrets" false .) (not (dig "offline" "enabled" false .)) -}}
+{{- fail (printf "pools: offline.persistSecrets of %s requires offline.enabled; set both or neither" .name) -}}
 {{- end -}}
 {{- if hasKey . "expose" -}}
 {{- fail (printf "pools: %s cannot use expose, because the Service would also select free slots; omit expose and set gateway.enabled, or list the host in nodes" .name) -}}
 {{- end -}}
 {{- if regexMatch "^(0+h)?(0+m)?(0*[12]?[0-9]s)?$" (default "10m" .releaseAfter) -}}
-{{- fail (printf "pools: releaseAfter of %s is %s; set at least 30s" .name .releaseAfter) -}}
+{{- fail (printf "pools: releaseAfter of %s is %s; set at least 30s, or never" .name .releaseAfter) -}}
 {{- end -}}
 {{- if and .ingress .httpRoute -}}
 {{- fail (printf "pools: %s sets both ingress and httpRoute; omit one of them" .name) -}}

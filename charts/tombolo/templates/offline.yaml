@@ -1,5 +1,8 @@
 {{- $names := list }}
 {{- range .Values.nodes }}{{ if dig "offline" "enabled" false . }}{{ $names = append $names .name }}{{ end }}{{ end }}
+{{- range .Values.pools }}
+{{- if dig "offline" "enabled" false . }}{{ $names = concat $names (include "tombolo.perSlot" (list .name .size) | fromJsonArray) }}{{ end }}
+{{- end }}
 {{- if and $names (dig "admissionPolicy" false (default dict .Values.offline)) }}
 {{- if semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version }}
 {{- fail (printf "offline.admissionPolicy: Kubernetes %s lacks the MutatingAdmissionPolicy API v1, which needs 1.36 or later; omit the value and set the tolerations in the workloads (docs/offline.md), or run helm template with --kube-version" .Capabilities.KubeVersion.Version) }}

@@ -1,7 +1,7 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 suite: offline operation
-templates: [templates/deployment.yaml, templates/offline.yaml]
+templates: [templates/deployment.yaml, templates/offline.yaml, templates/pool.yaml]
 release: {name: shore, namespace: coast}
 set:
   nodes:
@@ -26,6 +26,24 @@ tests:
         documentIndex: 2
       - notContains: {path: *args, content: *label}
         documentIndex: 2
+  - it: enables and labels the nodes of a persistent pool
+    template: templates/pool.yaml
+    documentIndex: 0
+    set: {pools: [{name: site, size: 2, releaseAfter: never, offline: {enabled: true, persistSecrets: true}}]}
+    asserts:
+      - contains: {path: *env, content: *offline}
+      - contains: {path: *env, content: *secrets}
+      - contains: {path: *env, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: never}}
+      - contains: {path: *args, content: *label}
+  - it: covers the slots of an offline pool with the admission policy
+    template: templates/offline.yaml
+    documentIndex: 0
+    set:
+      offline: {admissionPolicy: true}
+      pools: [{name: site, size: 2, releaseAfter: never, offline: {enabled: true}}, {name: burst, size: 1}]
+    capabilities: {majorVersion: 1, minorVersion: 36}
+    asserts:
+      - matchRegex: {path: 'spec.matchConditions[0].expression', pattern: 'nodeName in \["edge-1","edge-2","site-0","site-1"\]'}
   - it: rejects ssh://
     template: templates/deployment.yaml
     set:

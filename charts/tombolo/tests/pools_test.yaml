@@ -154,7 +154,17 @@ tests:
     template: templates/deployment.yaml
     set: {pools: [{name: burst, size: 1, offline: {enabled: true}}]}
     asserts:
-      - failedTemplate: {errorPattern: 'burst cannot use offline operation.*list the host in nodes'}
+      - failedTemplate: {errorPattern: 'burst cannot use offline operation.*set releaseAfter: never'}
+  - it: rejects autoscale in a persistent pool
+    template: templates/deployment.yaml
+    set: {pools: [{name: burst, size: 1, releaseAfter: never, offline: {enabled: true}, autoscale: {resources: {cpu: 4, memory: 16Gi}, driver: {image: tools, command: driver}}}]}
+    asserts:
+      - failedTemplate: {errorPattern: 'burst cannot use autoscale with releaseAfter: never.*omit autoscale'}
+  - it: rejects persistSecrets alone
+    template: templates/deployment.yaml
+    set: {pools: [{name: burst, size: 1, releaseAfter: never, offline: {persistSecrets: true}}]}
+    asserts:
+      - failedTemplate: {errorPattern: offline.persistSecrets of burst requires offline.enabled}
   - it: rejects --offline in the defaults
     template: templates/deployment.yaml
     set: {nodeDefaults: {extraArgs: [--offline]}}

@@ -106,7 +106,7 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 	if e, _ := endpoint.Parse(o.Connect); e.WebSocket { // NewConnector reports an invalid address
 		nodes.window = wss.Window
 	}
-	connector, err := link.NewConnector(link.ConnectorOptions{
+	options := link.ConnectorOptions{
 		Address:      o.Connect,
 		Certificates: certificates,
 		Nodes:        o.Nodes,
@@ -120,19 +120,21 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 			}
 			revoked()
 		},
-	})
-	if err != nil {
-		return nil, err
 	}
-	nodes.credentials, nodes.listen = connector.Credentials(), func(context.Context) (net.Listener, error) { return connector, nil }
 	if o.joined() {
-		nodes.renew = join.NewRenewer(join.RenewerOptions{
+		renewer := join.NewRenewer(join.RenewerOptions{
 			Files: poolhost.JoinedFiles(o.Stack.RootDir, o.Stack.Clock), Logger: logger,
 			Renew: func(ctx context.Context, name string) (*join.Identity, error) {
 				return certificates.Renew(ctx, o.Connect, proxy, name)
 			},
-		}).Run
+		})
+		nodes.renew, options.Expired = renewer.Run, renewer.RenewNow
 	}
+	connector, err := link.NewConnector(options)
+	if err != nil {
+		return nil, err
+	}
+	nodes.credentials, nodes.listen = connector.Credentials(), func(context.Context) (net.Listener, error) { return connector, nil }
 	return nodes, nil
 }
 

@@ -87,24 +87,35 @@ func (r *reset) removeRoot() error {
 	return nil
 }
 
-// removeState removes Tombolo's files from the root directory. Pods can create symlinks there, so it follows none that leads outside.
-func (r *reset) removeState() error {
+// removeCheckpoint erases the offline checkpoint with its Secrets and its journal.
+func (r *reset) removeCheckpoint() error {
 	root, err := os.OpenRoot(r.RootDir)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	if isPlainDir(root, checkpoint.Dir) {
-		children, _ := listDir(root, checkpoint.Dir) // Destroy reports a failure
-		for _, child := range children {
-			if child.Type() == fs.ModeSymlink { // Destroy would fail on it
-				_ = root.Remove(filepath.Join(checkpoint.Dir, child.Name()))
-			}
-		}
-		if err := checkpoint.Destroy(r.RootDir); err != nil {
-			return err
+	if !isPlainDir(root, checkpoint.Dir) {
+		return nil
+	}
+	children, _ := listDir(root, checkpoint.Dir) // Destroy reports a failure
+	for _, child := range children {
+		if child.Type() == fs.ModeSymlink { // Destroy would fail on it
+			_ = root.Remove(filepath.Join(checkpoint.Dir, child.Name()))
 		}
 	}
+	return checkpoint.Destroy(r.RootDir)
+}
+
+// removeState removes Tombolo's files from the root directory. Pods can create symlinks there, so it follows none that leads outside.
+func (r *reset) removeState() error {
+	if err := r.removeCheckpoint(); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(r.RootDir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
 	if _, err := removeMatches(r.RootDir, stateFiles...); err != nil {
 		return err
 	}

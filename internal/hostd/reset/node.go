@@ -18,9 +18,9 @@ import (
 // stopGrace is the time between the stop signal and the kill. No node is left to run hooks or to supply a pod's grace period.
 const stopGrace = 5 * time.Second
 
-// RemoveNode removes the pods and the pod network of a node that no longer exists, so that the host can become another node. Unlike
-// Run, it keeps the root directory, touches only pods that have a directory in it, and ignores Force, KubeletDir and CacheDirs. The
-// directory of a pod with a published CSI volume stays.
+// RemoveNode removes the offline checkpoint, the pods and the pod network of a node that no longer exists, so that the host can become
+// another node. Unlike Run, it keeps the root directory, touches only pods that have a directory in it, and ignores Force, KubeletDir
+// and CacheDirs. The directory of a pod with a published CSI volume stays.
 //
 // RemoveNode is idempotent, and the caller retries. It returns FailedPrecondition while a host process holds the root directory.
 func RemoveNode(ctx context.Context, o Options) (err error) {
@@ -33,6 +33,9 @@ func RemoveNode(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, closeHost()) }()
+	if err := r.removeCheckpoint(); err != nil {
+		return fmt.Errorf("erasing the offline checkpoint: %w", err)
+	}
 	if !isEmpty(filepath.Join(r.RootDir, local.PodsDir)) {
 		pods, err := r.listPods(ctx)
 		if err != nil {

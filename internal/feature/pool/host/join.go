@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/url"
 	"os"
 	"time"
@@ -64,21 +65,32 @@ func (j Joiner) Join(ctx context.Context) error {
 func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 	files := j.Member.Files
 	cert, _ := files.Leaf() // a missing or corrupt certificate holds no slot
-	if cert == nil || files.Clock.Now().After(cert.NotAfter) {
+	if cert == nil {
+		return false, nil
+	}
+	expired, issued := files.Clock.Now().After(cert.NotAfter), files.IssuedBy(j.Token) != nil
+	if expired && !issued {
 		return false, nil
 	}
 	pool, _ := pki.PoolOf(cert)
 	certificates, err := joinedCertificates(files)
-	if issued, _ := files.Joined(j.Token); issued == nil || err != nil {
+	if !issued || err != nil {
 		return false, fmt.Errorf("this host is node %s of pool %s, but the token is from another CA or the files in %s are corrupt: "+
 			"run tombolo host leave first, with --force if that pool cannot be reached", cert.Subject.CommonName, pool, files.Dir)
 	}
-	// The renewal only tests the certificate. The host process renews it when it is due.
-	_, err = j.Retrier.Do(ctx, func() (*join.Identity, error) {
-		return certificates.Renew(ctx, j.Address, j.Proxy, cert.Subject.CommonName)
+	// The renewal only tests a valid certificate, which the host process renews when it is due.
+	id, err := j.Retrier.Do(ctx, func() (*join.Identity, error) {
+		id, err := certificates.Renew(ctx, j.Address, j.Proxy, cert.Subject.CommonName)
+		if expired && isBadCertificate(err) { // only a persistent pool renews an expired certificate
+			return nil, join.ErrRevoked
+		}
+		return id, err
 	})
 	if errors.Is(err, join.ErrRevoked) {
 		return false, nil
+	}
+	if err == nil && expired {
+		err = files.Renew(ctx, id, cert)
 	}
 	if err != nil {
 		return false, fmt.Errorf("checking whether this host is still node %s of the pool at %s: %w", cert.Subject.CommonName, j.Address, err)
@@ -91,6 +103,12 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 		return true, err
 	}
 	return true, j.printResult("The host already holds this slot in pool " + pool + ".\n")
+}
+
+// isBadCertificate reports whether err is the TLS alert with which a peer rejects a certificate. crypto/tls does not export its type.
+func isBadCertificate(err error) bool {
+	alert, ok := errors.AsType[*net.OpError](err)
+	return ok && alert.Op == "remote error" && alert.Err.Error() == "tls: bad certificate"
 }
 
 // Record returns how the host reaches the token's issuer.

@@ -104,6 +104,8 @@ func (m *Member) reclaim(ctx context.Context, claimID string, cert *x509.Certifi
 			rejection = errRevoked
 		case known.Slots[m.o.Slot].predates(claimID, issued):
 			rejection = fmt.Errorf("%w, because the claim ended before the pool was upgraded: %s", errNoSlot, startOver)
+		case issued.Before(known.Slots[m.o.Slot].Dropped):
+			rejection = fmt.Errorf("%w, because the claim is older than the record of releases: %s", errNoSlot, startOver)
 		case !m.published.Load():
 			rejection = errStarting
 		case holder != nil && (!holder.Lost || holder.Released != ""):

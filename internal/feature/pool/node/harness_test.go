@@ -47,6 +47,8 @@ type testPool struct {
 	store   *Store
 	token   join.Token
 	members []*testMember
+	// releaseAfter applies to the pods that start later.
+	releaseAfter time.Duration
 
 	apiDown atomic.Bool
 	noWatch atomic.Bool
@@ -71,7 +73,7 @@ func newTestPool(t *testing.T, size int, objects ...runtime.Object) *testPool {
 	for i := range size {
 		objects = append(objects, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: NodeName("state", i)}})
 	}
-	p := &testPool{t: t, api: fake.NewClientset(objects...), clock: testingclock.NewFakeClock(time.Now())}
+	p := &testPool{t: t, api: fake.NewClientset(objects...), clock: testingclock.NewFakeClock(time.Now()), releaseAfter: testReleaseAfter}
 	p.api.PrependReactor("update", "*", p.compareAndSwap)
 	p.api.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return true, nil, apierrors.NewTooManyRequests("a disruption budget blocks every eviction", 0)
@@ -126,7 +128,7 @@ func (p *testPool) start(slot int) *testMember {
 	m := &testMember{address: hosts.Addr().String(), conns: make(chan net.Conn, 16)}
 	m.Member = New(Options{
 		Pool: "burst", Slot: slot, Store: p.store, AsNode: p.api, Listener: hosts, PeerListener: peers, PeerAddress: peers.Addr().String(),
-		ProviderIDPrefix: "aws:///", ReleaseAfter: testReleaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
+		ProviderIDPrefix: "aws:///", ReleaseAfter: p.releaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
 		RunNode: func(ctx context.Context, host link.Acceptor, claim *Claim) error {
 			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: NodeName("burst", slot), Labels: labels.Merge(claim.Labels, NodeLabels("burst", testSecret))}, Spec: v1.NodeSpec{ProviderID: claim.ProviderID}})
 			m.runs.Add(1)

@@ -48,7 +48,7 @@ type Options struct {
 	// Listener accepts hosts. PeerListener accepts the pool's other pods, which reach it at PeerAddress. Run closes both.
 	Listener, PeerListener net.Listener
 	PeerAddress            string
-	// ReleaseAfter is how long a host may stay disconnected. Validity is the lifetime of its certificates.
+	// ReleaseAfter is how long a host may stay disconnected, or Never. Validity is the lifetime of its certificates.
 	ReleaseAfter, Validity time.Duration
 	// LinkTimeout is how long the pod keeps a silent connection that it passes on to another pod.
 	LinkTimeout time.Duration
@@ -160,7 +160,7 @@ func (m *Member) Run(ctx context.Context) error {
 
 	routes := newRouter(m)
 	acceptor := reverse.Listen(reverse.Options{
-		Listener: routes.links, TLS: config, Check: m.check, Until: m.until,
+		Listener: routes.links, TLS: config, Check: m.checkLink, Until: m.until,
 		Others: map[string]func(context.Context, *tls.Conn){joinproto.Protocol: m.serveRequest},
 		Clock:  m.o.Clock, Logger: m.o.Logger, Registerer: m.o.Registerer,
 	})
@@ -202,7 +202,11 @@ func (m *Member) tlsConfig() (*tls.Config, error) {
 	own.Certificate = append(own.Certificate, ca.Raw) // a joining host knows only the CA's hash
 	roots := x509.NewCertPool()
 	roots.AddCert(ca)
-	return joinproto.AcceptConfig(func() (tls.Certificate, *x509.CertPool) { return own, roots }, func(c tls.Certificate) tls.Certificate { return c }), nil
+	config := joinproto.AcceptConfig(func() (tls.Certificate, *x509.CertPool) { return own, roots }, func(c tls.Certificate) tls.Certificate { return c })
+	if m.persistent() {
+		allowExpired(config, ca)
+	}
+	return config, nil
 }
 
 // retry calls do until it succeeds. It returns false if ctx is canceled first.

@@ -25,9 +25,12 @@ type releases struct {
 }
 
 type slotReleases struct {
-	// Last holds the newest releases. Every other claim that began before Before has been released too.
+	// Last holds the newest releases. Every claim that began before Before has been released too.
 	Last   []release `json:"last,omitempty"`
 	Before time.Time `json:"before,omitzero"`
+	// Dropped is when the oldest claim in Last began, once Last has dropped a release. Whether an older claim was released is unknown,
+	// so its host may neither return nor be reported as revoked.
+	Dropped time.Time `json:"dropped,omitzero"`
 	// Since is when the slot's pod replaced one of release da01937, which records nothing. Kept is the claim that was active then.
 	Since time.Time `json:"since,omitzero"`
 	Kept  string    `json:"kept,omitempty"`
@@ -76,7 +79,7 @@ func (r slotReleases) merge(other slotReleases) slotReleases {
 	if other.Since.After(r.Since) {
 		r.Since, r.Kept = other.Since.UTC(), other.Kept
 	}
-	r.Before = later(r.Before, other.Before)
+	r.Before, r.Dropped = later(r.Before, other.Before), later(r.Dropped, other.Dropped)
 	r.Last = slices.Concat(r.Last, other.Last)
 	slices.SortFunc(r.Last, func(a, b release) int {
 		return cmp.Or(cmp.Compare(a.Joined, b.Joined), cmp.Compare(a.ID, b.ID), cmp.Compare(a.Reason, b.Reason))
@@ -84,7 +87,7 @@ func (r slotReleases) merge(other slotReleases) slotReleases {
 	r.Last = slices.CompactFunc(r.Last, func(a, b release) bool { return a.ID == b.ID })
 	if excess := len(r.Last) - releasesPerSlot; excess > 0 {
 		r.Last = r.Last[excess:]
-		r.Before = later(r.Before, time.UnixMilli(r.Last[0].Joined))
+		r.Dropped = later(r.Dropped, time.UnixMilli(r.Last[0].Joined))
 	}
 	return r
 }

@@ -67,6 +67,11 @@ func (m *Member) reconcile(slot *Slot) (changed bool) {
 		slot.Claim = held
 	}
 	slot.Claim = m.applyRecord(slot.Claim)
+	// A restored Lease can hold a claim whose release the record has dropped.
+	if c := slot.Claim; c != nil && c.Released == "" && !held.active(c.ID) && c.Joined.Before(m.view.released().Slots[m.o.Slot].Dropped) {
+		m.o.Logger.Warn("The slot's claim is older than the record of releases; reserving the slot", "node", m.node.name, "hostname", c.Hostname)
+		slot.Claim = m.placeholder()
+	}
 	if m.published.Load() {
 		slot.Address, slot.recorder = m.o.PeerAddress, m.o.PeerAddress
 	}
@@ -107,28 +112,33 @@ func (m *Member) noteUpgrade(ctx context.Context) error {
 	return m.o.Store.record(ctx, ofSlot(m.o.Slot, note))
 }
 
-// inspectFreeSlot handles a Node that exists although the slot has no claim. If the Node has pods, a placeholder reserves the slot
-// until their host returns or is released. Otherwise the Node is removed, so that the next host inherits nothing.
+// inspectFreeSlot handles a Node that exists although the slot has no claim. If the Node has pods or the pool is persistent, a
+// placeholder reserves the slot until the host returns or is released. Otherwise the Node is removed, so that the next host inherits nothing.
 func (m *Member) inspectFreeSlot(ctx context.Context) error {
 	if m.claim() != nil {
 		return nil
 	}
-	if err := m.node.checkOwner(ctx); err != nil {
+	existing, err := m.node.get(ctx)
+	if err != nil {
 		return err
 	}
 	pods, err := m.node.pods(ctx)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(pods, func(pod v1.Pod) bool { return !isTerminal(&pod) }) {
+	if keep := existing != nil && m.persistent(); !keep && !slices.ContainsFunc(pods, func(pod v1.Pod) bool { return !isTerminal(&pod) }) {
 		return m.node.remove(ctx)
 	}
-	m.o.Logger.Warn("The slot has pods but no claim; reserving it for their host", "node", m.node.name)
+	m.o.Logger.Warn("The slot has a Node but no claim; reserving it for its host", "node", m.node.name)
 	return m.refreshWith(ctx, func(slot *Slot) bool {
 		if slot.Claim != nil {
 			return false
 		}
-		slot.Claim = &Claim{Version: formatVersion, ID: rand.Text(), Node: m.node.name, Joined: m.o.Clock.Now(), Lost: true}
+		slot.Claim = m.placeholder()
 		return true
 	})
+}
+
+func (m *Member) placeholder() *Claim {
+	return &Claim{Version: formatVersion, ID: rand.Text(), Node: m.node.name, Joined: m.o.Clock.Now(), Lost: true}
 }

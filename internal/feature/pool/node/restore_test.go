@@ -208,6 +208,39 @@ func TestHostWaitsForASlotThatAnotherHostHasTaken(t *testing.T) {
 	}
 }
 
+// overflowRecord lets other hosts join slot 0 and be released, until the record has dropped the releases before theirs.
+func (p *testPool) overflowRecord() {
+	for range releasesPerSlot + 1 {
+		p.clock.Step(time.Second)
+		p.join(0)
+		p.revoke(0)
+	}
+}
+
+func TestReleasesOfOtherHostsDoNotRevokeAWaitingHost(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.join(0)
+	p.loseClaimAndPod()
+	p.overflowRecord()
+	p.requireWaiting(host, "burst-0", "older than the record of releases")
+}
+
+func TestRevokedHostCannotReturnAfterItsReleaseIsDropped(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withPod()
+	lease := p.slot(0).lease.Annotations
+	p.revoke(0)
+	p.overflowRecord()
+	p.requireWaiting(host, "burst-0", "older than the record of releases")
+
+	p.must(p.api.Tracker().Add(podOn("burst-0", "db")))
+	p.whileStopped(0, func() { p.replaceLease(0, lease) })
+	p.requireWaiting(host, "burst-0", "older than the record of releases")
+	if claim := p.slot(0).Claim; !claim.Lost || claim.Released != "" || !p.exists("pods", "app", "db") {
+		t.Errorf("the restored claim was not replaced by a placeholder that keeps the pods: %+v", claim)
+	}
+}
+
 // A pod of release da01937 publishes its own address, and frees a slot without a record.
 func TestSlotClaimsOfAnOlderPod(t *testing.T) {
 	p := newTestPool(t, 1).published()
@@ -234,10 +267,10 @@ func TestRecordOfReleasesIsBounded(t *testing.T) {
 	for i := range 100 {
 		slot = slot.merge(releaseOf(0, &Claim{ID: rand.Text() + "-0123456789ab", Joined: start.Add(time.Duration(i) * time.Hour)}, ReasonRevoked))
 	}
-	if !slot.revokes(0, "dropped", start.Add(time.Minute)) || slot.revokes(0, "next", start.Add(100*time.Hour)) {
-		t.Errorf("the record forgets an old release or covers a new claim: %+v", slot)
+	if dropped := slot.Slots[0].Dropped; !dropped.After(start.Add(95*time.Hour)) || dropped.After(start.Add(96*time.Hour)) || slot.revokes(0, "waiting", start) {
+		t.Errorf("the record forgets an old release or covers another claim: %+v", slot)
 	}
-	full := slot.Slots[0].merge(slotReleases{Since: start, Kept: rand.Text()})
+	full := slot.Slots[0].merge(slotReleases{Before: start, Since: start, Kept: rand.Text()})
 	for i := range 1000 {
 		slot.Slots[i] = full
 	}

@@ -1,0 +1,52 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+)
+
+// Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
+const Never = time.Duration(math.MaxInt64)
+
+var errExpired = errors.New(joinproto.ExpiredHost)
+
+func (m *Member) persistent() bool { return m.o.ReleaseAfter == Never }
+
+// allowExpired makes a configuration from joinproto.AcceptConfig treat a host's certificate as valid for as long as the CA. The
+// handshake still verifies the signature, the usage and the possession of the key.
+func allowExpired(config *tls.Config, ca *x509.Certificate) {
+	configFor := config.GetConfigForClient
+	config.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		each, err := configFor(hello)
+		if err != nil {
+			return nil, err
+		}
+		verify := each.VerifyConnection
+		each.VerifyConnection = func(state tls.ConnectionState) error {
+			if len(state.PeerCertificates) > 0 {
+				leaf := *state.PeerCertificates[0] // crypto/tls shares the original between connections
+				leaf.NotAfter = ca.NotAfter
+				state.PeerCertificates = slices.Concat([]*x509.Certificate{&leaf}, state.PeerCertificates[1:])
+			}
+			return verify(state)
+		}
+		return each, nil
+	}
+}
+
+// checkLink is check for a link, which an expired certificate cannot open. Its host learns of a revocation, and otherwise renews.
+func (m *Member) checkLink(cert *x509.Certificate) (claimID string, err error) {
+	if claimID, err = m.check(cert); err == nil && m.persistent() && m.o.Clock.Now().After(cert.NotAfter) {
+		return "", errExpired
+	}
+	return claimID, err
+}

@@ -1,0 +1,123 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/link/pki"
+)
+
+// persist restarts the pods with ReleaseAfter set to Never.
+func (p *testPool) persist() *testPool {
+	p.releaseAfter = Never
+	for _, m := range p.members {
+		m.stop()
+	}
+	for i := range p.members {
+		p.members[i] = p.start(i)
+	}
+	return p.published()
+}
+
+// expiredHost returns the identity of the host of slot 0, with a certificate from ca that expired months ago.
+func (p *testPool) expiredHost(ca *pki.CA) (*link.Certificates, join.Files) {
+	key := p.request().Key
+	request, err := pki.NewRequest(key, "")
+	p.must(err)
+	csr, err := pki.ParseRequest(request)
+	p.must(err)
+	life := pki.Lifetime{From: p.clock.Now().AddDate(0, -6, 0), Validity: time.Hour}
+	cert, err := ca.SignPoolHost("burst-0", "burst", p.slot(0).Claim.ID, csr, life)
+	p.must(err)
+	files := join.Files{Dir: p.t.TempDir(), Clock: clock.RealClock{}}
+	p.must(files.Write(p.t.Context(), &join.Identity{Authority: p.members[0].ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key}))
+	host, err := link.LoadCertificates(link.Files{CAFile: files.Authority(), CertFile: files.Pair(), KeyFile: files.Pair()}, nil)
+	p.must(err)
+	return host, files
+}
+
+func TestPersistentPoolKeepsAnAbsentHost(t *testing.T) {
+	p := newTestPool(t, 2).published().persist()
+	p.join(0) // this host never connects
+	p.connect(p.join(0), 1)
+	<-p.members[1].conns
+	for range 20 {
+		reads := p.reads.Load()
+		p.eventually("the slots were polled", func() bool { p.clock.Step(claimedPeriod); return p.reads.Load() > reads+2 })
+	}
+	p.eventually("the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Absent })
+	if claim := p.slot(0).Claim; claim.Released != "" || p.members[0].paused.Load() || !p.exists("nodes", "", "burst-0") {
+		t.Errorf("the slot was released or paused, or its Node is gone: %+v", claim)
+	}
+}
+
+func TestPersistentPoolKeepsAnEmptyNodeWhoseClaimIsLost(t *testing.T) {
+	p := newTestPool(t, 1).published().persist()
+	host := p.join(0)
+	p.eventually("the Node exists", func() bool { return p.connect(host, 0) != nil && p.exists("nodes", "", "burst-0") })
+	p.loseClaimAndPod()
+	if claim := p.slot(0).Claim; claim == nil || !claim.Lost || !p.exists("nodes", "", "burst-0") {
+		t.Errorf("the slot is not reserved, or its Node is gone: %+v", claim)
+	}
+}
+
+func TestHostReturnsWithAnExpiredCertificate(t *testing.T) {
+	for _, lost := range []bool{false, true} {
+		p := newTestPool(t, 2).published().persist()
+		p.withPod()
+		host, files := p.expiredHost(p.members[0].ca)
+		if lost {
+			p.loseClaimAndPod()
+		}
+		address := p.members[1].address
+		renewer := join.NewRenewer(join.RenewerOptions{Files: files, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
+			return host.Renew(ctx, address, nil, name)
+		}})
+		connector, err := link.NewConnector(link.ConnectorOptions{Address: address, Certificates: host, Expired: renewer.RenewNow})
+		p.must(err)
+		conn, err := connector.Accept()
+		p.must(err)
+		<-p.members[0].conns
+		p.must(errors.Join(conn.Close(), connector.Close()))
+		if cert, err := files.Leaf(); err != nil || cert.NotAfter.Before(p.clock.Now()) {
+			t.Errorf("the link opened without a renewal: %v", err)
+		}
+		p.requireBack(host)
+	}
+}
+
+func TestRevokedHostCannotRenewAnExpiredCertificate(t *testing.T) {
+	p := newTestPool(t, 1).published().persist()
+	p.withPod()
+	host, _ := p.expiredHost(p.members[0].ca)
+	p.revoke(0)
+	p.requireRevoked(host)
+}
+
+func TestExpiredCertificateNeedsAPersistentPoolAndItsCA(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.join(0)
+	requireAlert := func(ca *pki.CA) {
+		t.Helper()
+		host, _ := p.expiredHost(ca)
+		if _, err := host.Renew(t.Context(), p.members[0].address, nil, "burst-0"); err == nil || !strings.Contains(err.Error(), "bad certificate") {
+			t.Errorf("got %v, want a TLS alert", err)
+		}
+	}
+	requireAlert(p.members[0].ca)
+	p.persist()
+	own := p.members[0].ca.Certificate()
+	other, err := pki.NewCA(own.Subject.CommonName, pki.Lifetime{From: own.NotBefore, Validity: caValidity})
+	p.must(err)
+	requireAlert(other)
+}
