@@ -1,0 +1,136 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/test/command"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	day        = 24 * time.Hour
+	limitBytes = 10e6
+
+	// A token of tokenLifetime is renewed at an age of 432 to 480 s, and its volume is written within another 90 s. The first window
+	// starts at most at the age firstWindowAt, so the renewal falls into the second.
+	tokenLifetime = 10 * time.Minute
+	firstWindowAt = 2 * time.Minute
+	window        = 5 * time.Minute
+	// settleTime passes between the readiness of the pods and the first window.
+	settleTime = 45 * time.Second
+	// defaultRenewal is the mean age at which a token of the default lifetime is renewed.
+	defaultRenewal = 3607 * time.Second * 8 / 10 * 95 / 100
+
+	// scrapePeriod is the --metric-resolution in the manifests of metrics-server.
+	scrapePeriod = 15 * time.Second
+	scrapes      = 4
+)
+
+func main() { command.Run("traffic", run) }
+
+func run(ctx context.Context, args []string, out io.Writer) (err error) {
+	flags := flag.NewFlagSet("traffic", flag.ContinueOnError)
+	tombolo := flags.String("tombolo", "bin/tombolo", "the tombolo binary")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	if flags.NArg() > 0 {
+		return fmt.Errorf("unexpected argument %q: give only flags", flags.Arg(0))
+	}
+	binary, err := filepath.Abs(*tombolo)
+	if err != nil {
+		return err
+	}
+	cluster, err := testbed.Start(ctx, testbed.Options{Log: os.Stderr})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))); err != nil {
+			err = fmt.Errorf("%w\nlogs: %s", err, cluster.LogDir())
+		} else {
+			err = os.RemoveAll(cluster.StateDir())
+		}
+	}()
+	var empty, loaded *site
+	var group errgroup.Group
+	group.Go(func() (err error) { empty, err = startSite(ctx, cluster, binary, "empty"); return err })
+	group.Go(func() (err error) { loaded, err = startSite(ctx, cluster, binary, "loaded"); return err })
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	return measure(ctx, out, empty, loaded)
+}
+
+func measure(ctx context.Context, out io.Writer, empty, loaded *site) error {
+	created := time.Now()
+	if err := loaded.startPods(ctx); err != nil {
+		return err
+	}
+	if took := time.Since(created); took+settleTime > firstWindowAt {
+		return fmt.Errorf("the pods took %s to start, so their tokens would be renewed in the first window: retry on a less busy machine", took)
+	}
+	if err := sleep(ctx, max(settleTime, time.Until(created.Add(firstWindowAt-settleTime)))); err != nil {
+		return err
+	}
+	wait := func() error { return sleep(ctx, window) }
+	idle, err := count(ctx, wait, empty, loaded)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "no pods:                  %s\n", idle[0])
+	fmt.Fprintf(out, "ten pods, without tokens: %s\n", idle[1])
+	renewing, err := count(ctx, wait, loaded)
+	if err != nil {
+		return err
+	}
+	renewal := max(renewing[0].beyond(idle[1]), 0)
+	total := idle[1].perDay() + renewal*float64(day)/float64(defaultRenewal)
+	fmt.Fprintf(out, "one token renewal:        %.0f bytes\n", renewal/podCount)
+	fmt.Fprintf(out, "ten pods, in total:       %.1f MB a day\n", total/1e6)
+
+	if err := loaded.scrape(ctx); err != nil { // the first scrape on a connection costs more than the later ones
+		return err
+	}
+	scraping, err := count(ctx, func() error { return scrapeRepeatedly(ctx, loaded) }, loaded)
+	if err != nil {
+		return err
+	}
+	scrape := scraping[0].beyond(idle[1]) / scrapes
+	fmt.Fprintf(out, "one scrape of ten pods:   %.0f bytes, %.1f MB a day at one per %s\n", scrape, scrape*float64(day/scrapePeriod)/1e6, scrapePeriod)
+	if err := loaded.checkPods(ctx); err != nil {
+		return err
+	}
+	if most := max(total, idle[0].perDay()); most > limitBytes {
+		return fmt.Errorf("%.1f MB a day exceeds the limit of %.0f MB", most/1e6, limitBytes/1e6)
+	}
+	return nil
+}
+
+func scrapeRepeatedly(ctx context.Context, s *site) error {
+	for range scrapes {
+		if err := errors.Join(sleep(ctx, scrapePeriod), s.scrape(ctx)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	backoff.Sleep(ctx, clock.RealClock{}, d)
+	return ctx.Err()
+}
