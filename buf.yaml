@@ -5,6 +5,7 @@ modules:
   - path: host/hostpb
   - path: internal/protocol/batch/batchpb
   - path: internal/protocol/proberepeat/proberepeatpb
+  - path: internal/protocol/poll/pollpb
   - path: internal/feature/imagecreds/pb
   - path: internal/feature/eviction/pb
   - path: internal/feature/network/pb

@@ -97,7 +97,7 @@ func assemble(o Options) *Engine {
 		resizeAdmitter: &resizeAdmitter{
 			podView: view, facts: facts, machine: o.Machine, limitedSwap: o.LimitedSwap, noPodCgroups: o.NoPodCgroups,
 		},
-		qosCgroups: &qosCgroups{host: o.Host, noPodCgroups: o.NoPodCgroups, clock: o.Clock, log: o.Logger},
+		qosCgroups: &qosCgroups{host: o.Host, noPodCgroups: o.NoPodCgroups, polls: o.Polls, clock: o.Clock, log: o.Logger},
 		refresh:    newRefreshes(), heartbeat: beat, loops: loops,
 		podCleanups: []func(types.UID){
 			steps.publisher.messages.byID.Forget, steps.sync.Forget, steps.stopper.term.Forget, steps.exits.Forget, steps.probes.Remove,
@@ -125,7 +125,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager,
 	recorder, log := eventRecorder{o.Recorder}, part(o.Logger, "evict")
 	overLimit := &limitEvictor{workers: view.workers, killer: killer, recorder: recorder}
 	limits := evict.New(evict.Options{
-		Usage: o.Host, Pods: view.evictable, Evict: overLimit.evict, Clock: o.Clock, Logger: log, Registerer: o.Registerer,
+		Usage: o.Host, Pods: view.evictable, Evict: overLimit.evict, Polls: o.Polls, Clock: o.Clock, Logger: log, Registerer: o.Registerer,
 	})
 	late := &lateCollector{}
 	var nodePressure *pressure.Manager
@@ -143,7 +143,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager,
 	collector := gc.New(gc.Options{
 		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{o.Host, o.Plugins}, Reclaimable: policy.reclaimable,
 		Pods: orphan.Removal{Pods: view.pods, Workers: view.workers, PLEG: view.pleg}.Removable, Recorder: o.Recorder, Clock: o.Clock,
-		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Logger: part(o.Logger, "gc"),
+		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Polls: o.Polls, Logger: part(o.Logger, "gc"),
 	})
 	late.podCollector = collector
 	return limits, nodePressure, collector

@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
@@ -53,6 +54,8 @@ type Options struct {
 	Runtime Runtime
 	Host    host.Host
 	Machine Machine
+	// Polls, if set, aligns the periodic calls to the host, so that they share packets.
+	Polls poll.Schedule
 	// LastSeen, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
 	LastSeen func() time.Time
 	// Heard is used if LastSeen is nil.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -26,6 +27,7 @@ const qosUpdatePeriod = time.Minute
 type qosCgroups struct {
 	host         host.Host
 	noPodCgroups bool
+	polls        poll.Schedule
 	clock        clock.WithTicker
 	log          *slog.Logger
 
@@ -35,15 +37,16 @@ type qosCgroups struct {
 	at     time.Time // last successful update; zero before the first
 }
 
-// begin reports whether an update is due and, if so, marks it as in flight.
-func (t *qosCgroups) begin(shares int64, now time.Time) bool {
+// begin reports whether an update is due and, if so, marks it as in flight. repeated is set if the host already has these shares.
+func (t *qosCgroups) begin(shares int64, now time.Time) (due, repeated bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.busy || !t.at.IsZero() && t.shares == shares && now.Sub(t.at) < qosUpdatePeriod {
-		return false
+	repeated = !t.at.IsZero() && t.shares == shares
+	if t.busy || repeated && now.Sub(t.at) < qosUpdatePeriod {
+		return false, repeated
 	}
 	t.busy = true
-	return true
+	return true, repeated
 }
 
 func (t *qosCgroups) end(shares int64, now time.Time, err error) {
@@ -61,11 +64,15 @@ func (t *qosCgroups) update(ctx context.Context, wg *sync.WaitGroup, active []*v
 		return
 	}
 	shares := burstableShares(active)
-	if !t.begin(shares, t.clock.Now()) {
+	due, repeated := t.begin(shares, t.clock.Now())
+	if !due {
 		return
 	}
 	wg.Go(func() {
-		timed, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
+		if repeated {
+			t.polls.Wait(ctx)
+		}
+		timed, cancel := context.WithTimeout(poll.Mark(ctx), cri.DefaultTimeout)
 		defer cancel()
 		err := t.host.SetCgroupTiers(timed, shares)
 		t.end(shares, t.clock.Now(), err)

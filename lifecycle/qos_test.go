@@ -44,10 +44,10 @@ func TestQOSCgroupsAreUpdatedOnChangeAndEveryMinute(t *testing.T) {
 	step := func(what string, after time.Duration, shares int64, want bool, err error) {
 		t.Helper()
 		now = now.Add(after)
-		if got := qos.begin(shares, now); got != want {
+		if got, _ := qos.begin(shares, now); got != want {
 			t.Errorf("%s: %v", what, got)
 		} else if got {
-			if qos.begin(shares+1, now) {
+			if again, _ := qos.begin(shares+1, now); again {
 				t.Errorf("%s: a second call at once", what)
 			}
 			qos.end(shares, now, err)

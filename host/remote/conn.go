@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
@@ -58,9 +59,9 @@ type ConnOptions struct {
 	Node func() string
 	// Offline announces that the node takes its pods back from the host's offline engine. Without it, the host erases its checkpoint.
 	Offline bool
-	// Negotiated, if set, enables protocol negotiation and batches; leave it nil for a container runtime. It is called once per connection
-	// with the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version is the
-	// client's Tombolo version.
+	// Negotiated, if set, enables protocol negotiation, batches and polls; leave it nil for a container runtime. It is called once per
+	// connection with the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version
+	// is the client's Tombolo version.
 	Negotiated func(host string, err error)
 	Version    string
 	// ConnectTimeout bounds one connection attempt. Default: 5 s.
@@ -120,10 +121,13 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		grpc.WithDefaultCallOptions(
 			grpc.MaxCallRecvMsgSize(cri.MaxMessageBytes),
 			grpc.MaxCallSendMsgSize(cri.MaxMessageBytes)),
-		grpc.WithUnaryInterceptor(nameUnreachable(o.Name, o.Down)),
+		grpc.WithChainUnaryInterceptor(nameUnreachable(o.Name, o.Down)),
 		grpc.WithStreamInterceptor(nameUnreachableStream(o.Name, o.Down)),
 	}
 	options = slices.Concat(options, watching, identify(o.Node))
+	if o.Negotiated != nil && o.Node != nil {
+		options = append(options, grpc.WithUnaryInterceptor((&poller{node: o.Node, clock: clock.RealClock{}}).intercept)) // runs first
+	}
 	if o.Offline {
 		options = append(options, announceOffline()...)
 	}

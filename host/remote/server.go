@@ -160,7 +160,7 @@ func (s *Server) newGRPC(creds credentials.TransportCredentials) *grpc.Server {
 		grpc.UnaryInterceptor(s.intercept),
 		grpc.StreamInterceptor(s.calls.stream),
 	)
-	s.register(server)
+	s.register(registerPollService(server, s.intercept, clock.RealClock{}))
 	return server
 }
 
@@ -169,7 +169,7 @@ func (s *Server) intercept(ctx context.Context, req any, info *grpc.UnaryServerI
 	return s.calls.unary(ctx, req, info, func(ctx context.Context, req any) (any, error) { return s.guard.Intercept(ctx, req, info, handle) })
 }
 
-func (s *Server) register(server *grpc.Server) {
+func (s *Server) register(server grpc.ServiceRegistrar) {
 	o, guard := s.options, *s.guard
 	if o.Extensions != nil {
 		o.Extensions.Register(server)

@@ -86,6 +86,7 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	o.Handle.plugins.Store(plugins)
 	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer
 	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen
+	e.Polls = a.Monitor.Schedule()
 	e.Plugins, e.CredentialProviders = plugins.ForEngine(), imagecredsengine.NewClient(o.Extensions)
 	e.ResolvConf = podsync.ResolvConf{Read: a.ResolvConf.Reader(), None: a.ResolvConf.Path == ""}
 	if o.Settings.Eviction != nil {

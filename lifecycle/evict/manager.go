@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
 
 const (
@@ -32,13 +33,15 @@ const (
 	maxCooldown    = 2 * time.Minute
 )
 
-// Options configure New. All fields except Logger and Registerer are required.
+// Options configure New. All fields except Polls, Logger and Registerer are required.
 type Options struct {
 	Usage host.UsageReader
 	// Pods returns the running pods with their allocated resources. The pods are shared and must not be modified.
 	Pods func() []*v1.Pod
 	// Evict starts terminating a pod without blocking. It returns false if the pod is already terminating.
-	Evict      func(pod *v1.Pod, why Verdict) bool
+	Evict func(pod *v1.Pod, why Verdict) bool
+	// Polls aligns the checks with other calls to the host.
+	Polls      poll.Schedule
 	Clock      clock.WithTicker
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -73,7 +76,9 @@ func (m *Manager) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
-			m.checkPods(ctx, &wg)
+			if m.opts.Polls.Wait(ctx) {
+				m.checkPods(poll.Mark(ctx), &wg)
+			}
 		}
 	}
 }

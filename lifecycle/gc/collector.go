@@ -20,6 +20,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 )
 
@@ -78,7 +79,9 @@ type Options struct {
 	// Spent is used if Reclaimable is nil.
 	//
 	// Deprecated: Use Reclaimable.
-	Spent  func(uid types.UID) bool
+	Spent func(uid types.UID) bool
+	// Polls, if set, aligns the periodic passes with other calls to the host.
+	Polls  poll.Schedule
 	Clock  clock.WithTicker
 	Logger *slog.Logger
 	// If Recorder and Node are both set, a failed pass records a ContainerGCFailed event on the Node.
@@ -113,6 +116,7 @@ func (c *Collector) Run(ctx context.Context) {
 			return
 		case <-c.trigger:
 		case <-ticker.C():
+			c.opts.Polls.Wait(ctx)
 		}
 		c.report(ctx, c.pass(ctx))
 	}
@@ -139,11 +143,11 @@ func (c *Collector) report(ctx context.Context, err error) {
 
 // pass garbage-collects all pods.
 func (c *Collector) pass(ctx context.Context) error {
-	plans, err := c.plans(ctx, "")
+	plans, err := c.plans(poll.Mark(ctx), "")
 	if err != nil {
 		return err
 	}
-	dirs, err := c.opts.Dirs.ListPods(ctx)
+	dirs, err := c.opts.Dirs.ListPods(poll.Mark(ctx))
 	if err != nil {
 		return fmt.Errorf("listing pod directories: %w", err)
 	}

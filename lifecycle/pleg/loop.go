@@ -10,6 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
 
 // loop is the state of Run and is confined to its goroutine. Runtime calls run in tasks, which post their results back to the loop.
@@ -133,8 +135,12 @@ func (l *loop) relist(ctx context.Context) {
 		l.p.metrics.interval.Observe(start.Sub(l.lastStart).Seconds())
 	}
 	l.lastStart = start
+	listCtx := ctx
+	if l.watch.live { // the relist is a safety net, and probably finds no change
+		listCtx = poll.Mark(ctx)
+	}
 	l.task(ctx, func() func(context.Context) {
-		pods, at, err := l.p.list(ctx, "")
+		pods, at, err := l.p.list(listCtx, "")
 		return func(ctx context.Context) {
 			l.relisted(ctx, pods, at, err)
 			l.p.metrics.duration.Observe(l.p.o.Clock.Since(start).Seconds())

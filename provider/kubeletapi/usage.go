@@ -14,6 +14,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
 
 // podUsage holds the stats of a pod that has running containers.
@@ -36,6 +37,7 @@ type containerUsage struct {
 
 // usage fetches pod and container stats from the host. Containers that are not running are omitted.
 func (s *Server) usage(ctx context.Context) ([]*podUsage, error) {
+	ctx = poll.Mark(ctx)
 	pods, err := s.runningContainerUsage(ctx)
 	if err != nil || len(pods) == 0 {
 		return pods, err

@@ -14,14 +14,14 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
 const (
-	// pollPeriod matches the kubelet's runtime status period. It is measured from the start of a poll, because the link can
-	// fail while a poll waits for its last response.
-	pollPeriod = 5 * time.Second
+	// pollPeriod is measured from the start of a poll, because the link can fail while a poll waits for its last response.
+	pollPeriod = poll.Period
 	// retryPeriod is the delay after a failed or slow poll. It is short so that recovery is detected quickly.
 	retryPeriod = time.Second
 	// pollTimeout is how long a poll waits for any response. If the link starts dropping packets, the first poll begins within
@@ -73,9 +73,10 @@ type Options struct {
 
 // Monitor polls one host and its container runtime.
 type Monitor struct {
-	opts    Options
-	metrics *metrics
-	changes chan struct{}
+	opts     Options
+	metrics  *metrics
+	changes  chan struct{}
+	schedule poll.Schedule
 
 	// Polling state, accessed only by Run.
 	link, runtime, factsHealth health
@@ -104,6 +105,7 @@ func New(o Options) *Monitor {
 		opts:        o,
 		metrics:     newMetrics(o.Registerer),
 		changes:     make(chan struct{}, 1),
+		schedule:    poll.NewSchedule(o.Clock),
 		link:        health{threshold: linkDownAfter},
 		runtime:     health{threshold: runtimeDownAfter},
 		factsHealth: health{threshold: factsDownAfter},
@@ -123,6 +125,9 @@ func (m *Monitor) State() State {
 
 // Changes is signaled after each poll. Signals are coalesced, so it supports only one receiver.
 func (m *Monitor) Changes() <-chan struct{} { return m.changes }
+
+// Schedule returns the moments of the polls. Other periodic calls to the host share their packets at these moments.
+func (m *Monitor) Schedule() poll.Schedule { return m.schedule }
 
 // Facts returns the host's latest facts, or nil until the host has first reported them.
 func (m *Monitor) Facts() *host.Facts { return m.State().Facts }
@@ -171,13 +176,13 @@ func (m *Monitor) HostTime() time.Time {
 
 // Run polls until ctx is canceled.
 func (m *Monitor) Run(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(poll.Mark(ctx))
 	defer m.tasks.Wait()
 	defer cancel()
 	for {
-		began := m.opts.Clock.Now()
+		began, period := m.opts.Clock.Now(), m.schedule.Align(pollPeriod)
 		m.poll(ctx)
-		delay := max(retryPeriod, pollPeriod-m.opts.Clock.Since(began))
+		delay := max(retryPeriod, period-m.opts.Clock.Since(began))
 		if m.link.failing() || m.runtime.failing() {
 			delay = retryPeriod
 		}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 )
@@ -195,7 +196,7 @@ func (m *Manager) candidates() []*v1.Pod { return slices.DeleteFunc(m.opts.Pods(
 
 // confirm reads the signals from the host, and returns the threshold of the condition that calls for eviction, or nil.
 func (m *Manager) confirm(ctx context.Context, condition v1.NodeConditionType) (*Breach, *host.Facts, error) {
-	ctx, cancel := context.WithTimeout(ctx, maxAge)
+	ctx, cancel := context.WithTimeout(poll.Mark(ctx), maxAge)
 	defer cancel()
 	facts, err := m.opts.Host.Facts(ctx)
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -39,7 +40,7 @@ const (
 // reconcile brings the host's network in line with the settings. After a transient error, the host keeps its previous state.
 func (c *Controller) reconcile(ctx context.Context) error {
 	found := warnings{}
-	offReason, err := c.configure(ctx, found)
+	offReason, err := c.configure(poll.Mark(ctx), found)
 	if isTransient(err) {
 		c.opts.Logger.Debug("Failed to configure the host's network", "error", err)
 		return err

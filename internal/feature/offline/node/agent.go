@@ -23,6 +23,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
@@ -64,7 +65,7 @@ type Options struct {
 	Logger              *slog.Logger
 }
 
-// Sources are what a checkpoint is built from. All fields except Profiles and Network are required.
+// Sources are what a checkpoint is built from. All fields except Profiles, Network and Polls are required.
 type Sources struct {
 	// Pods is lifecycle.Engine.UnfinishedPods.
 	Pods func() (pods []*v1.Pod, synced bool)
@@ -74,6 +75,8 @@ type Sources struct {
 	Objects        lifecycle.Objects
 	Profiles       podsync.Profiles
 	RuntimeClasses podsync.RuntimeClasses
+	// Polls aligns the heartbeats with other calls to the host.
+	Polls poll.Schedule
 	// Recorder receives the pods' events, and Warn the Node's.
 	Recorder record.EventRecorder
 	Warn     func(reason, message string)
@@ -148,7 +151,7 @@ func (a *Agent) Run(ctx context.Context, from Sources) error {
 				delay = heartbeatPeriod
 			}
 		}
-		if !a.sleep(ctx, delay, a.wakeSender) {
+		if !a.sleep(ctx, from.Polls.Align(delay), a.wakeSender) {
 			return nil
 		}
 	}
@@ -203,6 +206,9 @@ func (a *Agent) update(ctx context.Context, from *Sources, objects *resolver) (h
 // send makes one request, and keeps a.index equal to the host's.
 func (a *Agent) send(ctx context.Context, req *offlinepb.CheckpointRequest) (*offlinepb.CheckpointResponse, error) {
 	req.Base, req.NodeTime = a.index.Digest(), a.opts.Clock.Now().UnixNano()
+	if len(req.GetPut()) == 0 { // entries may hold secrets
+		ctx = poll.Mark(ctx)
+	}
 	resp, err := call(ctx, a.opts.Host.Checkpoint, req)
 	if err != nil || resp.GetHost().GetMustResume() {
 		return resp, err

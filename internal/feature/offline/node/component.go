@@ -19,7 +19,7 @@ func Component(o Options) component.Component {
 		from := Sources{
 			Pods: env.Engine.UnfinishedPods, Objects: e.Objects, Profiles: e.Profiles, RuntimeClasses: e.RuntimeClasses,
 			Node: func() *checkpoint.Node { return nodeEntry(env) }, Network: env.Network.Snapshot,
-			Recorder: e.Recorder, Warn: e.NodePressure.Warn,
+			Recorder: e.Recorder, Warn: e.NodePressure.Warn, Polls: e.Polls,
 		}
 		env.Observers = append(env.Observers, a.Changed)
 		return func(ctx context.Context) error {
