@@ -47,7 +47,8 @@ func startSite(ctx context.Context, cluster *testbed.Cluster, binary, name strin
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", cluster.CAFile(),
 		"--host", "reverse://"+name, "--listen", listen, "--host-ca-file", file("ca.crt"),
 		"--host-cert-file", file("node-"+name+".crt"), "--host-key-file", file("node-"+name+".key"),
-		"--pod-cidr", host.PodCIDR().String(), "--cluster-network=on", "--offline"))
+		"--pod-cidr", host.PodCIDR().String(), "--cluster-network=on", "--offline",
+		"--eviction-hard=memory.available<100Mi,nodefs.available<1%")) // the default evicts the pods on a nearly full disk
 	_, hostErr := host.Run("tombolo-host", host.Command(lasting, binary, "host", "--containerd", host.ContainerdSocket(),
 		"--root", filepath.Join(host.Dir(), "tombolo"), "--pod-logs-dir", filepath.Join(host.Dir(), "log", "pods"),
 		"--connect", listen, "--client-ca-file", file("ca.crt"),
