@@ -146,6 +146,32 @@ func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
 	}
 }
 
+// TestRepeatedProbeIsCountedOncePerAttempt compares the node's metric with the attempts that the container saw.
+func TestRepeatedProbeIsCountedOncePerAttempt(t *testing.T) {
+	t.Parallel()
+	k := on(t, require(t).calm)
+	k.put("healthy")
+	pod := k.awaitPodReady(k.create(k.pod("steady", `exec sleep 1d`,
+		readiness(patient(execHandler(`date; test -e /marks/healthy && echo x >> /marks/successes`))))))
+	eventually(t, usual, "some successes", func() error {
+		if k.lines("successes") < 4 {
+			return errNotYet
+		}
+		return nil
+	})
+	if k.hostHasMetrics() {
+		awaitMetrics(k, k.hostMetrics, `tombolo_host_calls_running{method="Repeat",service="tombolo.proberepeat.`)
+	}
+	must(t, os.Remove(k.mark("healthy")))
+	k.await(pod, usual, "is not Ready", notReady)
+	series := fmt.Sprintf(`prober_probe_total{container="main",namespace=%q,pod=%q,pod_uid=%q,probe_type="Readiness",result="successful"}`,
+		pod.Namespace, pod.Name, pod.UID)
+	metrics := k.kubectl("get", "--raw", "/api/v1/nodes/"+k.name+"/proxy/metrics/probes")
+	if counted, seen := metricSum(t, metrics, series), k.lines("successes"); int(counted) != seen {
+		t.Errorf("the node counted %v successes, but the container saw %d", counted, seen)
+	}
+}
+
 // TestStartupProbeGatesOtherProbes checks that a container gets no liveness probe and is not ready until its startup probe has succeeded.
 func TestStartupProbeGatesOtherProbes(t *testing.T) {
 	t.Parallel()
