@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -56,15 +57,15 @@ type Options struct {
 
 // Link dials one target.
 type Link struct {
-	target       Target
-	certs        *Certificates
-	serverName   string
-	ssh          *sshlink.Dialer
-	reverse      Acceptor
-	tracker      *tracker
-	refused      prometheus.Counter // rejected host certificates, for SchemeTLS
-	hostNotAfter atomic.Pointer[time.Time]
-	joins        bool // whether hosts join with a token
+	target     Target
+	certs      *Certificates
+	serverName string
+	ssh        *sshlink.Dialer
+	reverse    Acceptor
+	tracker    *tracker
+	refused    prometheus.Counter          // rejected host certificates, for SchemeTLS
+	secured    atomic.Pointer[securedConn] // the newest mTLS connection
+	joins      bool                        // whether hosts join with a token
 }
 
 // New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
@@ -137,6 +138,26 @@ func (l *Link) LastSeen() time.Time {
 	return time.Time{}
 }
 
+type securedConn interface{ ConnectionState() tls.ConnectionState }
+
+// Leaves returns the certificates with which the two ends authenticate, or nil for one that is unknown. The host's is that of the
+// newest connection, with its validity period moved to end with that of the latest renewal.
+func (l *Link) Leaves() (node, host *x509.Certificate) {
+	if l.certs != nil {
+		node = l.certs.current().certificate.Leaf
+	}
+	secured := l.secured.Load()
+	if secured == nil {
+		return node, nil
+	}
+	leaf := *(*secured).ConnectionState().PeerCertificates[0]
+	if renewed, ok := (*secured).(interface{ NotAfter() time.Time }); ok {
+		until := renewed.NotAfter()
+		leaf.NotBefore, leaf.NotAfter = leaf.NotBefore.Add(until.Sub(leaf.NotAfter)), until
+	}
+	return node, &leaf
+}
+
 // Close stops state tracking and listening. Connections stay open, because the callers of Dial own them.
 func (l *Link) Close() {
 	l.tracker.close()
@@ -160,8 +181,8 @@ func (l *Link) Dial(ctx context.Context) (net.Conn, error) {
 		l.tracker.failed(err)
 		return nil, fmt.Errorf("%w: %w", err, errdefs.ErrUnavailable)
 	}
-	if !l.joins { // a joined host renews its certificate without reconnecting, so the presented expiry would become stale
-		l.recordExpiration(raw)
+	if secured, ok := raw.(securedConn); ok && len(secured.ConnectionState().PeerCertificates) > 0 {
+		l.secured.Store(&secured)
 	}
 	return &conn{Conn: raw, tracker: l.tracker}, nil
 }

@@ -4,8 +4,6 @@
 package link
 
 import (
-	"crypto/tls"
-	"net"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -68,15 +66,6 @@ func newRefused() prometheus.Counter {
 	})
 }
 
-// recordExpiration stores the expiry time of the peer's certificate.
-func (l *Link) recordExpiration(secured net.Conn) {
-	if c, ok := secured.(interface{ ConnectionState() tls.ConnectionState }); ok {
-		if chain := c.ConnectionState().PeerCertificates; len(chain) > 0 {
-			l.hostNotAfter.Store(&chain[0].NotAfter)
-		}
-	}
-}
-
 // expirations exports the expiry of the node's certificate and, once seen, the host's. The node exports both because Prometheus
 // may be unable to scrape a host behind NAT.
 func (l *Link) expirations() prometheus.Collector {
@@ -86,9 +75,10 @@ func (l *Link) expirations() prometheus.Collector {
 		emit := func(end string, until time.Time) {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(until.Unix()), end)
 		}
-		emit("node", l.certs.current().certificate.Leaf.NotAfter)
-		if until := l.hostNotAfter.Load(); until != nil {
-			emit("host", *until)
+		node, host := l.Leaves()
+		emit("node", node.NotAfter)
+		if host != nil && !l.joins { // a joined host renews its certificate by itself
+			emit("host", host.NotAfter)
 		}
 	})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
+	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
@@ -125,6 +126,8 @@ type Options struct {
 	TLS     kubeletapi.TLSOptions
 	// Debug configures the debugging routes of the kubelet API.
 	Debug kubeletapi.DebugOptions
+	// Checks, if set, returns what kubectl tombolo status checks. The node sets Host, Live, Timeout and Clock.
+	Checks func() check.Options
 
 	// Version is the Tombolo version.
 	Version string

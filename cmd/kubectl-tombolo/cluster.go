@@ -15,6 +15,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
@@ -40,8 +41,8 @@ func (o *clusterOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.pool, "pool", "", "The pool's name; optional if there is only one")
 }
 
-// findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
-func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolnode.Pool, error) {
+// connect returns a client with the rate limit that configure sets, and the kubeconfig.
+func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, clientcmd.ClientConfig, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = p.cluster.kubeconfig
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &p.cluster.overrides)
@@ -53,13 +54,21 @@ func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolno
 		return nil, nil, fmt.Errorf("loading the kubeconfig: %w", err)
 	}
 	timeout := cmp.Or(config.Timeout, defaultRequestTimeout)
-	poolnode.ConfigureClient(config)
+	configure(config)
 	config.Timeout, config.UserAgent = timeout, "kubectl-tombolo/"+buildVersion()
 	client, err := p.newClient(config)
 	if err != nil {
 		return nil, nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
 	}
+	return client, loader, nil
+}
 
+// findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
+func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolnode.Pool, error) {
+	client, loader, err := p.connect(poolnode.ConfigureClient)
+	if err != nil {
+		return nil, nil, err
+	}
 	namespace := p.cluster.overrides.Context.Namespace
 	pools, err := poolnode.Find(ctx, client, namespace)
 	if namespace == "" && errdefs.IsPermissionDenied(err) { // the user may be confined to the context's namespace

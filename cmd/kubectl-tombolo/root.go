@@ -24,8 +24,9 @@ import (
 
 // The exit codes are those of tombolo.
 const (
-	exitFailure = 1
-	exitUsage   = 2
+	exitFailure  = 1
+	exitUsage    = 2
+	exitFindings = 3
 )
 
 // version is set by the linker.
@@ -61,6 +62,9 @@ func (p *process) run(ctx context.Context, args []string) int {
 	if err == nil {
 		return 0
 	}
+	if errors.Is(err, errFindings) {
+		return exitFindings
+	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
 		for _, class := range []error{errdefs.ErrInvalidArgument, errdefs.ErrFailedPrecondition} {
 			line = strings.TrimSuffix(line, ": "+class.Error())
@@ -78,8 +82,8 @@ func (p *process) run(ctx context.Context, args []string) int {
 func printable(line string) string { return safetext.Printable(join.Redact(line)) }
 
 func newRootCommand(p *process) *cobra.Command {
-	root := newGroup("kubectl-tombolo", "Add machines to a Tombolo pool, and remove them",
-		newAddCommand(p), newRemoveCommand(p), newTokenCommand(p), &cobra.Command{
+	root := newGroup("kubectl-tombolo", "Add machines to a Tombolo pool, remove them, and show the status of nodes",
+		newAddCommand(p), newRemoveCommand(p), newStatusCommand(p), newTokenCommand(p), &cobra.Command{
 			Use:   "version",
 			Short: "Print the plugin's version",
 			Args:  exactArgs(0, "no arguments"),

@@ -126,20 +126,9 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 		return err
 	}
 	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
-	observed := check.Observe(ctx, check.Options{
-		Host:                o.node.hostOptions(p, ssh, logger),
-		Node:                o.node.name,
-		Files:               o.certificateFiles(),
-		Keys:                o.node.keys(),
-		Sources:             o.sources(),
-		ClientCAFromCluster: o.node.identity.clientCAFromCluster,
-		Network:             o.network(),
-		Offline:             check.Offline(o.node.offline),
-		Registration:        o.registration(),
-		ResolvConf:          &o.node.resolvConf.path,
-		Timeout:             o.timeout,
-		Clock:               p.clock,
-	})
+	options := o.options()
+	options.Host, options.Timeout, options.Clock = o.node.hostOptions(p, ssh, logger), o.timeout, p.clock
+	observed := check.Observe(ctx, options)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -156,6 +145,21 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 		err = errFindings
 	}
 	return err
+}
+
+// options returns what to check, except for the host.
+func (o *checkOptions) options() check.Options {
+	return check.Options{
+		Node:                o.node.name,
+		Files:               o.certificateFiles(),
+		Keys:                o.node.keys(),
+		Sources:             o.sources(),
+		ClientCAFromCluster: o.node.identity.clientCAFromCluster,
+		Network:             o.network(),
+		Offline:             check.Offline(o.node.offline),
+		Registration:        o.registration(),
+		ResolvConf:          &o.node.resolvConf.path,
+	}
 }
 
 // network returns the network settings that affect a check.

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"io"
 	"log/slog"
 	"net/url"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -131,11 +133,14 @@ With --stdio the host serves the single node that started it over SSH, and exits
 			if err := o.validate(true); err != nil {
 				return err
 			}
-			logger, err := o.log.logger(p.stderr)
+			tail := &logtail.Buffer{}
+			logger, err := o.log.logger(io.MultiWriter(tail, p.stderr))
 			if err != nil {
 				return err
 			}
-			return daemon.Run(cmd.Context(), o.daemonOptions(p, logger))
+			options := o.daemonOptions(p, logger)
+			options.Stack.LogTail = tail
+			return daemon.Run(cmd.Context(), options)
 		},
 	}
 	o.addFlags(cmd.Flags())

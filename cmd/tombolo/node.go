@@ -141,6 +141,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		NodeIP:               s.nodeIP,
 		SecondaryNodeIP:      s.secondaryNodeIP,
 		Debug:                o.debug.apply(),
+		Checks:               (&checkOptions{node: *o}).options,
 		TLS:                  o.tls(),
 		Version:              buildVersion(),
 		Clock:                p.clock,

@@ -62,7 +62,7 @@ type allow struct {
 	SELinuxTypes []string `json:"seLinuxTypes"`
 	// UnsafeSysctls are the sysctls, or prefixes followed by "*", that pods may set in addition to the safe ones.
 	UnsafeSysctls []string `json:"unsafeSysctls"`
-	// NodeLogs allows reading the host's system logs through the kubelet API's /logs.
+	// NodeLogs allows reading the host's system logs through the kubelet API's /logs, and the host process's own log.
 	NodeLogs bool `json:"nodeLogs"`
 	// Network lists the changes that the node may make to the host's network.
 	Network network `json:"network"`

@@ -142,8 +142,8 @@ func openStats(_ context.Context, s *Stack) (component, error) {
 	return component{service: func(*policy.Policy) remote.Extensions { return s.machine.StatsService(s.runtime) }}, nil
 }
 
-func openNodeLogs(context.Context, *Stack) (component, error) {
-	return component{service: func(p *policy.Policy) remote.Extensions { return nodelogshost.NewService(p) }}, nil
+func openNodeLogs(_ context.Context, s *Stack) (component, error) {
+	return component{service: func(p *policy.Policy) remote.Extensions { return nodelogshost.NewService(p, s.options.LogTail) }}, nil
 }
 
 func openShutdown(_ context.Context, s *Stack) (component, error) {

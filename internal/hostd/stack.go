@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -50,6 +51,8 @@ type Options struct {
 
 	Clock  clock.WithTickerAndDelayedExecution
 	Logger *slog.Logger
+	// LogTail, if set, holds the end of Logger's output, which the node may read.
+	LogTail *logtail.Buffer
 	// CRIObserver, if set, observes the CRI calls that the stack itself issues.
 	CRIObserver cri.Observer
 	// LinkLogger and the optional LinkRegisterer receive the state changes and metrics of the connection to containerd.

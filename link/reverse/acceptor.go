@@ -241,7 +241,8 @@ func (a *Acceptor) reject(raw net.Conn, reason string, why error) {
 func (a *Acceptor) admit(secured *tls.Conn) bool {
 	cert := secured.ConnectionState().PeerCertificates[0]
 	hostID, reason, err := a.authorize(cert)
-	c := &conn{Conn: secured, onClose: a.forget, hostID: hostID, until: cert.NotAfter}
+	c := &conn{Conn: secured, onClose: a.forget, hostID: hostID}
+	c.until.Store(&cert.NotAfter)
 	var old *conn
 	if err == nil {
 		reason = refusedTaken
@@ -291,14 +292,14 @@ func (a *Acceptor) revalidate(ctx context.Context) {
 		}
 		until, err := a.o.Until(c.hostID)
 		if err == nil {
-			c.until = until
+			c.until.Store(&until)
 		}
 		switch {
 		case errdefs.IsPermissionDenied(err):
 			a.reject(c, refusedRevoked, err)
 			c.abort(errRevoked)
-		case a.o.Clock.Now().After(c.until):
-			a.o.Logger.Warn("Host certificate expired without being renewed", "not_after", c.until)
+		case a.o.Clock.Now().After(c.NotAfter()):
+			a.o.Logger.Warn("Host certificate expired without being renewed", "not_after", c.NotAfter())
 			c.abort(errExpired)
 		}
 	}

@@ -24,7 +24,7 @@ type conn struct {
 	*tls.Conn
 	// hostID comes from Options.Check. until is the last known expiry, including renewals; only Acceptor.revalidate updates it.
 	hostID string
-	until  time.Time
+	until  atomic.Pointer[time.Time]
 	// onClose is called once, when the connection is closed or aborted.
 	onClose  func(*conn)
 	once     sync.Once
@@ -33,6 +33,9 @@ type conn struct {
 }
 
 var _ net.Conn = (*conn)(nil)
+
+// NotAfter returns when the host's newest certificate expires. A joined host renews its certificate without reconnecting.
+func (c *conn) NotAfter() time.Time { return *c.until.Load() }
 
 // Read reads from the connection.
 func (c *conn) Read(p []byte) (int, error) {

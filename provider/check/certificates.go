@@ -72,38 +72,55 @@ func parse(what string, data []byte, all bool, remedy string) []Certificate {
 	return out
 }
 
-// linkCertificates returns the certificates with which the node and the host authenticate each other.
-func linkCertificates(ctx context.Context, target link.Target, o hostconn.Options) []Certificate {
-	switch target.Scheme {
-	case link.SchemeTLS, link.SchemeReverse:
+// ownCertificates returns the link's certificates that are files of the node.
+func ownCertificates(target link.Target, o hostconn.Options) []Certificate {
+	switch {
+	case target.Scheme == link.SchemeTLS, target.Scheme == link.SchemeReverse && o.Acceptor == nil:
 		files := o.LinkFiles(target)
 		ca := CertificateFile{Flag: "--host-ca-file", Path: files.CAFile, All: true, Remedy: caRemedy}
 		own := CertificateFile{Flag: "--host-cert-file", Path: files.CertFile, Remedy: nodeRemedy}
 		if o.Join.Dir != "" {
 			ca.Flag, ca.Remedy, own.Flag, own.Remedy = "--join-dir", joinRemedy, "--join-dir", joinRemedy
 		}
-		out := append(ca.read(), own.read()...)
-		if target.Scheme == link.SchemeReverse {
-			return out // the host dials the node, so its certificate cannot be fetched
-		}
-		presented, name, err := link.PeerCertificates(ctx, target, files, o.ServerName)
-		if err != nil || len(presented) == 0 {
-			return out // the link check reports the connection error
-		}
-		roots, err := certutil.NewPool(files.CAFile)
-		if err != nil {
-			return out // already reported for --host-ca-file
-		}
-		return append(out, Certificate{
-			What: "the host certificate", Leaf: presented[0], Chain: presented[1:], Name: name, Roots: roots,
-			Usage: x509.ExtKeyUsageServerAuth, Remedy: hostRemedy,
-		})
-	case link.SchemeSSH:
-		if o.SSH.Identity.CertFile != "" {
-			return []Certificate{sshCertificate(o.SSH.Identity.CertFile)}
-		}
+		return append(ca.read(), own.read()...)
+	case target.Scheme == link.SchemeSSH && o.SSH.Identity.CertFile != "":
+		return []Certificate{sshCertificate(o.SSH.Identity.CertFile)}
 	}
 	return nil
+}
+
+// linkCertificates returns the certificates with which the node and the host authenticate each other.
+func linkCertificates(ctx context.Context, target link.Target, o hostconn.Options) []Certificate {
+	out, files := ownCertificates(target, o), o.LinkFiles(target)
+	if target.Scheme != link.SchemeTLS {
+		return out // a reverse:// host dials the node, so its certificate cannot be fetched
+	}
+	presented, name, err := link.PeerCertificates(ctx, target, files, o.ServerName)
+	if err != nil || len(presented) == 0 {
+		return out // the link check reports the connection error
+	}
+	roots, err := certutil.NewPool(files.CAFile)
+	if err != nil {
+		return out // already reported for --host-ca-file
+	}
+	return append(out, Certificate{
+		What: "the host certificate", Leaf: presented[0], Chain: presented[1:], Name: name, Roots: roots,
+		Usage: x509.ExtKeyUsageServerAuth, Remedy: hostRemedy,
+	})
+}
+
+// liveCertificates is linkCertificates for an existing connection, whose handshake has verified the host's name and CA.
+func liveCertificates(target link.Target, o hostconn.Options, conn *hostconn.Connection) []Certificate {
+	out := ownCertificates(target, o)
+	_, leaf := conn.Leaves()
+	if leaf == nil {
+		return out
+	}
+	remedy := hostRemedy
+	if o.Join.Dir != "" || o.Acceptor != nil {
+		remedy = "the host renews it while it is connected; check the link and the host's log"
+	}
+	return append(out, Certificate{What: "the host certificate", Leaf: leaf, Remedy: remedy})
 }
 
 // sshCertificate reads an OpenSSH certificate and converts it for the generic certificate check.

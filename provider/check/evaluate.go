@@ -66,6 +66,9 @@ func evaluateLink(o *Observed) []Finding {
 	if skew := (*remote.SkewError)(nil); errors.As(o.LinkErr, &skew) {
 		return []Finding{failed(checkLink, skew.Reason, skew.Remedy)}
 	}
+	if o.LinkErr != nil && o.live && o.Target.Scheme == link.SchemeReverse {
+		return []Finding{failed(checkLink, o.LinkErr.Error(), "check that the machine is up and can reach the node; there, run: tombolo host status")}
+	}
 	if o.LinkErr != nil {
 		return []Finding{failed(checkLink, o.LinkErr.Error(), linkRemedy(o.Target, o.LinkErr))}
 	}

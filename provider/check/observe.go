@@ -36,6 +36,8 @@ const (
 type Options struct {
 	// Host configures the connection to the host. Observe opens it read-only and does not lock the host's root directory.
 	Host hostconn.Options
+	// Live, if set, is a running node's connection, which Observe uses instead of opening one, and leaves open.
+	Live *hostconn.Connection
 	// Node is the node name, or "" if it is unknown.
 	Node string
 	// Files are certificate files to check in addition to the link's.
@@ -68,7 +70,7 @@ func Observe(ctx context.Context, o Options) *Observed {
 	o.Timeout = cmp.Or(o.Timeout, o.Patience)
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	out := &Observed{Node: o.Node, Version: o.Host.Version}
+	out := &Observed{Node: o.Node, Version: o.Host.Version, live: o.Live != nil}
 	identities := make([]Identity, len(o.Sources))
 	var wg sync.WaitGroup
 	wg.Go(func() { o.observeHost(ctx, out) })
@@ -94,6 +96,13 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 	if out.Target, out.LinkErr = link.ParseTarget(o.Host.Target); out.LinkErr != nil {
 		return
 	}
+	if o.Live != nil {
+		out.Certificates = liveCertificates(out.Target, o.Host, o.Live)
+		if out.LinkErr = o.Live.State().Err; out.LinkErr == nil {
+			o.observeConnection(ctx, o.Live, out)
+		}
+		return
+	}
 	out.Certificates = linkCertificates(ctx, out.Target, o.Host)
 	options := o.Host
 	options.Inspect = true
@@ -107,6 +116,11 @@ func (o *Options) observeHost(ctx context.Context, out *Observed) {
 		defer cancel()
 		_ = conn.Close(closing) // the connection is read-only, so nothing can be lost
 	}()
+	o.observeConnection(ctx, conn, out)
+}
+
+// observeConnection records the state of the host and the container runtime. It only reads, so a node can share its connection.
+func (o *Options) observeConnection(ctx context.Context, conn *hostconn.Connection, out *Observed) {
 	out.LinkErr = o.fetchFacts(ctx, conn, out)
 	if out.LinkErr != nil || out.Machine == nil {
 		return
@@ -169,6 +183,8 @@ type Observed struct {
 	// LinkErr is set if the host is unreachable. Untried means that setup failed before a connection was attempted.
 	LinkErr error
 	Untried bool
+	// live means that the connection was that of a running node.
+	live bool
 	// Machine holds the host's facts, or nil if they are unavailable. RoundTrip is the duration of the request for them, and
 	// MachineAt is the local time at its midpoint.
 	Machine    *host.Facts

@@ -112,6 +112,25 @@ func TestTLSHostIsInspected(t *testing.T) {
 	}
 }
 
+func TestLiveConnectionIsUsedAndLeftOpen(t *testing.T) {
+	options := serveTLS(t, "127.0.0.1")
+	conn, err := hostconn.Connect(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	options.ServerName = "another.example" // a second connection would fail the link check and a certificate check
+	for range 2 {
+		if _, err := conn.Facts.Facts(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		got := observe(t, Options{Host: options, Live: conn})
+		if got.LinkErr != nil || got.Runtime == nil || len(got.Certificates) != 3 || find(got, checkCertificates)[2].Status != OK {
+			t.Fatalf("%+v", Evaluate(got))
+		}
+	}
+}
+
 func TestCertificateNameMismatchIsReported(t *testing.T) {
 	got := observe(t, Options{Host: serveTLS(t, "edge-1.example.com")})
 	if got.LinkErr == nil || got.Machine != nil {

@@ -34,8 +34,8 @@ type observedOffline struct {
 	err  error
 }
 
-// observeOffline reads the host's settings. The connection has no node identity, so the host neither erases its checkpoint nor
-// counts the call as a heartbeat.
+// observeOffline reads the host's settings. The connection has either no node identity or that of the running node, so the host
+// does not erase its checkpoint.
 func (o *Options) observeOffline(ctx context.Context, target link.Target, conn *hostconn.Connection) observedOffline {
 	out := observedOffline{node: o.Offline}
 	if target.Scheme == link.SchemeSSH || target.Scheme == link.SchemeUnix {

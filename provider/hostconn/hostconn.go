@@ -243,6 +243,9 @@ func (c *Connection) HostVersion() string { return ptr.Deref(c.version.Load(), "
 // LastSeen returns when data was last received from the host, or the zero time if none has been.
 func (c *Connection) LastSeen() time.Time { return c.link.LastSeen() }
 
+// Leaves returns the link's certificates, as link.Link.Leaves does.
+func (c *Connection) Leaves() (node, host *x509.Certificate) { return c.link.Leaves() }
+
 // State returns the state of the connection. The connection also counts as down while the host's version is incompatible.
 func (c *Connection) State() link.State {
 	s := c.link.State()

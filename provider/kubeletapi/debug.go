@@ -16,6 +16,8 @@ import (
 	"k8s.io/apiserver/pkg/server/statusz"
 	"k8s.io/component-base/compatibility"
 	kubeletconfig "k8s.io/kubelet/config/v1beta1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 // component is the name in /statusz and /flagz, by which clients recognize a node agent.
@@ -23,7 +25,7 @@ const component = "kubelet"
 
 // DebugOptions correspond to the kubelet's settings for its debugging routes. A disabled route responds with 405.
 type DebugOptions struct {
-	// Disabled turns off container logs, exec, attach, port-forward, /runningpods, /logs and profiling.
+	// Disabled turns off container logs, exec, attach, port-forward, /runningpods, /logs, the host's log, checks and profiling.
 	Disabled bool
 	// SystemLogs enables /logs/, which also needs Options.HostServices.
 	SystemLogs bool
@@ -65,6 +67,12 @@ func (s *Server) debugRoutes() {
 	}
 	for _, path := range []string{"/logs", "/logs/{path...}"} {
 		s.handle("GET "+path, logAccess, enabled(s.o.Debug.SystemLogs, "logs endpoint is disabled.", s.serveNodeLogs))
+	}
+	if s.o.HostServices != nil {
+		handle("GET "+diagnostics.PathHostLog, logAccess, s.serveHostLog)
+	}
+	if s.o.Checks != nil {
+		handle("GET "+diagnostics.PathChecks, proxyAccess, s.o.Checks)
 	}
 	s.handle("GET /debug/pprof/", proxyAccess, enabled(s.o.Debug.Profiling != nil, "profiling endpoint is disabled.",
 		func(w http.ResponseWriter, r *http.Request) { s.o.Debug.Profiling.ServeHTTP(w, r) }))

@@ -21,6 +21,7 @@ import (
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
 // serveNodeLogs serves the host's /var/log. Like a kubelet without enableSystemLogQuery, it ignores the query.
@@ -31,12 +32,8 @@ func (s *Server) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
 		return info, grpcutil.ToNative(ctx, err)
 	})
 	switch {
-	case errdefs.IsNotImplemented(err):
-		writeText(w, http.StatusNotImplemented, "the host is too old to serve its logs; upgrade tombolo host")
-	case errdefs.IsPermissionDenied(err):
-		writeText(w, http.StatusForbidden, err.Error())
 	case err != nil:
-		writeText(w, streamStatus(err), err.Error())
+		writeLogsError(w, err)
 	case !info.GetDirectory():
 		serveHostFile(w, r, &hostFile{client: client, name: name, size: info.GetSize()}, time.Unix(info.GetModified(), 0))
 	case !strings.HasSuffix(r.URL.Path, "/"):
@@ -45,6 +42,31 @@ func (s *Server) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusMovedPermanently)
 	default:
 		writeListing(w, info.GetEntries())
+	}
+}
+
+// serveHostLog serves the end of the host process's own log.
+func (s *Server) serveHostLog(w http.ResponseWriter, r *http.Request) {
+	data, err := callHost(r.Context(), &s.o, "reading the host's log", func(ctx context.Context) ([]byte, error) {
+		resp, err := nodelogspb.NewNodeLogsServiceClient(s.o.HostServices).ReadHostLog(ctx, &nodelogspb.ReadHostLogRequest{},
+			grpc.MaxCallRecvMsgSize(2*logtail.MaxBytes))
+		return resp.GetData(), grpcutil.ToNative(ctx, err)
+	})
+	if err != nil {
+		writeLogsError(w, err)
+		return
+	}
+	writeText(w, http.StatusOK, string(data))
+}
+
+func writeLogsError(w http.ResponseWriter, err error) {
+	switch {
+	case errdefs.IsNotImplemented(err):
+		writeText(w, http.StatusNotImplemented, "the host is too old to serve its logs; upgrade tombolo host")
+	case errdefs.IsPermissionDenied(err):
+		writeText(w, http.StatusForbidden, err.Error())
+	default:
+		writeText(w, streamStatus(err), err.Error())
 	}
 }
 

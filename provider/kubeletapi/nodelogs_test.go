@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
 // hostServices returns a connection to an in-memory host with the services that register adds.
@@ -103,6 +104,32 @@ func TestNodeLogsErrorNamesMissingHostSupport(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			if code, body := newNodeLogsBed(t, test.register).get(t, "/logs/"); code != test.code || !strings.Contains(body, want) {
+				t.Errorf("got %d %q, want %d", code, body, test.code)
+			}
+		})
+	}
+}
+
+func TestHostLogIsSubjectToPolicyAndDebugFlag(t *testing.T) {
+	tail := &logtail.Buffer{}
+	_, _ = tail.Write([]byte("a line\n"))
+	allowed := (&nodelogshost.Service{Allowed: true, HostLog: tail}).Register
+	for want, test := range map[string]struct {
+		register func(grpc.ServiceRegistrar)
+		disabled bool
+		code     int
+	}{
+		"a line":               {allowed, false, http.StatusOK},
+		"Debug endpoints":      {allowed, true, http.StatusMethodNotAllowed},
+		"allow.nodeLogs":       {(&nodelogshost.Service{HostLog: tail}).Register, false, http.StatusForbidden},
+		"log of tombolo node":  {(&nodelogshost.Service{Allowed: true}).Register, false, http.StatusInternalServerError},
+		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, false, http.StatusNotImplemented},
+	} {
+		t.Run(want, func(t *testing.T) {
+			b := newBed(t, func(_ *bed, o *Options) {
+				o.Debug.Disabled, o.HostServices = test.disabled, hostServices(t, test.register)
+			})
+			if code, body := b.get(t, "/tombolo/hostlog"); code != test.code || !strings.Contains(body, want) {
 				t.Errorf("got %d %q, want %d", code, body, test.code)
 			}
 		})

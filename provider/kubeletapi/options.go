@@ -149,6 +149,8 @@ type Options struct {
 	// Version is the node's kubeletVersion. If it is set, /statusz is served.
 	Version string
 	Debug   DebugOptions
+	// Status and Checks, if set, serve /tombolo/status and /tombolo/checks.
+	Status, Checks http.HandlerFunc
 
 	// StreamIdleTimeout closes a stream with no traffic for this long. It defaults to DefaultStreamIdleTimeout.
 	StreamIdleTimeout time.Duration

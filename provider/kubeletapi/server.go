@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/component-base/metrics/prometheus/slis"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -108,6 +109,9 @@ func (s *Server) routes() {
 		s.handle("GET "+path, podsAccess, s.servePods)
 	}
 	s.debugRoutes()
+	if s.o.Status != nil {
+		s.handle("GET "+diagnostics.PathStatus, statsAccess, s.o.Status)
+	}
 	if s.o.Gatherer != nil {
 		ofProbes := func(name string) bool { return strings.HasPrefix(name, "prober_") }
 		others := func(name string) bool { return !ofProbes(name) }

@@ -31,13 +31,8 @@ type pluginTest struct {
 func TestKubectlPlugin(t *testing.T) {
 	testbed.Long(t)
 	binary := require(t).binary
-	f := &pluginTest{fleetTest: fleetTest{cluster: testbed.StartT(t, testbed.Options{})}, bin: t.TempDir()}
-	f.client = f.cluster.Client()
-	build := f.cluster.Command(t.Context(), "go", "build", "-trimpath", "-o", f.bin, "../../cmd/kubectl-tombolo")
-	build.Env = append(build.Env, "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building the plugin: %v\n%s", err, out)
-	}
+	f := &pluginTest{fleetTest: fleetTest{cluster: testbed.StartT(t, testbed.Options{})}}
+	f.client, f.bin = f.cluster.Client(), buildPlugin(t, f.cluster)
 	var err error
 	f.Pool, err = fleet.Start(t.Context(), f.cluster, fleet.Options{Binary: binary, Size: 2, ReleaseAfter: 10 * time.Minute})
 	must(t, err)
@@ -48,6 +43,18 @@ func TestKubectlPlugin(t *testing.T) {
 	if t.Run("hosts join with the printed token", f.token) {
 		t.Run("remove respects a PodDisruptionBudget", f.remove)
 	}
+}
+
+// buildPlugin returns a directory that contains kubectl-tombolo.
+func buildPlugin(t *testing.T, cluster *testbed.Cluster) string {
+	t.Helper()
+	dir := t.TempDir()
+	build := cluster.Command(t.Context(), "go", "build", "-trimpath", "-o", dir, "../../cmd/kubectl-tombolo")
+	build.Env = append(build.Env, "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("building the plugin: %v\n%s", err, out)
+	}
+	return dir
 }
 
 // plugin checks whether a command succeeds and that its output has a text, and returns that output.

@@ -22,6 +22,7 @@ import (
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
 // Dir is the directory that a kubelet serves, regardless of its pod logs directory.
@@ -40,11 +41,15 @@ type Service struct {
 	Dir string
 	// Allowed is the decision of the host policy.
 	Allowed bool
+	// HostLog is the log of the host process. It is nil if the host runs in the node's process.
+	HostLog *logtail.Buffer
 }
 
+var errPolicy = fmt.Errorf("host policy does not allow reading node logs; set allow.nodeLogs on the host: %w", errdefs.ErrPermissionDenied)
+
 // NewService returns the service for Dir. p is nil if the host has no policy.
-func NewService(p *policy.Policy) *Service {
-	return &Service{Dir: Dir, Allowed: p == nil || p.AllowsNodeLogs()}
+func NewService(p *policy.Policy, hostLog *logtail.Buffer) *Service {
+	return &Service{Dir: Dir, Allowed: p == nil || p.AllowsNodeLogs(), HostLog: hostLog}
 }
 
 // Register adds the service to a server.
@@ -55,6 +60,17 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 // CallLimits implements calllimit.Declarer.
 func (*Service) CallLimits() calllimit.Limits {
 	return calllimit.Limits{nodelogspb.NodeLogsService_Read_FullMethodName: {SurvivesSilence: true}}
+}
+
+// ReadHostLog returns the end of the host process's log.
+func (s *Service) ReadHostLog(context.Context, *nodelogspb.ReadHostLogRequest) (*nodelogspb.ReadHostLogResponse, error) {
+	switch {
+	case !s.Allowed:
+		return nil, grpcutil.ToStatus(errPolicy)
+	case s.HostLog == nil:
+		return nil, grpcutil.ToStatus(fmt.Errorf("the host runs in the node's process; see the log of tombolo node: %w", errdefs.ErrFailedPrecondition))
+	}
+	return &nodelogspb.ReadHostLogResponse{Data: s.HostLog.Bytes()}, nil
 }
 
 // Stat describes a regular file or lists a directory.
@@ -117,7 +133,7 @@ func (s *Service) Read(req *nodelogspb.ReadRequest, stream grpc.ServerStreamingS
 // open opens a regular file or directory below Dir.
 func (s *Service) open(path string) (*os.File, fs.FileInfo, error) {
 	if !s.Allowed {
-		return nil, nil, fmt.Errorf("host policy does not allow reading node logs; set allow.nodeLogs on the host: %w", errdefs.ErrPermissionDenied)
+		return nil, nil, errPolicy
 	}
 	dir, rel, ok := s.resolve(path)
 	if !ok { // one error for both cases, so that a symlink cannot probe for files outside Dir

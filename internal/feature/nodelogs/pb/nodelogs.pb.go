@@ -244,6 +244,89 @@ func (x *ReadResponse) GetData() []byte {
 	return nil
 }
 
+// ReadHostLogRequest is empty.
+type ReadHostLogRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadHostLogRequest) Reset() {
+	*x = ReadHostLogRequest{}
+	mi := &file_nodelogs_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadHostLogRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadHostLogRequest) ProtoMessage() {}
+
+func (x *ReadHostLogRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nodelogs_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadHostLogRequest.ProtoReflect.Descriptor instead.
+func (*ReadHostLogRequest) Descriptor() ([]byte, []int) {
+	return file_nodelogs_proto_rawDescGZIP(), []int{4}
+}
+
+// ReadHostLogResponse is the end of the host process's log.
+type ReadHostLogResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whole lines, oldest first.
+	Data          []byte `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadHostLogResponse) Reset() {
+	*x = ReadHostLogResponse{}
+	mi := &file_nodelogs_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadHostLogResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadHostLogResponse) ProtoMessage() {}
+
+func (x *ReadHostLogResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nodelogs_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadHostLogResponse.ProtoReflect.Descriptor instead.
+func (*ReadHostLogResponse) Descriptor() ([]byte, []int) {
+	return file_nodelogs_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ReadHostLogResponse) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
 var File_nodelogs_proto protoreflect.FileDescriptor
 
 const file_nodelogs_proto_rawDesc = "" +
@@ -260,10 +343,14 @@ const file_nodelogs_proto_rawDesc = "" +
 	"\x04path\x18\x01 \x01(\fR\x04path\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x03R\x06offset\"\"\n" +
 	"\fReadResponse\x12\x12\n" +
-	"\x04data\x18\x01 \x01(\fR\x04data2\xad\x01\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\"\x14\n" +
+	"\x12ReadHostLogRequest\")\n" +
+	"\x13ReadHostLogResponse\x12\x12\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data2\x8f\x02\n" +
 	"\x0fNodeLogsService\x12K\n" +
 	"\x04Stat\x12 .tombolo.nodelogs.v1.StatRequest\x1a!.tombolo.nodelogs.v1.StatResponse\x12M\n" +
-	"\x04Read\x12 .tombolo.nodelogs.v1.ReadRequest\x1a!.tombolo.nodelogs.v1.ReadResponse0\x01B=Z;github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pbb\x06proto3"
+	"\x04Read\x12 .tombolo.nodelogs.v1.ReadRequest\x1a!.tombolo.nodelogs.v1.ReadResponse0\x01\x12`\n" +
+	"\vReadHostLog\x12'.tombolo.nodelogs.v1.ReadHostLogRequest\x1a(.tombolo.nodelogs.v1.ReadHostLogResponseB=Z;github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pbb\x06proto3"
 
 var (
 	file_nodelogs_proto_rawDescOnce sync.Once
@@ -277,20 +364,24 @@ func file_nodelogs_proto_rawDescGZIP() []byte {
 	return file_nodelogs_proto_rawDescData
 }
 
-var file_nodelogs_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_nodelogs_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_nodelogs_proto_goTypes = []any{
-	(*StatRequest)(nil),  // 0: tombolo.nodelogs.v1.StatRequest
-	(*StatResponse)(nil), // 1: tombolo.nodelogs.v1.StatResponse
-	(*ReadRequest)(nil),  // 2: tombolo.nodelogs.v1.ReadRequest
-	(*ReadResponse)(nil), // 3: tombolo.nodelogs.v1.ReadResponse
+	(*StatRequest)(nil),         // 0: tombolo.nodelogs.v1.StatRequest
+	(*StatResponse)(nil),        // 1: tombolo.nodelogs.v1.StatResponse
+	(*ReadRequest)(nil),         // 2: tombolo.nodelogs.v1.ReadRequest
+	(*ReadResponse)(nil),        // 3: tombolo.nodelogs.v1.ReadResponse
+	(*ReadHostLogRequest)(nil),  // 4: tombolo.nodelogs.v1.ReadHostLogRequest
+	(*ReadHostLogResponse)(nil), // 5: tombolo.nodelogs.v1.ReadHostLogResponse
 }
 var file_nodelogs_proto_depIdxs = []int32{
 	0, // 0: tombolo.nodelogs.v1.NodeLogsService.Stat:input_type -> tombolo.nodelogs.v1.StatRequest
 	2, // 1: tombolo.nodelogs.v1.NodeLogsService.Read:input_type -> tombolo.nodelogs.v1.ReadRequest
-	1, // 2: tombolo.nodelogs.v1.NodeLogsService.Stat:output_type -> tombolo.nodelogs.v1.StatResponse
-	3, // 3: tombolo.nodelogs.v1.NodeLogsService.Read:output_type -> tombolo.nodelogs.v1.ReadResponse
-	2, // [2:4] is the sub-list for method output_type
-	0, // [0:2] is the sub-list for method input_type
+	4, // 2: tombolo.nodelogs.v1.NodeLogsService.ReadHostLog:input_type -> tombolo.nodelogs.v1.ReadHostLogRequest
+	1, // 3: tombolo.nodelogs.v1.NodeLogsService.Stat:output_type -> tombolo.nodelogs.v1.StatResponse
+	3, // 4: tombolo.nodelogs.v1.NodeLogsService.Read:output_type -> tombolo.nodelogs.v1.ReadResponse
+	5, // 5: tombolo.nodelogs.v1.NodeLogsService.ReadHostLog:output_type -> tombolo.nodelogs.v1.ReadHostLogResponse
+	3, // [3:6] is the sub-list for method output_type
+	0, // [0:3] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -307,7 +398,7 @@ func file_nodelogs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nodelogs_proto_rawDesc), len(file_nodelogs_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

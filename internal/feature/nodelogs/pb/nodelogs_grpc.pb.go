@@ -22,8 +22,9 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	NodeLogsService_Stat_FullMethodName = "/tombolo.nodelogs.v1.NodeLogsService/Stat"
-	NodeLogsService_Read_FullMethodName = "/tombolo.nodelogs.v1.NodeLogsService/Read"
+	NodeLogsService_Stat_FullMethodName        = "/tombolo.nodelogs.v1.NodeLogsService/Stat"
+	NodeLogsService_Read_FullMethodName        = "/tombolo.nodelogs.v1.NodeLogsService/Read"
+	NodeLogsService_ReadHostLog_FullMethodName = "/tombolo.nodelogs.v1.NodeLogsService/ReadHostLog"
 )
 
 // NodeLogsServiceClient is the client API for NodeLogsService service.
@@ -37,6 +38,8 @@ type NodeLogsServiceClient interface {
 	Stat(ctx context.Context, in *StatRequest, opts ...grpc.CallOption) (*StatResponse, error)
 	// Read streams a regular file from an offset to its end.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReadResponse], error)
+	// ReadHostLog returns the newest lines that the host process has logged. It is FAILED_PRECONDITION without such a process.
+	ReadHostLog(ctx context.Context, in *ReadHostLogRequest, opts ...grpc.CallOption) (*ReadHostLogResponse, error)
 }
 
 type nodeLogsServiceClient struct {
@@ -76,6 +79,16 @@ func (c *nodeLogsServiceClient) Read(ctx context.Context, in *ReadRequest, opts 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NodeLogsService_ReadClient = grpc.ServerStreamingClient[ReadResponse]
 
+func (c *nodeLogsServiceClient) ReadHostLog(ctx context.Context, in *ReadHostLogRequest, opts ...grpc.CallOption) (*ReadHostLogResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReadHostLogResponse)
+	err := c.cc.Invoke(ctx, NodeLogsService_ReadHostLog_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // NodeLogsServiceServer is the server API for NodeLogsService service.
 // All implementations must embed UnimplementedNodeLogsServiceServer
 // for forward compatibility.
@@ -87,6 +100,8 @@ type NodeLogsServiceServer interface {
 	Stat(context.Context, *StatRequest) (*StatResponse, error)
 	// Read streams a regular file from an offset to its end.
 	Read(*ReadRequest, grpc.ServerStreamingServer[ReadResponse]) error
+	// ReadHostLog returns the newest lines that the host process has logged. It is FAILED_PRECONDITION without such a process.
+	ReadHostLog(context.Context, *ReadHostLogRequest) (*ReadHostLogResponse, error)
 	mustEmbedUnimplementedNodeLogsServiceServer()
 }
 
@@ -102,6 +117,9 @@ func (UnimplementedNodeLogsServiceServer) Stat(context.Context, *StatRequest) (*
 }
 func (UnimplementedNodeLogsServiceServer) Read(*ReadRequest, grpc.ServerStreamingServer[ReadResponse]) error {
 	return status.Error(codes.Unimplemented, "method Read not implemented")
+}
+func (UnimplementedNodeLogsServiceServer) ReadHostLog(context.Context, *ReadHostLogRequest) (*ReadHostLogResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReadHostLog not implemented")
 }
 func (UnimplementedNodeLogsServiceServer) mustEmbedUnimplementedNodeLogsServiceServer() {}
 func (UnimplementedNodeLogsServiceServer) testEmbeddedByValue()                         {}
@@ -153,6 +171,24 @@ func _NodeLogsService_Read_Handler(srv interface{}, stream grpc.ServerStream) er
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NodeLogsService_ReadServer = grpc.ServerStreamingServer[ReadResponse]
 
+func _NodeLogsService_ReadHostLog_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReadHostLogRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NodeLogsServiceServer).ReadHostLog(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NodeLogsService_ReadHostLog_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NodeLogsServiceServer).ReadHostLog(ctx, req.(*ReadHostLogRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // NodeLogsService_ServiceDesc is the grpc.ServiceDesc for NodeLogsService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -163,6 +199,10 @@ var NodeLogsService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Stat",
 			Handler:    _NodeLogsService_Stat_Handler,
+		},
+		{
+			MethodName: "ReadHostLog",
+			Handler:    _NodeLogsService_ReadHostLog_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -1,0 +1,125 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+)
+
+// errFindings means that a check failed, which the output has already reported.
+var errFindings = errors.New("a check failed")
+
+type statusOptions struct{ output, selector, bundle string }
+
+func newStatusCommand(p *process) *cobra.Command {
+	var o statusOptions
+	cmd := &cobra.Command{
+		Use:   "status [NODE]",
+		Short: "Show the links, versions and pods of Tombolo nodes, or check one node",
+		Long: `Prints one row per Tombolo node. With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
+host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
+
+The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.`,
+		Example: `  kubectl tombolo status -l site=berlin
+  kubectl tombolo status edge-3 --bundle edge-3.tar.gz`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.validate(args); err != nil {
+				return err
+			}
+			// maxRequests limits the load, and a wait for the rate limiter would count against a node's timeout.
+			client, _, err := p.connect(func(config *rest.Config) { config.QPS = -1 })
+			if err != nil {
+				return err
+			}
+			if len(args) == 1 {
+				return o.showNode(cmd.Context(), p, client, strings.TrimPrefix(args[0], "node/"))
+			}
+			return o.showNodes(cmd.Context(), p, client)
+		},
+	}
+	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text or json")
+	cmd.Flags().StringVarP(&o.selector, "selector", "l", "", "label selector for the nodes, such as site=berlin")
+	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, log, Node, pods and events as this new .tar.gz file, without Secrets or env values")
+	return cmd
+}
+
+func (o *statusOptions) validate(args []string) error {
+	switch _, err := labels.Parse(o.selector); {
+	case len(args) > 1:
+		return usagef("expected at most one node name")
+	case o.output != "text" && o.output != "json":
+		return usagef("--output %q: must be text or json", o.output)
+	case err != nil:
+		return usagef("--selector %q: %w", o.selector, err)
+	case len(args) == 1 && o.selector != "":
+		return usagef("--selector and a node name are mutually exclusive: omit one of them")
+	case len(args) == 0 && o.bundle != "":
+		return usagef("--bundle needs a node name")
+	}
+	return nil
+}
+
+func (o *statusOptions) showNodes(ctx context.Context, p *process, client kubernetes.Interface) error {
+	list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: o.selector})
+	if err != nil {
+		return fmt.Errorf("listing the Nodes: %w", err)
+	}
+	rows := queryNodes(ctx, client, slices.DeleteFunc(list.Items, func(node v1.Node) bool {
+		return !isTombolo(&node) || p.cluster.pool != "" && node.Labels[poolnode.LabelPool] != p.cluster.pool
+	}))
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case o.output == "json":
+		return writeJSON(p.stdout, statusList{typeMeta("NodeStatusList"), rows})
+	case len(rows) == 0:
+		fmt.Fprintln(p.stderr, "No Tombolo nodes found")
+		return nil
+	}
+	return p.printRows(rows)
+}
+
+func (o *statusOptions) showNode(ctx context.Context, p *process, client kubernetes.Interface, name string) error {
+	node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("reading Node %s: %w", name, err)
+	}
+	if !isTombolo(node) {
+		return fmt.Errorf("node %s is not a Tombolo node: see kubectl tombolo status", name)
+	}
+	details := queryDetails(ctx, client, node)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case o.output == "json":
+		err = writeJSON(p.stdout, details)
+	default:
+		err = p.printDetails(details)
+	}
+	if err == nil && o.bundle != "" {
+		err = p.saveBundle(ctx, client, o.bundle, node, details)
+	}
+	switch {
+	case err != nil:
+		return err
+	case details.ChecksError != "":
+		return errors.New("the checks did not run: " + details.ChecksError)
+	case slices.ContainsFunc(details.Checks, func(f finding) bool { return f.Status == "failed" }):
+		return errFindings
+	}
+	return nil
+}

@@ -1,0 +1,165 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/util/workqueue"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+)
+
+const (
+	// maxRequests is the number of nodes that are queried at once.
+	maxRequests = 64
+	// Both timeouts exceed the node's own timeouts for the host.
+	statusTimeout  = 8 * time.Second
+	detailsTimeout = 45 * time.Second
+	// versionMark separates the Kubernetes version from Tombolo's in a Node's kubeletVersion.
+	versionMark = "-tombolo"
+)
+
+// The JSON forms of the following types are stable: fields may only be added.
+
+type statusList struct {
+	metav1.TypeMeta
+	Items []statusRow `json:"items"`
+}
+
+type statusRow struct {
+	Name  string             `json:"name"`
+	Pool  string             `json:"pool,omitempty"`
+	Ready v1.ConditionStatus `json:"ready"`
+	diagnostics.Status
+	Upgrade        string `json:"upgrade,omitempty"`
+	UpgradeMessage string `json:"upgradeMessage,omitempty"`
+	// Error is why the node's process did not report its status. The row then has only what the Node object shows.
+	Error string `json:"error,omitempty"`
+}
+
+type statusDetails struct {
+	metav1.TypeMeta
+	statusRow
+	Checks       []finding `json:"checks,omitempty"`
+	ChecksError  string    `json:"checksError,omitempty"`
+	HostLog      []string  `json:"hostLog,omitempty"`
+	HostLogError string    `json:"hostLogError,omitempty"`
+}
+
+// finding is check.Finding, whose package builds only for Linux.
+type finding struct {
+	Check   string `json:"check"`
+	Status  string `json:"status"`
+	Message string `json:"message"`
+	Remedy  string `json:"remedy,omitempty"`
+}
+
+func typeMeta(kind string) metav1.TypeMeta {
+	return metav1.TypeMeta{APIVersion: "tombolo.dev/v1alpha1", Kind: kind}
+}
+
+func isTombolo(node *v1.Node) bool {
+	return strings.Contains(node.Status.NodeInfo.KubeletVersion, versionMark)
+}
+
+// rowOf returns what the Node object shows.
+func rowOf(node *v1.Node) statusRow {
+	row := statusRow{Name: node.Name, Pool: node.Labels[poolnode.LabelPool], Ready: v1.ConditionUnknown}
+	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
+	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
+	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
+	for _, c := range node.Status.Conditions {
+		if c.Type != v1.NodeReady {
+			continue
+		}
+		if row.Ready = c.Status; c.Reason == "HostLinkDown" {
+			row.Link, row.LinkMessage = diagnostics.LinkDown, c.Message
+		}
+	}
+	return row
+}
+
+func queryNodes(ctx context.Context, client kubernetes.Interface, nodes []v1.Node) []statusRow {
+	rows := make([]statusRow, len(nodes))
+	workqueue.ParallelizeUntil(ctx, maxRequests, len(nodes), func(i int) { rows[i] = queryNode(ctx, client, &nodes[i]) })
+	return rows
+}
+
+func queryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusRow {
+	row := rowOf(node)
+	if row.Ready == v1.ConditionUnknown { // a request would most likely wait for its timeout
+		row.Error = "the node's process has stopped reporting to the API server: check its pod"
+		return row
+	}
+	var live diagnostics.Status
+	body, err := getFromNode(ctx, client, node.Name, diagnostics.PathStatus, statusTimeout)
+	if err == nil {
+		err = json.Unmarshal(body, &live)
+	}
+	if err != nil {
+		row.Error = err.Error()
+		return row
+	}
+	live.HostVersion = cmp.Or(live.HostVersion, row.HostVersion)
+	row.Status = live
+	return row
+}
+
+func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusDetails {
+	d := statusDetails{TypeMeta: typeMeta("NodeStatus"), statusRow: queryNode(ctx, client, node)}
+	if d.Error != "" {
+		d.ChecksError, d.HostLogError = d.Error, d.Error
+		return d
+	}
+	var report struct {
+		Findings []finding `json:"findings"`
+	}
+	body, err := getFromNode(ctx, client, node.Name, diagnostics.PathChecks, detailsTimeout)
+	if err == nil {
+		err = json.Unmarshal(body, &report)
+	}
+	if d.Checks = report.Findings; err != nil {
+		d.ChecksError = err.Error()
+	}
+	if body, err = getFromNode(ctx, client, node.Name, diagnostics.PathHostLog, detailsTimeout); err != nil {
+		d.HostLogError = err.Error()
+	}
+	d.HostLog = strings.FieldsFunc(string(body), func(r rune) bool { return r == '\n' })
+	return d
+}
+
+// getFromNode requests a route of the kubelet API through the API server. Errors that many nodes can share do not name the node.
+func getFromNode(ctx context.Context, client kubernetes.Interface, node, path string, timeout time.Duration) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	result := client.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix(path).MaxRetries(0).Do(ctx)
+	err := result.Error()
+	response, fromNode := apierrors.StatusCause(err, metav1.CauseTypeUnexpectedServerResponse) // the API server responds with a Status
+	switch {
+	case err == nil:
+		return result.Raw()
+	case fromNode && apierrors.IsNotFound(err):
+		return nil, errors.New("the node's process does not serve its status: upgrade it")
+	case fromNode:
+		return nil, errors.New(response.Message)
+	case apierrors.IsForbidden(err):
+		return nil, errors.New("you lack the permission to get nodes/proxy")
+	case ctx.Err() != nil:
+		return nil, fmt.Errorf("the node's process did not respond within %s: check its pod", timeout)
+	}
+	return nil, fmt.Errorf("reaching the node's process: %w", err)
+}

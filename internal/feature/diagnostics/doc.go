@@ -1,0 +1,6 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package diagnostics has the kubelet API routes and the response that kubectl tombolo status reads from a node. The plugin imports
+// it, so it must build for macOS and Windows.
+package diagnostics

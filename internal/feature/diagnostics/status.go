@@ -1,0 +1,52 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package diagnostics
+
+import "time"
+
+// The routes respond with a Status, with the report of tombolo check, and with the host's recent log as text.
+const (
+	PathStatus  = "/tombolo/status"
+	PathChecks  = "/tombolo/checks"
+	PathHostLog = "/tombolo/hostlog"
+)
+
+// Values of Status.Link.
+const (
+	LinkUp = "Up"
+	// LinkSlow means that the link is not known to be down, but the host did not respond in time.
+	LinkSlow = "Slow"
+	LinkDown = "Down"
+)
+
+// Values of Status.Offline.
+const (
+	OfflineOff = "Off"
+	// OfflineEnabled means that the node enables offline operation, and that the host's state is unknown.
+	OfflineEnabled     = "Enabled"
+	OfflineStandby     = "Standby"
+	OfflineResuming    = "Resuming"
+	OfflineUnsupported = "Unsupported"
+)
+
+// Status is a node's view of its link and its host. Unknown fields are omitted. The JSON form is stable: fields may only be added.
+type Status struct {
+	Link string `json:"link,omitempty"`
+	// LinkMessage explains a Link other than LinkUp.
+	LinkMessage      string  `json:"linkMessage,omitempty"`
+	RoundTripSeconds float64 `json:"roundTripSeconds,omitempty"`
+	NodeVersion      string  `json:"nodeVersion,omitempty"`
+	HostVersion      string  `json:"hostVersion,omitempty"`
+	Pods             *Pods   `json:"pods,omitempty"`
+	Offline          string  `json:"offline,omitempty"`
+	// These are the expiration times of the link's two certificates.
+	NodeCertificateExpires time.Time `json:"nodeCertificateExpires,omitzero"`
+	HostCertificateExpires time.Time `json:"hostCertificateExpires,omitzero"`
+}
+
+// Pods counts the pods that have not finished, as the node last observed them.
+type Pods struct {
+	Running int `json:"running"`
+	Total   int `json:"total"`
+}

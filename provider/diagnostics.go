@@ -1,0 +1,131 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package provider
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/provider/check"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
+)
+
+// Both timeouts are shorter than those of kubectl tombolo status, so that a stalled link is not mistaken for a stalled node.
+const (
+	statusTimeout = 4 * time.Second
+	checksTimeout = 30 * time.Second
+)
+
+// statusHandler serves a node's row of kubectl tombolo status. It calls the host only for a request.
+type statusHandler struct {
+	opts    *Options
+	conn    *hostconn.Connection
+	monitor *machine.Monitor
+	pods    PodView
+}
+
+func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), statusTimeout)
+	defer cancel()
+	s := diagnostics.Status{NodeVersion: h.opts.Version, Pods: countPods(h.pods), Link: diagnostics.LinkUp}
+	if facts := h.monitor.Facts(); facts != nil {
+		s.HostVersion = safetext.Short(facts.Version)
+	}
+	node, host := h.conn.Leaves()
+	if node != nil {
+		s.NodeCertificateExpires = node.NotAfter
+	}
+	if host != nil {
+		s.HostCertificateExpires = host.NotAfter
+	}
+	if err := h.monitor.LinkDown(); err != nil {
+		s.Link, s.LinkMessage = diagnostics.LinkDown, safetext.Excerpt(err.Error())
+	} else {
+		h.ping(ctx, &s)
+	}
+	s.Offline = h.offlineState(ctx, s.Link)
+	writeJSON(w, s)
+}
+
+// ping measures the round trip with Hello, which the host answers without fencing and without any other work.
+func (h *statusHandler) ping(ctx context.Context, s *diagnostics.Status) {
+	sent := h.opts.Clock.Now()
+	_, err := hostpb.NewHostServiceClient(h.conn.Extensions).Hello(ctx, &hostpb.HelloRequest{Version: h.opts.Version})
+	switch err = grpcutil.ToNative(ctx, err); {
+	case err == nil:
+		s.RoundTripSeconds = h.opts.Clock.Since(sent).Seconds()
+	case errdefs.IsNotImplemented(err): // with unix://, the host runs in this process
+	case errdefs.IsDeadlineExceeded(err):
+		s.Link, s.LinkMessage = diagnostics.LinkSlow, "the host did not respond within "+statusTimeout.String()
+	default:
+		s.Link, s.LinkMessage = diagnostics.LinkDown, safetext.Excerpt(err.Error())
+	}
+}
+
+func (h *statusHandler) offlineState(ctx context.Context, link string) string {
+	if !h.opts.Offline.Enabled {
+		return diagnostics.OfflineOff
+	}
+	if link != diagnostics.LinkUp {
+		return diagnostics.OfflineEnabled
+	}
+	host, err := offlinepb.NewOfflineServiceClient(h.conn.Extensions).Inspect(ctx, &offlinepb.InspectRequest{})
+	switch err = grpcutil.ToNative(ctx, err); {
+	case errdefs.IsNotImplemented(err):
+		return diagnostics.OfflineUnsupported
+	case err != nil:
+		return diagnostics.OfflineEnabled
+	case host.GetMustResume():
+		return diagnostics.OfflineResuming
+	}
+	return diagnostics.OfflineStandby
+}
+
+func countPods(view PodView) *diagnostics.Pods {
+	count := &diagnostics.Pods{}
+	for _, pod := range podsWithStatus(view) {
+		if pod.Status.Phase == v1.PodRunning {
+			count.Running++
+		}
+		if pod.Status.Phase != v1.PodSucceeded && pod.Status.Phase != v1.PodFailed {
+			count.Total++
+		}
+	}
+	return count
+}
+
+// checksHandler runs the checks of tombolo check over the node's connection. It returns nil without Options.Checks.
+func (o *Options) checksHandler(conn *hostconn.Connection) http.HandlerFunc {
+	if o.Checks == nil {
+		return nil
+	}
+	running := make(chan struct{}, 1) // one run at a time, because the network check creates namespaces on the host
+	return func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case running <- struct{}{}:
+			defer func() { <-running }()
+		case <-r.Context().Done():
+			return
+		}
+		options := o.Checks()
+		options.Host, options.Live, options.Timeout, options.Clock = o.Host, conn, checksTimeout, o.Clock
+		writeJSON(w, check.NewReport(check.Observe(r.Context(), options)))
+	}
+}
+
+func writeJSON(w http.ResponseWriter, value any) {
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(value) // only a client that has disconnected causes an error
+}
