@@ -63,8 +63,8 @@ func TestPersistentPoolKeepsAnAbsentHost(t *testing.T) {
 
 func TestPersistentPoolKeepsAnEmptyNodeWhoseClaimIsLost(t *testing.T) {
 	p := newTestPool(t, 1).published().persist()
-	host := p.join(0)
-	p.eventually("the Node exists", func() bool { return p.connect(host, 0) != nil && p.exists("nodes", "", "burst-0") })
+	p.connect(p.join(0), 0)
+	<-p.members[0].conns
 	p.loseClaimAndPod()
 	if claim := p.slot(0).Claim; claim == nil || !claim.Lost || !p.exists("nodes", "", "burst-0") {
 		t.Errorf("the slot is not reserved, or its Node is gone: %+v", claim)
