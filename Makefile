@@ -182,7 +182,7 @@ bench-scale: build ## Measure a pool of 100 hosts on the fake runtime; needs roo
 	$(WITH_PARTS) go run ./test/bench/scale $(ARGS)
 
 .PHONY: bench-traffic
-bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 13 minutes
+bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 15 minutes
 	@$(PARTS) build testbed network
 	$(WITH_PARTS) go run ./test/bench/traffic $(ARGS)
 

@@ -112,6 +112,14 @@ func measure(ctx context.Context, out io.Writer, empty, loaded *site) error {
 	}
 	scrape := scraping[0].beyond(idle[1]) / scrapes
 	fmt.Fprintf(out, "one scrape of ten pods:   %.0f bytes, %.1f MB a day at one per %s\n", scrape, scrape*float64(day/scrapePeriod)/1e6, scrapePeriod)
+	if err := errors.Join(loaded.addRemoteBackend(ctx, empty.host.Address()), sleep(ctx, scrapePeriod)); err != nil {
+		return err
+	}
+	mixed, err := count(ctx, func() error { return sleep(ctx, time.Minute) }, loaded)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "with a remote backend:    %.1f MB a day more\n", (mixed[0].perDay()-idle[1].perDay())/1e6)
 	if err := loaded.checkPods(ctx); err != nil {
 		return err
 	}

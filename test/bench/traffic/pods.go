@@ -8,10 +8,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -20,15 +22,19 @@ import (
 )
 
 const (
-	podCount = 10
-	httpPort = 8080
+	podCount    = 10
+	serviceName = "web"
+	httpPort    = 8080
 )
 
 // startPods creates the pods and a Service for them, and waits until they are ready.
 func (s *site) startPods(ctx context.Context) error {
 	core := s.cluster.Client().CoreV1()
 	meta := metav1.ObjectMeta{GenerateName: "web-", Labels: map[string]string{"app": "web"}}
-	service := &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{Selector: meta.Labels, Ports: []v1.ServicePort{{Port: httpPort}}}}
+	service := &v1.Service{
+		ObjectMeta: metav1.ObjectMeta{Name: serviceName},
+		Spec:       v1.ServiceSpec{Selector: meta.Labels, Ports: []v1.ServicePort{{Port: httpPort}}},
+	}
 	if _, err := core.Services(metav1.NamespaceDefault).Create(ctx, service, metav1.CreateOptions{}); err != nil {
 		return err
 	}
@@ -68,6 +74,17 @@ func podSpec(node string) v1.PodSpec {
 			},
 		}}}},
 	}
+}
+
+// addRemoteBackend gives the pods' Service an endpoint that is not on the host. Nothing connects to it.
+func (s *site) addRemoteBackend(ctx context.Context, address netip.Addr) error {
+	_, err := s.cluster.Client().DiscoveryV1().EndpointSlices(metav1.NamespaceDefault).Create(ctx, &discoveryv1.EndpointSlice{
+		ObjectMeta:  metav1.ObjectMeta{Name: "remote", Labels: map[string]string{discoveryv1.LabelServiceName: serviceName}},
+		AddressType: discoveryv1.AddressTypeIPv4,
+		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{address.String()}}},
+		Ports:       []discoveryv1.EndpointPort{{Port: new(int32(httpPort))}},
+	}, metav1.CreateOptions{})
+	return err
 }
 
 // checkPods returns an error unless every pod is ready and has never restarted.

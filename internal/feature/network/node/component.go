@@ -58,7 +58,7 @@ func options(s Settings, env *component.Env) Options {
 			}
 			return time.Time{}
 		},
-		Host: networkpb.NewNetworkServiceClient(env.Host), KubeletAPI: env.KubeletAPI, Address: address,
+		Host: networkpb.NewNetworkServiceClient(env.Host), Polls: env.Monitor.Schedule(), KubeletAPI: env.KubeletAPI, Address: address,
 		Client: env.Client, Account: env.Account, ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain,
 		Event: env.Status.Event, Clock: env.Clock, Logger: env.Logger.With("part", "network"), Registerer: env.Registerer,
 	}

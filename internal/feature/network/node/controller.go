@@ -28,6 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
 
 const (
@@ -43,7 +44,7 @@ const (
 	defaultDomain = "cluster.local"
 )
 
-// Options configure a Controller. Only Account, ClusterDNS, ClusterDomain, KubeletAPI, SnapshotChanged and Registerer are optional.
+// Options configure a Controller. Only Account, ClusterDNS, ClusterDomain, KubeletAPI, Polls, SnapshotChanged and Registerer are optional.
 type Options struct {
 	Settings
 	NodeName string
@@ -68,6 +69,8 @@ type Options struct {
 	// Address is the IP on which the peer port listens.
 	Address string
 	Host    networkpb.NetworkServiceClient
+	// Polls aligns the periodic reconciliation with other calls to the host.
+	Polls poll.Schedule
 	// HostState returns when the link last went up or down, and whether the runtime reports NetworkReady.
 	HostState func() (linkChanged time.Time, networkReady bool)
 	// HostDown returns since when the host has not responded, or the zero time.
@@ -230,6 +233,7 @@ func (c *Controller) Run(ctx context.Context) {
 	ticker := c.opts.Clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	var reconciledAt, reconciledLink time.Time
+	var resync <-chan time.Time
 	var err error
 	for {
 		link, networkReady := c.opts.HostState()
@@ -243,6 +247,7 @@ func (c *Controller) Run(ctx context.Context) {
 		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= period {
 			err = c.reconcile(ctx)
 			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
+			resync = c.opts.Clock.After(c.opts.Polls.Align(resyncPeriod))
 		}
 		c.publish(ctx)
 		select {
@@ -254,6 +259,8 @@ func (c *Controller) Run(ctx context.Context) {
 			if c.tunnels != nil && !maps.Equal(c.podState, c.describePods()) {
 				c.notify()
 			}
+		case <-resync:
+			reconciledAt = time.Time{}
 		case <-c.changed:
 			if c.tunnels == nil {
 				break

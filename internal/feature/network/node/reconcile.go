@@ -40,7 +40,7 @@ const (
 // reconcile brings the host's network in line with the settings. After a transient error, the host keeps its previous state.
 func (c *Controller) reconcile(ctx context.Context) error {
 	found := warnings{}
-	offReason, err := c.configure(poll.Mark(ctx), found)
+	offReason, err := c.configure(ctx, found)
 	if isTransient(err) {
 		c.opts.Logger.Debug("Failed to configure the host's network", "error", err)
 		return err
@@ -278,7 +278,7 @@ const maxHostWarnings = 16
 func callHost[Req, Resp proto.Message](
 	ctx context.Context, c *Controller, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
 ) (Resp, error) {
-	ctx, cancel := context.WithTimeout(ctx, hostTimeout)
+	ctx, cancel := context.WithTimeout(poll.Mark(ctx), hostTimeout)
 	defer cancel()
 	c.running.Go(func() {
 		ticker := c.opts.Clock.NewTicker(hostDownTimeout)
