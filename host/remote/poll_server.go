@@ -22,7 +22,7 @@ import (
 
 const (
 	// resultLinger is how long a result waits for those of the other running calls, to share their packet.
-	resultLinger = 100 * time.Millisecond
+	resultLinger = 250 * time.Millisecond
 	// maxPollMethods and maxPollCalls limit the methods and the running calls of one stream.
 	maxPollMethods = 64
 	maxPollCalls   = 256

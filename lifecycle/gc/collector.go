@@ -80,7 +80,7 @@ type Options struct {
 	//
 	// Deprecated: Use Reclaimable.
 	Spent func(uid types.UID) bool
-	// Polls, if set, aligns the periodic passes with other calls to the host.
+	// Polls, if set, aligns the periodic passes with other calls to the host, and skips those that would remove nothing.
 	Polls  poll.Schedule
 	Clock  clock.WithTicker
 	Logger *slog.Logger
@@ -116,7 +116,9 @@ func (c *Collector) Run(ctx context.Context) {
 			return
 		case <-c.trigger:
 		case <-ticker.C():
-			c.opts.Polls.Wait(ctx)
+			if c.opts.Polls != (poll.Schedule{}) && c.opts.Polls.Wait(ctx) && c.isClean(poll.Mark(ctx)) {
+				continue
+			}
 		}
 		c.report(ctx, c.pass(ctx))
 	}
@@ -141,21 +143,50 @@ func (c *Collector) report(ctx context.Context, err error) {
 	}
 }
 
-// pass garbage-collects all pods.
-func (c *Collector) pass(ctx context.Context) error {
-	plans, err := c.plans(poll.Mark(ctx), "")
-	if err != nil {
-		return err
+// isClean reports whether a pass would remove nothing. It lists concurrently, in one round trip, which is not safe for a removal.
+func (c *Collector) isClean(ctx context.Context) bool {
+	var (
+		sandboxes  []*runtimeapi.PodSandbox
+		containers []*runtimeapi.Container
+		dirs       []types.UID
+		lists      errgroup.Group
+	)
+	lists.Go(func() (err error) { sandboxes, err = c.opts.Runtime.ListSandboxes(ctx, ""); return err })
+	lists.Go(func() (err error) { containers, err = c.opts.Runtime.ListContainers(ctx, ""); return err })
+	lists.Go(func() (err error) { dirs, err = c.opts.Dirs.ListPods(ctx); return err })
+	if lists.Wait() != nil {
+		return false
 	}
-	dirs, err := c.opts.Dirs.ListPods(poll.Mark(ctx))
-	if err != nil {
-		return fmt.Errorf("listing pod directories: %w", err)
+	plans := c.planAll(sandboxes, containers)
+	c.planDirs(plans, dirs)
+	for _, p := range plans {
+		if p.deleted || len(p.containers)+len(p.sandboxes) > 0 {
+			return false
+		}
 	}
+	return true
+}
+
+// planDirs adds the plans of the pods that have only a directory.
+func (c *Collector) planDirs(plans map[types.UID]*plan, dirs []types.UID) {
 	for _, uid := range dirs {
 		if _, seen := plans[uid]; !seen {
 			plans[uid] = c.planPod(uid, nil, nil)
 		}
 	}
+}
+
+// pass garbage-collects all pods.
+func (c *Collector) pass(ctx context.Context) error {
+	plans, err := c.plans(ctx, "")
+	if err != nil {
+		return err
+	}
+	dirs, err := c.opts.Dirs.ListPods(ctx)
+	if err != nil {
+		return fmt.Errorf("listing pod directories: %w", err)
+	}
+	c.planDirs(plans, dirs)
 	var (
 		group errgroup.Group
 		mu    sync.Mutex

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -470,5 +471,33 @@ func TestAllDeadContainersOfFinishedPodAreRemoved(t *testing.T) {
 	want := []string{"logs /logs/k-web-0", "remove k-web-0", "logs /logs/k-web-1", "remove k-web-1"}
 	if diff := cmp.Diff(want, m.calls); diff != "" {
 		t.Errorf("calls (-want +got):\n%s", diff)
+	}
+}
+
+func TestAlignedPassRemovesWhatAnUnalignedPassDoes(t *testing.T) {
+	for name, tc := range map[string]struct {
+		dirs    string
+		objects []string
+		want    []string
+	}{
+		"nothing":        {"k", []string{"k/0/ready", "k/web/0/running"}, nil},
+		"dead container": {"k", []string{"k/0/ready", "k/web/0/exited", "k/web/1/exited"}, []string{"logs /logs/k-web-0", "remove k-web-0"}},
+		"old sandbox":    {"k", []string{"k/0/notready", "k/1/ready"}, []string{"remove k-0"}},
+		"directory":      {"g", nil, []string{"dir g logs=true"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				m := newMachine(tc.dirs, tc.objects...)
+				c := m.collector(Options{Polls: poll.NewSchedule(clock.RealClock{})})
+				if clean := c.isClean(t.Context()); clean != (tc.want == nil) {
+					t.Errorf("isClean returned %t", clean)
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), Period+2*poll.Period)
+				defer cancel()
+				if c.Run(ctx); !slices.Equal(m.sortedCalls(), tc.want) {
+					t.Errorf("got %q, want %q", m.sortedCalls(), tc.want)
+				}
+			})
+		})
 	}
 }
