@@ -383,8 +383,14 @@ func (r *release) report(from *site) {
 // importImage assembles the image and puts it on the machine of a site.
 func (e *environment) importImage(t *testing.T, s *site) error {
 	t.Helper()
+	return e.importImageAs(t, s, imageVersion)
+}
+
+// importImageAs is like importImage, with another tag and version.
+func (e *environment) importImageAs(t *testing.T, s *site, version string) error {
+	t.Helper()
 	archive := filepath.Join(t.TempDir(), "tombolo-image.tar") // not shared, because parallel tests assemble it at once
-	cmd := e.cluster.Command(t.Context(), "go", "run", "-C", "../../tools", "./cmd/image", "-version", imageVersion, "-arch", runtime.GOARCH, "-out", archive)
+	cmd := e.cluster.Command(t.Context(), "go", "run", "-C", "../../tools", "./cmd/image", "-version", version, "-arch", runtime.GOARCH, "-out", archive)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("assembling the image: %w\n%s", err, out)
 	}
