@@ -17,6 +17,7 @@ const (
 	ReasonForwardingBlocked    = "ForwardingBlocked"
 	ReasonNoClusterDNS         = "ClusterDNSNotFound"
 	ReasonNetworkPolicyFailed  = "NetworkPolicyFailed"
+	ReasonDirectPathBlocked    = "DirectPathBlocked"
 )
 
 // Strings converts addresses or CIDRs to their text form.

@@ -289,6 +289,10 @@ type InspectResponse struct {
 	AcceptsHostInbound bool `protobuf:"varint,12,opt,name=accepts_host_inbound,json=acceptsHostInbound,proto3" json:"accepts_host_inbound,omitempty"`
 	// Whether the host supports Cluster.ports and NodePorts. An older host ignores them.
 	CapturesPorts bool `protobuf:"varint,13,opt,name=captures_ports,json=capturesPorts,proto3" json:"captures_ports,omitempty"`
+	// The host's address in the LAN on which its owner allows direct traffic. If it is empty, the host ignores Cluster.site_peers.
+	SiteAddress string `protobuf:"bytes,14,opt,name=site_address,json=siteAddress,proto3" json:"site_address,omitempty"`
+	// Why site_address is empty although the owner allows direct traffic, with the remedy.
+	SiteProblem   string `protobuf:"bytes,15,opt,name=site_problem,json=siteProblem,proto3" json:"site_problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -412,6 +416,20 @@ func (x *InspectResponse) GetCapturesPorts() bool {
 		return x.CapturesPorts
 	}
 	return false
+}
+
+func (x *InspectResponse) GetSiteAddress() string {
+	if x != nil {
+		return x.SiteAddress
+	}
+	return ""
+}
+
+func (x *InspectResponse) GetSiteProblem() string {
+	if x != nil {
+		return x.SiteProblem
+	}
+	return ""
 }
 
 // ForwardChain is a firewall chain on the forward hook.
@@ -797,7 +815,9 @@ type Cluster struct {
 	// The SRV records that the host serves without the link. Their targets are in names.
 	ServiceRecords []*ServiceRecord `protobuf:"bytes,11,rep,name=service_records,json=serviceRecords,proto3" json:"service_records,omitempty"`
 	// The DNS names of all Services, in the form of Name.name.
-	ServiceNames  []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
+	ServiceNames []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
+	// The other hosts of the site, whose pods the host reaches without the link. The fallback needs their CIDRs in pod_cidrs.
+	SitePeers     []*SitePeer `protobuf:"bytes,13,rep,name=site_peers,json=sitePeers,proto3" json:"site_peers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -916,6 +936,77 @@ func (x *Cluster) GetServiceNames() []string {
 	return nil
 }
 
+func (x *Cluster) GetSitePeers() []*SitePeer {
+	if x != nil {
+		return x.SitePeers
+	}
+	return nil
+}
+
+// SitePeer is another host of the same site.
+type SitePeer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of its node.
+	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Its InspectResponse.site_address.
+	Address string `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
+	// Its pod CIDRs.
+	PodCidrs      []string `protobuf:"bytes,3,rep,name=pod_cidrs,json=podCidrs,proto3" json:"pod_cidrs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SitePeer) Reset() {
+	*x = SitePeer{}
+	mi := &file_network_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SitePeer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SitePeer) ProtoMessage() {}
+
+func (x *SitePeer) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SitePeer.ProtoReflect.Descriptor instead.
+func (*SitePeer) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *SitePeer) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *SitePeer) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *SitePeer) GetPodCidrs() []string {
+	if x != nil {
+		return x.PodCidrs
+	}
+	return nil
+}
+
 // PortRange is a load balancer address or external IP with one port, or an entry of --egress-cidrs.
 type PortRange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -933,7 +1024,7 @@ type PortRange struct {
 
 func (x *PortRange) Reset() {
 	*x = PortRange{}
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -945,7 +1036,7 @@ func (x *PortRange) String() string {
 func (*PortRange) ProtoMessage() {}
 
 func (x *PortRange) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -958,7 +1049,7 @@ func (x *PortRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortRange.ProtoReflect.Descriptor instead.
 func (*PortRange) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{8}
+	return file_network_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *PortRange) GetCidr() string {
@@ -1004,7 +1095,7 @@ type ServiceRecord struct {
 
 func (x *ServiceRecord) Reset() {
 	*x = ServiceRecord{}
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1016,7 +1107,7 @@ func (x *ServiceRecord) String() string {
 func (*ServiceRecord) ProtoMessage() {}
 
 func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1029,7 +1120,7 @@ func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceRecord.ProtoReflect.Descriptor instead.
 func (*ServiceRecord) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{9}
+	return file_network_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ServiceRecord) GetName() string {
@@ -1066,13 +1157,16 @@ type LocalService struct {
 	RemoteBackends uint32 `protobuf:"varint,4,opt,name=remote_backends,json=remoteBackends,proto3" json:"remote_backends,omitempty"`
 	// The timeout of ClientIP session affinity, or zero for none.
 	AffinitySeconds uint32 `protobuf:"varint,5,opt,name=affinity_seconds,json=affinitySeconds,proto3" json:"affinity_seconds,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The addresses and ports of the backends in the pod CIDRs of Cluster.site_peers, which remote_backends does not count. With them,
+	// backends may be empty. If the host selects one whose direct path is blocked, it opens a flow to that backend's own address.
+	SiteBackends  []string `protobuf:"bytes,6,rep,name=site_backends,json=siteBackends,proto3" json:"site_backends,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LocalService) Reset() {
 	*x = LocalService{}
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1084,7 +1178,7 @@ func (x *LocalService) String() string {
 func (*LocalService) ProtoMessage() {}
 
 func (x *LocalService) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1097,7 +1191,7 @@ func (x *LocalService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalService.ProtoReflect.Descriptor instead.
 func (*LocalService) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{10}
+	return file_network_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *LocalService) GetProtocol() Protocol {
@@ -1135,6 +1229,13 @@ func (x *LocalService) GetAffinitySeconds() uint32 {
 	return 0
 }
 
+func (x *LocalService) GetSiteBackends() []string {
+	if x != nil {
+		return x.SiteBackends
+	}
+	return nil
+}
+
 // Name is a DNS name with its A and AAAA records.
 type Name struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1148,7 +1249,7 @@ type Name struct {
 
 func (x *Name) Reset() {
 	*x = Name{}
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1160,7 +1261,7 @@ func (x *Name) String() string {
 func (*Name) ProtoMessage() {}
 
 func (x *Name) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1173,7 +1274,7 @@ func (x *Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Name.ProtoReflect.Descriptor instead.
 func (*Name) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{11}
+	return file_network_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Name) GetName() string {
@@ -1207,7 +1308,7 @@ type ConfigureResponse struct {
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1320,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1333,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{12}
+	return file_network_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ConfigureResponse) GetDnsServers() []string {
@@ -1276,7 +1377,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1288,7 +1389,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1301,7 +1402,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{13}
+	return file_network_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Warning) GetReason() string {
@@ -1332,7 +1433,7 @@ type PeerHello struct {
 
 func (x *PeerHello) Reset() {
 	*x = PeerHello{}
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1344,7 +1445,7 @@ func (x *PeerHello) String() string {
 func (*PeerHello) ProtoMessage() {}
 
 func (x *PeerHello) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1458,7 @@ func (x *PeerHello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerHello.ProtoReflect.Descriptor instead.
 func (*PeerHello) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{14}
+	return file_network_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PeerHello) GetNode() string {
@@ -1385,7 +1486,7 @@ type PeerWelcome struct {
 
 func (x *PeerWelcome) Reset() {
 	*x = PeerWelcome{}
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1397,7 +1498,7 @@ func (x *PeerWelcome) String() string {
 func (*PeerWelcome) ProtoMessage() {}
 
 func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1410,7 +1511,7 @@ func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerWelcome.ProtoReflect.Descriptor instead.
 func (*PeerWelcome) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{15}
+	return file_network_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PeerWelcome) GetRefusal() string {
@@ -1431,7 +1532,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1443,7 +1544,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1456,7 +1557,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{16}
+	return file_network_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Batch) GetFrames() []*Frame {
@@ -1492,7 +1593,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1504,7 +1605,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1517,7 +1618,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{17}
+	return file_network_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Frame) GetFlow() uint64 {
@@ -1713,7 +1814,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1725,7 +1826,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1738,7 +1839,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{18}
+	return file_network_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Open) GetProtocol() Protocol {
@@ -1768,14 +1869,16 @@ type Report struct {
 	// DNS queries by result.
 	DnsQueries map[string]uint64 `protobuf:"bytes,1,rep,name=dns_queries,json=dnsQueries,proto3" json:"dns_queries,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Flows that the host reset because of a flow limit.
-	OverLimit     uint64 `protobuf:"varint,2,opt,name=over_limit,json=overLimit,proto3" json:"over_limit,omitempty"`
+	OverLimit uint64 `protobuf:"varint,2,opt,name=over_limit,json=overLimit,proto3" json:"over_limit,omitempty"`
+	// The problems that arose since the last Configure, such as a blocked site peer. Configure repeats them while they last.
+	Warnings      []*Warning `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1787,7 +1890,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1800,7 +1903,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{19}
+	return file_network_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -1817,12 +1920,19 @@ func (x *Report) GetOverLimit() uint64 {
 	return 0
 }
 
+func (x *Report) GetWarnings() []*Warning {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
 var File_network_proto protoreflect.FileDescriptor
 
 const file_network_proto_rawDesc = "" +
 	"\n" +
 	"\rnetwork.proto\x12\x12tombolo.network.v1\"\x10\n" +
-	"\x0eInspectRequest\"\x98\x04\n" +
+	"\x0eInspectRequest\"\xde\x04\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -1838,7 +1948,9 @@ const file_network_proto_rawDesc = "" +
 	" \x03(\tR\x06routes\x12'\n" +
 	"\x0faccepts_inbound\x18\v \x01(\bR\x0eacceptsInbound\x120\n" +
 	"\x14accepts_host_inbound\x18\f \x01(\bR\x12acceptsHostInbound\x12%\n" +
-	"\x0ecaptures_ports\x18\r \x01(\bR\rcapturesPorts\"<\n" +
+	"\x0ecaptures_ports\x18\r \x01(\bR\rcapturesPorts\x12!\n" +
+	"\fsite_address\x18\x0e \x01(\tR\vsiteAddress\x12!\n" +
+	"\fsite_problem\x18\x0f \x01(\tR\vsiteProblem\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\amanaged\x18\x02 \x01(\bR\amanaged\"\x9a\x01\n" +
@@ -1866,7 +1978,7 @@ const file_network_proto_rawDesc = "" +
 	"\tAddresses\x12\x12\n" +
 	"\x04pods\x18\x01 \x03(\tR\x04pods\x12\x12\n" +
 	"\x04cidr\x18\x02 \x01(\tR\x04cidr\x12\x16\n" +
-	"\x06except\x18\x03 \x03(\tR\x06except\"\xa0\x04\n" +
+	"\x06except\x18\x03 \x03(\tR\x06except\"\xdd\x04\n" +
 	"\aCluster\x12#\n" +
 	"\rservice_cidrs\x18\x01 \x03(\tR\fserviceCidrs\x12-\n" +
 	"\x12endpoint_addresses\x18\x02 \x03(\tR\x11endpointAddresses\x12G\n" +
@@ -1882,7 +1994,13 @@ const file_network_proto_rawDesc = "" +
 	"\x11kubelet_addresses\x18\n" +
 	" \x03(\tR\x10kubeletAddresses\x12J\n" +
 	"\x0fservice_records\x18\v \x03(\v2!.tombolo.network.v1.ServiceRecordR\x0eserviceRecords\x12#\n" +
-	"\rservice_names\x18\f \x03(\tR\fserviceNames\"\x88\x01\n" +
+	"\rservice_names\x18\f \x03(\tR\fserviceNames\x12;\n" +
+	"\n" +
+	"site_peers\x18\r \x03(\v2\x1c.tombolo.network.v1.SitePeerR\tsitePeers\"U\n" +
+	"\bSitePeer\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1b\n" +
+	"\tpod_cidrs\x18\x03 \x03(\tR\bpodCidrs\"\x88\x01\n" +
 	"\tPortRange\x12\x12\n" +
 	"\x04cidr\x18\x01 \x01(\tR\x04cidr\x128\n" +
 	"\bprotocol\x18\x02 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x12\n" +
@@ -1891,13 +2009,14 @@ const file_network_proto_rawDesc = "" +
 	"\rServiceRecord\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06target\x18\x02 \x01(\tR\x06target\x12\x12\n" +
-	"\x04port\x18\x03 \x01(\rR\x04port\"\xd4\x01\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\"\xf9\x01\n" +
 	"\fLocalService\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x1a\n" +
 	"\bfrontend\x18\x02 \x01(\tR\bfrontend\x12\x1a\n" +
 	"\bbackends\x18\x03 \x03(\tR\bbackends\x12'\n" +
 	"\x0fremote_backends\x18\x04 \x01(\rR\x0eremoteBackends\x12)\n" +
-	"\x10affinity_seconds\x18\x05 \x01(\rR\x0faffinitySeconds\"8\n" +
+	"\x10affinity_seconds\x18\x05 \x01(\rR\x0faffinitySeconds\x12#\n" +
+	"\rsite_backends\x18\x06 \x03(\tR\fsiteBackends\"8\n" +
 	"\x04Name\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xaa\x01\n" +
@@ -1935,12 +2054,13 @@ const file_network_proto_rawDesc = "" +
 	"\x04Open\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12 \n" +
-	"\vdestination\x18\x03 \x01(\tR\vdestination\"\xb3\x01\n" +
+	"\vdestination\x18\x03 \x01(\tR\vdestination\"\xec\x01\n" +
 	"\x06Report\x12K\n" +
 	"\vdns_queries\x18\x01 \x03(\v2*.tombolo.network.v1.Report.DnsQueriesEntryR\n" +
 	"dnsQueries\x12\x1d\n" +
 	"\n" +
-	"over_limit\x18\x02 \x01(\x04R\toverLimit\x1a=\n" +
+	"over_limit\x18\x02 \x01(\x04R\toverLimit\x127\n" +
+	"\bwarnings\x18\x03 \x03(\v2\x1b.tombolo.network.v1.WarningR\bwarnings\x1a=\n" +
 	"\x0fDnsQueriesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*]\n" +
@@ -1988,7 +2108,7 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_network_proto_goTypes = []any{
 	(PodNetwork)(0),           // 0: tombolo.network.v1.PodNetwork
 	(Protocol)(0),             // 1: tombolo.network.v1.Protocol
@@ -2001,19 +2121,20 @@ var file_network_proto_goTypes = []any{
 	(*FilterRule)(nil),        // 8: tombolo.network.v1.FilterRule
 	(*Addresses)(nil),         // 9: tombolo.network.v1.Addresses
 	(*Cluster)(nil),           // 10: tombolo.network.v1.Cluster
-	(*PortRange)(nil),         // 11: tombolo.network.v1.PortRange
-	(*ServiceRecord)(nil),     // 12: tombolo.network.v1.ServiceRecord
-	(*LocalService)(nil),      // 13: tombolo.network.v1.LocalService
-	(*Name)(nil),              // 14: tombolo.network.v1.Name
-	(*ConfigureResponse)(nil), // 15: tombolo.network.v1.ConfigureResponse
-	(*Warning)(nil),           // 16: tombolo.network.v1.Warning
-	(*PeerHello)(nil),         // 17: tombolo.network.v1.PeerHello
-	(*PeerWelcome)(nil),       // 18: tombolo.network.v1.PeerWelcome
-	(*Batch)(nil),             // 19: tombolo.network.v1.Batch
-	(*Frame)(nil),             // 20: tombolo.network.v1.Frame
-	(*Open)(nil),              // 21: tombolo.network.v1.Open
-	(*Report)(nil),            // 22: tombolo.network.v1.Report
-	nil,                       // 23: tombolo.network.v1.Report.DnsQueriesEntry
+	(*SitePeer)(nil),          // 11: tombolo.network.v1.SitePeer
+	(*PortRange)(nil),         // 12: tombolo.network.v1.PortRange
+	(*ServiceRecord)(nil),     // 13: tombolo.network.v1.ServiceRecord
+	(*LocalService)(nil),      // 14: tombolo.network.v1.LocalService
+	(*Name)(nil),              // 15: tombolo.network.v1.Name
+	(*ConfigureResponse)(nil), // 16: tombolo.network.v1.ConfigureResponse
+	(*Warning)(nil),           // 17: tombolo.network.v1.Warning
+	(*PeerHello)(nil),         // 18: tombolo.network.v1.PeerHello
+	(*PeerWelcome)(nil),       // 19: tombolo.network.v1.PeerWelcome
+	(*Batch)(nil),             // 20: tombolo.network.v1.Batch
+	(*Frame)(nil),             // 21: tombolo.network.v1.Frame
+	(*Open)(nil),              // 22: tombolo.network.v1.Open
+	(*Report)(nil),            // 23: tombolo.network.v1.Report
+	nil,                       // 24: tombolo.network.v1.Report.DnsQueriesEntry
 }
 var file_network_proto_depIdxs = []int32{
 	0,  // 0: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
@@ -2024,34 +2145,36 @@ var file_network_proto_depIdxs = []int32{
 	8,  // 5: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
 	9,  // 6: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
 	9,  // 7: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
-	13, // 8: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
-	14, // 9: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
-	11, // 10: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
-	12, // 11: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
-	1,  // 12: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
-	1,  // 13: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
-	16, // 14: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
-	20, // 15: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
-	21, // 16: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
-	2,  // 17: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	22, // 18: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
-	1,  // 19: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	23, // 20: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	3,  // 21: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	6,  // 22: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	19, // 23: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	19, // 24: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	19, // 25: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	4,  // 26: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	15, // 27: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	19, // 28: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	19, // 29: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	19, // 30: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	26, // [26:31] is the sub-list for method output_type
-	21, // [21:26] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	14, // 8: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
+	15, // 9: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
+	12, // 10: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
+	13, // 11: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
+	11, // 12: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
+	1,  // 13: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
+	1,  // 14: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
+	17, // 15: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
+	21, // 16: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
+	22, // 17: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
+	2,  // 18: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
+	23, // 19: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	1,  // 20: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
+	24, // 21: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	17, // 22: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
+	3,  // 23: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	6,  // 24: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	20, // 25: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	20, // 26: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	20, // 27: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	4,  // 28: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	16, // 29: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	20, // 30: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	20, // 31: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	20, // 32: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	28, // [28:33] is the sub-list for method output_type
+	23, // [23:28] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2059,7 +2182,7 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
-	file_network_proto_msgTypes[17].OneofWrappers = []any{
+	file_network_proto_msgTypes[18].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),
 		(*Frame_Data)(nil),
@@ -2077,7 +2200,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   21,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
