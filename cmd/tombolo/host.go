@@ -41,6 +41,7 @@ type hostOptions struct {
 	disk           diskOptions
 	credentials    credentialOptions
 	plugins        pluginOptions
+	site           siteOptions
 	listen         string
 	connect        connectOptions
 	stdio          bool
@@ -62,6 +63,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	o.disk.addFlags(fs, "")
 	o.credentials.addFlags(fs, "")
 	o.plugins.addFlags(fs, "")
+	o.site.addFlags(fs, "")
 	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; if unset, every request from the node is allowed")
 	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept mTLS connections from nodes")
 	o.connect.addFlags(fs)
@@ -85,7 +87,7 @@ func (o *hostOptions) validate(onHost bool) error {
 	o.containerd = socketPath(o.containerd)
 	problems := slices.Concat(
 		checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
-		o.log.check(), o.disk.check(), o.credentials.check(), o.offline.check(o.stdio),
+		o.log.check(), o.disk.check(), o.credentials.check(), o.site.check(), o.offline.check(o.stdio),
 	)
 	if o.stdio {
 		return usage(append(problems, o.checkStdio()...))
@@ -159,6 +161,7 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Opti
 			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
 			ImageCredentials: imagecredshost.Options{Config: o.credentials.config, BinDir: o.credentials.binDir},
 			Program:          connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
+			SiteCIDR: o.site.prefix(),
 		},
 		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
 		Proxy: func() (*url.URL, error) {

@@ -41,8 +41,9 @@ type hostJoinOptions struct {
 	providerID string
 	timeout    time.Duration
 	service    serviceOptions
-	// allowUpgrades is passed on to the service.
+	// allowUpgrades and site are passed on to the service.
 	allowUpgrades bool
+	site          siteOptions
 	// offline is set only by "tombolo host install".
 	offline hostOfflineOptions
 	// invitation is the TOKEN@HOST:PORT in the argument.
@@ -94,6 +95,7 @@ func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of the Node, e.g. aws:///eu-west-1a/i-0abc, by which cluster-autoscaler finds the machine. Only for a pool with a providerIDPrefix")
 	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy to connect through, as for tombolo host")
 	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the cluster upgrade the installed binary. The cluster can then run any program as root on this machine, regardless of the host policy")
+	o.site.addFlags(fs, "")
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the node or pool is unreachable; 0 makes one attempt. A rejection is never retried")
 }
 
@@ -111,7 +113,7 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		return none, usageError{err}
 	}
 	problems := slices.Concat(o.complete(cmd, p), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
-	if problems = append(problems, o.offline.check(false)...); o.offline.keyFile != "" {
+	if problems = slices.Concat(problems, o.site.check(), o.offline.check(false)); o.offline.keyFile != "" {
 		problems = append(problems, checkAbsolute("offline-key-file", o.offline.keyFile)...)
 	}
 	if err := joinproto.CheckProviderID(o.providerID); err != nil && cmd.Flags().Changed("provider-id") {
@@ -164,6 +166,9 @@ func (o *hostJoinOptions) connectCommand() string {
 	}
 	if o.allowUpgrades {
 		command += " --" + allowUpgradesFlag
+	}
+	if o.site.cidr != "" {
+		command += " --" + siteCIDRFlag + " " + o.site.cidr
 	}
 	return command
 }
@@ -261,6 +266,7 @@ func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[stri
 	set("root", o.rootDir, "")
 	set("proxy", proxy, "")
 	set(allowUpgradesFlag, strconv.FormatBool(o.allowUpgrades), "false")
+	set(siteCIDRFlag, o.site.cidr, "")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
 	set("offline-max", o.offline.max.String(), "0s")

@@ -64,7 +64,8 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 	new(hostOptions).addFlags(hostFlags)
 	hostFlags.VisitAll(func(f *pflag.Flag) {
 		// A copy of an opt-in in the service's environment would outlast its removal from the file.
-		if own := cmd.Flags().Lookup(f.Name); own != nil && f.Name != allowUpgradesFlag && !strings.HasPrefix(f.Name, "offline-") {
+		optIn := f.Name == allowUpgradesFlag || f.Name == siteCIDRFlag || strings.HasPrefix(f.Name, "offline-")
+		if own := cmd.Flags().Lookup(f.Name); own != nil && !optIn {
 			f = own
 		}
 		merged.AddFlag(f)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -99,4 +100,29 @@ type pluginOptions struct {
 // addFlags registers the flags and appends suffix to each help text.
 func (o *pluginOptions) addFlags(fs *pflag.FlagSet, suffix string) {
 	fs.BoolVar(&o.enabled, "plugins", true, "run CSI drivers, device plugins and DRA drivers, and map host paths under /var/lib/kubelet to the root directory"+suffix)
+}
+
+// siteCIDRFlag is the consent of the host's owner to direct traffic within a site.
+const siteCIDRFlag = "site-cidr"
+
+// siteOptions are the flags for direct traffic within a site.
+type siteOptions struct {
+	cidr string
+}
+
+// addFlags registers the flags and appends suffix to each help text.
+func (o *siteOptions) addFlags(fs *pflag.FlagSet, suffix string) {
+	fs.StringVar(&o.cidr, siteCIDRFlag, "", "CIDR of a trusted LAN, e.g. 192.168.1.0/24, in which the host exchanges pod traffic directly with the other hosts of its site. That traffic is neither encrypted nor authenticated"+suffix)
+}
+
+// prefix returns the CIDR, which is invalid if the flag is unset or malformed.
+func (o *siteOptions) prefix() netip.Prefix {
+	prefix, _ := netip.ParsePrefix(o.cidr)
+	return prefix.Masked()
+}
+
+func (o *siteOptions) check() []error {
+	addr := o.prefix().Addr()
+	return errorIf(o.cidr != "" && (!addr.IsGlobalUnicast() || addr.Is4In6() || o.prefix().IsSingleIP()),
+		"--%s %q: must be one unicast CIDR that contains the addresses of all hosts of the site, e.g. 192.168.1.0/24", siteCIDRFlag, o.cidr)
 }

@@ -164,6 +164,7 @@ func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Log
 		ImageCredentialProviderConfig: o.credentials.config,
 		ImageCredentialProviderBinDir: o.credentials.binDir,
 		NoPlugins:                     !o.plugins.enabled,
+		SiteCIDR:                      o.hostSite.prefix(),
 		Program:                       connholder.Self,
 		SSH:                           ssh,
 		Version:                       buildVersion(),

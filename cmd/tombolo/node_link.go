@@ -34,7 +34,8 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 	if target.Scheme == link.SchemeTLS || target.Scheme == link.SchemeReverse {
 		return target, ssh, append(problems, o.checkLinkFiles()...)
 	}
-	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir), o.disk.check(), o.credentials.check())
+	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
+		o.disk.check(), o.credentials.check(), o.hostSite.check())
 	if target.Scheme == link.SchemeSSH {
 		var found []error
 		ssh, found = o.ssh.validate(o.log.verbosity)
@@ -62,7 +63,7 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
 		{"image-credential-provider-config", withoutProcess, o.credentials.config != ""},
 		{"image-credential-provider-bin-dir", withoutProcess, o.credentials.binDir != ""},
-		{"plugins", withoutProcess, !o.plugins.enabled},
+		{"plugins", withoutProcess, !o.plugins.enabled}, {siteCIDRFlag, withoutProcess, o.hostSite.cidr != ""},
 		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
 		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
 		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},

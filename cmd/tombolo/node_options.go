@@ -67,6 +67,7 @@ type nodeOptions struct {
 
 	credentials credentialOptions
 	plugins     pluginOptions
+	hostSite    siteOptions
 
 	nodeIP       string
 	nodeIPType   string
@@ -129,6 +130,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	o.disk.addFlags(fs, " (unix://, ssh://)")
 	o.credentials.addFlags(fs, " (unix://, ssh://)")
 	o.plugins.addFlags(fs, " (unix://, ssh://)")
+	o.hostSite.addFlags(fs, " (unix://, ssh://)")
 	o.ssh.addFlags(fs)
 
 	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of this process at which the API server reaches the kubelet API, or a comma-separated dual-stack pair; defaults to the source address used to reach the API server. 0.0.0.0 or :: prefers a detected address of that family")

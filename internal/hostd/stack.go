@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"path/filepath"
 	"time"
 
@@ -42,6 +43,8 @@ type Options struct {
 	Upgrade *upgradehost.Service
 	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet.
 	NoPlugins bool
+	// SiteCIDR, if valid, is the LAN in which the host may exchange pod traffic directly with other hosts.
+	SiteCIDR netip.Prefix
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.
 	Inspect bool
 	// LockTimeout is how long to wait for another process to release RootDir. Zero fails immediately.

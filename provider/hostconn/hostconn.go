@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"sync/atomic"
 	"time"
 
@@ -69,6 +70,8 @@ type Options struct {
 	ImageCredentialProviderBinDir string
 	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet on the host (unix://, ssh://).
 	NoPlugins bool
+	// SiteCIDR, if valid, is the LAN in which the host may exchange pod traffic directly with other hosts (unix://, ssh://).
+	SiteCIDR netip.Prefix
 	// Version is the version of this binary.
 	Version string
 	// Program is the tombolo binary, which serves as the connection holder and the CNI plugin (unix://). Without it, in-flight calls
@@ -205,7 +208,7 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 func connectLocal(o Options, target link.Target) (*Connection, error) {
 	stack, err := hostd.Open(context.Background(), hostd.Options{
 		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
-		Program: o.Program, NoPlugins: o.NoPlugins, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
+		Program: o.Program, NoPlugins: o.NoPlugins, SiteCIDR: o.SiteCIDR, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
 		ImageCredentials: imagecredshost.Options{
 			Config:     o.ImageCredentialProviderConfig,
 			BinDir:     o.ImageCredentialProviderBinDir,

@@ -97,6 +97,9 @@ func (o Options) hostArgs() []string {
 	if o.NoPlugins {
 		args = append(args, "--plugins=false")
 	}
+	if o.SiteCIDR.IsValid() {
+		args = append(args, "--site-cidr="+o.SiteCIDR.String())
+	}
 	if o.SSH.Policy != "" {
 		args = append(args, "--policy="+o.SSH.Policy)
 	}

@@ -61,11 +61,13 @@ func PolicyFrom(p *hostpolicy.Policy) Policy {
 	}
 }
 
-// Options configure an Agent. Only Program and Registerer are optional.
+// Options configure an Agent. Only Program, SiteCIDR and Registerer are optional.
 type Options struct {
 	RootDir string
 	// Program is the tombolo binary, which becomes the CNI plugin and the DNS fallback. Without it, the agent changes nothing.
 	Program string
+	// SiteCIDR is the LAN in which the owner allows direct traffic with other hosts.
+	SiteCIDR netip.Prefix
 	// ReadOnly limits the agent to Inspect and SelfTest.
 	ReadOnly   bool
 	Runtime    Runtime
