@@ -137,6 +137,7 @@ type Controller struct {
 	peersDenied bool
 	peerPort    uint16
 	publishedAt time.Time
+	site        site
 	// local and localPods are those of the last rebuild. unfiltered is set if the host should have applied its filter but cannot.
 	local      snapshot.Local
 	localPods  map[netip.Addr]types.UID

@@ -90,7 +90,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		directory := c.peers.Directory(in.Pool)
 		c.setOtherNodes(directory.Others(c.opts.NodeName), in.Machines)
 		if c.directory.Store(directory); c.usesPeerPort() {
-			in.Peers = directory.Reachable(c.opts.NodeName)
+			in.Peers, in.Site = directory.Reachable(c.opts.NodeName), c.site.peers(directory, c.opts.NodeName)
 		}
 	}
 	if c.opts.PodToPod {

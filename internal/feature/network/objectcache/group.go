@@ -83,6 +83,9 @@ func strip(object any) {
 	case *v1.Node:
 		meta := identity(&o.ObjectMeta)
 		meta.Annotations = map[string]string{networkpb.AnnotationPeer: o.Annotations[networkpb.AnnotationPeer]}
+		if site := o.Labels[networkpb.LabelSite]; site != "" {
+			meta.Labels = map[string]string{networkpb.LabelSite: site}
+		}
 		*o = v1.Node{
 			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},
 			Status: v1.NodeStatus{
@@ -126,7 +129,7 @@ func same(before, after any) bool {
 	case *v1.Node:
 		b, ok := after.(*v1.Node)
 		return ok && a.UID == b.UID && equality.Semantic.DeepEqual(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(&a.Spec, &b.Spec) &&
-			equality.Semantic.DeepEqual(a.Status.Addresses, b.Status.Addresses)
+			equality.Semantic.DeepEqual(a.Status.Addresses, b.Status.Addresses) && equality.Semantic.DeepEqual(a.Labels, b.Labels)
 	}
 	return false
 }

@@ -20,6 +20,15 @@ func Covers(prefixes []netip.Prefix, p netip.Prefix) bool {
 	return slices.ContainsFunc(prefixes, func(outer netip.Prefix) bool { return outer.Bits() <= p.Bits() && outer.Contains(p.Addr()) })
 }
 
+// SiteCIDRs returns the pod CIDRs of peers that a node has validated.
+func SiteCIDRs(peers []*SitePeer) (cidrs []netip.Prefix) {
+	for _, peer := range peers {
+		own, _ := Parse(peer.GetPodCidrs(), netip.ParsePrefix)
+		cidrs = append(cidrs, own...)
+	}
+	return cidrs
+}
+
 // Subtract returns the CIDRs that cover cidr except for the holes.
 func Subtract(cidr netip.Prefix, holes []netip.Prefix) []netip.Prefix {
 	switch {

@@ -17,6 +17,7 @@ const (
 	ReasonForwardingBlocked    = "ForwardingBlocked"
 	ReasonNoClusterDNS         = "ClusterDNSNotFound"
 	ReasonNetworkPolicyFailed  = "NetworkPolicyFailed"
+	ReasonSiteNotJoined        = "SiteNotJoined"
 	ReasonDirectPathBlocked    = "DirectPathBlocked"
 )
 

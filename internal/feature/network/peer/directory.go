@@ -35,11 +35,17 @@ type Record struct {
 	PodCIDRs []netip.Prefix `json:"podCIDRs"`
 	// Address is that of the peer port. It is missing if the node's pods accept no connections.
 	Address netip.AddrPort `json:"address,omitzero"`
+	// SiteAddress is the host's address for direct traffic. It is missing without Address, or without the consent of the host's owner.
+	SiteAddress netip.Addr `json:"siteAddress,omitzero"`
+	// SitePolicy is set if the node enforces NetworkPolicy on direct traffic.
+	SitePolicy bool `json:"sitePolicy,omitempty"`
 }
 
 // Member is a node with the pod CIDRs that it rightfully holds.
 type Member struct {
 	Name string
+	// Site is the value of the Node's LabelSite.
+	Site string
 	Record
 }
 
@@ -68,7 +74,7 @@ func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip
 	for _, node := range slices.SortedFunc(slices.Values(nodes), func(a, b *v1.Node) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	}) {
-		member := &Member{Name: node.Name}
+		member := &Member{Name: node.Name, Site: node.Labels[networkpb.LabelSite]}
 		if json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &member.Record) != nil || member.Version != RecordVersion {
 			continue
 		}
@@ -117,6 +123,27 @@ func (d *Directory) Reachable(except string) (cidrs []netip.Prefix) {
 		}
 	}
 	return cidrs
+}
+
+// SitePeers returns the nodes with whose hosts the named node's host exchanges traffic directly, sorted by name. The relation is
+// symmetric, and ignores whether a Node is ready. Each host filters only its own pods, so both nodes must agree on NetworkPolicy.
+func (d *Directory) SitePeers(name string) (peers []*networkpb.SitePeer) {
+	own := d.byName[name]
+	if !own.inSite() {
+		return nil
+	}
+	for _, m := range d.byName {
+		if m.inSite() && m.Site == own.Site && m.SitePolicy == own.SitePolicy && m.SiteAddress != own.SiteAddress {
+			peers = append(peers, &networkpb.SitePeer{Node: m.Name, Address: m.SiteAddress.String(), PodCidrs: networkpb.Strings(m.PodCIDRs)})
+		}
+	}
+	slices.SortFunc(peers, func(a, b *networkpb.SitePeer) int { return cmp.Compare(a.GetNode(), b.GetNode()) })
+	return peers
+}
+
+// inSite requires the peer port, so that direct traffic reaches only the pods that the link reaches, and can fall back to it.
+func (m *Member) inSite() bool {
+	return m != nil && m.Site != "" && m.Address.IsValid() && len(m.PodCIDRs) > 0 && m.SiteAddress.IsGlobalUnicast() && m.SiteAddress.Zone() == ""
 }
 
 // Watch caches the objects of a Directory.

@@ -27,16 +27,31 @@ type endpoint struct {
 	address netip.AddrPort
 	// draining is true for a terminating endpoint that still serves.
 	local, ready, draining bool
+	// site is true for an endpoint on another host of the site.
+	site bool
 	// readyOnHost is true for a pod of this node that is ready by its own latest status.
 	readyOnHost bool
 	hints       discoveryv1.EndpointHints
 	target      *v1.ObjectReference
 }
 
+// direct reports whether the host reaches the endpoint without the link.
+func (e endpoint) direct() bool { return e.local || e.site }
+
+// addressesOf returns the addresses of the endpoints that keep selects.
+func addressesOf(all []endpoint, keep func(endpoint) bool) (addresses []netip.AddrPort) {
+	for _, e := range all {
+		if keep(e) {
+			addresses = append(addresses, e.address)
+		}
+	}
+	return addresses
+}
+
 // stored returns the endpoint for Table.Local.
 func (e endpoint) stored(service *v1.Service) snapshot.Endpoint {
 	stored := snapshot.Endpoint{Address: e.address.Addr(), Port: e.address.Port(), Ready: e.ready}
-	if isPod(e.target) {
+	if isPod(e.target) && !e.site { // the offline engine knows only its own pods
 		stored.Pod, stored.PodName, stored.PublishNotReady = e.target.UID, e.target.Namespace+"/"+e.target.Name, service.Spec.PublishNotReadyAddresses
 	}
 	return stored
@@ -94,7 +109,7 @@ func (b *builder) endpoints(service *v1.Service, own []*discoveryv1.EndpointSlic
 
 func (b *builder) endpoint(slice *discoveryv1.EndpointSlice, e *discoveryv1.Endpoint, address netip.AddrPort, local bool) endpoint {
 	return endpoint{
-		address: address, local: local, ready: ptr.Deref(e.Conditions.Ready, true),
+		address: address, local: local, site: !local && networkpb.Contains(b.site, address.Addr()), ready: ptr.Deref(e.Conditions.Ready, true),
 		draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
 		hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}), target: e.TargetRef,
 		readyOnHost: local && isPod(e.TargetRef) && !ptr.Deref(e.Conditions.Terminating, false) &&

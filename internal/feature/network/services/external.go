@@ -60,7 +60,7 @@ func (b *builder) addExternalAddress(service *v1.Service, own []*discoveryv1.End
 			continue
 		}
 		all := b.endpoints(service, own, port, addr.Is4())
-		b.addLocal(service, frontend, all, b.addRemote(service, frontend, all, false))
+		b.addLocal(service, frontend, all, b.addRemote(service, frontend, all))
 	}
 }
 

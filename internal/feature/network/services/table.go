@@ -30,6 +30,8 @@ type Input struct {
 	Own []netip.Addr
 	// Pool holds the pod addresses of all Tombolo hosts, which the node has no route to. It reaches those in Peers through their nodes.
 	Pool, Peers []netip.Prefix
+	// Site holds the other hosts of the site. Their pod CIDRs are among Peers.
+	Site []*networkpb.SitePeer
 	// PodCIDRs are those of the built-in pod network on this node's host. Inbound is set if the host accepts flows to them.
 	PodCIDRs []netip.Prefix
 	Inbound  bool
@@ -74,7 +76,7 @@ type Backends struct {
 type Table struct {
 	// Cluster is the state for the host. Equal inputs give equal messages.
 	Cluster *networkpb.Cluster
-	// Local holds the endpoints on this node's host, for offline operation.
+	// Local holds the endpoints on this node's host and in its site, for offline operation.
 	Local snapshot.Local
 
 	// PodCIDRs and Peers are those of the Input.
@@ -130,6 +132,8 @@ type builder struct {
 	table    *Table
 	captured map[netip.Addr]bool
 	names    map[string][]string
+	// site holds the pod CIDRs of Site.
+	site []netip.Prefix
 	// virtual holds the ClusterIPs, because ServiceCIDRs may be unknown.
 	virtual map[netip.Addr]bool
 	// ordinary holds the names of the Machines that run a kubelet, and machines the addresses of all.
@@ -160,12 +164,14 @@ func Build(in Input) *Table {
 			Domain:       in.Domain,
 			DnsServers:   in.ClusterDNS,
 			HostRoutes:   in.HostRoutes,
+			SitePeers:    in.Site,
 		},
 	}}
 	cluster := b.table.Cluster
 	if len(cluster.DnsServers) == 0 {
 		cluster.DnsServers = DiscoverDNS(in.Services)
 	}
+	b.site = networkpb.SiteCIDRs(in.Site)
 	b.indexMachines()
 	b.indexOwnPods()
 	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
@@ -236,59 +242,60 @@ func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discov
 			continue
 		}
 		all := b.endpoints(service, own, port, ip.Is4())
-		onlyLocal := ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal
-		frontend := Destination{protocol, addrPort(ip, port.Port)}
-		local := b.addLocal(service, frontend, all, b.addRemote(service, frontend, all, onlyLocal))
-		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(cluster.DnsServers, ip.String()) {
-			b.table.DNSEndpoints = slices.Concat(b.table.DNSEndpoints, local, b.table.backends[frontend].Addresses)
+		if ptr.Deref(service.Spec.InternalTrafficPolicy, "") == v1.ServiceInternalTrafficPolicyLocal {
+			all = slices.DeleteFunc(all, func(e endpoint) bool { return !e.local })
 		}
-		if slices.ContainsFunc(all, func(e endpoint) bool { return e.local }) {
-			b.addServiceName(service, port, len(local) > 0)
+		frontend := Destination{protocol, addrPort(ip, port.Port)}
+		selected := b.addRemote(service, frontend, all)
+		b.addLocal(service, frontend, all, selected)
+		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(cluster.DnsServers, ip.String()) {
+			b.table.DNSEndpoints = append(b.table.DNSEndpoints, addressesOf(selected, func(endpoint) bool { return true })...)
+		}
+		if slices.ContainsFunc(all, endpoint.direct) {
+			b.addServiceName(service, port, slices.ContainsFunc(selected, endpoint.direct))
 		}
 	}
 }
 
-// addRemote selects the endpoints for the pods on this host, lets the node dial those on other nodes, and returns all of them.
-func (b *builder) addRemote(service *v1.Service, frontend Destination, all []endpoint, onlyLocal bool) []endpoint {
-	selected := b.selectServing(slices.DeleteFunc(b.asOnHost(all), func(e endpoint) bool { return onlyLocal && !e.local }))
-	backends := Backends{Affinity: affinityOf(service)}
-	for _, e := range selected {
-		if !e.local {
-			backends.Addresses = append(backends.Addresses, e.address)
-		}
+// addRemote selects the endpoints for the pods on this host, lets the node dial those that need the link, and returns all of them.
+func (b *builder) addRemote(service *v1.Service, frontend Destination, all []endpoint) []endpoint {
+	selected := b.selectServing(b.asOnHost(all))
+	addresses := addressesOf(selected, func(e endpoint) bool { return !e.direct() })
+	if len(addresses) == 0 { // the host's DNS proxy, and a host that lacks this state, still send the flow to the node
+		addresses = addressesOf(selected, func(e endpoint) bool { return e.site })
 	}
-	b.table.backends[frontend] = backends
+	b.table.backends[frontend] = Backends{Addresses: addresses, Affinity: affinityOf(service)}
 	return selected
 }
 
-// addLocal lets the host serve a frontend with the selected endpoints that it has, and returns those. Table.Local gets all endpoints on
-// the host instead, because the topology hints assume that other nodes are reachable.
-func (b *builder) addLocal(service *v1.Service, frontend Destination, all, selected []endpoint) (local []netip.AddrPort) {
+// addLocal lets the host serve a frontend with the selected endpoints that it reaches directly. Table.Local gets all such endpoints
+// instead, because the topology hints assume that other nodes are reachable.
+func (b *builder) addLocal(service *v1.Service, frontend Destination, all, selected []endpoint) {
 	stored := snapshot.Service{
 		Protocol:        frontend.Protocol,
 		Frontend:        frontend.Address,
 		AffinitySeconds: uint32(affinityOf(service).Seconds()),
 	}
 	for _, e := range b.asOnHost(all) {
-		if e.local {
+		if e.direct() {
 			stored.Endpoints = append(stored.Endpoints, e.stored(service))
 		}
 	}
 	if len(stored.Endpoints) > 0 {
 		b.table.Local.Services = append(b.table.Local.Services, stored)
 	}
-	for _, e := range selected {
-		if e.local {
-			local = append(local, e.address)
-		}
-	}
-	if len(local) > 0 {
+	local := addressesOf(selected, func(e endpoint) bool { return e.local })
+	site := addressesOf(selected, func(e endpoint) bool { return e.site })
+	if len(local)+len(site) > 0 {
 		b.table.Cluster.LocalServices = append(b.table.Cluster.LocalServices, &networkpb.LocalService{
-			Protocol: frontend.Protocol, Frontend: frontend.Address.String(), Backends: networkpb.Strings(local),
-			RemoteBackends: uint32(len(selected) - len(local)), AffinitySeconds: stored.AffinitySeconds, //nolint:gosec // a slice length
+			Protocol:        frontend.Protocol,
+			Frontend:        frontend.Address.String(),
+			Backends:        networkpb.Strings(local),
+			SiteBackends:    networkpb.Strings(site),
+			RemoteBackends:  uint32(len(selected) - len(local) - len(site)), //nolint:gosec // a slice length
+			AffinitySeconds: stored.AffinitySeconds,
 		})
 	}
-	return local
 }
 
 // addHeadless allows each endpoint whatever its conditions, as a pod network does: peers of a StatefulSet connect before they are ready.
@@ -298,8 +305,8 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 			addr, local, usable := b.locate(service, &e)
 			switch {
 			case !usable:
-			case local:
-				b.addMember(service, slice, &e, addr)
+			case local || networkpb.Contains(b.site, addr):
+				b.addMember(service, slice, &e, addr, local)
 			default:
 				// A slice also lacks ports if its pods lack the Service's named target ports.
 				portless := len(slice.Ports) == 0 && len(service.Spec.Ports) == 0

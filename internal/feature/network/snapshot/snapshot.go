@@ -36,7 +36,7 @@ type DNS struct {
 	Domain  string   `json:"domain,omitempty"`
 }
 
-// Local holds the Services and names that have endpoints on the host, whether or not those are ready.
+// Local holds the Services and names that have endpoints on the host or in its site, whether or not those are ready.
 type Local struct {
 	Services []Service             `json:"services,omitempty"`
 	Names    map[string][]Endpoint `json:"names,omitempty"`
@@ -54,7 +54,7 @@ type Service struct {
 type Endpoint struct {
 	Address netip.Addr `json:"address"`
 	Port    uint16     `json:"port,omitempty"`
-	// Pod and PodName (namespace/name) are the endpoint's targetRef, if that is a pod.
+	// Pod and PodName (namespace/name) are the endpoint's targetRef, if that is a pod of this node.
 	Pod     types.UID `json:"pod,omitempty"`
 	PodName string    `json:"podName,omitempty"`
 	// Ready is the condition in the EndpointSlice, and PublishNotReady the Service's publishNotReadyAddresses.
@@ -85,21 +85,25 @@ func (n *Network) RequestFor(pods []Pod) (*networkpb.ConfigureRequest, error) {
 	if err := proto.Unmarshal(n.Request, req); err != nil {
 		return nil, fmt.Errorf("decoding the stored network configuration: %w", err)
 	}
+	site := networkpb.SiteCIDRs(req.GetCluster().GetSitePeers())
 	if req.Filter != nil {
-		n.moveFilter(req.Filter, pods)
+		n.moveFilter(req.Filter, pods, site)
 	}
 	if req.Cluster == nil {
 		return req, nil
 	}
 	req.Cluster.LocalServices, req.Cluster.Names = nil, nil
 	for _, s := range n.Local.Services {
-		if backends := n.ready(s.Endpoints, pods); len(backends) > 0 {
-			req.Cluster.LocalServices = append(req.Cluster.LocalServices, &networkpb.LocalService{
-				Protocol:        s.Protocol,
-				Frontend:        s.Frontend.String(),
-				Backends:        networkpb.Strings(backends),
-				AffinitySeconds: s.AffinitySeconds,
-			})
+		service := &networkpb.LocalService{Protocol: s.Protocol, Frontend: s.Frontend.String(), AffinitySeconds: s.AffinitySeconds}
+		for _, backend := range n.ready(s.Endpoints, pods) {
+			if networkpb.Contains(site, backend.Addr()) {
+				service.SiteBackends = append(service.SiteBackends, backend.String())
+			} else {
+				service.Backends = append(service.Backends, backend.String())
+			}
+		}
+		if len(service.Backends)+len(service.SiteBackends) > 0 {
+			req.Cluster.LocalServices = append(req.Cluster.LocalServices, service)
 		}
 	}
 	// A name without addresses stays, or the host would answer with the old ones from its cache.
@@ -150,8 +154,9 @@ func (n *Network) locate(e Endpoint, pods []Pod) []netip.Addr {
 	return slices.DeleteFunc(slices.Clone(pod.IPs), func(ip netip.Addr) bool { return ip.Is4() != e.Address.Is4() })
 }
 
-// moveFilter replaces each pod address with the current one of its owner. A list that becomes empty matches nothing.
-func (n *Network) moveFilter(f *networkpb.Filter, pods []Pod) {
+// moveFilter replaces each pod address with the current one of its owner, and keeps the addresses in site. A list that becomes empty
+// matches nothing.
+func (n *Network) moveFilter(f *networkpb.Filter, pods []Pod, site []netip.Prefix) {
 	lists := []*[]string{&f.OpenIngress, &f.OpenEgress, &f.DnsClients}
 	for _, rule := range slices.Concat(f.Ingress, f.Egress) {
 		for _, side := range []*networkpb.Addresses{rule.Sources, rule.Destinations} {
@@ -167,6 +172,9 @@ func (n *Network) moveFilter(f *networkpb.Filter, pods []Pod) {
 	for _, list := range lists {
 		var current []string
 		for _, old := range *list {
+			if addr, err := netip.ParseAddr(old); err == nil && networkpb.Contains(site, addr) {
+				current = append(current, old)
+			}
 			current = append(current, moved[old]...)
 		}
 		*list = current
