@@ -176,6 +176,12 @@ bench-gateway: build ## Measure throughput and latency through the gateway again
 	@$(PARTS) build testbed network
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/gateway $(ARGS)
 
+.PHONY: bench-datapath
+bench-datapath: build ## Measure the data path's CPU time and rates against HAProxy and kube-proxy; needs root and a quiet machine (ARGS='-rows flow')
+	@$(PARTS) build testbed network
+	@$(PARTS) system haproxy nftables
+	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/datapath $(ARGS)
+
 .PHONY: bench-scale
 bench-scale: build ## Measure a pool of 100 hosts on the fake runtime; needs root and a quiet machine (ARGS='-hosts 20')
 	@$(PARTS) build testbed network

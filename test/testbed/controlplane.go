@@ -118,13 +118,16 @@ func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
 }
 
 // APIServerPID is the process ID of kube-apiserver.
-func (c *Cluster) APIServerPID() (int, error) {
+func (c *Cluster) APIServerPID() (int, error) { return c.PID("kube-apiserver") }
+
+// PID is the ID of the running process whose log is <LogDir>/<name>.log.
+func (c *Cluster) PID(name string) (int, error) {
 	for _, p := range c.store.get().Processes {
-		if p.Name == "kube-apiserver" && p.alive() {
+		if p.Name == name && p.alive() {
 			return p.PID, nil
 		}
 	}
-	return 0, errors.New("kube-apiserver is not running")
+	return 0, errors.New(name + " is not running")
 }
 
 // FeatureGateFlags returns the flags that set the testbed's feature gates on a Kubernetes component. It is empty if there are none.

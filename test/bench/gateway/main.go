@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/tombolo-dev/tombolo/test/bench/flow"
 	"github.com/tombolo-dev/tombolo/test/command"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/nodes"
@@ -50,8 +51,8 @@ func main() { command.Run("gateway", run) }
 func run(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) == 1 && args[0] == serverCommand {
 		group, ctx := errgroup.WithContext(ctx)
-		group.Go(func() error { return serve(ctx, gatewayPort) })
-		group.Go(func() error { return serve(ctx, directPort) })
+		group.Go(func() error { return flow.Serve(ctx, gatewayPort) })
+		group.Go(func() error { return flow.Serve(ctx, directPort) })
 		return group.Wait()
 	}
 	var o options

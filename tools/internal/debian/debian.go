@@ -28,31 +28,33 @@ type probe struct {
 // known returns how the presence of each package is seen.
 func known() map[string]probe {
 	return map[string]probe{
-		"bash-static":     {files: []string{"/bin/bash-static", "/usr/bin/bash-static"}, static: true},
-		"bind9-dnsutils":  {files: []string{"/usr/bin/dig"}},
-		"busybox-static":  {files: []string{"/bin/busybox", "/usr/bin/busybox"}, static: true}, // the package busybox is not
-		"buildah":         {command: "buildah"},
-		"ca-certificates": {files: []string{"/etc/ssl/certs/ca-certificates.crt"}},
-		"curl":            {files: []string{"/usr/bin/curl"}},
-		"dpkg-dev":        {command: "dpkg-scanpackages"},
-		"e2fsprogs":       {command: "mkfs.ext4"},
-		"gcc":             {command: "gcc"},
-		"iproute2":        {command: "ip"},
-		"iptables":        {command: "iptables"},
-		"libc6-dev":       {files: []string{"/usr/lib/*/libc.a", "/usr/lib*/libc.a"}},
-		"libseccomp-dev":  {files: []string{"/usr/lib/*/libseccomp.a", "/usr/lib*/libseccomp.a"}},
-		"libwrap0":        {files: []string{"/usr/lib/*/libwrap.so.0", "/usr/sbin/sshd"}}, // the machine's own sshd has its libraries
-		"make":            {command: "make"},
-		"mmdebstrap":      {command: "mmdebstrap"},
-		"mount":           {command: "umount"},
-		"netcat-openbsd":  {files: []string{"/bin/nc.openbsd", "/usr/bin/nc.openbsd"}},
-		"nftables":        {command: "nft"},
-		"openssh-client":  {command: "ssh-keygen"},
-		"pkg-config":      {command: "pkg-config"},
-		"qemu-system-x86": {command: "qemu-system-x86_64"},
-		"sudo":            {command: "sudo"},
-		"tinyproxy-bin":   {command: "tinyproxy"},
-		"util-linux":      {command: "nsenter"},
+		"bash-static":               {files: []string{"/bin/bash-static", "/usr/bin/bash-static"}, static: true},
+		"bind9-dnsutils":            {files: []string{"/usr/bin/dig"}},
+		"busybox-static":            {files: []string{"/bin/busybox", "/usr/bin/busybox"}, static: true}, // the package busybox is not
+		"buildah":                   {command: "buildah"},
+		"ca-certificates":           {files: []string{"/etc/ssl/certs/ca-certificates.crt"}},
+		"curl":                      {files: []string{"/usr/bin/curl"}},
+		"dpkg-dev":                  {command: "dpkg-scanpackages"},
+		"e2fsprogs":                 {command: "mkfs.ext4"},
+		"gcc":                       {command: "gcc"},
+		"iproute2":                  {command: "ip"},
+		"iptables":                  {command: "iptables"},
+		"libc6-dev":                 {files: []string{"/usr/lib/*/libc.a", "/usr/lib*/libc.a"}},
+		"liblua5.3-0":               {files: []string{"/usr/lib/*/liblua5.3.so.0", "/usr/sbin/haproxy"}},
+		"libopentracing-c-wrapper0": {files: []string{"/usr/lib/*/libopentracing-c-wrapper.so.0", "/usr/sbin/haproxy"}},
+		"libseccomp-dev":            {files: []string{"/usr/lib/*/libseccomp.a", "/usr/lib*/libseccomp.a"}},
+		"libwrap0":                  {files: []string{"/usr/lib/*/libwrap.so.0", "/usr/sbin/sshd"}}, // the machine's own sshd has its libraries
+		"make":                      {command: "make"},
+		"mmdebstrap":                {command: "mmdebstrap"},
+		"mount":                     {command: "umount"},
+		"netcat-openbsd":            {files: []string{"/bin/nc.openbsd", "/usr/bin/nc.openbsd"}},
+		"nftables":                  {command: "nft"},
+		"openssh-client":            {command: "ssh-keygen"},
+		"pkg-config":                {command: "pkg-config"},
+		"qemu-system-x86":           {command: "qemu-system-x86_64"},
+		"sudo":                      {command: "sudo"},
+		"tinyproxy-bin":             {command: "tinyproxy"},
+		"util-linux":                {command: "nsenter"},
 	}
 }
 

@@ -35,6 +35,7 @@ func servers() map[string]server {
 			},
 		},
 		"docker-registry": {programs: []string{"usr/bin/docker-registry"}},
+		"haproxy":         {programs: []string{"usr/sbin/haproxy"}, needs: []string{"liblua5.3-0", "libopentracing-c-wrapper0"}},
 		"nginx":           {programs: []string{"usr/sbin/nginx"}}, // apt and grep depend on its libraries
 		"prometheus":      {programs: []string{"usr/bin/prometheus", "usr/bin/promtool"}},
 	}

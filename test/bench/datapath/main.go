@@ -1,0 +1,137 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/command"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// The subcommands with which this binary runs in pods.
+const (
+	serverCommand = "server"
+	clientCommand = "client"
+)
+
+type options struct {
+	tombolo, output, plot, input, profiles string
+	groups                                 []string
+	rounds                                 int
+	duration                               time.Duration
+}
+
+func main() { command.Run("datapath", run) }
+
+func run(ctx context.Context, args []string, out io.Writer) error {
+	switch {
+	case len(args) == 1 && args[0] == serverCommand:
+		return serve(ctx)
+	case len(args) == 4 && args[0] == clientCommand:
+		return runClient(ctx, out, load(args[1]), args[2], args[3])
+	}
+	o, err := parseOptions(args)
+	if err != nil {
+		return err
+	}
+	var r report
+	if o.input != "" {
+		err = r.load(o.input)
+	} else if err = o.measure(ctx, &r); err == nil {
+		err = r.save(o.output)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(r.print(out), os.WriteFile(o.plot, []byte(r.svg()), 0o644))
+}
+
+func parseOptions(args []string) (*options, error) {
+	var o options
+	flags := flag.NewFlagSet("datapath", flag.ContinueOnError)
+	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
+	rows := flags.String("rows", strings.Join(allGroups, ","), "comma-separated groups of rows to measure")
+	flags.IntVar(&o.rounds, "rounds", 5, "number of times that each row is measured on each path")
+	flags.DurationVar(&o.duration, "duration", 2*time.Second, "duration of one measurement, at most "+maxDuration.String())
+	flags.StringVar(&o.output, "output", "bin/datapath.json", "file for all samples")
+	flags.StringVar(&o.plot, "plot", "bin/datapath.svg", "file for the plot")
+	flags.StringVar(&o.input, "input", "", "print and plot this file of an earlier run instead of measuring")
+	flags.StringVar(&o.profiles, "profiles", "", "directory for perf profiles of both ends, taken in an extra round; needs an unstripped binary")
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	o.groups = strings.Split(*rows, ",")
+	for _, group := range o.groups {
+		if !slices.Contains(allGroups, group) {
+			return nil, fmt.Errorf("-rows: unknown group %q: must be one of %s", group, strings.Join(allGroups, ", "))
+		}
+	}
+	switch {
+	case flags.NArg() > 0:
+		return nil, fmt.Errorf("unexpected argument %q: give only flags", flags.Arg(0))
+	case o.rounds < 1:
+		return nil, errors.New("-rounds must be at least 1")
+	case o.duration <= 0 || o.duration > maxDuration:
+		return nil, fmt.Errorf("-duration must be positive and at most %s", maxDuration)
+	}
+	// A missing directory would otherwise be noticed only after the run.
+	return &o, errors.Join(os.MkdirAll(filepath.Dir(o.output), 0o755), os.MkdirAll(filepath.Dir(o.plot), 0o755))
+}
+
+func (o *options) measure(ctx context.Context, r *report) (err error) {
+	binary, err := filepath.Abs(o.tombolo)
+	if err != nil {
+		return err
+	}
+	if r.LoadBefore, err = loadAverage(); err != nil {
+		return err
+	}
+	cluster, err := testbed.Start(ctx, testbed.Options{Log: os.Stderr})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))); err != nil {
+			err = fmt.Errorf("%w\nlogs: %s", err, cluster.LogDir())
+		} else {
+			err = os.RemoveAll(cluster.StateDir())
+		}
+	}()
+	rig, err := startRig(ctx, cluster, binary)
+	if err != nil {
+		return err
+	}
+	for _, c := range rig.comparisons() {
+		if !slices.Contains(o.groups, c.group) {
+			continue
+		}
+		fmt.Fprintf(os.Stderr, "measuring %s\n", c.name)
+		rows, err := c.measure(ctx, o)
+		if err != nil {
+			return fmt.Errorf("measuring %s: %w", c.name, err)
+		}
+		r.Rows = append(r.Rows, rows...)
+	}
+	r.LoadAfter, err = loadAverage()
+	return err
+}
+
+// loadAverage returns the averages of 1, 5 and 15 minutes.
+func loadAverage() (string, error) {
+	data, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return "", err
+	}
+	return strings.Join(strings.Fields(string(data))[:3], " "), nil
+}

@@ -1,0 +1,141 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/test/bench/flow"
+)
+
+const warmUpTime = 300 * time.Millisecond
+
+// A path leads from a pod to a server's IP address.
+type path struct {
+	name string
+	from pod
+	to   string
+	// ends are the PIDs of the processes that relay the traffic, by their place.
+	ends map[string]int
+}
+
+// A sample is the result of one client on one path.
+type sample struct {
+	flow.Work
+	// cpu is the CPU time of the path's ends.
+	cpu time.Duration
+}
+
+// A metric derives a row's value from a sample.
+type metric struct {
+	title  string
+	value  func(sample) float64
+	target target
+}
+
+// A comparison applies one load to two paths in turn, and yields one row per metric.
+type comparison struct {
+	group, name string
+	// prepare may be nil.
+	prepare            func(context.Context) error
+	load               load
+	subject, reference path
+	metrics            []metric
+}
+
+func (c comparison) measure(ctx context.Context, o *options) ([]row, error) {
+	if c.prepare != nil {
+		if err := c.prepare(ctx); err != nil {
+			return nil, err
+		}
+	}
+	paths := [2]path{c.subject, c.reference}
+	for _, p := range paths {
+		if err := p.warmUp(ctx, c.load); err != nil {
+			return nil, fmt.Errorf("%s: %w", p.name, err)
+		}
+	}
+	rows := make([]row, len(c.metrics))
+	for i, m := range c.metrics {
+		rows[i] = row{Title: m.title, Reference: c.reference.name, Target: m.target}
+	}
+	for round := range o.rounds {
+		var samples [2]sample
+		for turn := range paths {
+			i := (round + turn) % len(paths) // neither path is always first
+			var err error
+			if samples[i], err = paths[i].sample(ctx, c.load, o.duration); err != nil {
+				return nil, fmt.Errorf("%s: %w", paths[i].name, err)
+			}
+		}
+		for i, m := range c.metrics {
+			rows[i].Rounds = append(rows[i].Rounds, pair{Tombolo: m.value(samples[0]), Reference: m.value(samples[1])})
+		}
+	}
+	if o.profiles != "" {
+		return rows, c.profile(ctx, o.profiles, o.duration)
+	}
+	return rows, nil
+}
+
+func (p path) warmUp(ctx context.Context, l load) error {
+	_, err := p.from.runClient(ctx, loadAwait, p.to, 0)
+	if err == nil {
+		_, err = p.from.runClient(ctx, l, p.to, warmUpTime)
+	}
+	return err
+}
+
+func (p path) sample(ctx context.Context, l load, duration time.Duration) (sample, error) {
+	before, beforeErr := p.cpuTime()
+	work, err := p.from.runClient(ctx, l, p.to, duration)
+	after, afterErr := p.cpuTime()
+	if err == nil && work.Count == 0 {
+		err = errors.New("the client completed nothing: raise -duration")
+	}
+	return sample{Work: work, cpu: after - before}, errors.Join(beforeErr, err, afterErr)
+}
+
+// cpuTime returns the user and system time of the path's ends.
+func (p path) cpuTime() (total time.Duration, err error) {
+	for end, pid := range p.ends {
+		var t unix.Timespec
+		if err := unix.ClockGettime(int32(^pid<<3|2), &t); err != nil { // the ID that clock_getcpuclockid(3) returns
+			return 0, fmt.Errorf("reading the CPU time of the %s's process: %w", end, err)
+		}
+		total += time.Duration(t.Nano())
+	}
+	return total, nil
+}
+
+// profile writes <name>-<end>.perf for both ends of the subject. It uses perf, because tombolo host serves no pprof endpoint and much
+// of the time is spent in the kernel.
+func (c comparison) profile(ctx context.Context, dir string, duration time.Duration) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	var group errgroup.Group
+	for end, pid := range c.subject.ends {
+		group.Go(func() error {
+			out, err := exec.CommandContext(ctx, "perf", "record", "-g", "--freq=999", "--no-buildid-cache", "--pid="+strconv.Itoa(pid),
+				"--output="+filepath.Join(dir, c.name+"-"+end+".perf"), "--", "sleep", fmt.Sprint(duration.Seconds()+1)).CombinedOutput()
+			if err != nil {
+				return fmt.Errorf("running perf: %w: %s", err, out)
+			}
+			return nil
+		})
+	}
+	_, err := c.subject.sample(ctx, c.load, duration+time.Second)
+	return errors.Join(err, group.Wait())
+}
