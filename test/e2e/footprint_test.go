@@ -28,7 +28,7 @@ const (
 	memoryWindow = 65 * time.Second
 )
 
-// TestFootprintOnTheHost measures the values in docs/conformance.md, and logs them.
+// TestFootprintOnTheHost measures the values in docs/performance.md, and logs them.
 func TestFootprintOnTheHost(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
