@@ -13,6 +13,9 @@ import (
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 )
 
+// Site names a Node's site. It is the consent of the cluster's owner to direct traffic between the hosts of that site.
+const Site = "tombolo.dev/site"
+
 // Check returns an error for each label in the value of flag that is invalid or Restricted.
 func Check(flag string, labels map[string]string) (problems []error) {
 	for _, key := range slices.Sorted(maps.Keys(labels)) {

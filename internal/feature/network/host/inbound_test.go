@@ -167,7 +167,7 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 			}},
 		}},
 	}, nil, known)
-	resp, err := m.client.Configure(t.Context(), &networkpb.ConfigureRequest{Filter: policies.Filter(local, nil, nil)})
+	resp, err := m.client.Configure(t.Context(), &networkpb.ConfigureRequest{Filter: policies.Filter(local, nil, nil, nil)})
 	if err != nil || !resp.GetFiltered() {
 		t.Fatalf("Configure: %v, %v", resp, err)
 	}

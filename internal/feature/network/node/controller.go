@@ -37,6 +37,8 @@ const (
 	// A reconciliation is repeated after resyncPeriod, or after retryPeriod if it failed or the host has no pod network.
 	resyncPeriod = time.Minute
 	retryPeriod  = 10 * time.Second
+	// warnedPeriod limits the reconciliations with which the node fetches the warnings that the host has announced.
+	warnedPeriod = 5 * time.Second
 	// minUpdateInterval batches the changes of a rollout.
 	minUpdateInterval = 100 * time.Millisecond
 	// dnsTimeout bounds a pod's wait for the first reconciliation.
@@ -138,6 +140,7 @@ type Controller struct {
 	peerPort    uint16
 	publishedAt time.Time
 	site        site
+	siteMetrics siteMetrics
 	// local and localPods are those of the last rebuild. unfiltered is set if the host should have applied its filter but cannot.
 	local      snapshot.Local
 	localPods  map[netip.Addr]types.UID
@@ -150,8 +153,8 @@ type Controller struct {
 	sent      *networkpb.ConfigureRequest
 	sentCIDRs []string // from the last request that had any
 	offReason *string  // as last logged
-	// problems and hostWarnings hold the warnings that have been reported and still apply.
-	problems, hostWarnings warnings
+	// problems, hostWarnings and siteWarnings hold the warnings that have been reported and still apply.
+	problems, hostWarnings, siteWarnings warnings
 }
 
 // New returns a Controller, which is idle until Run is called.
@@ -164,6 +167,7 @@ func New(o Options) (*Controller, error) {
 		opts: o, dialer: NewDialer(o.PodIPs, o.Clock), metrics: tunnel.NewMetrics(o.Registerer),
 		changed: make(chan struct{}, 1), decided: make(chan struct{}), scoped: make(chan struct{}), identity: identity,
 	}
+	c.siteMetrics = newSiteMetrics(o.Registerer)
 	c.markScoped = sync.OnceFunc(func() { close(c.scoped) })
 	c.scope.Store(&addressScope{})
 	c.markDecided = sync.OnceFunc(func() { close(c.decided) })
@@ -238,19 +242,14 @@ func (c *Controller) Run(ctx context.Context) {
 	var err error
 	for {
 		link, networkReady := c.opts.HostState()
-		period := resyncPeriod
-		switch {
-		case isTransient(err) || c.claimPending || err == nil && c.tunnels != nil && c.tunnels.Err() != nil:
-			period = pollPeriod / 2
-		case err != nil || !networkReady:
-			period = retryPeriod
-		}
-		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= period {
+		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= c.period(err, networkReady) {
+			c.metrics.Warned.Store(false)
 			err = c.reconcile(ctx)
 			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
 			resync = c.opts.Clock.After(c.opts.Polls.Align(resyncPeriod))
 		}
 		c.publish(ctx)
+		c.reportSite()
 		select {
 		case <-ctx.Done():
 			return
@@ -272,6 +271,19 @@ func (c *Controller) Run(ctx context.Context) {
 			c.opts.Clock.Sleep(minUpdateInterval)
 		}
 	}
+}
+
+// period returns the time from a reconciliation with the result err to the next one.
+func (c *Controller) period(err error, networkReady bool) time.Duration {
+	switch {
+	case isTransient(err) || c.claimPending || err == nil && c.tunnels != nil && c.tunnels.Err() != nil:
+		return pollPeriod / 2
+	case c.metrics.Warned.Load():
+		return warnedPeriod
+	case err != nil || !networkReady:
+		return retryPeriod
+	}
+	return resyncPeriod
 }
 
 // isTransient reports whether the host, the runtime or the API server was unreachable. Other components report that.

@@ -61,6 +61,9 @@ func (c *Controller) record() *string {
 	record := peer.Record{Version: peer.RecordVersion, Key: c.identity.Key, PodCIDRs: c.ownCIDRs}
 	if c.peerPort != 0 && c.hostAccepts {
 		record.Address = netip.AddrPortFrom(c.opts.NodeIP(), c.peerPort)
+		if c.site.address.IsValid() && c.peers != nil {
+			record.SiteAddress, record.SitePolicy = c.site.address, c.opts.NetworkPolicy
+		}
 	}
 	text, _ := json.Marshal(record) // the type has no value that fails
 	return new(string(text))

@@ -90,7 +90,8 @@ func (c *Controller) rebuildPolicies(table *services.Table) *networkpb.Filter {
 	pods, c.localPods = indexPods(objectcache.List[*v1.Pod](c.watcher.pods), c.opts.LocalPods(), c.opts.NodeName, c.ownCIDRs)
 	policies := netpolicy.New(objectcache.List[*networkingv1.NetworkPolicy](c.watcher.policies), objectcache.List[*v1.Namespace](c.watcher.namespaces), pods)
 	c.dialer.SetPolicies(policies)
-	return policies.Filter(slices.Collect(maps.Keys(c.localPods)), table.Cluster.GetDnsServers(), table.DNSEndpoints)
+	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
+	return policies.Filter(slices.Collect(maps.Keys(c.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
 }
 
 // indexPods returns the pods by address, and the UIDs of those on this node. Of several pods that report one address, the newest

@@ -80,6 +80,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	}
 	decision := c.opts.Decide(host)
 	c.builtIn.Store(new(decision.BuiltIn))
+	c.site = c.opts.siteOf(host)
 	addProblems(found, host, decision)
 	c.externalCNI, c.hostAccepts = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL, host.GetAcceptsInbound()
 	if c.externalCNI && c.opts.NetworkPolicy {
@@ -117,6 +118,8 @@ func (c *Controller) configureCluster(
 			found.add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", offReason)
 		} else if err != nil {
 			return "", err
+		} else if c.claimPending && c.site.address.IsValid() { // this state would lack the peers, and cut the direct connections
+			return "", errScopeUnknown
 		}
 	}
 	if offReason == "" {
@@ -260,16 +263,25 @@ func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) 
 	servers := slices.DeleteFunc(slices.Clone(req.GetCluster().GetDnsServers()), func(s string) bool { return !slices.Contains(resp.GetDnsServers(), s) })
 	c.dnsServers.Store(&servers)
 	c.takeSnapshot()
-	found := warnings{}
-	for _, w := range resp.GetWarnings()[:min(len(resp.GetWarnings()), maxHostWarnings)] {
-		reason := networkpb.ReasonClusterNetworkFailed
-		if w.GetReason() == networkpb.ReasonOverlap {
-			reason = networkpb.ReasonOverlap
+	c.siteMetrics.peers.Set(float64(len(req.GetCluster().GetSitePeers())))
+	c.reportHostWarnings(resp.GetWarnings())
+	return nil
+}
+
+// reportHostWarnings accepts only known reasons, because alerts match on them.
+func (c *Controller) reportHostWarnings(all []*networkpb.Warning) {
+	found, blocked := warnings{}, 0.0
+	for _, w := range all[:min(len(all), maxHostWarnings)] {
+		reason := w.GetReason()
+		if reason == networkpb.ReasonDirectPathBlocked {
+			blocked = 1
+		} else if reason != networkpb.ReasonOverlap {
+			reason = networkpb.ReasonClusterNetworkFailed
 		}
 		found.add(reason, "%s", w.GetMessage())
 	}
+	c.siteMetrics.blocked.Set(blocked)
 	c.hostWarnings = c.report(c.hostWarnings, found)
-	return nil
 }
 
 const maxHostWarnings = 16

@@ -4,16 +4,36 @@
 package node
 
 import (
+	"cmp"
+	"fmt"
 	"net/netip"
+	"slices"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // site is the host's part in direct traffic, as of the last inspection.
 type site struct {
-	// address is the host's validated address in the LAN.
+	// address is the host's validated address in the LAN. If it is invalid, problem has the reason and the remedy.
 	address netip.Addr
+	problem string
+}
+
+// siteOf validates the host's report. The other hosts of the site send packets to the address, if their own --site-cidr contains it.
+func (s *Settings) siteOf(host *networkpb.InspectResponse) site {
+	switch addr, err := netip.ParseAddr(host.GetSiteAddress()); {
+	case host.GetSiteAddress() == "":
+		return site{problem: cmp.Or(host.GetSiteProblem(), "its owner has not allowed it: set --site-cidr on the host, and upgrade tombolo host if it lacks that flag")}
+	case err != nil || !services.Dialable(addr) || networkpb.Contains(slices.Concat(WholePool(s.Pool), s.PodCIDRs), addr):
+		return site{problem: fmt.Sprintf("its address %q is not a unicast address outside the pod network: correct --site-cidr on the host", host.GetSiteAddress())}
+	case !s.allows(addr):
+		return site{problem: fmt.Sprintf("its address %s is outside --allowed-host-cidrs: add the LAN to that flag", addr)}
+	default:
+		return site{address: addr}
+	}
 }
 
 // peers returns the hosts that the named node's host reaches directly. The directory may still have the record of an earlier host.
@@ -22,4 +42,26 @@ func (s site) peers(directory *peer.Directory, node string) []*networkpb.SitePee
 		return nil
 	}
 	return directory.SitePeers(node)
+}
+
+// reportSite records an event if the Node names a site in which its host cannot take part.
+func (c *Controller) reportSite() {
+	node := c.opts.Node()
+	if node == nil || c.offReason == nil || c.claimPending {
+		return
+	}
+	problem, found := c.site.problem, warnings{}
+	switch {
+	case *c.offReason != "":
+		problem = *c.offReason
+	case problem != "":
+	case c.peerPort == 0 || !c.hostAccepts:
+		problem = "its pods accept no connections from other hosts: enable --peer-port and the built-in pod network"
+	case c.peers == nil:
+		problem = "the node cannot find them: grant list and watch on nodes and on leases in kube-node-lease"
+	}
+	if name := node.Labels[nodelabel.Site]; name != "" && problem != "" {
+		found.add(networkpb.ReasonSiteNotJoined, "The host has no direct traffic with the other hosts of site %s: %s", name, problem)
+	}
+	c.siteWarnings = c.report(c.siteWarnings, found)
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // Group is a list of informers that start together.
@@ -83,8 +84,8 @@ func strip(object any) {
 	case *v1.Node:
 		meta := identity(&o.ObjectMeta)
 		meta.Annotations = map[string]string{networkpb.AnnotationPeer: o.Annotations[networkpb.AnnotationPeer]}
-		if site := o.Labels[networkpb.LabelSite]; site != "" {
-			meta.Labels = map[string]string{networkpb.LabelSite: site}
+		if site := o.Labels[nodelabel.Site]; site != "" {
+			meta.Labels = map[string]string{nodelabel.Site: site}
 		}
 		*o = v1.Node{
 			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},

@@ -11,8 +11,6 @@ import (
 const (
 	// LabelPodCIDR marks the Lease with which a node claims a block. The annotation of the same name holds the block.
 	LabelPodCIDR = "tombolo.dev/pod-cidr"
-	// LabelSite names a Node's site. It is the consent of the cluster's owner to direct traffic between the hosts of that site.
-	LabelSite = "tombolo.dev/site"
 	// AnnotationPeer holds a Node's peer.Record.
 	AnnotationPeer = "tombolo.dev/peer"
 )

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // RecordVersion is the format version of Record. A record with another version is ignored.
@@ -44,7 +45,7 @@ type Record struct {
 // Member is a node with the pod CIDRs that it rightfully holds.
 type Member struct {
 	Name string
-	// Site is the value of the Node's LabelSite.
+	// Site is the value of the Node's label nodelabel.Site.
 	Site string
 	Record
 }
@@ -74,7 +75,7 @@ func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip
 	for _, node := range slices.SortedFunc(slices.Values(nodes), func(a, b *v1.Node) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	}) {
-		member := &Member{Name: node.Name, Site: node.Labels[networkpb.LabelSite]}
+		member := &Member{Name: node.Name, Site: node.Labels[nodelabel.Site]}
 		if json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &member.Record) != nil || member.Version != RecordVersion {
 			continue
 		}
@@ -134,7 +135,11 @@ func (d *Directory) SitePeers(name string) (peers []*networkpb.SitePeer) {
 	}
 	for _, m := range d.byName {
 		if m.inSite() && m.Site == own.Site && m.SitePolicy == own.SitePolicy && m.SiteAddress != own.SiteAddress {
-			peers = append(peers, &networkpb.SitePeer{Node: m.Name, Address: m.SiteAddress.String(), PodCidrs: networkpb.Strings(m.PodCIDRs)})
+			peers = append(peers, &networkpb.SitePeer{
+				Node:     m.Name,
+				Address:  m.SiteAddress.String(),
+				PodCidrs: networkpb.Strings(m.PodCIDRs),
+			})
 		}
 	}
 	slices.SortFunc(peers, func(a, b *networkpb.SitePeer) int { return cmp.Compare(a.GetNode(), b.GetNode()) })

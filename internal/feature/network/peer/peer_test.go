@@ -55,6 +55,40 @@ func leaseOf(named, block, holder string) *coordinationv1.Lease {
 	}
 }
 
+func TestSitePeersNeedBothConsents(t *testing.T) {
+	var nodes []*v1.Node
+	add := func(name, key, site, address string, edit func(*Record)) {
+		record := Record{Address: netip.MustParseAddrPort("10.244.0.2:8471")}
+		record.SiteAddress, _ = netip.ParseAddr(address)
+		if edit != nil {
+			edit(&record)
+		}
+		node := nodeOf(t, name, 1, record, fmt.Sprintf("10.251.%d.0/24", len(nodes)))
+		node.Labels = map[string]string{key: site}
+		nodes = append(nodes, node)
+	}
+	const label = "tombolo.dev/site"
+	add("a", label, "berlin", "192.168.1.1", nil)
+	add("b", label, "berlin", "192.168.1.2", nil)
+	add("other-site", label, "paris", "192.168.1.3", nil)
+	add("plain-label-1", "site", "berlin", "192.168.1.4", nil)
+	add("plain-label-2", "site", "berlin", "192.168.1.5", nil)
+	add("no-consent", label, "berlin", "", nil)
+	add("loopback", label, "berlin", "127.0.0.1", nil)
+	add("no-inbound", label, "berlin", "192.168.1.6", func(r *Record) { r.Address = netip.AddrPort{} })
+	add("other-policy", label, "berlin", "192.168.1.7", func(r *Record) { r.SitePolicy = true })
+	d := NewDirectory(nodes, nil, pool)
+	for _, node := range append(nodes, &v1.Node{}) {
+		var got string
+		for _, p := range d.SitePeers(node.Name) {
+			got += fmt.Sprintf("%s %s %s", p.GetNode(), p.GetAddress(), p.GetPodCidrs())
+		}
+		if want := map[string]string{"a": "b 192.168.1.2 [10.251.1.0/24]", "b": "a 192.168.1.1 [10.251.0.0/24]"}[node.Name]; got != want {
+			t.Errorf("the peers of %q are %q, want %q", node.Name, got, want)
+		}
+	}
+}
+
 func TestNodeCannotTakeAnotherNodesAddresses(t *testing.T) {
 	d := NewDirectory([]*v1.Node{
 		nodeOf(t, "holder", 5, Record{}, "10.251.1.0/24"), nodeOf(t, "thief", 1, Record{}, "10.251.1.0/24", "10.251.1.128/25"),

@@ -109,9 +109,13 @@ func (b *builder) endpoints(service *v1.Service, own []*discoveryv1.EndpointSlic
 
 func (b *builder) endpoint(slice *discoveryv1.EndpointSlice, e *discoveryv1.Endpoint, address netip.AddrPort, local bool) endpoint {
 	return endpoint{
-		address: address, local: local, site: !local && networkpb.Contains(b.site, address.Addr()), ready: ptr.Deref(e.Conditions.Ready, true),
+		address:  address,
+		local:    local,
+		site:     !local && networkpb.Contains(b.site, address.Addr()),
+		ready:    ptr.Deref(e.Conditions.Ready, true),
 		draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
-		hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}), target: e.TargetRef,
+		hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}),
+		target:   e.TargetRef,
 		readyOnHost: local && isPod(e.TargetRef) && !ptr.Deref(e.Conditions.Terminating, false) &&
 			slice.Labels[discoveryv1.LabelManagedBy] == sliceController &&
 			slices.Contains(b.ready[e.TargetRef.Namespace+"/"+e.TargetRef.Name], address.Addr()),

@@ -135,3 +135,25 @@ func TestClusterNetworkOff(t *testing.T) {
 		t.Errorf("request = %v, want %v", got, want)
 	}
 }
+
+func TestSiteSurvivesANewPodIP(t *testing.T) {
+	const old, moved, neighbor = "10.0.0.2", "10.0.0.7", "10.0.1.2"
+	request := func(own string, services ...*networkpb.LocalService) *networkpb.ConfigureRequest {
+		return &networkpb.ConfigureRequest{
+			Cluster: &networkpb.Cluster{
+				SitePeers: []*networkpb.SitePeer{{Node: "b", Address: "192.168.1.2", PodCidrs: []string{"10.0.1.0/24"}}}, LocalServices: services,
+			},
+			Filter: &networkpb.Filter{Ingress: []*networkpb.FilterRule{{
+				Sources: &networkpb.Addresses{Pods: []string{neighbor}}, Destinations: &networkpb.Addresses{Pods: []string{own}},
+			}}},
+		}
+	}
+	n := Network{Owners: map[netip.Addr]types.UID{ip(old): "a"}, Local: Local{Services: []Service{{
+		Frontend:  netip.MustParseAddrPort("10.96.0.5:80"),
+		Endpoints: []Endpoint{{Address: ip(old), Port: 80, Ready: true}, {Address: ip(neighbor), Port: 80, Ready: true}, {Address: ip("10.0.1.3"), Port: 80}},
+	}}}}
+	want := request(moved, &networkpb.LocalService{Frontend: "10.96.0.5:80", Backends: []string{moved + ":80"}, SiteBackends: []string{neighbor + ":80"}})
+	if diff := cmp.Diff(want, requestFor(t, n, request(old), []Pod{pod("a", nil, moved)}), protocmp.Transform()); diff != "" {
+		t.Error(diff)
+	}
+}

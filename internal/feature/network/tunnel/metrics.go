@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -34,6 +35,9 @@ var (
 // Metrics counts the traffic of all tunnels of a process. The host also reports DNS queries and flow limit resets to the node,
 // because a host behind ssh:// or NAT cannot be scraped.
 type Metrics struct {
+	// Warned is set when the peer reports a warning. The node fetches the warnings from the host, and resets it.
+	Warned atomic.Bool
+
 	flows                         *prometheus.GaugeVec
 	total, resets, dials, queries *prometheus.CounterVec
 	sent, received                prometheus.Counter
@@ -98,6 +102,9 @@ func (m *Metrics) addReport(report *networkpb.Report) {
 		if slices.Contains(dnsResults, DNSResult(result)) {
 			m.queries.WithLabelValues(result).Add(float64(count))
 		}
+	}
+	if len(report.GetWarnings()) > 0 {
+		m.Warned.Store(true)
 	}
 	if count := report.GetOverLimit(); count > 0 {
 		m.resets.WithLabelValues(reasonLabel(networkpb.Reason_REASON_FLOW_LIMIT)).Add(float64(count))

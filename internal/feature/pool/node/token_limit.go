@@ -52,7 +52,7 @@ type TokenLimit struct {
 func (l TokenLimit) Check() error {
 	problems := nodelabel.Check("labels", l.Labels)
 	for _, key := range slices.Sorted(maps.Keys(l.Labels)) {
-		if slices.Contains(builtInLabels, key) || nodelabel.InDomain(key, "tombolo.dev") {
+		if slices.Contains(builtInLabels, key) || nodelabel.InDomain(key, "tombolo.dev") && key != nodelabel.Site {
 			problems = append(problems, fmt.Errorf("--labels %q: this label is reserved for Tombolo: use another key", key))
 		}
 	}

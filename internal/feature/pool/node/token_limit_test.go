@@ -42,6 +42,7 @@ func TestTokenLimitCheck(t *testing.T) {
 		want  string
 	}{
 		{TokenLimit{}, ""},
+		{one("tombolo.dev/site", "berlin"), ""},
 		{TokenLimit{Uses: maxUses, Labels: berlin}, ""},
 		{one("node.kubernetes.io/instance-type", "nuc"), ""},
 		{one("nottombolo.dev/a", "b"), ""},

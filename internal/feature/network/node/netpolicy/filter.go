@@ -16,14 +16,17 @@ import (
 // message and one nftables transaction.
 const maxPolicyRules = 4096
 
-// Filter returns what the policies allow among the pods at local, and between them and addresses that belong to no pod. A pod may
-// query dnsServers if it may send to one of their endpoints. Equal inputs give equal messages.
-func (e *Evaluator) Filter(local []netip.Addr, dnsServers []string, dnsEndpoints []netip.AddrPort) *networkpb.Filter {
+// Filter returns what the policies allow among the pods at local, and between them and the pods in the CIDRs of site or addresses that
+// belong to no pod. A pod may query dnsServers if it may send to one of their endpoints. Equal inputs give equal messages.
+func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers []string, dnsEndpoints []netip.AddrPort) *networkpb.Filter {
 	local = slices.SortedFunc(slices.Values(local), netip.Addr.Compare)
 	f := &networkpb.Filter{DnsServers: dnsServers}
+	inSite := where(slices.Collect(maps.Keys(e.pods)), func(addr netip.Addr) bool { return networkpb.Contains(site, addr) })
+	slices.SortFunc(inSite, netip.Addr.Compare)
+	direct := slices.Concat(local, inSite)
 	var openIngress, openEgress []netip.Addr
-	f.Ingress, openIngress = e.filterRules(e.ingress, true, local)
-	f.Egress, openEgress = e.filterRules(e.egress, false, local)
+	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct)
+	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct)
 	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
 	f.DnsClients = networkpb.Strings(where(local, func(pod netip.Addr) bool {
 		return slices.Contains(openEgress, pod) || slices.ContainsFunc(dnsEndpoints, func(to netip.AddrPort) bool {
@@ -37,8 +40,11 @@ func where(addresses []netip.Addr, keep func(netip.Addr) bool) []netip.Addr {
 	return slices.DeleteFunc(slices.Clone(addresses), func(addr netip.Addr) bool { return !keep(addr) })
 }
 
-// filterRules returns the rules of one direction, and the pods that no policy of that direction selects.
-func (e *Evaluator) filterRules(direction map[string][]policy, ingress bool, local []netip.Addr) (rules []*networkpb.FilterRule, open []netip.Addr) {
+// filterRules returns the rules of one direction, and the local pods that no policy of that direction selects. direct holds the pods
+// that the local ones reach without the link, including themselves.
+func (e *Evaluator) filterRules(
+	direction map[string][]policy, ingress bool, local, direct []netip.Addr,
+) (rules []*networkpb.FilterRule, open []netip.Addr) {
 	isolated := map[netip.Addr]bool{}
 	for _, namespace := range slices.Sorted(maps.Keys(direction)) {
 		for _, p := range direction[namespace] {
@@ -49,7 +55,7 @@ func (e *Evaluator) filterRules(direction map[string][]policy, ingress bool, loc
 			for _, addr := range subjects {
 				isolated[addr] = true
 			}
-			rules = append(rules, e.policyRules(&p, ingress, group{&networkpb.Addresses{Pods: networkpb.Strings(subjects)}, subjects}, local)...)
+			rules = append(rules, e.policyRules(&p, ingress, group{&networkpb.Addresses{Pods: networkpb.Strings(subjects)}, subjects}, direct)...)
 		}
 	}
 	for _, addr := range where(local, func(addr netip.Addr) bool { return isolated[addr] }) { // a pod reaches itself through a Service
@@ -60,10 +66,10 @@ func (e *Evaluator) filterRules(direction map[string][]policy, ingress bool, loc
 }
 
 // policyRules returns the rules of one policy, up to maxPolicyRules. What it leaves out is rejected.
-func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, local []netip.Addr) (rules []*networkpb.FilterRule) {
+func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct []netip.Addr) (rules []*networkpb.FilterRule) {
 	size := 0
 	for _, r := range p.rules {
-		for _, other := range e.groups(p, r.peers, local) {
+		for _, other := range e.groups(p, r.peers, direct) {
 			sources, destinations := subjects, other
 			if ingress {
 				sources, destinations = other, subjects
@@ -78,19 +84,19 @@ func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, local [
 	return rules
 }
 
-// group is one side of a filter rule, with the local pods that it includes.
+// group is one side of a filter rule, with the pods of the host and its site that it includes.
 type group struct {
 	addresses *networkpb.Addresses
 	pods      []netip.Addr
 }
 
 // groups returns the peers of a rule that matter on the host.
-func (e *Evaluator) groups(p *policy, peers []peer, local []netip.Addr) (groups []group) {
+func (e *Evaluator) groups(p *policy, peers []peer, direct []netip.Addr) (groups []group) {
 	if len(peers) == 0 {
-		return []group{{nil, local}}
+		return []group{{nil, direct}}
 	}
 	for _, peer := range peers {
-		pods := where(local, func(addr netip.Addr) bool { return e.matches(p, peer, addr) })
+		pods := where(direct, func(addr netip.Addr) bool { return e.matches(p, peer, addr) })
 		if peer.block != nil && peer.block.cidr.IsValid() {
 			groups = append(groups, group{&networkpb.Addresses{
 				Cidr:   peer.block.cidr.String(),

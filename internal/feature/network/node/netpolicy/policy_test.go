@@ -44,8 +44,8 @@ func evaluator(t *testing.T, specs ...string) *Evaluator {
 	return New(policies, namespaces, pods)
 }
 
-// filterAllows interprets a filter as the host's rules do.
-func filterAllows(f *networkpb.Filter, protocol networkpb.Protocol, source netip.Addr, to netip.AddrPort) bool {
+// filterAllows interprets the filters of the source's and the destination's host as their rules do.
+func filterAllows(out, f *networkpb.Filter, protocol networkpb.Protocol, source netip.Addr, to netip.AddrPort) bool {
 	in := func(a *networkpb.Addresses, addr netip.Addr) bool {
 		if a.GetCidr() == "" {
 			return a == nil || slices.Contains(a.GetPods(), addr.String())
@@ -58,7 +58,7 @@ func filterAllows(f *networkpb.Filter, protocol networkpb.Protocol, source netip
 			return in(r.GetSources(), source) && in(r.GetDestinations(), to.Addr()) && portRange{r.GetProtocol(), r.GetPort(), r.GetEndPort()}.contains(protocol, to.Port())
 		})
 	}
-	return passes(source, f.GetOpenEgress(), f.GetEgress()) && passes(to.Addr(), f.GetOpenIngress(), f.GetIngress())
+	return passes(source, out.GetOpenEgress(), out.GetEgress()) && passes(to.Addr(), f.GetOpenIngress(), f.GetIngress())
 }
 
 func TestPoliciesAndTheirFilterAgree(t *testing.T) {
@@ -94,7 +94,13 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := evaluator(t, tc.specs...)
-			filter := e.Filter(local, nil, nil)
+			filter := e.Filter(local, nil, nil, nil)
+			// In a site, each pod has a host of its own, which filters only that pod's end of a flow.
+			hosts := map[netip.Addr]*networkpb.Filter{}
+			for _, pod := range local {
+				others := slices.DeleteFunc(slices.Clone(local), func(addr netip.Addr) bool { return addr == pod })
+				hosts[pod] = e.Filter([]netip.Addr{pod}, []netip.Prefix{netip.PrefixFrom(others[0], 32), netip.PrefixFrom(others[1], 32)}, nil, nil)
+			}
 			var denied []string
 			for from, source := range addresses {
 				for to, destination := range addresses {
@@ -103,8 +109,9 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 					}
 					for _, protocol := range []networkpb.Protocol{tcp, udp} {
 						for _, target := range []netip.AddrPort{netip.AddrPortFrom(destination, 80), netip.AddrPortFrom(destination, 81)} {
-							if flow, host := e.Allows(protocol, source, target), filterAllows(filter, protocol, source, target); flow != host {
-								t.Errorf("%s from %s to %s: the node allows %t, the host %t", protocol, from, target, flow, host)
+							flow, host := e.Allows(protocol, source, target), filterAllows(filter, filter, protocol, source, target)
+							if site := filterAllows(hosts[source], hosts[destination], protocol, source, target); flow != host || flow != site {
+								t.Errorf("%s from %s to %s: the node allows %t, one host %t, a site %t", protocol, from, target, flow, host, site)
 							}
 						}
 					}
@@ -119,7 +126,7 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 
 func TestOnlyPodsThatMayReachTheDNSEndpointsUseTheCache(t *testing.T) {
 	e := evaluator(t, `{policyTypes: [Egress]}`, `{podSelector: {matchLabels: {app: b}}, policyTypes: [Egress], egress: [{ports: [{protocol: UDP, port: 53}]}]}`)
-	filter := e.Filter([]netip.Addr{addresses["x/a"], addresses["x/b"], addresses["y/a"]}, []string{"10.96.0.10"}, []netip.AddrPort{netip.MustParseAddrPort("10.244.0.2:53")})
+	filter := e.Filter([]netip.Addr{addresses["x/a"], addresses["x/b"], addresses["y/a"]}, nil, []string{"10.96.0.10"}, []netip.AddrPort{netip.MustParseAddrPort("10.244.0.2:53")})
 	if got := filter.GetDnsClients(); !slices.Equal(got, []string{"10.251.0.3", "10.251.0.4"}) {
 		t.Errorf("DNS clients: %v", got)
 	}

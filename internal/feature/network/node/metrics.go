@@ -1,0 +1,26 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "github.com/prometheus/client_golang/prometheus"
+
+// siteMetrics describe the direct traffic within the site, as of the host's last response.
+type siteMetrics struct{ peers, blocked prometheus.Gauge }
+
+// newSiteMetrics registers the metrics, unless registerer is nil.
+func newSiteMetrics(registerer prometheus.Registerer) siteMetrics {
+	m := siteMetrics{
+		peers: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "tombolo_network_site_peers", Help: "Number of other hosts in the host's site.",
+		}),
+		blocked: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "tombolo_network_site_blocked",
+			Help: "1 if traffic to a host of the site crosses the link, because the direct path is blocked.",
+		}),
+	}
+	if registerer != nil {
+		registerer.MustRegister(m.peers, m.blocked)
+	}
+	return m
+}
