@@ -107,7 +107,10 @@ func New(o Options) *Agent {
 }
 
 // Service returns the agent's NetworkService under the host's policy.
-func (a *Agent) Service(policy Policy) *Service { return &Service{&service{agent: a, policy: policy}} }
+func (a *Agent) Service(policy Policy) *Service {
+	a.enforceSiteConsent(policy)
+	return &Service{&service{agent: a, policy: policy}}
+}
 
 // Service is a NetworkService that is ready to be registered.
 type Service struct{ server *service }

@@ -154,6 +154,9 @@ func (a *Agent) useRouter(config router.Config) error {
 	if !a.maintaining {
 		a.maintaining = true
 		a.running.Go(a.maintain)
+		if a.opts.SiteCIDR.IsValid() {
+			a.running.Go(a.watchSite)
+		}
 	}
 	return nil
 }

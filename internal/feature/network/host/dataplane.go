@@ -30,6 +30,11 @@ type dataPlane struct {
 	redirects    router.Redirects
 	redirector   router.Redirector
 	remoteUsable bool
+	// plan is the argument of the last update, which a change of the site's paths repeats.
+	plan *plan
+	site site
+	// siteWarnings holds the messages that the node has been sent.
+	siteWarnings map[string]bool
 }
 
 func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networkpb.ConfigureResponse, error) {
@@ -39,7 +44,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 	}
 	p, err := makePlan(cluster, surroundings{
 		podCIDRs: a.router.Config().PodCIDRs, subnets: subnets, routes: a.router.Routes,
-		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort,
+		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort, siteLAN: a.siteLAN(policy),
 	})
 	if err != nil {
 		return nil, err
@@ -69,7 +74,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 	a.renewRemoteLocked()
 	return &networkpb.ConfigureResponse{
 		DnsServers: networkpb.Strings(p.capture.DNSServers),
-		Warnings:   p.warnings,
+		Warnings:   slices.Concat(p.warnings, a.plane.site.warnings()),
 		HostRoutes: len(p.hostRoutes) > 0,
 	}, nil
 }
@@ -84,7 +89,7 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}}
+	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}, site: site{router: a.router, clock: a.opts.Clock}}
 	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
 		Session: func() *tunnel.Session { return a.datagrams.Load().current() },
 		Zone:    d.zone.Load, HostServers: dnsproxy.HostServers, Count: a.metrics.DNSQuery, Clock: a.opts.Clock,
@@ -94,13 +99,16 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 
 // update applies the parts of a plan that changed. The rules precede the routes, so that newly captured traffic finds them.
 func (d *dataPlane) update(p *plan) (err error) {
-	if previous := d.zone.Load(); !reflect.DeepEqual(previous, &p.zone) {
-		if err := dnsproxy.SaveZone(&p.zone); err != nil {
-			return err
-		}
-		d.zone.Store(&p.zone)
+	d.plan = p
+	if err := d.setZone(&p.zone); err != nil {
+		return err
 	}
-	old, next := d.applied, &p.capture
+	rerouted, err := d.site.apply(p.site)
+	if err != nil {
+		return err
+	}
+	old, next := d.applied, new(p.capture)
+	next.Services = d.site.split(next.Services)
 	all := old == nil
 	if d.applied = nil; all {
 		old = &router.Capture{}
@@ -120,7 +128,7 @@ func (d *dataPlane) update(p *plan) (err error) {
 			return err
 		}
 	}
-	if all || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
+	if all || rerouted || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
 		if err := d.router.SetCaptureRoutes(next.Prefixes, next.Ports...); err != nil {
 			return err
 		}
@@ -137,12 +145,27 @@ func (d *dataPlane) update(p *plan) (err error) {
 	return nil
 }
 
-// repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
-func (d *dataPlane) repair() error {
-	if d.applied == nil {
+func (d *dataPlane) setZone(zone *dnsproxy.Zone) error {
+	if reflect.DeepEqual(d.zone.Load(), zone) {
 		return nil
 	}
-	err := errors.Join(d.router.SetBridgeRoutes(d.applied.Prefixes, d.applied.Ports), d.redirector.Set(d.redirects))
+	err := dnsproxy.SaveZone(zone)
+	if err == nil {
+		d.zone.Store(zone)
+	}
+	return err
+}
+
+// repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
+func (d *dataPlane) repair() (err error) {
+	if len(d.plan.site.Peers) > 0 { // the host's address or MTU may have changed too
+		d.site.applied = nil
+		err = d.update(d.plan)
+	}
+	if d.applied == nil {
+		return err
+	}
+	err = errors.Join(err, d.router.SetBridgeRoutes(d.applied.Prefixes, d.applied.Ports), d.redirector.Set(d.redirects))
 	if len(d.hostRoutes) > 0 {
 		err = errors.Join(err, d.router.SetHostRoutes(d.hostRoutes))
 	}
@@ -150,7 +173,7 @@ func (d *dataPlane) repair() error {
 }
 
 func (d *dataPlane) hasRemoteBackends() bool {
-	return d.applied != nil && slices.ContainsFunc(d.applied.Services, func(s router.Service) bool { return s.Remote > 0 })
+	return d.applied != nil && slices.ContainsFunc(d.applied.Services, func(s router.Service) bool { return s.Remote > 0 || len(s.Relayed) > 0 })
 }
 
 // setRemote renews the remote backends of Services that also have local ones, or moves their traffic to the local ones.
@@ -168,6 +191,7 @@ func (d *dataPlane) setRemote(usable bool) error {
 }
 
 func (d *dataPlane) close() {
+	d.site.probing.Wait()
 	d.proxy.Close()
 	d.closeDNS()
 }

@@ -140,6 +140,7 @@ func (a *Agent) inspect(ctx context.Context, policy Policy) (*networkpb.InspectR
 		PodNetwork: s.kind, InstallProblem: s.installProblem, CaptureProblem: s.captureProblem, Subnets: networkpb.Strings(subnets),
 		Ipv6: router.SupportsIPv6(), MissingPlugins: s.network.Missing, BinDirs: s.runtime.BinDirs,
 	}
+	resp.SiteAddress, resp.SiteProblem = a.siteAddress(s, policy)
 	if s.kind == networkpb.PodNetwork_POD_NETWORK_BUILT_IN {
 		resp.PodCidrs = networkpb.Strings(s.network.PodCIDRs)
 	}

@@ -57,6 +57,7 @@ type machine struct {
 	cni       cri.CNIConfig
 	sandboxes []*runtimeapi.PodSandbox
 	policy    networkhost.Policy
+	siteCIDR  netip.Prefix
 	client    networkpb.NetworkServiceClient
 	stop      func()
 	tunnels   *networknode.Tunnels
@@ -95,6 +96,7 @@ func (m *machine) SandboxStatus(context.Context, string) (*runtimeapi.PodSandbox
 func (m *machine) start() {
 	agent := networkhost.New(networkhost.Options{
 		RootDir: rootDir, Program: "/proc/self/exe", Runtime: m, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(m.Output(), nil)),
+		SiteCIDR: m.siteCIDR,
 	})
 	server, listener := grpc.NewServer(grpc.WaitForHandlers(true)), bufconn.Listen(1<<20)
 	agent.Service(m.policy).Register(server)

@@ -24,6 +24,7 @@ type plan struct {
 	// hostRoutes are the captured prefixes that the host's own traffic is routed to.
 	hostRoutes []netip.Prefix
 	redirects  router.Redirects
+	site       router.Site
 	zone       dnsproxy.Zone
 	warnings   []*networkpb.Warning
 }
@@ -32,6 +33,8 @@ type plan struct {
 type surroundings struct {
 	podCIDRs, subnets, allowed []netip.Prefix
 	hostRoutes                 bool // whether the policy allows them
+	// siteLAN is invalid unless the owner allows direct traffic.
+	siteLAN netip.Prefix
 	// nodePort is Policy.NodePort.
 	nodePort func(uint16) bool
 	// routes reports whether the router has the IP family of an address.
@@ -55,6 +58,7 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 	}
 	services := slices.Clone(p.capture.Prefixes)
 	p.addDestinations("pods of other nodes", pods, host)
+	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
 	if cluster.GetHostRoutes() {
 		p.addHostRoutes(host)
 	}
@@ -66,11 +70,14 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
-	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster)); err != nil {
+	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster),
+		p.addPeers(cluster.GetSitePeers(), services, host)); err != nil {
 		return nil, err
 	}
 	for _, local := range cluster.GetLocalServices() {
 		service, err := parseService(local)
+		// The flows to a backend that is not captured would leave by the host's default route.
+		service.Relayed = slices.DeleteFunc(service.Relayed, func(b netip.AddrPort) bool { return !networkpb.Contains(capturedPods, b.Addr()) })
 		switch {
 		case err != nil:
 			return nil, err
@@ -178,17 +185,18 @@ func (p *plan) warn(reason, format string, args ...any) {
 
 func parseService(local *networkpb.LocalService) (router.Service, error) {
 	addresses, err := networkpb.Parse(append([]string{local.GetFrontend()}, local.GetBackends()...), netip.ParseAddrPort)
-	if err != nil {
+	inSite, siteErr := networkpb.Parse(local.GetSiteBackends(), netip.ParseAddrPort)
+	if err := errors.Join(err, siteErr); err != nil {
 		return router.Service{}, err
 	}
 	s := router.Service{
-		Protocol: router.TCP, Frontend: addresses[0], Backends: addresses[1:], Remote: local.GetRemoteBackends(),
+		Protocol: router.TCP, Frontend: addresses[0], Backends: addresses[1:], Relayed: inSite, Remote: local.GetRemoteBackends(),
 		Affinity: time.Duration(local.GetAffinitySeconds()) * time.Second,
 	}
 	if local.GetProtocol() == networkpb.Protocol_PROTOCOL_UDP {
 		s.Protocol = router.UDP
 	}
-	if len(s.Backends) == 0 || slices.ContainsFunc(s.Backends, func(b netip.AddrPort) bool {
+	if all := slices.Concat(s.Backends, inSite); len(all) == 0 || slices.ContainsFunc(all, func(b netip.AddrPort) bool {
 		return b.Addr().Is4() != s.Frontend.Addr().Is4() || !b.Addr().IsGlobalUnicast()
 	}) {
 		return s, fmt.Errorf("the backends of %s must be unicast addresses of its IP family: %w", s.Frontend, errdefs.ErrInvalidArgument)

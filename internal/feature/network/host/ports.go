@@ -90,10 +90,11 @@ func (p *plan) addKubelet(texts []string, host surroundings) error {
 // addNodePort leads a port of the host's addresses to a Service's local backends.
 func (p *plan) addNodePort(s router.Service, host surroundings) {
 	switch port := s.Frontend.Port(); {
+	case len(s.Backends) == 0: // a peer accepts only the sources in this host's pod CIDRs
 	case len(host.podCIDRs) == 0 || host.nodePort == nil || !host.nodePort(port):
 		p.warn(networkpb.ReasonClusterNetworkFailed, "The host does not serve NodePort %d: it needs the built-in pod network, and the port in allow.network.nodePorts if it has a policy", port)
 	case host.routes(s.Frontend.Addr()):
-		s.Frontend, s.Remote = netip.AddrPortFrom(router.UplinkAddress(s.Frontend.Addr()), port), 0
+		s.Frontend, s.Relayed, s.Remote = netip.AddrPortFrom(router.UplinkAddress(s.Frontend.Addr()), port), nil, 0
 		p.capture.Services, p.redirects.NodePorts = append(p.capture.Services, s), append(p.redirects.NodePorts, s)
 	}
 }

@@ -42,6 +42,8 @@ const (
 	markUnserved = 4
 	// markCaptured is the conntrack mark of a flow that belongs to the proxy.
 	markCaptured = 5
+	// markDirect is the conntrack mark of a flow to a peer of the site that does not cross the link.
+	markDirect = 6
 )
 
 // Capture selects the cluster traffic that the router keeps from the host.
@@ -80,7 +82,7 @@ func (r *Router) SetCaptureRules(c Capture) error {
 
 // ClearCapture stops capturing.
 func (r *Router) ClearCapture() error {
-	return errors.Join(r.SetHostRoutes(nil), r.SetCaptureRoutes(nil), ClearRedirects(), r.Do(func() error {
+	return errors.Join(r.ClearSite(netip.Prefix{}), r.SetHostRoutes(nil), r.SetCaptureRoutes(nil), ClearRedirects(), r.Do(func() error {
 		return applyRules(func(conn *nftables.Conn) { deleteTable(conn, captureTable); deleteTable(conn, destinationTable) })
 	}))
 }
@@ -120,6 +122,10 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 
 func conntrackMarkIs(mark uint32) term {
 	return term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}, equal(native(mark))}
+}
+
+func setConntrackMark(mark uint32) term {
+	return term{&expr.Immediate{Register: 1, Data: native(mark)}, &expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}}
 }
 
 // deliverMarked routes the packets with these marks to the router itself, whatever their destination. It runs inside the namespace.

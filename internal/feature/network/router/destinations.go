@@ -13,6 +13,8 @@ import (
 	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
 const (
@@ -41,8 +43,17 @@ func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) e
 		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports) }); err != nil {
 			return err
 		}
-		// The local routes serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink.
-		return syncRoutes(unix.RT_TABLE_LOCAL, prefixes, func(p netip.Prefix) netlink.Route {
+		peers, err := siteCIDRs()
+		if err != nil {
+			return fmt.Errorf("listing the routes to the site's peers: %w", err)
+		}
+		// The local routes serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink. They would
+		// take precedence over the routes to the site's peers.
+		var local []netip.Prefix
+		for _, p := range prefixes {
+			local = append(local, networkpb.Subtract(p, peers)...)
+		}
+		return syncRoutes(unix.RT_TABLE_LOCAL, local, func(p netip.Prefix) netlink.Route {
 			return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
 		})
 	})
@@ -103,13 +114,14 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 	}
 	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
 	accept := verdict(expr.VerdictAccept)
-	capture := slices.Concat(term{&expr.Immediate{
-		Register: 1,
-		Data:     native(markCaptured),
-	}, &expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}}, accept)
+	capture := slices.Concat(setConntrackMark(markCaptured), accept)
 	const reply = 1 // IP_CT_DIR_REPLY
 	c.add(term{&expr.Ct{Register: 1, Key: expr.CtKeyDIRECTION}, equal([]byte{reply})}, accept)
 	c.add(conntrackMarkIs(markCaptured), accept)
+	c.add(conntrackMarkIs(markDirect), accept)
+	// A direct flow whose peer has left must not follow the default route.
+	addChain(conn, table, "confine", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
+		add(outputIs(routerUplink), conntrackMarkIs(markDirect), not(inputIs(siteLink)), verdict(expr.VerdictDrop))
 
 	// Each prefix length has a hash set, because an interval set rejects overlapping CIDRs.
 	byLength := map[netip.Prefix][]nftables.SetElement{}

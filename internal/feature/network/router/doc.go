@@ -11,6 +11,9 @@
 // Captured destinations are local routes in the router, so their traffic never reaches the host's firewall or routing table.
 // With the owner's bridge CNI, an ip rule on the host sends that traffic from the bridge into the router.
 //
+// In a site, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether it takes
+// that path or is captured.
+//
 // All state is in RunDir and disappears at reboot, together with the kernel objects that it describes.
 //
 // # Concurrency

@@ -82,6 +82,9 @@ func (r *Router) writeFilter(f *Filter) error {
 			ingress.add(isEstablished(), accept)
 			egress.add(inputIs(routerUplink), accept)
 			ingress.add(outputIs(routerUplink), accept)
+			// The peer's router applies the policies of its own pods.
+			egress.add(inputIs(siteLink), accept)
+			ingress.add(outputIs(siteLink), accept)
 			for _, cidr := range r.config.PodCIDRs { // probes and hooks come from the host
 				ingress.add(inputIs(routerUplink), sourceIn(Single(HostAddress(cidr))), accept)
 			}

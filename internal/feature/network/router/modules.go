@@ -27,6 +27,7 @@ const (
 	ClusterNetwork
 	localBackends
 	gatewayNetwork
+	SiteNetwork
 	allFeatures = PodNetwork | ClusterNetwork | localBackends | gatewayNetwork
 )
 
@@ -43,8 +44,8 @@ type module struct {
 
 var (
 	nftablesModule = &module{name: "nf_tables", config: "CONFIG_NF_TABLES", try: tryNftables}
-	// fibModule is optional.
-	fibModule = &module{name: "nft_fib_inet", config: "CONFIG_NFT_FIB_INET", try: tryRule(destinationIsLocal())}
+	// fibModule is optional, except in a site.
+	fibModule = &module{name: "nft_fib_inet", config: "CONFIG_NFT_FIB_INET", neededBy: SiteNetwork, try: tryRule(destinationIsLocal())}
 
 	modules = []*module{
 		{name: "veth", config: "CONFIG_VETH", neededBy: PodNetwork | gatewayNetwork, try: tryVeth},
@@ -70,6 +71,8 @@ var (
 		},
 		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: ClusterNetwork | gatewayNetwork, try: tryQueue},
 		{name: "nft_numgen", config: "CONFIG_NFT_NUMGEN", neededBy: localBackends, try: tryRule(chance(1, 2))},
+		{name: "vxlan", config: "CONFIG_VXLAN", neededBy: SiteNetwork, try: tryVXLAN},
+		fibModule,
 	}
 )
 
@@ -108,6 +111,10 @@ func tryVeth(*nftables.Conn) error {
 	veth := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: "peer", PeerTxQLen: -1}
 	veth.Name = "probe"
 	return netlink.LinkAdd(veth)
+}
+
+func tryVXLAN(*nftables.Conn) error {
+	return netlink.LinkAdd(&netlink.Vxlan{LinkAttrs: netlink.LinkAttrs{Name: siteLink, TxQLen: -1}, VxlanId: siteVNI})
 }
 
 func tryPolicyRouting(*nftables.Conn) error {

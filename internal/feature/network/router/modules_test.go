@@ -56,7 +56,7 @@ func succeed(t *testing.T, err error) {
 var absentExpression = term{&expr.Target{Name: "ABSENT", Info: &xt.Unknown{}}}
 
 func hideModules(configs ...string) {
-	for _, m := range append(modules, fibModule) {
+	for _, m := range modules {
 		if slices.Contains(configs, m.config) {
 			m.try = tryRule(absentExpression)
 			m.found.Store(false)

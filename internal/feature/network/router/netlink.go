@@ -22,12 +22,14 @@ type family struct {
 	all                   netip.Prefix
 	// sourceOffset is the position of the source address in the IP header. The destination address follows it.
 	sourceOffset, size uint32
+	headerSize         int
 }
 
 var (
 	ipv4 = &family{
 		af:           unix.AF_INET,
 		sourceOffset: 12,
+		headerSize:   20,
 		size:         net.IPv4len,
 		all:          netip.MustParsePrefix("0.0.0.0/0"),
 		router:       netip.MustParsePrefix("169.254.84.1/30"),
@@ -38,6 +40,7 @@ var (
 	ipv6 = &family{
 		af:           unix.AF_INET6,
 		sourceOffset: 8,
+		headerSize:   40,
 		size:         net.IPv6len,
 		all:          netip.MustParsePrefix("::/0"),
 		router:       netip.MustParsePrefix("fd74:6f6d:626e::1/126"),
@@ -184,8 +187,15 @@ func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.P
 // deleteUDPConntrack deletes the UDP conntrack entries that match. UDP has no end of connection, so a busy client would otherwise
 // keep a translation that no longer applies.
 func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) error {
+	return deleteConntrack(func(flow *netlink.ConntrackFlow) bool {
+		return flow.Forward.Protocol == unix.IPPROTO_UDP &&
+			match(addrPort(flow.Forward.DstIP, flow.Forward.DstPort), addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort))
+	})
+}
+
+func deleteConntrack(match conntrackFilter) error {
 	for _, f := range supportedFamilies() {
-		_, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, netlink.InetFamily(f.af), udpFilter(match)) //nolint:gosec // AF_INET or AF_INET6
+		_, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, netlink.InetFamily(f.af), match) //nolint:gosec // AF_INET or AF_INET6
 		if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) {
 			return fmt.Errorf("deleting stale conntrack entries, which needs the kernel module nf_conntrack_netlink: %w", err)
 		}
@@ -193,13 +203,11 @@ func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) er
 	return nil
 }
 
-type udpFilter func(destination, backend netip.AddrPort) bool
+type conntrackFilter func(*netlink.ConntrackFlow) bool
 
-func (match udpFilter) MatchConntrackFlow(flow *netlink.ConntrackFlow) bool {
-	addrPort := func(ip net.IP, port uint16) netip.AddrPort {
-		addr, _ := netip.AddrFromSlice(ip)
-		return netip.AddrPortFrom(addr.Unmap(), port)
-	}
-	return flow.Forward.Protocol == unix.IPPROTO_UDP &&
-		match(addrPort(flow.Forward.DstIP, flow.Forward.DstPort), addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort))
+func (match conntrackFilter) MatchConntrackFlow(flow *netlink.ConntrackFlow) bool { return match(flow) }
+
+func addrPort(ip net.IP, port uint16) netip.AddrPort {
+	addr, _ := netip.AddrFromSlice(ip)
+	return netip.AddrPortFrom(addr.Unmap(), port)
 }

@@ -134,18 +134,18 @@ func isSYN() term {
 
 // clampMSS lowers the MSS of a forwarded SYN or SYN-ACK to what the routes to its destination and to its source can carry.
 func clampMSS() term {
-	const flagsOffset, syn, mssOption = 13, 0x02, 2
-	return append(protocolIs(unix.IPPROTO_TCP),
-		&expr.Payload{
-			DestRegister: 1,
-			Base:         expr.PayloadBaseTransportHeader,
-			Offset:       flagsOffset,
-			Len:          1,
-		}, masked([]byte{syn}), equal([]byte{syn}),
+	return lowerMSS(term{
 		&expr.Rt{Register: 1, Key: expr.RtTCPMSS},
 		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 2, Size: 2},
-		&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: mssOption, Offset: 2, Len: 2},
-	)
+	})
+}
+
+// lowerMSS sets the MSS of a SYN or SYN-ACK to the value that load puts into register 1. The kernel never raises it.
+func lowerMSS(load term) term {
+	const flagsOffset, syn, mssOption = 13, 0x02, 2
+	flags := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1}
+	return slices.Concat(protocolIs(unix.IPPROTO_TCP), term{flags, masked([]byte{syn}), equal([]byte{syn})},
+		load, term{&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: mssOption, Offset: 2, Len: 2}})
 }
 
 func snatTo(addr netip.Addr) term {

@@ -178,7 +178,13 @@ func Remove() error {
 		return err
 	}
 	defer unlock()
-	if err := errors.Join(tearDownHost(), revokeForwarding()); err != nil {
+	if namespace, err := Open(); err == nil { // the kernel would release the UDP port only when it has destroyed the namespace
+		defer namespace.Close()
+		if err := namespace.Do(func() error { return deleteLink(siteLink) }); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(tearDownHost(), deleteSiteTable(), revokeForwarding()); err != nil {
 		return err
 	}
 	if err := unix.Unmount(namespaceFile, unix.MNT_DETACH); err != nil && !errors.Is(err, unix.EINVAL) && !errors.Is(err, unix.ENOENT) {

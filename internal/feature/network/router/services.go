@@ -18,12 +18,14 @@ import (
 // RemoteTimeout is how long after SetRemote(true) the kernel falls back to local backends by itself.
 const RemoteTimeout = 5 * time.Second
 
-// Service is a port of a Service's address with backends on this host.
+// Service is a port of a Service's address with backends on this host or in its site.
 type Service struct {
 	Protocol uint8
 	Frontend netip.AddrPort
 	Backends []netip.AddrPort
-	// Remote is the number of backends on other nodes.
+	// Direct and Relayed are the backends on the site's other hosts. The flows to Relayed cross the link.
+	Direct, Relayed []netip.AddrPort
+	// Remote is the number of all other backends.
 	Remote uint32
 	// Affinity is the timeout of ClientIP session affinity, or zero.
 	Affinity time.Duration
@@ -52,7 +54,7 @@ func (r *Router) SetRemote(enabled bool) error {
 	})
 }
 
-// backend is a local backend, or all remote ones together.
+// backend is a backend on this host or in its site, or all remote ones together.
 type backend struct {
 	usable, action term
 	weight         uint32
@@ -66,15 +68,21 @@ func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, service
 	hairpin := addChain(conn, table, "hairpin", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT)
 	remote := remoteSet()
 	_ = conn.AddSet(remote, nil) // Flush reports errors
+	linkIsUp := term{meta(expr.MetaKeyL4PROTO), &expr.Lookup{SourceRegister: 1, SetName: remote.Name, SetID: remote.ID}}
 	sets, addresses := map[string]bool{remote.Name: true}, map[netip.Addr]bool{}
 	for _, s := range services {
+		// The backends that need the link come first, so that the others share their flows evenly while it is down.
 		var backends []backend
 		if s.Remote > 0 {
-			usable := term{meta(expr.MetaKeyL4PROTO), &expr.Lookup{SourceRegister: 1, SetName: remote.Name, SetID: remote.ID}}
-			backends = append(backends, backend{usable: usable, action: verdict(expr.VerdictAccept), weight: s.Remote, key: "remote"})
+			backends = append(backends, backend{usable: linkIsUp, action: verdict(expr.VerdictAccept), weight: s.Remote, key: "remote"})
+		}
+		for _, address := range s.Relayed {
+			backends = append(backends, backend{usable: linkIsUp, action: dnat(address), weight: 1, key: address.String()})
+		}
+		for _, address := range slices.Concat(s.Direct, s.Backends) {
+			backends = append(backends, backend{action: dnat(address), weight: 1, key: address.String()})
 		}
 		for _, address := range s.Backends {
-			backends = append(backends, backend{action: dnat(address), weight: 1, key: address.String()})
 			addresses[address.Addr()] = true
 		}
 		for _, name := range addService(selection, s, backends) {
@@ -129,7 +137,7 @@ func addService(c chain, s Service, backends []backend) (sets []string) {
 		known := append(f.loadSource(), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
 		c.add(match, b.usable, known, remember[i], b.action)
 	}
-	left := s.Remote + uint32(len(s.Backends)) //nolint:gosec // bounded by the message size
+	left := s.Remote + uint32(len(s.Relayed)+len(s.Direct)+len(s.Backends)) //nolint:gosec // bounded by the message size
 	for i, b := range backends {
 		c.add(match, b.usable, chance(b.weight, left), remember[i], b.action)
 		left -= b.weight
@@ -156,10 +164,14 @@ func (r *Router) DropStaleUDP(previous, current []Service, remoteUsable bool) er
 	return r.Do(func() error {
 		return deleteUDPConntrack(func(destination, backend netip.AddrPort) bool {
 			s, known := frontends[destination]
-			if backend == destination { // not translated, so the proxy has it
-				return len(s.Backends) > 0 && (s.Remote == 0 || !remoteUsable)
+			usable := slices.Concat(s.Backends, s.Direct)
+			if remoteUsable {
+				usable = append(usable, s.Relayed...)
 			}
-			return known && !slices.Contains(s.Backends, backend)
+			if backend == destination { // not translated, so the proxy has it
+				return len(usable) > 0 && (s.Remote == 0 || !remoteUsable)
+			}
+			return known && !slices.Contains(usable, backend)
 		})
 	})
 }

@@ -32,6 +32,9 @@ var (
 	protocolLabels = map[networkpb.Protocol]string{networkpb.Protocol_PROTOCOL_TCP: "tcp", networkpb.Protocol_PROTOCOL_UDP: "udp"}
 )
 
+// maxWarnings limits the warnings that wait for a tunnel.
+const maxWarnings = 16
+
 // Metrics counts the traffic of all tunnels of a process. The host also reports DNS queries and flow limit resets to the node,
 // because a host behind ssh:// or NAT cannot be scraped.
 type Metrics struct {
@@ -76,6 +79,13 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 func (m *Metrics) DNSQuery(result DNSResult) {
 	m.queries.WithLabelValues(string(result)).Inc()
 	m.updateReport(func(r *networkpb.Report) { r.DnsQueries[string(result)]++ })
+}
+
+// ReportWarning adds a warning to the next report. If that is lost with the link, the node gets the warning from its next Configure.
+func (m *Metrics) ReportWarning(w *networkpb.Warning) {
+	m.updateReport(func(r *networkpb.Report) {
+		r.Warnings = append(r.Warnings[max(len(r.Warnings)-maxWarnings+1, 0):], w)
+	})
 }
 
 func (m *Metrics) reportOverLimit() { m.updateReport(func(r *networkpb.Report) { r.OverLimit++ }) }

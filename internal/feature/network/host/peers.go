@@ -1,0 +1,45 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/containerd/errdefs"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// addPeers adds the site's peers that are in the owner's LAN, and whose pod CIDRs the host may capture and knows no other use of.
+func (p *plan) addPeers(peers []*networkpb.SitePeer, services []netip.Prefix, host surroundings) error {
+	if !host.siteLAN.IsValid() || len(host.podCIDRs) == 0 {
+		return nil
+	}
+	p.site.LAN = host.siteLAN
+	taken := slices.Concat(host.podCIDRs, host.subnets, services, []netip.Prefix{host.siteLAN})
+	for _, peer := range peers {
+		addr, addrErr := netip.ParseAddr(peer.GetAddress())
+		cidrs, cidrErr := networkpb.Parse(peer.GetPodCidrs(), netip.ParsePrefix)
+		if err := errors.Join(addrErr, cidrErr, networkpb.ValidatePodCIDRs(cidrs)); err != nil {
+			return fmt.Errorf("site peer %q is invalid: %w: %w", peer.GetNode(), err, errdefs.ErrInvalidArgument)
+		}
+		const prefix = "Traffic to the pods of node %s is not direct: "
+		switch cidrs = slices.DeleteFunc(cidrs, func(cidr netip.Prefix) bool { return !host.routes(cidr.Addr()) }); {
+		case len(cidrs) == 0:
+		case !host.siteLAN.Contains(addr):
+			p.warn(networkpb.ReasonDirectPathBlocked, prefix+"its address %s is outside this host's --site-cidr %s", peer.GetNode(), addr, host.siteLAN)
+		case slices.ContainsFunc(cidrs, func(cidr netip.Prefix) bool { return !networkpb.Covers(host.allowed, cidr) }):
+			p.warn(networkpb.ReasonDirectPathBlocked, prefix+"add %v to allow.network.capturedCIDRs in the host policy", peer.GetNode(), cidrs)
+		case slices.ContainsFunc(cidrs, func(cidr netip.Prefix) bool { return slices.ContainsFunc(taken, cidr.Overlaps) }):
+			p.warn(networkpb.ReasonDirectPathBlocked, prefix+"its pod CIDRs %v overlap another network of this host", peer.GetNode(), cidrs)
+		default:
+			p.site.Peers, taken = append(p.site.Peers, router.Peer{Node: peer.GetNode(), Address: addr, PodCIDRs: cidrs}), append(taken, cidrs...)
+		}
+	}
+	return nil
+}
