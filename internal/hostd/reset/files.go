@@ -28,7 +28,7 @@ import (
 var stateFiles = []string{
 	rootdir.ImagesDir + "/*" + rootdir.ImageRecordSuffix, rootdir.ImagesDir + "/" + rootdir.TempPrefix + "*", rootdir.ImagesDir,
 	rootdir.LinkDir + "/*", rootdir.LinkDir, rootdir.OwnerFile, rootdir.OwnerFile + rootdir.OwnerTempSuffix,
-	hoststatus.SocketName, router.FilterMarker, "." + router.FilterMarker,
+	hoststatus.SocketName, router.FilterMarker, "." + router.FilterMarker, router.ReservedFile, "." + router.ReservedFile,
 }
 
 // cachedBinaryDir matches a directory of the ssh:// cache, which is named after the SHA-256 checksum of its binary.

@@ -89,7 +89,8 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}, site: site{router: a.router, clock: a.opts.Clock}}
+	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}}
+	d.site = site{router: a.router, clock: a.opts.Clock, logFailure: a.logFailure}
 	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
 		Session: func() *tunnel.Session { return a.datagrams.Load().current() },
 		Zone:    d.zone.Load, HostServers: dnsproxy.HostServers, Count: a.metrics.DNSQuery, Clock: a.opts.Clock,

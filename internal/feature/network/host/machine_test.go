@@ -211,7 +211,8 @@ func (m *machine) runPlugin(command string, p *pod, device string, config map[st
 	must(m.T, err)
 	cmd := exec.CommandContext(m.Context(), filepath.Join(m.cni.BinDirs[0], strings.Trim(string(config["type"]), `"`)))
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(stdin), m.Output()
-	cmd.Env = append(os.Environ(), "CNI_COMMAND="+command, "CNI_CONTAINERID="+p.id, "CNI_NETNS="+p.path, "CNI_IFNAME="+device, "CNI_PATH=/")
+	cmd.Env = append(os.Environ(), "CNI_COMMAND="+command, "CNI_CONTAINERID="+p.id, "CNI_NETNS="+p.path, "CNI_IFNAME="+device, "CNI_PATH=/",
+		"CNI_ARGS=IgnoreUnknown=1;K8S_POD_UID="+strings.TrimSuffix(p.id, "-again")+";K8S_POD_NAME=test")
 	out, err := cmd.Output()
 	if err != nil {
 		m.Fatalf("CNI %s: %v: %s", command, err, out)

@@ -29,10 +29,12 @@ const (
 
 // site is the state of the direct traffic with the other hosts of the site.
 type site struct {
-	router *router.Router
-	clock  clock.WithDelayedExecution
+	router     *router.Router
+	clock      clock.WithDelayedExecution
+	logFailure func(error)
 	// applied is nil until the first apply, and while the kernel's state may differ.
 	applied *router.Site
+	routed  []netip.Prefix
 	problem error
 	mtu     int
 	// lost counts the consecutive lost probes of each peer. It is nil until the first probes.
@@ -49,7 +51,7 @@ type peerKey struct {
 
 func keyOf(p router.Peer) peerKey { return peerKey{p.Address, p.PodCIDRs[0]} }
 
-// apply connects the router to the wanted peers, and reports whether that may have changed its routes. A failure leaves all traffic on
+// apply connects the router to the wanted peers, and reports whether that changed its routes. A failure leaves all traffic on
 // the link.
 func (s *site) apply(want router.Site) (changed bool, err error) {
 	if s.lost == nil && len(want.Peers) > 0 {
@@ -65,16 +67,26 @@ func (s *site) apply(want router.Site) (changed bool, err error) {
 	if reflect.DeepEqual(s.applied, &want) {
 		return false, nil
 	}
-	if s.applied, s.problem = nil, nil; len(want.Peers) > 0 {
+	s.applied, s.problem = nil, nil
+	s.logFailure(s.router.ReserveAddresses(len(want.Peers) > 0))
+	if len(want.Peers) > 0 {
 		s.mtu, s.problem = s.router.SetSite(want)
 	}
 	if len(want.Peers) == 0 || s.problem != nil {
 		err = s.router.ClearSite(netip.Prefix{})
 	}
-	if err == nil {
-		s.applied = &want
+	if err != nil {
+		return false, err
 	}
-	return true, err
+	var routed []netip.Prefix
+	for _, p := range want.Peers {
+		if s.problem == nil {
+			routed = append(routed, p.PodCIDRs...)
+		}
+	}
+	changed = !slices.Equal(s.routed, routed)
+	s.applied, s.routed = &want, routed
+	return changed, nil
 }
 
 // probe returns whether each peer responds. It uses no mutable state, so it needs no lock.

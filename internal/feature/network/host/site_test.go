@@ -499,3 +499,52 @@ func TestSiteReportsWhatPreventsDirectTraffic(t *testing.T) {
 		}
 	}
 }
+
+func TestSitePodKeepsItsAddressAcrossAReboot(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	p := s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
+	for _, uid := range []string{"a", "b"} {
+		must(t, os.MkdirAll(rootDir+"/pods/"+uid, 0o700))
+	}
+	s.send()
+	before := map[string]*pod{"a": s.pod, "b": s.addPod("b", "{}")}
+	s.stop()
+	must(t, router.Remove()) // removes what a reboot removes
+	if got := s.addPod("new", "{}").ips[0]; got == before["a"].ips[0] || got == before["b"].ips[0] {
+		t.Errorf("a new pod got the reserved address %s", got)
+	}
+	for _, uid := range []string{"b", "a"} {
+		if s.pod = s.addPod(uid+"-again", "{}"); !slices.Equal(s.pod.ips, before[uid].ips) {
+			t.Errorf("pod %s got %v, want %v", uid, s.pod.ips, before[uid].ips)
+		}
+	}
+	s.start()
+	s.send()
+	s.await(p.address(testPort), "peer")
+}
+
+func TestSiteDropsVXLANPacketsOfPods(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
+	neighbor := s.newNamespace("neighbor")
+	s.connectTo(neighbor, "192.168.5.1/24", "192.168.5.5", s.lan)
+	s.send()
+	var inbox net.PacketConn
+	must(t, neighbor.Do(func() (err error) { inbox, err = net.ListenPacket("udp4", ":8470"); return err }))
+	conn := s.open("udp", "192.168.5.5:8470")
+	for _, datagram := range []string{"\x08\x00\x00\x00\x00\x21\x16\x00", "another protocol"} { // the first is the header with VNI 8470
+		_, err := conn.Write([]byte(datagram))
+		must(t, err)
+	}
+	first := make([]byte, 100)
+	must(t, inbox.SetDeadline(time.Now().Add(timeout)))
+	if n, _, err := inbox.ReadFrom(first); string(first[:n]) != "another protocol" {
+		t.Errorf("got %q, %v; want only the second datagram", first[:n], err)
+	}
+}

@@ -29,8 +29,8 @@ const (
 
 // Pod is a sandbox to attach to the router.
 type Pod struct {
-	// ID is the sandbox ID.
-	ID        string
+	// ID is the sandbox ID, and UID that of its pod, if the runtime passes it.
+	ID, UID   string
 	Namespace *Namespace
 	Interface string
 	HostPorts []HostPort
@@ -55,6 +55,7 @@ func (p podRecord) ifb() string  { return "shape" + strconv.Itoa(p.offset) }
 type podState struct {
 	Addresses []netip.Addr `json:"addresses"`
 	HostPorts []HostPort   `json:"hostPorts,omitempty"`
+	UID       string       `json:"uid,omitempty"`
 }
 
 // Attach allocates the pod's addresses and connects its namespace. After a failure, the caller must call Detach.
@@ -64,17 +65,21 @@ func (r *Router) Attach(pod Pod) ([]Address, error) {
 		return nil, err
 	}
 	defer unlock()
-	record, err := r.allocate(pod.ID)
+	reserved, reserving := r.reservations()
+	record, err := r.allocate(pod, reserved)
 	if err != nil {
 		return nil, err
 	}
 	addresses := r.addresses(record.offset)
-	state := podState{HostPorts: pod.HostPorts}
+	state := podState{HostPorts: pod.HostPorts, UID: pod.UID}
 	for _, address := range addresses {
 		state.Addresses = append(state.Addresses, address.IP)
 	}
 	if err := errors.Join(WriteState(record.path(), state), WriteState(lastFile, record.offset)); err != nil {
 		return nil, err
+	}
+	if reserving {
+		_ = r.reserve(reserved) // a full disk must not keep a pod from starting; ReserveAddresses reports the error
 	}
 	if err := r.connect(record, pod); err != nil {
 		return nil, err
@@ -159,20 +164,31 @@ func localAddresses() (map[netip.Addr]bool, error) {
 	return local, err
 }
 
-// allocate returns a record with a free offset. If none is free, it reclaims those of sandboxes that vanished without a CNI DEL.
-func (r *Router) allocate(id string) (podRecord, error) {
+// allocate returns a record with a free offset: the pod's reserved one, or else preferably an unreserved one. If none is free, it reclaims
+// those of sandboxes that vanished without a CNI DEL.
+func (r *Router) allocate(pod Pod, reserved map[string]int) (podRecord, error) {
 	records, err := podRecords()
 	if err != nil {
 		return podRecord{}, err
 	}
 	last, _ := ReadState[int](lastFile) // without it, the search starts at the beginning
-	if offset, ok := nextOffset(r.config.PodCIDRs, records, last); ok {
-		return podRecord{offset, id}, nil
+	avoided := slices.Clone(records)
+	for uid, offset := range reserved {
+		if uid == pod.UID {
+			last = offset - 1
+		} else {
+			avoided = append(avoided, podRecord{offset: offset})
+		}
+	}
+	for _, used := range [][]podRecord{avoided, records} {
+		if offset, ok := nextOffset(r.config.PodCIDRs, used, last); ok {
+			return podRecord{offset, pod.ID}, nil
+		}
 	}
 	for _, record := range records {
 		err := r.Do(func() error { _, err := netlink.LinkByName(record.veth()); return err })
 		if errors.As(err, &netlink.LinkNotFoundError{}) {
-			return podRecord{record.offset, id}, errors.Join(r.Do(func() error { return deleteLink(record.ifb()) }), release(record))
+			return podRecord{record.offset, pod.ID}, errors.Join(r.Do(func() error { return deleteLink(record.ifb()) }), release(record))
 		}
 	}
 	return podRecord{}, fmt.Errorf("all addresses of %v are in use: lower --max-pods, or set a larger --pod-cidr: %w", r.config.PodCIDRs, errdefs.ErrResourceExhausted)

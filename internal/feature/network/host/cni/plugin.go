@@ -89,7 +89,9 @@ func add(args *skel.CmdArgs) error {
 		}
 		return types.PrintResult(result, req.CNIVersion)
 	}
-	addresses, err := attach(&req, router.Pod{ID: args.ContainerID, Namespace: namespace, Interface: args.IfName})
+	_, uid, _ := strings.Cut(args.Args, "K8S_POD_UID=")
+	uid, _, _ = strings.Cut(uid, ";")
+	addresses, err := attach(&req, router.Pod{ID: args.ContainerID, UID: uid, Namespace: namespace, Interface: args.IfName})
 	if err != nil {
 		return err // the runtime follows up with DEL
 	}
