@@ -132,6 +132,18 @@ func TestInstallStoresTheOfflineSettingsOfItsFlags(t *testing.T) {
 	wantContains(t, stored(), false, "TOMBOLO_OFFLINE")
 }
 
+func TestInstallKeepsTheSiteCIDRUntilItIsWithdrawn(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	stored := func() string { return readText(t, m.path("etc/tombolo/joined.env")) }
+	m.want(exitUsage, "must be one unicast CIDR", m.command("install", m.invitation, "--site-cidr=lan")...)
+	m.install("--site-cidr=192.168.1.0/24")
+	m.install()
+	wantContains(t, stored(), true, `TOMBOLO_SITE_CIDR="192.168.1.0/24"`)
+	m.install("--site-cidr=")
+	wantContains(t, stored(), false, "TOMBOLO_SITE_CIDR")
+}
+
 func TestInstallAndUninstallFindAHostThatJoinedWithAService(t *testing.T) {
 	for _, upgrade := range []bool{false, true} {
 		m := newBareMachine(t)
