@@ -5,30 +5,28 @@ package host
 
 import (
 	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
-
-	"github.com/containerd/errdefs"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 )
 
 // addPeers adds the site's peers that are in the owner's LAN, and whose pod CIDRs the host may capture and knows no other use of.
-func (p *plan) addPeers(peers []*networkpb.SitePeer, services []netip.Prefix, host surroundings) error {
+func (p *plan) addPeers(peers []*networkpb.SitePeer, services []netip.Prefix, host surroundings) {
 	if !host.siteLAN.IsValid() || len(host.podCIDRs) == 0 {
-		return nil
+		return
 	}
 	p.site.LAN = host.siteLAN
 	taken := slices.Concat(host.podCIDRs, host.subnets, services, []netip.Prefix{host.siteLAN})
+	const prefix = "Traffic to the pods of node %s is not direct: "
 	for _, peer := range peers {
 		addr, addrErr := netip.ParseAddr(peer.GetAddress())
 		cidrs, cidrErr := networkpb.Parse(peer.GetPodCidrs(), netip.ParsePrefix)
 		if err := errors.Join(addrErr, cidrErr, networkpb.ValidatePodCIDRs(cidrs)); err != nil {
-			return fmt.Errorf("site peer %q is invalid: %w: %w", peer.GetNode(), err, errdefs.ErrInvalidArgument)
+			p.warn(networkpb.ReasonDirectPathBlocked, prefix+"%v", peer.GetNode(), err) // one peer must not fail the whole request
+			continue
 		}
-		const prefix = "Traffic to the pods of node %s is not direct: "
 		switch cidrs = slices.DeleteFunc(cidrs, func(cidr netip.Prefix) bool { return !host.routes(cidr.Addr()) }); {
 		case len(cidrs) == 0:
 		case !host.siteLAN.Contains(addr):
@@ -41,5 +39,4 @@ func (p *plan) addPeers(peers []*networkpb.SitePeer, services []netip.Prefix, ho
 			p.site.Peers, taken = append(p.site.Peers, router.Peer{Node: peer.GetNode(), Address: addr, PodCIDRs: cidrs}), append(taken, cidrs...)
 		}
 	}
-	return nil
 }

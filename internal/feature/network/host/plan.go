@@ -59,6 +59,7 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 	services := slices.Clone(p.capture.Prefixes)
 	p.addDestinations("pods of other nodes", pods, host)
 	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
+	p.addPeers(cluster.GetSitePeers(), services, host)
 	if cluster.GetHostRoutes() {
 		p.addHostRoutes(host)
 	}
@@ -70,8 +71,7 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
-	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster),
-		p.addPeers(cluster.GetSitePeers(), services, host)); err != nil {
+	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster)); err != nil {
 		return nil, err
 	}
 	for _, local := range cluster.GetLocalServices() {

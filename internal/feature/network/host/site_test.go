@@ -474,13 +474,14 @@ func TestSiteReportsWhatPreventsDirectTraffic(t *testing.T) {
 	p := s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
 	s.request.Cluster.SitePeers = append(s.request.Cluster.SitePeers,
 		&networkpb.SitePeer{Node: "far", Address: "192.168.6.4", PodCidrs: []string{"10.251.9.0/24"}},
+		&networkpb.SitePeer{Node: "tiny", Address: "192.168.5.8", PodCidrs: []string{"10.251.10.0/31"}},
 		&networkpb.SitePeer{Node: "twin", Address: "192.168.5.9", PodCidrs: podCIDRs})
 	holder, err := net.ListenUDP("udp4", &net.UDPAddr{Port: router.SitePort})
 	must(t, err)
 	defer holder.Close()
 	s.openLink()
 	warnings := s.send().GetWarnings()
-	for _, want := range []string{"outside this host's --site-cidr", "overlap another network", "other software on the host uses UDP port 8470"} {
+	for _, want := range []string{"outside this host's --site-cidr", "prefix length", "overlap another network", "other software on the host uses UDP port 8470"} {
 		if !slices.ContainsFunc(warnings, func(w *networkpb.Warning) bool { return strings.Contains(w.GetMessage(), want) }) {
 			t.Errorf("no warning contains %q: %v", want, warnings)
 		}
