@@ -549,3 +549,28 @@ func TestSiteDropsVXLANPacketsOfPods(t *testing.T) {
 		t.Errorf("got %q, %v; want only the second datagram", first[:n], err)
 	}
 }
+
+func TestSitePeerThatIsCapturedAlreadyBecomesDirect(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	peers := []*sitePeer{s.addPeer("four", "192.168.5.4", "10.251.8.0/24"), s.addPeer("six", "192.168.5.6", "fd74:6f6d:626f:8::/64")}
+	all := s.request.Cluster.SitePeers
+	s.request.Cluster.PodCidrs[0] = "10.251.8.0/21"
+	s.openLink()
+	for _, count := range []int{0, 1, 2, 1, 0, 2} {
+		s.request.Cluster.SitePeers = all[:count]
+		if got := s.send().GetWarnings(); len(got) > 0 {
+			t.Fatalf("got the warnings %v with %d peers", got, count)
+		}
+		for i, p := range peers {
+			if i < count {
+				s.await(p.address(testPort), p.host.id)
+			} else {
+				s.expect(s.pod, p.address(testPort), "link")
+			}
+		}
+		s.expect(s.pod, "10.251.9.2:80", "link")
+	}
+}

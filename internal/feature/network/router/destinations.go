@@ -43,24 +43,28 @@ func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) e
 		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports) }); err != nil {
 			return err
 		}
-		peers, err := siteCIDRs()
+		peers, err := markedRoutes(unix.RT_TABLE_MAIN, 0)
 		if err != nil {
-			return fmt.Errorf("listing the routes to the site's peers: %w", err)
+			return err
 		}
-		// The local routes serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink. They would
-		// take precedence over the routes to the site's peers.
-		var local []netip.Prefix
-		for _, p := range prefixes {
-			local = append(local, networkpb.Subtract(p, peers)...)
-		}
-		return syncRoutes(unix.RT_TABLE_LOCAL, local, func(p netip.Prefix) netlink.Route {
-			return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
-		})
+		return setLocalRoutes(prefixes, peers)
 	})
 	if err != nil {
 		return err
 	}
 	return r.SetBridgeRoutes(prefixes, ports)
+}
+
+// setLocalRoutes sets the routes that serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink. It omits
+// the CIDRs of the site's peers, over whose routes they would take precedence.
+func setLocalRoutes(prefixes, peers []netip.Prefix) error {
+	var local []netip.Prefix
+	for _, p := range prefixes {
+		local = append(local, networkpb.Subtract(p, peers)...)
+	}
+	return syncRoutes(unix.RT_TABLE_LOCAL, local, func(p netip.Prefix) netlink.Route {
+		return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
+	})
 }
 
 // SetBridgeRoutes restores the part of SetCaptureRoutes that is on the host: the routes from the owner's bridge into the router. The

@@ -150,20 +150,32 @@ func syncRoutes(table int, prefixes []netip.Prefix, build func(netip.Prefix) net
 	return syncLinkRoutes(table, 0, prefixes, build)
 }
 
-// syncLinkRoutes is syncRoutes for the routes through one interface, or for all routes if link is 0.
-func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
-	existing, err := dump(func() ([]netlink.Route, error) {
+// markedRoutes returns the destinations of a table's marked routes through one interface, or through any if link is 0.
+func markedRoutes(table, link int) (destinations []netip.Prefix, _ error) {
+	routes, err := dump(func() ([]netlink.Route, error) {
 		filter := &netlink.Route{Table: table, Protocol: routeProtocol}
 		return netlink.RouteListFiltered(netlink.FAMILY_ALL, filter, netlink.RT_FILTER_TABLE|netlink.RT_FILTER_PROTOCOL)
 	})
 	if err != nil {
-		return fmt.Errorf("listing routes: %w", err)
+		return nil, fmt.Errorf("listing routes: %w", err)
+	}
+	for _, route := range routes {
+		if link == 0 || route.LinkIndex == link {
+			destinations = append(destinations, prefixOf(route.Dst))
+		}
+	}
+	return destinations, nil
+}
+
+// syncLinkRoutes is syncRoutes for the routes through one interface, or for all routes if link is 0.
+func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
+	existing, err := markedRoutes(table, link)
+	if err != nil {
+		return err
 	}
 	stale := map[netip.Prefix]bool{}
-	for _, route := range existing {
-		if link == 0 || route.LinkIndex == link {
-			stale[prefixOf(route.Dst)] = true
-		}
+	for _, prefix := range existing {
+		stale[prefix] = true
 	}
 	change := func(apply func(*netlink.Route) error, prefix netip.Prefix) {
 		route := build(prefix)

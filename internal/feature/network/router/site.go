@@ -159,20 +159,25 @@ func (r *Router) connectPeers(peers []Peer, mtu int) error {
 			}
 		}
 	}
-	return errors.Join(err, syncRoutes(unix.RT_TABLE_MAIN, cidrs, func(cidr netip.Prefix) netlink.Route {
-		return netlink.Route{Dst: IPNet(cidr), Gw: cidr.Addr().AsSlice(), LinkIndex: index, Flags: unix.RTNH_F_ONLINK}
-	}))
+	return errors.Join(err, routePeers(cidrs, index))
 }
 
-// siteCIDRs returns the peers' pod CIDRs that the current namespace has routes to.
-func siteCIDRs() (cidrs []netip.Prefix, _ error) {
-	routes, err := dump(func() ([]netlink.Route, error) {
-		return netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{Protocol: routeProtocol}, netlink.RT_FILTER_PROTOCOL)
-	})
-	for _, route := range routes {
-		cidrs = append(cidrs, prefixOf(route.Dst))
+// routePeers makes cidrs the only destinations that are routed through the VXLAN interface.
+func routePeers(cidrs []netip.Prefix, link int) error {
+	routed, err := markedRoutes(unix.RT_TABLE_MAIN, link)
+	if err == nil && slices.ContainsFunc(cidrs, func(cidr netip.Prefix) bool { return !slices.Contains(routed, cidr) }) {
+		// A new peer may be captured already, and the kernel rejects a gateway that has a local route.
+		var captured []netip.Prefix
+		if captured, err = markedRoutes(unix.RT_TABLE_LOCAL, 0); err == nil {
+			err = setLocalRoutes(captured, cidrs)
+		}
 	}
-	return cidrs, err
+	if err != nil {
+		return err
+	}
+	return syncRoutes(unix.RT_TABLE_MAIN, cidrs, func(cidr netip.Prefix) netlink.Route {
+		return netlink.Route{Dst: IPNet(cidr), Gw: cidr.Addr().AsSlice(), LinkIndex: link, Flags: unix.RTNH_F_ONLINK}
+	})
 }
 
 // dropMisroutedUDP deletes the conntrack entries of the UDP flows that have the other path. A busy client would keep it forever.
