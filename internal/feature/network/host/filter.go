@@ -55,6 +55,7 @@ func (p *filterParser) filter(f *networkpb.Filter) *router.Filter {
 		Egress:      p.rules(f.GetEgress()),
 		DNSServers:  p.list(f.GetDnsServers()),
 		DNSClients:  p.list(f.GetDnsClients()),
+		SitePods:    p.list(f.GetSitePods()),
 	}
 }
 

@@ -566,7 +566,10 @@ type Filter struct {
 	// The cluster DNS addresses, at which the host answers from its cache.
 	DnsServers []string `protobuf:"bytes,5,rep,name=dns_servers,json=dnsServers,proto3" json:"dns_servers,omitempty"`
 	// The pods that may query dns_servers.
-	DnsClients    []string `protobuf:"bytes,6,rep,name=dns_clients,json=dnsClients,proto3" json:"dns_clients,omitempty"`
+	DnsClients []string `protobuf:"bytes,6,rep,name=dns_clients,json=dnsClients,proto3" json:"dns_clients,omitempty"`
+	// The pods on the site's other hosts that ingress accounts for. If ingress has rules, denied traffic from another address in the
+	// site is dropped instead of rejected, so that a pod which the node does not know yet retries.
+	SitePods      []string `protobuf:"bytes,7,rep,name=site_pods,json=sitePods,proto3" json:"site_pods,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -639,6 +642,13 @@ func (x *Filter) GetDnsServers() []string {
 func (x *Filter) GetDnsClients() []string {
 	if x != nil {
 		return x.DnsClients
+	}
+	return nil
+}
+
+func (x *Filter) GetSitePods() []string {
+	if x != nil {
+		return x.SitePods
 	}
 	return nil
 }
@@ -1957,7 +1967,7 @@ const file_network_proto_rawDesc = "" +
 	"\x10ConfigureRequest\x12\x1b\n" +
 	"\tpod_cidrs\x18\x01 \x03(\tR\bpodCidrs\x125\n" +
 	"\acluster\x18\x02 \x01(\v2\x1b.tombolo.network.v1.ClusterR\acluster\x122\n" +
-	"\x06filter\x18\x03 \x01(\v2\x1a.tombolo.network.v1.FilterR\x06filter\"\x80\x02\n" +
+	"\x06filter\x18\x03 \x01(\v2\x1a.tombolo.network.v1.FilterR\x06filter\"\x9d\x02\n" +
 	"\x06Filter\x12!\n" +
 	"\fopen_ingress\x18\x01 \x03(\tR\vopenIngress\x12\x1f\n" +
 	"\vopen_egress\x18\x02 \x03(\tR\n" +
@@ -1967,7 +1977,8 @@ const file_network_proto_rawDesc = "" +
 	"\vdns_servers\x18\x05 \x03(\tR\n" +
 	"dnsServers\x12\x1f\n" +
 	"\vdns_clients\x18\x06 \x03(\tR\n" +
-	"dnsClients\"\xd3\x01\n" +
+	"dnsClients\x12\x1b\n" +
+	"\tsite_pods\x18\a \x03(\tR\bsitePods\"\xd3\x01\n" +
 	"\n" +
 	"FilterRule\x127\n" +
 	"\asources\x18\x01 \x01(\v2\x1d.tombolo.network.v1.AddressesR\asources\x12A\n" +

@@ -30,6 +30,8 @@ type Filter struct {
 	Ingress, Egress         []FilterRule
 	// Only DNSClients may query DNSServers.
 	DNSServers, DNSClients []netip.Addr
+	// SitePods are the pods on the site's other hosts that Ingress accounts for.
+	SitePods []netip.Addr
 }
 
 // FilterRule allows new connections. A zero Protocol or Port matches all.
@@ -94,6 +96,9 @@ func (r *Router) writeFilter(f *Filter) error {
 				ingress.refuse(sourceIn(Single(family.host.Addr())))
 			}
 			r.addFilterRules(ingress, f.Ingress)
+			if len(f.Ingress) > 0 {
+				r.dropUnknownSitePods(ingress, &Addresses{Pods: f.SitePods})
+			}
 			egress.refuse(nil)
 			ingress.refuse(nil)
 
@@ -106,6 +111,18 @@ func (r *Router) writeFilter(f *Filter) error {
 			}
 		})
 	})
+}
+
+// dropUnknownSitePods makes a peer's new pod retry, because it can connect before its address has reached this filter.
+func (r *Router) dropUnknownSitePods(c chain, known *Addresses) {
+	for _, f := range r.families() {
+		unknown := f.matches()
+		if known.includes(f) {
+			unknown = known.match(c, f, f.sourceOffset)
+			unknown[len(unknown)-1].(*expr.Lookup).Invert = true //nolint:errcheck // the match of pods ends in a lookup
+		}
+		c.add(inputIs(siteLink), unknown, verdict(expr.VerdictDrop))
+	}
 }
 
 // refuse rejects instead of dropping, as the node does for the flows that it denies.

@@ -28,6 +28,9 @@ func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers [
 	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct)
 	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct)
 	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
+	if len(f.Ingress) > 0 { // otherwise, a new pod in the site need not change the filter
+		f.SitePods = networkpb.Strings(inSite)
+	}
 	f.DnsClients = networkpb.Strings(where(local, func(pod netip.Addr) bool {
 		return slices.Contains(openEgress, pod) || slices.ContainsFunc(dnsEndpoints, func(to netip.AddrPort) bool {
 			return e.allows(e.egress, pod, to.Addr(), networkpb.Protocol_PROTOCOL_UDP, to)
