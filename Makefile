@@ -96,6 +96,7 @@ test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suit
 test-full: SELECTION := -group all -slow
 test-full: verify lint compat unit fuzz e2e e2e-vm drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
+	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
 	$(WITH_PARTS) go run ./test/conformance -group csi
 

@@ -33,6 +33,7 @@ type runner struct {
 	refresh   bool
 	baseline  bool
 	bridge    bool
+	site      bool
 	gates     []string // feature gates that are enabled in the cluster
 }
 
@@ -52,6 +53,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	flags.BoolVar(&r.refresh, "refresh", false, "run with the kubelet even if there are results of it in the cache")
 	flags.BoolVar(&r.baseline, "baseline", false, "with the groups dra and csi, run only the kubelet, and cache its results")
 	flags.BoolVar(&r.bridge, "bridge", false, "run Tombolo with the bridge CNI plugin, like the kubelet, instead of its built-in pod network")
+	flags.BoolVar(&r.site, "site", false, "with the group network, put the two hosts into one site, and fail unless they exchange traffic directly")
 	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups dra and csi, whose tests mostly wait")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
@@ -103,6 +105,8 @@ func (r *runner) checkGroup(group string, kind nodes.Kind, gates string) error {
 		return fmt.Errorf("-group %q: must be node, storage, all, network, dra or csi", group)
 	case network && (!r.supportsPair(kind) || gates != ""):
 		return errors.New("-group network cannot be combined with -link unix, -bridge or -gates")
+	case r.site && !network:
+		return errors.New("-site requires -group network")
 	case plugins && gates != "":
 		return fmt.Errorf("-group %s cannot be combined with -gates", group)
 	}

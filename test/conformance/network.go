@@ -39,8 +39,9 @@ func (r *runner) runNetwork(ctx context.Context, s selection) error {
 		return err
 	}
 	var kubelet Results
-	// The kubelets' CNI plugin does not implement NetworkPolicy.
-	if retry := slices.DeleteFunc(tombolo.failures(), isNetpol); len(retry) > 0 {
+	// The kubelets' CNI plugin does not implement NetworkPolicy, and the run without -site already repeats the known exceptions.
+	skipped := func(name string) bool { return isNetpol(name) || r.site && exceptions[name] != "" }
+	if retry := slices.DeleteFunc(tombolo.failures(), skipped); len(retry) > 0 {
 		if kubelet, err = r.kubeletResults(ctx, quickSelection(strings.Join(retry, "\n"))); err != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	defer func() { err = errors.Join(err, registry.close()) }()
 	var node *nodes.Node
 	if s.pair {
-		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins})
+		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins, Site: r.site})
 	} else {
 		node, err = r.startNode(ctx, cluster, hostName, kind, registry.url, s.plugins)
 	}
@@ -70,7 +70,22 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 		return nil, err
 	}
 	fmt.Fprintf(r.out, "%s: %s, in %s\n", kind, results.summary(), time.Since(begin).Round(time.Second))
-	return results, nil
+	if r.site && s.pair && kind != nodes.Kubelet {
+		err = r.requireDirectTraffic(ctx, cluster)
+	}
+	return results, err
+}
+
+// requireDirectTraffic prevents a pass of -site in which the traffic has crossed the links.
+func (r *runner) requireDirectTraffic(ctx context.Context, cluster *testbed.Cluster) error {
+	for _, name := range []string{hostName, secondHostName} {
+		count, err := nodes.DirectConnections(ctx, cluster, name)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(r.out, "%s received %d TCP connections on the direct path\n", name, count)
+	}
+	return nil
 }
 
 // startNode adds the host and starts its node. Tombolo gets a bare host and installs its built-in pod network, unless -bridge is set. That

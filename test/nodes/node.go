@@ -44,6 +44,8 @@ type Node struct {
 
 	cluster *testbed.Cluster
 	args    []string
+	// hostArgs are additional flags of tombolo host.
+	hostArgs []string
 	// machine, if set, runs tombolo node, and address is its InternalIP there.
 	machine *testbed.Host
 	address netip.Addr

@@ -39,6 +39,8 @@ type PairOptions struct {
 	Registry string
 	// Plugins are the plugin images that both hosts get.
 	Plugins []string
+	// Site puts Tombolo's two hosts into one site; see [DirectConnections].
+	Site bool
 }
 
 // StartPair starts the cluster network and the nodes node-1 and node-2, whose pods can reach every pod and Service. It cordons
@@ -88,7 +90,7 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 		block := pool.Addr().As4()
 		block[2] += byte(i)
 		group.Go(func() error {
-			return startRemote(ctx, cluster, host, o.Binary, "--pod-network-pool="+pool.String(), "--pod-cidr="+netip.PrefixFrom(netip.AddrFrom4(block), 24).String())
+			return startRemote(ctx, cluster, host, o, "--pod-network-pool="+pool.String(), "--pod-cidr="+netip.PrefixFrom(netip.AddrFrom4(block), 24).String())
 		})
 	}
 	return group.Wait()
@@ -119,7 +121,7 @@ func startKubelets(ctx context.Context, cluster *testbed.Cluster, worker *testbe
 
 // startRemote starts a Tombolo node with every network feature on. As in a pod, its process has its own network namespace behind the
 // worker, and an InternalIP to which the hosts have no route.
-func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, binary string, args ...string) error {
+func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, o PairOptions, args ...string) error {
 	worker := cluster.Host(Worker)
 	machine, err := cluster.AddMachine(ctx, host.Name()+"-process", worker)
 	if err != nil {
@@ -136,7 +138,12 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 	}
 	n := &Node{Kind: TomboloTLS, Host: host, cluster: cluster, machine: machine, address: address, args: append(args,
 		"--pod-to-pod", "--network-policy", "--host-network-routes", "--gateway-service-account="+gatewayAccount)}
-	return n.start(ctx, binary)
+	if o.Site {
+		if err := n.joinSite(ctx); err != nil {
+			return err
+		}
+	}
+	return n.start(ctx, o.Binary)
 }
 
 // startGateway runs tombolo gateway on the worker, and routes the control plane's traffic to the pool through it.

@@ -36,10 +36,10 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 		return err
 	}
 	address := net.JoinHostPort(h.Address().String(), linkPort)
-	host, err := h.Run("tombolo-host", h.Command(lasting, binary, "host", "--containerd", h.ContainerdSocket(),
+	host, err := h.Run("tombolo-host", h.Command(lasting, binary, append([]string{"host", "--containerd", h.ContainerdSocket(),
 		"--root", n.RootDir(), "--pod-logs-dir", n.logsDir(), keepImages, "--listen", address,
-		"--tls-cert-file", link("host-"+n.Name()+".crt"), "--tls-private-key-file", link("host-"+n.Name()+".key"),
-		"--client-ca-file", link("ca.crt")))
+		"--tls-cert-file", link("host-" + n.Name() + ".crt"), "--tls-private-key-file", link("host-" + n.Name() + ".key"),
+		"--client-ca-file", link("ca.crt")}, n.hostArgs...)...))
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,16 @@ func steady(address string) error {
 	return nil
 }
 
+func hold(address string) error {
+	conn, err := open(address, dialTimeout, request{Operation: opEcho, Size: 1})
+	for ; err == nil; time.Sleep(samplePeriod) {
+		if err = echoByte(conn); err == nil {
+			fmt.Println("echo")
+		}
+	}
+	return err
+}
+
 func connect(address string) error {
 	conn, err := net.DialTimeout("tcp", address, probeTimeout) //nolint:gosec // the test chooses the address
 	if err != nil {

@@ -41,6 +41,8 @@ func run(ctx context.Context, args []string) error {
 		return printSource(args[1], args[2])
 	case signature{"steady", 1, 0}:
 		return steady(args[1])
+	case signature{"hold", 1, 0}:
+		return hold(args[1])
 	case signature{"sample", 1, 0}:
 		return sample(args[1])
 	case signature{"kubelet", 1, 0}:
