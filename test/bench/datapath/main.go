@@ -108,7 +108,7 @@ func (o *options) measure(ctx context.Context, r *report) (err error) {
 			err = os.RemoveAll(cluster.StateDir())
 		}
 	}()
-	rig, err := startRig(ctx, cluster, binary)
+	rig, err := startRig(ctx, cluster, binary, slices.Contains(o.groups, groupSite))
 	if err != nil {
 		return err
 	}

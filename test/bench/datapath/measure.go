@@ -28,13 +28,16 @@ type path struct {
 	to   string
 	// ends are the PIDs of the processes that relay the traffic, by their place.
 	ends map[string]int
+	// linkBytes, if set, reads a counter of the bytes on the links.
+	linkBytes func(context.Context) (int64, error)
 }
 
 // A sample is the result of one client on one path.
 type sample struct {
 	flow.Work
 	// cpu is the CPU time of the path's ends.
-	cpu time.Duration
+	cpu       time.Duration
+	linkBytes int64
 }
 
 // A metric derives a row's value from a sample.
@@ -69,6 +72,9 @@ func (c comparison) measure(ctx context.Context, o *options) ([]row, error) {
 	rows := make([]row, len(c.metrics))
 	for i, m := range c.metrics {
 		rows[i] = row{Title: m.title, Reference: c.reference.name, Target: m.target}
+		if c.subject.linkBytes != nil {
+			rows[i].Links = new(linkTraffic)
+		}
 	}
 	for round := range o.rounds {
 		var samples [2]sample
@@ -81,9 +87,14 @@ func (c comparison) measure(ctx context.Context, o *options) ([]row, error) {
 		}
 		for i, m := range c.metrics {
 			rows[i].Rounds = append(rows[i].Rounds, pair{Tombolo: m.value(samples[0]), Reference: m.value(samples[1])})
+			if links := rows[i].Links; links != nil {
+				links.Payload += samples[0].Count
+				links.Tombolo += samples[0].linkBytes
+				links.Reference += samples[1].linkBytes
+			}
 		}
 	}
-	if o.profiles != "" {
+	if o.profiles != "" && len(c.subject.ends) > 0 {
 		return rows, c.profile(ctx, o.profiles, o.duration)
 	}
 	return rows, nil
@@ -98,13 +109,25 @@ func (p path) warmUp(ctx context.Context, l load) error {
 }
 
 func (p path) sample(ctx context.Context, l load, duration time.Duration) (sample, error) {
-	before, beforeErr := p.cpuTime()
+	before, beforeErr := p.counters(ctx)
 	work, err := p.from.runClient(ctx, l, p.to, duration)
-	after, afterErr := p.cpuTime()
+	after, afterErr := p.counters(ctx)
 	if err == nil && work.Count == 0 {
 		err = errors.New("the client completed nothing: raise -duration")
 	}
-	return sample{Work: work, cpu: after - before}, errors.Join(beforeErr, err, afterErr)
+	return sample{
+		Work:      work,
+		cpu:       after.cpu - before.cpu,
+		linkBytes: after.linkBytes - before.linkBytes,
+	}, errors.Join(beforeErr, err, afterErr)
+}
+
+// counters returns the current totals, as a sample without work.
+func (p path) counters(ctx context.Context) (s sample, err error) {
+	if s.cpu, err = p.cpuTime(); err == nil && p.linkBytes != nil {
+		s.linkBytes, err = p.linkBytes(ctx)
+	}
+	return s, err
 }
 
 // cpuTime returns the user and system time of the path's ends.

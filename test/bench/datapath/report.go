@@ -26,6 +26,16 @@ type row struct {
 	Reference string `json:"reference"`
 	Target    target `json:"target"`
 	Rounds    []pair `json:"rounds"`
+	// Links is set for a row whose traffic should bypass the links.
+	Links *linkTraffic `json:"links,omitempty"`
+}
+
+// linkTraffic sums the bytes on both links over all rounds. Those during the reference's turns are the links' own traffic.
+type linkTraffic struct {
+	Tombolo   int64 `json:"tombolo"`
+	Reference int64 `json:"reference"`
+	// Payload is the number of bytes that the pod sent in Tombolo's turns.
+	Payload int64 `json:"payload"`
 }
 
 // A pair holds the values of one round.
@@ -68,6 +78,9 @@ func (r *report) print(out io.Writer) error {
 		ratio := flow.Median(ratios)
 		fmt.Fprintf(table, "%s\t%s\t%s (%s)\t%.2f [%.2f-%.2f]\t%s\n", row.Title, number(flow.Median(tombolo)), number(flow.Median(reference)),
 			row.Reference, ratio, slices.Min(ratios), slices.Max(ratios), row.Target.verdict(ratio))
+		if links := row.Links; links != nil {
+			fmt.Fprintf(table, "  bytes on both links, for %.1f GB sent\t%d\t%d (%s)\t-\t-\n", float64(links.Payload)/1e9, links.Tombolo, links.Reference, row.Reference)
+		}
 	}
 	fmt.Fprintf(table, "load average: %s before, %s after\n", r.LoadBefore, r.LoadAfter)
 	return table.Flush()

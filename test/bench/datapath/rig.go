@@ -25,8 +25,9 @@ import (
 )
 
 const (
-	// clientNode is a node of nodes.StartPair.
+	// clientNode and peerNode are the nodes of nodes.StartPair.
 	clientNode   = "node-1"
+	peerNode     = "node-2"
 	backendName  = "backend"
 	podProgram   = "/program"
 	startTimeout = 2 * time.Minute
@@ -41,9 +42,11 @@ type rig struct {
 	host, nodeMachine *testbed.Host
 	// The paths to the backend's Service.
 	tombolo, haproxy, kubeProxy path
+	// The paths to a pod on the other host. They are set only if the hosts form a site.
+	site, direct path
 }
 
-func startRig(ctx context.Context, cluster *testbed.Cluster, binary string) (*rig, error) {
+func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site bool) (*rig, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -52,7 +55,7 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string) (*ri
 	if output, err := cluster.Command(ctx, "install", self, r.program).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("copying this binary: %w: %s", err, output)
 	}
-	if err := nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary}); err != nil {
+	if err := nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary, Site: site}); err != nil {
 		return nil, err
 	}
 	r.host, r.nodeMachine = cluster.Host(clientNode), nodeMachine(cluster, clientNode)
@@ -88,6 +91,9 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string) (*ri
 	r.tombolo = path{name: "Tombolo", from: client, to: clusterIP, ends: map[string]int{"host": hostPID, "node": nodePID}}
 	r.haproxy = path{name: "HAProxy", from: client, to: r.host.Address().String(), ends: relays}
 	r.kubeProxy = path{name: "kube-proxy", from: neighbor, to: clusterIP}
+	if site && err == nil {
+		err = r.startSitePeer(ctx)
+	}
 	return r, errors.Join(hostErr, nodeErr, err)
 }
 

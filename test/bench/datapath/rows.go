@@ -8,10 +8,11 @@ const (
 	groupFlow        = "flow"
 	groupRequests    = "requests"
 	groupConnections = "connections"
+	groupSite        = "site"
 	groupLoss        = "loss"
 )
 
-var allGroups = []string{groupFlow, groupRequests, groupConnections, groupLoss}
+var allGroups = []string{groupFlow, groupRequests, groupConnections, groupSite, groupLoss}
 
 // comparisons lists all measurements in their order. Those with packet loss come last, because the loss is not undone.
 func (r *rig) comparisons() []comparison {
@@ -32,6 +33,9 @@ func (r *rig) comparisons() []comparison {
 		}},
 		{group: groupConnections, name: "connections", load: loadConnections, subject: r.tombolo, reference: r.kubeProxy, metrics: []metric{
 			{"New connections per second", perSecond, target{AtLeast: 0.5}},
+		}},
+		{group: groupSite, name: "site", prepare: r.awaitSite, load: loadUpload, subject: r.site, reference: r.direct, metrics: []metric{
+			{"One flow between two hosts of a site, Mbit/s", mbits, target{AtLeast: 0.8}},
 		}},
 		{
 			group:     groupLoss,
