@@ -47,14 +47,17 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	}
 	var r report
 	if o.input != "" {
-		err = r.load(o.input)
-	} else if err = o.measure(ctx, &r); err == nil {
-		err = r.save(o.output)
+		if err := r.load(o.input); err != nil {
+			return err
+		}
+	} else {
+		// The rows that precede a failure are still reported.
+		if err = o.measure(ctx, &r); len(r.Rows) == 0 {
+			return err
+		}
+		err = errors.Join(err, r.save(o.output))
 	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(r.print(out), os.WriteFile(o.plot, []byte(r.svg()), 0o644))
+	return errors.Join(err, r.print(out), os.WriteFile(o.plot, []byte(r.svg()), 0o644))
 }
 
 func parseOptions(args []string) (*options, error) {

@@ -134,7 +134,8 @@ func (p path) counters(ctx context.Context) (s sample, err error) {
 func (p path) cpuTime() (total time.Duration, err error) {
 	for end, pid := range p.ends {
 		var t unix.Timespec
-		if err := unix.ClockGettime(int32(^pid<<3|2), &t); err != nil { // the ID that clock_getcpuclockid(3) returns
+		clock := int32(^pid<<3 | 2) //nolint:gosec // a PID has at most 22 bits; this is the ID that clock_getcpuclockid(3) returns
+		if err := unix.ClockGettime(clock, &t); err != nil {
 			return 0, fmt.Errorf("reading the CPU time of the %s's process: %w", end, err)
 		}
 		total += time.Duration(t.Nano())
