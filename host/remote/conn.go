@@ -23,6 +23,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
+	"github.com/tombolo-dev/tombolo/internal/protocol/codec"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
@@ -119,6 +120,7 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		grpc.WithInitialWindowSize(streamWindow),
 		grpc.WithInitialConnWindowSize(o.Window),
 		grpc.WithDefaultCallOptions(
+			grpc.ForceCodecV2(codec.Codec{}),
 			grpc.MaxCallRecvMsgSize(cri.MaxMessageBytes),
 			grpc.MaxCallSendMsgSize(cri.MaxMessageBytes)),
 		grpc.WithChainUnaryInterceptor(nameUnreachable(o.Name, o.Down)),

@@ -28,6 +28,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote/internal/enforce"
 	"github.com/tombolo-dev/tombolo/host/remote/internal/fencing"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/codec"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -151,6 +152,7 @@ func (s *Server) newGRPC(creds credentials.TransportCredentials) *grpc.Server {
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.NumStreamWorkers(streamWorkers),
+		grpc.ForceServerCodecV2(codec.Codec{}),
 		grpc.MaxRecvMsgSize(cri.MaxMessageBytes),
 		grpc.MaxSendMsgSize(cri.MaxMessageBytes),
 		grpc.InitialWindowSize(streamWindow),

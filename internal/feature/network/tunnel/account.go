@@ -29,6 +29,7 @@ type Account struct {
 	stalled map[*Flow]struct{}
 	waiting int    // number of UDP flows that wait in Send
 	serial  uint64 // of the newest flow
+	fast    int    // number of fast flows
 }
 
 // usage counts the flows that are not closed yet, and their part of Limits.Budget.
@@ -67,11 +68,21 @@ func (a *Account) admit(f *Flow) bool {
 func (a *Account) release(f *Flow) {
 	f.leaveQuota()
 	f.charge(-f.charged)
+	if f.fast {
+		a.countFast(f, -1)
+	}
 	delete(a.stalled, f)
 	a.total.flows--
 	if f.usage.flows--; f.usage.flows == 0 {
 		delete(a.sources, f.Source.Addr())
 	}
+}
+
+// countFast changes the number of fast flows, and their part of the budget.
+func (a *Account) countFast(f *Flow, change int) {
+	a.fast += change
+	a.total.used += change * fastBytes
+	f.usage.used += change * fastBytes
 }
 
 // limitStalled enforces Limits.Stalled. The source with the most flows loses its newest ones first.

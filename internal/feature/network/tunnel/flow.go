@@ -21,7 +21,7 @@ const (
 	// openingWindow is the window of a new flow if the budget allows it, so that a typical response takes one round trip.
 	openingWindow = 128 << 10
 	// chunkBytes is the largest payload of a TCP flow's frame.
-	chunkBytes = 16 << 10
+	chunkBytes = networkpb.ChunkBytes
 	// maxQueued is the amount of unsent data at which a flow's sender blocks.
 	maxQueued = 32 << 10
 	// maxDatagramBacklog is the amount of received data at which a UDP flow drops datagrams.
@@ -70,9 +70,10 @@ type Flow struct {
 	// Sending.
 	credit int
 	outbox []*networkpb.Frame
-	queued int  // cost of the frames in the scheduler
-	urgent int  // number of frames in the urgent queue that the outbox must not overtake
-	sent   bool // since the last sweep
+	queued int // cost of the frames in the scheduler
+	urgent int // number of frames in the urgent queue that the outbox must not overtake
+	sent   int // bytes since the last sweep
+	fast   bool
 
 	// Receiving. The window is the sum of the peer's credit, the data in flight, buffered and unreturned.
 	inbox      [][]byte
@@ -129,8 +130,12 @@ func (f *Flow) Send(data []byte) error {
 		a.waiting++
 		defer func() { a.waiting-- }()
 	}
+	limit := maxQueued
+	if f.fast {
+		limit = burstBytes
+	}
 	for {
-		for f.err == nil && (f.queued >= maxQueued || f.credit == 0) {
+		for f.err == nil && (f.queued >= limit || f.credit == 0) {
 			f.changed.Wait()
 		}
 		if f.err != nil {
@@ -141,7 +146,7 @@ func (f *Flow) Send(data []byte) error {
 			n = min(n, f.credit, chunkBytes)
 			f.credit -= n
 		}
-		f.enqueueData(data[:n])
+		f.enqueueData(data[:n:n])
 		if data = data[n:]; len(data) == 0 {
 			return nil
 		}
@@ -158,7 +163,7 @@ func (f *Flow) Offer(datagram []byte) {
 }
 
 func (f *Flow) enqueueData(data []byte) {
-	f.sent, f.idleSweeps = true, 0
+	f.sent, f.idleSweeps = f.sent+len(data), 0
 	f.touch(true)
 	f.session.out.enqueue(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Data{Data: data}})
 	f.session.opts.Metrics.sent.Add(float64(len(data)))
@@ -169,25 +174,39 @@ func (f *Flow) enqueueData(data []byte) {
 func (f *Flow) Receive() ([]byte, error) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
+	if err := f.awaitData(); err != nil {
+		return nil, err
+	}
+	data := shift(&f.inbox)
+	if f.isStream() {
+		f.consume(len(data))
+	} else {
+		f.idleSweeps = 0
+		f.charge(-cost(data))
+	}
+	return data, nil
+}
+
+// awaitData blocks until the inbox has data, or returns why it will get none.
+func (f *Flow) awaitData() error {
 	for len(f.inbox) == 0 {
 		switch {
 		case f.err != nil:
-			return nil, f.err
+			return f.err
 		case f.finReceived:
-			return nil, io.EOF
+			return io.EOF
 		}
 		f.changed.Wait()
 	}
-	data := shift(&f.inbox)
+	return nil
+}
+
+// consume records that stream data has left the flow.
+func (f *Flow) consume(bytes int) {
 	f.idleSweeps = 0
-	if !f.isStream() {
-		f.charge(-cost(data))
-		return data, nil
-	}
-	f.buffered -= len(data)
-	f.unreturned += len(data)
+	f.buffered -= bytes
+	f.unreturned += bytes
 	f.returnCredit()
-	return data, nil
 }
 
 // CloseWrite half-closes a TCP flow.

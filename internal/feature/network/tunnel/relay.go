@@ -57,13 +57,13 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 	go func() {
 		defer close(uploaded)
 		// A failed write consumes the socket's error, after which a read returns EOF instead of the reset.
-		if err := f.copyFrom(raw, chunkBytes); errors.Is(err, io.EOF) && !writeFailed.Load() {
+		if err := f.upload(raw); errors.Is(err, io.EOF) && !writeFailed.Load() {
 			f.CloseWrite()
 		} else {
 			f.Abort(networkpb.Reason_REASON_RESET)
 		}
 	}()
-	err = f.copyTo(conn)
+	err = f.download(raw)
 	if errors.Is(err, io.EOF) {
 		_ = conn.CloseWrite() // if the peer is gone, the read reports it
 	} else if writeFailed.Store(true); f.ctx.Err() == nil {
@@ -89,7 +89,7 @@ func (f *Flow) RelayUDP(conn *net.UDPConn) {
 	}
 	var upload sync.WaitGroup
 	upload.Go(func() {
-		_ = f.copyFrom(raw, maxDatagram)
+		_ = f.copyFrom(raw)
 		f.Abort(networkpb.Reason_REASON_REFUSED) // the socket reports ICMP errors as read errors
 	})
 	_ = f.copyTo(conn)
@@ -110,15 +110,15 @@ func (f *Flow) copyTo(conn net.Conn) error {
 	}
 }
 
-// copyFrom sends the socket's data to the flow. It holds no buffer while it waits, so an idle flow costs little memory.
-func (f *Flow) copyFrom(raw syscall.RawConn, size int) error {
+// copyFrom sends the socket's datagrams to the flow. It holds no buffer while it waits, so an idle flow costs little memory.
+func (f *Flow) copyFrom(raw syscall.RawConn) error {
 	var data []byte
 	var readErr error
 	read := func(fd uintptr) (done bool) {
 		buffer := buffers.Get().(*[maxDatagram]byte) //nolint:errcheck // the pool holds only this type
 		defer buffers.Put(buffer)
 		var n int
-		n, readErr = unix.Read(int(fd), buffer[:size])
+		n, readErr = unix.Read(int(fd), buffer[:])
 		data = bytes.Clone(buffer[:max(n, 0)])
 		return !errors.Is(readErr, unix.EAGAIN)
 	}
@@ -129,8 +129,6 @@ func (f *Flow) copyFrom(raw syscall.RawConn, size int) error {
 			continue
 		case err != nil:
 			return err
-		case len(data) == 0 && f.isStream():
-			return io.EOF
 		}
 		if err := f.Send(data); err != nil {
 			return err

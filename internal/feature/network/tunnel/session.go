@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"runtime"
 	"sync"
 	"time"
 
@@ -26,7 +27,7 @@ const (
 	maxPongTimeout = 10 * time.Second
 )
 
-// Stream is either end of a tunnel RPC.
+// Stream is either end of a tunnel RPC. A batch and its payloads belong to Send once it is called, and to the caller of Recv.
 type Stream interface {
 	Send(*networkpb.Batch) error
 	Recv() (*networkpb.Batch, error)
@@ -281,6 +282,7 @@ func (s *Session) write(ctx context.Context) {
 		}
 		select {
 		case <-s.out.wake:
+			runtime.Gosched() // lets the other flows that are ready join the batch
 		case <-ctx.Done():
 			return
 		}

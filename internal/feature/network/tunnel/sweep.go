@@ -41,11 +41,11 @@ func (s *Session) sweep() (watches []func()) {
 		case f.isStalled():
 			stalled, s.account.stalled[f] = true, struct{}{}
 		}
-		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && !f.sent && f.queued == 0 {
+		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && f.sent == 0 && f.queued == 0 {
 			f.credit -= excess
 			s.out.control(&networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
 		}
-		f.sent = false
+		f.sent = 0
 	}
 	if stalled {
 		s.account.limitStalled()

@@ -1,0 +1,79 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package pb
+
+import (
+	"sync"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+)
+
+// ChunkBytes is the size of the payloads whose memory is reused. A bulk transfer consists almost only of these.
+const ChunkBytes = 16 << 10
+
+// The tags of Batch.frames, Frame.flow and Frame.data.
+const (
+	framesTag = 1<<3 | byte(protowire.BytesType)
+	flowTag   = 1<<3 | byte(protowire.VarintType)
+	dataTag   = 4<<3 | byte(protowire.BytesType)
+)
+
+var chunks = sync.Pool{New: func() any { return new([ChunkBytes]byte) }}
+
+// NewChunk returns ChunkBytes of memory with old content, which the caller must overwrite.
+func NewChunk() []byte { return chunks.Get().(*[ChunkBytes]byte)[:] } //nolint:errcheck // the pool holds only this type
+
+// RecycleChunk reuses the memory of a payload if it has ChunkBytes. Only the payload's owner may call it, as its last use. Not calling
+// it is always safe.
+func RecycleChunk(data []byte) {
+	if len(data) == ChunkBytes {
+		chunks.Put((*[ChunkBytes]byte)(data))
+	}
+}
+
+// Recycle empties a batch that has been encoded, and reuses its chunks.
+func (b *Batch) Recycle() {
+	for _, frame := range b.GetFrames() {
+		RecycleChunk(frame.GetData())
+	}
+	b.Frames = nil
+}
+
+// Decode is like proto.Unmarshal for an empty batch, but copies full payloads into chunks.
+func (b *Batch) Decode(wire []byte) error {
+	for len(wire) > ChunkBytes {
+		_, _, n := protowire.ConsumeField(wire)
+		if n < 0 {
+			return protowire.ParseError(n)
+		}
+		if frame := decodeChunk(wire[:n]); frame != nil {
+			b.Frames = append(b.Frames, frame)
+		} else if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(wire[:n], b); err != nil {
+			return err
+		}
+		wire = wire[n:]
+	}
+	return proto.UnmarshalOptions{Merge: true}.Unmarshal(wire, b)
+}
+
+// decodeChunk returns nil unless a well-formed field of a Batch is a frame with only a flow and a full payload, in this order.
+func decodeChunk(field []byte) *Frame {
+	if field[0] != framesTag {
+		return nil
+	}
+	frame, _ := protowire.ConsumeBytes(field[1:])
+	if len(frame) < ChunkBytes || frame[0] != flowTag {
+		return nil
+	}
+	flow, n := protowire.ConsumeVarint(frame[1:])
+	if n < 0 || frame[1+n] != dataTag {
+		return nil
+	}
+	data, m := protowire.ConsumeBytes(frame[2+n:])
+	if len(data) != ChunkBytes || 2+n+m != len(frame) {
+		return nil
+	}
+	return &Frame{Flow: flow, Kind: &Frame_Data{Data: append(NewChunk()[:0], data...)}}
+}

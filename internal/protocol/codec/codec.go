@@ -1,0 +1,61 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package codec
+
+import (
+	"google.golang.org/grpc/encoding"
+	protocodec "google.golang.org/grpc/encoding/proto"
+	"google.golang.org/grpc/mem"
+	"google.golang.org/protobuf/proto"
+)
+
+var (
+	standard = encoding.GetCodecV2(protocodec.Name)
+	// buffers has sizes just above the multiples of 16 KiB. gRPC's own pool clears 1 MiB for each message above 32 KiB.
+	buffers = mem.NewTieredBufferPool(4<<10, 17<<10, 33<<10, 65<<10, 129<<10)
+)
+
+// Pooled is a message whose fields use pooled memory.
+type Pooled interface {
+	proto.Message
+	// Decode is like proto.Unmarshal for an empty message. It does not retain wire.
+	Decode(wire []byte) error
+	// Recycle empties the message and releases its memory.
+	Recycle()
+}
+
+// Codec implements encoding.CodecV2.
+type Codec struct{}
+
+// Name is empty, so that calls keep the default content type.
+func (Codec) Name() string { return "" }
+
+// Marshal encodes a message. It recycles a Pooled one.
+func (Codec) Marshal(v any) (mem.BufferSlice, error) {
+	m, ok := v.(Pooled)
+	if !ok {
+		return standard.Marshal(v)
+	}
+	defer m.Recycle()
+	size := proto.Size(m)
+	if mem.IsBelowBufferPoolingThreshold(size) {
+		return standard.Marshal(v)
+	}
+	buffer := buffers.Get(size)
+	if _, err := (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend((*buffer)[:0], m); err != nil {
+		return nil, err
+	}
+	return mem.BufferSlice{mem.NewBuffer(buffer, buffers)}, nil
+}
+
+// Unmarshal decodes a message.
+func (Codec) Unmarshal(data mem.BufferSlice, v any) error {
+	m, ok := v.(Pooled)
+	if !ok {
+		return standard.Unmarshal(data, v)
+	}
+	buffer := data.MaterializeToBuffer(buffers)
+	defer buffer.Free()
+	return m.Decode(buffer.ReadOnlyData())
+}
