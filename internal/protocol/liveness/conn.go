@@ -62,6 +62,7 @@ type Conn struct {
 	net.Conn
 	o       Options
 	clock   clock.WithDelayedExecution
+	exposed *exposedConn // nil like socket
 	timeout atomic.Int64
 	heard   atomic.Bool // data has arrived since the last check
 	silent  atomic.Bool // changes only while mu is held
@@ -82,7 +83,7 @@ func Watch(conn net.Conn, o Options) *Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if exposed, ok := conn.LocalAddr().(socketAddr); ok {
-		c.socket = newSocket(exposed.conn, c.clock)
+		c.exposed, c.socket = exposed.conn, newSocket(exposed.conn, c.clock)
 	}
 	c.timer = c.clock.AfterFunc(period, c.tick)
 	return c
@@ -103,6 +104,15 @@ func (c *Conn) Read(p []byte) (int, error) {
 		}
 	}
 	return n, err
+}
+
+// Write writes to the connection.
+func (c *Conn) Write(p []byte) (int, error) {
+	if c.exposed != nil {
+		c.exposed.unwritten.Store(int64(len(p)))
+		defer c.exposed.unwritten.Store(0)
+	}
+	return c.Conn.Write(p)
 }
 
 // Close closes the connection.

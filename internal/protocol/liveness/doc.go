@@ -5,7 +5,8 @@
 // above it to send a ping whenever nothing has arrived for ten seconds.
 //
 // A connection is silent after SilentAfter without data, and is closed after its timeout. If it runs over a socket from Expose,
-// the package also limits TCP's retransmission backoff, so that traffic resumes soon after the outage.
+// the package also limits TCP's retransmission backoff, so that traffic resumes soon after the outage. Such a socket also
+// needs fewer and cheaper system calls for bulk data.
 //
 // # Concurrency
 //

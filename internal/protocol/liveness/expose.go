@@ -6,6 +6,7 @@ package liveness
 import (
 	"context"
 	"net"
+	"sync/atomic"
 )
 
 // Expose makes a TCP socket known to Watch, even below layers such as TLS or SSH. The result is no *net.TCPConn, so gRPC does not set
@@ -22,6 +23,10 @@ type exposedConn struct {
 	probe func(context.Context) error
 	// withoutRTOMax makes a test use the fallback for older kernels.
 	withoutRTOMax bool
+
+	// unwritten is at most the part of the current call of Conn.Write that has not reached the socket's Write.
+	unwritten atomic.Int64
+	held      []byte
 }
 
 // LocalAddr returns a socketAddr.
