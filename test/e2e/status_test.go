@@ -34,7 +34,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 	const label = "--node-labels=site=status"
 	open, guarded := e.newSite("status-open"), e.newSite("status-guarded")
 	open.bare, open.hostArgs, open.nodeArgs = true, []string{"--offline-max=1h"}, []string{"--offline", "--pod-cidr=10.251.253.0/24", label}
-	guarded.reverse, guarded.joins, guarded.hostArgs, guarded.nodeArgs = true, true, []string{"--policy", policy}, []string{label}
+	guarded.reverse, guarded.joins = true, true
+	guarded.hostArgs, guarded.nodeArgs = []string{"--policy", policy}, []string{"--join-validity=720h", label}
 	open.startFor(t)
 	guarded.startFor(t)
 	k := statusTest{on(t, open), buildPlugin(t, e.cluster)}
