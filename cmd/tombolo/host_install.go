@@ -36,7 +36,10 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
   tombolo host install - --leave-on-shutdown --proxy http://proxy.example.com:3128 < token`,
 		Args: oneInvitation,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.keepSettings(cmd, p, "proxy", "config", allowUpgradesFlag, "offline-max", "offline-key-file"); err != nil {
+			if err := o.resolveOptIns(cmd.Flags(), p); err != nil { // before keepSettings restores an earlier --config
+				return err
+			}
+			if err := o.keepSettings(cmd, p, "proxy", "config"); err != nil {
 				return err
 			}
 			j, err := o.joiner(cmd, p, args[0])

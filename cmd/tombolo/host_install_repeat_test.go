@@ -117,6 +117,31 @@ func TestInstallKeepsTheConsentToUpgradesUntilItIsWithdrawn(t *testing.T) {
 	m.wantFiles(before)
 }
 
+func TestWithdrawnOptInsOverrideEarlierSettings(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	stored := func() string { return readText(t, m.path("etc/tombolo/joined.env")) }
+	const head = "apiVersion: tombolo.dev/v1alpha1\nkind: HostConfig\n"
+	m.write("etc/on.yaml", head+"allowUpgrades: true\nofflineMax: 1h\nofflineKeyFile: /mnt/key\n")
+	m.install("--config", m.path("etc/on.yaml"), "--allow-upgrades=false", "--offline-max=0")
+	m.install()
+	wantContains(t, stored(), true, `TOMBOLO_ALLOW_UPGRADES="false"`, `TOMBOLO_OFFLINE_MAX="0s"`, `TOMBOLO_OFFLINE_KEY_FILE=""`)
+
+	m.install("--allow-upgrades", "--offline-max=1h", "--offline-key-file=/mnt/key")
+	m.write("etc/off.yaml", head+"allowUpgrades: false\nofflineMax: 0s\n")
+	m.install("--config", m.path("etc/off.yaml"))
+	wantContains(t, stored(), false, "TOMBOLO_ALLOW_UPGRADES", "TOMBOLO_OFFLINE")
+}
+
+func TestJoinWithAServiceKeepsTheOptIns(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	m.install("--allow-upgrades=false", "--offline-max=1h", "--offline-key-file=/mnt/key")
+	m.want(exitSuccess, "is enabled and started", m.command("join", m.invitation, "--install-service")...)
+	wantContains(t, readText(t, m.path("etc/tombolo/joined.env")), true,
+		`TOMBOLO_ALLOW_UPGRADES="false"`, `TOMBOLO_OFFLINE_MAX="1h0m0s"`, `TOMBOLO_OFFLINE_KEY_FILE="/mnt/key"`)
+}
+
 func TestInstallStoresTheOfflineSettingsOfItsFlags(t *testing.T) {
 	m := newBareMachine(t)
 	m.withDocker()

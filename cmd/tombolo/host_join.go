@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -45,6 +45,8 @@ type hostJoinOptions struct {
 	allowUpgrades bool
 	// offline is set only by "tombolo host install".
 	offline hostOfflineOptions
+	// optIns are the service's variables for allowUpgrades and offline.
+	optIns map[string]string
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
 }
@@ -143,6 +145,9 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) e
 	if o.service.install {
 		if err := p.system.Check(); err != nil { // before the token or a slot is used
 			return fmt.Errorf("--install-service: %w", err)
+		}
+		if err := o.resolveOptIns(cmd.Flags(), p); err != nil {
+			return err
 		}
 	}
 	ctx := cmd.Context()
@@ -260,11 +265,9 @@ func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[stri
 	set("connect", o.address, "")
 	set("root", o.rootDir, "")
 	set("proxy", proxy, "")
-	set(allowUpgradesFlag, strconv.FormatBool(o.allowUpgrades), "false")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
-	set("offline-max", o.offline.max.String(), "0s")
-	set("offline-key-file", o.offline.keyFile, "")
+	maps.Copy(environment, o.optIns)
 	if o.config != "" {
 		config, err := filepath.Abs(o.config)
 		if err != nil {

@@ -1,0 +1,48 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+)
+
+// resolveOptIns sets o.optIns. A flag is stored even if it withdraws an opt-in, because it must override the config file and
+// /etc/tombolo/environment. Without the flag, the installed value is kept, unless the config file that is named now has the key.
+func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error {
+	installed, err := p.system.Environment()
+	if err != nil {
+		return err
+	}
+	config, inConfig := &hostOptions{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	config.addFlags(inConfig)
+	if file, err := settings.Read(o.config); err == nil { // applyHostConfig reports the file's errors
+		_, _ = settings.Apply(inConfig, settings.Sources{File: file, LookupEnv: func(string) (string, bool) { return "", false }})
+	}
+	o.optIns = map[string]string{}
+	for _, name := range []string{allowUpgradesFlag, "offline-max", "offline-key-file"} {
+		value := installed[settings.EnvName(name)]
+		if flags.Changed(name) {
+			value = flags.Lookup(name).Value.String()
+		} else if inConfig.Changed(name) {
+			continue
+		}
+		if value != "" {
+			o.optIns[settings.EnvName(name)] = value
+		}
+	}
+	// The host rejects a key file without offline operation.
+	switch limit, err := time.ParseDuration(o.optIns[settings.EnvName("offline-max")]); {
+	case err == nil && limit == 0:
+		o.optIns[settings.EnvName("offline-key-file")] = ""
+	case err == nil:
+		o.offline.max = limit
+	case inConfig.Changed("offline-max") && config.offline.max == 0:
+		delete(o.optIns, settings.EnvName("offline-key-file"))
+	}
+	return nil
+}
