@@ -4,9 +4,9 @@
 package main
 
 import (
-	"cmp"
+	"encoding/json"
 	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -28,28 +28,62 @@ var (
 
 // redact removes credentials from a tree of toTree, in place.
 func redact(tree any) {
-	var removed []string
+	removed := map[string]bool{}
 	rewrite(tree, "", func(path, text string) string {
-		// The patterns come first, because a removed value such as "password" could be their context.
-		text = credential.ReplaceAllString(printable(text), "${1}"+redacted)
 		if !privatePath.MatchString(path) || strings.Contains(path, "/annotations/tombolo.dev/") {
 			return text
 		}
 		if len(text) >= minRepeated {
-			removed = append(removed, text)
+			for _, form := range quotedForms(text) {
+				removed[printable(form)] = true
+			}
 		}
 		return redacted
 	})
-	slices.SortFunc(removed, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // one value may start with another
-	var pairs []string
-	for _, text := range removed {
-		pairs = append(pairs, text, redacted)
-	}
-	repeated := strings.NewReplacer(pairs...)
 	rewrite(tree, "", func(path, text string) string {
 		if freeTextPath.MatchString(path) {
-			return repeated.Replace(text)
+			return mask(printable(text), removed)
 		}
-		return text
+		return mask(printable(text), nil)
 	})
+}
+
+// quotedForms returns text as is, as in JSON, as %q prints it, and as a log prints a message that contains the latter.
+func quotedForms(text string) []string {
+	inner := func(quoted string) string { return quoted[1 : len(quoted)-1] }
+	encoded, _ := json.Marshal(text) // a string always encodes
+	quoted := inner(strconv.Quote(text))
+	return []string{text, inner(string(encoded)), quoted, inner(strconv.Quote(quoted))}
+}
+
+// mask replaces the union of all credentials and values in text. It finds them all first, because one replacement could cut another match.
+func mask(text string, values map[string]bool) string {
+	hidden := make([]bool, len(text))
+	hide := func(start, end int) {
+		for i := start; i < end; i++ {
+			hidden[i] = true
+		}
+	}
+	for _, match := range credential.FindAllStringSubmatchIndex(text, -1) {
+		hide(max(match[0], match[3]), match[1])
+	}
+	for value := range values {
+		for start := 0; ; start++ {
+			offset := strings.Index(text[start:], value)
+			if offset < 0 {
+				break
+			}
+			start += offset
+			hide(start, start+len(value))
+		}
+	}
+	var out strings.Builder
+	for i := range len(text) {
+		if !hidden[i] {
+			out.WriteByte(text[i])
+		} else if i == 0 || !hidden[i-1] {
+			out.WriteString(redacted)
+		}
+	}
+	return out.String()
 }
