@@ -30,12 +30,16 @@ func (o *Options) upgradeComponent(conn *hostconn.Connection) component.Componen
 	return upgradenode.Component(upgradenode.Options{
 		Node: o.Name, Version: o.Version, Binary: o.HostUpgrades.Binary, Dir: o.HostUpgrades.Dir, Lease: o.HostUpgrades.Lease,
 		Managed: target.Scheme == link.SchemeUnix || target.Scheme == link.SchemeSSH, HostVersion: conn.HostVersion,
-		CheckRuntime: func(ctx context.Context) error {
+		CheckRuntime: func(ctx context.Context, network bool) error {
 			status, err := runtime.Status(ctx)
 			if err != nil {
 				return err
 			}
-			return (&machine.State{Runtime: status}).RuntimeError()
+			state := machine.State{Runtime: status}
+			if err := state.RuntimeError(); err != nil || !network {
+				return err
+			}
+			return state.NetworkError()
 		},
 	})
 }

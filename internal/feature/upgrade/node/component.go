@@ -26,8 +26,9 @@ type Options struct {
 	Managed bool
 	// HostVersion returns the sanitized version that the host last reported, or "".
 	HostVersion func() string
-	// CheckRuntime calls the host's container runtime, and returns an error unless the runtime is ready.
-	CheckRuntime func(context.Context) error
+	// CheckRuntime calls the host's container runtime, and returns an error unless the runtime is ready and, if network is set, so is
+	// the pod network.
+	CheckRuntime func(ctx context.Context, network bool) error
 }
 
 // Component returns host upgrades. Their state survives a component.Restart, so that an outage does not reset the backoff.
@@ -35,7 +36,7 @@ func Component(o Options) component.Component {
 	u := newUpgrader(o)
 	return func(env *component.Env) (component.Run, error) {
 		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
-		u.runtimeReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.LinkDown
+		u.runtimeReady, u.networkReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.NetworkReady, env.Monitor.LinkDown
 		// The NodeRestriction admission plugin denies a node's identity every Lease but its own.
 		u.rollout.leases = cmp.Or(env.Account, env.Client).CoordinationV1().Leases(o.Lease.Namespace)
 		env.Registerer.MustRegister(u.metrics.version, u.metrics.state)

@@ -61,11 +61,11 @@ func writeBinary(t *testing.T, version string, size int) string {
 
 // fakeHost is a host behind a link with an unlimited buffer. It needs a synctest bubble.
 type fakeHost struct {
-	installed, trial    string
-	failure             *upgradepb.Failure
-	denied, arch        string
-	stateErr, uploadErr error
-	runtimeErr          error
+	installed, trial       string
+	failure                *upgradepb.Failure
+	denied, arch           string
+	stateErr, uploadErr    error
+	runtimeErr, networkErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
 	reverts, vanishes bool
 	down              bool
@@ -198,11 +198,18 @@ func (m *member) start(version string) {
 	f := m.fleet
 	m.process = newUpgrader(Options{
 		Node: m.name, Version: version, Binary: writeBinary(f.t, version, 4*chunkBytes), Lease: f.lease,
-		HostVersion: func() string { return "v1" }, CheckRuntime: func(context.Context) error { return m.runtimeErr },
+		HostVersion: func() string { return "v1" },
+		CheckRuntime: func(_ context.Context, network bool) error {
+			if network {
+				return errors.Join(m.runtimeErr, m.networkErr)
+			}
+			return m.runtimeErr
+		},
 	})
 	u := m.process
 	u.env = &component.Env{Status: m, Client: f.client, Clock: clock.RealClock{}, LinkChanged: func() time.Time { return m.changed }}
 	u.host, u.logger, u.rollout.leases = m.fakeHost, slog.New(slog.DiscardHandler), f.client.CoordinationV1().Leases(leaseName.Namespace)
+	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }
 }
 

@@ -41,13 +41,13 @@ const (
 // upgrader observes the host and the Node, and carries out plan.
 type upgrader struct {
 	Options
-	env                    *component.Env
-	host                   upgradepb.UpgradeServiceClient
-	runtimeReady, linkDown func() error
-	logger                 *slog.Logger
-	metrics                metrics
-	rollout                rollout
-	finder                 binaries.Finder
+	env                                  *component.Env
+	host                                 upgradepb.UpgradeServiceClient
+	runtimeReady, networkReady, linkDown func() error
+	logger                               *slog.Logger
+	metrics                              metrics
+	rollout                              rollout
+	finder                               binaries.Finder
 
 	// report, binary and disabled are from the last GetState. It is repeated when the link changes, or at fetchAt unless that is zero.
 	report          *upgradepb.GetStateResponse
@@ -68,6 +68,8 @@ type upgrader struct {
 	transfers    wait.Backoff
 	sendAt       time.Time
 	interruption status
+	// hadNetwork is whether the pod network was ready before the last transfer. Only then does the confirmation require it.
+	hadNetwork bool
 }
 
 func newUpgrader(o Options) *upgrader {
@@ -189,7 +191,7 @@ func (u *upgrader) confirm(ctx context.Context) error {
 	}
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if err := u.CheckRuntime(call); err != nil {
+	if err := u.CheckRuntime(call, u.hadNetwork); err != nil {
 		return err
 	}
 	_, err := u.host.Confirm(call, &upgradepb.ConfirmRequest{Sha256: u.binary.Sum})
@@ -219,6 +221,7 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	if u.obstacle != (status{}) {
 		return u.obstacle
 	}
+	u.hadNetwork = u.networkReady() == nil
 	sendingStatus := status{upgrade.Upgrading, "The host is receiving " + u.Version}
 	u.env.Status.Event(v1.EventTypeNormal, reasonStarted, fmt.Sprintf("Upgrading the host from %s to %s", u.HostVersion(), u.Version))
 	u.publish(ctx, node, sendingStatus)

@@ -192,6 +192,18 @@ func TestRestartedNodeConfirmsOnlyWithAWorkingRuntime(t *testing.T) {
 	})
 }
 
+func TestConfirmationRequiresAPodNetworkThatWasReady(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2, 2)
+		broken, without := f.members[0], f.members[1]
+		without.networkErr = errors.New("no CNI configuration")
+		broken.onChunk = func() { broken.networkErr = without.networkErr }
+		f.run(time.Minute)
+		f.want(upgrade.Upgrading, upgrade.Current)
+		broken.wantMessage("no CNI configuration")
+	})
+}
+
 func TestNodeConfirmsNoOtherBinary(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
