@@ -68,9 +68,11 @@ type fakeHost struct {
 	runtimeErr, networkErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
 	reverts, vanishes bool
-	down              bool
-	changed           time.Time
-	calls, uploads    int
+	// forgets restarts the host with neither the binary nor a failure, and lingers leaves the restart to the test.
+	forgets, lingers bool
+	down             bool
+	changed          time.Time
+	calls, uploads   int
 	// onChunk is called for each chunk.
 	onChunk func()
 
@@ -166,9 +168,13 @@ func (u *fakeUpload) CloseAndRecv() (*upgradepb.UploadResponse, error) {
 	if err != nil || fmt.Sprintf("%x", sha256.Sum256(content)) != u.header.GetSha256() || int64(len(content)) != u.header.GetSize() {
 		return nil, errors.Join(errors.New("the data does not match the header"), err)
 	}
-	if h.reverts {
+	switch {
+	case h.lingers:
+		return &upgradepb.UploadResponse{}, nil
+	case h.forgets:
+	case h.reverts:
 		h.failure = &upgradepb.Failure{Sha256: u.header.GetSha256(), Attempt: u.header.GetAttempt(), Reason: "it\x1b crashed"}
-	} else {
+	default:
 		h.trial = u.header.GetSha256()
 	}
 	h.restart()

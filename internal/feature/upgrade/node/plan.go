@@ -27,8 +27,10 @@ type observation struct {
 	// held and attempt are from the Node's annotations.
 	held    bool
 	attempt string
-	own     turn
-	now     time.Time
+	// losses is the number of complete transfers after which the host did not run the binary.
+	losses int
+	own    turn
+	now    time.Time
 }
 
 type action int
@@ -48,9 +50,13 @@ const (
 const remedy = ". Deploy another version, or annotate this Node: a new value of " + upgrade.AnnotationRetry + " tries again, and " +
 	upgrade.AnnotationHold + "=true skips this host"
 
+// maxLosses is the number of losses that are not a failure. One may be a power failure, but two implicate the binary.
+const maxLosses = 1
+
 // plan decides the next step.
 func plan(o observation) (action, status) {
 	onTrial, failure := o.host.GetAwaitingConfirmation(), o.host.GetFailure()
+	cause := "The host rejected or reverted the binary: " + safetext.Excerpt(failure.GetReason())
 	switch runsTarget := o.host != nil && o.host.GetSha256() == o.sum; {
 	case o.disabled != "":
 		return release, status{upgrade.Disabled, o.disabled}
@@ -64,10 +70,13 @@ func plan(o observation) (action, status) {
 		return planWithoutHost(o.own, o.now)
 	case onTrial:
 		return none, status{upgrade.Waiting, "The host is trying a binary other than the node's, and will revert it"}
-	case failure.GetSha256() != o.sum || failure.GetAttempt() != o.attempt:
+	case failure.GetSha256() == o.sum && failure.GetAttempt() == o.attempt:
+	case o.losses > maxLosses:
+		cause = "The host restarted twice without the binary, which may crash the machine or the service"
+	default:
 		return send, status{}
 	}
-	s := status{upgrade.Failed, "The host rejected or reverted the binary: " + safetext.Excerpt(failure.GetReason()) + remedy}
+	s := status{upgrade.Failed, cause + remedy}
 	// Only the holder of a turn records a failure, so the same failure does not stop a rollout that an operator has resumed.
 	if o.own.Phase == sending || o.own.Phase == restarting {
 		return fail, s

@@ -70,6 +70,9 @@ type upgrader struct {
 	interruption status
 	// hadNetwork is whether the pod network was ready before the last transfer. Only then does the confirmation require it.
 	hadNetwork bool
+	// delivered is set from a complete transfer until its outcome is known. losses counts those after which the host ran another binary.
+	delivered bool
+	losses    int
 }
 
 func newUpgrader(o Options) *upgrader {
@@ -91,12 +94,13 @@ func (u *upgrader) step(ctx context.Context) {
 	}
 	// The hash has a fixed length, whatever the annotation holds.
 	if attempt := fmt.Sprintf("%x", sha256.Sum256([]byte(node.Annotations[upgrade.AnnotationRetry]))); attempt != u.attempt {
-		u.attempt, u.transfers, u.sendAt = attempt, backoff.Exponential(minBackoff, maxBackoff), time.Time{}
+		u.attempt, u.transfers, u.sendAt, u.losses = attempt, backoff.Exponential(minBackoff, maxBackoff), time.Time{}, 0
 	}
 	o := observation{host: u.report, disabled: u.disabled, held: held(node), attempt: u.attempt, own: u.rollout.own, now: u.env.Clock.Now()}
 	if u.binary != nil {
 		o.sum = u.binary.Sum
 	}
+	o.losses = u.countLosses(o.sum)
 	next, s := plan(o)
 	switch next {
 	case release:
@@ -113,6 +117,18 @@ func (u *upgrader) step(ctx context.Context) {
 	if ctx.Err() == nil {
 		u.publish(ctx, node, s)
 	}
+}
+
+// countLosses returns the number of complete transfers of the current attempt that the host has lost since it last ran the binary.
+func (u *upgrader) countLosses(sum string) int {
+	switch {
+	case u.report == nil || u.report.GetAwaitingConfirmation():
+	case u.report.GetSha256() == sum:
+		u.delivered, u.losses = false, 0
+	case u.delivered:
+		u.delivered, u.losses = false, u.losses+1
+	}
+	return u.losses
 }
 
 func held(node *v1.Node) bool {
@@ -208,7 +224,9 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	now := u.env.Clock.Now()
 	switch {
 	case now.Before(u.sendAt):
-		u.release(ctx)
+		if u.losses == 0 || !u.rollout.own.active(u.sendAt) { // after a loss, the other hosts wait for the second try
+			u.release(ctx)
+		}
 		return u.interruption
 	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // a host in that state could not be confirmed
 		u.release(ctx)
@@ -237,7 +255,8 @@ func (u *upgrader) renew(ctx context.Context, last bool) error {
 	case held(u.env.Status.Node()):
 		return errors.New("the host was held")
 	case last:
-		next = restarting
+		// An earlier change of the link is not the host's restart, which may in turn precede the response.
+		next, u.linkAt = restarting, u.env.LinkChanged()
 	case u.rollout.own.active(now.Add(lifetimes[sending] / 2)):
 		return nil
 	}
@@ -256,7 +275,8 @@ func (u *upgrader) finish(err error) {
 	now, cause := u.env.Clock.Now(), "the host restarted without the binary"
 	u.awaitRestart()
 	// The response to a complete transfer may be lost in the host's restart.
-	if err != nil && (u.rollout.own.Phase != restarting || !errdefs.IsUnavailable(err)) {
+	u.delivered = err == nil || u.rollout.own.Phase == restarting && errdefs.IsUnavailable(err)
+	if !u.delivered {
 		u.fetchAt, cause = now, safetext.Short(err.Error())
 		u.env.Status.Event(v1.EventTypeWarning, reasonInterrupted, "Failed to send the binary: "+cause)
 	}

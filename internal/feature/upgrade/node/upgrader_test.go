@@ -115,6 +115,37 @@ func TestFailureStopsTheRolloutUntilItIsResumed(t *testing.T) {
 	}
 }
 
+func TestSecondRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2, 1)
+		bad, other := f.members[0], f.members[1]
+		bad.forgets = true
+		f.run(20 * time.Minute)
+		f.want(upgrade.Failed, upgrade.Stopped)
+		if bad.wantMessage("restarted twice"); bad.uploads != 2 || other.uploads != 0 {
+			t.Errorf("the hosts had %d and %d uploads, want 2 and 0", bad.uploads, other.uploads)
+		}
+		bad.forgets = false
+		bad.annotate(upgrade.AnnotationRetry, "1")
+		f.run(2 * time.Minute)
+		f.want(upgrade.Current, upgrade.Current)
+	})
+}
+
+func TestLinkChangeDuringATransferIsNotTheRestart(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2, 1)
+		m := f.members[0]
+		m.lingers, m.onChunk = true, func() { m.connect(true); m.onChunk = nil }
+		f.run(30 * time.Second)
+		f.want(upgrade.Upgrading, upgrade.Waiting)
+		m.trial = m.process.binary.Sum
+		m.restart()
+		f.run(time.Minute)
+		f.want(upgrade.Current, upgrade.Current)
+	})
+}
+
 func TestFailureCancelsATransferInProgress(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
