@@ -46,6 +46,7 @@ func TestTokenCreateWithUsesAndLabels(t *testing.T) {
 	c := newCluster(t)
 	c.run("token", "create", "--uses", "1001").expect(exitUsage, "--uses 1001: must be between")
 	c.run("token", "create", "--labels", "node-role.kubernetes.io/edge=").expect(exitUsage, "a node may not set")
+	c.run("token", "create", "--labels", "site=a,site=b").expect(exitUsage, "each key once")
 	c.run("token", "create", "--uses", "3", "--labels", "site=berlin,rack=2").expect(0)
 	c.run("token", "create", "--labels", "site=paris", "-o", "token").expect(0)
 	c.run("token", "list").expect(0, "EXPIRES USES LABELS", "0/3 rack=2,site=berlin", "<unlimited> site=paris")

@@ -29,6 +29,9 @@ func TestListFlagsIgnoreSpacesAndEmptyItems(t *testing.T) {
 			if !ok || f.Name == strictList {
 				return
 			}
+			if f.Name == "labels" { // this flag rejects a repeated key
+				c.text = ",,\na = b ,"
+			}
 			checked++
 			if err := f.Value.Set(c.text); err != nil || f.Value.String() != c.want {
 				t.Errorf("%s --%s = %q, %v; want %s", cmd.CommandPath(), f.Name, f.Value, err, c.want)

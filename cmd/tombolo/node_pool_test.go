@@ -44,6 +44,12 @@ func TestPoolFlags(t *testing.T) {
 	}
 }
 
+func TestInvalidReleaseAfterMentionsNever(t *testing.T) {
+	if code, _, errs := execute("node", "--pool-release-after", "nevr"); code != exitUsage || !strings.Contains(errs, "or never") {
+		t.Errorf("exit %d: %s", code, errs)
+	}
+}
+
 func TestSlotLabelsBelongToOneClaim(t *testing.T) {
 	o := &nodeOptions{labels: map[string]string{"type": "edge", "site": "none"}, pool: poolOptions{name: "burst"}}
 	first := o.slotLabels(&poolnode.Claim{Labels: map[string]string{"site": "berlin", "rack": "2", poolnode.LabelPool: "other"}})

@@ -16,10 +16,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
@@ -141,7 +143,8 @@ Without --endpoint, both formats use the address that the pool's Service states.
 	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which the host reaches the node or pool; if set, the complete join command is printed")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", "for a pool: shell prints a line that installs everything and joins, and cloud-init prints user data that does")
 	cmd.Flags().IntVar(&o.limit.Uses, "uses", 0, "for a pool: how many hosts can join with the token, at most 1000; 0 means no limit")
-	cmd.Flags().StringToStringVar(&o.limit.Labels, "labels", nil, "for a pool: labels of the Nodes of the hosts that join with the token, as comma-separated key=value pairs")
+	cmd.Flags().Var((*nodelabel.Flag)(&o.limit.Labels), "labels", "for a pool: labels of the Nodes of the hosts that join with the token, as comma-separated key=value pairs")
+	cmd.Flags().Lookup("labels").Annotations = map[string][]string{settings.OwnRemedy: {"must be comma-separated key=value pairs, with each key once"}}
 	return cmd
 }
 

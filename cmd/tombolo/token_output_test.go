@@ -49,6 +49,7 @@ func TestTokenCreateWithUsesAndLabels(t *testing.T) {
 	}
 	create(exitUsage, "--uses -1: must be between", "--uses=-1")
 	create(exitUsage, "key=value", "--labels", "berlin")
+	create(exitUsage, "each key once", "--labels", "site=a, site=b")
 	create(exitUsage, "reserved for Tombolo", "--labels", "tombolo.dev/pool=other")
 	create(exitUsage, "--uses applies only to a pool", "--uses=2", "--pool-secret=", "--join-dir", t.TempDir())
 	create(exitUsage, "--labels applies only to a pool", "--labels=a=b", "--pool-secret=", "--join-dir", t.TempDir())

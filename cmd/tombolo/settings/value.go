@@ -35,9 +35,15 @@ var remedies = map[string]string{
 	formMap:      "must be comma-separated key=value pairs",
 }
 
+// OwnRemedy is a flag annotation that describes the valid values of a flag, if they differ from those of its type.
+const OwnRemedy = "tombolo.dev/remedy"
+
 // Remedy returns the error text for a value that the flag rejected. It does not echo lists and maps, which may hold secrets.
 func Remedy(f *pflag.Flag, value string) string {
 	remedy, ok := remedies[f.Value.Type()]
+	if own := f.Annotations[OwnRemedy]; len(own) > 0 {
+		remedy = own[0]
+	}
 	switch {
 	case !ok:
 		return fmt.Sprintf("%q is not a valid %s", value, f.Value.Type())
