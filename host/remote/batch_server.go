@@ -71,9 +71,10 @@ func (s *batchService) inspect(ctx context.Context, resp proto.Message, labels m
 	return &batchpb.CallAndInspectResponse{Pod: encoded}, err
 }
 
-// dispatcher calls the server's RuntimeService as gRPC does: through the generated handlers and the server's interceptor.
+// dispatcher calls one of the server's services as gRPC does: through the generated handlers and the server's interceptor.
 type dispatcher struct {
-	runtime   runtimeapi.RuntimeServiceServer
+	desc      *grpc.ServiceDesc
+	service   any
 	intercept grpc.UnaryServerInterceptor
 }
 
@@ -82,11 +83,11 @@ var _ grpc.ClientConnInterface = dispatcher{}
 // dispatch calls a unary method with the request that decode fills in.
 func (d dispatcher) dispatch(ctx context.Context, method string, decode func(proto.Message) error) (proto.Message, error) {
 	_, name := splitMethod(method)
-	for _, m := range runtimeapi.RuntimeService_ServiceDesc.Methods {
+	for _, m := range d.desc.Methods {
 		if m.MethodName != name {
 			continue
 		}
-		resp, err := m.Handler(d.runtime, ctx, func(req any) error {
+		resp, err := m.Handler(d.service, ctx, func(req any) error {
 			if message, ok := req.(proto.Message); !ok || decode(message) != nil {
 				return status.Errorf(codes.InvalidArgument, "request is not an encoded %sRequest", name)
 			}
@@ -95,7 +96,7 @@ func (d dispatcher) dispatch(ctx context.Context, method string, decode func(pro
 		message, _ := resp.(proto.Message)
 		return message, err
 	}
-	return nil, status.Errorf(codes.Unimplemented, "unknown method %s", method)
+	return nil, status.Errorf(codes.Unimplemented, "unknown method %.100q", method)
 }
 
 // Invoke implements grpc.ClientConnInterface.

@@ -41,15 +41,13 @@ type polledMethod struct {
 type pollService struct {
 	pollpb.UnimplementedPollServiceServer
 	server    grpc.ServiceRegistrar
-	handlers  map[string]func(ctx context.Context, decode func(any) error) (any, error)
+	services  map[string]dispatcher
 	intercept grpc.UnaryServerInterceptor
 	clock     clock.Clock
 }
 
 func registerPollService(server grpc.ServiceRegistrar, intercept grpc.UnaryServerInterceptor, clk clock.Clock) *pollService {
-	s := &pollService{
-		server: server, handlers: map[string]func(context.Context, func(any) error) (any, error){}, intercept: intercept, clock: clk,
-	}
+	s := &pollService{server: server, services: map[string]dispatcher{}, intercept: intercept, clock: clk}
 	pollpb.RegisterPollServiceServer(server, s)
 	return s
 }
@@ -57,11 +55,7 @@ func registerPollService(server grpc.ServiceRegistrar, intercept grpc.UnaryServe
 // RegisterService implements grpc.ServiceRegistrar.
 func (s *pollService) RegisterService(desc *grpc.ServiceDesc, service any) {
 	s.server.RegisterService(desc, service)
-	for _, m := range desc.Methods {
-		s.handlers["/"+desc.ServiceName+"/"+m.MethodName] = func(ctx context.Context, decode func(any) error) (any, error) {
-			return m.Handler(service, ctx, decode, s.intercept)
-		}
-	}
+	s.services[desc.ServiceName] = dispatcher{desc: desc, service: service, intercept: s.intercept}
 }
 
 // servedPoll is a finished call.
@@ -147,21 +141,16 @@ func (s *pollService) start(ctx context.Context, wg *sync.WaitGroup, methods []*
 }
 
 func (s *pollService) call(ctx context.Context, method string, request []byte) ([]byte, error) {
-	handle := s.handlers[method]
-	if handle == nil {
+	service, _ := splitMethod(method)
+	calls, ok := s.services[service]
+	if !ok {
 		return nil, status.Errorf(codes.Unimplemented, "unknown method %.100q", method)
 	}
-	resp, err := handle(ctx, func(req any) error {
-		if message, ok := req.(proto.Message); !ok || proto.Unmarshal(request, message) != nil {
-			return status.Errorf(codes.InvalidArgument, "request is not an encoded request of %s", method)
-		}
-		return nil
-	})
+	resp, err := calls.dispatch(ctx, method, func(req proto.Message) error { return proto.Unmarshal(request, req) })
 	if err != nil {
 		return nil, err
 	}
-	message, _ := resp.(proto.Message)
-	return deterministic.Marshal(message)
+	return deterministic.Marshal(resp)
 }
 
 // result converts an error as gRPC does. It changes the method's history, so results must be sent in the order of these calls.

@@ -187,10 +187,11 @@ func (s *Server) register(server grpc.ServiceRegistrar) {
 	hostpb.RegisterHostServiceServer(server, hostService)
 	forwarder := &runtimeForwarder{to: runtime, mutations: s.mutations, guard: guard}
 	runtimeapi.RegisterRuntimeServiceServer(server, forwarder)
-	batchpb.RegisterBatchServiceServer(server, &batchService{calls: dispatcher{runtime: forwarder, intercept: s.intercept}})
+	desc := &runtimeapi.RuntimeService_ServiceDesc
+	batchpb.RegisterBatchServiceServer(server, &batchService{calls: dispatcher{desc: desc, service: forwarder, intercept: s.intercept}})
 	proberepeatpb.RegisterProbeRepeatServiceServer(server, &probeRepeatService{
 		network: hostService, inControl: s.inControl, clock: o.Clock,
-		runtime: cri.NewClient(dispatcher{runtime: forwarder, intercept: guard.Intercept}, cri.ClientOptions{}),
+		runtime: cri.NewClient(dispatcher{desc: desc, service: forwarder, intercept: guard.Intercept}, cri.ClientOptions{}),
 	})
 	runtimeapi.RegisterImageServiceServer(server, &imageForwarder{to: images, mutations: s.mutations})
 }
