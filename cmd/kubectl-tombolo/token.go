@@ -71,7 +71,7 @@ func (p *process) printToken(cmd *cobra.Command, o invitationOptions) error {
 	if err != nil {
 		return err
 	}
-	token, err := pool.store.CreateTokenWith(cmd.Context(), o.record(p))
+	token, err := pool.store.CreateToken(cmd.Context(), o.record(p))
 	if err != nil {
 		return err
 	}

@@ -62,7 +62,6 @@ func (o *tokenOptions) openStore(p *process) (*join.Store, error) {
 
 // tokenStore is what the stores of a node and of a pool have in common.
 type tokenStore interface {
-	CreateToken(ctx context.Context, validity time.Duration) (join.Token, error)
 	DeleteToken(ctx context.Context, id string) error
 }
 
@@ -170,12 +169,16 @@ func (o *tokenOptions) checkCreate() error {
 }
 
 func (o *tokenOptions) createToken(ctx context.Context, p *process) (join.Token, error) {
-	store, err := o.openTokens(p)
+	if o.inPool() {
+		pool, err := o.openPool(p)
+		if err != nil {
+			return join.Token{}, err
+		}
+		return pool.CreateToken(ctx, o.limit.Token(p.clock.Now().Add(o.validity)))
+	}
+	store, err := o.openStore(p)
 	if err != nil {
 		return join.Token{}, err
-	}
-	if pool, ok := store.(*poolnode.Store); ok {
-		return pool.CreateTokenWith(ctx, o.limit.Token(p.clock.Now().Add(o.validity)))
 	}
 	return store.CreateToken(ctx, o.validity)
 }

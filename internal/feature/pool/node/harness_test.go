@@ -99,7 +99,7 @@ func newTestPool(t *testing.T, size int, objects ...runtime.Object) *testPool {
 	}
 	p.eventually("the first pod is ready", func() bool { return p.members[0].Ready() == nil })
 	var err error
-	p.token, err = p.store.CreateToken(t.Context(), time.Hour)
+	p.token, err = p.store.CreateToken(t.Context(), Token{Expires: p.clock.Now().Add(time.Hour)})
 	p.must(err)
 	return p
 }

@@ -73,9 +73,9 @@ func TestInterruptedJoinGetsTheSameSlot(t *testing.T) {
 
 func TestRejectedJoinsClaimNothing(t *testing.T) {
 	p := newTestPool(t, 1).published()
-	expired, err := p.store.CreateToken(t.Context(), -time.Second)
+	expired, err := p.store.CreateToken(t.Context(), Token{Expires: p.clock.Now().Add(-time.Second)})
 	p.must(err)
-	deleted, err := p.store.CreateToken(t.Context(), time.Hour)
+	deleted, err := p.store.CreateToken(t.Context(), Token{Expires: p.clock.Now().Add(time.Hour)})
 	p.must(err)
 	p.must(p.store.DeleteToken(t.Context(), deleted.ID))
 	forged := deleted

@@ -98,13 +98,8 @@ func (s *Store) Tokens(ctx context.Context) ([]Token, error) {
 	return tokensOf(secret), nil
 }
 
-// CreateToken creates a token with which any number of hosts can join until it expires.
-func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (join.Token, error) {
-	return s.CreateTokenWith(ctx, Token{Expires: s.clock.Now().Add(validity)})
-}
-
-// CreateTokenWith stores record with the hash of a new secret. The ID is random unless record has one.
-func (s *Store) CreateTokenWith(ctx context.Context, record Token) (token join.Token, err error) {
+// CreateToken stores record with the hash of a new secret. The ID is random unless record has one.
+func (s *Store) CreateToken(ctx context.Context, record Token) (token join.Token, err error) {
 	err = s.updateSecret(ctx, func(secret *v1.Secret) (bool, error) {
 		ca, err := s.parseCA(secret)
 		if err != nil {
@@ -136,7 +131,7 @@ func (s *Store) CreateTokenWith(ctx context.Context, record Token) (token join.T
 	return token, err
 }
 
-// Invite calls CreateTokenWith, and returns the token with everything else that the join line needs. flags are for "tombolo host install".
+// Invite calls CreateToken, and returns the token with everything else that the join line needs. flags are for "tombolo host install".
 func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
@@ -153,7 +148,7 @@ func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, 
 	if err != nil {
 		return none, err
 	}
-	token, err := s.CreateTokenWith(ctx, record)
+	token, err := s.CreateToken(ctx, record)
 	return joinscript.Invitation{Token: token, Endpoint: at, Pin: identity.Pin, Flags: flags}, err
 }
 

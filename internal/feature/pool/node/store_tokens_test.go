@@ -17,7 +17,7 @@ import (
 )
 
 func (p *testPool) singleUseToken() join.Token {
-	token, err := p.store.CreateTokenWith(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1, Machine: "vm-1"}})
+	token, err := p.store.CreateToken(p.t.Context(), Token{Expires: p.clock.Now().Add(time.Hour), Limit: &TokenLimit{Uses: 1, Machine: "vm-1"}})
 	p.must(err)
 	return token
 }

@@ -26,7 +26,7 @@ var berlin = map[string]string{"site": "berlin", v1.LabelTopologyZone: "eu_1", "
 // useLimit makes the following joins use a new token with this limit.
 func (p *testPool) useLimit(limit TokenLimit) *testPool {
 	var err error
-	p.token, err = p.store.CreateTokenWith(p.t.Context(), limit.Token(p.clock.Now().Add(time.Hour)))
+	p.token, err = p.store.CreateToken(p.t.Context(), limit.Token(p.clock.Now().Add(time.Hour)))
 	p.must(err)
 	return p
 }
@@ -71,7 +71,7 @@ func TestTokenCannotSetALabelOfThePool(t *testing.T) {
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, annotationPoolLabels, "type,site")
 		return true, nil
 	}))
-	_, err := p.store.CreateTokenWith(t.Context(), TokenLimit{Labels: berlin}.Token(p.clock.Now()))
+	_, err := p.store.CreateToken(t.Context(), TokenLimit{Labels: berlin}.Token(p.clock.Now()))
 	if err == nil || !strings.Contains(err.Error(), `"site": the pool sets this label`) {
 		t.Errorf("error = %v", err)
 	}

@@ -50,7 +50,7 @@ func TestPoolWorksWithoutPermissionToWatch(t *testing.T) {
 	p.whileStopped(1, func() {})
 	p.whileStopped(0, func() {})
 	var err error
-	p.token, err = p.store.CreateToken(t.Context(), testReleaseAfter)
+	p.token, err = p.store.CreateToken(t.Context(), Token{Expires: p.clock.Now().Add(testReleaseAfter)})
 	p.must(err)
 	if p.connect(p.join(1), 1) == nil {
 		t.Error("the host was rejected")
