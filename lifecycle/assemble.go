@@ -6,12 +6,14 @@ package lifecycle
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
@@ -32,6 +34,10 @@ import (
 
 // parallelVolumes is how many volumes of one pod share a round trip to the host.
 const parallelVolumes = 8
+
+// quietDigestPeriod is the PLEG's digest period with Options.Polls. The first digest after a change does not count as an observation,
+// so two periods must stay below pleg.DefaultRelistThreshold.
+const quietDigestPeriod = time.Minute
 
 // Three pairs of components call each other. One side of each pair is bound after both exist, and before any goroutine starts:
 //
@@ -108,9 +114,13 @@ func assemble(o Options) *Engine {
 
 // newPodView creates the components that hold the desired and the observed state of pods.
 func newPodView(o Options) *podView {
+	var digestPeriod time.Duration
+	if o.Polls != (poll.Schedule{}) {
+		digestPeriod = quietDigestPeriod
+	}
 	cache := pleg.New(pleg.Options{
 		Runtime: o.Runtime, Watcher: o.Host, Labels: o.Identity.Labels(), Clock: o.Clock, Logger: part(o.Logger, "pleg"),
-		Registerer: o.Registerer,
+		DigestPeriod: digestPeriod, Registerer: o.Registerer,
 	})
 	workers := podworker.NewUnstarted(podworker.Options{
 		Cache: cache, Clock: o.Clock, LastSeen: o.LastSeen, Warn: eventRecorder{o.Recorder}.warn,

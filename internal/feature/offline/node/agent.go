@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -206,7 +207,7 @@ func (a *Agent) update(ctx context.Context, from *Sources, objects *resolver) (h
 // send makes one request, and keeps a.index equal to the host's.
 func (a *Agent) send(ctx context.Context, req *offlinepb.CheckpointRequest) (*offlinepb.CheckpointResponse, error) {
 	req.Base, req.NodeTime = a.index.Digest(), a.opts.Clock.Now().UnixNano()
-	if len(req.GetPut()) == 0 { // entries may hold secrets
+	if !slices.ContainsFunc(req.GetPut(), mayHoldSecrets) {
 		ctx = poll.Mark(ctx)
 	}
 	resp, err := call(ctx, a.opts.Host.Checkpoint, req)
@@ -225,6 +226,11 @@ func (a *Agent) send(ctx context.Context, req *offlinepb.CheckpointRequest) (*of
 		a.index[entry.GetKey()] = checkpoint.Digest(entry)
 	}
 	return resp, nil
+}
+
+// mayHoldSecrets reports whether an entry describes a pod or an object that a pod references.
+func mayHoldSecrets(e *offlinepb.Entry) bool {
+	return e.GetKey() != checkpoint.NodeKey && e.GetKey() != checkpoint.NetworkKey
 }
 
 func call[Req, Resp proto.Message](ctx context.Context, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req) (Resp, error) {
