@@ -103,18 +103,23 @@ func (s upgradeSite) succeeds() {
 	s.requireNoDenials()
 }
 
-// powerCuts returns to the old binary, and cuts the power during its trial and then right after its rename.
+// powerCuts installs the old binary again, and cuts the power during the trial of the next one and then right after its rename.
 func (s upgradeSite) powerCuts() {
-	s.cutPower(`until grep -qa supervisor /proc/$(`+mainPID+`)/environ; do sleep 1; done`, func() { s.runNodeFrom(s.old) })
+	s.Log(s.on(s.join + " --allow-upgrades"))
+	s.cutPower(`until grep -qa supervisor /proc/$(`+mainPID+`)/environ; do sleep 1; done`, func() { s.runNodeFrom(s.next) })
 	s.stopNode() // or it would repeat the upgrade before the test has looked
-	s.requireBinary(s.next)
+	s.requireBinary(s.old)
 
 	// The loop starts no process, so that it reacts within milliseconds.
 	renamed := `mkfifo /run/idle; exec 3< ` + installedBinary + ` 4<> /run/idle; while [ ` + installedBinary + ` -ef /dev/fd/3 ]; do read -t 0.01 -u 4; done`
-	s.cutPower(renamed, func() { s.runNodeFrom(s.old) })
-	// If the rename was lost, the node repeats the upgrade.
-	s.requireBinary(s.old)
-	s.awaitState(upgrade.Current, "")
+	s.cutPower(renamed, func() { s.runNodeFrom(s.next) })
+	// The rename may not have reached the disk. The hold keeps the node from repeating the upgrade in that case.
+	s.kubectl("annotate", "node", poolNode, upgrade.AnnotationHold+"=true")
+	installed := s.old
+	if s.on("sha256sum < "+installedBinary) == s.sum(s.next) {
+		installed = s.next
+	}
+	s.requireBinary(installed)
 	s.run("after-power-cut", untilTerminated, func(*v1.Pod) {})
 }
 
