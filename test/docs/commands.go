@@ -108,7 +108,7 @@ func NotRun() map[Key]string {
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}: "the tutorial has the same commands",
 		{readme, "make test"}: makeTargets,
 
-		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h"}: "it needs a machine with systemd; TestPersistentPool joins hosts with these settings",
+		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
 
 		{"docs/burst.md", `   kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
 
