@@ -77,7 +77,7 @@ func (p *poller) open(cc *grpc.ClientConn) {
 	}
 	p.openedAt = p.clock.Now()
 	s := &pollStream{node: p.node(), wake: make(chan struct{}, 1), pending: map[uint32]pendingPoll{}}
-	s.ctx, s.cancel = context.WithCancel(context.Background()) //nolint:gosec // the goroutine below calls cancel
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	go func() {
 		defer s.cancel()
 		stream, err := pollpb.NewPollServiceClient(cc).Poll(s.ctx)
@@ -126,7 +126,7 @@ func (s *pollStream) call(ctx context.Context, method string, in, out proto.Mess
 	request, err := deterministic.Marshal(in)
 	done := make(chan servedPoll, 1)
 	if err != nil || !s.enqueue(method, request, done) {
-		return false, nil
+		return false, nil //nolint:nilerr // the direct call reports the error
 	}
 	select {
 	case <-ctx.Done():

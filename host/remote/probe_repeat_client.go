@@ -102,7 +102,7 @@ func reportFromWire(resp *proberepeatpb.RepeatResponse) (out proberepeat.Report,
 
 // micros converts an untrusted number of microseconds to a Duration without overflow.
 func micros(n uint64) time.Duration {
-	return time.Duration(min(n, math.MaxInt64/1000)) * time.Microsecond //nolint:gosec // the number is clamped
+	return time.Duration(min(n, math.MaxInt64/1000)) * time.Microsecond
 }
 
 // skipUnsupportedRepeat fails Repeat without a call on a connection whose host lacks it. The next connection may lead to an

@@ -62,7 +62,7 @@ func (s *site) counters(ctx context.Context) (traffic, error) {
 	if err != nil {
 		return traffic{}, err
 	}
-	_, row, _ := strings.Cut(string(table), " "+uplink+":")
+	_, row, _ := strings.Cut(table, " "+uplink+":")
 	var in, out traffic
 	var other int64
 	if _, err := fmt.Sscan(row, &in.bytes, &in.packets, &other, &other, &other, &other, &other, &other, &out.bytes, &out.packets); err != nil {

@@ -237,14 +237,7 @@ func (c *Controller) Run(ctx context.Context) {
 	var err error
 	for {
 		link, networkReady := c.opts.HostState()
-		period := resyncPeriod
-		switch {
-		case isTransient(err) || c.claimPending || err == nil && c.tunnels != nil && c.tunnels.Err() != nil:
-			period = pollPeriod / 2
-		case err != nil || !networkReady:
-			period = retryPeriod
-		}
-		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= period {
+		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= c.period(err, networkReady) {
 			err = c.reconcile(ctx)
 			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
 			resync = c.opts.Clock.After(c.opts.Polls.Align(resyncPeriod))
@@ -271,6 +264,17 @@ func (c *Controller) Run(ctx context.Context) {
 			c.opts.Clock.Sleep(minUpdateInterval)
 		}
 	}
+}
+
+// period returns the time from a reconciliation with the result err to the next one.
+func (c *Controller) period(err error, networkReady bool) time.Duration {
+	switch {
+	case isTransient(err) || c.claimPending || err == nil && c.tunnels != nil && c.tunnels.Err() != nil:
+		return pollPeriod / 2
+	case err != nil || !networkReady:
+		return retryPeriod
+	}
+	return resyncPeriod
 }
 
 // isTransient reports whether the host, the runtime or the API server was unreachable. Other components report that.

@@ -91,7 +91,7 @@ type machine struct {
 // startMachine is for sequential tests, because a fork in another test could keep the new copy open for writing.
 func startMachine(t *testing.T, allowed bool, timeout time.Duration) *machine {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "upgrade") // short enough for a socket
+	dir, err := os.MkdirTemp("", "upgrade") //nolint:usetesting // the path of t.TempDir is too long for a socket
 	must(t, err)
 	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
 	m := &machine{T: t, dir: dir, binary: installation(filepath.Join(dir, "tombolo"))}

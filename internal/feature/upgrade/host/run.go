@@ -75,7 +75,7 @@ func (o *Options) supervise(ctx context.Context, s step) error {
 	switch {
 	case ctx.Err() != nil:
 		s.Binary.removeCandidate()
-		return nil
+		return nil //nolint:nilerr // cancellation is not a failure
 	case err == nil:
 		o.Logger.Info("Installed the new binary; restarting", "sha256", s.SHA256, "binary", s.Binary)
 	default:
