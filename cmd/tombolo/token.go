@@ -16,10 +16,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
@@ -60,7 +62,6 @@ func (o *tokenOptions) openStore(p *process) (*join.Store, error) {
 
 // tokenStore is what the stores of a node and of a pool have in common.
 type tokenStore interface {
-	CreateToken(ctx context.Context, validity time.Duration) (join.Token, error)
 	DeleteToken(ctx context.Context, id string) error
 }
 
@@ -141,7 +142,8 @@ Without --endpoint, both formats use the address that the pool's Service states.
 	cmd.Flags().StringVar(&o.endpoint, "endpoint", "", "host:port or wss://host[:port][/path] at which the host reaches the node or pool; if set, the complete join command is printed")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", "for a pool: shell prints a line that installs everything and joins, and cloud-init prints user data that does")
 	cmd.Flags().IntVar(&o.limit.Uses, "uses", 0, "for a pool: how many hosts can join with the token, at most 1000; 0 means no limit")
-	cmd.Flags().StringToStringVar(&o.limit.Labels, "labels", nil, "for a pool: labels of the Nodes of the hosts that join with the token, as comma-separated key=value pairs")
+	cmd.Flags().Var((*nodelabel.Flag)(&o.limit.Labels), "labels", "for a pool: labels of the Nodes of the hosts that join with the token, as comma-separated key=value pairs")
+	cmd.Flags().Lookup("labels").Annotations = map[string][]string{settings.OwnRemedy: {"must be comma-separated key=value pairs, with each key once"}}
 	return cmd
 }
 
@@ -167,12 +169,16 @@ func (o *tokenOptions) checkCreate() error {
 }
 
 func (o *tokenOptions) createToken(ctx context.Context, p *process) (join.Token, error) {
-	store, err := o.openTokens(p)
+	if o.inPool() {
+		pool, err := o.openPool(p)
+		if err != nil {
+			return join.Token{}, err
+		}
+		return pool.CreateToken(ctx, o.limit.Token(p.clock.Now().Add(o.validity)))
+	}
+	store, err := o.openStore(p)
 	if err != nil {
 		return join.Token{}, err
-	}
-	if pool, ok := store.(*poolnode.Store); ok {
-		return pool.CreateTokenWith(ctx, o.limit.Token(p.clock.Now().Add(o.validity)))
 	}
 	return store.CreateToken(ctx, o.validity)
 }

@@ -61,16 +61,18 @@ func writeBinary(t *testing.T, version string, size int) string {
 
 // fakeHost is a host behind a link with an unlimited buffer. It needs a synctest bubble.
 type fakeHost struct {
-	installed, trial    string
-	failure             *upgradepb.Failure
-	denied, arch        string
-	stateErr, uploadErr error
-	runtimeErr          error
+	installed, trial       string
+	failure                *upgradepb.Failure
+	denied, arch           string
+	stateErr, uploadErr    error
+	runtimeErr, networkErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
 	reverts, vanishes bool
-	down              bool
-	changed           time.Time
-	calls, uploads    int
+	// forgets restarts the host with neither the binary nor a failure, and lingers leaves the restart to the test.
+	forgets, lingers bool
+	down             bool
+	changed          time.Time
+	calls, uploads   int
 	// onChunk is called for each chunk.
 	onChunk func()
 
@@ -166,9 +168,13 @@ func (u *fakeUpload) CloseAndRecv() (*upgradepb.UploadResponse, error) {
 	if err != nil || fmt.Sprintf("%x", sha256.Sum256(content)) != u.header.GetSha256() || int64(len(content)) != u.header.GetSize() {
 		return nil, errors.Join(errors.New("the data does not match the header"), err)
 	}
-	if h.reverts {
+	switch {
+	case h.lingers:
+		return &upgradepb.UploadResponse{}, nil
+	case h.forgets:
+	case h.reverts:
 		h.failure = &upgradepb.Failure{Sha256: u.header.GetSha256(), Attempt: u.header.GetAttempt(), Reason: "it\x1b crashed"}
-	} else {
+	default:
 		h.trial = u.header.GetSha256()
 	}
 	h.restart()
@@ -198,11 +204,18 @@ func (m *member) start(version string) {
 	f := m.fleet
 	m.process = newUpgrader(Options{
 		Node: m.name, Version: version, Binary: writeBinary(f.t, version, 4*chunkBytes), Lease: f.lease,
-		HostVersion: func() string { return "v1" }, CheckRuntime: func(context.Context) error { return m.runtimeErr },
+		HostVersion: func() string { return "v1" },
+		CheckRuntime: func(_ context.Context, network bool) error {
+			if network {
+				return errors.Join(m.runtimeErr, m.networkErr)
+			}
+			return m.runtimeErr
+		},
 	})
 	u := m.process
 	u.env = &component.Env{Status: m, Client: f.client, Clock: clock.RealClock{}, LinkChanged: func() time.Time { return m.changed }}
 	u.host, u.logger, u.rollout.leases = m.fakeHost, slog.New(slog.DiscardHandler), f.client.CoordinationV1().Leases(leaseName.Namespace)
+	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }
 }
 
