@@ -46,7 +46,7 @@ func (a *attempt) run(ctx context.Context) (net.Conn, error) {
 		if err != nil || conn != nil {
 			return conn, err
 		}
-		a.d.o.Logger.Info("Uploading binary to the host", "reason", missing, "file", bin.file(plat), "bytes", bin.Size, "gzip", plat.gzip)
+		a.d.o.Logger.Info("Uploading binary to the host", "reason", missing, "file", bin.file(plat), "bytes", bin.Size, "gzip", plat.gzip, "zstd", plat.zstd)
 		if err := a.upload(ctx, bin, plat); err != nil {
 			return nil, err
 		}

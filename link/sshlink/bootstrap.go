@@ -17,11 +17,11 @@ import (
 // maxUploadRetries is the number of extra uploads per connection, in case a concurrent upload evicts the binary from the cache.
 const maxUploadRetries = 1
 
-// detectScript reports the host's OS and architecture and whether gzip works, and expands the cache directory $1.
+// detectScript reports the host's OS and architecture and whether gzip and zstd work, and expands the cache directory $1.
 const detectScript = `LC_ALL=C; export LC_ALL; d=$1;
 case $d in "~/"*) d=$HOME/${d#"~/"};; esac;
 echo; echo "tombolo: machine $(uname -sm)"; echo "tombolo: cache $d";
-if test "$({ echo ok | gzip | gzip -dc; } 2>/dev/null)" = ok; then echo "tombolo: gzip"; fi`
+for z in gzip zstd; do if test "$({ echo ok | $z | $z -dc; } 2>/dev/null)" = ok; then echo "tombolo: $z"; fi; done`
 
 // safeScript exits unless the cache directory $c and its subdirectory $d are owned and writable only by the user. Otherwise
 // another user could replace the binary between its verification and its execution (TOCTOU).
@@ -96,7 +96,9 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 		return err
 	}
 	decode, encode := []string{"cat"}, copyPlain
-	if plat.gzip {
+	if plat.zstd {
+		decode, encode = []string{"zstd", "-dc"}, copyZstd
+	} else if plat.gzip {
 		decode, encode = []string{"gzip", "-dc"}, copyGzip
 	}
 	args := append([]string{plat.cache, bin.Sum, strconv.FormatInt(kibibytes(bin.Size), 10)}, decode...)

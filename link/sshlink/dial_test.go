@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -145,6 +146,18 @@ func TestUploadIsCompressedOnlyIfTheHostCanDecompress(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUploadPrefersZstd(t *testing.T) {
+	system, err := exec.LookPath("zstd")
+	if err != nil {
+		t.Skip("this machine has no zstd")
+	}
+	m := newMachine(t)
+	m.command("zstd", `exec `+system+` "$@"`)
+	m.gzipReceiver("exit 1")
+	d, _ := newDialer(t, m.options(serving))
+	echo(t, connect(t, d), "x")
 }
 
 type countingConn struct {

@@ -8,7 +8,7 @@
 // Host keys are always verified, and the script that executes the binary first verifies its checksum. Errors include a remedy.
 //
 // The package does not know what the connections carry or what the binary does. The host needs only a POSIX shell, uname and
-// sha256sum, from coreutils or busybox. If the host has gzip, the upload is compressed.
+// sha256sum, from coreutils or busybox. If the host has zstd or gzip, the upload is compressed.
 //
 // # Concurrency
 //

@@ -47,8 +47,8 @@ type platform struct {
 	arch string
 	// cache is the absolute path of the binary cache directory.
 	cache string
-	// gzip reports whether the host can decompress an upload.
-	gzip bool
+	// gzip and zstd report whether the host can decompress an upload in that format.
+	gzip, zstd bool
 }
 
 // architectures maps the output of uname -m to GOARCH.
@@ -78,6 +78,8 @@ func parsePlatform(results []scriptResult) (platform, error) {
 			p.cache = path.Clean(a.rest)
 		case "gzip":
 			p.gzip = true
+		case "zstd":
+			p.zstd = true
 		}
 	}
 	if p.arch == "" || p.cache == "" {

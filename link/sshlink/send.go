@@ -9,6 +9,8 @@ import (
 	"compress/gzip"
 	"context"
 	"io"
+
+	"github.com/klauspost/compress/zstd"
 )
 
 // chunkSize is the most data that must reach the host within one stall timeout.
@@ -40,5 +42,14 @@ func copyPlain(to io.Writer, from io.Reader) error {
 // fails, so that the host reports a checksum mismatch, as it does for a plain upload.
 func copyGzip(to io.Writer, from io.Reader) error {
 	compressor := gzip.NewWriter(to)
+	return cmp.Or(copyPlain(compressor, from), compressor.Close())
+}
+
+// copyZstd is like copyGzip. One encoder bounds the node's memory on a machine with many CPUs.
+func copyZstd(to io.Writer, from io.Reader) error {
+	compressor, err := zstd.NewWriter(to, zstd.WithEncoderLevel(zstd.SpeedBetterCompression), zstd.WithEncoderConcurrency(1))
+	if err != nil {
+		return err
+	}
 	return cmp.Or(copyPlain(compressor, from), compressor.Close())
 }

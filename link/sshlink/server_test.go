@@ -135,6 +135,7 @@ func newMachine(t *testing.T) *machine {
 		m.cutAll()
 		wg.Wait()
 	})
+	m.command("zstd", "exit 127") // the upload must not depend on whether this machine has zstd
 	return m
 }
 

@@ -38,6 +38,7 @@ func known() map[string]probe {
 		"e2fsprogs":                 {command: "mkfs.ext4"},
 		"gcc":                       {command: "gcc"},
 		"iproute2":                  {command: "ip"},
+		"zstd":                      {command: "zstd"},
 		"iptables":                  {command: "iptables"},
 		"libc6-dev":                 {files: []string{"/usr/lib/*/libc.a", "/usr/lib*/libc.a"}},
 		"liblua5.3-0":               {files: []string{"/usr/lib/*/liblua5.3.so.0", "/usr/sbin/haproxy"}},
