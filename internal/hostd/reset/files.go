@@ -28,6 +28,7 @@ import (
 var stateFiles = []string{
 	rootdir.ImagesDir + "/*" + rootdir.ImageRecordSuffix, rootdir.ImagesDir + "/" + rootdir.TempPrefix + "*", rootdir.ImagesDir,
 	rootdir.LinkDir + "/*", rootdir.LinkDir, rootdir.OwnerFile, rootdir.OwnerFile + rootdir.OwnerTempSuffix,
+	rootdir.NetworkLists, "." + rootdir.NetworkLists,
 	hoststatus.SocketName, router.FilterMarker, "." + router.FilterMarker, router.ReservedFile, "." + router.ReservedFile,
 }
 

@@ -92,6 +92,7 @@ type Agent struct {
 	mu     sync.Mutex
 	router *router.Router // nil until Configure needs one
 	plane  *dataPlane     // nil while the cluster network is off
+	state  state
 	// filter is the last one that was applied to router, if filterKnown is set.
 	filter          *networkpb.Filter
 	filterKnown     bool
@@ -101,7 +102,7 @@ type Agent struct {
 
 // New returns an Agent, which is idle until the node configures it.
 func New(o Options) *Agent {
-	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer)}
+	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer), state: state{lists: newLists()}}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	return a
 }
@@ -124,7 +125,7 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 func (a *Agent) Close() {
 	a.cancel()
 	a.mu.Lock()
-	if a.plane != nil {
+	if a.saveFiles(true); a.plane != nil {
 		a.logFailure(a.plane.setRemote(false))
 	}
 	a.release()
@@ -181,6 +182,11 @@ func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*ne
 
 func (s *service) Configure(ctx context.Context, req *networkpb.ConfigureRequest) (*networkpb.ConfigureResponse, error) {
 	resp, err := s.agent.configure(ctx, req, s.policy)
+	return resp, errgrpc.ToGRPC(explainPermission(err))
+}
+
+func (s *service) Update(ctx context.Context, req *networkpb.UpdateRequest) (*networkpb.ConfigureResponse, error) {
+	resp, err := s.agent.update(ctx, req, s.policy)
 	return resp, errgrpc.ToGRPC(explainPermission(err))
 }
 

@@ -28,17 +28,13 @@ const (
 	repairPeriod = 15 * time.Second
 )
 
-func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
-	if a.opts.ReadOnly {
-		return nil, fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
-	}
+// apply sets the host's network to a request, with the lists of a.state.
+func (a *Agent) apply(ctx context.Context, req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
 	podCIDRs, podErr := networkpb.Parse(req.GetPodCidrs(), netip.ParsePrefix)
 	serviceCIDRs, serviceErr := networkpb.Parse(req.GetCluster().GetServiceCidrs(), netip.ParsePrefix)
 	if err := errors.Join(podErr, serviceErr); err != nil {
 		return nil, err
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	if a.ctx.Err() != nil {
 		return nil, fmt.Errorf("the host process is shutting down: %w", errdefs.ErrUnavailable)
 	}
@@ -180,6 +176,7 @@ func (a *Agent) maintain() {
 			return
 		case <-renew.C():
 			a.renewRemote()
+			a.saveDueFiles()
 		case <-repair.C():
 			a.repair()
 		}

@@ -24,6 +24,7 @@ type dataPlane struct {
 	resolver *dnsproxy.Resolver
 	dns      *dnsproxy.Server
 	zone     atomic.Pointer[dnsproxy.Zone]
+	zoneFile lateFile
 	// applied is nil before the first update and after a failed one.
 	applied      *router.Capture
 	hostRoutes   []netip.Prefix
@@ -42,7 +43,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 	if err != nil {
 		return nil, err
 	}
-	p, err := makePlan(cluster, surroundings{
+	p, err := makePlan(cluster, a.state.lists, surroundings{
 		podCIDRs: a.router.Config().PodCIDRs, subnets: subnets, routes: a.router.Routes,
 		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort, siteLAN: a.siteLAN(policy),
 	})
@@ -56,6 +57,9 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		}
 	}
 	if err := a.plane.update(p); err != nil {
+		return nil, err
+	}
+	if err := a.plane.saveZone(a.opts.Clock.Now(), false); err != nil {
 		return nil, err
 	}
 	if starting {
@@ -101,9 +105,7 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 // update applies the parts of a plan that changed. The rules precede the routes, so that newly captured traffic finds them.
 func (d *dataPlane) update(p *plan) (err error) {
 	d.plan = p
-	if err := d.setZone(&p.zone); err != nil {
-		return err
-	}
+	d.zoneFile.outdated = !reflect.DeepEqual(d.zone.Swap(&p.zone), &p.zone) || d.zoneFile.outdated
 	rerouted, err := d.site.apply(p.site)
 	if err != nil {
 		return err
@@ -129,10 +131,8 @@ func (d *dataPlane) update(p *plan) (err error) {
 			return err
 		}
 	}
-	if all || rerouted || !slices.Equal(old.Prefixes, next.Prefixes) || !slices.Equal(old.Ports, next.Ports) {
-		if err := d.router.SetCaptureRoutes(next.Prefixes, next.Ports...); err != nil {
-			return err
-		}
+	if err := d.setDestinations(old, p, all || rerouted); err != nil {
+		return err
 	}
 	if all || !slices.Equal(d.hostRoutes, p.hostRoutes) {
 		if err := d.router.SetHostRoutes(p.hostRoutes); err != nil {
@@ -146,15 +146,21 @@ func (d *dataPlane) update(p *plan) (err error) {
 	return nil
 }
 
-func (d *dataPlane) setZone(zone *dnsproxy.Zone) error {
-	if reflect.DeepEqual(d.zone.Load(), zone) {
+// setDestinations changes the captured destinations from old to those of p. Unless all is set, it tries to write only the difference.
+func (d *dataPlane) setDestinations(old *router.Capture, p *plan, all bool) error {
+	added, removed, suffices := p.changedAddresses(old.Prefixes)
+	if p.lists.touched, p.lists.stale = nil, false; all || !suffices {
+		return d.router.SetCaptureRoutes(p.allPrefixes(), p.capture.Ports...)
+	}
+	if len(added)+len(removed) > 0 {
+		if err := d.router.ChangeCapturedAddresses(added, removed); err != nil {
+			return err
+		}
+	}
+	if slices.Equal(old.Ports, p.capture.Ports) {
 		return nil
 	}
-	err := dnsproxy.SaveZone(zone)
-	if err == nil {
-		d.zone.Store(zone)
-	}
-	return err
+	return d.router.ChangeCapturedPorts(p.capture.Prefixes, p.capture.Ports)
 }
 
 // repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
@@ -166,7 +172,10 @@ func (d *dataPlane) repair() (err error) {
 	if d.applied == nil {
 		return err
 	}
-	err = errors.Join(err, d.router.SetBridgeRoutes(d.applied.Prefixes, d.applied.Ports), d.redirector.Set(d.redirects))
+	if d.router.Config().Bridge != "" {
+		err = errors.Join(err, d.router.SetBridgeRoutes(d.plan.allPrefixes(), d.applied.Ports))
+	}
+	err = errors.Join(err, d.redirector.Set(d.redirects))
 	if len(d.hostRoutes) > 0 {
 		err = errors.Join(err, d.router.SetHostRoutes(d.hostRoutes))
 	}

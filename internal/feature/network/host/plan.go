@@ -6,7 +6,6 @@ package host
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -20,7 +19,9 @@ import (
 
 // plan is the cluster state as it applies to this host.
 type plan struct {
+	// capture.Prefixes lacks the endpoints in lists.
 	capture router.Capture
+	lists   *lists
 	// hostRoutes are the captured prefixes that the host's own traffic is routed to.
 	hostRoutes []netip.Prefix
 	redirects  router.Redirects
@@ -41,16 +42,15 @@ type surroundings struct {
 	routes func(netip.Addr) bool
 }
 
-// makePlan validates the node's cluster state, and limits it to what the host's policy and networks allow.
-func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
+// makePlan validates the node's cluster state, and limits it to what the host's policy and networks allow. l replaces the state's own lists.
+func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, error) {
 	cidrs, cidrErr := networkpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
-	endpoints, endpointErr := networkpb.Parse(cluster.GetEndpointAddresses(), netip.ParseAddr)
 	servers, serverErr := networkpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
 	pods, podErr := networkpb.Parse(cluster.GetPodCidrs(), netip.ParsePrefix)
-	if err := errors.Join(cidrErr, endpointErr, serverErr, podErr); err != nil {
+	if err := errors.Join(cidrErr, serverErr, podErr); err != nil {
 		return nil, err
 	}
-	p := &plan{}
+	p := &plan{lists: l}
 	for _, cidr := range cidrs {
 		if host.routes(cidr.Addr()) {
 			p.addServiceCIDR(cidr.Masked(), host)
@@ -63,11 +63,8 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 	if cluster.GetHostRoutes() {
 		p.addHostRoutes(host)
 	}
-	var singles []netip.Prefix
-	for _, addr := range endpoints {
-		singles = append(singles, router.Single(addr))
-	}
-	p.addDestinations("node addresses or endpoints of headless Services", singles, host)
+	l.setHost(host)
+	p.warnObstacles("node addresses or endpoints of headless Services", l.obstacles)
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
@@ -93,9 +90,10 @@ func makePlan(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
 
 func (p *plan) addZone(cluster *networkpb.Cluster) error {
 	p.zone = dnsproxy.Zone{
-		Domain: dnsproxy.Canonical(cluster.GetDomain()),
-		Names:  map[string][]netip.Addr{},
-		SRV:    map[string][]dnsproxy.SRV{},
+		Domain:   dnsproxy.Canonical(cluster.GetDomain()),
+		Services: p.lists.services,
+		Names:    map[string][]netip.Addr{},
+		SRV:      map[string][]dnsproxy.SRV{},
 	}
 	for _, name := range cluster.GetNames() {
 		addresses, err := networkpb.Parse(name.GetAddresses(), netip.ParseAddr)
@@ -109,12 +107,6 @@ func (p *plan) addZone(cluster *networkpb.Cluster) error {
 			srv := dnsproxy.SRV{Target: record.GetTarget(), Port: uint16(record.GetPort())} //nolint:gosec // a port
 			p.zone.SRV[record.GetName()] = append(p.zone.SRV[record.GetName()], srv)
 		}
-	}
-	for _, name := range cluster.GetServiceNames() {
-		if p.zone.Services == nil { // it stays nil with an older node
-			p.zone.Services = map[string]bool{}
-		}
-		p.zone.Services[name] = true
 	}
 	return nil
 }
@@ -155,26 +147,48 @@ func (p *plan) addHostRoutes(host surroundings) {
 	}
 }
 
+// obstacle is why a host does not capture a prefix. The zero value means that it does.
+type obstacle struct {
+	// subnet is the host's subnet that the prefix overlaps.
+	subnet netip.Prefix
+	// denied is set if the policy forbids it, and ignored if the prefix is no destination in the cluster.
+	denied, ignored bool
+}
+
+func (host *surroundings) obstacleTo(prefix netip.Prefix) obstacle {
+	addr := prefix.Addr()
+	if !addr.IsGlobalUnicast() || !host.routes(addr) || slices.ContainsFunc(host.podCIDRs, prefix.Overlaps) {
+		return obstacle{ignored: true}
+	}
+	if index := slices.IndexFunc(host.subnets, prefix.Overlaps); index >= 0 {
+		return obstacle{subnet: host.subnets[index]}
+	}
+	return obstacle{denied: !networkpb.Covers(host.allowed, prefix)}
+}
+
 // addDestinations captures the prefixes that the policy allows and that overlap none of the host's own networks.
 func (p *plan) addDestinations(what string, prefixes []netip.Prefix, host surroundings) {
-	shadowing, denied := map[netip.Prefix]bool{}, false
+	counts := map[obstacle]int{}
 	for _, prefix := range prefixes {
-		prefix = prefix.Masked()
-		addr := prefix.Addr()
-		switch index := slices.IndexFunc(host.subnets, prefix.Overlaps); {
-		case !addr.IsGlobalUnicast() || !host.routes(addr) || slices.ContainsFunc(host.podCIDRs, prefix.Overlaps):
-		case index >= 0:
-			shadowing[host.subnets[index]] = true
-		case !networkpb.Covers(host.allowed, prefix):
-			denied = true
-		default:
-			p.capture.Prefixes = append(p.capture.Prefixes, prefix)
+		o := host.obstacleTo(prefix.Masked())
+		if counts[o]++; o == (obstacle{}) {
+			p.capture.Prefixes = append(p.capture.Prefixes, prefix.Masked())
 		}
 	}
-	for _, subnet := range slices.SortedFunc(maps.Keys(shadowing), netip.Prefix.Compare) {
+	p.warnObstacles(what, counts)
+}
+
+func (p *plan) warnObstacles(what string, counts map[obstacle]int) {
+	var shadowing []netip.Prefix
+	for o, count := range counts {
+		if count > 0 && o.subnet.IsValid() {
+			shadowing = append(shadowing, o.subnet)
+		}
+	}
+	for _, subnet := range slices.SortedFunc(slices.Values(shadowing), netip.Prefix.Compare) {
 		p.warn(networkpb.ReasonOverlap, "Some %s lie in the host's subnet %s: at these addresses, pods reach the host's network instead of the cluster", what, subnet)
 	}
-	if denied {
+	if counts[obstacle{denied: true}] > 0 {
 		p.warn(networkpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing some %s: add their CIDRs to allow.network.capturedCIDRs", what)
 	}
 }

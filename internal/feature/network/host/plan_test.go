@@ -21,6 +21,14 @@ func parsePrefixes(text string) (all []netip.Prefix) {
 	return all
 }
 
+func planOf(cluster *networkpb.Cluster, host surroundings) (*plan, error) {
+	l := newLists()
+	if err := l.set(cluster); err != nil {
+		return nil, err
+	}
+	return makePlan(cluster, l, host)
+}
+
 func TestPlanFollowsPolicyAndHostNetworks(t *testing.T) {
 	const all, denied, overlap = "0.0.0.0/0 ::/0", networkpb.ReasonClusterNetworkFailed, networkpb.ReasonOverlap
 	cluster := &networkpb.Cluster{
@@ -44,14 +52,14 @@ func TestPlanFollowsPolicyAndHostNetworks(t *testing.T) {
 		"pods over endpoints":   {allowed: all, podCIDRs: "10.244.1.0/24", captured: "10.96.0.0/12", served: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p, err := makePlan(cluster, surroundings{
+			p, err := planOf(cluster, surroundings{
 				allowed: parsePrefixes(tc.allowed), subnets: parsePrefixes(tc.subnets), podCIDRs: parsePrefixes(tc.podCIDRs), routes: netip.Addr.Is4,
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !slices.Equal(slices.SortedFunc(slices.Values(parsePrefixes(tc.captured)), netip.Prefix.Compare), p.capture.Prefixes) {
-				t.Errorf("captured = %v, want %s", p.capture.Prefixes, tc.captured)
+			if !slices.Equal(slices.SortedFunc(slices.Values(parsePrefixes(tc.captured)), netip.Prefix.Compare), p.allPrefixes()) {
+				t.Errorf("captured = %v, want %s", p.allPrefixes(), tc.captured)
 			}
 			want := 0
 			if tc.served {
@@ -78,7 +86,7 @@ func TestPlanRejectsInvalidState(t *testing.T) {
 		{Names: []*networkpb.Name{{Addresses: []string{"pod"}}}},
 		backends(), backends("127.0.0.1:80"), backends("169.254.1.1:80"), backends("[fd00::1]:80"),
 	} {
-		if _, err := makePlan(cluster, surroundings{routes: netip.Addr.Is4}); !errdefs.IsInvalidArgument(err) {
+		if _, err := planOf(cluster, surroundings{routes: netip.Addr.Is4}); !errdefs.IsInvalidArgument(err) {
 			t.Errorf("makePlan(%v) = %v, want InvalidArgument", cluster, err)
 		}
 	}

@@ -98,6 +98,8 @@ type Controller struct {
 	metrics *tunnel.Metrics
 	changed chan struct{} // signals a change of the watched objects
 	running sync.WaitGroup
+	// othersChanged is set by a change of anything but a Service or an EndpointSlice.
+	othersChanged atomic.Bool
 
 	// decided is closed once a pod can get its final DNS settings.
 	decided     chan struct{}
@@ -141,16 +143,21 @@ type Controller struct {
 	publishedAt time.Time
 	site        site
 	siteMetrics siteMetrics
-	// local and localPods are those of the last rebuild. unfiltered is set if the host should have applied its filter but cannot.
-	local      snapshot.Local
+	index       *services.Index
+	// topology, table, filter and localPods are those of the last rebuild. unfiltered is set if the host should have applied its filter
+	// but cannot.
+	topology   topology
+	table      *services.Table
+	filter     *networkpb.Filter
 	localPods  map[netip.Addr]types.UID
 	unfiltered bool
-	// stale is the table's Stale, and podState the result of describePods, at the last rebuild.
-	stale    bool
+	// podState is the result of describePods at the last rebuild.
 	podState map[types.UID]bool
 	// warned holds the pod events that have been recorded and still apply.
-	warned    map[podWarning]string
+	warned map[podWarning]string
+	// sent is the request that the host has accepted, or nil after a failure or a reconnection. version is zero for an older host.
 	sent      *networkpb.ConfigureRequest
+	version   uint64
 	sentCIDRs []string // from the last request that had any
 	offReason *string  // as last logged
 	// problems, hostWarnings and siteWarnings hold the warnings that have been reported and still apply.
@@ -166,6 +173,7 @@ func New(o Options) (*Controller, error) {
 	c := &Controller{
 		opts: o, dialer: NewDialer(o.PodIPs, o.Clock), metrics: tunnel.NewMetrics(o.Registerer),
 		changed: make(chan struct{}, 1), decided: make(chan struct{}), scoped: make(chan struct{}), identity: identity,
+		index: services.NewIndex(), table: &services.Table{},
 	}
 	c.siteMetrics = newSiteMetrics(o.Registerer)
 	c.markScoped = sync.OnceFunc(func() { close(c.scoped) })
@@ -242,7 +250,10 @@ func (c *Controller) Run(ctx context.Context) {
 	var err error
 	for {
 		link, networkReady := c.opts.HostState()
-		if reconciledAt.IsZero() || !link.Equal(reconciledLink) || c.opts.Clock.Since(reconciledAt) >= c.period(err, networkReady) {
+		if !link.Equal(reconciledLink) {
+			reconciledAt, c.sent = time.Time{}, nil
+		}
+		if reconciledAt.IsZero() || c.opts.Clock.Since(reconciledAt) >= c.period(err, networkReady) {
 			c.metrics.Warned.Store(false)
 			err = c.reconcile(ctx)
 			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
@@ -291,7 +302,13 @@ func isTransient(err error) bool {
 	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || errdefs.IsCanceled(err)
 }
 
+// notify requests an update that reads more than the changed Services.
 func (c *Controller) notify() {
+	c.othersChanged.Store(true)
+	c.wake()
+}
+
+func (c *Controller) wake() {
 	select {
 	case c.changed <- struct{}{}:
 	default:

@@ -9,5 +9,5 @@
 //
 // # Concurrency
 //
-// Controller.Run makes all decisions in one goroutine. Flow handlers read an immutable services.Table.
+// Controller.Run makes all decisions in one goroutine. Flow handlers read a services.Table.
 package node

@@ -123,6 +123,7 @@ func (c *Controller) configureCluster(
 		}
 	}
 	if offReason == "" {
+		c.othersChanged.Store(true) // the inspection may have changed the pod CIDRs or the site
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
 		c.addUnmetSettings(found, host, state.GetCluster())
@@ -247,9 +248,8 @@ func (c *Controller) turnOff(ctx context.Context) {
 func (c *Controller) domain() string { return cmp.Or(c.opts.ClusterDomain, defaultDomain) }
 
 func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) error {
-	c.sent = nil
-	resp, err := callHost(ctx, c, c.opts.Host.Configure, req)
-	if err != nil {
+	resp, err := c.transfer(ctx, req)
+	if c.sent, c.version = nil, resp.GetVersion(); err != nil {
 		return err
 	}
 	if c.sent = req; len(req.GetPodCidrs()) > 0 {

@@ -20,11 +20,17 @@ func (c *Controller) takeSnapshot() {
 	if c.opts.SnapshotChanged == nil {
 		return
 	}
-	req := &networkpb.ConfigureRequest{PodCidrs: c.sentCIDRs, Cluster: proto.CloneOf(c.sent.GetCluster()), Filter: c.sent.GetFilter()}
+	req := &networkpb.ConfigureRequest{PodCidrs: c.sentCIDRs, Filter: c.sent.GetFilter()}
 	next := &snapshot.Network{ExternalCNI: c.externalCNI}
-	if req.Cluster != nil {
+	if cluster := c.sent.GetCluster(); cluster != nil {
+		// A host that confirms versions stores the large lists itself, so that their changes do not resend the checkpoint's entry.
+		if req.UseStoredLists = c.version != 0; req.UseStoredLists {
+			req.Cluster = proto.CloneOf(cluster)
+		} else {
+			req.Cluster = c.index.Complete(cluster)
+		}
 		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
-		next.Local, next.Owners = c.local, c.localPods
+		next.Local, next.Owners = c.table.Local, c.localPods
 	}
 	next.DNS, next.HostDNS = c.dns()
 	var err error

@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 
 	"github.com/containerd/errdefs"
-	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
@@ -31,9 +31,11 @@ func (c *Controller) watch(ctx context.Context) error {
 			return err
 		}
 		c.watcher = w
-		w.informers().Start(ctx, &c.running, c.notify)
+		w.track(c.wake)
+		objectcache.Group{w.services, w.slices}.Start(ctx, &c.running, func() {})
+		w.others().Start(ctx, &c.running, c.notify)
 	}
-	informers := c.watcher.informers()
+	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
 	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
 	connected := c.tunnels != nil && c.tunnels.Err() == nil
 	if c.peers == nil && (c.opts.PodToPod || c.opts.PeerPort >= 0) && (!c.peersDenied || connected) {
@@ -64,9 +66,40 @@ func (c *Controller) watch(ctx context.Context) error {
 	return nil
 }
 
-// rebuild updates the node's own state from the informers, and returns the host's part of it.
+// topology is the part of services.Input that a change of a Service does not affect.
+type topology struct {
+	serviceCIDRs, peers []netip.Prefix
+	site                []*networkpb.SitePeer
+	machines            []*v1.Node
+	pods                []*v1.Pod
+}
+
+// readTopology also updates the directory and the address scope.
+func (c *Controller) readTopology() topology {
+	t := topology{serviceCIDRs: c.watcher.serviceCIDRs()}
+	if c.peers != nil {
+		t.machines = objectcache.List[*v1.Node](c.peers.Nodes)
+		directory := c.peers.Directory(WholePool(c.opts.Pool))
+		c.setOtherNodes(directory.Others(c.opts.NodeName), t.machines)
+		if c.directory.Store(directory); c.usesPeerPort() {
+			t.peers, t.site = directory.Reachable(c.opts.NodeName), c.site.peers(directory, c.opts.NodeName)
+		}
+	}
+	if c.opts.PodToPod {
+		t.pods = objectcache.List[*v1.Pod](c.watcher.pods)
+	}
+	return t
+}
+
+// rebuild updates the node's own state from the informers, and returns the host's part of it without the lists that services.Index
+// leaves out. The caller must send it, unless the host has no state to update.
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
+	othersChanged := c.othersChanged.Swap(false)
+	if othersChanged {
+		c.topology = c.readTopology()
+	}
 	in := services.Input{
+		ServiceCIDRs: c.topology.serviceCIDRs, Machines: c.topology.machines, Peers: c.topology.peers, Site: c.topology.site,
 		Node: c.opts.NodeName, Own: append(interfaceAddresses(), c.opts.NodeIP()), Pool: WholePool(c.opts.Pool),
 		PodCIDRs: c.ownCIDRs, Inbound: c.hostAccepts, HostRoutes: c.opts.HostRoutes, Expose: c.opts.Expose,
 		ClusterDNS: c.opts.ClusterDNS, Domain: c.domain(), Egress: c.opts.Egress, KubeletAPI: c.opts.KubeletAPI,
@@ -84,25 +117,24 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	if c.opts.NodePorts {
 		in.NodeIP = c.opts.NodeIP()
 	}
-	c.watcher.fill(&in)
-	if c.peers != nil {
-		in.Machines = objectcache.List[*v1.Node](c.peers.Nodes)
-		directory := c.peers.Directory(in.Pool)
-		c.setOtherNodes(directory.Others(c.opts.NodeName), in.Machines)
-		if c.directory.Store(directory); c.usesPeerPort() {
-			in.Peers, in.Site = directory.Reachable(c.opts.NodeName), c.site.peers(directory, c.opts.NodeName)
-		}
-	}
 	if c.opts.PodToPod {
-		in.Pods, in.Nodes = objectcache.List[*v1.Pod](c.watcher.pods), in.Machines
+		in.Pods, in.Nodes = c.topology.pods, in.Machines
 	}
-	table := services.Build(in)
-	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.rebuildPolicies(table)}
-	c.local, c.stale = table.Local, table.Stale
+	deleted := c.watcher.take(&in)
+	previous, table := c.table, c.index.Update(in, deleted)
+	if c.table = table; othersChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
+		c.filter = c.rebuildPolicies(table)
+	}
+	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.filter}
 	c.dialer.SetTable(table)
 	c.listeners.sync(ctx, table.Listeners)
 	c.warnPods(ctx, table)
 	return req
+}
+
+// sameDNS reports whether two tables agree in all that the filter takes from the Services.
+func sameDNS(a, b *services.Table) bool {
+	return slices.Equal(a.Cluster.GetDnsServers(), b.Cluster.GetDnsServers()) && slices.Equal(a.DNSEndpoints, b.DNSEndpoints)
 }
 
 // describePods returns what a rebuild needs to know of the pods beyond the EndpointSlices: which pods use the host network and, while
@@ -114,7 +146,7 @@ func (c *Controller) describePods() map[types.UID]bool {
 			state[pod.UID] = false
 		}
 	}
-	if c.stale {
+	if c.table.Stale {
 		pods, _ := c.opts.Statuses()
 		for _, pod := range pods {
 			state[pod.UID] = services.IsReady(pod)
@@ -139,7 +171,7 @@ func (c *Controller) update(ctx context.Context) error {
 	switch {
 	case c.sent.GetCluster() == nil:
 		return nil
-	case proto.Equal(req.GetCluster(), c.sent.GetCluster()) && proto.Equal(req.GetFilter(), c.sent.GetFilter()):
+	case !c.difference(req).Changes():
 		c.openGate()
 		c.takeSnapshot()
 		return nil

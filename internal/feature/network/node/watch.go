@@ -18,14 +18,13 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 // watcher caches the objects of the Service table.
 type watcher struct {
-	services, slices cache.SharedIndexInformer
-	cidrs            cache.SharedIndexInformer // nil if the API is absent or not readable
+	serviceChanges
+	cidrs cache.SharedIndexInformer // nil if the API is absent or not readable
 	// The remaining informers are nil unless the settings need them.
 	pods, policies, namespaces cache.SharedIndexInformer
 }
@@ -39,10 +38,10 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Setti
 	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
 		return nil, fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
 	}
-	w := &watcher{
+	w := &watcher{serviceChanges: serviceChanges{
 		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
 		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
-	}
+	}}
 	if s.PodToPod || s.NetworkPolicy {
 		if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
 			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
@@ -89,15 +88,17 @@ func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip
 	return cidrs
 }
 
-func (w *watcher) informers() objectcache.Group {
-	return slices.DeleteFunc(objectcache.Group{w.services, w.slices, w.cidrs, w.pods, w.policies, w.namespaces},
+// others returns the informers that serviceChanges does not track.
+func (w *watcher) others() objectcache.Group {
+	return slices.DeleteFunc(objectcache.Group{w.cidrs, w.pods, w.policies, w.namespaces},
 		func(informer cache.SharedIndexInformer) bool { return informer == nil })
 }
 
-// fill adds the cached Services and their addresses to in.
-func (w *watcher) fill(in *services.Input) {
-	in.Services, in.Slices = objectcache.List[*v1.Service](w.services), objectcache.List[*discoveryv1.EndpointSlice](w.slices)
+// serviceCIDRs returns the cached Service CIDRs in order.
+func (w *watcher) serviceCIDRs() (cidrs []netip.Prefix) {
 	for _, object := range objectcache.List[*networkingv1.ServiceCIDR](w.cidrs) {
-		in.ServiceCIDRs = appendCIDRs(in.ServiceCIDRs, object)
+		cidrs = appendCIDRs(cidrs, object)
 	}
+	slices.SortFunc(cidrs, netip.Prefix.Compare)
+	return cidrs
 }

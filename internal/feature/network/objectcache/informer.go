@@ -32,7 +32,7 @@ func NewInformer[L runtime.Object](client kubernetes.Interface, resource Resourc
 			return listStripped(ctx, resource)
 		},
 		WatchFuncWithContext: resource.Watch,
-	}, client), example, 0, nil)
+	}, client), example, 0, cache.Indexers{})
 }
 
 // listStripped lists the newest state, which satisfies any resource version that the informer requests. With the version "0", the API

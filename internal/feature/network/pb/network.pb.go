@@ -495,9 +495,13 @@ type ConfigureRequest struct {
 	// If unset, the host captures no cluster traffic.
 	Cluster *Cluster `protobuf:"bytes,2,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	// If unset, the host filters no pod traffic.
-	Filter        *Filter `protobuf:"bytes,3,opt,name=filter,proto3" json:"filter,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Filter *Filter `protobuf:"bytes,3,opt,name=filter,proto3" json:"filter,omitempty"`
+	// Whether the host keeps Cluster.endpoint_addresses and Cluster.service_names on its disk, for use_stored_lists.
+	StoreLists bool `protobuf:"varint,4,opt,name=store_lists,json=storeLists,proto3" json:"store_lists,omitempty"`
+	// Whether the host uses the last of those two lists that it got, instead of the request's. An offline checkpoint sets it.
+	UseStoredLists bool `protobuf:"varint,5,opt,name=use_stored_lists,json=useStoredLists,proto3" json:"use_stored_lists,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ConfigureRequest) Reset() {
@@ -551,6 +555,102 @@ func (x *ConfigureRequest) GetFilter() *Filter {
 	return nil
 }
 
+func (x *ConfigureRequest) GetStoreLists() bool {
+	if x != nil {
+		return x.StoreLists
+	}
+	return false
+}
+
+func (x *ConfigureRequest) GetUseStoredLists() bool {
+	if x != nil {
+		return x.UseStoredLists
+	}
+	return false
+}
+
+// UpdateRequest is the difference between two states with a cluster. Cluster.domain and Cluster.host_routes cannot change.
+type UpdateRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The ConfigureResponse.version of the earlier state.
+	BaseVersion uint64 `protobuf:"fixed64,1,opt,name=base_version,json=baseVersion,proto3" json:"base_version,omitempty"`
+	// As in ConfigureRequest.
+	PodCidrs []string `protobuf:"bytes,2,rep,name=pod_cidrs,json=podCidrs,proto3" json:"pod_cidrs,omitempty"`
+	// The elements that the cluster's lists gain. The order of a list has no meaning to the host.
+	Added *Cluster `protobuf:"bytes,3,opt,name=added,proto3" json:"added,omitempty"`
+	// The elements that the cluster's lists lose.
+	Removed *Cluster `protobuf:"bytes,4,opt,name=removed,proto3" json:"removed,omitempty"`
+	// The new filter. If it is unset, the filter stays.
+	Filter        *Filter `protobuf:"bytes,5,opt,name=filter,proto3" json:"filter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateRequest) Reset() {
+	*x = UpdateRequest{}
+	mi := &file_network_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateRequest) ProtoMessage() {}
+
+func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateRequest.ProtoReflect.Descriptor instead.
+func (*UpdateRequest) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *UpdateRequest) GetBaseVersion() uint64 {
+	if x != nil {
+		return x.BaseVersion
+	}
+	return 0
+}
+
+func (x *UpdateRequest) GetPodCidrs() []string {
+	if x != nil {
+		return x.PodCidrs
+	}
+	return nil
+}
+
+func (x *UpdateRequest) GetAdded() *Cluster {
+	if x != nil {
+		return x.Added
+	}
+	return nil
+}
+
+func (x *UpdateRequest) GetRemoved() *Cluster {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *UpdateRequest) GetFilter() *Filter {
+	if x != nil {
+		return x.Filter
+	}
+	return nil
+}
+
 // Filter is what the NetworkPolicies allow for the traffic that does not cross the link. Everything else is rejected, so a pod
 // that the filter does not mention has no connectivity.
 type Filter struct {
@@ -576,7 +676,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -588,7 +688,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -601,7 +701,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{4}
+	return file_network_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Filter) GetOpenIngress() []string {
@@ -672,7 +772,7 @@ type FilterRule struct {
 
 func (x *FilterRule) Reset() {
 	*x = FilterRule{}
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -684,7 +784,7 @@ func (x *FilterRule) String() string {
 func (*FilterRule) ProtoMessage() {}
 
 func (x *FilterRule) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -697,7 +797,7 @@ func (x *FilterRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterRule.ProtoReflect.Descriptor instead.
 func (*FilterRule) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{5}
+	return file_network_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *FilterRule) GetSources() *Addresses {
@@ -750,7 +850,7 @@ type Addresses struct {
 
 func (x *Addresses) Reset() {
 	*x = Addresses{}
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -762,7 +862,7 @@ func (x *Addresses) String() string {
 func (*Addresses) ProtoMessage() {}
 
 func (x *Addresses) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -775,7 +875,7 @@ func (x *Addresses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Addresses.ProtoReflect.Descriptor instead.
 func (*Addresses) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{6}
+	return file_network_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Addresses) GetPods() []string {
@@ -834,7 +934,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -846,7 +946,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -859,7 +959,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{7}
+	return file_network_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Cluster) GetServiceCidrs() []string {
@@ -968,7 +1068,7 @@ type SitePeer struct {
 
 func (x *SitePeer) Reset() {
 	*x = SitePeer{}
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -980,7 +1080,7 @@ func (x *SitePeer) String() string {
 func (*SitePeer) ProtoMessage() {}
 
 func (x *SitePeer) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -993,7 +1093,7 @@ func (x *SitePeer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SitePeer.ProtoReflect.Descriptor instead.
 func (*SitePeer) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{8}
+	return file_network_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SitePeer) GetNode() string {
@@ -1034,7 +1134,7 @@ type PortRange struct {
 
 func (x *PortRange) Reset() {
 	*x = PortRange{}
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1046,7 +1146,7 @@ func (x *PortRange) String() string {
 func (*PortRange) ProtoMessage() {}
 
 func (x *PortRange) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1059,7 +1159,7 @@ func (x *PortRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortRange.ProtoReflect.Descriptor instead.
 func (*PortRange) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{9}
+	return file_network_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PortRange) GetCidr() string {
@@ -1105,7 +1205,7 @@ type ServiceRecord struct {
 
 func (x *ServiceRecord) Reset() {
 	*x = ServiceRecord{}
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1117,7 +1217,7 @@ func (x *ServiceRecord) String() string {
 func (*ServiceRecord) ProtoMessage() {}
 
 func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1130,7 +1230,7 @@ func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceRecord.ProtoReflect.Descriptor instead.
 func (*ServiceRecord) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{10}
+	return file_network_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ServiceRecord) GetName() string {
@@ -1176,7 +1276,7 @@ type LocalService struct {
 
 func (x *LocalService) Reset() {
 	*x = LocalService{}
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1188,7 +1288,7 @@ func (x *LocalService) String() string {
 func (*LocalService) ProtoMessage() {}
 
 func (x *LocalService) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1201,7 +1301,7 @@ func (x *LocalService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalService.ProtoReflect.Descriptor instead.
 func (*LocalService) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{11}
+	return file_network_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *LocalService) GetProtocol() Protocol {
@@ -1259,7 +1359,7 @@ type Name struct {
 
 func (x *Name) Reset() {
 	*x = Name{}
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1271,7 +1371,7 @@ func (x *Name) String() string {
 func (*Name) ProtoMessage() {}
 
 func (x *Name) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1284,7 +1384,7 @@ func (x *Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Name.ProtoReflect.Descriptor instead.
 func (*Name) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{12}
+	return file_network_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Name) GetName() string {
@@ -1311,14 +1411,16 @@ type ConfigureResponse struct {
 	// Whether the request's filter is in effect. An older host leaves it unset.
 	Filtered bool `protobuf:"varint,3,opt,name=filtered,proto3" json:"filtered,omitempty"`
 	// Whether the host's network namespace has the routes of Cluster.host_routes.
-	HostRoutes    bool `protobuf:"varint,4,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
+	HostRoutes bool `protobuf:"varint,4,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
+	// Identifies the host's state for Update. It is zero without a cluster, and from an older host.
+	Version       uint64 `protobuf:"fixed64,5,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1330,7 +1432,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1343,7 +1445,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{13}
+	return file_network_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ConfigureResponse) GetDnsServers() []string {
@@ -1374,6 +1476,13 @@ func (x *ConfigureResponse) GetHostRoutes() bool {
 	return false
 }
 
+func (x *ConfigureResponse) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
 // Warning becomes an event on the Node.
 type Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1387,7 +1496,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1399,7 +1508,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1412,7 +1521,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{14}
+	return file_network_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Warning) GetReason() string {
@@ -1443,7 +1552,7 @@ type PeerHello struct {
 
 func (x *PeerHello) Reset() {
 	*x = PeerHello{}
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1564,7 @@ func (x *PeerHello) String() string {
 func (*PeerHello) ProtoMessage() {}
 
 func (x *PeerHello) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1577,7 @@ func (x *PeerHello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerHello.ProtoReflect.Descriptor instead.
 func (*PeerHello) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{15}
+	return file_network_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PeerHello) GetNode() string {
@@ -1496,7 +1605,7 @@ type PeerWelcome struct {
 
 func (x *PeerWelcome) Reset() {
 	*x = PeerWelcome{}
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1508,7 +1617,7 @@ func (x *PeerWelcome) String() string {
 func (*PeerWelcome) ProtoMessage() {}
 
 func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1521,7 +1630,7 @@ func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerWelcome.ProtoReflect.Descriptor instead.
 func (*PeerWelcome) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{16}
+	return file_network_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PeerWelcome) GetRefusal() string {
@@ -1542,7 +1651,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1554,7 +1663,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1567,7 +1676,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{17}
+	return file_network_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Batch) GetFrames() []*Frame {
@@ -1603,7 +1712,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1615,7 +1724,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1628,7 +1737,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{18}
+	return file_network_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Frame) GetFlow() uint64 {
@@ -1824,7 +1933,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +1945,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +1958,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{19}
+	return file_network_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Open) GetProtocol() Protocol {
@@ -1888,7 +1997,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1900,7 +2009,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1913,7 +2022,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{20}
+	return file_network_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -1963,11 +2072,20 @@ const file_network_proto_rawDesc = "" +
 	"\fsite_problem\x18\x0f \x01(\tR\vsiteProblem\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\amanaged\x18\x02 \x01(\bR\amanaged\"\x9a\x01\n" +
+	"\amanaged\x18\x02 \x01(\bR\amanaged\"\xe5\x01\n" +
 	"\x10ConfigureRequest\x12\x1b\n" +
 	"\tpod_cidrs\x18\x01 \x03(\tR\bpodCidrs\x125\n" +
 	"\acluster\x18\x02 \x01(\v2\x1b.tombolo.network.v1.ClusterR\acluster\x122\n" +
-	"\x06filter\x18\x03 \x01(\v2\x1a.tombolo.network.v1.FilterR\x06filter\"\x9d\x02\n" +
+	"\x06filter\x18\x03 \x01(\v2\x1a.tombolo.network.v1.FilterR\x06filter\x12\x1f\n" +
+	"\vstore_lists\x18\x04 \x01(\bR\n" +
+	"storeLists\x12(\n" +
+	"\x10use_stored_lists\x18\x05 \x01(\bR\x0euseStoredLists\"\xed\x01\n" +
+	"\rUpdateRequest\x12!\n" +
+	"\fbase_version\x18\x01 \x01(\x06R\vbaseVersion\x12\x1b\n" +
+	"\tpod_cidrs\x18\x02 \x03(\tR\bpodCidrs\x121\n" +
+	"\x05added\x18\x03 \x01(\v2\x1b.tombolo.network.v1.ClusterR\x05added\x125\n" +
+	"\aremoved\x18\x04 \x01(\v2\x1b.tombolo.network.v1.ClusterR\aremoved\x122\n" +
+	"\x06filter\x18\x05 \x01(\v2\x1a.tombolo.network.v1.FilterR\x06filter\"\x9d\x02\n" +
 	"\x06Filter\x12!\n" +
 	"\fopen_ingress\x18\x01 \x03(\tR\vopenIngress\x12\x1f\n" +
 	"\vopen_egress\x18\x02 \x03(\tR\n" +
@@ -2030,14 +2148,15 @@ const file_network_proto_rawDesc = "" +
 	"\rsite_backends\x18\x06 \x03(\tR\fsiteBackends\"8\n" +
 	"\x04Name\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xaa\x01\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xc4\x01\n" +
 	"\x11ConfigureResponse\x12\x1f\n" +
 	"\vdns_servers\x18\x01 \x03(\tR\n" +
 	"dnsServers\x127\n" +
 	"\bwarnings\x18\x02 \x03(\v2\x1b.tombolo.network.v1.WarningR\bwarnings\x12\x1a\n" +
 	"\bfiltered\x18\x03 \x01(\bR\bfiltered\x12\x1f\n" +
 	"\vhost_routes\x18\x04 \x01(\bR\n" +
-	"hostRoutes\";\n" +
+	"hostRoutes\x12\x18\n" +
+	"\aversion\x18\x05 \x01(\x06R\aversion\";\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\"5\n" +
@@ -2098,10 +2217,11 @@ const file_network_proto_rawDesc = "" +
 	"\x10REASON_LINK_DOWN\x10\n" +
 	"\x12\x19\n" +
 	"\x15REASON_NETWORK_POLICY\x10\v\x12\x16\n" +
-	"\x12REASON_HOST_POLICY\x10\f2\x9a\x03\n" +
+	"\x12REASON_HOST_POLICY\x10\f2\xee\x03\n" +
 	"\x0eNetworkService\x12R\n" +
 	"\aInspect\x12\".tombolo.network.v1.InspectRequest\x1a#.tombolo.network.v1.InspectResponse\x12X\n" +
-	"\tConfigure\x12$.tombolo.network.v1.ConfigureRequest\x1a%.tombolo.network.v1.ConfigureResponse\x12H\n" +
+	"\tConfigure\x12$.tombolo.network.v1.ConfigureRequest\x1a%.tombolo.network.v1.ConfigureResponse\x12R\n" +
+	"\x06Update\x12!.tombolo.network.v1.UpdateRequest\x1a%.tombolo.network.v1.ConfigureResponse\x12H\n" +
 	"\fStreamTunnel\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12J\n" +
 	"\x0eDatagramTunnel\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12D\n" +
 	"\bSelfTest\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01B<Z:github.com/tombolo-dev/tombolo/internal/feature/network/pbb\x06proto3"
@@ -2119,7 +2239,7 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_network_proto_goTypes = []any{
 	(PodNetwork)(0),           // 0: tombolo.network.v1.PodNetwork
 	(Protocol)(0),             // 1: tombolo.network.v1.Protocol
@@ -2128,64 +2248,70 @@ var file_network_proto_goTypes = []any{
 	(*InspectResponse)(nil),   // 4: tombolo.network.v1.InspectResponse
 	(*ForwardChain)(nil),      // 5: tombolo.network.v1.ForwardChain
 	(*ConfigureRequest)(nil),  // 6: tombolo.network.v1.ConfigureRequest
-	(*Filter)(nil),            // 7: tombolo.network.v1.Filter
-	(*FilterRule)(nil),        // 8: tombolo.network.v1.FilterRule
-	(*Addresses)(nil),         // 9: tombolo.network.v1.Addresses
-	(*Cluster)(nil),           // 10: tombolo.network.v1.Cluster
-	(*SitePeer)(nil),          // 11: tombolo.network.v1.SitePeer
-	(*PortRange)(nil),         // 12: tombolo.network.v1.PortRange
-	(*ServiceRecord)(nil),     // 13: tombolo.network.v1.ServiceRecord
-	(*LocalService)(nil),      // 14: tombolo.network.v1.LocalService
-	(*Name)(nil),              // 15: tombolo.network.v1.Name
-	(*ConfigureResponse)(nil), // 16: tombolo.network.v1.ConfigureResponse
-	(*Warning)(nil),           // 17: tombolo.network.v1.Warning
-	(*PeerHello)(nil),         // 18: tombolo.network.v1.PeerHello
-	(*PeerWelcome)(nil),       // 19: tombolo.network.v1.PeerWelcome
-	(*Batch)(nil),             // 20: tombolo.network.v1.Batch
-	(*Frame)(nil),             // 21: tombolo.network.v1.Frame
-	(*Open)(nil),              // 22: tombolo.network.v1.Open
-	(*Report)(nil),            // 23: tombolo.network.v1.Report
-	nil,                       // 24: tombolo.network.v1.Report.DnsQueriesEntry
+	(*UpdateRequest)(nil),     // 7: tombolo.network.v1.UpdateRequest
+	(*Filter)(nil),            // 8: tombolo.network.v1.Filter
+	(*FilterRule)(nil),        // 9: tombolo.network.v1.FilterRule
+	(*Addresses)(nil),         // 10: tombolo.network.v1.Addresses
+	(*Cluster)(nil),           // 11: tombolo.network.v1.Cluster
+	(*SitePeer)(nil),          // 12: tombolo.network.v1.SitePeer
+	(*PortRange)(nil),         // 13: tombolo.network.v1.PortRange
+	(*ServiceRecord)(nil),     // 14: tombolo.network.v1.ServiceRecord
+	(*LocalService)(nil),      // 15: tombolo.network.v1.LocalService
+	(*Name)(nil),              // 16: tombolo.network.v1.Name
+	(*ConfigureResponse)(nil), // 17: tombolo.network.v1.ConfigureResponse
+	(*Warning)(nil),           // 18: tombolo.network.v1.Warning
+	(*PeerHello)(nil),         // 19: tombolo.network.v1.PeerHello
+	(*PeerWelcome)(nil),       // 20: tombolo.network.v1.PeerWelcome
+	(*Batch)(nil),             // 21: tombolo.network.v1.Batch
+	(*Frame)(nil),             // 22: tombolo.network.v1.Frame
+	(*Open)(nil),              // 23: tombolo.network.v1.Open
+	(*Report)(nil),            // 24: tombolo.network.v1.Report
+	nil,                       // 25: tombolo.network.v1.Report.DnsQueriesEntry
 }
 var file_network_proto_depIdxs = []int32{
 	0,  // 0: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
 	5,  // 1: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
-	10, // 2: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
-	7,  // 3: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
-	8,  // 4: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
-	8,  // 5: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
-	9,  // 6: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
-	9,  // 7: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
-	14, // 8: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
-	15, // 9: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
-	12, // 10: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
-	13, // 11: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
-	11, // 12: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
-	1,  // 13: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
-	1,  // 14: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
-	17, // 15: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
-	21, // 16: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
-	22, // 17: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
-	2,  // 18: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	23, // 19: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
-	1,  // 20: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	24, // 21: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	17, // 22: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
-	3,  // 23: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	6,  // 24: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	20, // 25: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	20, // 26: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	20, // 27: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	4,  // 28: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	16, // 29: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	20, // 30: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	20, // 31: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	20, // 32: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	28, // [28:33] is the sub-list for method output_type
-	23, // [23:28] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	11, // 2: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
+	8,  // 3: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
+	11, // 4: tombolo.network.v1.UpdateRequest.added:type_name -> tombolo.network.v1.Cluster
+	11, // 5: tombolo.network.v1.UpdateRequest.removed:type_name -> tombolo.network.v1.Cluster
+	8,  // 6: tombolo.network.v1.UpdateRequest.filter:type_name -> tombolo.network.v1.Filter
+	9,  // 7: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
+	9,  // 8: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
+	10, // 9: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
+	10, // 10: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
+	15, // 11: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
+	16, // 12: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
+	13, // 13: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
+	14, // 14: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
+	12, // 15: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
+	1,  // 16: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
+	1,  // 17: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
+	18, // 18: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
+	22, // 19: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
+	23, // 20: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
+	2,  // 21: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
+	24, // 22: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	1,  // 23: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
+	25, // 24: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	18, // 25: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
+	3,  // 26: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	6,  // 27: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	7,  // 28: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
+	21, // 29: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	21, // 30: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	21, // 31: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	4,  // 32: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	17, // 33: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	17, // 34: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
+	21, // 35: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	21, // 36: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	21, // 37: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	32, // [32:38] is the sub-list for method output_type
+	26, // [26:32] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2193,7 +2319,7 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
-	file_network_proto_msgTypes[18].OneofWrappers = []any{
+	file_network_proto_msgTypes[19].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),
 		(*Frame_Data)(nil),
@@ -2211,7 +2337,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   22,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

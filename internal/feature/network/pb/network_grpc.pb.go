@@ -24,6 +24,7 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	NetworkService_Inspect_FullMethodName        = "/tombolo.network.v1.NetworkService/Inspect"
 	NetworkService_Configure_FullMethodName      = "/tombolo.network.v1.NetworkService/Configure"
+	NetworkService_Update_FullMethodName         = "/tombolo.network.v1.NetworkService/Update"
 	NetworkService_StreamTunnel_FullMethodName   = "/tombolo.network.v1.NetworkService/StreamTunnel"
 	NetworkService_DatagramTunnel_FullMethodName = "/tombolo.network.v1.NetworkService/DatagramTunnel"
 	NetworkService_SelfTest_FullMethodName       = "/tombolo.network.v1.NetworkService/SelfTest"
@@ -40,6 +41,9 @@ type NetworkServiceClient interface {
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
 	// Configure applies the complete desired state. It is idempotent, and the state outlives the host process.
 	Configure(ctx context.Context, in *ConfigureRequest, opts ...grpc.CallOption) (*ConfigureResponse, error)
+	// Update changes the state of the last Configure, and applies it again. It fails with FAILED_PRECONDITION unless the host has the
+	// base version, so a repeated call changes nothing. After any failure, the caller uses Configure.
+	Update(ctx context.Context, in *UpdateRequest, opts ...grpc.CallOption) (*ConfigureResponse, error)
 	// StreamTunnel carries the pods' TCP connections. A new call replaces the previous one and resets its flows.
 	StreamTunnel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[Batch, Batch], error)
 	// DatagramTunnel carries UDP and DNS, which must not queue behind bulk TCP. A new call replaces the previous one.
@@ -71,6 +75,16 @@ func (c *networkServiceClient) Configure(ctx context.Context, in *ConfigureReque
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ConfigureResponse)
 	err := c.cc.Invoke(ctx, NetworkService_Configure_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *networkServiceClient) Update(ctx context.Context, in *UpdateRequest, opts ...grpc.CallOption) (*ConfigureResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConfigureResponse)
+	err := c.cc.Invoke(ctx, NetworkService_Update_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -127,6 +141,9 @@ type NetworkServiceServer interface {
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
 	// Configure applies the complete desired state. It is idempotent, and the state outlives the host process.
 	Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error)
+	// Update changes the state of the last Configure, and applies it again. It fails with FAILED_PRECONDITION unless the host has the
+	// base version, so a repeated call changes nothing. After any failure, the caller uses Configure.
+	Update(context.Context, *UpdateRequest) (*ConfigureResponse, error)
 	// StreamTunnel carries the pods' TCP connections. A new call replaces the previous one and resets its flows.
 	StreamTunnel(grpc.BidiStreamingServer[Batch, Batch]) error
 	// DatagramTunnel carries UDP and DNS, which must not queue behind bulk TCP. A new call replaces the previous one.
@@ -149,6 +166,9 @@ func (UnimplementedNetworkServiceServer) Inspect(context.Context, *InspectReques
 }
 func (UnimplementedNetworkServiceServer) Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Configure not implemented")
+}
+func (UnimplementedNetworkServiceServer) Update(context.Context, *UpdateRequest) (*ConfigureResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Update not implemented")
 }
 func (UnimplementedNetworkServiceServer) StreamTunnel(grpc.BidiStreamingServer[Batch, Batch]) error {
 	return status.Error(codes.Unimplemented, "method StreamTunnel not implemented")
@@ -216,6 +236,24 @@ func _NetworkService_Configure_Handler(srv interface{}, ctx context.Context, dec
 	return interceptor(ctx, in, info, handler)
 }
 
+func _NetworkService_Update_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UpdateRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NetworkServiceServer).Update(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NetworkService_Update_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NetworkServiceServer).Update(ctx, req.(*UpdateRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _NetworkService_StreamTunnel_Handler(srv interface{}, stream grpc.ServerStream) error {
 	return srv.(NetworkServiceServer).StreamTunnel(&grpc.GenericServerStream[Batch, Batch]{ServerStream: stream})
 }
@@ -251,6 +289,10 @@ var NetworkService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Configure",
 			Handler:    _NetworkService_Configure_Handler,
+		},
+		{
+			MethodName: "Update",
+			Handler:    _NetworkService_Update_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

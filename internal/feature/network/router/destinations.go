@@ -40,7 +40,7 @@ func (p PortRange) Contains(protocol uint8, to netip.AddrPort) bool {
 // SetCaptureRoutes makes prefixes and ports the captured destinations of new flows.
 func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) error {
 	err := r.Do(func() error {
-		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports) }); err != nil {
+		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, false) }); err != nil {
 			return err
 		}
 		peers, err := markedRoutes(unix.RT_TABLE_MAIN, 0)
@@ -62,9 +62,53 @@ func setLocalRoutes(prefixes, peers []netip.Prefix) error {
 	for _, p := range prefixes {
 		local = append(local, networkpb.Subtract(p, peers)...)
 	}
-	return syncRoutes(unix.RT_TABLE_LOCAL, local, func(p netip.Prefix) netlink.Route {
-		return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
+	return syncRoutes(unix.RT_TABLE_LOCAL, local, localRoute)
+}
+
+func localRoute(p netip.Prefix) netlink.Route {
+	return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
+}
+
+func bridgeRoute(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }
+
+// ChangeCapturedAddresses adds single addresses to the prefixes of SetCaptureRoutes, and removes others, at a cost that does not depend
+// on the rest. It is idempotent. No address may belong to a peer of the site. A bridge's route stays until SetBridgeRoutes removes it.
+func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
+	err := r.Do(func() error {
+		err := applyRules(func(conn *nftables.Conn) {
+			for length, elements := range elementsByLength(slices.Concat(added, removed)) { // deleting a missing element would fail
+				addElements(conn, prefixSet(length), elements)
+			}
+			for length, elements := range elementsByLength(removed) {
+				for chunk := range slices.Chunk(elements, elementsPerMessage) {
+					_ = conn.SetDeleteElements(prefixSet(length), chunk) // Flush reports errors
+				}
+			}
+		})
+		return errors.Join(err, changeRoutes(unix.RT_TABLE_LOCAL, added, removed, localRoute))
 	})
+	if err != nil || r.config.Bridge == "" {
+		return err
+	}
+	return changeRoutes(bridgeTable, added, nil, bridgeRoute)
+}
+
+// ChangeCapturedPorts replaces the ports of SetCaptureRoutes. prefixes are its current ones, of which single addresses may be left out.
+func (r *Router) ChangeCapturedPorts(prefixes []netip.Prefix, ports []PortRange) error {
+	err := r.Do(func() error {
+		return applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, true) })
+	})
+	if err != nil || r.config.Bridge == "" {
+		return err
+	}
+	return changeRoutes(bridgeTable, cidrsOf(ports), nil, bridgeRoute)
+}
+
+func cidrsOf(ports []PortRange) (cidrs []netip.Prefix) {
+	for _, p := range ports {
+		cidrs = append(cidrs, p.CIDR)
+	}
+	return cidrs
 }
 
 // SetBridgeRoutes restores the part of SetCaptureRoutes that is on the host: the routes from the owner's bridge into the router. The
@@ -73,17 +117,14 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 	if r.config.Bridge == "" {
 		return nil
 	}
-	routed := slices.Clone(prefixes)
-	for _, p := range ports {
-		routed = append(routed, p.CIDR)
-	}
+	routed := slices.Concat(prefixes, cidrsOf(ports))
 	inUse, err := r.destinationsInUse()
 	for addr := range inUse {
 		if !slices.ContainsFunc(routed, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			routed = append(routed, Single(addr))
 		}
 	}
-	return errors.Join(err, syncRoutes(bridgeTable, routed, func(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }))
+	return errors.Join(err, syncRoutes(bridgeTable, routed, bridgeRoute))
 }
 
 // destinationsInUse returns the destinations of the flows that the proxy has, or that the router returns to the host.
@@ -107,14 +148,41 @@ func (r *Router) destinationsInUse() (map[netip.Addr]bool, error) {
 	})
 }
 
-// addDestinationRules flushes the table instead of recreating it: deleting a base chain drops the SYNs in the queue.
-func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []PortRange) {
+// elementsByLength groups prefixes by their length and IP family. Each group has a hash set, because an interval set rejects
+// overlapping CIDRs.
+func elementsByLength(prefixes []netip.Prefix) map[netip.Prefix][]nftables.SetElement {
+	byLength := map[netip.Prefix][]nftables.SetElement{}
+	for _, p := range prefixes {
+		length := netip.PrefixFrom(familyOf(p.Addr()).all.Addr(), p.Bits())
+		byLength[length] = append(byLength[length], nftables.SetElement{Key: p.Masked().Addr().AsSlice()})
+	}
+	return byLength
+}
+
+func prefixSet(length netip.Prefix) *nftables.Set {
+	return &nftables.Set{
+		Table:   inetTable(destinationTable),
+		Name:    fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()),
+		KeyType: familyOf(length.Addr()).addressType(),
+	}
+}
+
+func addElements(conn *nftables.Conn, set *nftables.Set, elements []nftables.SetElement) {
+	for chunk := range slices.Chunk(elements, elementsPerMessage) {
+		_ = conn.SetAddElements(set, chunk) // Flush reports errors
+	}
+}
+
+// addDestinationRules flushes the table instead of recreating it: deleting a base chain drops the SYNs in the queue. With keepSets,
+// the sets keep their elements.
+func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []PortRange, keepSets bool) {
 	existing, _ := conn.GetSets(inetTable(destinationTable)) // fails if the table does not exist yet
 	table := conn.AddTable(inetTable(destinationTable))
 	conn.FlushTable(table)
 	for _, set := range existing {
-		set.Table = table
-		conn.DelSet(set)
+		if set.Table = table; !keepSets {
+			conn.DelSet(set)
+		}
 	}
 	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
 	accept := verdict(expr.VerdictAccept)
@@ -127,23 +195,16 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 	addChain(conn, table, "confine", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
 		add(outputIs(routerUplink), conntrackMarkIs(markDirect), not(inputIs(siteLink)), verdict(expr.VerdictDrop))
 
-	// Each prefix length has a hash set, because an interval set rejects overlapping CIDRs.
-	byLength := map[netip.Prefix][]nftables.SetElement{}
-	for _, p := range prefixes {
-		length := netip.PrefixFrom(familyOf(p.Addr()).all.Addr(), p.Bits())
-		byLength[length] = append(byLength[length], nftables.SetElement{Key: p.Masked().Addr().AsSlice()})
+	byLength := elementsByLength(prefixes)
+	for _, f := range []*family{ipv4, ipv6} { // ChangeCapturedAddresses needs these sets
+		if single := Single(f.all.Addr()); byLength[single] == nil {
+			byLength[single] = []nftables.SetElement{}
+		}
 	}
 	for length, elements := range byLength {
-		f := familyOf(length.Addr())
-		set := &nftables.Set{
-			Table:   table,
-			Name:    fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()),
-			KeyType: f.addressType(),
-		}
+		f, set := familyOf(length.Addr()), prefixSet(length)
 		_ = conn.AddSet(set, nil) // Flush reports errors
-		for chunk := range slices.Chunk(elements, elementsPerMessage) {
-			_ = conn.SetAddElements(set, chunk)
-		}
+		addElements(conn, set, elements)
 		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), &expr.Lookup{
 			SourceRegister: 1,
 			SetName:        set.Name,

@@ -7,8 +7,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -177,20 +179,29 @@ func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.P
 	for _, prefix := range existing {
 		stale[prefix] = true
 	}
-	change := func(apply func(*netlink.Route) error, prefix netip.Prefix) {
-		route := build(prefix)
-		route.Table, route.Protocol = table, routeProtocol
-		if failed := apply(&route); failed != nil && err == nil {
-			err = fmt.Errorf("changing the route to %s: %w", prefix, failed)
-		}
-	}
+	var missing []netip.Prefix
 	for _, prefix := range prefixes {
 		if !stale[prefix] {
-			change(netlink.RouteReplace, prefix)
+			missing = append(missing, prefix)
 		}
 		delete(stale, prefix)
 	}
-	for prefix := range stale {
+	return changeRoutes(table, missing, slices.Collect(maps.Keys(stale)), build)
+}
+
+// changeRoutes adds marked routes and then deletes others. It is idempotent, and continues after a failure.
+func changeRoutes(table int, added, removed []netip.Prefix, build func(netip.Prefix) netlink.Route) (err error) {
+	change := func(apply func(*netlink.Route) error, prefix netip.Prefix) {
+		route := build(prefix)
+		route.Table, route.Protocol = table, routeProtocol
+		if failed := apply(&route); failed != nil && !errors.Is(failed, unix.ESRCH) && err == nil {
+			err = fmt.Errorf("changing the route to %s: %w", prefix, failed)
+		}
+	}
+	for _, prefix := range added {
+		change(netlink.RouteReplace, prefix)
+	}
+	for _, prefix := range removed {
 		change(netlink.RouteDel, prefix)
 	}
 	return err

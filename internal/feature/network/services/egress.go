@@ -63,14 +63,10 @@ func (b *builder) addEgress() {
 	if len(b.Egress) == 0 {
 		return
 	}
-	b.table.egress, b.table.internal = b.Egress, slices.Concat(b.Pool, b.PodCIDRs, b.ServiceCIDRs)
+	services, _ := networkpb.Parse(b.table.Cluster.GetServiceCidrs(), netip.ParsePrefix) // they include the ClusterIPs outside ServiceCIDRs
+	b.table.egress, b.table.internal = b.Egress, slices.Concat(b.Pool, b.PodCIDRs, services)
 	for _, addr := range b.Own {
 		b.table.internal = append(b.table.internal, router.Single(addr))
-	}
-	for addr := range b.virtual {
-		if !networkpb.Contains(b.ServiceCIDRs, addr) {
-			b.table.internal = append(b.table.internal, router.Single(addr))
-		}
 	}
 	for _, e := range b.Egress {
 		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{

@@ -68,12 +68,14 @@ func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr net
 	}
 	// Only the EndpointSlice controller is sure to set nodeName.
 	if ptr.Deref(e.NodeName, "") == b.Node || networkpb.Contains(b.PodCIDRs, addr) {
+		b.dependent = true
 		return addr, true, true
 	}
+	b.dependent = b.dependent || networkpb.Contains(b.ServiceCIDRs, addr)
 	// A node process on a control plane machine shares its address with the API server.
 	isAPIServer := service.Namespace == metav1.NamespaceDefault && service.Name == "kubernetes"
 	reachable := !networkpb.Contains(b.Pool, addr) || networkpb.Contains(b.Peers, addr)
-	return addr, false, !b.virtual[addr] && reachable && (isAPIServer || !slices.Contains(b.Own, addr))
+	return addr, false, !b.virtual.has(addr) && reachable && (isAPIServer || !slices.Contains(b.Own, addr))
 }
 
 // parseAddress rejects the addresses that the node never dials: loopback, link-local and the metadata servers.

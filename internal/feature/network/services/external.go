@@ -4,7 +4,6 @@
 package services
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -17,22 +16,14 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 )
 
-// addExternal captures the ports of the Services' external IPs and load balancer addresses. If Services share one, the oldest has it.
-func (b *builder) addExternal(slicesOf func(*v1.Service) []*discoveryv1.EndpointSlice) {
-	external := slices.DeleteFunc(slices.Clone(b.Services), func(s *v1.Service) bool {
-		return len(s.Spec.ExternalIPs)+len(s.Status.LoadBalancer.Ingress) == 0
-	})
-	slices.SortFunc(external, func(x, y *v1.Service) int {
-		return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp.Time), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
-	})
-	for _, service := range external {
-		for _, text := range service.Spec.ExternalIPs {
-			b.addExternalAddress(service, slicesOf(service), text, false)
-		}
-		for _, ingress := range service.Status.LoadBalancer.Ingress {
-			if addr, valid := parseAddress(ingress.IP); valid && b.admitsPods(service, addr) {
-				b.addExternalAddress(service, slicesOf(service), ingress.IP, ptr.Deref(ingress.IPMode, "") == v1.LoadBalancerIPModeProxy)
-			}
+// addExternal claims the ports of a Service's external IPs and load balancer addresses.
+func (b *builder) addExternal(service *v1.Service, own []*discoveryv1.EndpointSlice) {
+	for _, text := range service.Spec.ExternalIPs {
+		b.addExternalAddress(service, own, text, false)
+	}
+	for _, ingress := range service.Status.LoadBalancer.Ingress {
+		if addr, valid := parseAddress(ingress.IP); valid && b.admitsPods(service, addr) {
+			b.addExternalAddress(service, own, ingress.IP, ptr.Deref(ingress.IPMode, "") == v1.LoadBalancerIPModeProxy)
 		}
 	}
 }
@@ -45,12 +36,16 @@ func (b *builder) addExternalAddress(service *v1.Service, own []*discoveryv1.End
 	if !valid || !served || !b.mayCapture(addr) || proxy && (!addr.IsPrivate() || slices.Contains(b.Own, addr)) {
 		return
 	}
+	whole := b.table
+	defer func() { b.table = whole }()
 	for _, port := range service.Spec.Ports {
 		protocol, supported := protocols[port.Protocol]
 		frontend := Destination{protocol, addrPort(addr, port.Port)}
-		if !supported || b.taken(frontend) {
+		if !supported {
 			continue
 		}
+		b.table = &Table{Cluster: &networkpb.Cluster{}, backends: map[Destination]Backends{}}
+		b.claims = append(b.claims, claim{frontend, b.table})
 		number := uint32(frontend.Address.Port())
 		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{
 			Cidr: router.Single(addr).String(), Protocol: protocol, Port: number, EndPort: number,
@@ -62,11 +57,6 @@ func (b *builder) addExternalAddress(service *v1.Service, own []*discoveryv1.End
 		all := b.endpoints(service, own, port, addr.Is4())
 		b.addLocal(service, frontend, all, b.addRemote(service, frontend, all))
 	}
-}
-
-func (b *builder) taken(d Destination) bool {
-	_, taken := b.table.backends[d]
-	return taken
 }
 
 // admitsPods reports whether loadBalancerSourceRanges admit all pods of this host. Otherwise, the load balancer itself decides.

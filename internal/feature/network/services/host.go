@@ -16,21 +16,28 @@ import (
 // kubeletPort is the port that monitoring agents assume.
 const kubeletPort = 10250
 
-func (b *builder) indexOwnPods() {
-	b.ready = map[string][]netip.Addr{}
-	for _, pod := range b.OwnPods {
+func readyAddresses(pods []*v1.Pod) map[string][]netip.Addr {
+	ready := map[string][]netip.Addr{}
+	for _, pod := range pods {
 		if IsReady(pod) {
-			b.ready[pod.Namespace+"/"+pod.Name] = StatusAddresses(pod)
+			ready[pod.Namespace+"/"+pod.Name] = StatusAddresses(pod)
 		}
+	}
+	return ready
+}
+
+func (t *Table) setOwnPods(in *Input) {
+	t.hostPorts, t.reported = map[Port]bool{}, map[netip.Addr]bool{}
+	for _, pod := range in.OwnPods {
 		for _, addr := range PodAddresses(pod) {
-			b.table.reported[addr] = true
+			t.reported[addr] = true
 		}
-		if !b.HostInbound || !pod.Spec.HostNetwork {
+		if !in.HostInbound || !pod.Spec.HostNetwork {
 			continue
 		}
 		for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 			for _, port := range container.Ports {
-				b.table.hostPorts[Port{protocols[port.Protocol], uint16(port.ContainerPort)}] = true //nolint:gosec // the API server validates ports
+				t.hostPorts[Port{protocols[port.Protocol], uint16(port.ContainerPort)}] = true //nolint:gosec // the API server validates ports
 			}
 		}
 	}
@@ -48,22 +55,24 @@ func IsReady(pod *v1.Pod) bool {
 func (t *Table) Reported(addr netip.Addr) bool { return t.reported[addr] }
 
 // IsHost reports whether addr is the host's own address in PodCIDRs.
-func (t *Table) IsHost(addr netip.Addr) bool {
-	return slices.ContainsFunc(t.PodCIDRs, func(cidr netip.Prefix) bool { return router.HostAddress(cidr) == addr })
+func (t *Table) IsHost(addr netip.Addr) bool { return isHost(t.PodCIDRs, addr) }
+
+func isHost(podCIDRs []netip.Prefix, addr netip.Addr) bool {
+	return slices.ContainsFunc(podCIDRs, func(cidr netip.Prefix) bool { return router.HostAddress(cidr) == addr })
 }
 
 // HostPortOpen reports whether the cluster may connect to a port of the host.
 func (t *Table) HostPortOpen(port Port) bool { return t.hostPorts[port] }
 
 // addKubelet leads the kubelet API's port at the host's addresses to the node. A node process on the host itself already listens there.
-func (b *builder) addKubelet() {
+func (b *builder) addKubelet(taken func(Destination) bool) {
 	if b.table.kubeletAPI = b.KubeletAPI; !b.KubeletAPI.IsValid() {
 		return
 	}
 	for _, ip := range b.HostIPs {
 		for _, port := range slices.Compact([]uint16{kubeletPort, b.KubeletAPI.Port()}) {
 			address := netip.AddrPortFrom(ip, port)
-			if b.taken(Destination{networkpb.Protocol_PROTOCOL_TCP, address}) || slices.Contains(b.Own, ip) {
+			if taken(Destination{networkpb.Protocol_PROTOCOL_TCP, address}) || slices.Contains(b.Own, ip) {
 				continue
 			}
 			b.table.Cluster.KubeletAddresses = append(b.table.Cluster.KubeletAddresses, address.String())

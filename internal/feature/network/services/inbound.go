@@ -74,7 +74,7 @@ func (b *builder) addInbound(service *v1.Service, own []*discoveryv1.EndpointSli
 			}
 			all := b.endpoints(service, own, port, ip.Is4())
 			key := nodePortKey(Destination{protocol, addrPort(ip, port.NodePort)})
-			b.table.nodePorts[key] = b.inboundBackends(service, all, false)
+			b.table.backends[key] = b.inboundBackends(service, all, false)
 			if b.HostNodePorts {
 				b.addHostNodePort(service, key, all)
 			}
@@ -99,7 +99,7 @@ func (b *builder) addInbound(service *v1.Service, own []*discoveryv1.EndpointSli
 // addHostNodePort lets the host serve a NodePort with its pods outside the host network, whose replies pass through the router.
 func (b *builder) addHostNodePort(service *v1.Service, frontend Destination, all []endpoint) {
 	local := slices.DeleteFunc(b.asOnHost(all), func(e endpoint) bool {
-		return !networkpb.Contains(b.PodCIDRs, e.address.Addr()) || b.table.IsHost(e.address.Addr())
+		return !networkpb.Contains(b.PodCIDRs, e.address.Addr()) || isHost(b.PodCIDRs, e.address.Addr())
 	})
 	b.addLocal(service, frontend, local, b.selectServing(local))
 }

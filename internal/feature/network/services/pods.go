@@ -52,9 +52,10 @@ func (b *builder) indexMachines() {
 	}
 }
 
-// addPods makes the pods of other nodes and the nodes' NodePorts reachable by address. The host captures a node's whole pod CIDR if the
+// buildPods makes the pods of other nodes and the nodes' NodePorts reachable by address. The host captures a node's whole pod CIDR if the
 // node's pods use it, so that a new pod changes nothing on the host.
-func (b *builder) addPods() {
+func (b *builder) buildPods() *Table {
+	table := &Table{Cluster: &networkpb.Cluster{}, anyPort: map[netip.Addr]bool{}, nodes: map[netip.Addr]bool{}}
 	captured := map[netip.Prefix]bool{}
 	for _, cidr := range b.Peers {
 		captured[cidr] = true
@@ -64,26 +65,27 @@ func (b *builder) addPods() {
 		cidrs[node.Name], _ = networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
 		for _, address := range node.Status.Addresses {
 			if addr, valid := parseAddress(address.Address); valid && address.Type == v1.NodeInternalIP && b.mayCapture(addr) {
-				b.captured[addr], b.table.nodes[addr] = true, true
+				table.nodes[addr] = true
 			}
 		}
 	}
 	for _, pod := range b.Pods {
 		for _, addr := range PodAddresses(pod) {
-			if pod.Spec.NodeName == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || b.table.nodes[addr] {
+			if pod.Spec.NodeName == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || table.nodes[addr] {
 				continue
 			}
 			prefix, own := netip.PrefixFrom(addr, addr.BitLen()), cidrs[pod.Spec.NodeName]
 			if index := slices.IndexFunc(own, func(p netip.Prefix) bool { return p.Contains(addr) }); index >= 0 {
 				prefix = own[index]
 			}
-			b.table.anyPort[addr], captured[prefix] = true, true
+			table.anyPort[addr], captured[prefix] = true, true
 		}
 	}
-	b.table.Cluster.PodCidrs = networkpb.Strings(slices.SortedFunc(maps.Keys(captured), netip.Prefix.Compare))
+	table.Cluster.PodCidrs = networkpb.Strings(slices.SortedFunc(maps.Keys(captured), netip.Prefix.Compare))
+	return table
 }
 
 // mayCapture reports whether an address that a node reported leaves the Services and the Tombolo hosts alone.
 func (b *builder) mayCapture(addr netip.Addr) bool {
-	return !b.virtual[addr] && !networkpb.Contains(b.ServiceCIDRs, addr) && !networkpb.Contains(b.Pool, addr)
+	return !b.virtual.has(addr) && !networkpb.Contains(b.ServiceCIDRs, addr) && !networkpb.Contains(b.Pool, addr)
 }

@@ -4,15 +4,12 @@
 package services
 
 import (
-	"cmp"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -72,10 +69,11 @@ type Backends struct {
 	Affinity time.Duration
 }
 
-// Table is the result of Build.
+// Table is the result of Build or Index.Update.
 type Table struct {
-	// Cluster is the state for the host. Equal inputs give equal messages.
-	Cluster *networkpb.Cluster
+	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses and ServiceNames,
+	// which grow with the cluster, and sets Added and Removed to their changes since its previous call.
+	Cluster, Added, Removed *networkpb.Cluster
 	// Local holds the endpoints on this node's host and in its site, for offline operation.
 	Local snapshot.Local
 
@@ -92,12 +90,11 @@ type Table struct {
 	// DNSEndpoints are the UDP backends of the cluster DNS, on any node.
 	DNSEndpoints []netip.AddrPort
 
+	// backends holds the destinations that shared does not.
 	backends map[Destination]Backends
-	// anyPort holds the pods that are reachable on all ports.
-	anyPort map[netip.Addr]bool
-	// nodePorts holds the backends of the NodePorts at the addresses in nodes. The keys have an unspecified address of their IP family.
-	nodePorts map[Destination]Backends
-	nodes     map[netip.Addr]bool
+	shared   *destinations
+	// anyPort holds the Input.Pods that are reachable, and nodes the addresses at which the NodePorts are.
+	anyPort, nodes map[netip.Addr]bool
 	// egress is dialed except at the addresses in internal.
 	egress   []Egress
 	internal []netip.Prefix
@@ -114,10 +111,14 @@ func (t *Table) Lookup(d Destination) (Backends, bool) {
 	if backends, ok := t.backends[d]; ok {
 		return backends, true
 	}
-	if backends, ok := t.nodePorts[nodePortKey(d)]; ok && t.nodes[d.Address.Addr()] {
+	addr := d.Address.Addr()
+	if backends, ok := t.shared.lookup(d); ok && !addr.IsUnspecified() {
 		return backends, true
 	}
-	if t.anyPort[d.Address.Addr()] || networkpb.Contains(t.Peers, d.Address.Addr()) || t.allowsEgress(d.Address) {
+	if backends, ok := t.shared.lookup(nodePortKey(d)); ok && t.nodes[addr] {
+		return backends, true
+	}
+	if _, anyPort := t.shared.lookup(allPorts(addr)); anyPort || t.anyPort[addr] || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {
 		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
 	}
 	return Backends{}, false
@@ -127,15 +128,14 @@ var protocols = map[v1.Protocol]networkpb.Protocol{
 	"": networkpb.Protocol_PROTOCOL_TCP, v1.ProtocolTCP: networkpb.Protocol_PROTOCOL_TCP, v1.ProtocolUDP: networkpb.Protocol_PROTOCOL_UDP,
 }
 
+// builder computes one part at a time.
 type builder struct {
 	Input
-	table    *Table
-	captured map[netip.Addr]bool
-	names    map[string][]string
+	*part
 	// site holds the pod CIDRs of Site.
 	site []netip.Prefix
-	// virtual holds the ClusterIPs, because ServiceCIDRs may be unknown.
-	virtual map[netip.Addr]bool
+	// virtual counts the ClusterIPs, because ServiceCIDRs may be unknown.
+	virtual counted[netip.Addr]
 	// ordinary holds the names of the Machines that run a kubelet, and machines the addresses of all.
 	ordinary map[string]bool
 	machines map[netip.Addr]bool
@@ -143,92 +143,27 @@ type builder struct {
 	ready map[string][]netip.Addr
 }
 
-// Build computes the table.
+// Build computes the table of a whole cluster.
 func Build(in Input) *Table {
-	b := &builder{Input: in, captured: map[netip.Addr]bool{}, names: map[string][]string{}, virtual: map[netip.Addr]bool{}, table: &Table{
-		backends:    map[Destination]Backends{},
-		anyPort:     map[netip.Addr]bool{},
-		nodePorts:   map[Destination]Backends{},
-		nodes:       map[netip.Addr]bool{},
-		kubelet:     map[netip.AddrPort]bool{},
-		hostPorts:   map[Port]bool{},
-		reported:    map[netip.Addr]bool{},
-		HostBacking: map[v1.ObjectReference]string{},
-		PodCIDRs:    in.PodCIDRs,
-		Peers:       in.Peers,
-		Listeners:   map[Port]Backends{},
-		Backing:     map[v1.ObjectReference]string{},
-		Local:       snapshot.Local{Names: map[string][]snapshot.Endpoint{}},
-		Cluster: &networkpb.Cluster{
-			ServiceCidrs: networkpb.Strings(in.ServiceCIDRs),
-			Domain:       in.Domain,
-			DnsServers:   in.ClusterDNS,
-			HostRoutes:   in.HostRoutes,
-			SitePeers:    in.Site,
-		},
-	}}
-	cluster := b.table.Cluster
-	if len(cluster.DnsServers) == 0 {
-		cluster.DnsServers = DiscoverDNS(in.Services)
-	}
-	b.site = networkpb.SiteCIDRs(in.Site)
-	b.indexMachines()
-	b.indexOwnPods()
-	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
-	for _, slice := range in.Slices {
-		name := types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
-		byService[name] = append(byService[name], slice)
-	}
-	for _, service := range in.Services {
-		for _, ip := range clusterIPs(service) {
-			b.virtual[ip] = true
-		}
-	}
-	slicesOf := func(service *v1.Service) []*discoveryv1.EndpointSlice {
-		return byService[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
-	}
-	for _, service := range in.Services {
-		own := slicesOf(service)
-		cluster.ServiceNames = append(cluster.ServiceNames, b.name(service, ""))
-		if service.Spec.ClusterIP == v1.ClusterIPNone {
-			b.addHeadless(service, own)
-		}
-		for _, ip := range clusterIPs(service) {
-			b.addClusterIP(service, ip, own)
-		}
-		b.addInbound(service, own)
-	}
-	b.addPods()
-	b.addExternal(slicesOf)
-	b.addKubelet()
-	b.addEgress()
-	cluster.EndpointAddresses = networkpb.Strings(slices.SortedFunc(maps.Keys(b.captured), netip.Addr.Compare))
-	slices.Sort(cluster.ServiceCidrs)
-	slices.Sort(cluster.ServiceNames)
-	b.sortRecords()
-	slices.SortFunc(cluster.LocalServices, func(a, b *networkpb.LocalService) int {
-		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
-	})
-	for _, name := range slices.Sorted(maps.Keys(b.names)) {
-		cluster.Names = append(cluster.Names, &networkpb.Name{
-			Name:      name,
-			Addresses: slices.Compact(slices.Sorted(slices.Values(b.names[name]))),
-		})
-	}
-	b.sortLocal()
-	return b.table
+	index := NewIndex()
+	table := index.Update(in, nil)
+	table.Cluster = index.Complete(table.Cluster)
+	return table
 }
 
-// sortLocal makes Table.Local independent of the order of the input.
-func (b *builder) sortLocal() {
-	slices.SortFunc(b.table.Local.Services, func(a, b snapshot.Service) int {
-		return cmp.Or(a.Frontend.Compare(b.Frontend), cmp.Compare(a.Protocol, b.Protocol))
-	})
-	for _, endpoints := range b.table.Local.Names {
-		slices.SortFunc(endpoints, func(a, b snapshot.Endpoint) int {
-			return cmp.Or(a.Address.Compare(b.Address), cmp.Compare(a.Pod, b.Pod))
-		})
+// buildService computes the part of one Service.
+func (b *builder) buildService(s source) *part {
+	b.part = newPart()
+	b.serviceName = b.name(s.service, "")
+	if s.service.Spec.ClusterIP == v1.ClusterIPNone {
+		b.addHeadless(s.service, s.slices)
 	}
+	for _, ip := range clusterIPs(s.service) {
+		b.addClusterIP(s.service, ip, s.slices)
+	}
+	b.addInbound(s.service, s.slices)
+	b.addExternal(s.service, s.slices)
+	return b.part
 }
 
 func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discoveryv1.EndpointSlice) {
@@ -248,7 +183,7 @@ func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discov
 		frontend := Destination{protocol, addrPort(ip, port.Port)}
 		selected := b.addRemote(service, frontend, all)
 		b.addLocal(service, frontend, all, selected)
-		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(cluster.DnsServers, ip.String()) {
+		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(b.ClusterDNS, ip.String()) {
 			b.table.DNSEndpoints = append(b.table.DNSEndpoints, addressesOf(selected, func(endpoint) bool { return true })...)
 		}
 		if slices.ContainsFunc(all, endpoint.direct) {
@@ -322,13 +257,12 @@ func (b *builder) addHeadlessEndpoint(addr netip.Addr, ports []discoveryv1.Endpo
 		return
 	}
 	if anyPort {
-		b.captured[addr], b.table.anyPort[addr] = true, true
+		b.endpointPorts = append(b.endpointPorts, allPorts(addr))
 		return
 	}
 	for _, port := range ports {
 		if protocol, supported := protocols[ptr.Deref(port.Protocol, "")]; supported && port.Port != nil {
-			address := addrPort(addr, *port.Port)
-			b.captured[addr], b.table.backends[Destination{protocol, address}] = true, Backends{Addresses: []netip.AddrPort{address}}
+			b.endpointPorts = append(b.endpointPorts, Destination{protocol, addrPort(addr, *port.Port)})
 		}
 	}
 }

@@ -1,0 +1,96 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/protobuf/proto"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// state is the node's last request, as the base of its next update.
+type state struct {
+	// version is zero unless the state has been applied.
+	version uint64
+	// request lacks the contents of lists.
+	request *networkpb.ConfigureRequest
+	lists   *lists
+}
+
+// set replaces the state. The version is random, so that no update for the state of another process or caller matches it.
+func (s *state) set(req *networkpb.ConfigureRequest) error {
+	if !req.GetUseStoredLists() {
+		if err := s.lists.set(req.GetCluster()); err != nil {
+			return err
+		}
+	}
+	if req.GetCluster() != nil {
+		req.Cluster.EndpointAddresses, req.Cluster.ServiceNames = nil, nil
+	}
+	s.request, s.version = req, rand.Uint64()|1 //nolint:gosec // not a secret
+	return nil
+}
+
+// change applies an update to the state, which must have its base version.
+func (s *state) change(update *networkpb.UpdateRequest) error {
+	if s.version == 0 || s.version != update.GetBaseVersion() {
+		return fmt.Errorf("the host does not have the state that the update changes: %w", errdefs.ErrFailedPrecondition)
+	}
+	if err := s.lists.change(update.GetAdded(), update.GetRemoved()); err != nil {
+		return err
+	}
+	old := s.request.GetCluster()
+	cluster := old.Without(update.GetRemoved())
+	proto.Merge(cluster, update.GetAdded())
+	cluster.Domain, cluster.HostRoutes, cluster.EndpointAddresses, cluster.ServiceNames = old.GetDomain(), old.GetHostRoutes(), nil, nil
+	s.request.Cluster, s.request.PodCidrs = cluster, update.GetPodCidrs()
+	if update.GetFilter() != nil {
+		s.request.Filter = update.GetFilter()
+	}
+	if update.Changes() { // the periodic update without changes gets the same response each time, which costs the link less
+		s.version++
+	}
+	return nil
+}
+
+func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
+	if a.opts.ReadOnly {
+		return nil, fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if req.GetUseStoredLists() && !a.state.lists.known {
+		a.logFailure(a.loadLists()) // the offline engine also works without them
+	}
+	if err := a.state.set(req); err != nil {
+		return nil, err
+	}
+	defer a.saveFiles(true)
+	return a.applyState(ctx, policy)
+}
+
+func (a *Agent) update(ctx context.Context, req *networkpb.UpdateRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := a.state.change(req); err != nil {
+		return nil, err
+	}
+	return a.applyState(ctx, policy)
+}
+
+// applyState confirms the state's version only if the cluster network has that state.
+func (a *Agent) applyState(ctx context.Context, policy Policy) (*networkpb.ConfigureResponse, error) {
+	resp, err := a.apply(ctx, a.state.request, policy)
+	if err != nil || a.plane == nil {
+		a.state.version, a.state.lists.obstacles = 0, nil
+	} else {
+		resp.Version = a.state.version
+	}
+	return resp, err
+}

@@ -1,0 +1,83 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
+)
+
+// saveDelayPerEntry spaces the writes of a file by its size, so that their share of the CPU does not grow with the cluster.
+const saveDelayPerEntry = time.Millisecond
+
+// lateFile schedules the writes of a file that only a later process reads.
+type lateFile struct {
+	outdated bool
+	due      time.Time
+}
+
+// save calls write if the file is outdated, and either due or final. A failed write leaves it outdated.
+func (f *lateFile) save(now time.Time, entries int, final bool, write func() error) error {
+	if !f.outdated || !final && now.Before(f.due) {
+		return nil
+	}
+	err := write()
+	f.outdated, f.due = err != nil, now.Add(time.Duration(entries)*saveDelayPerEntry)
+	return err
+}
+
+// saveFiles writes the changes that were deferred.
+func (a *Agent) saveFiles(final bool) {
+	a.logFailure(a.saveLists(final))
+	if a.plane != nil {
+		a.logFailure(a.plane.saveZone(a.opts.Clock.Now(), final))
+	}
+}
+
+func (a *Agent) saveDueFiles() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.saveFiles(false)
+}
+
+func (d *dataPlane) saveZone(now time.Time, final bool) error {
+	zone := d.zone.Load()
+	return d.zoneFile.save(now, len(zone.Services), final, func() error { return dnsproxy.SaveZone(zone) })
+}
+
+// storedLists is the content of rootdir.NetworkLists.
+type storedLists struct {
+	Endpoints []netip.Addr `json:"endpoints"`
+	Services  []string     `json:"services"`
+}
+
+func (a *Agent) listsPath() string { return filepath.Join(a.opts.RootDir, rootdir.NetworkLists) }
+
+// saveLists writes the lists for the offline engine of a later process, or removes them if the node has no checkpoint.
+func (a *Agent) saveLists(final bool) error {
+	l, req := a.state.lists, a.state.request
+	return l.file.save(a.opts.Clock.Now(), len(l.endpoints)+len(l.services), final, func() error {
+		if !req.GetStoreLists() && !req.GetUseStoredLists() {
+			return os.RemoveAll(a.listsPath())
+		}
+		return router.WriteState(a.listsPath(), storedLists{l.endpoints.UnsortedList(), slices.Collect(maps.Keys(l.services))})
+	})
+}
+
+func (a *Agent) loadLists() error {
+	stored, err := router.ReadState[storedLists](a.listsPath())
+	if err != nil {
+		return err
+	}
+	return a.state.lists.set(&networkpb.Cluster{EndpointAddresses: networkpb.Strings(stored.Endpoints), ServiceNames: stored.Services})
+}

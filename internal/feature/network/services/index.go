@@ -1,0 +1,219 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"reflect"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+// source holds the objects of one Service.
+type source struct {
+	service *v1.Service
+	slices  []*discoveryv1.EndpointSlice
+}
+
+// Index computes successive Tables. The cost of a change does not depend on the Services that concern neither the host nor an external
+// address. The Tables that it has returned may already resolve a Service as a later one does.
+type Index struct {
+	b       builder
+	sources map[types.NamespacedName]source
+	// system holds the candidates for the DNS Service.
+	system map[types.NamespacedName]*v1.Service
+	// parts holds all parts, and toMerge those that need it.
+	parts, toMerge map[types.NamespacedName]*part
+	shared         *destinations
+	addresses      counted[netip.Addr]
+	names          counted[string]
+	// pods is the result of buildPods, and merged that of merge, or nil if it is outdated.
+	pods, merged *Table
+	// contested holds the destinations that merged would lose to a part that has them.
+	contested map[Destination]bool
+}
+
+// NewIndex returns an Index without Services.
+func NewIndex() *Index {
+	return &Index{
+		b:         builder{virtual: newCounted[netip.Addr]()},
+		sources:   map[types.NamespacedName]source{},
+		system:    map[types.NamespacedName]*v1.Service{},
+		parts:     map[types.NamespacedName]*part{},
+		toMerge:   map[types.NamespacedName]*part{},
+		addresses: newCounted[netip.Addr](),
+		names:     newCounted[string](),
+		pods:      &Table{},
+	}
+}
+
+// ServiceOf returns the name of a slice's Service.
+func ServiceOf(slice *discoveryv1.EndpointSlice) types.NamespacedName {
+	return types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
+}
+
+// Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.Pods, in.Nodes
+// and in.Machines count as changed unless they are the very slices of the previous call.
+func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
+	changed := x.setSources(&in, deleted)
+	podsChanged := !identical(in.Pods, x.b.Pods) || !identical(in.Nodes, x.b.Nodes)
+	all, dependents := x.setInput(in)
+	if all { // the earlier Tables keep their destinations, which match their Peers and PodCIDRs
+		x.shared = &destinations{owners: map[Destination][]*part{}, endpoints: map[Destination]int{}}
+		changed = slices.AppendSeq(changed, maps.Keys(x.sources))
+		for _, p := range x.parts {
+			x.count(p, -1)
+		}
+		clear(x.parts)
+	}
+	if dependents {
+		for name, p := range x.toMerge {
+			if p.dependent {
+				changed = append(changed, name)
+			}
+		}
+	}
+	done := map[types.NamespacedName]bool{}
+	for _, name := range changed {
+		if !done[name] {
+			done[name] = true
+			x.rebuild(name)
+		}
+	}
+	if all || podsChanged {
+		x.rebuildPods()
+	}
+	if x.merged == nil {
+		x.merged = x.merge()
+	}
+	table := *x.merged
+	table.setOwnPods(&in)
+	added, removed := x.addresses.takeChanges()
+	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(added)}
+	table.Removed = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(removed)}
+	table.Added.ServiceNames, table.Removed.ServiceNames = x.names.takeChanges()
+	return &table
+}
+
+// Complete returns the Cluster of the last Table with the lists that Update leaves out.
+func (x *Index) Complete(cluster *networkpb.Cluster) *networkpb.Cluster {
+	cluster = proto.CloneOf(cluster)
+	cluster.EndpointAddresses = networkpb.Strings(slices.SortedFunc(maps.Keys(x.addresses.counts), netip.Addr.Compare))
+	cluster.ServiceNames = slices.Sorted(maps.Keys(x.names.counts))
+	return cluster
+}
+
+// setSources moves the Services from in to the index, and returns the names of the changed and the deleted ones.
+func (x *Index) setSources(in *Input, deleted []types.NamespacedName) (changed []types.NamespacedName) {
+	forget := func(name types.NamespacedName) {
+		if old, known := x.sources[name]; known {
+			for _, ip := range clusterIPs(old.service) {
+				x.b.virtual.add(ip, -1)
+			}
+		}
+		delete(x.sources, name)
+		delete(x.system, name)
+		changed = append(changed, name)
+	}
+	for _, name := range deleted {
+		forget(name)
+	}
+	byService := map[types.NamespacedName][]*discoveryv1.EndpointSlice{}
+	for _, slice := range in.Slices {
+		byService[ServiceOf(slice)] = append(byService[ServiceOf(slice)], slice)
+	}
+	for _, service := range in.Services {
+		name := types.NamespacedName{Namespace: service.Namespace, Name: service.Name}
+		forget(name)
+		if x.sources[name] = (source{service, byService[name]}); slices.Contains(DNSNamespaces, name.Namespace) {
+			x.system[name] = service
+		}
+		for _, ip := range clusterIPs(service) {
+			x.b.virtual.add(ip, 1)
+		}
+	}
+	in.Services, in.Slices = nil, nil
+	return changed
+}
+
+// setInput gives the builder everything but the Services, and reports whether that outdates all parts, or the dependent ones.
+func (x *Index) setInput(in Input) (all, dependents bool) {
+	if len(in.ClusterDNS) == 0 {
+		in.ClusterDNS = DiscoverDNS(slices.Collect(maps.Values(x.system)))
+	}
+	b, old := &x.b, x.b
+	b.Input, b.ready = in, readyAddresses(in.OwnPods)
+	if !identical(in.Site, old.Site) {
+		b.site, x.merged = networkpb.SiteCIDRs(in.Site), nil
+	}
+	if !identical(in.Machines, old.Machines) {
+		b.indexMachines()
+	}
+	added, removed := b.virtual.takeChanges()
+	outside := func(ip netip.Addr) bool { return !networkpb.Contains(in.ServiceCIDRs, ip) }
+	all = x.shared == nil || slices.ContainsFunc(slices.Concat(added, removed), outside) || !reflect.DeepEqual(old.environment(), b.environment())
+	return all, len(added)+len(removed) > 0 || !reflect.DeepEqual(old.ready, b.ready)
+}
+
+// environment returns the builder without the fields whose changes outdate only some parts, or reach them through another field.
+func (b *builder) environment() builder {
+	e := builder{Input: b.Input, site: b.site, ordinary: b.ordinary, machines: b.machines}
+	e.Site, e.Pods, e.Nodes, e.Machines, e.OwnPods = nil, nil, nil, nil, nil
+	return e
+}
+
+func identical[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+
+// rebuild replaces or removes the part of one Service.
+func (x *Index) rebuild(name types.NamespacedName) {
+	none := newPart()
+	old, next := cmp.Or(x.parts[name], none), none
+	delete(x.parts, name)
+	delete(x.toMerge, name)
+	if s, exists := x.sources[name]; exists {
+		next = x.b.buildService(s)
+		if x.parts[name] = next; next.needsMerge() {
+			x.toMerge[name] = next
+		}
+	}
+	x.shared.replace(old, next)
+	x.count(next, 1)
+	x.count(old, -1)
+}
+
+// count adds a part's contribution to the host's lists n times, and outdates merged if the part can affect it.
+func (x *Index) count(p *part, n int) {
+	affects := p.needsMerge()
+	if p.serviceName != "" {
+		x.names.add(p.serviceName, n)
+	}
+	for _, to := range p.endpointPorts {
+		x.addresses.add(to.Address.Addr(), n)
+		affects = affects || x.contested[to]
+	}
+	for to := range p.table.backends {
+		affects = affects || x.contested[to]
+	}
+	if affects {
+		x.merged = nil
+	}
+}
+
+func (x *Index) rebuildPods() {
+	for addr := range x.pods.nodes {
+		x.addresses.add(addr, -1)
+	}
+	x.pods, x.merged = x.b.buildPods(), nil
+	for addr := range x.pods.nodes {
+		x.addresses.add(addr, 1)
+	}
+}
