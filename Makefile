@@ -184,9 +184,10 @@ bench-datapath: build ## Measure the data path's CPU time and rates against HAPr
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/datapath $(ARGS)
 
 .PHONY: bench-scale
-bench-scale: build ## Measure a pool of 100 hosts on the fake runtime; needs root and a quiet machine (ARGS='-hosts 20')
+bench-scale: build ## Measure a pool of 100 hosts on the fake runtime, then up to 5,000 Services; needs root and a quiet machine (ARGS='-hosts 20')
 	@$(PARTS) build testbed network
 	$(WITH_PARTS) go run ./test/bench/scale $(ARGS)
+	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -services 100,1000,5000)
 
 .PHONY: bench-traffic
 bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 15 minutes

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 )
 
 // A Balancer is a TCP load balancer with one backend per slot. It has no health checks: a connection that lands on a dead backend
@@ -19,6 +20,7 @@ type Balancer struct {
 	listener net.Listener
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
+	bytes    counter
 
 	mu       sync.Mutex
 	backends []string
@@ -48,6 +50,16 @@ func newBalancer(ctx context.Context, address netip.Addr, slots int) (*Balancer,
 
 // Address is the pool's endpoint, as host:port.
 func (b *Balancer) Address() string { return b.listener.Addr().String() }
+
+// Bytes returns the TCP payload that has passed in both directions.
+func (b *Balancer) Bytes() int64 { return b.bytes.Load() }
+
+type counter struct{ atomic.Int64 }
+
+func (c *counter) Write(data []byte) (int, error) {
+	c.Add(int64(len(data)))
+	return len(data), nil
+}
 
 // SetDown starts or ends an outage, which closes every open and every new connection.
 func (b *Balancer) SetDown(down bool) {
@@ -107,10 +119,10 @@ func (b *Balancer) forward(ctx context.Context, client net.Conn) {
 		return
 	}
 	b.running.Go(func() {
-		_, _ = io.Copy(backend, client) // the peers see a failure as the end of their connection
+		_, _ = io.Copy(backend, io.TeeReader(client, &b.bytes)) // the peers see a failure as the end of their connection
 		backend.Close()
 	})
-	_, _ = io.Copy(client, backend)
+	_, _ = io.Copy(client, io.TeeReader(backend, &b.bytes))
 }
 
 func (b *Balancer) close() {

@@ -51,7 +51,7 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 		"--node-ip", p.address.String(), "--address", p.address.String(), "--listen", p.port(linkPort),
 		"--pool-listen", p.port(forwardPort), "--peer-port", strconv.Itoa(peerPort), "--metrics-address", p.port(metricsPort),
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=")
-	cmd.Args = append(cmd.Args, options.NodeArgs...)
+	cmd.Args, cmd.Env = append(cmd.Args, options.NodeArgs...), append(cmd.Environ(), options.NodeEnv...)
 	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)
 	p.pool.Balancer.setBackend(p.Slot, p.port(linkPort))
 	return err

@@ -19,13 +19,15 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// Options configure a Pool. Only NodeArgs is optional.
+// Options configure a Pool. Only NodeArgs and NodeEnv are optional.
 type Options struct {
 	Binary       string // tombolo
 	Size         int
 	ReleaseAfter time.Duration
 	// NodeArgs follow the other flags of each pod, and so override them.
 	NodeArgs []string
+	// NodeEnv is added to the environment of each pod.
+	NodeEnv []string
 }
 
 // A Pool is a running pool. A testbed has room for one.

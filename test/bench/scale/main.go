@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -11,6 +12,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/test/command"
@@ -21,14 +25,15 @@ import (
 // The limits of the testbed's addresses and Service CIDR, and the default of --max-pods.
 const (
 	maxSize     = 200
-	maxServices = 1000
+	maxServices = 10000
 	maxPods     = 110
 )
 
 type options struct {
-	size, wave, loaded, pods, services int
-	window                             time.Duration
-	tombolo                            string
+	size, wave, loaded, pods int
+	services                 []int
+	window                   time.Duration
+	tombolo                  string
 }
 
 func main() { command.Run("bench-scale", run) }
@@ -39,15 +44,28 @@ func parseFlags(args []string) (o options, err error) {
 	flags.IntVar(&o.wave, "wave", 20, "number of hosts that join at once")
 	flags.IntVar(&o.loaded, "loaded", 10, "number of hosts that run pods")
 	flags.IntVar(&o.pods, "pods", 50, "number of pods on each loaded host")
-	flags.IntVar(&o.services, "services", 0, "also measure with this many Services of 100 endpoints each; use few hosts")
+	flags.Func("services", "measure only the cost of an endpoint change for one host, at these rising numbers of Services, e.g. 100,1000", func(list string) error {
+		for text := range strings.SplitSeq(list, ",") {
+			count, err := strconv.Atoi(text)
+			if err := cmp.Or(err, checkRange("services", count, slices.Max(append(o.services, 0))+1, maxServices)); err != nil {
+				return err
+			}
+			o.services = append(o.services, count)
+		}
+		return nil
+	})
 	flags.DurationVar(&o.window, "window", time.Minute, "how long each steady state is measured")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
 	o.tombolo, err = filepath.Abs(o.tombolo)
+	if len(o.services) > 0 {
+		o.size, o.loaded = 1, 1
+		return o, errors.Join(err, checkRange("wave", o.wave, 1, maxSize), checkRange("pods", o.pods, 1, maxPods))
+	}
 	return o, errors.Join(err, checkRange("hosts", o.size, 2, maxSize), checkRange("wave", o.wave, 1, maxSize),
-		checkRange("loaded", o.loaded, 1, o.size-1), checkRange("pods", o.pods, 1, maxPods), checkRange("services", o.services, 0, maxServices))
+		checkRange("loaded", o.loaded, 1, o.size-1), checkRange("pods", o.pods, 1, maxPods))
 }
 
 func checkRange(name string, value, lowest, highest int) error {
@@ -87,11 +105,15 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 }
 
 func (b *bench) measure(ctx context.Context) (err error) {
-	if b.pool, err = fleet.Start(ctx, b.cluster, fleet.Options{
-		Binary:       b.tombolo,
-		Size:         b.size,
-		ReleaseAfter: 10 * time.Minute,
-	}); err != nil {
+	options := fleet.Options{Binary: b.tombolo, Size: b.size, ReleaseAfter: 10 * time.Minute}
+	phases := []func(context.Context) error{b.freeSlots, b.join, b.startPods, b.idle, b.restartBalancer, b.restartPods}
+	var hostArgs []string
+	if len(b.services) > 0 { // the offline checkpoint follows the Services too
+		options.NodeArgs, options.NodeEnv = []string{"--offline", "--pool-release-after=never"}, []string{chartMemoryLimit}
+		hostArgs = []string{"--offline-max=1h"}
+		phases = []func(context.Context) error{b.join, b.startPods, b.changeEndpoints, b.sendFullState}
+	}
+	if b.pool, err = fleet.Start(ctx, b.cluster, options); err != nil {
 		return err
 	}
 	defer b.pool.Close()
@@ -99,15 +121,14 @@ func (b *bench) measure(ctx context.Context) (err error) {
 		return err
 	}
 	for _, h := range b.hosts {
+		h.Args = hostArgs
 		stop, err := serveRuntime(ctx, h, b.tombolo)
 		if err != nil {
 			return fmt.Errorf("starting the runtime of %s: %w", h.Name(), err)
 		}
 		defer stop()
 	}
-	for _, phase := range []func(context.Context) error{
-		b.freeSlots, b.join, b.startPods, b.idle, b.restartBalancer, b.restartPods, b.largeCluster,
-	} {
+	for _, phase := range phases {
 		if err := phase(ctx); err != nil {
 			return err
 		}

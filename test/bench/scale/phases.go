@@ -25,6 +25,8 @@ type bench struct {
 	audit   *auditLog
 	pool    *fleet.Pool
 	hosts   []*fleet.Host
+	// moves counts the calls of moveEndpoint.
+	moves int
 }
 
 func slotsOf(hosts []*fleet.Host) (slots []int) {
@@ -80,23 +82,18 @@ func (b *bench) startPods(ctx context.Context) error {
 	return nil
 }
 
-// claimedSlots measures the slots while activity runs, after the settle time.
-func (b *bench) claimedSlots(ctx context.Context, circumstance string, activity func() error) error {
+func (b *bench) idle(ctx context.Context) error {
 	if err := pause(ctx, settleTime); err != nil {
 		return err
 	}
-	w, err := b.observe(activity)
+	w, err := b.observe(func() error { return pause(ctx, b.window) })
 	if err != nil {
 		return err
 	}
-	w.printSlots(b.out, "Slot with a host, "+circumstance, slotsOf(b.hosts[b.loaded:]))
-	w.printSlots(b.out, fmt.Sprintf("Slot with a host and %d pods, %s", b.pods, circumstance), slotsOf(b.hosts[:b.loaded]))
+	w.printSlots(b.out, "Slot with a host, idle", slotsOf(b.hosts[b.loaded:]))
+	w.printSlots(b.out, fmt.Sprintf("Slot with a host and %d pods, idle", b.pods), slotsOf(b.hosts[:b.loaded]))
 	w.printAPIServer(b.out)
 	return nil
-}
-
-func (b *bench) idle(ctx context.Context) error {
-	return b.claimedSlots(ctx, "idle", func() error { return pause(ctx, b.window) })
 }
 
 // awaitLinks waits until the link of every slot is up, or down.
@@ -142,17 +139,4 @@ func (b *bench) restartPods(ctx context.Context) error {
 	fmt.Fprintf(b.out, "All pool pods are killed and replaced: all ready after %.1f s, all hosts connected after %.1f s\n",
 		started.Seconds(), time.Since(begin).Seconds())
 	return nil
-}
-
-// largeCluster adds the endpoints of a large cluster, which every slot with a host watches.
-func (b *bench) largeCluster(ctx context.Context) error {
-	if b.services == 0 {
-		return nil
-	}
-	client := b.cluster.Client()
-	if err := createServices(ctx, client, b.services); err != nil {
-		return err
-	}
-	circumstance := fmt.Sprintf("%d endpoints, one change per second", b.services*endpointsPerService)
-	return b.claimedSlots(ctx, circumstance, func() error { return flapEndpoint(ctx, client, b.window) })
 }
