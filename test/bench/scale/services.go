@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -119,7 +120,22 @@ func (u linkUsage) memory() string {
 		u.node.anonymous, u.node.peakRSS, u.host.anonymous, u.host.peakRSS)
 }
 
-// changeEndpoints measures the change of one headless endpoint at each number of Services. The figures include the idle load.
+// timeChange moves an endpoint, and returns the CPU time of the node and the host in the following changePeriod.
+func (b *bench) timeChange(ctx context.Context) (time.Duration, error) {
+	read := func() (time.Duration, error) {
+		node, nodeErr := readCPU(b.pool.Pods[0].PID())
+		host, hostErr := readCPU(b.hosts[0].Process.PID())
+		return node + host, errors.Join(nodeErr, hostErr)
+	}
+	before, beforeErr := read()
+	_, err := b.moveEndpoint(ctx)
+	err = errors.Join(beforeErr, err, pause(ctx, changePeriod))
+	after, afterErr := read()
+	return after - before, errors.Join(err, afterErr)
+}
+
+// changeEndpoints measures the change of one headless endpoint at each number of Services. The means include the periodic work of an
+// idle process, such as its garbage collections, which take longer with a larger cache.
 func (b *bench) changeEndpoints(ctx context.Context) error {
 	created := 0
 	for _, count := range b.services {
@@ -131,21 +147,25 @@ func (b *bench) changeEndpoints(ctx context.Context) error {
 		if err := errors.Join(group.Wait(), b.catchUp(ctx), pause(ctx, settleTime)); err != nil {
 			return err
 		}
+		var samples []time.Duration
 		u, err := b.observeLink(func() error {
 			for range changes - 1 {
-				if _, err := b.moveEndpoint(ctx); err != nil {
+				cpu, err := b.timeChange(ctx)
+				if err != nil {
 					return err
 				}
-				time.Sleep(changePeriod)
+				samples = append(samples, cpu)
 			}
 			return b.catchUp(ctx)
 		})
 		if err != nil {
 			return err
 		}
+		slices.Sort(samples)
 		perChange := func(cpu time.Duration) float64 { return 1000 * cpu.Seconds() / changes }
-		fmt.Fprintf(b.out, "%d Services of %d endpoints, per change of a headless endpoint: %.1f ms of CPU (node %.1f, host %.1f), %d bytes on the link\n  %s\n",
-			count, endpointsPerService, perChange(u.node.cpu+u.host.cpu), perChange(u.node.cpu), perChange(u.host.cpu), u.bytes/changes, u.memory())
+		fmt.Fprintf(b.out, "%d Services of %d endpoints, per change of a headless endpoint:\n", count, endpointsPerService)
+		fmt.Fprintf(b.out, "  CPU of both ends: median %.1f ms, mean %.1f ms (node %.1f, host %.1f); %d bytes on the link\n  %s\n",
+			1000*samples[len(samples)/2].Seconds(), perChange(u.node.cpu+u.host.cpu), perChange(u.node.cpu), perChange(u.host.cpu), u.bytes/changes, u.memory())
 	}
 	return nil
 }
