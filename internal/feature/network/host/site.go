@@ -37,7 +37,7 @@ type site struct {
 	routed  []netip.Prefix
 	problem error
 	mtu     int
-	// lost counts the consecutive lost probes of each peer. It is nil until the first probes.
+	// lost counts the consecutive lost probes of each peer. It is nil without peers, and until their first probes.
 	lost map[peerKey]int
 	// probing counts the rounds that run without the agent's lock. The router must stay open until they end.
 	probing sync.WaitGroup
@@ -54,7 +54,9 @@ func keyOf(p router.Peer) peerKey { return peerKey{p.Address, p.PodCIDRs[0]} }
 // apply connects the router to the wanted peers, and reports whether that changed its routes. A failure leaves all traffic on
 // the link.
 func (s *site) apply(want router.Site) (changed bool, err error) {
-	if s.lost == nil && len(want.Peers) > 0 {
+	if len(want.Peers) == 0 {
+		s.lost = nil
+	} else if s.lost == nil {
 		// The probes precede the first change, so that a restart of the process does not interrupt the direct path.
 		_, mtu, _ := router.SiteAddress(want.LAN) // SetSite reports the error
 		s.record(s.probe(context.Background(), want.Peers, mtu))
@@ -149,8 +151,8 @@ func (s *site) warnings() (warnings []*networkpb.Warning) {
 	} else if s.applied != nil {
 		for _, p := range s.applied.Peers {
 			if s.lost[keyOf(p)] == warnAfter {
-				warn("Node %s does not respond at %s, so traffic to its pods crosses the link: allow UDP port %d between the two hosts in both directions",
-					p.Node, p.Address, router.SitePort)
+				warn("Node %s does not respond at %s, so traffic to its pods crosses the link: "+
+					"if that host is running, allow UDP port %d between the two hosts in both directions", p.Node, p.Address, router.SitePort)
 			}
 		}
 	}
@@ -183,7 +185,7 @@ func (a *Agent) probeSite() {
 	results := d.site.probe(a.ctx, peers, mtu)
 	d.site.probing.Done()
 	a.mu.Lock()
-	if a.plane != d || a.ctx.Err() != nil {
+	if a.plane != d || a.ctx.Err() != nil || len(d.plan.site.Peers) == 0 {
 		return
 	}
 	if d.site.record(results) {

@@ -348,7 +348,8 @@ func TestSiteFallsBackToTheLinkAndReturns(t *testing.T) {
 	s.expect(s.pod, p.address(testPort), "link")
 	s.expect(s.pod, service, "link")
 	for _, w := range []*networkpb.Warning{<-warnings, s.send().GetWarnings()[0]} {
-		if w.GetReason() != networkpb.ReasonDirectPathBlocked || !strings.Contains(w.GetMessage(), "Node peer") || !strings.Contains(w.GetMessage(), "UDP port 8470") {
+		if w.GetReason() != networkpb.ReasonDirectPathBlocked || !strings.Contains(w.GetMessage(), "Node peer") ||
+			!strings.Contains(w.GetMessage(), "if that host is running, allow UDP port 8470") {
 			t.Errorf("got the warning %v", w)
 		}
 	}
@@ -532,21 +533,83 @@ func TestSiteDropsVXLANPacketsOfPods(t *testing.T) {
 		return
 	}
 	s := newSite(t, "192.168.5.0/24")
-	s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
 	neighbor := s.newNamespace("neighbor")
 	s.connectTo(neighbor, "192.168.5.1/24", "192.168.5.5", s.lan)
-	s.send()
 	var inbox net.PacketConn
 	must(t, neighbor.Do(func() (err error) { inbox, err = net.ListenPacket("udp4", ":8470"); return err }))
 	conn := s.open("udp", "192.168.5.5:8470")
-	for _, datagram := range []string{"\x08\x00\x00\x00\x00\x21\x16\x00", "another protocol"} { // the first is the header with VNI 8470
-		_, err := conn.Write([]byte(datagram))
-		must(t, err)
+	expectDrop := func(state string) {
+		for _, datagram := range []string{"\x08\x00\x00\x00\x00\x21\x16\x00", "another protocol"} { // the first is the header with VNI 8470
+			_, err := conn.Write([]byte(datagram))
+			must(t, err)
+		}
+		first := make([]byte, 100)
+		must(t, inbox.SetDeadline(time.Now().Add(timeout)))
+		if n, _, err := inbox.ReadFrom(first); string(first[:n]) != "another protocol" {
+			t.Fatalf("%s: got %q, %v; want only the second datagram", state, first[:n], err)
+		}
 	}
-	first := make([]byte, 100)
-	must(t, inbox.SetDeadline(time.Now().Add(timeout)))
-	if n, _, err := inbox.ReadFrom(first); string(first[:n]) != "another protocol" {
-		t.Errorf("got %q, %v; want only the second datagram", first[:n], err)
+	expectDrop("without peers")
+
+	s.stop()
+	rules := &nftables.Conn{}
+	chain := &nftables.Chain{Table: &nftables.Table{Family: nftables.TableFamilyINet, Name: "tombolo"}, Name: "pod-vxlan"}
+	rules.FlushChain(chain)
+	rules.DelChain(chain)
+	must(t, rules.Flush())
+	s.siteCIDR = netip.MustParsePrefix("192.168.5.0/30")
+	s.start()
+	s.send()
+	expectDrop("after an upgrade from a release without the rule")
+
+	s.request.Cluster.SitePeers = []*networkpb.SitePeer{{Node: "peer", Address: "192.168.5.2", PodCidrs: []string{"10.251.8.0/24"}}}
+	s.request.Cluster.PodCidrs = []string{"10.251.8.0/24"}
+	s.send()
+	expectDrop("with a peer, to an address outside --site-cidr")
+}
+
+func TestSiteKeepsItsTrafficFromAHostPortAndANodePort(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	p := s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
+	expect := func(name string) {
+		if got, err := p.host.ask("udp", "192.168.5.1:8470"); !strings.HasPrefix(got, name+" ") {
+			t.Errorf("other UDP traffic: got %q, %v; want %s", got, err, name)
+		}
+		s.await(p.address(testPort), "peer")
+		s.expect(s.pod, p.address(testPort), "peer")
+	}
+	s.serve(s.pod, s.pod.ips[0], "nodePort")
+	s.request.Cluster.LocalServices = []*networkpb.LocalService{
+		{Protocol: networkpb.Protocol_PROTOCOL_UDP, Frontend: "0.0.0.0:8470", Backends: []string{s.pod.ips[0].String() + ":80"}},
+	}
+	s.send()
+	expect("nodePort")
+	b := s.addPod("b", `{"portMappings": [{"HostPort": 8470, "ContainerPort": 80, "Protocol": "udp"}]}`)
+	s.serve(b, b.ips[0], "hostPort")
+	expect("hostPort")
+}
+
+func TestSiteProbesAPeerAgainAfterAPeriodWithoutPeers(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	p := s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
+	peers := s.request.Cluster.SitePeers
+	s.openLink()
+	s.send()
+	s.await(p.address(testPort), "peer")
+	s.request.Cluster.SitePeers = nil
+	s.send()
+	p.setFirewall(t, nftables.ChainPolicyDrop)
+	s.request.Cluster.SitePeers = peers
+	s.send()
+	// A retransmitted SYN would follow a later fallback, so the test sends one datagram.
+	if got, err := s.pod.ask("udp", p.address(testPort)); !strings.HasPrefix(got, "link ") {
+		t.Errorf("got %q, %v; want a response over the link", got, err)
 	}
 }
 

@@ -58,7 +58,7 @@ func (r *Router) uplinkRoutes() (subnets, pods []netlink.Route) {
 }
 
 // hostIsSetUp checks the parts that other software removes: "nft flush ruleset" deletes the table, and network managers delete
-// foreign addresses and routes. It is false for the table of a release that did not clamp the MSS.
+// foreign addresses and routes. It is false for the table of an older release, which lacks a chain.
 func (r *Router) hostIsSetUp() bool {
 	link, err := netlink.LinkByName(hostUplink)
 	if err != nil || link.Attrs().Flags&net.FlagUp == 0 {
@@ -75,7 +75,7 @@ func (r *Router) hostIsSetUp() bool {
 			return false
 		}
 	}
-	return hasChain(hostTable, clampChain)
+	return hasChain(hostTable, clampChain) && hasChain(hostTable, vxlanChain)
 }
 
 // setUpHost connects the router to the host. It is idempotent, and writes the nftables table last.

@@ -16,6 +16,7 @@ const (
 	// hostTable is Tombolo's nftables table in the host's namespace.
 	hostTable  = "tombolo"
 	clampChain = "mss"
+	vxlanChain = "pod-vxlan"
 )
 
 var localhost = netip.MustParsePrefix("127.0.0.0/8")
@@ -50,6 +51,10 @@ func writeHostTable(c Config) error {
 		addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
 			add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
 		addClampChain(conn, table, hostUplink)
+		// A host of a site would accept a pod's masqueraded outer packets, with any inner source, even while this host has no peers.
+		// The rule is not in the router, which reassembles fragments only while it tracks connections.
+		addChain(conn, table, vxlanChain, nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
+			add(inputIs(hostUplink), isSiteVXLAN(), verdict(expr.VerdictDrop))
 		if restricted {
 			// The accept rules in the owner's FORWARD chain are broad, so this chain keeps its intent: no unsolicited packets.
 			forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
@@ -116,6 +121,7 @@ func hostPortsListAddresses() bool {
 }
 
 func addHostPorts(c chain, pods []podState, local []term) {
+	c.add(isSiteVXLAN(), verdict(expr.VerdictAccept))                               // a hostPort must not take the site's traffic
 	c.add(destinationIn(Single(netip.IPv6Loopback())), verdict(expr.VerdictAccept)) // IPv6 has no route_localnet
 	for _, pod := range pods {
 		for _, port := range pod.HostPorts {

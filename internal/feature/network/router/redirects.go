@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
 )
 
 // redirectTable is the nftables table, in the host's namespace, that leads ports of the host's addresses into the router.
@@ -88,6 +89,7 @@ func (r *Router) addRedirects(conn *nftables.Conn, rules []redirect) {
 	others := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT+1)
 	own := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT+1)
 	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
+	others.add(isSiteVXLAN(), verdict(expr.VerdictAccept)) // a NodePort must not take the site's traffic
 	for _, rule := range rules {
 		to := netip.AddrPortFrom(UplinkAddress(rule.from.Addr()), rule.from.Port())
 		translate := slices.Concat(portIs(rule.protocol, to.Port()), destinationIn(Single(rule.from.Addr())), dnat(to))

@@ -74,8 +74,7 @@ func (r *Router) writeSiteRules(s Site, mtu int) error {
 		path.add(conntrackMarkIs(markDirect), setConntrackMark(0))
 
 		forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityMangle)
-		// The host masquerades a pod's packets, so a peer would accept outer packets from a pod, with any inner source.
-		forward.add(isSiteVXLAN(), destinationIn(s.LAN), drop)
+		forward.add(isSiteVXLAN(), drop) // unlike vxlanChain, this rule survives a flush of the host's ruleset
 		for _, f := range r.families() {
 			const tcpHeaderSize = 20
 			mss := term{&expr.Immediate{Register: 1, Data: bigEndian(uint16(mtu - f.headerSize - tcpHeaderSize))}} //nolint:gosec // below defaultMTU
