@@ -21,6 +21,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
+// waitsForLink is the error of a connection to a Service without a local backend while the link is down.
+const waitsForLink = "i/o timeout"
+
 // TestOfflineNetwork checks same-host Services, their names and NetworkPolicy during a link cut, after an offline reboot and after the
 // hand-back.
 func TestOfflineNetwork(t *testing.T) {
@@ -37,7 +40,7 @@ func TestOfflineNetwork(t *testing.T) {
 			n.check()
 			awaitProbe(n.tester, n.caller, "name tcp "+n.unattended.Name+":80 1", n.unattended.Name)
 			must(t, os.Remove(n.mark(n.late.Name)))
-			n.awaitRefused(n.caller, n.late.Name+":80")
+			n.awaitFailure(n.caller, n.late.Name+":80", waitsForLink)
 
 			attended := []*v1.Pod{n.caller, n.server, n.late}
 			n.rebootOffline(attended...)
@@ -45,8 +48,8 @@ func TestOfflineNetwork(t *testing.T) {
 				t.Errorf("no pod got the address %s, so the test cannot detect a stale rule", stale)
 			}
 			n.check()
-			requireProbeFails(n.tester, n.caller, "connect "+n.unattended.Name+":80", refused)
-			requireProbeFails(n.tester, n.caller, "connect "+n.late.Name+":80", refused)
+			requireProbeFails(n.tester, n.caller, "connect "+n.unattended.Name+":80", waitsForLink)
+			requireProbeFails(n.tester, n.caller, "connect "+n.late.Name+":80", waitsForLink)
 			n.put(n.late.Name)
 			awaitProbe(n.tester, n.caller, "name tcp "+n.late.Name+":80 1", n.late.Name)
 
@@ -107,7 +110,7 @@ func startOfflineNetwork(t *testing.T, cluster *tester, name string, builtIn boo
 	}, metav1.CreateOptions{})
 	must(t, err)
 	if builtIn {
-		n.awaitRefused(n.late, endpoint(n.sandboxIP(n.server), backendPort))
+		n.awaitFailure(n.late, endpoint(n.sandboxIP(n.server), backendPort), refused)
 	}
 	createService(k, name+"-members", n.server.Name, func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
 	createService(k, name+"-peers", n.late.Name, func(s *v1.ServiceSpec) { s.ClusterIP, s.PublishNotReadyAddresses = v1.ClusterIPNone, true })
@@ -148,11 +151,11 @@ func (n *offlineNetwork) check() {
 	}
 }
 
-func (n *offlineNetwork) awaitRefused(from *v1.Pod, address string) {
+func (n *offlineNetwork) awaitFailure(from *v1.Pod, address, text string) {
 	n.Helper()
-	eventually(n.T, usual, "a refused connection from "+from.Name+" to "+address, func() error {
+	eventually(n.T, usual, text+" for a connection from "+from.Name+" to "+address, func() error {
 		_, err := runProbe(n.tester, from, "connect "+address)
-		if err != nil && strings.Contains(err.Error(), refused) {
+		if err != nil && strings.Contains(err.Error(), text) {
 			return nil
 		}
 		return cmp.Or(err, errNotYet)
