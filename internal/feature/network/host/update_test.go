@@ -78,7 +78,7 @@ func (m *machine) kernelState() (lines []string) {
 				return err
 			}
 			for _, element := range elements {
-				lines = append(lines, fmt.Sprint(set.Name, element.Key))
+				lines = append(lines, fmt.Sprintf("%s %x", set.Name, element.Key))
 			}
 		}
 		for name, chain := range map[string]string{"destinations": "select", "capture": "services"} {
