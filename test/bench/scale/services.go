@@ -135,7 +135,7 @@ func (b *bench) timeChange(ctx context.Context) (time.Duration, error) {
 }
 
 // changeEndpoints measures the change of one headless endpoint at each number of Services. The means include the periodic work of an
-// idle process, such as its garbage collections, which take longer with a larger cache.
+// idle process, such as its polls and its garbage collections, which take longer with a larger cache.
 func (b *bench) changeEndpoints(ctx context.Context) error {
 	created := 0
 	for _, count := range b.services {
@@ -148,13 +148,15 @@ func (b *bench) changeEndpoints(ctx context.Context) error {
 			return err
 		}
 		var samples []time.Duration
+		var sizes []int64
 		u, err := b.observeLink(func() error {
 			for range changes - 1 {
+				before := b.pool.Balancer.Bytes()
 				cpu, err := b.timeChange(ctx)
 				if err != nil {
 					return err
 				}
-				samples = append(samples, cpu)
+				samples, sizes = append(samples, cpu), append(sizes, b.pool.Balancer.Bytes()-before)
 			}
 			return b.catchUp(ctx)
 		})
@@ -162,10 +164,12 @@ func (b *bench) changeEndpoints(ctx context.Context) error {
 			return err
 		}
 		slices.Sort(samples)
+		slices.Sort(sizes)
 		perChange := func(cpu time.Duration) float64 { return 1000 * cpu.Seconds() / changes }
 		fmt.Fprintf(b.out, "%d Services of %d endpoints, per change of a headless endpoint:\n", count, endpointsPerService)
-		fmt.Fprintf(b.out, "  CPU of both ends: median %.1f ms, mean %.1f ms (node %.1f, host %.1f); %d bytes on the link\n  %s\n",
-			1000*samples[len(samples)/2].Seconds(), perChange(u.node.cpu+u.host.cpu), perChange(u.node.cpu), perChange(u.host.cpu), u.bytes/changes, u.memory())
+		fmt.Fprintf(b.out, "  CPU of both ends: median %.1f ms, mean %.1f ms (node %.1f, host %.1f)\n",
+			1000*samples[len(samples)/2].Seconds(), perChange(u.node.cpu+u.host.cpu), perChange(u.node.cpu), perChange(u.host.cpu))
+		fmt.Fprintf(b.out, "  bytes on the link: median %d, mean %d\n  %s\n", sizes[len(sizes)/2], u.bytes/changes, u.memory())
 	}
 	return nil
 }
