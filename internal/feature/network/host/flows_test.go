@@ -224,6 +224,22 @@ func TestFlowTimeouts(t *testing.T) {
 		_, err = io.CopyN(io.Discard, s.server, int64(sent))
 		must(t, err)
 	})
+	withSession("keepalive spares a server that does not read and misses a window probe", func(t *testing.T, s *session) {
+		keepAlive(t, s.client)
+		time.Sleep(8 * time.Second)
+		must(t, s.client.SetWriteDeadline(time.Now().Add(20*time.Second)))
+		sent, err := s.client.Write(make([]byte, 32<<20))
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Fatalf("writing: %v", err)
+		}
+		// The kernel's backoff sends window probes about 26 s and 53 s after the buffers are full.
+		restore := s.backend.blackhole(t, s.node)
+		time.Sleep(10 * time.Second)
+		restore()
+		time.Sleep(21 * time.Second)
+		_, err = io.CopyN(io.Discard, s.server, int64(sent))
+		must(t, err)
+	})
 	withSession("a connection without keepalive outlasts its server's outage", func(t *testing.T, s *session) {
 		requireTransfer(t, s.client, s.server)
 		restore := s.backend.blackhole(t, s.node)

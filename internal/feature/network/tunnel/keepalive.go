@@ -21,19 +21,42 @@ const (
 	// deadSweeps is how long a socket's peer may leave probes or data unacknowledged once the far application uses keepalive.
 	// TCP_USER_TIMEOUT would also reset a live peer that does not read.
 	deadSweeps = 20
+	// deadAttempts is how many of them must be lost too. The kernel probes a peer that does not read up to two minutes apart, so a
+	// single lost segment can outlast deadSweeps.
+	deadAttempts = 3
 	// tickError covers the resolution of the times in TCP_INFO.
 	tickError = 100 * time.Millisecond
 )
 
 // socketWatch compares the successive states of a relayed socket.
 type socketWatch struct {
-	flow       *Flow
-	conn       *net.TCPConn
-	raw        syscall.RawConn
-	checkedAt  time.Time // zero before the first check
-	segments   uint32
-	probing    bool
-	unanswered int // sweeps
+	flow      *Flow
+	conn      *net.TCPConn
+	raw       syscall.RawConn
+	checkedAt time.Time // zero before the first check
+	segments  uint32
+	probing   bool
+	silence   silence
+}
+
+// silence tracks the probes and retransmissions that a socket's peer has not acknowledged.
+type silence struct {
+	sweeps int
+	// answered is the number of retransmissions that the peer has responded to. The kernel keeps counting them until new data is
+	// acknowledged, which a peer with a full buffer does not do.
+	answered uint8
+}
+
+// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a response since the last sweep.
+func (s *silence) observe(heard bool, probes, retransmits uint8) bool {
+	if heard || retransmits < s.answered {
+		s.answered = retransmits
+	}
+	attempts := int(probes) + int(retransmits-s.answered)
+	if s.sweeps++; heard || attempts == 0 {
+		s.sweeps = 0
+	}
+	return s.sweeps >= deadSweeps && attempts >= deadAttempts
 }
 
 func (w *socketWatch) check() {
@@ -49,7 +72,8 @@ func (w *socketWatch) check() {
 	now := time.Now() //nolint:forbidigo // the kernel's times follow the real clock
 	// A probe lies outside the window, so the kernel counts the segment without recording an acknowledgment or data.
 	quiet := time.Duration(min(info.Last_ack_recv, info.Last_data_recv)) * time.Millisecond
-	if info.Segs_in != w.segments && quiet-tickError > now.Sub(w.checkedAt) {
+	heard := quiet-tickError <= now.Sub(w.checkedAt)
+	if info.Segs_in != w.segments && !heard {
 		w.flow.reportKeepAlive()
 	}
 	if w.checkedAt, w.segments = now, info.Segs_in; !received {
@@ -58,9 +82,7 @@ func (w *socketWatch) check() {
 	if !w.probing {
 		w.probing = w.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: probePeriod, Interval: probePeriod}) == nil
 	}
-	if w.unanswered++; info.Probes == 0 && info.Retransmits == 0 || quiet < sweepPeriod {
-		w.unanswered = 0
-	} else if w.unanswered >= deadSweeps {
+	if w.silence.observe(heard, info.Probes, info.Retransmits) {
 		w.flow.Abort(networkpb.Reason_REASON_TIMEOUT)
 	}
 }
