@@ -26,7 +26,7 @@ func TestHelmUpgradesHosts(t *testing.T) {
 	t.Parallel()
 	const pool, nextVersion = "fleet", "e2e-next"
 	e := require(t)
-	from := e.ownSite(t, "slipway")
+	from := e.ownSite(t, "boatyard")
 	must(t, e.importImageAs(t, from, nextVersion))
 	p, k := installHelmPool(t, from, pool), on(t, from)
 

@@ -72,7 +72,7 @@ func TestApprover(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	from, to := e.ownSite(t, "pier"), e.newSite("barge")
+	from, to := e.ownSite(t, "pier"), e.newSite("lighter")
 	must(t, e.importImage(t, from))
 	to.closeAfter(t)
 	must(t, to.startMachine(t.Context()))

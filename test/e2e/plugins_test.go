@@ -66,7 +66,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 func TestRootIsMadeSharedUnderRunningPods(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	s := require(t).newSite("private")
+	s := require(t).newSite("unshared")
 	s.hostArgs = []string{"--plugins=false"}
 	s.startFor(t)
 	k := on(t, s)

@@ -51,7 +51,7 @@ func TestPoolWithHelm(t *testing.T) {
 	ordinary := e.newSite("polder")
 	ordinary.nodeArgs = []string{"--node-labels", helmPoolLabel + "=true", "--max-pods=1"}
 	ordinary.startFor(t)
-	p, k := installHelmPool(t, e.ownSite(t, "mole"), helmPoolName), on(t, ordinary)
+	p, k := installHelmPool(t, e.ownSite(t, "wharf"), helmPoolName), on(t, ordinary)
 	first, second, third := p.boot("vm-a"), p.boot("vm-b"), p.boot("vm-c")
 	if nodes := k.kubectl("get", "nodes", "-l", "tombolo.dev/pool="+helmPoolName, "-o", "name"); nodes != "" {
 		t.Errorf("a pool without hosts has the nodes %s", nodes)

@@ -20,10 +20,10 @@ import (
 	"syscall"
 )
 
-// Each testbed has one block of 16 networks of 1024 addresses: the first for the machines, the last for Services, the others
+// Each testbed has one block of 32 networks of 1024 addresses: the first for the machines, the last for Services, the others
 // for the pods of one host each.
 const (
-	blockBits   = 18
+	blockBits   = 17
 	networkBits = 22
 	maxHosts    = 1<<(networkBits-blockBits) - 2
 	// maxFleetHosts is the highest index of a host with HostOptions.Fleet. Its address is still in the machines' first /24.

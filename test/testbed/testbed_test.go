@@ -72,7 +72,7 @@ func TestChooseBlockFailsWhenExhausted(t *testing.T) {
 }
 
 func TestBlockAddressesDoNotOverlap(t *testing.T) {
-	a := addresses{netip.MustParsePrefix("10.192.64.0/18")}
+	a := addresses{netip.MustParsePrefix("10.192.128.0/17")}
 	networks := []netip.Prefix{a.machines(), a.services()}
 	for i := uint32(1); i <= maxHosts; i++ {
 		networks = append(networks, a.pods(i))
@@ -86,17 +86,17 @@ func TestBlockAddressesDoNotOverlap(t *testing.T) {
 		}
 	}
 	got := []string{a.bridge().String(), a.host(1).String(), a.pods(1).String(), a.services().String(), a.firstService().String()}
-	want := []string{"10.192.64.1", "10.192.64.2", "10.192.68.0/22", "10.192.124.0/22", "10.192.124.1"}
+	want := []string{"10.192.128.1", "10.192.128.2", "10.192.132.0/22", "10.192.252.0/22", "10.192.252.1"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("addresses (-want +got):\n%s", diff)
 	}
 }
 
 func TestExtraAddressesFollowHostAddresses(t *testing.T) {
-	a := addresses{netip.MustParsePrefix("10.192.64.0/18")}
+	a := addresses{netip.MustParsePrefix("10.192.128.0/17")}
 	first, _ := a.extra(0)
 	last, ok := a.extra(510)
-	if _, beyond := a.extra(511); !ok || beyond || !a.host(maxFleetHosts).Less(first) || last.String() != "10.192.67.254" {
+	if _, beyond := a.extra(511); !ok || beyond || !a.host(maxFleetHosts).Less(first) || last.String() != "10.192.131.254" {
 		t.Errorf("from %v to %v (%t), beyond: %t; the last host has %v", first, last, ok, beyond, a.host(maxFleetHosts))
 	}
 }
