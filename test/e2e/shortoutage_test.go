@@ -15,8 +15,10 @@ import (
 )
 
 // sessionScript holds one TCP connection to netprobe's echo operation, and sends lines while the mark NAME-talk exists. It stores
-// the echo in the mark NAME, and never reconnects.
-const sessionScript = `{ printf '\3\0\0\0\0\0\0\20\0'; while sleep 0.2; do [ ! -e /marks/%[1]s-talk ] || seq 500; done; } | nc %[2]s %[3]d > /marks/%[1]s; exec sleep 1d`
+// the echo in the mark NAME, and never reconnects. Its reader is a separate process, because a write can still wait for the pod's own
+// retransmission backoff when the link has resumed.
+const sessionScript = `nc %[2]s %[3]d -e sh -c 'printf "\3\0\0\0\0\0\0\20\0"
+	while sleep 0.2; do [ ! -e /marks/%[1]s-talk ] || seq 500; done & exec cat > /marks/%[1]s 2>/dev/null'; exec sleep 1d`
 
 // TestShortOutageOnlyDelaysTraffic drops all packets of each kind of link, while a pod holds a TCP connection to the cluster.
 func TestShortOutageOnlyDelaysTraffic(t *testing.T) {
