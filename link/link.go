@@ -218,6 +218,10 @@ type conn struct {
 	net.Conn
 	tracker *tracker
 
+	// readMu makes a read and its report one step. Otherwise a failed write could end the connection while the peer's only data
+	// is read but not yet identified, and the link would report a peer that does not respond.
+	readMu sync.Mutex
+
 	mu          sync.Mutex
 	prefix      []byte // data received before the peer is recognized
 	established bool   // the peer has sent data and is recognized
@@ -226,6 +230,8 @@ type conn struct {
 
 // Read reads from the connection. The first byte proves that the peer accepted the connection.
 func (c *conn) Read(p []byte) (int, error) {
+	c.readMu.Lock()
+	defer c.readMu.Unlock()
 	n, err := c.Conn.Read(p)
 	if n > 0 {
 		if peerErr := c.identifyPeer(p[:n]); peerErr != nil {
@@ -251,7 +257,7 @@ func (c *conn) Write(p []byte) (int, error) {
 }
 
 // writeFailureCause returns the peer's reason for disconnecting, such as a TLS alert, if a write noticed the disconnect before a
-// read did. Its read cannot block, because the kernel has already closed the connection.
+// read did. Neither its read nor one in progress can block, because the kernel has already closed the connection.
 func (c *conn) writeFailureCause(err error) error {
 	c.mu.Lock()
 	established := c.established
@@ -259,6 +265,8 @@ func (c *conn) writeFailureCause(err error) error {
 	if established || !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
 		return err
 	}
+	c.readMu.Lock()
+	defer c.readMu.Unlock()
 	buf := make([]byte, 10*MinRecognizeBytes)
 	n, last := c.Conn.Read(buf)
 	if n > 0 {

@@ -189,3 +189,38 @@ func TestWrongPeerIsReportedWhenAWriteFailsFirst(t *testing.T) {
 		t.Errorf("%+v", state)
 	}
 }
+
+// slowReader fails every write, and its first read returns the peer's data only after a write has had time to end the connection.
+type slowReader struct {
+	brokenPipe
+	reads            atomic.Int32
+	reading, written chan struct{}
+}
+
+func (s *slowReader) Read(p []byte) (int, error) {
+	if s.reads.Add(1) > 1 {
+		return 0, io.EOF
+	}
+	close(s.reading)
+	select {
+	case <-s.written:
+	case <-time.After(100 * time.Millisecond): // a write that waits for this read cannot return first
+	}
+	return s.brokenPipe.Read(p)
+}
+
+func TestWrongPeerIsReportedWhenAWriteFailsDuringTheFirstRead(t *testing.T) {
+	tracked := newTracker("unix:///s", clocktesting.NewFakePassiveClock(time.Now()), (&lines{}).logger())
+	tracked.recognize = func(said []byte) error { return errors.New("it says " + string(said)) }
+	peer := &slowReader{reading: make(chan struct{}), written: make(chan struct{})}
+	c := &conn{Conn: peer, tracker: tracked}
+	var wg sync.WaitGroup
+	wg.Go(func() { _, _ = c.Read(make([]byte, 64)) })
+	<-peer.reading
+	_, _ = c.Write(nil)
+	close(peer.written)
+	wg.Wait()
+	if err := tracked.get().Err; !errors.Is(err, ErrUnexpectedPeer) {
+		t.Errorf("the link's error is %v", err)
+	}
+}
