@@ -292,6 +292,12 @@ func testRemove(t *testing.T, c *Cluster) {
 	if next.Address() != h.Address() {
 		t.Errorf("the next host is at %s, want the free place at %s", next.Address(), h.Address())
 	}
+	if err := h.Remove(t.Context()); err != nil {
+		t.Error(err)
+	}
+	if _, err := net.InterfaceByName(vethName(c.id, next.index)); err != nil {
+		t.Errorf("a second removal of the first host deleted the link of the next one: %v", err)
+	}
 	if err := next.Remove(t.Context()); err != nil {
 		t.Error(err)
 	}

@@ -224,6 +224,9 @@ func (h *Host) Reconnect(ctx context.Context) error {
 // Remove kills everything on the host and removes it with its files. Logs stay. A second call does nothing.
 func (h *Host) Remove(ctx context.Context) error {
 	c := h.cluster
+	if c.Host(h.name) != h { // another host may have its index or its name by now
+		return nil
+	}
 	if err := removeCgroup(ctx, filepath.Join(runCgroup(c.id), h.name)); err != nil {
 		return fmt.Errorf("removing host %s: %w", h.name, err)
 	}
