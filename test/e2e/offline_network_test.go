@@ -114,16 +114,22 @@ func startOfflineNetwork(t *testing.T, cluster *tester, name string, builtIn boo
 	}
 	createService(k, name+"-members", n.server.Name, func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
 	createService(k, name+"-peers", n.late.Name, func(s *v1.ServiceSpec) { s.ClusterIP, s.PublishNotReadyAddresses = v1.ClusterIPNone, true })
-	eventually(t, usual, "the Services in the checkpoint", func() error {
+	for _, service := range []string{"unattended", "server", "late", "members", "peers"} {
+		awaitStoredService(k, name+"-"+service)
+	}
+	return n
+}
+
+// awaitStoredService waits until the checkpoint has a Service's name. The node writes the checkpoint after the Service starts to work.
+func awaitStoredService(k *tester, service string) {
+	k.Helper()
+	eventually(k.T, usual, "Service "+service+" in the checkpoint", func() error {
 		entry, err := os.ReadFile(filepath.Join(k.rootDir(), checkpoint.Dir, "entries", checkpoint.NetworkKey))
-		for _, service := range []string{"unattended", "server", "late", "members", "peers"} {
-			if err == nil && !strings.Contains(string(entry), name+"-"+service+".") {
-				err = fmt.Errorf("the entry lacks %s", service)
-			}
+		if err == nil && !strings.Contains(string(entry), service+".") {
+			return errNotYet
 		}
 		return err
 	})
-	return n
 }
 
 func (n *offlineNetwork) awaitStored(pods ...*v1.Pod) {

@@ -225,6 +225,7 @@ func (l lan) testOutage() {
 	}
 	// The name is first used during the cut, so its address cannot come from a cache.
 	l.awaitSource(l.client, endpoint(createService(l.tester, "unused", "server"), servicePort), l.server)
+	l.both(func(k *tester) { awaitStoredService(k, "unused") })
 	requireWorks := func() {
 		requireAlive()
 		l.awaitVerdicts(l.verdicts())
