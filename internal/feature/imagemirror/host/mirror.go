@@ -42,7 +42,7 @@ var errStopping = fmt.Errorf("the host process is stopping: %w", errdefs.ErrUnav
 // Options configure a Mirror. Config and Lanes are optional.
 type Options struct {
 	Config Config
-	// RootDir tells this host's entries from those of another host that uses the same containerd.
+	// RootDir distinguishes this host's entries from those of another host that uses the same containerd.
 	RootDir string
 	// ReadOnly serves only Inspect.
 	ReadOnly bool

@@ -52,7 +52,7 @@ func (s *service) Configure(ctx context.Context, request *imagemirrorpb.Configur
 	case errdefs.IsUnavailable(err):
 		return nil, grpcutil.ToStatus(err)
 	case err != nil:
-		return &imagemirrorpb.ConfigureResponse{Problem: err.Error()}, nil //nolint:nilerr // the node must tell this from a failed call
+		return &imagemirrorpb.ConfigureResponse{Problem: err.Error()}, nil //nolint:nilerr // the node must distinguish this from a failed call
 	}
 	return &imagemirrorpb.ConfigureResponse{}, nil
 }

@@ -52,7 +52,7 @@ type session struct {
 func (m *Mirror) carry(stream imagemirrorpb.ImageMirrorService_TunnelServer) error {
 	first, err := stream.Recv()
 	if err != nil {
-		return tunnelClosed(err)
+		return tunnel.CallEnded(err)
 	}
 	from := caller.FromContext(stream.Context())
 	s, err := m.sessionFor(first.GetGreeting(), from)
@@ -60,13 +60,9 @@ func (m *Mirror) carry(stream imagemirrorpb.ImageMirrorService_TunnelServer) err
 		return err
 	}
 	if err := stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{Key: s.credentials.Key[:]}}); err != nil {
-		return tunnelClosed(err)
+		return tunnel.CallEnded(err)
 	}
-	return tunnelClosed(s.tunnel.Carry(tunnel.Main{Stream: stream, Credentials: s.credentials, LastSeen: from.LastSeen}))
-}
-
-func tunnelClosed(cause error) error {
-	return fmt.Errorf("the tunnel closed: %v: %w", cause, errdefs.ErrUnavailable) //nolint:errorlint // any cause means that the node reconnects
+	return tunnel.CallEnded(s.tunnel.Carry(tunnel.Main{Stream: stream, Credentials: s.credentials, LastSeen: from.LastSeen}))
 }
 
 // sessionFor finds or starts the tunnel that a greeting names.

@@ -8,7 +8,7 @@
 // presents that token to the mirror, so concurrent pulls never borrow each other's credentials. The pause repositories need no token,
 // because containerd pulls the sandbox image without credentials; they are granted while a sandbox is being created.
 //
-// If the node cannot fetch the manifest, or containerd does not use the mirror, the original CRI call follows. The host's credential
+// If the node cannot fetch the image, or containerd does not use the mirror, the original CRI call follows. The host's credential
 // providers and site-local registries therefore keep working under "*". Only a pull secret that the registry has rejected is not repeated.
 //
 // Pods choose the image names, and registries the redirects and token realms. Every connection is therefore checked after name

@@ -6,7 +6,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -24,9 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
-
-// resumePeriod is the time between two attempts to resume the tunnel. They fail without traffic while the link is down.
-const resumePeriod = 200 * time.Millisecond
 
 // link opens the mirror's tunnel when a call needs it, and resumes it until it ends.
 type link struct {
@@ -144,59 +140,41 @@ func (l *link) serve(ctx context.Context) {
 		endCalls()
 		t.Wait()
 	})
-	credentials := lanes.Credentials{ID: lanes.NewSecret()}
-	for resume := false; ; resume = true {
-		l.call(calls, t, &credentials, resume)
-		if t.Err() != nil || !backoff.Sleep(ctx, l.clock, resumePeriod) {
+	greeter := tunnel.NewGreeter(networkpb.Protocol_PROTOCOL_TCP, l.timeout)
+	for {
+		l.call(calls, t, greeter)
+		if t.Err() != nil || !backoff.Sleep(ctx, l.clock, tunnel.ResumePeriod) {
 			return
 		}
 	}
 }
 
 // call makes one call the tunnel's main carrier, and ends the tunnel if no later call can resume it.
-func (l *link) call(ctx context.Context, t *tunnel.Resumable, credentials *lanes.Credentials, resume bool) {
+func (l *link) call(ctx context.Context, t *tunnel.Resumable, greeter *tunnel.Greeter) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stream, err := l.greet(ctx, credentials, resume)
+	main, err := l.greet(ctx, greeter)
 	switch {
 	case err == nil:
 		l.finish(nil)
-		_ = t.Carry(tunnel.Main{Stream: stream, Credentials: *credentials, LastSeen: l.lastSeen}) // t.Err decides what follows
+		_ = t.Carry(main) // t.Err decides what follows
 		l.disconnected()
-	case !resume:
+	case !greeter.Created():
 		l.finish(err)
 		t.End(err)
-	case errdefs.IsNotFound(err) || errdefs.IsNotImplemented(err) || errdefs.IsInvalidArgument(err):
+	case !greeter.CanResume(err):
 		t.End(err) // the host has restarted, and the waiting calls get a new tunnel
 	default:
 		l.finish(err)
 	}
 }
 
-// greet starts a call and exchanges the greetings. The first call stores the host's key in credentials.
-func (l *link) greet(ctx context.Context, credentials *lanes.Credentials, resume bool) (tunnel.SegmentStream, error) {
+// greet starts a call and exchanges the greetings.
+func (l *link) greet(ctx context.Context, greeter *tunnel.Greeter) (tunnel.Main, error) {
 	stream, err := l.host.Tunnel(ctx, calllimit.SurviveSilence{})
 	if err != nil {
-		return nil, grpcutil.ToNative(ctx, err)
+		return tunnel.Main{}, grpcutil.ToNative(ctx, err)
 	}
-	// If Send fails, Recv returns the status.
-	_ = stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{
-		Protocol:       networkpb.Protocol_PROTOCOL_TCP,
-		Id:             credentials.ID[:],
-		Resume:         resume,
-		TimeoutSeconds: uint32(l.timeout.Seconds()),
-	}})
-	response, err := stream.Recv()
-	if err != nil {
-		return nil, safetext.ExcerptError(grpcutil.ToNative(ctx, err))
-	}
-	switch key := response.GetGreeting().GetKey(); {
-	case len(key) != len(lanes.Secret{}):
-		return nil, fmt.Errorf("the host's greeting has no valid key: %w", errdefs.ErrInvalidArgument)
-	case !resume:
-		credentials.Key = lanes.Secret(key)
-	case !credentials.Key.Matches(key):
-		return nil, lanes.ErrUnknownTunnel
-	}
-	return stream, nil
+	credentials, err := greeter.Greet(stream, func(err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) })
+	return tunnel.Main{Stream: stream, Credentials: credentials, LastSeen: l.lastSeen}, err
 }

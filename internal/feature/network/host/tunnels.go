@@ -78,11 +78,7 @@ func (a *Agent) serveTunnel(stream tunnel.Stream, protocol networkpb.Protocol, p
 	session := tunnel.NewSession(stream, a.tunnelOptions(protocol, policy))
 	defer a.install(protocol, &hostTunnel{session: session, end: cancel})()
 	// The session's goroutines exit when this handler returns and thereby ends the stream, so it cannot wait for them.
-	return tunnelClosed(session.Run(ctx))
-}
-
-func tunnelClosed(cause error) error {
-	return fmt.Errorf("the tunnel closed: %v: %w", cause, errdefs.ErrUnavailable) //nolint:errorlint // any cause means that the node reconnects
+	return tunnel.CallEnded(session.Run(ctx))
 }
 
 // serveResumable makes a call the main carrier of a new tunnel or of the current one.
@@ -95,7 +91,7 @@ func (a *Agent) serveResumable(stream networkpb.NetworkService_ResumableTunnelSe
 	}
 	first, err := stream.Recv()
 	if err != nil {
-		return tunnelClosed(err)
+		return tunnel.CallEnded(err)
 	}
 	greeting, from := first.GetGreeting(), caller.FromContext(stream.Context())
 	t, err := a.tunnelFor(greeting, from, policy)
@@ -103,10 +99,10 @@ func (a *Agent) serveResumable(stream networkpb.NetworkService_ResumableTunnelSe
 		return err
 	}
 	if err := stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{Key: t.credentials.Key[:]}}); err != nil {
-		return tunnelClosed(err)
+		return tunnel.CallEnded(err)
 	}
 	defer a.renewRemote()
-	return tunnelClosed(t.resumable.Carry(tunnel.Main{Stream: stream, Credentials: t.credentials, LastSeen: from.LastSeen}))
+	return tunnel.CallEnded(t.resumable.Carry(tunnel.Main{Stream: stream, Credentials: t.credentials, LastSeen: from.LastSeen}))
 }
 
 // tunnelFor finds or starts the tunnel that a greeting names.

@@ -5,11 +5,9 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -18,9 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
-
-// resumePeriod is the time between two attempts to resume a tunnel. They fail without traffic while the link is down.
-const resumePeriod = 200 * time.Millisecond
 
 // Link is what resumable tunnels need from the link. Without Lanes, the tunnels end with the link's connection.
 type Link struct {
@@ -36,18 +31,17 @@ func OpenResumableTunnels(ctx context.Context, host networkpb.NetworkServiceClie
 	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
 		o.Limits, o.EvenIDs = tunnel.LinkLimits(protocol), true
 		r := &resumer{
-			tunnel:      tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger}),
-			host:        host,
-			link:        link,
-			protocol:    protocol,
-			credentials: lanes.Credentials{ID: lanes.NewSecret()},
+			tunnel:  tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger}),
+			host:    host,
+			link:    link,
+			greeter: tunnel.NewGreeter(protocol, link.Timeout),
 		}
 		t.sessions[protocol] = r.tunnel.Session
 		// The calls outlive ctx, because they carry the tunnel's goodbye.
 		calls, endCalls := context.WithCancel(context.WithoutCancel(ctx))
 		t.running.Go(func() {
 			for r.call(calls) {
-				if !backoff.Sleep(t.ctx, o.Clock, resumePeriod) {
+				if !backoff.Sleep(t.ctx, o.Clock, tunnel.ResumePeriod) {
 					return
 				}
 			}
@@ -65,53 +59,32 @@ func OpenResumableTunnels(ctx context.Context, host networkpb.NetworkServiceClie
 
 // resumer provides the main carrier of one tunnel.
 type resumer struct {
-	tunnel   *tunnel.Resumable
-	host     networkpb.NetworkServiceClient
-	link     Link
-	protocol networkpb.Protocol
-	// created is set once the host has the tunnel, and credentials has its key.
-	created     bool
-	credentials lanes.Credentials
+	tunnel  *tunnel.Resumable
+	host    networkpb.NetworkServiceClient
+	link    Link
+	greeter *tunnel.Greeter
 }
 
 // call serves one call, and reports whether another one may resume the tunnel.
 func (r *resumer) call(ctx context.Context) (again bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stream, err := r.greet(ctx)
+	main, err := r.greet(ctx)
 	switch {
 	case err == nil:
-		_ = r.tunnel.Carry(tunnel.Main{Stream: stream, Credentials: r.credentials, LastSeen: r.link.LastSeen})
-	case !r.created || errdefs.IsNotFound(err) || errdefs.IsNotImplemented(err) || errdefs.IsInvalidArgument(err):
+		_ = r.tunnel.Carry(main)
+	case !r.greeter.CanResume(err):
 		r.tunnel.End(err)
 	}
 	return r.tunnel.Err() == nil
 }
 
 // greet starts a call and exchanges the greetings.
-func (r *resumer) greet(ctx context.Context) (tunnel.SegmentStream, error) {
+func (r *resumer) greet(ctx context.Context) (tunnel.Main, error) {
 	stream, err := r.host.ResumableTunnel(ctx, calllimit.SurviveSilence{})
 	if err != nil {
-		return nil, errgrpc.ToNative(err)
+		return tunnel.Main{}, errgrpc.ToNative(err)
 	}
-	// If Send fails, Recv returns the status.
-	_ = stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{
-		Protocol:       r.protocol,
-		Id:             r.credentials.ID[:],
-		Resume:         r.created,
-		TimeoutSeconds: uint32(r.link.Timeout.Seconds()),
-	}})
-	response, err := stream.Recv()
-	if err != nil {
-		return nil, errgrpc.ToNative(err)
-	}
-	switch key := response.GetGreeting().GetKey(); {
-	case len(key) != len(lanes.Secret{}):
-		return nil, fmt.Errorf("the host's greeting has no valid key: %w", errdefs.ErrInvalidArgument)
-	case !r.created:
-		r.created, r.credentials.Key = true, lanes.Secret(key)
-	case !r.credentials.Key.Matches(key):
-		return nil, lanes.ErrUnknownTunnel
-	}
-	return stream, nil
+	credentials, err := r.greeter.Greet(stream, errgrpc.ToNative)
+	return tunnel.Main{Stream: stream, Credentials: credentials, LastSeen: r.link.LastSeen}, err
 }
