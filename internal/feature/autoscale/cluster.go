@@ -4,6 +4,8 @@
 package autoscale
 
 import (
+	"slices"
+
 	v1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -36,4 +38,12 @@ func (d *decision) simulate() *fit.Cluster {
 		}
 	}
 	return sim
+}
+
+// uncordoned returns a shallow copy of a Node without its cordon, for a simulation.
+func uncordoned(cordoned *v1.Node) *v1.Node {
+	node := new(*cordoned)
+	node.Spec.Unschedulable = false
+	node.Spec.Taints = slices.DeleteFunc(slices.Clone(node.Spec.Taints), func(t v1.Taint) bool { return t.Key == v1.TaintNodeUnschedulable })
+	return node
 }

@@ -158,14 +158,9 @@ type decision struct {
 func decide(policy Policy, o observation) plan {
 	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}}
 	maps.Copy(d.machines, o.state.Machines)
-	d.plan = plan{
-		state:  state{Version: stateVersion, Machines: d.machines, Create: o.state.Create, Groups: o.state.Groups, Learned: o.state.Learned},
-		counts: map[string]int{},
-		next:   period,
-	}
-	d.plan.state.Pause = o.state.Pause
+	d.plan = plan{state: o.state, counts: map[string]int{}, next: period}
+	d.plan.state.Version, d.plan.state.Machines = stateVersion, d.machines
 	d.watchHosts()
-	d.plan.state.Moves = o.state.Moves
 	if o.listed == nil {
 		for _, pod := range o.pending {
 			d.reject(pod, "its driver fails to list the machines")

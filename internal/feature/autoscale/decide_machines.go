@@ -8,14 +8,14 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
 const (
 	annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 	reasonNeverJoined           = "MachineNeverJoined"
 	reasonListIncomplete        = "DriverListIncomplete"
-	// reasonLinkDown is the reason of the Ready condition of a Node whose host is disconnected.
-	reasonLinkDown = "HostLinkDown"
 )
 
 // connected reports whether the machine evidently exists. A claim is not enough, because its slot's pod may be down.
@@ -24,7 +24,7 @@ func (m member) connected() bool { return m.ready() && !m.absent }
 // linked is like connected, but also true for a host that reports a fault.
 func (m member) linked() bool {
 	c := m.readiness()
-	return !m.absent && (c.Status == v1.ConditionTrue || c.Status == v1.ConditionFalse && c.Reason != reasonLinkDown)
+	return !m.absent && (c.Status == v1.ConditionTrue || c.Status == v1.ConditionFalse && c.Reason != status.ReasonHostLinkDown)
 }
 
 func (m member) ready() bool { return m.readiness().Status == v1.ConditionTrue }

@@ -152,9 +152,7 @@ func (d *decision) reserve(name string) (reserved *v1.Pod) {
 	if adminCordon || !slices.ContainsFunc(d.pending, isNew) {
 		return nil
 	}
-	node := view.node.DeepCopy()
-	node.Spec.Unschedulable = false
-	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t v1.Taint) bool { return t.Key == v1.TaintNodeUnschedulable })
+	node := uncordoned(view.node)
 	sim := d.simulate()
 	sim.AddNode(node, slices.DeleteFunc(slices.Clone(view.pods), func(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil || isExpendable(pod) })...)
 	d.pending = slices.DeleteFunc(slices.Clone(d.pending), func(pod *v1.Pod) bool {

@@ -108,10 +108,7 @@ func (p *packing) findBins(candidates []candidate) {
 	}
 	for _, name := range idle {
 		view := p.members[name]
-		node := new(*view.node)
-		node.Spec.Unschedulable = false
-		node.Spec.Taints = slices.DeleteFunc(slices.Clone(node.Spec.Taints), func(t v1.Taint) bool { return t.Key == v1.TaintNodeUnschedulable })
-		p.addBin(name, node, view.pods)
+		p.addBin(name, uncordoned(view.node), view.pods)
 	}
 	for _, name := range booting {
 		node, pods := p.shape.expected(name, p.members[name])
@@ -151,7 +148,7 @@ func (p *packing) place(c candidate) (why string) {
 		shape = *p.configured
 	}
 	if p.mayStart(c) {
-		name := p.start("pod " + c.pod.Namespace + "/" + c.pod.Name)
+		name := p.start("pod " + podName(c.pod))
 		p.addBin(name, shape.node(name), shape.daemons)
 		p.use(len(p.bins)-1, c.pod)
 	} else if len(p.plan.create) >= p.allowed {

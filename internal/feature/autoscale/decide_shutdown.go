@@ -128,9 +128,7 @@ func (s *shutdown) await(pod *v1.Pod, end time.Time) {
 	if pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Time.Before(end) {
 		end = pod.DeletionTimestamp.Time
 	}
-	if end = end.Add(graceMargin); end.After(s.Until) {
-		s.Until = end
-	}
+	s.Until = latest(s.Until, end.Add(graceMargin))
 }
 
 // cancelShutdown undoes shutDown for a machine that is not being deleted.

@@ -19,7 +19,7 @@ const (
 	restartTime = 45 * time.Second
 )
 
-// offer tells the autoscalers of the other pools which pending pods this one serves. It is only a hint: its loss costs at most a
+// offer reports to the autoscalers of the other pools which pending pods this one serves. It is only a hint: its loss costs at most a
 // second machine for a pod, which is deleted as idle.
 type offer struct {
 	Version string `json:"version"`

@@ -103,10 +103,8 @@ func respondToUninstall(p plan, members map[string]member) *uninstallResponse {
 // uninstallBlocker returns why a machine stays however long an uninstall waits, or "". Terminating pods are worth waiting for.
 func (m member) uninstallBlocker() string {
 	var pods []string
-	for _, pod := range m.pods {
-		if pod.DeletionTimestamp == nil && (member{pods: []*v1.Pod{pod}}).busy() {
-			pods = append(pods, pod.Namespace+"/"+pod.Name)
-		}
+	for _, pod := range podsToMove(m) {
+		pods = append(pods, podName(pod))
 	}
 	switch {
 	case len(pods) > 1:

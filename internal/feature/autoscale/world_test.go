@@ -340,7 +340,7 @@ func (w *world) checkDeletions(before, after state) {
 		if record.Phase != deleting || before.Machines[name].Phase == deleting || m == nil || !m.node || !m.gone.IsZero() {
 			continue
 		}
-		if w.now.Before(m.claimLost) { // the autoscaler cannot tell this Node from any other
+		if w.now.Before(m.claimLost) { // the autoscaler cannot identify the machine of this Node
 			continue
 		}
 		if w.works(m) && !m.cordoned {
