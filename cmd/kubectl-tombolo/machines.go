@@ -6,7 +6,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"text/tabwriter"
@@ -50,9 +49,7 @@ joined in another way appear in 'kubectl tombolo status'.`,
 				return err
 			}
 			if output == "json" {
-				encoder := json.NewEncoder(p.stdout)
-				encoder.SetIndent("", "  ")
-				return errors.Join(err, encoder.Encode(rows))
+				return errors.Join(err, writeJSON(p.stdout, rows))
 			}
 			return errors.Join(err, p.printMachines(rows))
 		},
