@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 )
 
@@ -55,6 +56,21 @@ func TestParseStat(t *testing.T) {
 		if _, _, err := parseStat(bad, 4096); err == nil {
 			t.Errorf("%q: no error", bad)
 		}
+	}
+}
+
+func TestFamilyPSSAddsLiveChildren(t *testing.T) {
+	proc := fstest.MapFS{
+		"1/smaps_rollup":    {Data: []byte("00-ff ---p [rollup]\nRss: 900 kB\nPss: 500 kB\nPss_Anon: 100 kB\n")},
+		"1/task/1/children": {},
+		"1/task/2/children": {Data: []byte("7 8 ")},
+		"7/smaps_rollup":    {Data: []byte("00-ff ---p [rollup]\nRss: 300 kB\nPss: 20 kB\n")},
+	}
+	if got, err := familyPSS(proc, 1); err != nil || got != 520<<10 {
+		t.Errorf("%d bytes, %v; want 520 KiB", got, err)
+	}
+	if _, err := familyPSS(proc, 8); err == nil {
+		t.Error("a process that has exited: no error")
 	}
 }
 

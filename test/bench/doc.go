@@ -8,6 +8,9 @@
 //
 // With -sandboxes, it compares the start of a pod sandbox with the built-in CNI plugin and with the bridge plugin instead.
 //
+// With -profiles, it also records each round of a node with perf, which adds to the measured CPU time. Read a profile with
+// "perf --buildid-dir DIR/symbols report -i FILE".
+//
 // No result makes the command fail. It must not depend on a node's internals, apart from the list of its processes.
 //
 // # Concurrency

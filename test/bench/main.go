@@ -39,6 +39,7 @@ type options struct {
 	plot    string
 	input   string
 
+	profiles  string
 	sandboxes int
 }
 
@@ -58,6 +59,7 @@ func parseFlags(args []string) (*options, error) {
 	flags.StringVar(&o.output, "output", filepath.Join(os.TempDir(), "tombolo-bench.json"), "file for all samples")
 	flags.StringVar(&o.plot, "plot", filepath.Join(os.TempDir(), "tombolo-bench.svg"), "file for the SVG plot")
 	flags.StringVar(&o.input, "input", "", "instead of measuring, print and plot the samples in this file, the -output of an earlier run")
+	flags.StringVar(&o.profiles, "profiles", "", "directory for CPU and heap profiles of each node's rounds; needs perf and an unstripped -tombolo")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -125,7 +127,7 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 	defer link.relays.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	targets, err := o.start(ctx, cluster, audit, link)
+	targets, err := o.start(ctx, cluster, audit, link, dir)
 	if err != nil {
 		return err
 	}
@@ -169,8 +171,8 @@ func (o *options) show(f *results, out io.Writer) error {
 	return errors.Join(f.print(out), os.WriteFile(o.plot, []byte(f.svg()), 0o644))
 }
 
-// start creates a host for each target, and starts a node on it if the target has one.
-func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *auditLog, link *wan) ([]target, error) {
+// start creates a host for each target, and starts a node on it if the target has one. dir is a temporary directory.
+func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *auditLog, link *wan, dir string) ([]target, error) {
 	var targets []target
 	for _, name := range o.targets {
 		host, err := cluster.AddHost(ctx, name, testbed.HostOptions{})
@@ -185,12 +187,17 @@ func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *au
 			targets = append(targets, bare)
 			continue
 		}
+		// Targets that ran the same file would share its pages, which would lower the PSS of each.
+		binary := filepath.Join(dir, name)
+		if err := copyProgram(o.tombolo, binary); err != nil {
+			return nil, err
+		}
 		n := &node{client: cluster.Client(), audit: audit}
 		if name == targetWAN {
 			n.link = link
-			n.Node, err = nodes.StartRelayed(ctx, cluster, host, o.tombolo, func(to string) (string, error) { return link.listen(ctx, to) })
+			n.Node, err = nodes.StartRelayed(ctx, cluster, host, binary, func(to string) (string, error) { return link.listen(ctx, to) })
 		} else {
-			n.Node, err = nodes.Start(ctx, cluster, host, nodes.Kind(name), o.tombolo)
+			n.Node, err = nodes.Start(ctx, cluster, host, nodes.Kind(name), binary)
 		}
 		if err != nil {
 			return nil, err
@@ -198,6 +205,14 @@ func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *au
 		targets = append(targets, n)
 	}
 	return targets, nil
+}
+
+func copyProgram(from, to string) error {
+	data, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, data, 0o755)
 }
 
 // measure runs all rounds. After an error it also returns the results so far. The first pod of each target is a warm-up and is not counted.
@@ -215,7 +230,7 @@ func (o *options) measure(ctx context.Context, targets []target, out io.Writer) 
 	for i := range o.rounds {
 		for _, t := range targets {
 			begin := time.Now()
-			if err := round(ctx, t, o.plan, fmt.Sprintf("r%d", i), f.Samples[t.name()]); err != nil {
+			if err := o.profiledRound(ctx, t, fmt.Sprintf("r%d", i), f.Samples[t.name()]); err != nil {
 				return f, fmt.Errorf("round %d of %s: %w", i+1, t.name(), err)
 			}
 			fmt.Fprintf(out, "round %d of %d, %s, %.0f s\n", i+1, o.rounds, t.name(), time.Since(begin).Seconds())

@@ -137,7 +137,8 @@ func idleWith(ctx context.Context, t target, what string, idle time.Duration, in
 		return 0, err
 	}
 	into.sample(what+"idle, mCPU", 1000*float64(after.cpu-before.cpu)/float64(time.Since(begin)))
-	into.sample(what+"memory, MiB", float64(after.memory)/(1<<20))
+	into.sample(what+"memory, PSS, MiB", float64(after.pss)/(1<<20))
+	into.sample(what+"memory, summed RSS, MiB", float64(after.rss)/(1<<20))
 	return after.cpu - before.cpu, nil
 }
 

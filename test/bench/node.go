@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"syscall"
 	"time"
@@ -193,12 +194,17 @@ func (n *node) containerPID(ctx context.Context, id string) (int, error) {
 func (n *node) usage() (usage, error) {
 	var u usage
 	for _, p := range n.Processes {
-		cpu, memory, err := processUsage(p.PID())
+		cpu, rss, err := processUsage(p.PID())
+		if err != nil {
+			return usage{}, err
+		}
+		pss, err := familyPSS(os.DirFS("/proc"), p.PID())
 		if err != nil {
 			return usage{}, err
 		}
 		u.cpu += cpu
-		u.memory += memory
+		u.rss += rss
+		u.pss += pss
 	}
 	var err error
 	u.writes, u.events, err = n.audit.writes("system:node:" + n.Name())

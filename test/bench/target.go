@@ -29,7 +29,8 @@ var errNotApplicable = errors.New("there is no such thing to measure")
 // usage is the resource usage of a set of processes.
 type usage struct {
 	cpu    time.Duration
-	memory int64 // resident, in bytes
+	rss    int64 // in bytes; a page that two processes share counts twice
+	pss    int64 // in bytes, including child processes such as the connection holder
 	writes int   // requests that change something in the API, without those for events
 	events int   // requests for events
 }
