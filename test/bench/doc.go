@@ -13,6 +13,26 @@
 //
 // No result makes the command fail. It must not depend on a node's internals, apart from the list of its processes.
 //
+// # Method
+//
+// A pod has one container, an image that is present and the default service account volume. Bare CRI sends only the runtime's own requests,
+// without an API server or a volume. docs/performance.md has the results.
+//
+//   - A start or deletion lasts from the API request until a watcher sees the pod Ready, or gone. A burst reports its median and its last
+//     pod.
+//   - Round trips are the extra time of one start or deletion at a 1 s round trip over one at 50 ms, divided by 950 ms. A relay delays only
+//     the link. Each single deletion follows a crash of the container, whose second inspection can add up to three round trips. Further
+//     containers, image pulls, hooks, subPaths, NetworkPolicy enforcement and a host of an older release would add more.
+//   - A restart lasts from SIGKILL until a watcher sees the replacement container running.
+//   - CPU per pod lifetime is the CPU time of the node agent's processes for one start and one deletion. Idle CPU and memory are those of
+//     the same processes while the pods of the largest burst run.
+//   - API writes and events are the requests per pod lifetime, as the API server counts them.
+//   - With -sandboxes, the reference has the plugins bridge, host-local and portmap. The node that installs the built-in plugin is stopped
+//     before the measurement.
+//
+// -rounds, -bursts, -singles, -idle and -targets select the measurements, and a JSON file holds every sample. -plot names the SVG file, and
+// -input plots the JSON file of an earlier run.
+//
 // # Concurrency
 //
 // One target works at a time. Pods of a burst are created by one goroutine each, and one goroutine watches them.

@@ -60,6 +60,36 @@
 //     directories and loop devices that rejects calls out of order.
 //   - csi-provisioner and csi-attacher are stand-ins with the calls that these tests need. The stand-in for csi-snapshotter only sleeps.
 //
+// # The network group
+//
+// The kubelet node runs kube-proxy in iptables mode. The hosts have no route to a Service, to another node's pods or to a Tombolo Node's
+// InternalIP, and only the gateway has a route to their pods, also for the API server. Each node process has its own network namespace and
+// a tls:// link, and runs with --pod-to-pod, --network-policy, --host-network-routes and --gateway-service-account. The group takes 10
+// minutes with -procs 10.
+//
+// The command fails if a test other than HostPort fails only with Tombolo. Netpol runs only with Tombolo, because the bridge plugin does
+// not implement NetworkPolicy. With -site, it also fails unless each host has received TCP connections over VXLAN, or if a Node has the
+// event DirectPathBlocked.
+//
+// The images contain Debian's curl, dig, getent, nc and nslookup, so the DNS tests' musl queries also use glibc. Their shell is bash,
+// because busybox drops environment variables with dashes, which two tests need. The aggregator test uses sample-apiserver v0.37.2 and the
+// pinned etcd.
+//
+// # The Slow tests
+//
+// The published results of the Slow tests are with -bridge, and omit one test that waits for half an hour.
+//
+// # The oldest versions
+//
+// Both runs use the e2e suite of v1.37, the pinned runc and the cgroupfs driver. Kubernetes 1.33 lacks the API of ContainerRestartRules,
+// and containerd 1.6.20 is Debian 12's.
+//
+//	micromamba create -p DIR -c conda-forge kubernetes-server=1.33
+//	make conformance-quick ARGS="-components DIR/bin -focus sig-node -skip 'ContainerRestartRules|DRA'"
+//
+//	apt-get download containerd && dpkg-deb -x containerd_*.deb DIR
+//	make conformance-quick ARGS="-components DIR/usr/bin -focus sig-node -skip DRA"
+//
 // # Concurrency
 //
 // One side runs at a time. While it does, one goroutine watches pods and one the output of the suite; both end with it.

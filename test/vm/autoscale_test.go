@@ -134,7 +134,7 @@ func (e *edge) awaitClaim() (claim *poolstore.Claim) {
 	return claim
 }
 
-// logStartup logs the phases that docs/burst.md reports. The conditions' times have a resolution of one second.
+// logStartup logs the phases of a machine's start. The conditions' times have a resolution of one second.
 func (e *edge) logStartup(pending, started, podReady time.Time) {
 	e.Helper()
 	startOf := func(unit string) time.Time {

@@ -2,9 +2,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command datapath measures the traffic of a pod on a Tombolo host, as ratios to a reference in the same run. It needs root, HAProxy and
-// nft, and it asserts nothing. docs/performance.md describes the method.
+// nft, and it asserts nothing. docs/performance.md has the results.
 //
 // The cluster is that of the network conformance group. This binary is also the pods' server and client, so it must be built without cgo.
+//
+// # Method
+//
+// Tombolo and the reference take turns for 5 rounds (-rounds) of 2 seconds (-duration). A ratio is the median of the rounds' ratios. -rows
+// selects among these groups:
+//
+//   - flow: one TCP connection, in each direction. CPU time is the user and system time of the two relaying processes. The reference is two
+//     relays of Debian's HAProxy in TCP mode, in the network namespaces of Tombolo's two processes, with TLS 1.3 and AES-128-GCM between
+//     them, and default threads and buffers.
+//   - requests: 32 open connections, each with one small HTTP/1.1 request in flight, using net/http. The reference is the same client in a
+//     pod beside the backend, through kube-proxy in iptables mode.
+//   - connections: 32 clients that open a connection for each request, with the same reference.
+//   - site: one TCP connection to a pod on another host of the site, while nftables counts all bytes on both links, which should carry only
+//     their periodic calls. The reference is the same two pods through a hostPort. Both paths cross veth pairs with segmentation offload,
+//     so a network card that cannot offload VXLAN costs more CPU time.
+//
+// The client, the backend, both relays and the control plane share the CPUs. The rates are therefore bound by their total CPU time, and the
+// request ratios also depend on the cost of the client and the server.
+//
+// # Options
+//
+//   - -tombolo FILE measures another binary. For one without --site-cidr, omit site from -rows.
+//   - -output and -plot name the JSON file with every sample and the SVG plot, by default in bin/. -input prints and plots an earlier JSON
+//     file.
+//   - -profiles DIR records both ends with perf in an extra round. It needs an unstripped binary, such as one from "go build".
 //
 // # Concurrency
 //

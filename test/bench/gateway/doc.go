@@ -8,6 +8,8 @@
 // host; and at the pod's hostPort, which only the kernel forwards. The two paths take turns in each round. This binary is also the client
 // and the pod's server, so it must be built without cgo.
 //
+// A round takes the median of 200 one-byte echoes, or transfers data on one flow for 2 seconds.
+//
 // # Concurrency
 //
 // The client uses one connection at a time. The server has one goroutine per connection.

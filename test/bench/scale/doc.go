@@ -3,7 +3,7 @@
 
 // Command scale measures what a pool costs the cluster: the memory, CPU and API requests of a free slot, of a slot with a host and
 // of a slot with pods, and the time for all hosts to join and to reconnect. With -services, it measures what a change of one
-// endpoint costs a node, its host and their link instead. docs/scale.md has the results.
+// endpoint costs a node, its host and their link instead. docs/performance.md has the results.
 //
 // The control plane, the pool's pods and "tombolo host" are real. The hosts' runtime is package fakecri, served by this process.
 //
@@ -25,4 +25,8 @@
 // -services takes a list of Service counts. It runs one slot with --offline and the chart's memory limit, and one host with 50 pods. Each
 // Service has 20 endpoints, and nine of ten are headless. Bytes are counted in both directions. The means include the periodic work that
 // falls into the measurement, such as polls and garbage collections.
+//
+// A replacement of a pool pod needs no scheduling and no image pull here. The pool pods on one machine share the binary, which is the
+// difference between their RSS and PSS. The extrapolation to 1,000 hosts is linear, and omits the watches that grow with the cluster, so it
+// is a lower bound.
 package main

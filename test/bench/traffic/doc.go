@@ -11,4 +11,13 @@
 //
 // The command also reports two costs that the limit excludes: a scrape of /metrics/resource, and the pings that a Service with both local
 // and remote backends causes.
+//
+// These are not measured:
+//
+//   - One probe of the link per poll, for five minutes after the pods' last traffic.
+//   - Failing probes, and the check every 10 s of each pod with an ephemeral storage limit.
+//   - The framing of WebSocket or SSH, IPv6's larger headers, and retransmissions.
+//
+// A busy CPU adds packets, because calls and responses that are late travel alone. If either end runs release 0.2 or earlier, every poll
+// and probe crosses the link in full.
 package main
