@@ -249,6 +249,7 @@ kubernetes.io/hostname. admission.yaml keeps the nodes from dropping their label
 {{- fail (printf "nodes: %s uses ssh.jumps; add the jump hosts' keys to ssh.knownHosts" .name) -}}
 {{- end -}}
 {{- end -}}
+{{- include "tombolo.checkImages" . -}}
 {{- include "tombolo.checkNetwork" . -}}
 {{- include "tombolo.checkPools" . -}}
 {{- include "tombolo.checkAutoscalers" . -}}

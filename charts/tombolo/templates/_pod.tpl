@@ -37,9 +37,6 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- end }}
 {{- if not .ssh }}{{ $_ := set $features.env "TOMBOLO_HOST_UPGRADE_LEASE" (printf "%s/%s-host-upgrades" $root.Release.Namespace (include "tombolo.fullname" $root)) }}{{ end }}
 {{- $images := default dict $root.Values.images }}
-{{- range $key := list "existingSecret" "ca" "pauseRepositories" }}
-{{- if and (get $images $key) (not $images.viaCluster) }}{{ fail (printf "images.%s is set, but images.viaCluster is empty; list the registries there" $key) }}{{ end }}
-{{- end }}
 {{- with $images.viaCluster }}{{ $_ := set $features.env "TOMBOLO_IMAGES_VIA_CLUSTER" (join "," .) }}{{ end }}
 {{- with $images.pauseRepositories }}{{ $_ := set $features.env "TOMBOLO_IMAGES_PAUSE_REPOSITORIES" (join "," .) }}{{ end }}
 {{- if $images.existingSecret }}{{ $_ := set $features.env "TOMBOLO_IMAGES_CREDENTIALS_FILE" "/etc/tombolo/image-credentials/.dockerconfigjson" }}{{ end }}

@@ -30,7 +30,7 @@ var (
 )
 
 // Forbidden reports whether the node must never connect to an address for a pull. Private addresses are allowed, because Services and
-// the clouds' registry endpoints have them.
+// the clouds' registry endpoints have them. The chart repeats the list in _images.tpl.
 func Forbidden(addr netip.Addr) bool {
 	addr = addr.WithZone("") // a prefix contains no address with a zone
 	contains := func(p netip.Prefix) bool { return p.Contains(addr) }
