@@ -5,6 +5,7 @@ package e2e
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
@@ -23,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/registry"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -43,6 +46,7 @@ const (
         env: [{name: CLOUD, value: %q}]
         script: %q
 hostUpgrades: {maxParallel: 0, soakTime: 1s}
+images: {viaCluster: ["http://%s"], existingSecret: logins}
 `
 )
 
@@ -55,6 +59,9 @@ var (
 type gitOpsPool struct {
 	*helmPool
 	cloud *hostCloud
+	// registry is in images.viaCluster, and requires the password.
+	registry *registry.Registry
+	password string
 	// manifests is the file that was applied last.
 	manifests string
 }
@@ -85,12 +92,25 @@ func TestPoolWithoutHelmOrLeases(t *testing.T) {
 	held := onMachine.hold(pod)
 	p.requireOnlyOwnLeasesCreatable()
 
-	t.Log("A host joins, and is upgraded once the values allow it.")
+	t.Log("A host joins.")
 	p.token = printedToken.FindString(p.inPod("token", "create", "--endpoint", p.endpoint.listenAddress()))
 	host := p.boot("vm-drift")
-	allowUpgrades(t, host)
+	allowUpgrades(t, host, "--registry-config-dir", filepath.Join(host.host.Dir(), "registries"))
 	must(t, p.join(host))
 	awaitUpgradeState(k, joinedNode, upgrade.Waiting, "paused")
+
+	t.Log("The host pulls through the cluster and keeps its slot, while a clone of it connects and leaves.")
+	clone := p.startClone(host, joinedNode)
+	onHost := &tester{T: t, site: host, namespace: k.namespace}
+	private := onHost.hold(p.runPrivateImage(k, joinedNode))
+	if len(private.running) != 1 {
+		t.Errorf("the original runs the containers %v, want one", private.running)
+	}
+	p.leaveOnClone(clone, joinedNode, p.object+"-1")
+	onHost.requireUnchanged(private)
+	k.remove(private.pod)
+
+	t.Log("The host is upgraded once the values allow it.")
 	p.apply("hostUpgrades.maxParallel=1", "pools[0].size=2")
 	awaitHostVersion(k, imageVersion, joinedNode)
 
@@ -134,8 +154,11 @@ func newGitOpsPool(t *testing.T, from *site) *gitOpsPool {
 	endpoint.listen, err = e.cluster.FreePort()
 	must(t, err)
 	cloud := startHostCloud(t, endpoint, 1)
+	password := rand.Text()
+	private, err := registry.Run(t.Context(), e.cluster, password)
+	must(t, err)
 	r := releaseOf(t, from, gitOpsPoolName,
-		fmt.Sprintf(gitOpsPoolValues, gitOpsPoolName, endpoint.listenAddress(), images.Busybox, cloud.url, cloudDriver))
+		fmt.Sprintf(gitOpsPoolValues, gitOpsPoolName, endpoint.listenAddress(), images.Busybox, cloud.url, cloudDriver, private.Address))
 	r.balance(endpoint)
 	t.Cleanup(func() {
 		_, _ = e.cluster.Kubectl(context.WithoutCancel(t.Context()), "delete", "nodes", "-l", poolstore.LabelPool+"="+gitOpsPoolName)
@@ -143,6 +166,8 @@ func newGitOpsPool(t *testing.T, from *site) *gitOpsPool {
 	return &gitOpsPool{
 		helmPool:  &helmPool{release: r, endpoint: endpoint, object: r.Name + "-tombolo-" + gitOpsPoolName},
 		cloud:     cloud,
+		registry:  private,
+		password:  password,
 		manifests: filepath.Join(t.TempDir(), "manifests.yaml"),
 	}
 }
@@ -166,6 +191,21 @@ func (p *gitOpsPool) withManifests(args ...string) {
 	if out, err := p.env.cluster.Kubectl(p.Context(), append(args, "--filename", p.manifests)...); err != nil {
 		p.Errorf("%v\n%s", err, out)
 	}
+}
+
+// runPrivateImage creates a pod without a pull secret, whose pull fails until the release's Secret exists.
+func (p *gitOpsPool) runPrivateImage(k *tester, node string) *v1.Pod {
+	p.Helper()
+	archive, err := p.env.cluster.ImageArchive(p.Context())
+	must(p.T, err)
+	must(p.T, p.registry.Push(p.Context(), archive, images.Busybox, "team/app:1"))
+	pod := pinnedPod(k, "private", node)
+	pod.Spec.Containers[0].Image, pod.Spec.Containers[0].ImagePullPolicy = p.registry.Address+"/team/app:1", v1.PullAlways
+	pod = k.create(pod)
+	k.awaitEvent(pod, "Failed", registryRejection)
+	p.kubectl("create", "secret", "docker-registry", "logins",
+		"--docker-server", p.registry.Address, "--docker-username", registry.User, "--docker-password", p.password)
+	return pod
 }
 
 func (p *gitOpsPool) awaitBothSlotsClaimed() {
