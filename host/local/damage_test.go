@@ -109,6 +109,7 @@ func TestHostDirectorySurvivesIncompleteMountInfo(t *testing.T) {
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "data"), "x")
 	ensureVolume(t, h, host.Volume{Name: "v", Local: &host.LocalVolume{Path: dir}})
+	requireMountTable(t, h)
 	if err := h.RemovePod(t.Context(), testUID, true); !errdefs.IsFailedPrecondition(err) {
 		t.Errorf("got %v", err)
 	}

@@ -5,6 +5,7 @@ package local
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -320,12 +321,51 @@ func TestRemovePodDoesNotFollowSymlinksOutOfVolumes(t *testing.T) {
 	}
 }
 
+// requireMountTable makes the test pod's directory too large to be searched for mounts.
+func requireMountTable(t *testing.T, h *Host) {
+	t.Helper()
+	for i := range poddir.MaxSearchEntries + 1 {
+		put(t, filepath.Join(h.dirs.Abs(poddir.Path(testUID)), fmt.Sprint(i)), "")
+	}
+}
+
+func TestRemovePodUnmountsASmallDirectoryWithoutTheMountTable(t *testing.T) {
+	h := newMountingHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
+	if _, err := unix.Openat2(-1, "", &unix.OpenHow{}); errors.Is(err, unix.ENOSYS) {
+		t.Skip("this kernel lacks openat2")
+	}
+	kept := t.TempDir()
+	mountUntilEnd(t, kept, 0)
+	put(t, filepath.Join(kept, "data"), "x")
+	volume := ensureVolume(t, h, host.Volume{Name: "v", EmptyDir: true})
+	in := func(name string) string { return filepath.Join(volume, name) }
+	put(t, in("file"), "")
+	put(t, in("source/data"), "")
+	if err := errors.Join(
+		os.Mkdir(in("hung"), 0o755), os.Mkdir(in("bound"), 0o755), os.Mkdir(in("same-filesystem"), 0o755),
+		os.Symlink(kept, in("link")), unix.Mkfifo(in("fifo"), 0o600),
+		unix.Mount(kept, in("bound"), "", unix.MS_BIND, ""),
+		unix.Mount(in("source"), in("same-filesystem"), "", unix.MS_BIND, ""),
+		unix.Mount(filepath.Join(kept, "data"), in("file"), "", unix.MS_BIND, ""),
+	); err != nil {
+		t.Fatal(err)
+	}
+	mountSilent(t, in("hung"))
+	if err := h.RemovePod(t.Context(), testUID, true); err != nil || h.dirs.Exists(testUID) {
+		t.Errorf("the pod's directory was not removed: %v", err)
+	}
+	if _, err := os.Stat(filepath.Join(kept, "data")); err != nil {
+		t.Errorf("the host's own file: %v", err)
+	}
+}
+
 func TestRemovePodFailsWhileAMountRemains(t *testing.T) {
 	system := t.TempDir()
 	h, _ := newTestHost(t, func(o *Options) { o.SystemRoot = system })
 	if err := h.EnsurePod(t.Context(), testPod, nil); err != nil {
 		t.Fatal(err)
 	}
+	requireMountTable(t, h)
 	mountinfo := func(point string) {
 		put(t, filepath.Join(system, "proc/self/mountinfo"),
 			"21 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n36 21 0:31 / "+point+" rw,nosuid shared:9 - tmpfs tmpfs rw\n")
@@ -350,6 +390,7 @@ func TestRemovePodFailsIfMountsAreUnreadable(t *testing.T) {
 	if err := h.EnsurePod(t.Context(), testPod, nil); err != nil {
 		t.Fatal(err)
 	}
+	requireMountTable(t, h)
 	if err := h.RemovePod(t.Context(), testUID, false); err == nil {
 		t.Error("removed the pod although the mounts are unknown")
 	}

@@ -193,6 +193,9 @@ func (m *Manager) IsMounted(rel string) (bool, error) {
 func (m *Manager) UnmountPod(uid types.UID) error { return m.unmountBelow(uid, Path(uid)) }
 
 func (m *Manager) unmountBelow(uid types.UID, dir string) error {
+	if m.unmountBySearch(dir) {
+		return nil
+	}
 	mounts, err := m.MountsBelow(dir)
 	for err == nil && len(mounts) > 0 {
 		if err := m.unmountAll(mounts); err != nil {
