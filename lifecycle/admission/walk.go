@@ -87,6 +87,9 @@ func (w *walker) descend(v reflect.Value, path, pattern string) {
 
 func (w *walker) fields(v reflect.Value, path, pattern string) {
 	for i := range v.NumField() {
+		if isUnset(v.Field(i)) { // most fields are, and need no paths
+			continue
+		}
 		f := v.Type().Field(i)
 		if f.Anonymous {
 			w.fields(v.Field(i), path, pattern)
