@@ -73,7 +73,7 @@ func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.secret, "pool-secret", "", "namespace/name of the initially empty Secret for the pool's CA and tokens; the Leases <name>-<slot> hold the slots (--pool)")
 	fs.StringVar(&o.listen, "pool-listen", defaultPoolListen, "address:port on which to accept connections from the pool's other processes, which dial it at --node-ip (--pool)")
 	o.releaseAfter = defaultReleaseAfter
-	fs.Var((*durationOrNever)(&o.releaseAfter), "pool-release-after", "how long a host may stay disconnected until its Node is deleted, its certificate is revoked and its slot is freed; never keeps the slot and allows --offline (--pool)")
+	fs.Var((*durationOrNever)(&o.releaseAfter), "pool-release-after", "how long a host may stay disconnected until its Node is deleted, its certificate is revoked and its slot is freed; the value \"never\" keeps the slot and allows --offline (--pool)")
 	fs.Lookup("pool-release-after").Annotations = map[string][]string{settings.OwnRemedy: {"must be a duration, e.g. 90s or 24h, or never"}}
 	fs.StringVar(&o.idPrefix, "pool-provider-id-prefix", "", "accept a host's --provider-id as its Node's spec.providerID if it starts with this prefix, e.g. aws:///; if unset, such a host is rejected (--pool)")
 }
