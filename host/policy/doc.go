@@ -35,6 +35,31 @@
 // as Unhealthy, but the container keeps running and keeps its readiness. After FailedPostStartHook the container is stopped, and after
 // FailedPreStopHook termination continues.
 //
+// # What no policy checks
+//
+// Each item names parts of a request, and what the node can do with them.
+//
+//   - User, groups, allowPrivilegeEscalation, user namespace and mount ID mappings: run a container as any user, including root, with the
+//     runtime's default capabilities.
+//   - Seccomp Unconfined, the content of a seccomp profile: run a container without a system call filter, which is the Kubernetes default.
+//   - AppArmor Localhost, SELinux level: choose any profile that is loaded on the host, even a permissive one, and any level.
+//   - Resources, their updates, oom_score_adj, the absence of a cgroup parent: use all CPU, memory, PIDs and disk space of the host.
+//   - Runtime handler: use every runtime that containerd's configuration defines.
+//   - Annotations, pod name and labels: pass values to the CNI plugins, NRI plugins, snapshotters and runtimes that are configured to read
+//     them.
+//   - Command, environment, hostname, DNS, stop signal, TTY, container paths, Windows settings: affect only the pod itself.
+//   - PullImage, image volumes: use any image on the host, move a tag by pulling it, and make containerd contact any registry address,
+//     including the host's loopback interface. The host's image garbage collection can remove unused images that Tombolo did not pull.
+//   - Lists, events, stats, metrics, ImageStatus, ImageFsInfo, Version, Status, RuntimeConfig: read the names, labels, annotations, state
+//     and usage of all containers and images, including those that Tombolo did not create.
+//   - Exec, attach, port-forward, start, stop and removal: control every Tombolo pod, including one that started under a more permissive
+//     policy.
+//   - UpdateRuntimeConfig: set the pod CIDR of containerd's CNI conf_template, if one is configured.
+//   - Image credential providers, if the host has any: pull the images that the host's own credentials can read.
+//   - The node's --resolv-conf: read the resolver directives, such as nameserver lines, of any file on the host.
+//
+// A node of release 0.1 does not identify the probed pod, so its probes can reach any Tombolo pod on the host.
+//
 // # Concurrency
 //
 // A Policy is immutable and safe for concurrent use.

@@ -132,7 +132,7 @@ func TestReadOnlySubPathCannotBeMountedReadWrite(t *testing.T) {
 }
 
 // TestEveryCRIFieldWasReviewed fails when a CRI upgrade adds a field, which the host would otherwise forward unchecked. Either check
-// the field or list it under "Exceptions" in docs/host-policy.md, then add it here.
+// the field or list it under "What no policy checks" in doc.go, then add it here.
 func TestEveryCRIFieldWasReviewed(t *testing.T) {
 	reviewed := map[protoreflect.Name]string{
 		"RunPodSandboxRequest":  "config runtime_handler",

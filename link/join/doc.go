@@ -21,6 +21,12 @@
 // The host stores its certificate and key in link/host.pem in its root directory. It renews them at two thirds of the lifetime, even if its
 // clock is wrong, and without interrupting the connection. The node accepts only certificates that its Store records, at most 32 at a time.
 //
+// # Stored formats
+//
+// A Store's directory has ca.crt, ca.key, node-NAME.crt and node-NAME.key in PEM, and the token hashes and issued certificates in
+// ledger.json, without a version field. Release 0.1 rejects unknown fields in that file and in join messages. An added field would prevent
+// a rollback to that release or a join with it, so a host sends the fields for pools only to a pool. A pool rejects hosts of that release.
+//
 // # Concurrency
 //
 // All types are safe for concurrent use, and several processes may share a Store's directory. The package starts no goroutines.

@@ -56,7 +56,7 @@ func askStub(t *testing.T, caName string, request Request, response string) ([]s
 	return <-received, err
 }
 
-// A node of release 5b7372f rejects a request with any other field.
+// A node of release 0.1 rejects a request with any other field.
 func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
 	got, err := askStub(t, "tombolo pool", Request{Hostname: "vm"}, "") // the CA of a host that is named pool
 	if want := []string{"request", "secret", "tokenID"}; !slices.Equal(got, want) {
@@ -72,7 +72,7 @@ func TestProviderIDIsNeverDroppedSilently(t *testing.T) {
 	if got, err := askStub(t, "tombolo edge-1", request, ""); len(got) > 0 || !errors.Is(err, ErrRefused) {
 		t.Errorf("a single node received %v: %v", got, err)
 	}
-	// A pool of release da01937 sends this response to a request without the field pools.
+	// A pool of release 0.2 sends this response to a request without the field pools.
 	got, err := askStub(t, "tombolo pool burst", request,
 		`{"refusal":"invalid request: this token is for a pool, which the host's release does not support: upgrade tombolo on the host"}`)
 	if slices.Contains(got, "pools") || !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "upgrade the pool") {

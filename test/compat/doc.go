@@ -6,4 +6,24 @@
 //
 // The checks read the release from git, so regenerating a golden file cannot make them pass. The upgrade tests in test/e2e cover
 // stored state, version skew and the kubelet API routes, and the tests named TestRelease03... read files that release 0.3 wrote.
+//
+// # Checks
+//
+//   - apidiff reports no incompatible change of the Go API, and "buf breaking" none of the link protocol.
+//   - The current code accepts every command and flag in the released help, the released default config files, and every policy key.
+//   - The chart's schema keeps every released key and enum value and requires no new key, and the chart renders with the released values.
+//   - Every metric name in the released source is still in the source.
+//   - The host's unit grants no capability, system call, address family or namespace that the released unit denies, because a host upgrade
+//     keeps the unit.
+//
+// The checks do not detect a narrowed type or pattern in the chart schema, or a renamed one-word metric label.
+//
+// # Upgrade tests
+//
+// In each test of test/e2e/upgrade*_test.go, a released binary writes the state and starts the pods. The test then replaces one process at
+// a time, and fails if that restarts a container. "make test" includes one test per link. These commands run all of them, and the unit
+// tests that read the testdata/release-0.3 directories, which are never regenerated and do not cover a rollback:
+//
+//	make e2e E2E=./test/e2e ARGS='-run ^TestUpgrade'
+//	make unit ARGS='-run ^TestRelease03'
 package compat

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// Commit is the last release, 0.3. Update it, and docs/compatibility.md, with each release.
+	// Commit is the last release, 0.3. Update it, and docs/upgrade.md, with each release.
 	Commit = "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"
 	// SecondCommit is release 0.2, which has no autoscaler, host upgrades, sites or host install, and whose pools record no releases.
 	SecondCommit = "da019370aadeb55ed9b8bb7f7ee43efbb761581a"

@@ -46,6 +46,32 @@
 //	  namespaces  kube-system        get           its UID keeps the machines of two clusters apart
 //	  events                         create, patch
 //
+// # Backoffs
+//
+//   - A failed create, or a machine that is not Ready in time: 30 s, doubling up to 30 minutes, with one machine at a time.
+//   - A failed delete: 30 s, doubling up to 15 minutes, for that machine.
+//   - A new node that leaves a pod Pending: 5 minutes, and up to 2 hours after repetitions, for the pods of its controller or CronJob.
+//   - A pod that fits the configured Template but not the learned one: one machine an hour.
+//   - A consolidation whose eviction is denied for a minute, or whose machine Pending pods need: 5 minutes, doubling up to 2 hours.
+//   - A replacement that stays Pending, needs a new node or is not Ready within 10 minutes: 30 minutes, doubling up to a day, for its
+//     controller's pods.
+//
+// A preferred pool counts as not working after 45 s. Before a deletion, each group of the remaining pods gets its grace period, up to 3
+// minutes, and a denied eviction is retried for 30 s.
+//
+// # Stored formats
+//
+// These exist since release 0.3. All JSON has version "1".
+//
+//   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
+//     nothing. The key driverPool has the value of TOMBOLO_POOL.
+//   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
+//     offer. Another version of either is ignored.
+//   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's
+//     Secret. After 0.3, aws.sh uses the EC2 tag keys tombolo-pool and tombolo-machine, and also finds those of 0.3.
+//   - The Node annotation tombolo.dev/autoscaler-cordon marks a cordon that the autoscaler set, and the taint
+//     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts.
+//
 // # Concurrency
 //
 // One goroutine runs the steps. The driver calls of one step run concurrently, and never two for one machine.

@@ -42,4 +42,10 @@
 //     anything, and CSI drivers get NodeGetInfo once more.
 //   - A restart of the host process, as at every ssh:// reconnect, cancels the calls in flight. Plugins are registered again, and the calls
 //     are repeated or undone.
+//
+// # Stored formats
+//
+// Package rootdir lists the records. The Node annotation tombolo.dev/device-plugin-resources has the comma-separated resources that device
+// plugins serve. In /var/lib/kubelet, plugins/NAME is a symlink to a DRA driver's directory, and the empty marker .created-by-tombolo is in
+// each directory that the host created. All exist since release 0.2.
 package plugins

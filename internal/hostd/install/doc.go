@@ -8,4 +8,23 @@
 // The first join precedes all other changes, so that a rejected token or a full pool leaves only the packages.
 //
 // Paths in this package are relative to service.System.Root, except for those of daemon.Machine.
+//
+// # Stored formats
+//
+// /etc/tombolo/install.json (since release 0.3) has the containerd socket, the directories, and what an uninstall removes. It is JSON with
+// "version: 1", and the local commands reject another version. Of package service's files (since 0.2), joined.env is a systemd environment
+// file, and pool-token has TOKEN@HOST:PORT, whose prefix tombolo1 is the version.
+//
+// After 0.3, the config_path of a new containerd instance is /etc/tombolo/containerd/certs.d: a symlink to /etc/containerd/certs.d, or into
+// certs.d.mirror during a pull through the cluster. An instance from release 0.3 keeps its path, where the host adds only missing entries.
+//
+// # The containerd instance
+//
+// The instance keeps its CNI plugin in /opt/tombolo/cni, and its unit raises fs.inotify.max_user_instances to at least 8192. The
+// installation writes its proxy and NO_PROXY to /etc/tombolo/containerd/environment for image pulls, unless that file exists.
+//
+// # Failed installations
+//
+// If a first installation fails before it waits for the connection, it frees the slot and undoes all but the packages. If the token has no
+// use left, the host keeps its slot for the next attempt.
 package install

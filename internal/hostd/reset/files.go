@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
-// stateFiles match the entries of a root directory (docs/compatibility.md), with files before their directories. They omit
+// stateFiles match the entries of a root directory (see package rootdir), with files before their directories. They omit
 // rootdir.LockFile and local.PodsDir, which exist in every root directory that a host process has used.
 var stateFiles = []string{
 	rootdir.ImagesDir + "/*" + rootdir.ImageRecordSuffix, rootdir.ImagesDir + "/" + rootdir.TempPrefix + "*", rootdir.ImagesDir,

@@ -8,6 +8,33 @@
 // the package also limits TCP's retransmission backoff, so that traffic resumes soon after the outage. Such a socket also
 // needs fewer and cheaper system calls for bulk data.
 //
+// # After an outage
+//
+// TCP doubles the delay between retransmissions, so an outage is normally followed by a delay of up to the same length. The pods' traffic
+// moves to a new connection instead of waiting. Calls and kubectl sessions resume within about 2 s on Linux 6.15 or later, and about 6 s on
+// Linux 4.19 or later. An SSH server, a proxy, a load balancer that terminates TCP or an older kernel needs up to the length of the outage,
+// unless the sysctl net.ipv4.tcp_rto_max_ms (Linux 6.15) is lowered on that machine. To leave time for such a sender, the timeout starts
+// again, once, when the other machine acknowledges packets again.
+//
+// An application that fills a relay's receive buffer with small writes during an outage can wait as long. That buffer has a fixed size, so
+// the kernel may drop the last segments, and the application's own TCP then backs off. No data is lost.
+//
+// An end that runs release 0.2 or earlier closes a silent connection after 15 s.
+//
+// # Connections that cannot recover
+//
+// A link does not wait for the timeout in these cases:
+//
+//   - A process exits or a machine reboots: the connection ends when the FIN or the reset arrives.
+//   - A reverse:// host connects again: it ends at once, and calls in flight are retried.
+//   - The end that dials gets a new address: it ends 2 s after that end next sends.
+//   - A NAT or firewall loses its state and drops the packets: it ends after about 15 s. The end that dials detects this with two empty TCP
+//     connections to the same address, 7 s apart.
+//   - A new node process logs in over ssh://: it ends once it is silent.
+//
+// A reverse:// host then dials more than once a second for 30 s, or until the timeout while pods have connections through it. Afterwards it
+// has a jittered backoff of up to about 10 s.
+//
 // # Concurrency
 //
 // A Conn is safe for concurrent use. It runs a timer and, during an outage, at most one goroutine, which Close waits for.

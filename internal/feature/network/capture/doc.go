@@ -7,6 +7,13 @@
 // does, after one link round trip. TPROXY then delivers the connection with its original destination. While the link or a
 // process on the path is down, the SYN is dropped, so that the client retransmits it.
 //
+// # Keepalive
+//
+// The relays answer an application's TCP keepalive probes. Once they see a probe, they test the far end themselves, and reset the
+// connection when it has not responded for about 25 s, whatever the application's own probe count is. If the far end had stopped reading,
+// this takes up to six minutes, because the kernel probes a full buffer rarely. Without keepalive, they reset an idle connection after
+// about 195 s without a response.
+//
 // # Concurrency
 //
 // A Proxy owns its goroutines, and Close waits for them.

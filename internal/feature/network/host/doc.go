@@ -25,6 +25,26 @@
 // A direct connection that NetworkPolicy denies is refused. It is dropped instead if the destination's host does not know the source pod
 // yet, so a new pod's first connection succeeds with a retransmission.
 //
+// # Corner cases
+//
+//   - A connection through the host's own networks is reset when its destination becomes an endpoint of a headless Service, because the
+//     host then captures the whole address.
+//   - While the cluster DNS is unreachable, a name in a namespace that has Services gets SERVFAIL even if the host knows no such Service,
+//     unless the namespace is also a top-level domain, such as dev.
+//
+// # Costs and consent in a site
+//
+// Each peer costs a host one probe per second and one nftables rule per pod CIDR. Two hosts that report the same address use only the link.
+// So do queries to the cluster DNS that the host cannot answer itself.
+//
+// A host without --site-cidr ends all direct traffic at startup. Until the node configures it again, the share of a Service's connections
+// that belongs to the site's backends fails. If the consent is only narrowed, by a smaller --site-cidr that still contains the host's
+// address or by fewer capturedCIDRs, the excluded peers stay until then.
+//
+// While a host has peers, each of its pods keeps its address across a reboot, so that what offline peers last received stays correct. If a
+// peer that still has its node gives a deleted pod's address to a new pod, an offline host applies the old pod's rules to it. A host
+// therefore cycles through its pod CIDR before it reuses an address.
+//
 // # Concurrency
 //
 // An Agent is safe for concurrent use. One mutex serializes all changes to the kernel; pod traffic never takes it.

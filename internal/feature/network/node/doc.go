@@ -37,6 +37,17 @@
 // A connection to a Service without a usable endpoint is refused. If an endpoint does not respond within 10 s, the pod's connection keeps
 // waiting, and its next retransmission selects an endpoint again. tombolo_network_dial_errors_total counts both.
 //
+// # Stored formats
+//
+// These exist since release 0.2:
+//
+//   - A Lease tombolo-pod-cidr-* in kube-node-lease is a claim, with the CIDR in the annotation tombolo.dev/pod-cidr and the node in
+//     holderIdentity. A Node holds at most two blocks of each pool CIDR, and avoids the CIDRs that other Nodes publish.
+//   - The Node annotation tombolo.dev/peer has the pod CIDRs, the peer address, the TLS key's fingerprint and the site address, in JSON
+//     with "version: 1". A record of another version is ignored.
+//   - On the host, 00-tombolo.conflist has "formatVersion: 1". Until a reboot, /run/tombolo has the router's settings, the pod addresses,
+//     the DNS records and cache, and the interfaces that keep accept_ra=2, in JSON with "version: 1".
+//
 // # Concurrency
 //
 // Controller.Run makes all decisions in one goroutine. Flow handlers read a services.Table.

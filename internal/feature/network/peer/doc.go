@@ -25,7 +25,7 @@
 //
 // # The flow budget
 //
-// docs/network-inbound.md has the limits on flows. These limits apply besides:
+// docs/network.md has the limits on flows. These limits apply besides:
 //
 //   - A source address gets at most seven eighths of the flows that the others have left.
 //   - At most 576 TCP and 192 UDP flows wait for a node that does not respond. Further ones are dropped.

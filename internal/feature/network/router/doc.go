@@ -55,6 +55,11 @@
 // software's ip rules. "ip route show table local proto 84" lists the copies. From the next repair on, the gateway's copy omits the more
 // specific routes of the main table. Tombolo's own ip rules have priority 8470, or stand just ahead of the first rule of other software.
 //
+// # Optional modules
+//
+// Outside a site, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address only
+// after the next repair.
+//
 // # Concurrency
 //
 // The CNI plugin and the host process call this package at the same time. A file lock in RunDir serializes their changes.

@@ -24,6 +24,23 @@
 //
 // The package must not know about Services or the kernel's packet path.
 //
+// # Limits
+//
+// docs/network.md has the numbers of flows. A source also gets at most seven eighths of the flows that the others have left. At each end:
+//
+//   - TCP flows share 32 MiB of buffers, plus 16 KiB per flow, and UDP and DNS share 4 MiB. A TCP flow that sends 8 MiB within a second
+//     gets larger buffers until it ends, and these take at most a quarter of the shared memory.
+//   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. Up to 9 MiB of each wait for earlier data.
+//   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
+//
+// After five minutes without pod traffic, the link is probed less often, so data from the end that does not dial can wait for 8 s after the
+// connection was lost.
+//
+// # Lanes
+//
+// A path with a round trip of 5 ms or more gets one lane per busy flow, and a lane closes after 30 s without data. Pods take turns on all
+// lanes, so a pod's share does not depend on its number of connections. Both ends request BBR congestion control for their sockets.
+//
 // # Concurrency
 //
 // A Session is safe for concurrent use. A Flow supports one sender and one receiver at a time, and Close from any goroutine.

@@ -27,7 +27,7 @@ type Limits struct {
 	Replay int
 }
 
-// The limits of the tunnels. docs/network.md states them.
+// The limits of the tunnels. docs/network.md and doc.go state them.
 var (
 	StreamLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 1500, Budget: 32 << 20, Replay: 8 << 20}
 	// DatagramLimits leave room for DNS at an older peer, which rejects any flow beyond 2,048 in total or 1,536 per source.

@@ -15,6 +15,26 @@
 //
 // If a Member stops during a release, the slot stays claimed and the certificate revoked until the next Member finishes the release.
 //
+// # Joins
+//
+// A join claims the lowest free slot whose pod is up, unless joins overlap. A repeated join gets the same slot. If the first request is
+// still in flight, the repetition may claim a second slot, which is freed like that of an absent host. A former member keeps its pods and
+// its key until the pool has accepted the token. Only the token of a new autoscaled machine replaces an identity from another pool.
+//
+// A pod serves at most 48 joins and connections for unknown slots at once, and closes the oldest of the busiest source beyond that. They do
+// not displace the handshake of a slot's host.
+//
+// A token's labels belong to the claim, so they outlast the token, the slot's pod, a deleted Node and a lost claim. They win over a key
+// that is later added to the pool's labels. Changes with kubectl label last until the Node is deleted while the slot's pod is down.
+//
+// # Releases and lost claims
+//
+// A host counts as disconnected once its connection is silent. For the pause of releases, it counts as present until its slot's pod has
+// reported it absent. If a leave is interrupted and the host stays connected, the Member uncordons the Node after about 40 s.
+//
+// A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is released like that of an absent host.
+// A host whose slot another host has taken cannot return after five releases in that slot.
+//
 // # Concurrency
 //
 // All types are safe for concurrent use. Only a slot's Member frees the slot, after it has removed the Node and its pods.

@@ -241,7 +241,7 @@ func TestRevokedHostCannotReturnAfterItsReleaseIsDropped(t *testing.T) {
 	}
 }
 
-// A pod of release da01937 publishes its own address, and frees a slot without a record.
+// A pod of release 0.2 publishes its own address, and frees a slot without a record.
 func TestSlotClaimsOfAnOlderPod(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	released := p.join(0)

@@ -90,7 +90,7 @@ func TestReleaseWithoutLimitsFindsNoHashInALimitedToken(t *testing.T) {
 	token := p.singleUseToken()
 	secret, err := p.store.ReadSecret(t.Context())
 	p.must(err)
-	var old struct { // the record of release da01937
+	var old struct { // the record of release 0.2
 		Hash    []byte    `json:"hash"`
 		Expires time.Time `json:"expires"`
 	}

@@ -22,7 +22,7 @@ type watchState int
 const (
 	stale watchState = iota
 	current
-	// forbidden means that the pod has the RBAC permissions of release da01937, and reads the API on demand.
+	// forbidden means that the pod has the RBAC permissions of release 0.2, and reads the API on demand.
 	forbidden
 )
 

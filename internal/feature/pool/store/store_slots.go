@@ -33,7 +33,7 @@ const (
 	annotationClaim   = "tombolo.dev/pool-claim"
 	// annotationAbsent holds the ID of a claim whose host is disconnected.
 	annotationAbsent = "tombolo.dev/pool-absent"
-	// annotationRecorder repeats the address of a pod that records its releases. A pod of release da01937 changes only the address.
+	// annotationRecorder repeats the address of a pod that records its releases. A pod of release 0.2 changes only the address.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
 	annotationVolume = "tombolo.dev/pool-volume"
@@ -112,7 +112,7 @@ type Claim struct {
 	Replaces string `json:"replaces,omitempty"`
 }
 
-// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim of release da01937.
+// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim of release 0.2.
 func TokenOf(claimID string) string {
 	_, token, _ := strings.Cut(claimID, "-")
 	return token
@@ -284,7 +284,7 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 		}
 		retrying = true
 		for i, slot := range slots {
-			// A pod of release da01937 would register the Node without the labels, so its slot counts as not started.
+			// A pod of release 0.2 would register the Node without the labels, so its slot counts as not started.
 			if len(claim.Labels) > 0 && slot.Claim == nil && slot.Recorder != slot.Address {
 				slots[i].Address = ""
 			}

@@ -6,4 +6,8 @@
 // the node to service after a reboot or a canceled shutdown.
 //
 // Manager.Err is safe for concurrent use. All other state belongs to the goroutine of Manager.Run.
+//
+// # The reserve
+//
+// The last 3 s of the total delay, at most a quarter, are reserved for killing the remaining containers and reporting their exits.
 package node

@@ -19,6 +19,19 @@
 //
 // Each exec closes the file descriptors as an exit does, which is what the connection holder waits for.
 //
-// The supervisor and the candidate are different versions, so the variable TOMBOLO_UPGRADE_STEP and the files are stored formats
-// (docs/compatibility.md).
+// Before the trial, the candidate and the running binary each check the flags, the config file, the policy, the certificates and the
+// credential providers. A kill or a power failure during probation counts as a crash, and the host reverts only if the previous binary
+// accepts the configuration. The CNI plugin is a copy of the running binary, also during a trial, and is replaced when the host next
+// configures the network. The DNS fallback follows at the next repair.
+//
+// # Stored formats
+//
+// The supervisor and the candidate are different versions, so these are stored formats (docs/compatibility.md). All JSON has "version: 1".
+//
+//   - The variable TOMBOLO_UPGRADE_STEP has the new binary's role (check or trial) and the installed path. With another version, the check
+//     fails.
+//   - .tombolo.upgrade, beside the binary, has the candidate (tombolo), the replaced binary (previous) and the last failure (failure.json).
+//     A record of another version is ignored.
+//   - After release 0.3, which ignores both, it also has a new binary's crashes (probation.json) and an interrupted upload
+//     (partial-SHA256). A record of another version reverts nothing.
 package host

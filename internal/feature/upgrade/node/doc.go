@@ -8,4 +8,23 @@
 // once, because a pool stops the node of a host that stays away. Nodes of release 0.3 ignore these phases, apart from their expiry.
 //
 // The package calls the host only after a connection is established and during an upgrade. All state belongs to one goroutine.
+//
+// # Confirmation and transfer
+//
+// The node confirms a binary once that has the right hash, has kept its connection for 10 s and reaches the container runtime. If the
+// runtime reported NetworkReady before the transfer, it must still do so, unless the node process has restarted in between. A restart of
+// the host or its node starts the soak over, and a lost link pauses it.
+//
+// The binary is compressed with gzip. The node adapts its rate to the link's latency, aiming to add at most 100 ms to other calls. An
+// interrupted transfer starts over only if either end runs release 0.3. One that made no progress backs off for 1 minute, doubling up to a
+// day. If a node process crashes during a transfer, the rollout continues within 2 minutes.
+//
+// A host that returns without the binary and without a failure is tried once more, and a restart of its node process resets that count. A
+// host that lies can delay or stop the rollout, but cannot affect which binary another host gets.
+//
+// # Stored formats
+//
+// The Lease's annotation tombolo.dev/host-upgrades has each node's turn or failure, in JSON with version "1". With another version, no
+// upgrade starts. The phases soaking, healthy and unhealthy and the field until were added after release 0.3. So was the ConfigMap with the
+// Lease's name, whose annotations for the limit and the soak time apply instead of the Lease's if the node can get it.
 package node
