@@ -30,7 +30,8 @@ type Balancer struct {
 	open     map[net.Conn]int // the slot that each client connection goes to
 }
 
-func newBalancer(ctx context.Context, address netip.Addr, slots int) (*Balancer, error) {
+// NewBalancer listens on a free port of the address. The caller must close the result.
+func NewBalancer(ctx context.Context, address netip.Addr, slots int) (*Balancer, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", netip.AddrPortFrom(address, 0).String())
 	if err != nil {
 		return nil, fmt.Errorf("starting the load balancer: %w", err)
@@ -92,7 +93,8 @@ func (b *Balancer) Clients(slot int) (clients []netip.Addr) {
 	return clients
 }
 
-func (b *Balancer) setBackend(slot int, address string) {
+// SetBackend sets the address of a slot's pod, as host:port.
+func (b *Balancer) SetBackend(slot int, address string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.backends[slot] = address
@@ -135,7 +137,8 @@ func (b *Balancer) forward(ctx context.Context, client net.Conn) {
 	_, _ = io.Copy(client, io.TeeReader(backend, &b.bytes))
 }
 
-func (b *Balancer) close() {
+// Close closes the listener and every connection.
+func (b *Balancer) Close() {
 	b.cancel()
 	b.listener.Close()
 	b.SetDown(true)

@@ -60,7 +60,7 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=")
 	cmd.Args, cmd.Env = append(cmd.Args, options.NodeArgs...), append(cmd.Environ(), options.NodeEnv...)
 	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)
-	p.pool.Balancer.setBackend(p.Slot, p.LinkAddress())
+	p.pool.Balancer.SetBackend(p.Slot, p.LinkAddress())
 	return err
 }
 

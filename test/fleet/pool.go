@@ -49,7 +49,7 @@ func Start(ctx context.Context, cluster *testbed.Cluster, options Options) (_ *P
 	if err := p.createObjects(ctx); err != nil {
 		return nil, fmt.Errorf("creating the pool's objects: %w", err)
 	}
-	if p.Balancer, err = newBalancer(ctx, cluster.Address(), options.Size); err != nil {
+	if p.Balancer, err = NewBalancer(ctx, cluster.Address(), options.Size); err != nil {
 		return nil, err
 	}
 	for slot := range options.Size {
@@ -73,7 +73,7 @@ func (p *Pool) StartPods(ctx context.Context) error {
 }
 
 // Close stops the load balancer.
-func (p *Pool) Close() { p.Balancer.close() }
+func (p *Pool) Close() { p.Balancer.Close() }
 
 // Slots returns the slots and their claims.
 func (p *Pool) Slots(ctx context.Context) ([]poolstore.Slot, error) {

@@ -53,11 +53,12 @@ func ClusterDNS(cluster *testbed.Cluster) netip.Addr {
 
 // StartClusterNetwork adds the host [Worker] with a kubelet, kube-proxy, and CoreDNS behind the kube-system Service kube-dns. It
 // returns when the node is Ready and the Service resolves names on that host. In a dual-stack cluster, the node's pods are dual stack.
-func StartClusterNetwork(ctx context.Context, cluster *testbed.Cluster) (*Node, error) {
-	return startWorker(ctx, cluster, testbed.HostOptions{Internet: true, DualStack: cluster.DualStack()})
+// args are additional flags of the kubelet.
+func StartClusterNetwork(ctx context.Context, cluster *testbed.Cluster, args ...string) (*Node, error) {
+	return startWorker(ctx, cluster, testbed.HostOptions{Internet: true, DualStack: cluster.DualStack()}, args...)
 }
 
-func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.HostOptions) (*Node, error) {
+func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.HostOptions, args ...string) (*Node, error) {
 	host, err := cluster.AddHost(ctx, Worker, opts)
 	if err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.Hos
 	if err != nil {
 		return nil, fmt.Errorf("starting CoreDNS: %w", err)
 	}
-	n, err := Start(ctx, cluster, host, Kubelet, "", "--cluster-dns="+ClusterDNS(cluster).String())
+	n, err := Start(ctx, cluster, host, Kubelet, "", append(args, "--cluster-dns="+ClusterDNS(cluster).String())...)
 	if err != nil {
 		return nil, err
 	}

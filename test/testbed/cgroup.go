@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -181,7 +182,7 @@ func cgroupsBelow(path string) ([]string, error) {
 
 // killMembers kills the processes in the cgroups and returns how many it found.
 func killMembers(groups []string) int {
-	pids := map[int]bool{}
+	pids := members(groups)
 	for _, g := range groups {
 		// A frozen process does not die: first in v1, then in v2, where one write kills all, forks included.
 		if exists(filepath.Join(g, "freezer.state")) {
@@ -190,6 +191,17 @@ func killMembers(groups []string) int {
 		if exists(filepath.Join(g, "cgroup.kill")) {
 			_ = os.WriteFile(filepath.Join(g, "cgroup.kill"), []byte("1"), 0)
 		}
+	}
+	for _, pid := range pids {
+		_ = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	return len(pids)
+}
+
+// members returns the processes in the cgroups, except this one, in ascending order.
+func members(groups []string) []int {
+	pids := map[int]bool{}
+	for _, g := range groups {
 		data, err := os.ReadFile(filepath.Join(g, "cgroup.procs"))
 		if err != nil {
 			continue
@@ -200,10 +212,7 @@ func killMembers(groups []string) int {
 			}
 		}
 	}
-	for pid := range pids {
-		_ = syscall.Kill(pid, syscall.SIGKILL)
-	}
-	return len(pids)
+	return slices.Sorted(maps.Keys(pids))
 }
 
 // removeCgroups removes cgroups, children first. The kernel may hold one for a moment after its last process has exited.

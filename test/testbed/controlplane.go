@@ -36,11 +36,11 @@ func controlPlane() []string {
 }
 
 func (c *Cluster) startControlPlane(ctx context.Context) error {
-	etcdURL, err := c.startEtcd(ctx)
-	if err != nil {
+	var err error
+	if c.etcdURL, err = c.startEtcd(ctx); err != nil {
 		return err
 	}
-	if err := c.startAPIServer(ctx, etcdURL); err != nil {
+	if err := c.StartAPIServer(ctx); err != nil {
 		return err
 	}
 	if err := c.startManagers(); err != nil {
@@ -79,7 +79,8 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 	return url, c.awaitHTTP(ctx, p, http.DefaultClient, url+"/readyz")
 }
 
-func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
+// StartAPIServer starts kube-apiserver and returns when it is ready. [Start] calls it; call it again only after KillAPIServer.
+func (c *Cluster) StartAPIServer(ctx context.Context) error {
 	serving, kubeletClient, account := c.pair("kube-apiserver"), c.pair("kubelet-client"), c.pair("service-account")
 	frontProxy := c.pair("front-proxy")
 	_, port, err := net.SplitHostPort(strings.TrimPrefix(c.Server(), "https://"))
@@ -88,7 +89,7 @@ func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
 	}
 	address := c.Address().String()
 	flags := []string{
-		"--etcd-servers=" + etcdURL,
+		"--etcd-servers=" + c.etcdURL,
 		// It listens only on the bridge, so that this machine and its hosts reach it, but other networks do not.
 		"--bind-address=" + address, "--advertise-address=" + address, "--secure-port=" + port,
 		"--tls-cert-file=" + serving.cert, "--tls-private-key-file=" + serving.key, "--cert-dir=" + filepath.Join(c.StateDir(), "pki"),
@@ -115,6 +116,16 @@ func (c *Cluster) startAPIServer(ctx context.Context, etcdURL string) error {
 		return err
 	}
 	return c.awaitHTTP(ctx, p, client, c.Server()+"/readyz")
+}
+
+// KillAPIServer sends SIGKILL to kube-apiserver and waits for it to exit.
+func (c *Cluster) KillAPIServer() error {
+	for _, p := range c.store.get().Processes {
+		if p.Name == "kube-apiserver" {
+			return errors.Join(p.kill(), c.store.removeProcess(p))
+		}
+	}
+	return errors.New("kube-apiserver is not running")
 }
 
 // APIServerPID is the process ID of kube-apiserver.

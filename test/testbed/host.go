@@ -185,6 +185,24 @@ func (h *Host) ContainerdSocket() string { return filepath.Join(h.Dir(), "contai
 // EnterScript is the path of a script that runs a command on the host: EnterScript() CMD ARGS...
 func (h *Host) EnterScript() string { return filepath.Join(h.Dir(), "enter") }
 
+// pidFile has the ID of the process that holds the host's namespaces.
+func (h *Host) pidFile() string { return filepath.Join(h.Dir(), "pid") }
+
+// Root is a directory through which the test sees the host's file tree, including the host's mounts.
+func (h *Host) Root() (string, error) {
+	pid, err := os.ReadFile(h.pidFile())
+	if err != nil {
+		return "", fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
+	}
+	return filepath.Join("/proc", strings.TrimSpace(string(pid)), "root"), nil
+}
+
+// PIDs returns the IDs of all processes on the host, including those of its containers, in ascending order.
+func (h *Host) PIDs() ([]int, error) {
+	groups, err := cgroupsBelow(filepath.Join(runCgroup(h.cluster.id), h.name))
+	return members(groups), err
+}
+
 // Changes is a directory with the files that were written to /etc (subdirectory etc) or /var (subdirectory var) on the host.
 func (h *Host) Changes() string { return filepath.Join(h.Dir(), "changes") }
 
@@ -206,7 +224,7 @@ func (h *Host) Exec(ctx context.Context, name string, args ...string) (string, e
 
 // ExecInNetwork is like Exec, but enters only the host's network namespace. It can therefore run iptables and nft for a bare host.
 func (h *Host) ExecInNetwork(ctx context.Context, name string, args ...string) (string, error) {
-	pid, err := os.ReadFile(filepath.Join(h.Dir(), "pid"))
+	pid, err := os.ReadFile(h.pidFile())
 	if err != nil {
 		return "", fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
 	}

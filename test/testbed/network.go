@@ -107,11 +107,20 @@ func (a addresses) extra(n uint32) (netip.Addr, bool) {
 
 // AddAddress gives the test's network namespace another address on the hosts' network, for a process that stands in for a pod.
 func (c *Cluster) AddAddress(ctx context.Context) (netip.Addr, error) {
+	address, err := c.reserveAddress()
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	return address, ip(ctx, fmt.Sprintf("address add %s/32 dev %s", address, bridgeName(c.id)))
+}
+
+// reserveAddress returns the next unused address of extras.
+func (c *Cluster) reserveAddress() (netip.Addr, error) {
 	address, ok := c.addresses().extra(c.extraAddresses.Add(1) - 1)
 	if !ok {
 		return netip.Addr{}, errors.New("adding an address: the testbed has none left")
 	}
-	return address, ip(ctx, fmt.Sprintf("address add %s/32 dev %s", address, bridgeName(c.id)))
+	return address, nil
 }
 
 // Names of links hold at most 15 characters.

@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 )
@@ -28,6 +27,9 @@ type Path struct {
 	hostEnd, clusterEnd   *os.File
 	fromHost, fromCluster *delayLine
 	running               sync.WaitGroup
+
+	addressMu sync.Mutex
+	address   netip.Addr // the last one of ChangeAddress
 }
 
 // AddPath puts a path with the zero profile between the host and the test's network namespace. The seed determines which packets of
@@ -66,7 +68,7 @@ func (h *Host) AddPath(ctx context.Context, seed uint64) (*Path, error) {
 
 // connect moves one device to the host, and routes the traffic through both.
 func (p *Path) connect(ctx context.Context) error {
-	pid, err := os.ReadFile(filepath.Join(p.host.Dir(), "pid"))
+	pid, err := os.ReadFile(p.host.pidFile())
 	if err != nil {
 		return err
 	}
@@ -105,6 +107,35 @@ func (p *Path) SetCongestionControl(ctx context.Context, algorithm string) error
 		}
 	}
 	return ip(ctx, route(netip.PrefixFrom(host, 32), p.clusterEnd, cluster.Address()))
+}
+
+// ChangeAddress gives the host a new source address for its traffic to [Cluster.Address], as a renewed DHCP lease does. The connections
+// from the address of the previous call lose their packets without a reset. The host's LAN address does not change.
+func (p *Path) ChangeAddress(ctx context.Context) error {
+	p.addressMu.Lock()
+	defer p.addressMu.Unlock()
+	cluster := p.host.cluster
+	address, err := cluster.reserveAddress()
+	if err != nil {
+		return err
+	}
+	if err := ip(ctx, fmt.Sprintf("route add %s dev %s src %s", address, p.clusterEnd.Name(), cluster.Address())); err != nil {
+		return err
+	}
+	commands := []string{
+		fmt.Sprintf("address add %s/32 dev %s", address, p.hostEnd.Name()),
+		fmt.Sprintf("route replace %s dev %s src %s", cluster.Address(), p.hostEnd.Name(), address),
+	}
+	if p.address.IsValid() {
+		commands = append(commands, fmt.Sprintf("address delete %s/32 dev %s", p.address, p.hostEnd.Name()))
+	}
+	p.address = address
+	for _, command := range commands {
+		if err := p.ipOnHost(ctx, command); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Bytes returns the total size of the packets that have arrived, in both directions.

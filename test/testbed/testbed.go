@@ -59,7 +59,8 @@ type Cluster struct {
 	hostsMu sync.Mutex
 	hosts   map[string]*Host
 
-	extraAddresses atomic.Uint32 // how many AddAddress has added
+	etcdURL        string        // set by Start
+	extraAddresses atomic.Uint32 // how many reserveAddress has returned
 
 	internetMu sync.Mutex // held while the internet starts
 
