@@ -94,7 +94,7 @@ test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suit
 # e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
-test-full: verify lint compat unit fuzz e2e e2e-vm drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit fuzz e2e e2e-vm soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
@@ -144,6 +144,12 @@ e2e e2e-quick:
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes an hour on two cores
 	@$(PARTS) build unit testbed network vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 120m $(ARGS) ./test/vm
+
+.PHONY: soak
+soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
+	@$(PARTS) build unit testbed network compare
+	@$(PARTS) system e2fsprogs nftables
+	$(WITH_PARTS) go run ./test/soak -seed $(or $(SEED),1) -duration $(or $(DURATION),20m) $(ARGS)
 
 .PHONY: drivers
 drivers: AWS_TOOLS = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/aws

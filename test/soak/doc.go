@@ -1,0 +1,31 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Command soak runs the whole product on real parts under random faults, and checks its invariants: make soak SEED=1 DURATION=20m.
+//
+// The chart runs the gateway, the approver, the persistent pool "edge" with two hosts in one site, and the autoscaled pool "burst". Each
+// host has an emulated WAN and a disk of its own. The pods run the command in the directory workload.
+//
+// # Phases
+//
+//  1. Warm-up: release 0.3 is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, and
+//     the state of the hosts and the usage of the processes become the baseline.
+//  2. Faults: the workloads run again for the duration, while two lanes inject the faults that the seed determines. The last third of the
+//     duration restarts none of Tombolo's processes, so that leaks can accumulate.
+//  3. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.
+//
+// The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
+// need several runs. A failure prints the seed, the timeline and the directory of the logs, which also has the containers' journal.
+//
+// The run stands in for an operator in one respect: it requests a retry of a failed host upgrade, because a host takes three kills of a
+// new binary for crashes and reverts it.
+//
+// # Flags
+//
+// -sabotage tests the checks: it breaks each of them on purpose, and succeeds only if each one fails. -hold keeps the testbed after a
+// failure until the command is interrupted. Pass both in ARGS.
+//
+// # Concurrency
+//
+// The two lanes, the load, the cloud and the pod watch run at once. Each type states whether it is safe for concurrent use.
+package main

@@ -1,0 +1,142 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// errNoTarget means that a fault had nothing to act on, such as a process that was not running.
+var errNoTarget = errors.New("no target")
+
+// injectFaults runs the lanes, and returns when their last faults have ended and the duration has passed.
+func (r *run) injectFaults(ctx context.Context) error {
+	begin := time.Now()
+	group, ctx := errgroup.WithContext(ctx)
+	for _, lane := range plan(r.seed, r.duration) {
+		group.Go(func() error {
+			for _, f := range lane {
+				if !sleep(ctx, f.at-time.Since(begin)) {
+					return ctx.Err()
+				}
+				switch err := r.inject(ctx, f); {
+				case errors.Is(err, errNoTarget):
+					r.report.logf("skipped: %s %s has no target", f.kind, f.role)
+				case err != nil:
+					return fmt.Errorf("injecting the fault %q: %w", f.kind, err)
+				default:
+					r.faults.Add(1)
+				}
+			}
+			sleep(ctx, r.duration-time.Since(begin))
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// inject returns when the fault has ended.
+func (r *run) inject(ctx context.Context, f fault) error {
+	// last announces the fault, and waits for its length.
+	last := func(target string) {
+		r.report.logf("fault: %s of %s, for %s", f.kind, target, f.length)
+		sleep(ctx, f.length)
+	}
+	switch f.kind {
+	case faultKill, faultStop:
+		return r.signal(f, last)
+	case faultAPIServer:
+		if !r.control.TryLock() {
+			return errNoTarget
+		}
+		defer r.control.Unlock()
+		if err := r.cluster.KillAPIServer(); err != nil {
+			return err
+		}
+		last("the cluster")
+		return r.cluster.StartAPIServer(ctx)
+	case faultDriver:
+		r.cloud.failing.Add(1)
+		defer r.cloud.failing.Add(-1)
+		last("the pool " + burstPool)
+		return nil
+	case faultRollback:
+		return r.rollBackAndUpgrade(ctx)
+	default:
+		return r.injectOnHost(ctx, f, last)
+	}
+}
+
+func (r *run) injectOnHost(ctx context.Context, f fault, last func(target string)) error {
+	// The edge hosts carry most of the workloads, so they count twice.
+	machines := append(r.machines(), r.edge...)
+	m := machines[f.choice%len(machines)]
+	wait := func() { last(m.String()) }
+	switch f.kind {
+	case faultContainerd:
+		return m.restartContainerd(ctx, wait)
+	case faultCut:
+		return m.cutLink(wait)
+	case faultAddress:
+		return m.changeAddress(ctx, wait)
+	case faultFullDisk:
+		return m.fillDisk(wait)
+	case faultPowerLoss:
+		return m.losePower(ctx, wait)
+	default:
+		return fmt.Errorf("the fault %q is unknown", f.kind)
+	}
+}
+
+func (r *run) signal(f fault, last func(target string)) error {
+	candidates, err := r.processes(f.role)
+	if err != nil {
+		return err
+	}
+	if len(candidates) == 0 {
+		return errNoTarget
+	}
+	p := candidates[f.choice%len(candidates)]
+	signal := syscall.SIGKILL
+	if f.kind == faultStop {
+		signal = syscall.SIGSTOP
+	}
+	// The handle refers to the process even if its ID is reused during the fault.
+	handle, err := os.FindProcess(p.pid)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = handle.Release() }()
+	if handle.Signal(signal) != nil {
+		return errNoTarget
+	}
+	last(p.name)
+	if err := handle.Signal(syscall.SIGCONT); !errors.Is(err, os.ErrProcessDone) {
+		return err
+	}
+	return nil
+}
+
+// rollBackAndUpgrade upgrades again as soon as the edge hosts have followed the rollback. The other lane's faults may keep them from it.
+func (r *run) rollBackAndUpgrade(ctx context.Context) error {
+	r.control.Lock()
+	defer r.control.Unlock()
+	r.report.logf("fault: helm rollback to 0.3")
+	if err := r.release.rollBack(ctx); err != nil {
+		return err
+	}
+	if err := await(ctx, rollbackLength, func() error { return r.edgeNodesSettled(ctx) }); err != nil {
+		r.report.logf("the rollback is incomplete: %s", strings.ReplaceAll(err.Error(), "\n", "; "))
+	}
+	r.report.logf("fault: helm upgrade from 0.3")
+	return r.release.upgrade(ctx)
+}

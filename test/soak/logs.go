@@ -1,0 +1,65 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// keepPodLogs links the logs of the worker's containers into the log directory, before the kubelet removes them.
+func (r *run) keepPodLogs() {
+	files, _ := filepath.Glob(filepath.Join(r.worker.Dir(), "pod-logs", "*", "*", "*.log")) // the pattern is valid
+	for _, file := range files {
+		pod, container := filepath.Base(filepath.Dir(filepath.Dir(file))), filepath.Base(filepath.Dir(file))
+		// The link exists already, or the file is gone.
+		_ = os.Link(file, filepath.Join(r.cluster.LogDir(), strings.Join([]string{"pod", pod, container, filepath.Base(file)}, "_")))
+	}
+}
+
+// dumpCluster appends the cluster's objects and events to files in the log directory.
+func (r *run) dumpCluster(ctx context.Context) error {
+	var all error
+	for name, args := range map[string][]string{
+		"objects.yaml": {"get", "nodes,pods,leases,configmaps,endpointslices", "--all-namespaces", "--output=yaml"},
+		"events.txt": {"get", "events", "--all-namespaces", "--sort-by=.metadata.creationTimestamp",
+			"--output=custom-columns=FIRST:.metadata.creationTimestamp,LAST:.lastTimestamp,OBJECT:.involvedObject.name,REASON:.reason,MESSAGE:.message"},
+	} {
+		file, err := os.OpenFile(filepath.Join(r.cluster.LogDir(), name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+		if err != nil {
+			return err
+		}
+		cmd := r.cluster.KubectlCommand(ctx, args...)
+		cmd.Stdout = file
+		all = errors.Join(all, cmd.Run(), file.Close())
+	}
+	return all
+}
+
+// checkSecrecy searches the logs, the events and the raw disks, including their free blocks, for the Secret's value.
+func (r *run) checkSecrecy(ctx context.Context) error {
+	if err := r.dumpCluster(ctx); err != nil {
+		return err
+	}
+	places := []string{r.cluster.LogDir()}
+	for _, m := range r.edge {
+		if _, err := m.host.Exec(ctx, "sync", "-f", m.disk.path()); err != nil {
+			return err
+		}
+		places = append(places, m.disk.image())
+	}
+	out, err := exec.CommandContext(ctx, "grep", append([]string{"--recursive", "--files-with-matches", "--fixed-strings", r.secret}, places...)...).Output()
+	for file := range strings.FieldsSeq(string(out)) {
+		r.report.add(violated(checkSecret, "%s contains the Secret", file))
+	}
+	if exit := (*exec.ExitError)(nil); err == nil || errors.As(err, &exit) && exit.ExitCode() == 1 { // 1 means no match
+		return nil
+	}
+	return fmt.Errorf("searching for the Secret: %w", err)
+}

@@ -1,0 +1,110 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// during runs a fault of a running machine: begin, wait and end. The other lane may act during wait, and the cloud may remove the machine.
+func (m *machine) during(begin func() error, wait func(), end func() error) error {
+	m.mu.Lock()
+	err := errNoTarget
+	if m.path != nil {
+		err = begin()
+	}
+	m.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	wait()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.removed {
+		return nil
+	}
+	return end()
+}
+
+func (m *machine) cutLink(wait func()) error {
+	add := func(cuts int) func() error {
+		return func() error {
+			m.cuts += cuts
+			m.applyProfile()
+			return nil
+		}
+	}
+	return m.during(add(1), wait, add(-1))
+}
+
+func (m *machine) changeAddress(ctx context.Context, wait func()) error {
+	return m.during(func() error { return m.path.ChangeAddress(ctx) }, wait, func() error { return nil })
+}
+
+func (m *machine) restartContainerd(ctx context.Context, wait func()) error {
+	return m.during(func() error {
+		if m.containerdDown {
+			return errNoTarget
+		}
+		m.containerdDown = true
+		return m.host.KillContainerd()
+	}, wait, func() error {
+		m.containerdDown = false
+		if m.path == nil {
+			return nil // the boot starts it
+		}
+		return m.host.StartContainerd(ctx)
+	})
+}
+
+func (m *machine) fillDisk(wait func()) error {
+	from := time.Now()
+	return m.during(func() error {
+		if m.diskFull {
+			return errNoTarget
+		}
+		m.diskFull = true
+		return m.disk.fill()
+	}, wait, func() error {
+		m.diskFull = false
+		m.disruptions.fullDisks = append(m.disruptions.fullDisks, period{from, time.Now()})
+		if m.path == nil {
+			return nil // the boot frees it
+		}
+		return m.disk.free()
+	})
+}
+
+func (m *machine) losePower(ctx context.Context, wait func()) error {
+	return m.during(func() error {
+		from := time.Now()
+		defer func() { m.disruptions.powerLosses = append(m.disruptions.powerLosses, period{from, time.Now()}) }()
+		return m.disk.losePower(func() error { return errors.Join(m.detach(), m.host.PowerOff(ctx)) })
+	}, wait, func() error { return m.boot(ctx) })
+}
+
+// boot starts a machine after a power loss. The other lane's fault continues.
+func (m *machine) boot(ctx context.Context) error {
+	if err := m.disk.awaitDetached(ctx); err != nil {
+		return err
+	}
+	if err := m.host.PowerOn(ctx); err != nil {
+		return err
+	}
+	if err := m.attach(ctx); err != nil {
+		return err
+	}
+	if !m.diskFull {
+		if err := m.disk.free(); err != nil {
+			return err
+		}
+	}
+	m.startService()
+	if m.containerdDown {
+		return nil
+	}
+	return m.host.StartContainerd(ctx)
+}

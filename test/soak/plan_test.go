@@ -1,0 +1,46 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"reflect"
+	"testing"
+	"time"
+)
+
+func TestPlanDependsOnlyOnTheSeed(t *testing.T) {
+	first := plan(1, time.Hour)
+	if !reflect.DeepEqual(first, plan(1, time.Hour)) {
+		t.Error("one seed gives two plans")
+	}
+	if reflect.DeepEqual(first, plan(2, time.Hour)) {
+		t.Error("two seeds give one plan")
+	}
+}
+
+func TestPlanOfTwentyMinutesHasEveryFault(t *testing.T) {
+	const duration = 20 * time.Minute
+	for seed := range uint64(100) {
+		counts := map[card]int{}
+		for _, lane := range plan(seed, duration) {
+			var free time.Duration
+			for _, f := range lane {
+				c := card{kind: f.kind, role: f.role}
+				counts[c]++
+				if f.at < free || f.at+f.length > duration {
+					t.Errorf("seed %d: %+v overlaps its predecessor or the end", seed, f)
+				}
+				if c.restarts() && f.at >= duration*2/3 {
+					t.Errorf("seed %d: %+v restarts a process in the last third", seed, f)
+				}
+				free = f.at + f.length
+			}
+		}
+		for _, c := range append(deck(), card{kind: faultRollback}) {
+			if counts[card{kind: c.kind, role: c.role}] == 0 {
+				t.Errorf("seed %d: the plan lacks %s %s", seed, c.kind, c.role)
+			}
+		}
+	}
+}

@@ -1,0 +1,203 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"text/template"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/fleet"
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/released"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	releaseName      = "soak"
+	releaseNamespace = "tombolo"
+	edgePool         = "edge"
+	burstPool        = "burst"
+	poolSize         = 2
+	linkPort         = 8470
+	workloadImage    = "tombolo.test/soak-workload:1"
+)
+
+//go:embed values.yaml
+var valuesText string
+
+var printedToken = regexp.MustCompile(`\S+@\S+`)
+
+// A version is one build of Tombolo. Its name is what the binary reports, and the tag of its image.
+type version struct{ name, binary, chart string }
+
+// A release is the Helm release, with the load balancers of its pools. Only installed is safe for concurrent use.
+type release struct {
+	cluster         *testbed.Cluster
+	dir             string
+	old, current    version
+	workloadArchive string
+	cloudURL        string
+	balancers       map[string]*fleet.Balancer // by pool
+
+	rolledForward atomic.Bool
+}
+
+// buildRelease builds the binaries and their images, and imports the images on the worker. The working directory must be the repository.
+func buildRelease(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host) (*release, error) {
+	dir := filepath.Join(cluster.StateDir(), "release")
+	r := &release{
+		cluster: cluster, dir: dir, workloadArchive: filepath.Join(dir, "workload.tar"), balancers: map[string]*fleet.Balancer{},
+		old:     version{name: "released-" + released.Commit, chart: filepath.Join(dir, "old", "charts", "tombolo")},
+		current: version{name: "soak", binary: filepath.Join(dir, "tombolo"), chart: filepath.Join("charts", "tombolo")},
+	}
+	cache, err := testbed.CacheDir()
+	if err != nil {
+		return nil, err
+	}
+	if r.old.binary, err = released.Build(ctx, ".", released.Commit, cache); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "old"), 0o755), released.Extract(ctx, ".", released.Commit, filepath.Join(dir, "old"))); err != nil {
+		return nil, err
+	}
+	build := exec.CommandContext(ctx, "go", "build", "-o", dir+"/", "-ldflags=-s -w -X main.version="+r.current.name, "./cmd/tombolo", "./test/soak/workload")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("building the binaries: %w\n%s", err, out)
+	}
+	workload := images.Image{
+		Names:  []string{workloadImage},
+		Layers: []images.Layer{{{Path: "/workload", Source: filepath.Join(dir, "workload")}, {Path: "/etcd", Source: filepath.Join(cluster.Bin(), "etcd")}}},
+	}
+	all := filepath.Join(dir, "all.tar")
+	if err := errors.Join(writeArchive(r.workloadArchive, workload), writeArchive(all, workload, r.old.image(), r.current.image())); err != nil {
+		return nil, err
+	}
+	return r, worker.ImportImages(ctx, all)
+}
+
+func (v version) image() images.Image {
+	const path = "/usr/local/bin/tombolo"
+	return images.Image{
+		Names:    []string{"ghcr.io/tombolo-dev/tombolo:" + v.name},
+		Layers:   []images.Layer{{{Path: path, Source: v.binary}}},
+		Settings: images.Settings{User: "65532:65532", Entrypoint: []string{path}, Env: []string{"PATH=" + filepath.Dir(path)}},
+	}
+}
+
+func writeArchive(name string, all ...images.Image) error {
+	file, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(images.Write(file, all...), file.Close())
+}
+
+// installed returns the version of the last Helm operation.
+func (r *release) installed() version {
+	if r.rolledForward.Load() {
+		return r.current
+	}
+	return r.old
+}
+
+// install installs the old version. The caller must close the release.
+func (r *release) install(ctx context.Context, cloudURL string) (err error) {
+	r.cloudURL = cloudURL
+	for _, pool := range []string{edgePool, burstPool} {
+		balancer, err := fleet.NewBalancer(ctx, r.cluster.Address(), 1)
+		if err != nil {
+			return err
+		}
+		r.balancers[pool] = balancer
+	}
+	if err := r.apply(ctx, r.old, "install", "--create-namespace"); err != nil {
+		return err
+	}
+	for pool, balancer := range r.balancers {
+		service, err := r.cluster.Client().CoreV1().Services(releaseNamespace).Get(ctx, objectName(pool)+"-link", metav1.GetOptions{})
+		if err != nil {
+			return err
+		}
+		balancer.SetBackend(0, fmt.Sprintf("%s:%d", service.Spec.ClusterIP, linkPort))
+	}
+	return nil
+}
+
+func (r *release) close() {
+	for _, balancer := range r.balancers {
+		balancer.Close()
+	}
+}
+
+func (r *release) upgrade(ctx context.Context) error {
+	r.rolledForward.Store(true)
+	return r.apply(ctx, r.current, "upgrade")
+}
+
+func (r *release) rollBack(ctx context.Context) error {
+	r.rolledForward.Store(false)
+	return r.helm(ctx, "rollback", releaseName, "1")
+}
+
+func (r *release) apply(ctx context.Context, v version, command string, flags ...string) error {
+	values, err := render(valuesText, struct {
+		Tag, EdgeEndpoint, BurstEndpoint, Cloud, Driver, DriverImage string
+		Size                                                         int
+		Current                                                      bool
+	}{
+		Tag: v.name, EdgeEndpoint: r.balancers[edgePool].Address(), BurstEndpoint: r.balancers[burstPool].Address(),
+		Cloud: r.cloudURL, Driver: cloudDriver, DriverImage: images.Busybox, Size: poolSize, Current: v == r.current,
+	})
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(r.dir, "values.yaml")
+	if err := os.WriteFile(file, []byte(values), 0o644); err != nil {
+		return err
+	}
+	return r.helm(ctx, append([]string{command, releaseName, v.chart, "--values", file}, flags...)...)
+}
+
+func (r *release) helm(ctx context.Context, args ...string) error {
+	_, err := chart.Helm(ctx, append(args, "--namespace", releaseNamespace, "--kubeconfig", r.cluster.Kubeconfig())...)
+	return err
+}
+
+// edgeInvitation creates a token of the edge pool, as soon as the pool's pods run.
+func (r *release) edgeInvitation(ctx context.Context) (invitation string, err error) {
+	endpoint := r.balancers[edgePool].Address()
+	err = await(ctx, convergenceLimit, func() error {
+		out, err := r.cluster.Kubectl(ctx, "exec", "--namespace", releaseNamespace, "statefulset/"+objectName(edgePool), "--",
+			"tombolo", "token", "create", "--endpoint", endpoint)
+		invitation = strings.Trim(printedToken.FindString(out), "'")
+		return err
+	})
+	return invitation, err
+}
+
+// objectName is the name of a pool's StatefulSet.
+func objectName(pool string) string { return releaseName + "-tombolo-" + pool }
+
+func render[T any](text string, data T) (string, error) {
+	parsed, err := template.New("").Parse(text)
+	if err != nil {
+		return "", err
+	}
+	var out strings.Builder
+	err = parsed.Execute(&out, data)
+	return out.String(), err
+}

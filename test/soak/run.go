@@ -1,0 +1,249 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/soak/journal"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// kubeletDropIn keeps the kubelet's backoff after repeated kills of a pod from dominating the time to converge.
+const kubeletDropIn = `apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+crashLoopBackOff: {maxContainerRestartPeriod: 10s}
+`
+
+// A run is one soak test. Its fields do not change while faults are injected.
+type run struct {
+	options
+	cluster *testbed.Cluster
+	client  kubernetes.Interface
+	report  *report
+
+	worker  *testbed.Host
+	edge    []*machine // by slot
+	release *release
+	cloud   *cloud
+	journal journal.Dir
+	history *history
+	secret  string
+	// namespace has the current workloads.
+	namespace string
+	// limit is how long a check waits for its condition.
+	limit time.Duration
+
+	// control keeps a restart of the API server apart from Helm, which does not retry.
+	control sync.Mutex
+	faults  atomic.Int64
+}
+
+// A baseline is the state after the warm-up.
+type baseline struct {
+	hosts     map[*machine]inventory
+	processes map[string]usage
+	// nodeUIDs lists the UIDs of the edge Nodes.
+	nodeUIDs string
+}
+
+// execute runs all phases, and returns the violations as an error.
+func (r *run) execute(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var background sync.WaitGroup
+	defer r.close(context.WithoutCancel(ctx))
+	defer background.Wait()
+	defer cancel()
+
+	err := r.setUp(ctx)
+	if r.worker != nil {
+		background.Go(func() { every(ctx, pollInterval, r.keepPodLogs) })
+	}
+	if err == nil {
+		background.Go(func() { every(ctx, 5*pollInterval, func() { r.retryFailedUpgrades(ctx) }) })
+		err = r.runPhases(ctx)
+	}
+	if err != nil && ctx.Err() == nil {
+		err = errors.Join(err, r.dumpCluster(ctx))
+		if r.hold {
+			r.report.logf("%v\nholding the testbed: KUBECONFIG=%s", err, r.cluster.Kubeconfig())
+			<-ctx.Done()
+		}
+	}
+	return err
+}
+
+func (r *run) runPhases(ctx context.Context) error {
+	base, err := r.warmUp(ctx)
+	if err := errors.Join(err, r.report.err()); err != nil {
+		return fmt.Errorf("warming up: %w", err)
+	}
+	begin := time.Now()
+	if err := r.startWorkloads(ctx, "main"); err != nil {
+		return err
+	}
+	if r.sabotage {
+		return r.runSabotage(ctx, base, begin)
+	}
+	r.report.logf("injecting faults for %s", r.duration)
+	if err := r.underLoad(ctx, r.injectFaults); err != nil {
+		return errors.Join(err, r.report.err())
+	}
+	r.report.logf("the faults have ended")
+	if r.checkConvergence(ctx) {
+		if err = r.finishWorkloads(ctx, begin); err == nil {
+			err = r.checkBaseline(ctx, base)
+		}
+	}
+	if err := errors.Join(err, r.checkContainers(), r.report.err()); err != nil {
+		return err
+	}
+	return r.summarize(begin)
+}
+
+func (r *run) setUp(ctx context.Context) (err error) {
+	r.limit, r.secret = convergenceLimit, rand.Text()
+	r.journal = journal.Dir(filepath.Join(r.cluster.LogDir(), "journal"))
+	dropIns := filepath.Join(r.cluster.StateDir(), "kubelet.conf.d")
+	err = errors.Join(os.Mkdir(string(r.journal), 0o755), os.Mkdir(dropIns, 0o755),
+		os.WriteFile(filepath.Join(dropIns, "soak.conf"), []byte(kubeletDropIn), 0o644))
+	if err != nil {
+		return err
+	}
+	worker, err := nodes.StartClusterNetwork(ctx, r.cluster, "--config-dir="+dropIns)
+	if err != nil {
+		return err
+	}
+	r.worker = worker.Host
+	// The load balancers forward to ClusterIPs.
+	if err := r.cluster.AddRoute(ctx, r.cluster.ServiceCIDR(), r.worker); err != nil {
+		return err
+	}
+	if r.history, err = watchPods(ctx, r.client, r.journal, r.report); err != nil {
+		return err
+	}
+	if r.release, err = buildRelease(ctx, r.cluster, r.worker); err != nil {
+		return err
+	}
+	if r.cloud, err = startCloud(r); err != nil {
+		return err
+	}
+	r.report.logf("installing 0.3")
+	if err := r.release.install(ctx, r.cloud.url); err != nil {
+		return err
+	}
+	return r.joinEdgeHosts(ctx)
+}
+
+func (r *run) joinEdgeHosts(ctx context.Context) error {
+	invitation, err := r.release.edgeInvitation(ctx)
+	if err != nil {
+		return err
+	}
+	lan := netip.PrefixFrom(r.cluster.Address(), 24).Masked()
+	for i := range poolSize {
+		m, err := r.addMachine(ctx, fmt.Sprint("site-", i), invitation, "--offline-max=24h", "--allow-upgrades", "--site-cidr="+lan.String())
+		if err != nil {
+			return err
+		}
+		r.edge = append(r.edge, m)
+		if err := m.addOwnerFiles(ctx); err != nil {
+			return err
+		}
+	}
+	slices.SortFunc(r.edge, func(a, b *machine) int { return strings.Compare(a.node, b.node) })
+	return await(ctx, r.limit, func() error { return r.edgeNodesSettled(ctx) })
+}
+
+// close stops the run's own goroutines. The testbed removes everything else.
+func (r *run) close(ctx context.Context) {
+	if r.cloud != nil {
+		r.cloud.close()
+	}
+	for _, m := range r.edge {
+		if err := m.remove(ctx); err != nil {
+			r.report.logf("%v", err)
+		}
+	}
+	if r.release != nil {
+		r.release.close()
+	}
+}
+
+// machines returns the machines that exist.
+func (r *run) machines() []*machine { return slices.Concat(r.edge, r.cloud.machines()) }
+
+// warmUp upgrades from 0.3 under load. The load continues on the new processes, so that the baseline includes their caches.
+func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
+	begin := time.Now()
+	if err := r.createWorkloads(ctx, "warm-up"); err != nil {
+		return base, err
+	}
+	if err := await(ctx, r.limit, r.trafficFlows); err != nil {
+		return base, err
+	}
+	r.report.logf("upgrading from 0.3")
+	err = r.underLoad(ctx, func(ctx context.Context) error {
+		if err := r.release.upgrade(ctx); err != nil {
+			return err
+		}
+		// The hosts upgrade one after the other.
+		return await(ctx, poolSize*r.limit, func() error { return r.edgeNodesSettled(ctx) })
+	})
+	if err != nil || !r.checkConvergence(ctx) {
+		return base, err
+	}
+	if err := r.finishWorkloads(ctx, begin); err != nil {
+		return base, err
+	}
+	r.require(ctx, checkMachines, func() error { return r.noMachinesLeft(ctx) })
+	base.hosts = r.checkHosts(ctx, nil)
+	if base.nodeUIDs, err = r.edgeNodeUIDs(ctx); err != nil {
+		return base, err
+	}
+	err = await(ctx, r.limit, func() (err error) {
+		base.processes, err = r.measureUsage(ctx)
+		return err
+	})
+	return base, errors.Join(err, r.checkContainers())
+}
+
+func (r *run) startWorkloads(ctx context.Context, namespace string) error {
+	if err := r.createWorkloads(ctx, namespace); err != nil {
+		return err
+	}
+	return await(ctx, r.limit, func() error { return r.converged(ctx) })
+}
+
+// summarize prints what a successful run has covered since begin.
+func (r *run) summarize(begin time.Time) error {
+	events, err := r.journal.Events()
+	if err != nil {
+		return err
+	}
+	pods, counts := map[string]bool{}, map[journal.Kind]int64{}
+	for _, e := range events {
+		if e.Time.After(begin) {
+			pods[e.UID] = true
+			counts[e.Kind] += e.Count
+		}
+	}
+	r.report.logf("PASS seed %d: %d faults, %d pods, %d requests, %d acknowledged writes, %d MiB verified",
+		r.seed, r.faults.Load(), len(pods), counts[journal.Served], counts[journal.Written], counts[journal.Echoed]>>20)
+	return nil
+}

@@ -1,0 +1,117 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/soak/journal"
+)
+
+const (
+	// sabotageLimit replaces the convergence limit, because most checks wait in vain.
+	sabotageLimit = 45 * time.Second
+	// idleConnections each cost their server a goroutine, a file descriptor and two buffers.
+	idleConnections = 900
+
+	// breakContainers starts the main process of pod $0 a second time, and stops its container without the node.
+	breakContainers = `id=$(crictl ps --quiet --label "io.kubernetes.pod.name=$0")
+! crictl exec "$id" /workload serve
+crictl stop --timeout 5 "$id"`
+	// breakDisk writes the Secret $1 to the disk $0, and removes a file of the owner.
+	breakDisk = `echo "$1" >"$0/leaked"; rm ` + ownerLog
+	// leaveObjects leaves a mount, a cgroup, a rule and a route.
+	leaveObjects = `mount -t tmpfs left /mnt
+mkdir "$(dirname "$(find /sys/fs/cgroup -maxdepth 2 -name kubepods | head -n 1)")/pod-left"
+ip rule add to 192.0.2.1 table 101
+ip route add blackhole 192.0.2.1 table 101`
+)
+
+// runSabotage breaks every check on the real parts, and returns nil if every check fails. The workloads were created at begin.
+func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) error {
+	r.report.logf("sabotaging")
+	if err := r.sabotagePods(ctx); err != nil {
+		return err
+	}
+	r.limit = sabotageLimit
+	// The link is down when the checks expect it to be up.
+	var err error
+	cutErr := r.edge[0].cutLink(func() {
+		r.checkConvergence(ctx)
+		err = r.checkPodStarts(ctx)
+	})
+	if err := errors.Join(err, cutErr, r.checkDatabase(ctx, begin), r.checkSecrecy(ctx)); err != nil {
+		return err
+	}
+	// The driver cannot delete the idle machine.
+	r.cloud.failing.Add(1)
+	if err := r.deleteWorkloads(ctx); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if err := r.sabotageHost(ctx, r.edge[1]); err != nil {
+		return err
+	}
+	if err := errors.Join(r.checkBaseline(ctx, base), r.checkContainers(), r.report.requireAllFailed()); err != nil {
+		return err
+	}
+	r.report.logf("PASS: each of the %d checks has failed", len(allChecks))
+	return nil
+}
+
+func (r *run) sabotagePods(ctx context.Context) error {
+	kubectl := func(args ...string) error {
+		return errorOf(r.cluster.Kubectl(ctx, append(args, "--namespace", r.namespace)...))
+	}
+	host, disk := r.edge[1].host, r.edge[1].disk
+	corrupt := filepath.Join(string(r.journal), journal.CorruptFile)
+	err := errors.Join(
+		os.WriteFile(corrupt, nil, 0o644),
+		errorOf(host.Exec(ctx, "sh", "-ec", breakContainers, sentinel(1))),
+		errorOf(host.Exec(ctx, "sh", "-ec", breakDisk, disk.path(), r.secret)),
+		kubectl("delete", "pod", sentinel(0), "--force"),
+		// The database restarts without its data.
+		errorOf(host.Exec(ctx, "sh", "-ec", `rm -r "$0"/tombolo/pods/*/volumes/*/extra/etcd
+crictl stop "$(crictl ps --quiet --label "io.kubernetes.pod.name=$1")"`, disk.path(), appDatabase)),
+	)
+	if err != nil {
+		return err
+	}
+	// The patch succeeds once the stopped container has restarted.
+	err = await(ctx, r.limit, func() error {
+		const count = "/status/containerStatuses/0/restartCount"
+		return kubectl("patch", "pod", sentinel(1), "--subresource=status", "--type=json",
+			fmt.Sprintf(`--patch=[{"op": "test", "path": %q, "value": 1}, {"op": "replace", "path": %[1]q, "value": 0}]`, count))
+	})
+	return errors.Join(err, os.Remove(corrupt))
+}
+
+// sabotageHost leaves objects on a host, and holds connections to its process until the context ends.
+func (r *run) sabotageHost(ctx context.Context, m *machine) error {
+	if _, err := m.host.Exec(ctx, "sh", "-ec", leaveObjects); err != nil {
+		return err
+	}
+	for range idleConnections {
+		go holdConnection(ctx, netip.AddrPortFrom(m.host.Address(), metricsPort))
+	}
+	return nil
+}
+
+// holdConnection sends a request every few seconds, so that the server keeps the connection.
+func holdConnection(ctx context.Context, server netip.AddrPort) {
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", server.String())
+	if err != nil {
+		return // the checks then miss the sabotage
+	}
+	defer conn.Close()
+	every(ctx, 30*time.Second, func() { fmt.Fprint(conn, "GET / HTTP/1.1\r\nHost: soak\r\n\r\n") })
+}
