@@ -11,6 +11,10 @@ func (b Block) Key() Key { return Key{b.File, b.First()} }
 
 const (
 	readme      = "README.md"
+	backup      = "docs/backup.md"
+	gitOps      = "docs/gitops.md"
+	uninstall   = "docs/uninstall.md"
+	taskPages   = "TestTaskPages"
 	burstGuide  = "docs/burst.md"
 	chartGuide  = "charts/tombolo/README.md"
 	checkGuide  = "docs/check.md"
@@ -36,6 +40,24 @@ const (
 func Run() map[Key]string {
 	return map[Key]string{
 		{readme, "make demo"}: demo,
+
+		{gitOps, "helm install shore charts/tombolo --namespace tombolo --values pool.yaml --dry-run=client | sed -n '/^NOTES:/,$p'"}: taskPages,
+		{gitOps, `helm template shore charts/tombolo --namespace tombolo --values pool.yaml --no-hooks \`}:                            taskPages,
+		{gitOps, "kubectl create namespace tombolo"}:                   taskPages,
+		{gitOps, "kubectl diff --server-side --filename tombolo.yaml"}: taskPages,
+
+		{backup, "umask 077"}: taskPages,
+		{backup, "kubectl -n tombolo scale statefulset,deployment -l tombolo.dev/pool=burst --replicas 0"}: taskPages,
+		{backup, "kubectl create namespace tombolo"}:                                                       taskPages,
+		{backup, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token list"}:          taskPages,
+		{backup, "helm upgrade shore charts/tombolo --namespace tombolo --values pool.yaml --wait"}:        taskPages,
+
+		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}:  taskPages,
+		{uninstall, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --all"}: taskPages,
+		{uninstall, "helm uninstall shore --namespace tombolo"}:                                              taskPages,
+		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                                taskPages,
+		{uninstall, "kubectl delete namespace tombolo"}:                                                      taskPages,
+		{uninstall, "tombolo host reset --force"}:                                                            taskPages,
 
 		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=0.1.0`}:                         tutorialVM,
 		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version 0.1.0 \`}: tutorialVM,
@@ -141,6 +163,8 @@ func NotRun() map[Key]string {
 
 		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
 		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",
+
+		{uninstall, "tombolo host uninstall --force --timeout 0s"}: "it needs systemd: make e2e-vm",
 
 		{offline, "tombolo host status"}: "TestHostStatusWithoutOfflineOperation runs the command with its host's root directory",
 		{offline, "(umask 077; head -c 32 /dev/urandom | base64 > /mnt/key/offline.key)"}: "it writes to a medium that only the reader has",

@@ -234,21 +234,26 @@ func releaseOf(t *testing.T, from *site, name, values string) *release {
 		_ = e.cluster.Client().CoreV1().Namespaces().Delete(context.Background(), r.Namespace, metav1.DeleteOptions{})
 	})
 	e.awaitAccount(t, r.Namespace)
-	server, err := url.Parse(e.cluster.Server())
+	file := filepath.Join(t.TempDir(), "values.yaml")
+	must(t, os.WriteFile(file, []byte(testbedValues(t, from)+values), 0o600))
+	r.Values = []string{file}
+	return r
+}
+
+// testbedValues returns the values that a release needs to run its pods on from.
+func testbedValues(t *testing.T, from *site) string {
+	t.Helper()
+	server, err := url.Parse(from.env.cluster.Server())
 	must(t, err)
 	// ClusterIPs are unreachable on the testbed. The API server verifies serving certificates there.
-	values = fmt.Sprintf(`
+	return fmt.Sprintf(`
 image: {tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: %s}
 identity: {servingCertificate: true}
 extraEnv:
   - {name: KUBERNETES_SERVICE_HOST, value: %q}
   - {name: KUBERNETES_SERVICE_PORT, value: %q}
-`, imageVersion, from.name, server.Hostname(), server.Port()) + values
-	file := filepath.Join(t.TempDir(), "values.yaml")
-	must(t, os.WriteFile(file, []byte(values), 0o600))
-	r.Values = []string{file}
-	return r
+`, imageVersion, from.name, server.Hostname(), server.Port())
 }
 
 // linkValues returns the inputs of the Secret for the site's link, and the rest of the node's entry in the values.
