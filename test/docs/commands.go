@@ -152,7 +152,6 @@ func NotRun() map[Key]string {
 		{pools, "helm install shore charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}:             poolSteps,
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output shell --validity 720h"}: "it needs a load balancer; TestJoinLineDownloadsFromThePool runs it with its own address",
 		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                            poolSteps,
-		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --all"}:                          poolSteps,
 		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --absent"}:                       "TestPoolKeepsDataWithoutARelease runs it for its own release",
 		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                "it needs systemd: make e2e-vm",
 		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                              "it needs systemd: make e2e-vm",

@@ -138,7 +138,7 @@ func TestAutoscaleWithHelm(t *testing.T) {
 	p.uninstall()
 }
 
-// uninstall follows "Uninstall" in docs/burst.md, with one busy machine and one that only the minimum keeps.
+// uninstall follows docs/uninstall.md, with one busy machine and one that only the minimum keeps.
 func (p *scaledPool) uninstall() {
 	r := p.release
 	named := []string{r.Name, "--namespace", r.Namespace}

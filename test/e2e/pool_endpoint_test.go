@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestPoolMovesToAnotherEndpoint follows docs/pools.md. The host is always started with the address that it joined.
+// TestPoolMovesToAnotherEndpoint follows docs/backup.md. The host is always started with the address that it joined.
 func TestPoolMovesToAnotherEndpoint(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()

@@ -66,7 +66,7 @@ type gitOpsPool struct {
 	manifests string
 }
 
-// TestPoolWithoutHelmOrLeases follows "Install with GitOps" in docs/install-helm.md. It also applies the hooks, as a user who forgets
+// TestPoolWithoutHelmOrLeases follows docs/gitops.md. It also applies the hooks, as a user who forgets
 // --no-hooks does.
 func TestPoolWithoutHelmOrLeases(t *testing.T) {
 	testbed.Long(t)

@@ -6,4 +6,8 @@
 //
 // Only host/local and checkpoint delete recursively, and they unmount their own directories first. Every other file is removed by
 // name, so a wrong directory or an unexpected mount cannot cost the owner's data.
+//
+// A reset removes Tombolo's pods with their logs and cgroups, the pod network, the root directory, the links to DRA drivers and the cached
+// binaries. It follows no symlink out of the root directory. While pods run, it changes nothing unless it is forced. docs/uninstall.md
+// lists what stays.
 package reset
