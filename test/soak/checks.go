@@ -14,7 +14,7 @@ import (
 // require waits for a condition, and reports a violation of the check if the run's limit passes first.
 func (r *run) require(ctx context.Context, c check, condition func() error) bool {
 	err := await(ctx, r.limit, condition)
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		r.report.add(violated(c, "after %s: %v", r.limit, err))
 	}
 	return err == nil

@@ -165,8 +165,11 @@ func (r *run) checkPodStarts(ctx context.Context) error {
 	return nil
 }
 
-// retryFailedUpgrades does what the message of a failed host upgrade asks the operator to do.
+// retryFailedUpgrades does what the message of a failed host upgrade asks the operator to do. Without a fault, no upgrade may fail.
 func (r *run) retryFailedUpgrades(ctx context.Context) {
+	if r.faults.Load() == 0 {
+		return
+	}
 	for _, m := range r.edge {
 		node, err := r.client.CoreV1().Nodes().Get(ctx, m.node, metav1.GetOptions{})
 		if err != nil || node.Annotations[upgrade.AnnotationState] != string(upgrade.Failed) {

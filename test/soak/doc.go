@@ -17,6 +17,9 @@
 // The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
 // need several runs. A failure prints the seed, the timeline and the directory of the logs, which also has the containers' journal.
 //
+// Leaks are measured by metrics, which the approver and the hosts' helper processes do not serve. containerd's own files are not on a
+// host's disk, so a full disk and a power loss do not damage them.
+//
 // The run stands in for an operator in one respect: it requests a retry of a failed host upgrade, because a host takes three kills of a
 // new binary for crashes and reverts it.
 //

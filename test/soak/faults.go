@@ -28,13 +28,8 @@ func (r *run) injectFaults(ctx context.Context) error {
 				if !sleep(ctx, f.at-time.Since(begin)) {
 					return ctx.Err()
 				}
-				switch err := r.inject(ctx, f); {
-				case errors.Is(err, errNoTarget):
-					r.report.logf("skipped: %s %s has no target", f.kind, f.role)
-				case err != nil:
+				if err := r.injectWhenPossible(ctx, f); err != nil {
 					return fmt.Errorf("injecting the fault %q: %w", f.kind, err)
-				default:
-					r.faults.Add(1)
 				}
 			}
 			sleep(ctx, r.duration-time.Since(begin))
@@ -42,6 +37,24 @@ func (r *run) injectFaults(ctx context.Context) error {
 		})
 	}
 	return group.Wait()
+}
+
+// injectWhenPossible skips a fault whose target does not return soon.
+func (r *run) injectWhenPossible(ctx context.Context, f fault) error {
+	const patience = 15 * time.Second
+	var result error
+	skipped := await(ctx, patience, func() error {
+		if result = r.inject(ctx, f); errors.Is(result, errNoTarget) {
+			return result
+		}
+		return nil
+	})
+	if skipped != nil {
+		r.report.logf("skipped: %s %s has no target", f.kind, f.role)
+		return nil
+	}
+	r.faults.Add(1)
+	return result
 }
 
 // inject returns when the fault has ended.

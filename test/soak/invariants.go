@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -88,20 +89,22 @@ func checkContainers(containers []*container, record podRecord, disrupted disrup
 		if len(c.preStops) > 1 {
 			found = append(found, violated(checkPreStop, "pod %s ran its hook %d times", name, len(c.preStops)))
 		}
+		// The container was gone at the latest when its successor started or its pod ended.
+		gone := record.ended
+		if i+1 < len(containers) {
+			gone = containers[i+1].start
+		}
 		// An eviction is a recorded decision, and has no time for a hook.
-		if !isSteady(record.pod) && overlaps(disrupted.fullDisks, c.term.Add(-evictionLag), c.term) {
+		if !isSteady(record.pod) && overlaps(disrupted.fullDisks, cmp.Or(c.term, c.start).Add(-evictionLag), cmp.Or(c.term, gone)) {
 			continue
 		}
 		found = append(found, checkStopOf(c, record)...)
-		if i == len(containers)-1 {
-			break
+		if i+1 < len(containers) && record.pod.Spec.RestartPolicy == v1.RestartPolicyNever {
+			found = append(found, violated(checkStatus, "pod %s has the restart policy Never, and started again at %s", name, timestamp(gone)))
 		}
-		next := containers[i+1]
-		switch {
-		case record.pod.Spec.RestartPolicy == v1.RestartPolicyNever:
-			found = append(found, violated(checkStatus, "pod %s has the restart policy Never, and started again at %s", name, timestamp(next.start)))
-		case isHealthy(record.pod) && c.exited.IsZero() && c.term.IsZero() && !overlaps(disrupted.powerLosses, c.start, next.start):
-			found = append(found, violated(checkStop, "the container of %s was killed, and replaced at %s", name, timestamp(next.start)))
+		killed := gone.After(c.start) && c.exited.IsZero() && c.term.IsZero()
+		if killed && isHealthy(record.pod) && !overlaps(disrupted.powerLosses, c.start, gone) {
+			found = append(found, violated(checkStop, "the container of %s was killed without SIGTERM before %s", name, timestamp(gone)))
 		}
 	}
 	return found

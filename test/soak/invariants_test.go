@@ -37,6 +37,7 @@ func TestCheckJournal(t *testing.T) {
 		"a crashed container restarts":       {events: "a:start a:exit b:start"},
 		"a power loss replaces a container":  {events: "a:start b:start", disrupted: disruptions{powerLosses: during}},
 		"a full disk evicts a pod":           {events: "a:start a:term", disrupted: disruptions{fullDisks: during}},
+		"a pod is deleted without grace":     {events: "a:start", record: podRecord{ended: second(2)}, want: []check{checkStop}},
 		"a container is killed":              {events: "a:start b:start", want: []check{checkStop}},
 		"a container stops before deletion":  {events: "a:start a:preStop a:term", record: podRecord{deletionRequested: second(4)}, want: []check{checkStop}},
 		"a hook is missing":                  {events: "a:start a:term", record: podRecord{deletionRequested: second(1)}, want: []check{checkPreStop}},

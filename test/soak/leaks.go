@@ -50,6 +50,10 @@ func (r *run) measureUsage(ctx context.Context) (map[string]usage, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Both pools' node pods, the edge hosts, the gateway and the autoscaler.
+	if want := 3*poolSize + 2; len(processes) < want {
+		return nil, fmt.Errorf("%d processes run, want %d", len(processes), want)
+	}
 	all := map[string]usage{}
 	for _, p := range processes {
 		if all[p.name], err = r.usageOf(ctx, p); err != nil {

@@ -13,38 +13,49 @@ import (
 	"strings"
 )
 
-// An inventory has one line for each object on a host.
+// An inventory has one line for each object on a host. The line starts with the kind of the object.
 type inventory map[string]bool
 
-// listOnHost prints the objects of the host whose disk is $0.
-const listOnHost = `crictl pods --verbose | sed -n 's/^UID: /sandbox of pod /p'
-crictl ps --all --quiet | sed 's/^/container /'
-ctr --namespace k8s.io tasks list --quiet | grep -vxF "$(crictl pods --quiet --name owner)" | sed 's/^/task /'
-cut -d ' ' -f 5 /proc/self/mountinfo | grep -v -e /boot_id -e "$(crictl pods --quiet --name owner)" | sed 's/^/mount /'
-find /sys/fs/cgroup -type d -name '*pod*-*' | sed 's/^/cgroup /'
-find "$0/tombolo" "$0/log" /run/tombolo -name '*-*-*-*-*' -prune -print | sed 's/^/file /'`
+// hostListings are the scripts that print a host's objects, by kind. $0 is the disk.
+var hostListings = map[string]string{
+	"sandbox":   `crictl pods --verbose | sed -n 's/^UID: /of pod /p'`,
+	"container": `crictl ps --all --quiet`,
+	"task":      `ctr --namespace k8s.io tasks list --quiet`,
+	"mount":     `cut -d ' ' -f 5 /proc/self/mountinfo | grep -v /boot_id`,
+	"cgroup":    `find /sys/fs/cgroup -type d`,
+	"file":      `find "$0/tombolo" "$0/log" /run/tombolo -name '*-*-*-*-*' -prune -print`,
+}
 
-// listNetwork prints the objects of a network namespace, except those of the emulated WAN.
-const listNetwork = `ip -brief link | grep -v '^tb-' | sed 's/[@ ].*//; s/^/link /'
-ip -4 rule | sed 's/^/rule /'
-ip -4 route show table all | grep -v ' dev tb-' | sed 's/^/route /'
-nft --stateless list ruleset | sed 's/^\s*/nftables /'`
+// networkListings are the scripts that print the objects of a network namespace, except those of the emulated WAN.
+var networkListings = map[string]string{
+	"link":     `ip -brief link | sed '/^tb-/d; s/[@ ].*//'`,
+	"rule":     `ip -4 rule`,
+	"route":    `ip -4 route show table all | sed '/ dev tb-/d'`,
+	"nftables": `nft --stateless list ruleset`,
+}
 
 // routerNamespace is the bind mount of the router's network namespace.
 const routerNamespace = "/run/tombolo/router"
 
 func (m *machine) inventory(ctx context.Context) (inventory, error) {
-	root, rootErr := m.host.Root()
-	objects, objectsErr := m.host.Exec(ctx, "sh", "-c", listOnHost, m.disk.path())
-	network, networkErr := m.host.ExecInNetwork(ctx, "sh", "-ec", listNetwork)
-	router, routerErr := m.host.ExecInNetwork(ctx, "nsenter", "--net="+filepath.Join(root, routerNamespace), "sh", "-ec", listNetwork)
+	root, failed := m.host.Root()
 	all := inventory{}
-	for prefix, lines := range map[string]string{"": objects + network, "router's ": router} {
-		for line := range strings.Lines(lines) {
-			all[prefix+strings.TrimSpace(line)] = true
+	list := func(kind string, exec func(context.Context, string, ...string) (string, error), script string, enter ...string) {
+		command := append(enter, "bash", "-o", "pipefail", "-c", script, m.disk.path())
+		out, err := exec(ctx, command[0], command[1:]...)
+		for line := range strings.Lines(out) {
+			all[kind+" "+strings.TrimSpace(line)] = true
 		}
+		failed = errors.Join(failed, err)
 	}
-	return all, errors.Join(rootErr, objectsErr, networkErr, routerErr)
+	for kind, script := range hostListings {
+		list(kind, m.host.Exec, script)
+	}
+	for kind, script := range networkListings {
+		list(kind, m.host.ExecInNetwork, script)
+		list("router's "+kind, m.host.ExecInNetwork, script, "nsenter", "--net="+filepath.Join(root, routerNamespace))
+	}
+	return all, failed
 }
 
 // leftovers returns the objects that belong to one of the pods, or that a baseline lacks. The baseline may be nil.

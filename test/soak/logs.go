@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"os"
@@ -42,7 +43,7 @@ func (r *run) dumpCluster(ctx context.Context) error {
 	return all
 }
 
-// checkSecrecy searches the logs, the events and the raw disks, including their free blocks, for the Secret's value.
+// checkSecrecy searches the logs, the events, containerd's metadata and the hosts' disks, including free blocks, for the Secret's value.
 func (r *run) checkSecrecy(ctx context.Context) error {
 	if err := r.dumpCluster(ctx); err != nil {
 		return err
@@ -52,9 +53,12 @@ func (r *run) checkSecrecy(ctx context.Context) error {
 		if _, err := m.host.Exec(ctx, "sync", "-f", m.disk.path()); err != nil {
 			return err
 		}
-		places = append(places, m.disk.image())
+		places = append(places, m.disk.image(), m.host.Changes(), filepath.Join(m.host.Dir(), "containerd", "root", "io.containerd.metadata.v1.bolt"))
 	}
-	out, err := exec.CommandContext(ctx, "grep", append([]string{"--recursive", "--files-with-matches", "--fixed-strings", r.secret}, places...)...).Output()
+	// JSON stores bytes in base64.
+	args := []string{"--recursive", "--files-with-matches", "--fixed-strings",
+		"-e", r.secret, "-e", base64.StdEncoding.EncodeToString([]byte(r.secret))}
+	out, err := exec.CommandContext(ctx, "grep", append(args, places...)...).Output()
 	for file := range strings.FieldsSeq(string(out)) {
 		r.report.add(violated(checkSecret, "%s contains the Secret", file))
 	}

@@ -138,12 +138,14 @@ func (m *machine) detach() (err error) {
 	return err
 }
 
-// remove deletes the machine without notice.
+// remove deletes the machine without notice, which its containers experience as a power loss.
 func (m *machine) remove(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.removed = true
-	return errors.Join(m.detach(), m.host.Remove(ctx))
+	from := time.Now()
+	err := errors.Join(m.detach(), m.host.Remove(ctx))
+	m.removed, m.disruptions.powerLosses = true, append(m.disruptions.powerLosses, period{from, time.Now()})
+	return err
 }
 
 func (m *machine) pastDisruptions() disruptions {

@@ -62,6 +62,11 @@ func (m *machine) restartContainerd(ctx context.Context, wait func()) error {
 
 func (m *machine) fillDisk(wait func()) error {
 	from := time.Now()
+	defer func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.disruptions.fullDisks = append(m.disruptions.fullDisks, period{from, time.Now()})
+	}()
 	return m.during(func() error {
 		if m.diskFull {
 			return errNoTarget
@@ -70,7 +75,6 @@ func (m *machine) fillDisk(wait func()) error {
 		return m.disk.fill()
 	}, wait, func() error {
 		m.diskFull = false
-		m.disruptions.fullDisks = append(m.disruptions.fullDisks, period{from, time.Now()})
 		if m.path == nil {
 			return nil // the boot frees it
 		}

@@ -8,6 +8,8 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/test/command"
@@ -32,8 +34,13 @@ func soak(ctx context.Context, args []string, out io.Writer) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	report := newReport(out)
 	err := testbed.With(ctx, testbed.Options{}, func(cluster *testbed.Cluster) error {
+		timeline, err := os.Create(filepath.Join(cluster.LogDir(), "timeline.txt"))
+		if err != nil {
+			return err
+		}
+		defer timeline.Close()
+		report := newReport(io.MultiWriter(out, timeline))
 		report.logf("seed %d, logs in %s", o.seed, cluster.LogDir())
 		return (&run{options: o, cluster: cluster, client: cluster.Client(), report: report}).execute(ctx)
 	})

@@ -29,8 +29,8 @@ crictl runp "$1"`
 	verifyOwnerFiles = `cmp /etc/hostname ` + ownerLog + `
 crictl pods --quiet --name owner | grep . || { echo the sandbox is missing >&2; exit 1; }`
 
-	// ownerSandbox is in the host's network namespace.
-	ownerSandbox = `{"metadata": {"name": "owner", "namespace": "owner", "uid": "owner"}, "linux": {"security_context": {"namespace_options": {"network": 2}}}}`
+	// hostSandbox is formatted with a name. The sandbox is in the host's network namespace.
+	hostSandbox = `{"metadata": {"name": %q, "namespace": "owner", "uid": %[1]q}, "linux": {"security_context": {"namespace_options": {"network": 2}}}}`
 )
 
 // addOwnerNetwork creates the owner's objects that each boot creates.
@@ -40,11 +40,17 @@ func addOwnerNetwork(ctx context.Context, host *testbed.Host) error {
 
 // addOwnerFiles creates the owner's objects that survive a reboot.
 func (m *machine) addOwnerFiles(ctx context.Context) error {
-	config := filepath.Join(m.host.Dir(), "owner-sandbox.json")
-	if err := os.WriteFile(config, []byte(ownerSandbox), 0o644); err != nil {
+	config, err := m.writeSandboxConfig("owner")
+	if err != nil {
 		return err
 	}
 	return errorOf(m.host.Exec(ctx, "sh", "-ec", createOwnerFiles, m.disk.path(), config))
+}
+
+// writeSandboxConfig returns the path of a file for crictl runp.
+func (m *machine) writeSandboxConfig(name string) (string, error) {
+	file := filepath.Join(m.host.Dir(), name+"-sandbox.json")
+	return file, os.WriteFile(file, fmt.Appendf(nil, hostSandbox, name), 0o644)
 }
 
 func (m *machine) verifyOwnerObjects(ctx context.Context) error {

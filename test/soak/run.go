@@ -90,7 +90,7 @@ func (r *run) execute(ctx context.Context) error {
 
 func (r *run) runPhases(ctx context.Context) error {
 	base, err := r.warmUp(ctx)
-	if err := errors.Join(err, r.report.err()); err != nil {
+	if err := errors.Join(err, r.report.err(), ctx.Err()); err != nil {
 		return fmt.Errorf("warming up: %w", err)
 	}
 	begin := time.Now()
@@ -110,7 +110,7 @@ func (r *run) runPhases(ctx context.Context) error {
 			err = r.checkBaseline(ctx, base)
 		}
 	}
-	if err := errors.Join(err, r.checkContainers(), r.report.err()); err != nil {
+	if err := errors.Join(err, r.checkContainers(), r.report.err(), ctx.Err()); err != nil {
 		return err
 	}
 	return r.summarize(begin)

@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
@@ -28,12 +29,16 @@ const (
 crictl stop --timeout 5 "$id"`
 	// breakDisk writes the Secret $1 to the disk $0, and removes a file of the owner.
 	breakDisk = `echo "$1" >"$0/leaked"; rm ` + ownerLog
-	// leaveObjects leaves a mount, a cgroup, a rule and a route.
-	leaveObjects = `mount -t tmpfs left /mnt
-mkdir "$(dirname "$(find /sys/fs/cgroup -maxdepth 2 -name kubepods | head -n 1)")/pod-left"
+	// leaveObjects leaves an object of each of leftKinds. $0 is the configuration of a sandbox.
+	leaveObjects = `crictl runp "$0"
+mount -t tmpfs left /mnt
+cgroup=$(find /sys/fs/cgroup -type d -name kubepods -print -quit)
+mkdir "${cgroup:?}/left"
 ip rule add to 192.0.2.1 table 101
 ip route add blackhole 192.0.2.1 table 101`
 )
+
+var leftKinds = []string{"sandbox", "mount", "cgroup", "rule", "route"}
 
 // runSabotage breaks every check on the real parts, and returns nil if every check fails. The workloads were created at begin.
 func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) error {
@@ -63,6 +68,11 @@ func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) e
 	}
 	if err := errors.Join(r.checkBaseline(ctx, base), r.checkContainers(), r.report.requireAllFailed()); err != nil {
 		return err
+	}
+	for _, kind := range leftKinds {
+		if !strings.Contains(r.report.err().Error(), "\t"+kind+" ") {
+			return fmt.Errorf("the check for leftovers missed the %s", kind)
+		}
 	}
 	r.report.logf("PASS: each of the %d checks has failed", len(allChecks))
 	return nil
@@ -97,7 +107,11 @@ crictl stop "$(crictl ps --quiet --label "io.kubernetes.pod.name=$1")"`, disk.pa
 
 // sabotageHost leaves objects on a host, and holds connections to its process until the context ends.
 func (r *run) sabotageHost(ctx context.Context, m *machine) error {
-	if _, err := m.host.Exec(ctx, "sh", "-ec", leaveObjects); err != nil {
+	config, err := m.writeSandboxConfig("left")
+	if err != nil {
+		return err
+	}
+	if _, err := m.host.Exec(ctx, "sh", "-ec", leaveObjects, config); err != nil {
 		return err
 	}
 	for range idleConnections {
