@@ -165,14 +165,15 @@ func (r *run) checkPodStarts(ctx context.Context) error {
 	return nil
 }
 
-// retryFailedUpgrades does what the message of a failed host upgrade asks the operator to do. Without a fault, no upgrade may fail.
-func (r *run) retryFailedUpgrades(ctx context.Context) {
+// retryUpgrades requests another attempt for each edge host whose upgrade is in the state, as the state's message asks the operator to
+// do. Without a fault, no upgrade may need that.
+func (r *run) retryUpgrades(ctx context.Context, state upgrade.State) {
 	if r.faults.Load() == 0 {
 		return
 	}
 	for _, m := range r.edge {
 		node, err := r.client.CoreV1().Nodes().Get(ctx, m.node, metav1.GetOptions{})
-		if err != nil || node.Annotations[upgrade.AnnotationState] != string(upgrade.Failed) {
+		if err != nil || node.Annotations[upgrade.AnnotationState] != string(state) {
 			continue
 		}
 		patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "%d"}}}`, upgrade.AnnotationRetry, time.Now().Unix())

@@ -20,8 +20,9 @@
 // Leaks are measured by metrics, which the approver and the hosts' helper processes do not serve. containerd's own files are not on a
 // host's disk, so a full disk and a power loss do not damage them.
 //
-// The run stands in for an operator in one respect: it requests a retry of a failed host upgrade, because a host takes three kills of a
-// new binary for crashes and reverts it.
+// The run stands in for an operator by requesting retries of host upgrades. It does so after a failure, because a host takes three kills of a
+// new binary for crashes and reverts it. It also does so once after the last fault, because a host of 0.3 cannot resume a transfer, so the
+// backoff that protects metered links doubles with each interruption and can exceed the five minutes.
 //
 // # Flags
 //
