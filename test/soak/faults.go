@@ -49,7 +49,7 @@ func (r *run) injectWhenPossible(ctx context.Context, f fault) error {
 		}
 		return nil
 	})
-	if skipped != nil {
+	if errors.Is(skipped, errNoTarget) {
 		r.report.logf("skipped: %s %s has no target", f.kind, f.role)
 		return nil
 	}
