@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/internal/component"
-	"github.com/tombolo-dev/tombolo/internal/feature/eviction/pressure"
+	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
 )
