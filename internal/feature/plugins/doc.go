@@ -4,8 +4,8 @@
 // Package plugins defines what the engine, the node and the host share about CSI drivers, device plugins and DRA drivers: the plugin
 // types, the mapping of the kubelet's directory, and the interface through which containers get devices.
 //
-// The host (hostplugins) owns sockets, files and mounts. The node (nodeplugins, and one package for each plugin type) makes the
-// decisions and accesses the API. This package imports neither gRPC nor client-go, so that the engine can import it.
+// The host (plugins/host) owns sockets, files and mounts. The node (plugins/engine, with one package for each plugin type) makes the
+// decisions and accesses the API. This package imports neither of them, nor gRPC or client-go, so that lifecycle and host can import it.
 //
 // # Differences from the kubelet
 //
