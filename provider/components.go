@@ -14,7 +14,14 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
-// components lists the node sides of all features, in the order in which they are created.
+// components lists the features that join the node as a component.Component, in the order in which they are created. The other features
+// are wired elsewhere:
+//
+//   - internal/engine creates those that the offline engine also needs: eviction, imagecreds, plugins and resolvconf.
+//   - Package kubeletapi serves diagnostics, nodelogs and stats.
+//   - cmd/tombolo runs approver, autoscale and the pool's slot, which starts the node.
+//
+// internal/hostd assembles the host sides.
 func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]component.Component, error) {
 	network, err := o.Network.settings()
 	if err != nil {
