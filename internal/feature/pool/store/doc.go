@@ -16,8 +16,8 @@
 // The Secret has PEM, JSON and RFC 3339 values. Its key "version" is 1, and another version is rejected.
 //
 //   - Since release 0.2: ca.crt, ca.key, and token-ID with each token's hash and expiry.
-//   - Since 0.3: releases, with the last four releases of each slot, which stays below 512 KiB for 1,000 slots. For an older claim, the
-//     pool cannot tell whether it was released, and rejects the host.
+//   - Since 0.3: releases, with the last four releases of each slot, which stays below 512 KiB for 1,000 slots. The release status of
+//     an older claim is unknown, so the pool rejects its host.
 //   - Since 0.3: the field limit in token-ID, with version "1", has the hash, the number of uses, the keys that have joined, the labels and
 //     the machine's name. A pod of 0.2, or one that reads another version, rejects such a token. The claim repeats the labels and the name,
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
