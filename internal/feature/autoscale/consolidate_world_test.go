@@ -263,7 +263,8 @@ func (f *fleet) execute(pool string, p plan) {
 		if !f.node(e.pod.Spec.NodeName).Spec.Unschedulable {
 			f.t.Fatalf("%s: pod %s is evicted from a node without a cordon", f.now, e.pod.Name)
 		}
-		if f.evictions++; !f.denies {
+		f.evictions++
+		if !f.denies {
 			e.pod.DeletionTimestamp = new(metav1.NewTime(f.now.Add(10 * time.Second)))
 		}
 	}

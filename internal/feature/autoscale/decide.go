@@ -258,7 +258,8 @@ func (d *decision) act() {
 		}
 		switch m.Phase {
 		case draining:
-			if d.plan.next = shortPeriod; view.node != nil && !view.node.Spec.Unschedulable {
+			d.plan.next = shortPeriod
+			if view.node != nil && !view.node.Spec.Unschedulable {
 				d.plan.cordon = append(d.plan.cordon, view.node.Name)
 			}
 		case deleting:
@@ -271,15 +272,31 @@ func (d *decision) act() {
 // continueDeletion repeats the removal of a machine, or drops its record once the machine is gone for good.
 func (d *decision) continueDeletion(name string) {
 	m, view := d.machines[name], d.members[name]
-	remains, mayAppear := d.listed[name] || view.token || len(view.claims) > 0, !m.Appears.IsZero()
-	switch {
-	case m.Unlisted && m.Deleted && !remains, d.now.Before(m.Delete.Until):
+	remains := d.listed[name] || view.token || len(view.claims) > 0
+	// Neither the list nor a successful delete proves that an unlisted machine is gone, so its record stays.
+	if m.Unlisted && m.Deleted && !remains {
+		return
+	}
+	// A failed delete is retried only after its backoff.
+	if d.now.Before(m.Delete.Until) {
+		return
+	}
 	// Only a call of delete that began when the machine could no longer appear is final.
-	case !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted:
+	if !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted {
 		delete(d.machines, name)
-	case d.mayBeInUse(view) && !m.Deleted:
-	case d.shutDown(name):
-	case remains || !mayAppear || !m.Deleted:
+		return
+	}
+	// The machine may run the pods of a Node whose claim is lost.
+	if d.mayBeInUse(view) && !m.Deleted {
+		return
+	}
+	waitingForPods := d.shutDown(name)
+	if waitingForPods {
+		return
+	}
+	// If the machine is deleted and nothing of it remains, the final delete waits until the machine can no longer appear.
+	mayAppear := !m.Appears.IsZero()
+	if remains || !mayAppear || !m.Deleted {
 		d.plan.remove = append(d.plan.remove, name)
 	}
 }

@@ -92,7 +92,8 @@ func (d *decision) consolidate(needed map[string]bool) {
 	occupied := d.occupied(needed)
 	for _, name := range candidates {
 		pods, why := c.trackMovable(name)
-		if why = cmp.Or(why, occupied); why == "" {
+		why = cmp.Or(why, occupied)
+		if why == "" {
 			why = c.deferral(pods)
 		}
 		if why == "" {
@@ -232,7 +233,8 @@ func (c *consolidation) podObstacle(view member) (first string) {
 		if why == "" {
 			continue
 		}
-		if why = "pod " + podName(pod) + " " + why; first == "" || why < first {
+		why = "pod " + podName(pod) + " " + why
+		if first == "" || why < first {
 			first = why
 		}
 	}

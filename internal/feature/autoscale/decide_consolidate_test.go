@@ -124,7 +124,8 @@ func TestConsolidationEvictsOneReplicaAtATime(t *testing.T) {
 		return len(f.machines()) == 0
 	})
 	// The timers of the machines run together.
-	if f.expect(0, 4, 0); web.fewestReady != 3 || f.now.Sub(epoch) > 6*time.Minute {
+	f.expect(0, 4, 0)
+	if web.fewestReady != 3 || f.now.Sub(epoch) > 6*time.Minute {
 		t.Errorf("only %d replicas were Ready at one time, and the pool was empty after %s", web.fewestReady, f.now.Sub(epoch))
 	}
 }
@@ -144,7 +145,8 @@ func TestConsolidationPacksThePoolDownToItsMinimum(t *testing.T) {
 		f := afterPeak(t, "0", "m1", "m2", "m3")
 		f.pools["a"].Min = minimum
 		f.deploy("web", "1", nil, "m1", "m2", "m3")
-		if f.run(time.Hour); len(f.machines()) != want || f.creates > 0 {
+		f.run(time.Hour)
+		if len(f.machines()) != want || f.creates > 0 {
 			t.Errorf("minimum %d: the machines are %v after %d creations, want %d", minimum, f.machines(), f.creates, want)
 		}
 	}
@@ -161,7 +163,8 @@ func TestConsolidationKeepsPodsOffIdleMachines(t *testing.T) {
 	f := afterPeak(t, "2", "busy", "idle")
 	f.deploy("web", "1", nil, "busy")
 	f.run(30 * time.Minute)
-	if f.expect(1, 1, 0); len(f.podsOn("home")) != 1 {
+	f.expect(1, 1, 0)
+	if len(f.podsOn("home")) != 1 {
 		t.Errorf("the pod is on %s", f.pods[0].Spec.NodeName)
 	}
 }
@@ -209,7 +212,8 @@ func TestMoveYieldsToPendingPods(t *testing.T) {
 	f.runUntil("an eviction", func() bool { return f.evictions > 0 })
 	f.deploy("api", "2", nil).desired = 1
 	f.run(time.Minute)
-	if f.expect(1, 1, 0); len(f.podsOn("")) > 0 {
+	f.expect(1, 1, 0)
+	if len(f.podsOn("")) > 0 {
 		t.Error("a pod is still Pending")
 	}
 }
@@ -253,10 +257,12 @@ func TestMoveContinuesAfterARestart(t *testing.T) {
 		f.deploy("web", "1", nil, "m", "m")
 		f.runUntil("an eviction", func() bool { return f.evictions > 0 })
 		f.restarted = f.now
-		if f.run(noticeTime - period); f.evictions > 1 {
+		f.run(noticeTime - period)
+		if f.evictions > 1 {
 			t.Fatal("an autoscaler that has seen no host evicts a pod")
 		}
-		if f.run(20 * time.Minute); declined {
+		f.run(20 * time.Minute)
+		if declined {
 			f.expect(1, 1, 0)
 		} else {
 			f.expect(0, 2, 0)
@@ -271,7 +277,8 @@ func TestTwoPoolsMoveOneAfterTheOther(t *testing.T) {
 	f.addNode("b", "b-0", "4")
 	web := f.deploy("web", "1", nil, "a-0", "b-0")
 	f.run(10 * time.Minute)
-	if f.expect(0, 2, 0); web.fewestReady != 1 {
+	f.expect(0, 2, 0)
+	if web.fewestReady != 1 {
 		t.Error("both replicas were evicted together")
 	}
 }
@@ -287,7 +294,8 @@ func TestTwoPoolsDoNotPassAPodBackAndForth(t *testing.T) {
 	f.quietPeriod = time.Minute
 	for end := f.now.Add(12 * time.Hour); f.now.Before(end); {
 		before, node := f.evictions, f.node(f.pods[0].Spec.NodeName)
-		if f.step(); f.evictions > before {
+		f.step()
+		if f.evictions > before {
 			f.down = node.Labels["tombolo.dev/pool"]
 			f.run(3 * time.Minute)
 			f.down = ""

@@ -56,7 +56,8 @@ func TestEndpointOutageNeitherDeletesNorCreatesMachines(t *testing.T) {
 				w.run(time.Hour)
 				during(w)
 				w.run(59 * time.Minute)
-				if w.expectCalls("during the outage", n, 0); w.last.state.Pause.Cause != hostsAbsent {
+				w.expectCalls("during the outage", n, 0)
+				if w.last.state.Pause.Cause != hostsAbsent {
 					t.Errorf("pause = %+v", w.last.state.Pause)
 				}
 				w.expectReason(w.alive()[0], "most of the pool's hosts have failed")
@@ -132,7 +133,8 @@ func TestMachineWithAHungRuntimeIsDeleted(t *testing.T) {
 			for _, m := range machines[:c.hung] {
 				m.hung = true
 			}
-			if w.run(time.Hour); w.destroyed != c.deletes {
+			w.run(time.Hour)
+			if w.destroyed != c.deletes {
 				t.Fatalf("%d machines were deleted, want %d\n%s", w.destroyed, c.deletes, w.stored)
 			}
 			if named := w.last.stranded[first] == strandedNotReady || w.last.state.Pause.Cause == nodesNotReady; named != (c.deletes == 0) {
@@ -150,7 +152,8 @@ func TestMachineThatARolloutHasBrokenIsKept(t *testing.T) {
 		if !connected {
 			m.offline = w.now.Add(24 * time.Hour)
 		}
-		if w.run(time.Hour); w.destroyed > 0 || w.last.stranded[name] != strandedRollout {
+		w.run(time.Hour)
+		if w.destroyed > 0 || w.last.stranded[name] != strandedRollout {
 			t.Errorf("connected = %t: %d machines were deleted, and stranded = %v", connected, w.destroyed, w.last.stranded)
 		}
 	}
@@ -176,7 +179,8 @@ func TestMachineThatIsNeverListedIsDeletedByName(t *testing.T) {
 			w.pods, w.vms[machine].hung = nil, true
 			w.run(2 * w.JoinTimeout)
 			// A machine that evidently existed stays in the record, because a driver's delete may miss what its list misses.
-			if w.expect("after the timeout", 0, 0); (w.last.stranded[machine] == strandedUnlisted) != joins {
+			w.expect("after the timeout", 0, 0)
+			if (w.last.stranded[machine] == strandedUnlisted) != joins {
 				t.Errorf("stranded = %v", w.last.stranded)
 			}
 		})
@@ -190,7 +194,8 @@ func (w *world) restoredCopy(backup []byte, inBackup []string) *world {
 	c.witness, c.outage = witness{since: c.now}, c.now.Add(1000*time.Hour)
 	for _, name := range w.alive() {
 		m := *w.vms[name]
-		if m.boots, m.terminating = (time.Time{}), nil; !slices.Contains(inBackup, name) {
+		m.boots, m.terminating = time.Time{}, nil
+		if !slices.Contains(inBackup, name) {
 			m.token, m.used, m.node = false, false, false
 		}
 		c.vms[name] = &m

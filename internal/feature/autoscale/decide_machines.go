@@ -84,7 +84,8 @@ func (d *decision) track(name string) {
 	m.Unclaimed = d.since(len(view.claims) == 0, m.Unclaimed)
 	m.NotReady = d.since(!view.ready(), m.NotReady)
 	m.Cordoned = d.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
-	if m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle); !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
+	m.Idle = d.since(len(view.claims) > 0 && !view.busy(), m.Idle)
+	if !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
 		m.Idle = view.lastBusy
 	}
 	d.machines[name] = m

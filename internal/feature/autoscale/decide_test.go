@@ -157,7 +157,8 @@ func TestMachineLifecycle(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w, m := busyWorld(t)
 			c.event(w, m)
-			if w.run(c.after); m.gone.IsZero() != c.kept || len(w.alive()) != c.machines {
+			w.run(c.after)
+			if m.gone.IsZero() != c.kept || len(w.alive()) != c.machines {
 				t.Errorf("kept = %t and the machines are %v, want %t and %d\n%s", m.gone.IsZero(), w.alive(), c.kept, c.machines, w.stored)
 			}
 		})
@@ -198,7 +199,8 @@ func TestPodDuringTheCordonKeepsTheMachine(t *testing.T) {
 			pod.Spec.NodeName = w.alive()[0]
 		}
 		w.run(time.Minute)
-		if w.expect("after the cordon", 1, 0); m.cordoned || w.creates != 1 {
+		w.expect("after the cordon", 1, 0)
+		if m.cordoned || w.creates != 1 {
 			t.Errorf("bound = %t: cordoned = %t after %d calls of create", bound, m.cordoned, w.creates)
 		}
 	}
@@ -212,7 +214,8 @@ func TestDeleteBeforeAMachineCanAppearIsNotFinal(t *testing.T) {
 	if len(p.remove) != 1 || len(p.state.Machines) != 1 {
 		t.Fatalf("remove = %v and machines = %v, want a second call of delete", p.remove, p.state.Machines)
 	}
-	if o.state = p.state; len(decide(w.Policy, o).state.Machines) > 0 {
+	o.state = p.state
+	if len(decide(w.Policy, o).state.Machines) > 0 {
 		t.Error("the record outlives the second call")
 	}
 }
@@ -236,13 +239,15 @@ func TestUnlistedMachinesCountUntilTheyAreListedOrCleared(t *testing.T) {
 				w.pods = nil
 				w.run(10 * time.Minute)
 			}
-			if w.expect("with the faulty driver", w.Max, 0); w.deletes != w.Max {
+			w.expect("with the faulty driver", w.Max, 0)
+			if w.deletes != w.Max {
 				t.Errorf("%d calls of delete, want %d", w.deletes, w.Max)
 			}
 			w.listEmpty, w.deleteMisses = false, false
 			remedy(w)
 			w.run(2 * w.JoinTimeout)
-			if w.expect("after the remedy", 0, 0); len(w.last.state.Machines) > 0 {
+			w.expect("after the remedy", 0, 0)
+			if len(w.last.state.Machines) > 0 {
 				t.Errorf("records remain: %s", w.stored)
 			}
 		})
@@ -252,7 +257,8 @@ func TestUnlistedMachinesCountUntilTheyAreListedOrCleared(t *testing.T) {
 func TestFailingDeleteBacksOff(t *testing.T) {
 	w, _ := busyWorld(t)
 	w.pods, w.deleteFails = nil, true
-	if w.run(time.Hour); w.deletes < 5 || w.deletes > 9 {
+	w.run(time.Hour)
+	if w.deletes < 5 || w.deletes > 9 {
 		t.Errorf("%d calls of delete in an hour, want 5 to 9", w.deletes)
 	}
 	w.deleteFails = false
@@ -268,7 +274,8 @@ func TestGroupBackoffLastsUntilItExpires(t *testing.T) {
 	w.run(time.Minute)
 	w.expect("during the backoff", 0, 1)
 	w.pods = nil
-	if w.run(groupBackoff); len(w.last.state.Groups) > 0 {
+	w.run(groupBackoff)
+	if len(w.last.state.Groups) > 0 {
 		t.Errorf("the backoff outlives its end: %s", w.stored)
 	}
 }
@@ -361,7 +368,8 @@ func TestPlanCountsAJoinFailureOnce(t *testing.T) {
 	o.listed, o.members = map[string]bool{"late": true}, map[string]member{"late": {token: true}}
 	for _, want := range []int{1, 0} {
 		p := decide(w.Policy, o)
-		if o.state = p.state; p.joinFailures != want {
+		o.state = p.state
+		if p.joinFailures != want {
 			t.Errorf("joinFailures = %d, want %d", p.joinFailures, want)
 		}
 	}

@@ -78,7 +78,8 @@ func (d *decision) count(match func(machine, member) bool) (n int) {
 func (d *decision) allowance() (allowed int, limit string) {
 	allowed = len(d.newNames)
 	bound := func(n int, why string) {
-		if n = max(n, 0); n < allowed || n == allowed && limit == "" {
+		n = max(n, 0)
+		if n < allowed || n == allowed && limit == "" {
 			allowed, limit = n, why
 		}
 	}

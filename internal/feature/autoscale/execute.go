@@ -106,7 +106,8 @@ func (s *scaler) expel(ctx context.Context, name string, view member) error {
 
 // called accounts for a call of the driver, and reports whether it succeeded.
 func (s *scaler) called(ctx context.Context, verb string, err error) bool {
-	if s.metrics.driverCalls.WithLabelValues(verb).Inc(); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+	s.metrics.driverCalls.WithLabelValues(verb).Inc()
+	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		s.metrics.driverErrors.WithLabelValues(verb).Inc()
 		s.events.notify(notice{v1.EventTypeWarning, "DriverFailed", err.Error()})
 	}

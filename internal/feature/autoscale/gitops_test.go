@@ -37,7 +37,8 @@ func TestAutoscalerCreatesItsLeaseByPUT(t *testing.T) {
 	cancel()
 	<-done
 	lease, err := leases.Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
-	if r.must(err); lease.Spec.RenewTime == nil || len(lease.OwnerReferences) != 1 || lease.OwnerReferences[0].Kind != "ConfigMap" {
+	r.must(err)
+	if lease.Spec.RenewTime == nil || len(lease.OwnerReferences) != 1 || lease.OwnerReferences[0].Kind != "ConfigMap" {
 		t.Errorf("the Lease is %+v", lease)
 	}
 }

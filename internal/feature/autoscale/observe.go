@@ -56,13 +56,15 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	if err != nil {
 		return o, err
 	}
-	if o.order, err = s.observeOrder(ctx); err != nil {
+	o.order, err = s.observeOrder(ctx)
+	if err != nil {
 		return o, err
 	}
 	s.observeCluster(&o, owners)
 	for name, m := range stored.Machines {
 		if view := o.members[name]; m.Phase != running && view.nodeName != "" {
-			if view.node, view.pods, err = s.readNode(ctx, view.nodeName); err != nil {
+			view.node, view.pods, err = s.readNode(ctx, view.nodeName)
+			if err != nil {
 				return o, err
 			}
 			o.members[name] = view
@@ -123,7 +125,8 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 		if !inPool.Matches(labels.Set(node.Labels)) {
 			continue
 		}
-		if nodes[node.Name] = node; metav1.HasAnnotation(node.ObjectMeta, annotationCordon) {
+		nodes[node.Name] = node
+		if metav1.HasAnnotation(node.ObjectMeta, annotationCordon) {
 			o.cordoned = append(o.cordoned, node.Name)
 		}
 	}
@@ -141,7 +144,8 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 
 // readNode reads a Node, which may be missing, and then its pods. A cordon that it reports thus precedes the list of pods.
 func (s *scaler) readNode(ctx context.Context, name string) (node *v1.Node, pods []*v1.Pod, err error) {
-	if node, err = s.Client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{}); apierrors.IsNotFound(err) {
+	node, err = s.Client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
 		node = nil
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("reading Node %s: %w", name, apierr.Classify(err))

@@ -75,7 +75,8 @@ func drainingByRelease03(t *testing.T) (r *rig, name string) {
 	r.must(r.api.Tracker().Add(stored.Node))
 	r.must(os.WriteFile(filepath.Join(r.dir, "machines", stored.Machine), nil, 0o644))
 
-	if r.started(); r.driver.Pool != stored.ConfigMap["driverPool"] {
+	r.started()
+	if r.driver.Pool != stored.ConfigMap["driverPool"] {
 		t.Fatalf("TOMBOLO_POOL is %s, but the machines have the tag %s", r.driver.Pool, stored.ConfigMap["driverPool"])
 	}
 	return r, stored.Machine
@@ -88,7 +89,8 @@ func TestRelease03ScaleDownIsCompleted(t *testing.T) {
 		r.stepAfter(bindTime)
 	}
 	tokens, slots, err := r.store.Read(t.Context())
-	if r.must(err); len(r.machines())+len(tokens) > 0 || slots[0].Claim.Released == "" {
+	r.must(err)
+	if len(r.machines())+len(tokens) > 0 || slots[0].Claim.Released == "" {
 		t.Fatalf("machines = %v, tokens = %v, claim = %+v, want no machine, no token and a released claim", r.machines(), tokens, slots[0].Claim)
 	}
 	r.awaitEvent("ScaleDown", "Deleting machine "+name)

@@ -237,7 +237,8 @@ func TestDriverFailureIsAnEventWithoutTheToken(t *testing.T) {
 		}
 		r.awaitEvent("NotTriggerScaleUp", "Pool burst starts no machine")
 		tokens, err := r.store.Tokens(t.Context())
-		if r.must(err); len(tokens)+len(r.machines()) > 0 || valueOf(r.metrics.driverErrors.WithLabelValues(verb)) == 0 {
+		r.must(err)
+		if len(tokens)+len(r.machines()) > 0 || valueOf(r.metrics.driverErrors.WithLabelValues(verb)) == 0 {
 			t.Errorf("%s: tokens = %v and machines = %v, or the error was not counted", verb, tokens, r.machines())
 		}
 	}
@@ -293,7 +294,8 @@ func TestRunLeadsAndGivesUpTheLease(t *testing.T) {
 	cancel()
 	err := <-done
 	lease, getErr := r.api.CoordinationV1().Leases("ns").Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
-	if r.must(getErr); !errors.Is(err, context.Canceled) || *lease.Spec.HolderIdentity != "" {
+	r.must(getErr)
+	if !errors.Is(err, context.Canceled) || *lease.Spec.HolderIdentity != "" {
 		t.Errorf("error = %v, holder = %q", err, *lease.Spec.HolderIdentity)
 	}
 }
@@ -306,7 +308,8 @@ func TestPodEventsAreRateLimitedAndNotRepeated(t *testing.T) {
 		verdicts = append(verdicts, verdict{pod: pendingPod(fmt.Sprint(i), "1", epoch), message: "why"})
 	}
 	for _, want := range []int{podEventsPerStep, len(verdicts), len(verdicts)} {
-		if e.explain(epoch, verdicts); len(recorder.Events) != want {
+		e.explain(epoch, verdicts)
+		if len(recorder.Events) != want {
 			t.Errorf("%d events, want %d", len(recorder.Events), want)
 		}
 	}

@@ -99,7 +99,8 @@ func (s *scaler) readState(ctx context.Context) (stored state, object *v1.Config
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	name := s.Secret.String() + objectSuffix
-	if object, err = s.Client.CoreV1().ConfigMaps(s.Secret.Namespace).Get(ctx, s.Secret.Name+objectSuffix, metav1.GetOptions{}); err != nil {
+	object, err = s.Client.CoreV1().ConfigMaps(s.Secret.Namespace).Get(ctx, s.Secret.Name+objectSuffix, metav1.GetOptions{})
+	if err != nil {
 		return stored, nil, fmt.Errorf("reading the ConfigMap %s, which the chart creates: %w", name, apierr.Classify(err))
 	}
 	stored, err = parseState(object)

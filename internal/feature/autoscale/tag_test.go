@@ -54,7 +54,8 @@ func TestRestoreIntoANewClusterContinues(t *testing.T) {
 		c.stepAfter(0)
 		c.stepAfter(0)
 		machines, err := inventory.Read(t.Context(), c.api, c.Secret)
-		if c.must(err); len(machines) != c.want || c.want > 0 && (machines[0].Name != oldMachine || machines[0].Reason == "") {
+		c.must(err)
+		if len(machines) != c.want || c.want > 0 && (machines[0].Name != oldMachine || machines[0].Reason == "") {
 			t.Errorf("%s: machines = %+v, want %d", name, machines, c.want)
 		}
 	}

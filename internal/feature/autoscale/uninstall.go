@@ -124,7 +124,8 @@ func (u Uninstall) update(ctx context.Context, secret types.NamespacedName, chan
 	defer cancel()
 	api := u.Client.CoreV1().ConfigMaps(secret.Namespace)
 	err = clientretry.RetryOnConflict(clientretry.DefaultRetry, func() (err error) {
-		if object, err = api.Get(ctx, secret.Name+objectSuffix, metav1.GetOptions{}); err != nil || !change(object) {
+		object, err = api.Get(ctx, secret.Name+objectSuffix, metav1.GetOptions{})
+		if err != nil || !change(object) {
 			return err
 		}
 		_, err = api.Update(ctx, object, metav1.UpdateOptions{})

@@ -230,7 +230,8 @@ func (w *world) observe() observation {
 		}
 		view := member{token: m.token, used: m.token && m.used, released: m.released}
 		if m.node {
-			if o.freeSlots--; m.cordoned {
+			o.freeSlots--
+			if m.cordoned {
 				o.cordoned = append(o.cordoned, name)
 			}
 			if w.now.Before(m.claimLost) {
@@ -318,14 +319,17 @@ func (w *world) restart() {
 func (w *world) create(name string) {
 	m := w.vms[name]
 	w.creates++
-	if w.results[name] = created; w.noCash || w.fault() {
-		if w.results[name] = createFailed; w.noCash || w.random.IntN(2) == 0 {
+	w.results[name] = created
+	if w.noCash || w.fault() {
+		w.results[name] = createFailed
+		if w.noCash || w.random.IntN(2) == 0 {
 			return
 		}
 	}
 	// The cloud may act after the call has ended, and list the machine later still.
 	m.created = w.within(10 * time.Second)
-	if m.visible = w.within(45 * time.Second).Add(10 * time.Second); !w.broken && !w.fault() {
+	m.visible = w.within(45 * time.Second).Add(10 * time.Second)
+	if !w.broken && !w.fault() {
 		m.boots = w.within(time.Minute).Add(10 * time.Second)
 	}
 	if alive := w.alive(); len(alive) > w.Max {
@@ -359,7 +363,8 @@ func (w *world) checkUnused(name string) {
 }
 
 func (w *world) release(name string, view member) {
-	if w.checkUnused(name); len(view.claims) > 0 {
+	w.checkUnused(name)
+	if len(view.claims) > 0 {
 		w.free(name)
 	}
 }
@@ -380,11 +385,13 @@ func (w *world) evict(name string) {
 func (w *world) remove(name string) {
 	w.checkUnused(name)
 	w.deletes++
-	if w.results[name] = deleteFailed; w.deleteFails || w.fault() {
+	w.results[name] = deleteFailed
+	if w.deleteFails || w.fault() {
 		return
 	}
 	if m := w.vms[name]; !w.deleteMisses && m.gone.IsZero() {
-		if w.destroy(m); !m.gone.IsZero() {
+		w.destroy(m)
+		if !m.gone.IsZero() {
 			w.destroyed++
 		}
 	}

@@ -53,7 +53,8 @@ func TestInterruptedCheckCleansUp(t *testing.T) {
 	passed := make(chan bool, 1)
 	go func() { passed <- Check(ctx, d.Path, d.Timeout, t.Output()) }()
 	eventually(t, "the machine exists", func() bool { return written(d, "machines") != "" })
-	if cancel(); <-passed || written(d, "machines") != "" {
+	cancel()
+	if <-passed || written(d, "machines") != "" {
 		t.Errorf("the check passed, or left %q", written(d, "machines"))
 	}
 }

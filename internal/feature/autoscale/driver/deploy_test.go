@@ -80,7 +80,8 @@ esac`)
 	}
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "servers"), []byte("none unlabeled\n"), 0o600))
 	wantList(t, d)
-	if must(t, d.Delete(t.Context(), "unlabeled")); written(fake, "servers") != "" {
+	must(t, d.Delete(t.Context(), "unlabeled"))
+	if written(fake, "servers") != "" {
 		t.Error("delete misses a server that list omits")
 	}
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "down"), nil, 0o600))
@@ -321,7 +322,8 @@ func TestAWSDriver(t *testing.T) {
 		t.Fatalf("the spot instances are %q", spot)
 	}
 	aws("stop-instances", "--instance-ids", spot[1])
-	if wantList(t, d, "a", "a-2"); len(e.with("NextToken")) == 0 {
+	wantList(t, d, "a", "a-2")
+	if len(e.with("NextToken")) == 0 {
 		t.Error("list has requested no second page")
 	}
 	must(t, d.Delete(t.Context(), "a"))

@@ -156,7 +156,8 @@ func TestSuccessfulCallLeavesNoProcessInGroup(t *testing.T) {
 func wantList(t *testing.T, d Driver, want ...string) {
 	t.Helper()
 	got, err := d.List(t.Context())
-	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+	slices.Sort(got)
+	if err != nil || !slices.Equal(got, want) {
 		t.Fatalf("list: got %q, %v, want %q", got, err, want)
 	}
 }

@@ -158,7 +158,8 @@ func (h *Handler) send(w http.ResponseWriter, r *http.Request, name string) (res
 	}
 	defer file.Close()
 	w.Header().Set("Content-Type", "application/octet-stream")
-	if serve(turn, r, file); turn.err != nil {
+	serve(turn, r, file)
+	if turn.err != nil {
 		return resultInterrupted // the server closes a connection whose response is incomplete
 	}
 	return resultServed

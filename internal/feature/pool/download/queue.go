@@ -105,11 +105,16 @@ type turn struct {
 func (t *turn) leave() { <-t.q.turns }
 
 func (t *turn) Write(p []byte) (n int, _ error) {
-	if age := t.q.clock.Since(t.started); age > t.q.total || age > t.q.slice && t.q.waiters.Load() > 0 || !t.q.budgets.spend(t.account, len(p)) {
+	age := t.q.clock.Since(t.started)
+	if age > t.q.total || age > t.q.slice && t.q.waiters.Load() > 0 || !t.q.budgets.spend(t.account, len(p)) {
 		t.err = errTurnEnded
-	} else if t.err = t.q.bytes.WaitN(t.ctx, len(p)); t.err == nil {
-		_ = http.NewResponseController(t.ResponseWriter).SetWriteDeadline(t.q.clock.Now().Add(t.q.stall)) // Write reports a closed connection
-		n, t.err = t.ResponseWriter.Write(p)
+		return 0, t.err
 	}
+	t.err = t.q.bytes.WaitN(t.ctx, len(p))
+	if t.err != nil {
+		return 0, t.err
+	}
+	_ = http.NewResponseController(t.ResponseWriter).SetWriteDeadline(t.q.clock.Now().Add(t.q.stall)) // Write reports a closed connection
+	n, t.err = t.ResponseWriter.Write(p)
 	return n, t.err
 }

@@ -232,11 +232,13 @@ func TestLineUsesTheProxy(t *testing.T) {
 	}
 
 	m.env, p.invitation.Flags = []string{"NO_PROXY=127.0.0.1"}, []string{"--proxy", "http://" + proxy}
-	if m.joins(p.invitation.Line(), "v1"); clients.Swap(0) != downloads {
+	m.joins(p.invitation.Line(), "v1")
+	if clients.Swap(0) != downloads {
 		t.Error("--proxy does not override NO_PROXY")
 	}
 	m.env, p.invitation.Flags = append(m.env, "HTTPS_PROXY=http://"+proxy), nil
-	if m.joins(p.invitation.Line(), "v1"); clients.Load() != 0 {
+	m.joins(p.invitation.Line(), "v1")
+	if clients.Load() != 0 {
 		t.Error("the line ignores NO_PROXY")
 	}
 }

@@ -75,7 +75,8 @@ func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
 	}
 	proxies := map[string]*url.URL{}
 	for _, address := range addresses {
-		if proxies[address], err = o.Proxy(address, record.Proxy); err != nil {
+		proxies[address], err = o.Proxy(address, record.Proxy)
+		if err != nil {
 			return err
 		}
 	}

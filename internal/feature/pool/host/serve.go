@@ -77,7 +77,8 @@ func (m Membership) awaitJoin(ctx context.Context, claim string, logger *slog.Lo
 	for !m.joinedAgain(claim) {
 		if !removed {
 			err := m.RemoveNode(ctx)
-			if removed = err == nil; removed {
+			removed = err == nil
+			if removed {
 				logger.Warn("Removed the pods of the former node; waiting for the host to join again",
 					"remedy", "run tombolo host join with a token of the pool, or stop this process")
 			} else if ctx.Err() == nil && err.Error() != lastFailure {

@@ -116,7 +116,9 @@ var plainWord = regexp.MustCompile(`^[\w/-][\w@%+=:,./-]*$`)
 func quote(words ...string) string {
 	quoted := make([]string, len(words))
 	for n, word := range words {
-		if quoted[n] = word; !plainWord.MatchString(word) {
+		if plainWord.MatchString(word) {
+			quoted[n] = word
+		} else {
 			quoted[n] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}
 	}

@@ -92,7 +92,8 @@ func (a *absence) releaseAbsent(ctx context.Context, claim *store.Claim) {
 func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed int, err error) {
 	slots, state := a.view.readSlots()
 	if fresh || state != current {
-		if slots, err = a.o.Store.Slots(ctx); err != nil {
+		slots, err = a.o.Store.Slots(ctx)
+		if err != nil {
 			return 0, 0, err
 		}
 	}

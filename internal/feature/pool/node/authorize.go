@@ -73,7 +73,8 @@ func (a *authorizer) check(cert *x509.Certificate) (claimID string, _ error) {
 
 // checkLink is check for a link, which an expired certificate cannot open. Its host learns of a revocation, and otherwise renews.
 func (a *authorizer) checkLink(cert *x509.Certificate) (claimID string, err error) {
-	if claimID, err = a.check(cert); err == nil && a.expired(cert) {
+	claimID, err = a.check(cert)
+	if err == nil && a.expired(cert) {
 		return "", rejection.ErrExpired
 	}
 	return claimID, err

@@ -54,7 +54,8 @@ func (p *testPool) connectAs(host *link.Certificates, machine hostid.Machine, th
 	})
 	p.must(err)
 	context.AfterFunc(ctx, func() { _ = connector.Close() })
-	if conn, err = connector.Accept(); err != nil {
+	conn, err = connector.Accept()
+	if err != nil {
 		return nil, rejection
 	}
 	p.t.Cleanup(func() { _ = conn.Close() })

@@ -57,7 +57,8 @@ func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode jo
 	l.sinceLeave.Store(0)
 	if mode != join.LeaveRelease {
 		pods, err := l.node.drain(ctx, mode)
-		if response.Pods = pods[:min(len(pods), maxListedPods)]; err != nil || len(pods) > 0 {
+		response.Pods = pods[:min(len(pods), maxListedPods)]
+		if err != nil || len(pods) > 0 {
 			return response, err
 		}
 	}

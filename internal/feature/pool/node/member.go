@@ -173,7 +173,8 @@ func (m *Member) Run(ctx context.Context) error {
 }
 
 func (m *Member) load(ctx context.Context) (err error) {
-	if m.issuer.ca, err = m.o.Store.EnsureCA(ctx, m.o.Pool); err != nil {
+	m.issuer.ca, err = m.o.Store.EnsureCA(ctx, m.o.Pool)
+	if err != nil {
 		return err
 	}
 	if err := m.repairer.readSecret(ctx); err != nil {

@@ -50,7 +50,8 @@ func TestConcurrentJoinsGetDistinctSlots(t *testing.T) {
 		})
 	}
 	joins.Wait()
-	if slices.Sort(names); !slices.Equal(names, want) {
+	slices.Sort(names)
+	if !slices.Equal(names, want) {
 		t.Errorf("names = %v, want %v", names, want)
 	}
 	_, err := link.Join(t.Context(), p.members[0].address, nil, p.token, p.request())
@@ -261,7 +262,8 @@ func TestLeaveWaitsUntilVolumesAreUnpublishedAndUnstaged(t *testing.T) {
 	wantWaitingFor := func(want ...string) {
 		t.Helper()
 		status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveDelete)
-		if p.must(err); !slices.Equal(status.Pods, want) || status.Left {
+		p.must(err)
+		if !slices.Equal(status.Pods, want) || status.Left {
 			t.Fatalf("status = %+v, want a wait for %q", status, want)
 		}
 	}
@@ -342,7 +344,8 @@ func TestAbandonedLeaveUncordonsTheNode(t *testing.T) {
 		_, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveEvict)
 		p.must(err)
 	}
-	if leave(); !node().Spec.Unschedulable {
+	leave()
+	if !node().Spec.Unschedulable {
 		t.Fatal("the Node is not cordoned")
 	}
 	p.advance("the Node is uncordoned", func() bool { return !node().Spec.Unschedulable })
@@ -352,7 +355,8 @@ func TestAbandonedLeaveUncordonsTheNode(t *testing.T) {
 	_, err := p.api.CoreV1().Nodes().Update(t.Context(), cordoned, metav1.UpdateOptions{})
 	p.must(err)
 	leave()
-	if p.polls(3 * abandonedLeavePolls); !node().Spec.Unschedulable {
+	p.polls(3 * abandonedLeavePolls)
+	if !node().Spec.Unschedulable {
 		t.Error("the pool undid an administrator's cordon")
 	}
 }

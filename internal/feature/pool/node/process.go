@@ -94,10 +94,12 @@ func (p Process) connect(ctx context.Context, options *Options) (err error) {
 	}
 	options.Store, options.Watcher = store.NewStore(account, p.Secret, options.Clock), watcher
 
-	if options.Listener, err = link.Listen(ctx, p.Listen); err != nil {
+	options.Listener, err = link.Listen(ctx, p.Listen)
+	if err != nil {
 		return fmt.Errorf("listening on --listen %s: %w", p.Listen, err)
 	}
-	if options.PeerListener, err = link.Listen(ctx, p.PeerListen); err != nil {
+	options.PeerListener, err = link.Listen(ctx, p.PeerListen)
+	if err != nil {
 		return errors.Join(fmt.Errorf("listening on --pool-listen %s: %w", p.PeerListen, err), options.Listener.Close())
 	}
 	_, port, err := net.SplitHostPort(options.PeerListener.Addr().String())

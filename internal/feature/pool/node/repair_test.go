@@ -130,7 +130,8 @@ func TestReleaseOfAReservedSlotRevokesItsHost(t *testing.T) {
 	p.clock.Step(time.Second)
 	p.loseClaimAndPod()
 	p.revoke(0)
-	if p.requireRevoked(host); p.exists("pods", "app", "db") {
+	p.requireRevoked(host)
+	if p.exists("pods", "app", "db") {
 		t.Error("the pod remains")
 	}
 }

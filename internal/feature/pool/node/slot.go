@@ -138,7 +138,8 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	if slot.Claim != nil && slot.Claim.Released != "" {
 		s.view.remember(store.ReleaseOf(s.o.Slot, slot.Claim, slot.Claim.Released))
 	}
-	if held = s.applyRecord(held); held != nil && held.Released == "" && !slot.Claim.Continues(held.ID) {
+	held = s.applyRecord(held)
+	if held != nil && held.Released == "" && !slot.Claim.Continues(held.ID) {
 		s.o.Logger.Warn("Restoring the claim that the slot's Lease has lost", "node", s.node.name, "hostname", held.Hostname)
 		if other := slot.Claim; other != nil && other.Joined.After(held.Joined) {
 			// That host joined in the gap, and has never had a pod. The release lets it join again.
@@ -249,7 +250,8 @@ func (s *slotState) takeSeen() (seen bool) {
 
 // publishPresence writes a change to the Lease, where the other pods count it. Every later read of the slot repeats a failed write.
 func (s *slotState) publishPresence(ctx context.Context, now presence) {
-	if old := s.presence.Swap(&now); old == nil || *old != now {
+	old := s.presence.Swap(&now)
+	if old == nil || *old != now {
 		_ = s.refresh(ctx)
 	}
 }

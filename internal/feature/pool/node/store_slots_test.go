@@ -76,7 +76,8 @@ func TestSlotClaimBurstNeedsFewRequestsPerClaim(t *testing.T) {
 		claims.Wait()
 		distinct := map[string]bool{}
 		for i, node := range nodes[:size] {
-			if distinct[node] = true; node != nodes[i+size] {
+			distinct[node] = true
+			if node != nodes[i+size] {
 				t.Errorf("key %d got %s and %s", i, node, nodes[i+size])
 			}
 		}

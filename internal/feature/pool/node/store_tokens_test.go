@@ -39,7 +39,8 @@ func TestSingleUseTokenAdmitsOneKey(t *testing.T) {
 		t.Errorf("the claim %+v does not name the token's machine", claim)
 	}
 	var table strings.Builder
-	if p.must(p.store.WriteTables(t.Context(), &table)); !strings.Contains(table.String(), token.ID+"   used") {
+	p.must(p.store.WriteTables(t.Context(), &table))
+	if !strings.Contains(table.String(), token.ID+"   used") {
 		t.Errorf("the token is not listed as used:\n%s", &table)
 	}
 }
@@ -94,7 +95,8 @@ func TestReleaseWithoutLimitsFindsNoHashInALimitedToken(t *testing.T) {
 		Hash    []byte    `json:"hash"`
 		Expires time.Time `json:"expires"`
 	}
-	if p.must(json.Unmarshal(secret.Data[tokenKeyPrefix+token.ID], &old)); len(old.Hash) > 0 {
+	p.must(json.Unmarshal(secret.Data[tokenKeyPrefix+token.ID], &old))
+	if len(old.Hash) > 0 {
 		t.Errorf("hash = %x, so the old release would admit any number of hosts", old.Hash)
 	}
 }

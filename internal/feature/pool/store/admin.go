@@ -138,7 +138,8 @@ func (r Revocation) Parse() (_ Revocation, err error) {
 		return r, errors.New("for a pool, exactly one of node names, --token, --absent and --all is required (see tombolo token list)")
 	}
 	if r.Token != "" {
-		if r.Token, err = join.ParseID(r.Token); err != nil {
+		r.Token, err = join.ParseID(r.Token)
+		if err != nil {
 			return r, fmt.Errorf("--token: %w", err)
 		}
 	}
@@ -156,7 +157,8 @@ func (s *Store) Revoke(ctx context.Context, r Revocation, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if slots, err = r.SelectSlots(slots); err != nil {
+	slots, err = r.SelectSlots(slots)
+	if err != nil {
 		return err
 	}
 	var errs []error

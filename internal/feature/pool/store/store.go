@@ -97,7 +97,8 @@ func (s *Store) EnsureCA(ctx context.Context, pool string) (ca *pki.CA, err erro
 			ca, err = s.ParseCA(secret)
 			return false, err
 		}
-		if ca, err = pki.NewCA(joinproto.PoolCAPrefix+pool, pki.Lifetime{From: s.clock.Now(), Validity: caValidity}); err != nil {
+		ca, err = pki.NewCA(joinproto.PoolCAPrefix+pool, pki.Lifetime{From: s.clock.Now(), Validity: caValidity})
+		if err != nil {
 			return false, err
 		}
 		secret.Data = DataOf(ca)

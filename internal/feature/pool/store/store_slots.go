@@ -290,7 +290,8 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 			}
 		}
 		slot, err := chooseSlot(slots, claim.Key)
-		if stored = slot.Claim; stored != nil {
+		stored = slot.Claim
+		if stored != nil {
 			return checkRepeated(stored, &claim)
 		}
 		if err := cmp.Or(CheckUnique(slots, &claim), err); err != nil {

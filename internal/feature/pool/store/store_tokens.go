@@ -115,7 +115,8 @@ func (s *Store) CreateToken(ctx context.Context, record Token) (token join.Token
 		if err := record.Limits().checkPoolLabels(secret); err != nil {
 			return false, err
 		}
-		if token, err = join.NewToken(ca.Certificate()); err != nil {
+		token, err = join.NewToken(ca.Certificate())
+		if err != nil {
 			return false, err
 		}
 		for _, old := range TokensOf(secret) {

@@ -50,8 +50,10 @@ func (u *upgrader) publish(ctx context.Context, node *v1.Node, s status) {
 		if node.Annotations[key] == value {
 			continue
 		}
-		if changes[key] = &value; value == "" {
-			changes[key] = nil
+		if value == "" {
+			changes[key] = nil // null removes the annotation
+		} else {
+			changes[key] = &value
 		}
 	}
 	if len(changes) == 0 || u.env.Clock.Now().Before(u.patchAt) {

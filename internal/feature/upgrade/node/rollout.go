@@ -72,7 +72,8 @@ func (r *rollout) set(ctx context.Context, t turn) error {
 // advance takes or renews a turn in phase p. If there is an obstacle, it gives up the turn instead.
 func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (obstacle status, err error) {
 	err = r.update(ctx, func(rec *record) turn {
-		if obstacle = rec.obstacle(r.node, r.target, now); obstacle != (status{}) {
+		obstacle = rec.obstacle(r.node, r.target, now)
+		if obstacle != (status{}) {
 			return turn{}
 		}
 		return newTurn(r.target, p, now)
@@ -103,13 +104,16 @@ func (r *rollout) update(ctx context.Context, next func(*record) turn) error {
 			return err
 		}
 		r.soakTime = rec.soakTime
-		if own = next(rec); own == rec.Turns[r.node] {
+		own = next(rec)
+		if own == rec.Turns[r.node] {
 			return nil
 		}
 		turns := map[string]turn{}
 		maps.Copy(turns, rec.Turns)
-		if turns[r.node] = own; own == (turn{}) {
+		if own == (turn{}) {
 			delete(turns, r.node)
+		} else {
+			turns[r.node] = own
 		}
 		text, _ := json.Marshal(record{Version: recordVersion, Turns: turns}) // these types always encode
 		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, annotationRecord, string(text))

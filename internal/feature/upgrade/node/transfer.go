@@ -70,7 +70,8 @@ func (t *transfer) run(ctx context.Context, binary *binaries.Binary, attempt str
 	err = stream.Send(&upgradepb.UploadRequest{Part: &upgradepb.UploadRequest_Header{Header: header}})
 	for queued, last := 0, false; err == nil && !last; queued += chunkBytes {
 		var chunk []byte
-		if chunk, last, err = source.next(); err == nil && (last || queued >= t.window) {
+		chunk, last, err = source.next()
+		if err == nil && (last || queued >= t.window) {
 			if err = t.drain(ctx); err == nil {
 				err = t.proceed(last)
 			}

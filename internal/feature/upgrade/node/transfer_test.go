@@ -61,7 +61,8 @@ func TestTransferContinuesOnALinkThatNeverLasts(t *testing.T) {
 		m.start("v2") // the host's state is enough for another node process
 		m.process.Binary = writeBinary(t, "v2", size)
 		f.run(time.Minute)
-		if f.want(upgrade.Current); m.received > size+size/10 {
+		f.want(upgrade.Current)
+		if m.received > size+size/10 {
 			t.Errorf("%d uploads sent %d bytes of a binary of %d", m.uploads, m.received, size)
 		}
 	})
@@ -79,7 +80,8 @@ func TestLinkThatBreaksAtTheLastChunkIsNoFailure(t *testing.T) {
 			}
 		}
 		f.run(10 * time.Minute)
-		if f.want(upgrade.Current); breaks <= maxLosses {
+		f.want(upgrade.Current)
+		if breaks <= maxLosses {
 			t.Errorf("the link broke only %d times", breaks)
 		}
 	})
@@ -90,7 +92,8 @@ func TestTransferToRelease03StartsOverWithABackoff(t *testing.T) {
 		f, m, _ := newBadLink(t)
 		m.release03 = true
 		f.run(time.Hour)
-		if f.want(upgrade.Waiting); m.uploads != 6 {
+		f.want(upgrade.Waiting)
+		if m.uploads != 6 {
 			t.Errorf("the host had %d uploads in an hour, want 6", m.uploads)
 		}
 		m.linkBytes = 0
@@ -104,7 +107,8 @@ func TestHostThatDamagesWhatItStoresBacksOff(t *testing.T) {
 		f, m, size := newBadLink(t)
 		m.onChunk = func() { clear(m.partial) }
 		f.run(time.Hour)
-		if f.want(upgrade.Waiting); m.received > 7*size {
+		f.want(upgrade.Waiting)
+		if m.received > 7*size {
 			t.Errorf("the host was sent the binary %d times in an hour", m.received/size)
 		}
 	})

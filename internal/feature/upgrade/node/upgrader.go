@@ -152,7 +152,8 @@ func (u *upgrader) observeHealth(o *observation) {
 		return
 	}
 	u.installed = true
-	if o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil); !o.healthy && o.now.Sub(u.linkAt) < settleTime {
+	o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil)
+	if !o.healthy && o.now.Sub(u.linkAt) < settleTime {
 		u.health.pause() // the runtime's status may still be that of the outage
 		return
 	}
@@ -252,7 +253,8 @@ func (u *upgrader) fetch(ctx context.Context) {
 	case binaries.Machines[arch] == 0: // the architecture becomes part of a path
 		u.disabled = fmt.Sprintf("The host reports the unknown architecture %q", safetext.Short(arch))
 	default:
-		if u.binary, err = u.finder.Find(u.Dir, u.Binary, arch); err != nil {
+		u.binary, err = u.finder.Find(u.Dir, u.Binary, arch)
+		if err != nil {
 			u.disabled = fmt.Sprintf("The node needs %s in %s: %v", binaries.Name(arch), u.Dir, err)
 		}
 	}

@@ -122,7 +122,8 @@ func TestSecondRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
 		bad.forgets = true
 		f.run(20 * time.Minute)
 		f.want(upgrade.Failed, upgrade.Stopped)
-		if bad.wantMessage("restarted twice"); bad.uploads != 2 || other.uploads != 0 {
+		bad.wantMessage("restarted twice")
+		if bad.uploads != 2 || other.uploads != 0 {
 			t.Errorf("the hosts had %d and %d uploads, want 2 and 0", bad.uploads, other.uploads)
 		}
 		bad.forgets = false
@@ -240,7 +241,8 @@ func TestNodeConfirmsNoOtherBinary(t *testing.T) {
 		m := f.members[0]
 		m.trial = "other"
 		f.run(time.Minute)
-		if f.want(upgrade.Waiting); m.installed != "old" || m.uploads != 0 {
+		f.want(upgrade.Waiting)
+		if m.installed != "old" || m.uploads != 0 {
 			t.Errorf("the host has installed %q after %d uploads", m.installed, m.uploads)
 		}
 	})
@@ -253,7 +255,8 @@ func TestFailingTransferBacksOffAndDelaysNoOthers(t *testing.T) {
 		m.uploadErr = grpcstatus.Error(codes.ResourceExhausted, "the disk is full")
 		f.run(time.Hour)
 		f.want(upgrade.Waiting, upgrade.Current)
-		if m.wantMessage("the disk is full"); m.uploads != 6 {
+		m.wantMessage("the disk is full")
+		if m.uploads != 6 {
 			t.Errorf("the host had %d uploads in an hour, want 6", m.uploads)
 		}
 		m.uploadErr = nil
@@ -295,7 +298,8 @@ func TestCurrentHostCausesNoTraffic(t *testing.T) {
 		f.run(watchTime + time.Minute)
 		calls, requests := f.members[0].calls, len(f.client.Actions())
 		f.run(time.Hour)
-		if f.want(upgrade.Current); f.members[0].calls != calls || len(f.client.Actions()) != requests {
+		f.want(upgrade.Current)
+		if f.members[0].calls != calls || len(f.client.Actions()) != requests {
 			t.Errorf("%d calls and %d API requests", f.members[0].calls-calls, len(f.client.Actions())-requests)
 		}
 	})
