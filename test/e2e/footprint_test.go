@@ -112,9 +112,9 @@ func megabytes(bytes int64) float64 { return float64(bytes) / 1e6 }
 // measureHostMemory measures the processes in the host's UTS namespace. It skips a process that exits meanwhile.
 func measureHostMemory(k *tester) (m hostMemory) {
 	k.Helper()
-	pid, err := os.ReadFile(filepath.Join(k.host.Dir(), "pid"))
+	pid, err := k.host.NamespacePID()
 	must(k.T, err)
-	namespace, err := os.Readlink("/proc/" + strings.TrimSpace(string(pid)) + "/ns/uts")
+	namespace, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/uts", pid))
 	must(k.T, err)
 	dirs, err := filepath.Glob("/proc/[0-9]*")
 	must(k.T, err)

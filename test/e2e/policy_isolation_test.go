@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -27,9 +26,9 @@ type hostService struct {
 
 // serveOnHostLoopback starts a hostService in the host's network namespace.
 func serveOnHostLoopback(k *tester) *hostService {
-	pid, err := os.ReadFile(filepath.Join(k.host.Dir(), "pid"))
+	pid, err := k.host.NamespacePID()
 	must(k.T, err)
-	namespace, err := os.Open("/proc/" + strings.TrimSpace(string(pid)) + "/ns/net")
+	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
 	must(k.T, err)
 	defer namespace.Close()
 	runtime.LockOSThread()

@@ -120,12 +120,11 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 
 // KillAPIServer sends SIGKILL to kube-apiserver and waits for it to exit.
 func (c *Cluster) KillAPIServer() error {
-	for _, p := range c.store.get().Processes {
-		if p.Name == "kube-apiserver" {
-			return errors.Join(p.kill(), c.store.removeProcess(p))
-		}
+	p, err := c.store.runningProcess("kube-apiserver")
+	if err != nil {
+		return err
 	}
-	return errors.New("kube-apiserver is not running")
+	return errors.Join(p.kill(), c.store.removeProcess(p))
 }
 
 // APIServerPID is the process ID of kube-apiserver.
@@ -133,12 +132,8 @@ func (c *Cluster) APIServerPID() (int, error) { return c.PID("kube-apiserver") }
 
 // PID is the ID of the running process whose log is <LogDir>/<name>.log.
 func (c *Cluster) PID(name string) (int, error) {
-	for _, p := range c.store.get().Processes {
-		if p.Name == name && p.alive() {
-			return p.PID, nil
-		}
-	}
-	return 0, errors.New(name + " is not running")
+	p, err := c.store.runningProcess(name)
+	return p.PID, err
 }
 
 // FeatureGateFlags returns the flags that set the testbed's feature gates on a Kubernetes component. It is empty if there are none.

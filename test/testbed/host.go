@@ -185,16 +185,29 @@ func (h *Host) ContainerdSocket() string { return filepath.Join(h.Dir(), "contai
 // EnterScript is the path of a script that runs a command on the host: EnterScript() CMD ARGS...
 func (h *Host) EnterScript() string { return filepath.Join(h.Dir(), "enter") }
 
-// pidFile has the ID of the process that holds the host's namespaces.
-func (h *Host) pidFile() string { return filepath.Join(h.Dir(), "pid") }
+// pidFile is the file in a host's directory that has the ID of the process that holds the host's namespaces.
+const pidFile = "pid"
+
+// NamespacePID returns the ID of the process that holds the host's namespaces. It fails while the host is powered off.
+func (h *Host) NamespacePID() (int, error) {
+	text, err := os.ReadFile(filepath.Join(h.Dir(), pidFile))
+	if err != nil {
+		return 0, fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
+	}
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err != nil {
+		return 0, fmt.Errorf("parsing the PID file of %s: %w", h.name, err)
+	}
+	return pid, nil
+}
 
 // Root is a directory through which the test sees the host's file tree, including the host's mounts.
 func (h *Host) Root() (string, error) {
-	pid, err := os.ReadFile(h.pidFile())
+	pid, err := h.NamespacePID()
 	if err != nil {
-		return "", fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
+		return "", err
 	}
-	return filepath.Join("/proc", strings.TrimSpace(string(pid)), "root"), nil
+	return filepath.Join("/proc", strconv.Itoa(pid), "root"), nil
 }
 
 // PIDs returns the IDs of all processes on the host, including those of its containers, in ascending order.
@@ -224,11 +237,11 @@ func (h *Host) Exec(ctx context.Context, name string, args ...string) (string, e
 
 // ExecInNetwork is like Exec, but enters only the host's network namespace. It can therefore run iptables and nft for a bare host.
 func (h *Host) ExecInNetwork(ctx context.Context, name string, args ...string) (string, error) {
-	pid, err := os.ReadFile(h.pidFile())
+	pid, err := h.NamespacePID()
 	if err != nil {
-		return "", fmt.Errorf("finding the namespaces of %s: %w", h.name, err)
+		return "", err
 	}
-	return output(h.cluster.Command(ctx, "nsenter", append([]string{"--target", strings.TrimSpace(string(pid)), "--net", "--", name}, args...)...))
+	return output(h.cluster.Command(ctx, "nsenter", append([]string{"--target", strconv.Itoa(pid), "--net", "--", name}, args...)...))
 }
 
 // Disconnect cuts the host off the network. Packets are dropped, and connections are not reset.

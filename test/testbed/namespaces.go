@@ -106,7 +106,7 @@ func (h *Host) scriptValues() (scriptValues, error) {
 	}
 	v := scriptValues{
 		Name: h.name, ID: h.cluster.id, Mark: markVariable, Bin: h.cluster.Bin(),
-		StateDir: h.cluster.StateDir(), Changes: h.Changes(), PIDFile: h.pidFile(), Enter: h.EnterScript(),
+		StateDir: h.cluster.StateDir(), Changes: h.Changes(), PIDFile: filepath.Join(h.Dir(), pidFile), Enter: h.EnterScript(),
 		Socket: h.ContainerdSocket(), MachineID: machineID(h.cluster.id, h.index),
 		Cgroup: filepath.Join(runCgroup(h.cluster.id), h.name), System: systemCgroup,
 		Hierarchies: all, Several: len(all) > 1,

@@ -68,14 +68,14 @@ func (h *Host) AddPath(ctx context.Context, seed uint64) (*Path, error) {
 
 // connect moves one device to the host, and routes the traffic through both.
 func (p *Path) connect(ctx context.Context) error {
-	pid, err := os.ReadFile(p.host.pidFile())
+	pid, err := p.host.NamespacePID()
 	if err != nil {
 		return err
 	}
 	up := func(device *os.File) string {
 		return fmt.Sprintf("link set %s mtu %d txqueuelen %d up", device.Name(), pathMTU, tunQueueLength)
 	}
-	if err := ip(ctx, up(p.clusterEnd), fmt.Sprintf("link set %s netns %s", p.hostEnd.Name(), pid)); err != nil {
+	if err := ip(ctx, up(p.clusterEnd), fmt.Sprintf("link set %s netns %d", p.hostEnd.Name(), pid)); err != nil {
 		return err
 	}
 	if err := p.ipOnHost(ctx, up(p.hostEnd)); err != nil {

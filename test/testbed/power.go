@@ -21,7 +21,7 @@ func (h *Host) PowerOff(ctx context.Context) error {
 	c := h.cluster
 	err := errors.Join(removeLinks(ctx, vethName(c.id, h.index)), removeCgroup(ctx, filepath.Join(runCgroup(c.id), h.name)))
 	if err == nil {
-		err = errors.Join(os.Remove(h.pidFile()), os.RemoveAll(filepath.Join(h.Dir(), "containerd", "state")))
+		err = errors.Join(os.Remove(filepath.Join(h.Dir(), pidFile)), os.RemoveAll(filepath.Join(h.Dir(), "containerd", "state")))
 	}
 	if err != nil {
 		return fmt.Errorf("powering off host %s: %w", h.name, err)

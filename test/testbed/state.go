@@ -126,4 +126,14 @@ func (st *store) removeProcess(p recorded) error {
 	})
 }
 
+// runningProcess returns the record of the running process with this name.
+func (st *store) runningProcess(name string) (recorded, error) {
+	for _, p := range st.get().Processes {
+		if p.Name == name && p.alive() {
+			return p, nil
+		}
+	}
+	return recorded{}, fmt.Errorf("%s is not running", name)
+}
+
 func isNotState(err error) bool { return errors.Is(err, os.ErrNotExist) }
