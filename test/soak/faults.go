@@ -43,13 +43,14 @@ func (r *run) injectFaults(ctx context.Context) error {
 func (r *run) injectWhenPossible(ctx context.Context, f fault) error {
 	const patience = 15 * time.Second
 	var result error
-	skipped := await(ctx, patience, func() error {
-		if result = r.inject(ctx, f); errors.Is(result, errNoTarget) {
+	_ = await(ctx, patience, func() error { // await returns either result or nil
+		result = r.inject(ctx, f)
+		if errors.Is(result, errNoTarget) {
 			return result
 		}
 		return nil
 	})
-	if errors.Is(skipped, errNoTarget) {
+	if errors.Is(result, errNoTarget) {
 		r.report.logf("skipped: %s %s has no target", f.kind, f.role)
 		return nil
 	}
