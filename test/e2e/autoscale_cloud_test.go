@@ -11,7 +11,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -21,19 +20,9 @@ import (
 
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
+	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
-
-// cloudDriver is the driver for a hostCloud. It needs only busybox.
-const cloudDriver = `#!/bin/sh
-set -eu
-data=none
-if [ "$1" = create ]; then data=$(cat); fi
-exec wget -q -O - --post-data "$data" "$CLOUD/$1?name=${2:-}"
-`
-
-// invitationInUserData finds the argument of tombolo host join in the join line.
-var invitationInUserData = regexp.MustCompile(`echo '?([^ ']+@[^ ']+)'? \|`)
 
 // hostCloud is a cloud whose machines are testbed hosts. It fails the test if it is made to exceed max or to delete a busy machine.
 type hostCloud struct {
@@ -115,7 +104,7 @@ func (c *hostCloud) create(name, userData string) {
 	if len(c.machines) >= c.max {
 		c.t.Errorf("the autoscaler creates %s in addition to %d machines", name, len(c.machines))
 	}
-	invitation := invitationInUserData.FindStringSubmatch(userData)
+	invitation := fleet.InvitationInUserData.FindStringSubmatch(userData)
 	if invitation == nil || !strings.HasPrefix(userData, "#cloud-config\n") {
 		c.t.Errorf("the user data of %s is no cloud-config with a join line", name)
 		return

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
@@ -165,7 +166,7 @@ func installOrderedPools(t *testing.T) *scaledPool {
 	r := releaseOf(t, k.site, fallbackPoolName, fmt.Sprintf(orderedPoolValues, images.Busybox, endpoint.listenAddress(), cloud.url))
 	r.balance(endpoint)
 	script := filepath.Join(t.TempDir(), "driver.sh")
-	must(t, os.WriteFile(script, []byte(cloudDriver), 0o600))
+	must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
 	r.helm("install", append(r.Args(), "--set-file", "pools[1].autoscale.driver.script="+script, "--wait", "--timeout", helmTimeout)...)
 	k.kubectl("label", "namespace", k.namespace, burstLabel)
 	awaitBurstPolicy(t, k.env, k.namespace)

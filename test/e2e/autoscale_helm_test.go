@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
@@ -202,7 +203,7 @@ func installScaledPool(t *testing.T, flags ...string) *scaledPool {
 		fmt.Sprintf(scaledPoolValues, scaledPoolName, endpoint.listenAddress(), scaledPoolMax, images.Busybox, cloud.url, k.namespace))
 	stopBalancer := r.balance(endpoint)
 	script := filepath.Join(t.TempDir(), "driver.sh")
-	must(t, os.WriteFile(script, []byte(cloudDriver), 0o600))
+	must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
 	args := slices.Concat(r.Args(), flags, []string{"--set-file", "pools[0].autoscale.driver.script=" + script})
 	r.helm("install", slices.Concat(args, []string{"--wait", "--timeout", helmTimeout})...)
 	k.kubectl("label", "namespace", k.namespace, burstLabel)

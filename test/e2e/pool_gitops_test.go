@@ -24,6 +24,7 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/registry"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -50,10 +51,7 @@ images: {viaCluster: ["http://%s"], existingSecret: logins}
 `
 )
 
-var (
-	leaseManifest = regexp.MustCompile(`(?m)^kind: Lease$`)
-	printedToken  = regexp.MustCompile(`\S+@\S+`)
-)
+var leaseManifest = regexp.MustCompile(`(?m)^kind: Lease$`)
 
 // gitOpsPool is a pool that is applied as Argo CD applies it: from helm template, without the Leases.
 type gitOpsPool struct {
@@ -93,7 +91,7 @@ func TestPoolWithoutHelmOrLeases(t *testing.T) {
 	p.requireOnlyOwnLeasesCreatable()
 
 	t.Log("A host joins.")
-	p.token = printedToken.FindString(p.inPod("token", "create", "--endpoint", p.endpoint.listenAddress()))
+	p.token = fleet.PrintedToken.FindString(p.inPod("token", "create", "--endpoint", p.endpoint.listenAddress()))
 	host := p.boot("vm-drift")
 	allowUpgrades(t, host, "--registry-config-dir", filepath.Join(host.host.Dir(), "registries"))
 	must(t, p.join(host))
@@ -158,7 +156,7 @@ func newGitOpsPool(t *testing.T, from *site) *gitOpsPool {
 	private, err := registry.Run(t.Context(), e.cluster, password)
 	must(t, err)
 	r := releaseOf(t, from, gitOpsPoolName,
-		fmt.Sprintf(gitOpsPoolValues, gitOpsPoolName, endpoint.listenAddress(), images.Busybox, cloud.url, cloudDriver, private.Address))
+		fmt.Sprintf(gitOpsPoolValues, gitOpsPoolName, endpoint.listenAddress(), images.Busybox, cloud.url, fleet.CloudDriver, private.Address))
 	r.balance(endpoint)
 	t.Cleanup(func() {
 		_, _ = e.cluster.Kubectl(context.WithoutCancel(t.Context()), "delete", "nodes", "-l", poolstore.LabelPool+"="+gitOpsPoolName)

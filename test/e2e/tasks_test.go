@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/docs"
+	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -150,7 +151,7 @@ func (c *taskCluster) installWithGitOps() {
 	c.follow(gitOpsPage, "helm template")
 	c.follow(gitOpsPage, "kubectl create namespace")
 	c.stopBalancer = c.balance(c.endpoint)
-	c.token = printedToken.FindString(c.inPod("token", "create", "--endpoint", c.endpoint.listenAddress()))
+	c.token = fleet.PrintedToken.FindString(c.inPod("token", "create", "--endpoint", c.endpoint.listenAddress()))
 }
 
 // restore requires that the running host returns by itself, and that a token of the old cluster is still listed.

@@ -11,24 +11,14 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/fleet"
 )
-
-// cloudDriver is the autoscaler's driver for a cloud. It needs only busybox.
-const cloudDriver = `#!/bin/sh
-set -eu
-data=none
-if [ "$1" = create ]; then data=$(cat); fi
-exec wget -q -O - --post-data "$data" "$CLOUD/$1?name=${2:-}"
-`
-
-// invitationInUserData finds the argument of tombolo host join in the join line.
-var invitationInUserData = regexp.MustCompile(`echo '?([^ ']+@[^ ']+)'? \|`)
 
 // A cloud creates and deletes the machines of the burst pool. It is safe for concurrent use.
 type cloud struct {
@@ -80,7 +70,7 @@ func (c *cloud) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	if err != nil {
 		return
 	}
-	if invitation := invitationInUserData.FindSubmatch(userData); verb == "create" && invitation != nil {
+	if invitation := fleet.InvitationInUserData.FindSubmatch(userData); verb == "create" && invitation != nil {
 		c.create(name, string(invitation[1]))
 	}
 	switch {

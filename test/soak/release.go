@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"text/template"
@@ -37,8 +36,6 @@ const (
 
 //go:embed values.yaml
 var valuesText string
-
-var printedToken = regexp.MustCompile(`\S+@\S+`)
 
 // A version is one build of Tombolo. Its name is what the binary reports, and the tag of its image.
 type version struct{ name, binary, chart string }
@@ -160,7 +157,7 @@ func (r *release) apply(ctx context.Context, v version, command string, flags ..
 		Current                                                      bool
 	}{
 		Tag: v.name, EdgeEndpoint: r.balancers[edgePool].Address(), BurstEndpoint: r.balancers[burstPool].Address(),
-		Cloud: r.cloudURL, Driver: cloudDriver, DriverImage: images.Busybox, Size: poolSize, Current: v == r.current,
+		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize, Current: v == r.current,
 	})
 	if err != nil {
 		return err
@@ -183,7 +180,7 @@ func (r *release) edgeInvitation(ctx context.Context) (invitation string, err er
 	err = await(ctx, convergenceLimit, func() error {
 		out, err := r.cluster.Kubectl(ctx, "exec", "--namespace", releaseNamespace, "statefulset/"+objectName(edgePool), "--",
 			"tombolo", "token", "create", "--endpoint", endpoint)
-		invitation = strings.Trim(printedToken.FindString(out), "'")
+		invitation = strings.Trim(fleet.PrintedToken.FindString(out), "'")
 		return err
 	})
 	return invitation, err
