@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
@@ -118,7 +119,7 @@ func (o *statusOptions) showNode(ctx context.Context, p *process, client kuberne
 		return err
 	case details.ChecksError != "":
 		return errors.New("the checks did not run: " + details.ChecksError)
-	case slices.ContainsFunc(details.Checks, func(f finding) bool { return f.Status == "failed" }):
+	case slices.ContainsFunc(details.Checks, func(f diagnostics.Finding) bool { return f.Status == diagnostics.FindingFailed }):
 		return errFindings
 	}
 	return nil

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 const (
@@ -68,7 +70,8 @@ func (r *statusRow) cells(now time.Time) []string {
 	return []string{r.Name, r.Pool, string(r.Ready), r.Link, roundTrip, r.NodeVersion, r.HostVersion, r.Upgrade, pods, r.Offline, expires}
 }
 
-// printDetails prints the checks in the format of tombolo check.
+// printDetails prints the checks in the format of tombolo check. Their warnings and failures follow the host's log, so that they
+// stay on the screen.
 func (p *process) printDetails(d statusDetails) error {
 	row := d.statusRow
 	row.Error = "" // the command's error reports it
@@ -81,20 +84,18 @@ func (p *process) printDetails(d statusDetails) error {
 			lines = append(lines, "", note[0]+note[1])
 		}
 	}
-	lines = append(lines, "")
-	for _, f := range d.Checks {
-		if f.Status == "warning" || f.Status == "failed" {
-			f.Status = strings.ToUpper(f.Status)
-		}
-		lines = append(lines, fmt.Sprintf("%-8s %-13s %s", f.Status, f.Check, f.Message))
-		if f.Remedy != "" {
-			lines = append(lines, fmt.Sprintf("%22s -> %s", "", f.Remedy))
-		}
-	}
+	overview, problems := diagnostics.FormatFindings(d.Checks)
+	var log []string
 	if d.Error == "" {
-		lines = append(lines, "", strings.TrimSpace("Host log: "+d.HostLogError))
+		log = append(log, strings.TrimSpace("Host log: "+d.HostLogError))
 	}
-	for _, line := range append(lines, d.HostLog[max(0, len(d.HostLog)-printedLogLines):]...) {
+	log = append(log, d.HostLog[max(0, len(d.HostLog)-printedLogLines):]...)
+	for _, paragraph := range [][]string{overview, log, problems} {
+		if len(paragraph) > 0 {
+			lines = slices.Concat(lines, []string{""}, paragraph)
+		}
+	}
+	for _, line := range lines {
 		if _, err := fmt.Fprintln(p.stdout, printable(line)); err != nil {
 			return err
 		}

@@ -54,18 +54,10 @@ type statusRow struct {
 type statusDetails struct {
 	metav1.TypeMeta
 	statusRow
-	Checks       []finding `json:"checks,omitempty"`
-	ChecksError  string    `json:"checksError,omitempty"`
-	HostLog      []string  `json:"hostLog,omitempty"`
-	HostLogError string    `json:"hostLogError,omitempty"`
-}
-
-// finding is check.Finding, whose package builds only for Linux.
-type finding struct {
-	Check   string `json:"check"`
-	Status  string `json:"status"`
-	Message string `json:"message"`
-	Remedy  string `json:"remedy,omitempty"`
+	Checks       []diagnostics.Finding `json:"checks,omitempty"`
+	ChecksError  string                `json:"checksError,omitempty"`
+	HostLog      []string              `json:"hostLog,omitempty"`
+	HostLogError string                `json:"hostLogError,omitempty"`
 }
 
 func typeMeta(kind string) metav1.TypeMeta {
@@ -126,7 +118,7 @@ func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 		return d
 	}
 	var report struct {
-		Findings []finding `json:"findings"`
+		Findings []diagnostics.Finding `json:"findings"`
 	}
 	body, err := getFromNode(ctx, client, node.Name, diagnostics.PathChecks, detailsTimeout)
 	if err == nil {

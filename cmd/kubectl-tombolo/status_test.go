@@ -168,7 +168,7 @@ func TestStatusReportsASharedProblemOnce(t *testing.T) {
 func TestStatusOfOneNodeShowsChecksAndLog(t *testing.T) {
 	a := newFleetAPI()
 	const checks, log = "/nodes/burst-0/proxy" + diagnostics.PathChecks, "/nodes/burst-0/proxy" + diagnostics.PathHostLog
-	a[checks] = map[string][]finding{"findings": {{"disk", "warning", "nearly\x1b[0m full", "free some space"}}}
+	a[checks] = map[string][]diagnostics.Finding{"findings": {{Check: "disk", Status: "warning", Message: "nearly\x1b[0m full", Remedy: "free some space"}}}
 	a[log] = "oldest\n" + strings.Repeat("middle\n", printedLogLines) + "newest\x1b]0;title\a\n"
 	r := a.run(t, "node/burst-0").expect(0, "Upgrade: the host reverted", "WARNING disk nearly [0m full -> free some space", "Host log: middle", "newest ]0;title")
 	if strings.Contains(r.stdout, "oldest") {
@@ -176,10 +176,35 @@ func TestStatusOfOneNodeShowsChecksAndLog(t *testing.T) {
 	}
 	a.run(t, "burst-0", "-o", "json").expect(0, `"kind": "NodeStatus"`, `"hostLog": [ "oldest",`, `"remedy": "free some space"`)
 
-	a[checks] = map[string][]finding{"findings": {{Check: "link", Status: "failed"}}}
+	a[checks] = map[string][]diagnostics.Finding{"findings": {{Check: "link", Status: "failed"}}}
 	a[log] = plainError{http.StatusForbidden, "set allow.nodeLogs"}
 	a.run(t, "burst-0").expect(exitFindings, "FAILED link", "Host log: set allow.nodeLogs")
 	a.run(t, "old").expect(exitFailure, "old - False Down", "the checks did not run: the node's process does not serve its status")
+}
+
+func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
+	a := newFleetAPI()
+	// Every release of the node responds with one finding per permission.
+	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = `{"kind": "CheckReport", "findings": [
+		{"check": "disk", "status": "failed", "message": "the disk is full", "remedy": "free some space"},
+		{"check": "rights", "status": "ok", "message": "u can get nodes"},
+		{"check": "rights", "status": "warning", "message": "u cannot list nodes"},
+		{"check": "rights", "status": "ok", "message": "u can list pods"}]}`
+	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = "newest\n"
+	const end = `
+ok       rights        2 permission checks passed; -o json lists them
+
+Host log:
+newest
+
+WARNING  rights        u cannot list nodes
+FAILED   disk          the disk is full
+                       -> free some space
+`
+	if r := a.run(t, "burst-0").expect(exitFindings); !strings.HasSuffix(r.stdout, end) {
+		t.Errorf("got:\n%s", r.stdout)
+	}
+	a.run(t, "burst-0", "-o", "json").expect(exitFindings, `"checks": [ { "check": "disk",`, "u can get nodes", "u can list pods")
 }
 
 func TestStatusRejectsBadInput(t *testing.T) {
@@ -221,7 +246,7 @@ func TestStatusBundleOmitsCredentials(t *testing.T) {
 		{InvolvedObject: v1.ObjectReference{UID: pod.UID}, Message: "hook [hidden-hook] failed"},
 		{InvolvedObject: v1.ObjectReference{UID: "other"}, Message: "a hidden pod of another node"},
 	}}
-	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = map[string][]finding{"findings": {{Check: "clock", Status: "ok"}}}
+	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = map[string][]diagnostics.Finding{"findings": {{Check: "clock", Status: "ok"}}}
 	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = `msg=Started with tombolo1.0a1b.hidden.more
 Authorization: Bearer hidden
 sent eyJhidden.hidden.hidden to https://user:hidden@proxy.example

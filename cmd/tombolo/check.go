@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/provider/identity"
 )
@@ -235,20 +236,17 @@ func (o *checkOptions) configuredSources() []check.Source {
 	return sources
 }
 
-// statusLabels are the labels of the statuses in the text report.
-var statusLabels = map[check.Status]string{check.OK: "ok", check.Warning: "WARNING", check.Failed: "FAILED", check.Skipped: "skipped"}
-
-// printReport writes the report as a text table.
+// printReport writes the report as text. The summary precedes the warnings and failures, so that these stay on the screen.
 func printReport(w io.Writer, r *check.Report) error {
-	var out strings.Builder
-	for _, f := range r.Findings {
-		fmt.Fprintf(&out, "%-8s %-13s %s\n", statusLabels[f.Status], f.Check, strings.ReplaceAll(f.Message, "\n", "; "))
-		if f.Remedy != "" {
-			fmt.Fprintf(&out, "%22s -> %s\n", "", f.Remedy)
-		}
+	findings := make([]diagnostics.Finding, len(r.Findings))
+	for i, f := range r.Findings {
+		findings[i] = diagnostics.Finding{Check: f.Check, Status: string(f.Status), Message: f.Message, Remedy: f.Remedy}
 	}
-	fmt.Fprintf(&out, "\n%s: %d ok, %d warnings, %d failed, %d skipped\n", r.Target, r.Summary.OK, r.Summary.Warning, r.Summary.Failed, r.Summary.Skipped)
-	_, err := io.WriteString(w, out.String())
+	overview, problems := diagnostics.FormatFindings(findings)
+	s := r.Summary
+	summary := fmt.Sprintf("%s: %d ok, %d warnings, %d failed, %d skipped", r.Target, s.OK, s.Warning, s.Failed, s.Skipped)
+	lines := slices.Concat(overview, []string{"", summary, ""}, problems)
+	_, err := fmt.Fprintln(w, strings.Trim(strings.Join(lines, "\n"), "\n"))
 	return err
 }
 

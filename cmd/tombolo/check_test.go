@@ -20,10 +20,14 @@ import (
 )
 
 func TestCheckTextReport(t *testing.T) {
+	var answers []check.Answer
+	for _, permission := range check.BootstrapPermissions() {
+		answers = append(answers, check.Answer{Right: permission, Allowed: permission.Without == ""})
+	}
 	var out bytes.Buffer
 	err := printReport(&out, check.NewReport(&check.Observed{
 		Target: link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}, Version: "v1", LinkErr: os.ErrNotExist, Now: time.Unix(0, 0),
-		Identities: []check.Identity{{Source: "--kubeconfig k", User: "u", Server: "https://x", ServerVersion: "v1.37.0"}},
+		Identities: []check.Identity{{Source: "--kubeconfig k", User: "u", Server: "https://x", ServerVersion: "v1.37.0", Answers: answers}},
 	}))
 	if err != nil {
 		t.Fatal(err)

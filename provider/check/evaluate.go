@@ -24,7 +24,7 @@ const (
 	skewFailure = 10 * time.Second
 )
 
-// Evaluate turns the observed data into findings, in display order.
+// Evaluate turns the observed data into findings, in the order of the checks.
 func Evaluate(o *Observed) []Finding {
 	findings := evaluateLink(o)
 	if o.Machine == nil {
@@ -90,9 +90,9 @@ func linkRemedy(target link.Target, err error) string {
 	case target.Scheme == link.SchemeUnix:
 		return "start containerd: systemctl start containerd"
 	case errors.As(err, &untrusted):
-		return "see the host certificate below: it must be unexpired, valid for this name and signed by the CA in --host-ca-file"
+		return "see the finding on the host certificate: it must be unexpired, valid for this name and signed by the CA in --host-ca-file"
 	case strings.Contains(err.Error(), "refused our certificate"):
-		return "see the node certificate below and the log of tombolo host: the host's --client-ca-file must contain the CA that signed it"
+		return "see the finding on the node certificate and the log of tombolo host: the host's --client-ca-file must contain the CA that signed it"
 	case target.Scheme == link.SchemeReverse:
 		return "check that tombolo host is running with --connect set to this address and that no firewall blocks it; stop tombolo node during the check, which listens on the same address"
 	case errors.As(err, &unknown):

@@ -98,7 +98,7 @@ func evaluateCgroups(f *host.Facts) []Finding {
 	}
 	if f.CgroupDriver == "" {
 		findings = append(findings, warning(checkCgroups, "the container runtime does not report its cgroup driver, so pod cgroups are not created",
-			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check above"))
+			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check"))
 	}
 	missing := func(names []string) (out []string) {
 		for _, name := range names {
@@ -148,7 +148,7 @@ func evaluateDisk(f *host.Facts) []Finding {
 
 func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding {
 	if fs == nil {
-		return warning(checkDisk, "no filesystem stats for "+what, "see the runtime check above and the log of tombolo host")
+		return warning(checkDisk, "no filesystem stats for "+what, "see the runtime check and the log of tombolo host")
 	}
 	space, inodes := fraction(fs.AvailableBytes, fs.CapacityBytes), fraction(fs.InodesAvailable, fs.Inodes)
 	message := fmt.Sprintf("%s at %s has %.1f GiB of %.1f GiB free (%.0f%%) and %.0f%% of its inodes free",

@@ -205,7 +205,7 @@ func TestUnreachableHostFindingHasRemedy(t *testing.T) {
 		"no response":       {atEdge, &net.OpError{Op: "dial", Err: timeout{}}, "firewall"},
 		"no route":          {atEdge, syscall.EHOSTUNREACH, "firewall"},
 		"unknown name":      {atEdge, &net.DNSError{Name: "edge"}, "IP address"},
-		"host unbelieved":   {atEdge, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, "host certificate below"},
+		"host unbelieved":   {atEdge, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, "finding on the host certificate"},
 		"node unbelieved":   {atEdge, errors.New("tls://x refused our certificate: remote error"), "--client-ca-file"},
 		"too far apart":     {atEdge, &remote.SkewError{Reason: "the host is too old", Remedy: "replace tombolo host"}, "replace tombolo host"},
 		"something else":    {atEdge, errors.New("oops"), "log of tombolo host"},

@@ -3,7 +3,11 @@
 
 package check
 
-import "time"
+import (
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
 
 // Status is the outcome of a check.
 type Status string
@@ -31,7 +35,7 @@ const (
 	checkOffline      = "offline"
 	checkCertificates = "certificates"
 	checkAPI          = "api"
-	checkPermissions  = "rights"
+	checkPermissions  = diagnostics.CheckPermissions
 	checkPlatform     = "platform"
 	checkTopology     = "topology"
 )

@@ -136,7 +136,7 @@ func TestCertificateNameMismatchIsReported(t *testing.T) {
 	if got.LinkErr == nil || got.Machine != nil {
 		t.Fatalf("%+v", got)
 	}
-	if f := find(got, checkLink); len(f) != 1 || !strings.Contains(f[0].Remedy, "host certificate below") {
+	if f := find(got, checkLink); len(f) != 1 || !strings.Contains(f[0].Remedy, "finding on the host certificate") {
 		t.Errorf("%+v", f)
 	}
 	last := find(got, checkCertificates)

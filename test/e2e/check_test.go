@@ -135,7 +135,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 			return a.IssueNode("pilot", pki.Lifetime{From: time.Now().Add(-48 * time.Hour), Validity: time.Hour})
 		})
 		c := look(t, "--host-cert-file", cert, "--host-key-file", key)
-		c.found("link", check.Failed, "refused our certificate", "see the node certificate below")
+		c.found("link", check.Failed, "refused our certificate", "see the finding on the node certificate")
 		c.found("certificates", check.Failed, "--host-cert-file "+cert+" (pilot) expired on", "tombolo pki node")
 		c.found("runtime", check.Skipped, "the host is unreachable", "")
 		c.fine("api")
@@ -143,7 +143,7 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	})
 	t.Run("a certificate of another name", func(t *testing.T) {
 		c := look(t, "--host-server-name", "elsewhere.example.com")
-		c.found("link", check.Failed, "elsewhere.example.com", "see the host certificate below")
+		c.found("link", check.Failed, "elsewhere.example.com", "see the finding on the host certificate")
 		c.found("certificates", check.Failed, "the host certificate (pilot) is not valid for elsewhere.example.com", "tombolo pki host")
 	})
 	t.Run("no listener on the port", func(t *testing.T) {

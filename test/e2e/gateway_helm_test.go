@@ -4,10 +4,12 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
@@ -111,10 +114,19 @@ func requireNetworkChecks(k *tester, namespace string) {
 	if len(pods.Items) != 1 {
 		k.Fatalf("the release has %d node pods", len(pods.Items))
 	}
-	response, err := k.runtime.ExecSync(k.Context(), &runtimeapi.ExecSyncRequest{ContainerId: k.running(k.T, pods.Items[0].UID)["node"], Cmd: []string{"tombolo", "check"}})
+	response, err := k.runtime.ExecSync(k.Context(), &runtimeapi.ExecSyncRequest{
+		ContainerId: k.running(k.T, pods.Items[0].UID)["node"],
+		Cmd:         []string{"tombolo", "check", "-o", "json"},
+	})
 	must(k.T, err)
+	var report struct{ Findings []diagnostics.Finding }
+	if err := json.Unmarshal(response.GetStdout(), &report); err != nil {
+		k.Fatalf("decoding the report: %v:\n%s%s", err, response.GetStdout(), response.GetStderr())
+	}
 	for _, want := range []string{"can create leases[^ ]* in kube-node-lease, list", "list nodes, watch nodes", "watch networkpolicies", "the host accepts inbound connections"} {
-		if !regexp.MustCompile(`(?m)^ok .*` + want).Match(response.GetStdout()) {
+		if !slices.ContainsFunc(report.Findings, func(f diagnostics.Finding) bool {
+			return f.Status == diagnostics.FindingOK && regexp.MustCompile(want).MatchString(f.Message)
+		}) {
 			k.Errorf("tombolo check has no ok finding with %q:\n%s%s", want, response.GetStdout(), response.GetStderr())
 		}
 	}

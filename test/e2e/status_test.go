@@ -57,7 +57,7 @@ func TestKubectlPluginStatus(t *testing.T) {
 
 	file := filepath.Join(t.TempDir(), "bundle.tar.gz")
 	k.awaitStatus(anyReport, []string{open.name}, `ok +link +tls://\S+ is reachable`, `ok +runtime`, `ok +network +the data path works`,
-		`ok +offline`, `ok +certificates +the host certificate`, `ok +rights`, `Host log:\ntime=`)
+		`ok +offline`, `ok +certificates +the host certificate`, `ok +rights +[0-9]+ permission checks passed`, `Host log:\ntime=`)
 	k.awaitStatus(anyReport, []string{open.name, "--bundle", file}, "Saved ")
 	content, err := exec.CommandContext(t.Context(), "tar", "-xzOf", file).Output()
 	must(t, err)
@@ -81,7 +81,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 
 	must(t, guarded.host.Disconnect(t.Context()))
 	k.awaitStatus(0, []string{"-l", "site=status"}, `status-guarded +- +False +Down +- .* [0-9]+d`, `status-open +- +True +Up`)
-	k.awaitStatus(3, []string{guarded.name}, `Link: link to host \S+ is down since`, `FAILED +link`, `tombolo host status`, `ok +api`, `Host log: .*is down since`)
+	k.awaitStatus(3, []string{guarded.name}, `Link: link to host \S+ is down since`, `FAILED +link`, `tombolo host status`, `ok +api`,
+		`Host log: .*is down since(?s:.*)\nFAILED +link`)
 	must(t, guarded.host.Reconnect(t.Context()))
 	k.awaitStatus(0, []string{"-l", "site=status"}, `status-guarded +- +True +Up`)
 
