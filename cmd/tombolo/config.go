@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	"github.com/tombolo-dev/tombolo/host/policy"
@@ -33,6 +34,11 @@ type configured struct {
 func (p *process) addConfigFlag(cmd *cobra.Command, kind string, validate func() error) {
 	cmd.Flags().String("config", "", "config file of kind "+kind+"; generate one with 'tombolo config default'")
 	p.configured = append(p.configured, configured{cmd, kind, validate})
+}
+
+// acceptKubeletKey lets a config file set a flag under the name of the KubeletConfiguration field that has the same meaning and type.
+func acceptKubeletKey(fs *pflag.FlagSet, flag, key string) {
+	fs.Lookup(flag).Annotations = map[string][]string{settings.KubeletKey: {key}}
 }
 
 // applySettings fills the flags that are not on the command line from the environment and, if cmd accepts one, the config file.

@@ -36,7 +36,9 @@ func (o *diskOptions) addFlags(fs *pflag.FlagSet, suffix string) {
 	fs.StringVar(&o.logMaxSize, "container-log-max-size", size, "size at which a container log file is rotated, e.g. 50Mi; a negative size disables rotation"+suffix)
 	fs.IntVar(&o.logMaxFiles, "container-log-max-files", podlogs.DefaultMaxFiles, "maximum number of log files per container, including the current one; at least 2"+suffix)
 	fs.IntVar(&o.imageHigh, "image-gc-high-threshold", imagegc.DefaultHigh, "percent of disk usage at which unused images are garbage collected; 86 to 99 are treated as 85, the DiskPressure threshold, and 100 disables image garbage collection"+suffix)
+	acceptKubeletKey(fs, "image-gc-high-threshold", "imageGCHighThresholdPercent")
 	fs.IntVar(&o.imageLow, "image-gc-low-threshold", imagegc.DefaultLow, "percent of disk usage at which image garbage collection stops"+suffix)
+	acceptKubeletKey(fs, "image-gc-low-threshold", "imageGCLowThresholdPercent")
 }
 
 func (o *diskOptions) disk() local.Disk {

@@ -33,6 +33,7 @@ func (o *debugOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.systemLogs, "enable-system-log-handler", false, "serve the host's /var/log at /logs/ on the kubelet API; a host policy must also set allow.nodeLogs")
 	fs.BoolVar(&o.profiling, "enable-profiling-handler", true, "serve the Go profiles of this process at /debug/pprof/ on the kubelet API")
 	fs.BoolVar(&o.contention, "contention-profiling", false, "record the block profile, if profiling is enabled")
+	acceptKubeletKey(fs, "contention-profiling", "enableContentionProfiling")
 }
 
 // apply starts contention profiling if it is enabled, and returns the options for the kubelet API.

@@ -37,6 +37,7 @@ func (o *identityOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.impersonate, "impersonate-node", false, "impersonate the node instead of requesting a client certificate; the identity in --kubeconfig, or the pod's service account, needs the RBAC permission to impersonate it")
 	fs.StringVar(&o.certDir, "cert-dir", "", "directory in which to store certificates issued by the cluster; if unset, new ones are requested at every start")
 	fs.BoolVar(&o.rotateServing, "rotate-server-certificates", false, "request the kubelet API's serving certificate with a CSR and rotate it. The CSR needs approval; until then a self-signed certificate is served")
+	acceptKubeletKey(fs, "rotate-server-certificates", "serverTLSBootstrap")
 	fs.StringVar(&o.servingSigner, "serving-signer-name", certificatesv1.KubeletServingSignerName, "signer of the serving certificate that --rotate-server-certificates requests; EKS needs beta.eks.amazonaws.com/app-serving")
 	fs.BoolVar(&o.clientCAFromCluster, "client-ca-from-cluster", false, "verify client certificates on the kubelet API with the API server's client CA, from the ConfigMap kube-system/extension-apiserver-authentication; the node needs the RBAC permission to read it")
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP, e.g. 127.0.0.1:8472; disabled if unset")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -35,6 +36,7 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.mode, "cluster-network", string(networknode.Auto), "carry the pods' traffic to Services, cluster DNS and the API server over the link: auto (on with the built-in pod network, off with the host's own CNI), on or off")
 	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, `CIDRs, at most one per IP family, from which the node claims a /24 and a /64 for the built-in pod network of a host without a CNI configuration; "" to never install it`)
 	fs.StringSliceVar(&o.podCIDRs, "pod-cidr", nil, "CIDRs of the built-in pod network, at most one per IP family, instead of a block from --pod-network-pool; they must be unique in the cluster")
+	fs.Lookup("pod-cidr").Annotations = map[string][]string{settings.TakesString: nil} // a KubeletConfiguration has it as a string
 	fs.IntVar(&o.peerPort, "peer-port", 0, "port on which gateways and other Tombolo nodes connect to this node's pods; 0 selects a free port, and -1 turns that traffic off in both directions")
 	fs.StringVar(&o.gateway, "gateway-service-account", "", "namespace/name of the service account of tombolo gateway; if unset, the node accepts no gateway")
 	fs.StringSliceVar(&o.expose, "expose", nil, "ports of this process that lead to a Service's backends on the host, as comma-separated port=namespace/service:port")

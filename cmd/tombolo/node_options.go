@@ -153,10 +153,12 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringToStringVar(&o.capacity, "capacity", nil, "override the capacity detected on the host, e.g. cpu=2,memory=4Gi; supports cpu, memory and ephemeral-storage")
 	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", provider.DefaultParallelStarts, "maximum number of new pods that start in parallel; higher values delay readiness for most pods in a burst")
 	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls, "maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
+	acceptKubeletKey(fs, "max-parallel-pulls", "maxParallelImagePulls")
 	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory of seccomp profiles on the machine that runs this process; a profile is copied to the host when a pod references it (localhostProfile). Other profiles are looked up in the seccomp directory under the host's root directory")
 	fs.BoolVar(&o.cgroupsPerQOS, "cgroups-per-qos", true, "create QoS and pod cgroups on the host; if false, only the runtime's container cgroups exist and pod-level limits are not enforced")
 
 	fs.Int64Var(&o.maxPIDs, "pod-max-pids", -1, "maximum number of PIDs (processes and threads) per pod; -1 or 0 for no limit")
+	acceptKubeletKey(fs, "pod-max-pids", "podPidsLimit")
 	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
 
 	o.eviction.addFlags(fs)

@@ -23,7 +23,9 @@ type staticOptions struct {
 
 func (o *staticOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.dir, "pod-manifest-path", "", "directory of static pod manifests, or a single manifest, on the machine that runs this process")
+	acceptKubeletKey(fs, "pod-manifest-path", "staticPodPath")
 	fs.StringVar(&o.url, "manifest-url", "", "URL of a static pod manifest (a Pod or PodList), polled every 20 seconds")
+	acceptKubeletKey(fs, "manifest-url", "staticPodURL")
 	fs.StringSliceVar(&o.header, "manifest-url-header", nil, "HTTP headers for --manifest-url, as comma-separated name:value pairs")
 }
 

@@ -40,7 +40,7 @@ func reference(t *testing.T, root *cobra.Command) string {
 	}
 	for _, cmd := range descendants(root) {
 		fmt.Fprintf(&out, "\n## %s\n\n%s.\n\nUsage: `%s`\n\n```text\n%s\n```\n", cmd.CommandPath(), cmd.Short, cmd.UseLine(), cmd.Example)
-		out.WriteString(flagTable(cmd, node))
+		out.WriteString(flagTables(cmd, node))
 	}
 	return out.String()
 }
@@ -66,23 +66,25 @@ func commandTable(root *cobra.Command) string {
 	return table
 }
 
-// flagTable describes the flags of cmd. Those that are identical in the command node are only named.
-func flagTable(cmd, node *cobra.Command) (out string) {
-	var rows, shared []string
+// flagTables describes the flags of cmd, in the sections of its help. Those that are identical in the command node are only named.
+func flagTables(cmd, node *cobra.Command) (out string) {
 	cmd.Flags().SortFlags = false
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" {
-			return
+	sections := flagSections(cmd)
+	grouped := sections != nil
+	if !grouped {
+		sections = []*pflag.FlagSet{cmd.Flags()}
+	}
+	var shared []string
+	for _, section := range sections {
+		rows, names := flagRows(section, cmd, node)
+		shared = append(shared, names...)
+		if len(rows) == 0 {
+			continue
 		}
-		row := referenceRow(f, cmd)
-		if same := node.Flags().Lookup(f.Name); cmd != node && same != nil && !same.Hidden && referenceRow(same, cmd) == row {
-			shared = append(shared, "`--"+f.Name+"`")
-		} else {
-			rows = append(rows, row)
+		if grouped {
+			out += fmt.Sprintf("\n### %s flags\n", section.Name())
 		}
-	})
-	if len(rows) > 0 {
-		out = "\n| flag | environment | key | default | meaning |\n|---|---|---|---|---|\n" + strings.Join(rows, "")
+		out += "\n| flag | environment | key | default | meaning |\n|---|---|---|---|---|\n" + strings.Join(rows, "")
 	}
 	if len(shared) > 0 {
 		out += fmt.Sprintf("\nFlags shared with %s: %s.\n", commandLink(node), strings.Join(shared, ", "))
@@ -90,8 +92,26 @@ func flagTable(cmd, node *cobra.Command) (out string) {
 	return out
 }
 
+// flagRows returns the table rows for a section of the flags of cmd, and the names of those that it leaves to the command node. The
+// commands node and host have a row for every flag, so that their sections are complete.
+func flagRows(section *pflag.FlagSet, cmd, node *cobra.Command) (rows, shared []string) {
+	complete := cmd == node || cmd.CommandPath() == "tombolo host"
+	section.VisitAll(func(f *pflag.Flag) {
+		if f.Hidden || f.Name == "help" {
+			return
+		}
+		row := referenceRow(f, cmd)
+		if same := node.Flags().Lookup(f.Name); !complete && same != nil && !same.Hidden && referenceRow(same, cmd) == row {
+			shared = append(shared, "`--"+f.Name+"`")
+		} else {
+			rows = append(rows, row)
+		}
+	})
+	return rows, shared
+}
+
 func referenceRow(f *pflag.Flag, cmd *cobra.Command) string {
-	key, value := settings.Key(f.Name), strings.Trim(f.DefValue, "[]")
+	key, value := strings.Join(settings.Keys(f), "`, `"), strings.Trim(f.DefValue, "[]")
 	if !takesFile(cmd) {
 		key = ""
 	}
@@ -142,8 +162,7 @@ func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 			if f.Hidden || settings.Key(f.Name) == "" {
 				return
 			}
-			key, env := settings.Key(f.Name), settings.EnvName(f.Name)
-			for _, name := range []string{key, env} {
+			for _, name := range append(settings.Keys(f), settings.EnvName(f.Name)) {
 				if name == "" || names[name] != "" {
 					t.Errorf("%s: --%s has the name %q, and --%s has it, too", c.kind, f.Name, name, names[name])
 				}

@@ -159,6 +159,7 @@ Exit codes:
 	for _, sub := range subcommands {
 		root.AddCommand(sub(p))
 	}
+	groupFlagsInUsage(root, p.stdout)
 	relaxAllLists(root)
 	completeFlags(root)
 	return root

@@ -21,7 +21,8 @@ import (
 
 var (
 	commandSection = regexp.MustCompile(`(?s)\nAvailable Commands:\n(.*?)\n\n`)
-	flagSection    = regexp.MustCompile(`(?s)\n(?:Global )?Flags:\n.*`)
+	// flagSection starts at the first heading, which is "Flags:" or, in a help with groups, one such as "General flags:".
+	flagSection = regexp.MustCompile(`(?s)\n(?:[A-Z][\w ]* )?[Ff]lags:\n.*`)
 	// flagLine captures the shorthand, the name and the type, which a boolean flag does not have.
 	flagLine = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)(?: (\w+))?`)
 )

@@ -59,7 +59,7 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 	return origins, problems
 }
 
-// match maps flag names to the file's entries and returns an error for each unknown key.
+// match maps flag names to the file's entries and returns an error for each unknown key, and for each second key of one flag.
 func (f *File) match(flags *pflag.FlagSet) (map[string]entry, []error) {
 	entries := map[string]entry{}
 	if f == nil {
@@ -68,26 +68,36 @@ func (f *File) match(flags *pflag.FlagSet) (map[string]entry, []error) {
 	names := map[string]string{}
 	var keys []string
 	flags.VisitAll(func(flag *pflag.Flag) {
-		if key := Key(flag.Name); key != "" {
+		for _, key := range Keys(flag) {
 			names[key] = flag.Name
 			keys = append(keys, key)
 		}
 	})
-	unknown := problems{path: f.path}
+	found := problems{path: f.path}
 	for _, e := range f.entries {
-		if name, ok := names[e.key]; ok {
+		name, known := names[e.key]
+		first, twice := entries[name]
+		switch {
+		case !known:
+			found.add(e.line, func() string { return f.unknownKey(e.key, keys) })
+		case twice:
+			found.add(e.line, func() string {
+				return fmt.Sprintf("%s and %s in line %d are the same setting: remove one of them", e.key, first.key, first.line)
+			})
+		default:
 			entries[name] = e
-			continue
 		}
-		unknown.add(e.line, func() string {
-			problem := fmt.Sprintf("unknown key %s in a %s", display(e.key), display(f.kind))
-			if near := Nearest(e.key, keys); near != "" {
-				return fmt.Sprintf("%s; did you mean %s?", problem, near)
-			}
-			return problem + ": remove it"
-		})
 	}
-	return entries, unknown.list()
+	return entries, found.list()
+}
+
+// unknownKey describes a key that is not one of keys, with a remedy.
+func (f *File) unknownKey(key string, keys []string) string {
+	problem := fmt.Sprintf("unknown key %s in a %s", display(key), display(f.kind))
+	if near := Nearest(key, keys); near != "" {
+		return fmt.Sprintf("%s; did you mean %s?", problem, near)
+	}
+	return problem + ": remove it"
 }
 
 // flagInText matches flag names in an error message.

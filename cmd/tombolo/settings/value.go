@@ -57,7 +57,13 @@ func Remedy(f *pflag.Flag, value string) string {
 // PairSeparator is a flag annotation. In a config file, a list flag that has it also takes a map, whose keys and values it joins.
 const PairSeparator = "tombolo.dev/pair-separator"
 
+// TakesString is a flag annotation. In a config file, a list flag that has it also takes one comma-separated string.
+const TakesString = "tombolo.dev/takes-string"
+
 func flagText(f *pflag.Flag, node *yaml.Node) (string, error) {
+	if _, ok := f.Annotations[TakesString]; ok && node.Kind == yaml.ScalarNode {
+		return text(formString, node)
+	}
 	if separator := f.Annotations[PairSeparator]; len(separator) > 0 && node.Kind == yaml.MappingNode {
 		pairs, err := mapping(node)
 		return strings.ReplaceAll(pairs, "=", separator[0]), err

@@ -1,0 +1,63 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// findCommand returns the command at path, with the flag --help that cobra adds before it runs a command.
+func findCommand(t *testing.T, path string) *cobra.Command {
+	t.Helper()
+	_, root := testTree()
+	cmd, _, err := root.Find(strings.Fields(path)[1:])
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd.InitDefaultHelpFlag()
+	return cmd
+}
+
+func TestFlagGroupsNameEachFlagOnce(t *testing.T) {
+	for path, groups := range flagGroups {
+		var flags, grouped []string
+		findCommand(t, path).Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, f.Name) })
+		for _, group := range groups {
+			grouped = append(grouped, group.flags...)
+		}
+		slices.Sort(flags)
+		slices.Sort(grouped)
+		if d := cmp.Diff(flags, grouped); d != "" {
+			t.Errorf("each flag of %s must be in exactly one of its flagGroups (-flags +groups):\n%s", path, d)
+		}
+	}
+}
+
+func TestHelpListsAFlagWithoutAGroup(t *testing.T) {
+	cmd := findCommand(t, "tombolo host")
+	cmd.Flags().String("new", "", "a new flag")
+	if text := cmd.UsageString(); !strings.Contains(text, "\nOther flags:\n      --new string ") {
+		t.Errorf("the usage is:\n%s", text)
+	}
+}
+
+func TestHelpWrapsFlagsToTheTerminalWidth(t *testing.T) {
+	const width = 120
+	cmd := findCommand(t, "tombolo node")
+	_, flags, _ := strings.Cut(groupedUsage(cmd, flagSections(cmd), width), "\nGeneral flags:\n")
+	if flags == "" {
+		t.Fatal("the usage has no general flags")
+	}
+	for line := range strings.SplitSeq(flags, "\n") {
+		if len(line) > width && strings.Contains(strings.TrimSpace(line), " ") { // a single word cannot be wrapped
+			t.Errorf("the line has more than %d columns: %s", width, line)
+		}
+	}
+}
