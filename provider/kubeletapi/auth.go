@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -122,9 +123,18 @@ func newAuth(reviews Reviewer, clientCA dynamiccertificates.CAContentProvider) (
 	return auth{group.NewAuthenticatedGroupAdder(union.New(authenticators...)), authz}, nil
 }
 
+// accessControl authenticates and authorizes the requests to one node.
+type accessControl struct {
+	auth
+	nodeName string
+	// Rejections are logged with separate rate limits, so that unauthenticated peers cannot crowd out authenticated callers.
+	unauthenticatedLog *ratelog.Logger
+	authenticatedLog   *ratelog.Logger
+}
+
 // authenticate returns the caller's identity. On failure it responds with 401 and returns nil.
-func (s *Server) authenticate(w http.ResponseWriter, r *http.Request) user.Info {
-	resp, ok, err := s.auth.AuthenticateRequest(r)
+func (a *accessControl) authenticate(w http.ResponseWriter, r *http.Request) user.Info {
+	resp, ok, err := a.AuthenticateRequest(r)
 	if err == nil && ok {
 		return resp.User
 	}
@@ -132,24 +142,24 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request) user.Info 
 	if err != nil {
 		reason = err.Error()
 	}
-	s.unauthenticatedLog.Log(slog.LevelInfo, "Rejected an unauthenticated request", "remote", r.RemoteAddr,
+	a.unauthenticatedLog.Log(slog.LevelInfo, "Rejected an unauthenticated request", "remote", r.RemoteAddr,
 		"path", safetext.Short(r.URL.Path), "reason", safetext.Short(reason))
 	writeText(w, http.StatusUnauthorized, "Unauthorized")
 	return nil
 }
 
 // authorize reports whether the caller has the required permission. If not, it has written the error response.
-func (s *Server) authorize(w http.ResponseWriter, r *http.Request, caller user.Info, need access) bool {
-	records := need.attributes(caller, s.o.NodeName, r)
+func (a *accessControl) authorize(w http.ResponseWriter, r *http.Request, caller user.Info, need access) bool {
+	records := need.attributes(caller, a.nodeName, r)
 	if len(records) == 0 {
 		writeText(w, http.StatusForbidden, "Authorization error: could not determine attributes for request")
 		return false
 	}
 	var denied []string
 	for _, attrs := range records {
-		decision, _, err := s.auth.Authorize(r.Context(), attrs)
+		decision, _, err := a.Authorize(r.Context(), attrs)
 		if err != nil {
-			s.authenticatedLog.Log(slog.LevelError, "Failed to authorize a request", "user", caller.GetName(), "verb", attrs.Verb,
+			a.authenticatedLog.Log(slog.LevelError, "Failed to authorize a request", "user", caller.GetName(), "verb", attrs.Verb,
 				"subresource", attrs.Subresource, "err", err)
 			writeText(w, http.StatusInternalServerError, fmt.Sprintf(
 				"Authorization error (user=%s, verb=%s, resource=%s, subresource=%s)",
@@ -161,7 +171,7 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request, caller user.I
 		}
 		denied = append(denied, attrs.Subresource)
 	}
-	s.authenticatedLog.Log(slog.LevelInfo, "Rejected a forbidden request", "user", caller.GetName(), "verb", records[0].Verb, "subresources", denied,
+	a.authenticatedLog.Log(slog.LevelInfo, "Rejected a forbidden request", "user", caller.GetName(), "verb", records[0].Verb, "subresources", denied,
 		"path", safetext.Short(r.URL.Path))
 	writeText(w, http.StatusForbidden, fmt.Sprintf("Forbidden (user=%s, verb=%s, resource=%s, subresource(s)=%v)\n",
 		caller.GetName(), records[0].Verb, records[0].Resource, denied))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
@@ -63,47 +64,54 @@ func cadvisorNetwork(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc(name, help, append(slices.Clone(cadvisorLabels), "interface"), nil)
 }
 
+// cadvisorCollector combines the runtime's stats and the host's counters into cAdvisor's metrics.
+type cadvisorCollector struct {
+	reader *usageReader
+	host   *hostStats
+	clock  clock.PassiveClock
+}
+
 // collectCadvisor collects the machine, container and pod network metrics for /metrics/cadvisor.
-func (s *Server) collectCadvisor(ctx context.Context, ch chan<- prometheus.Metric) {
-	pods, err := s.usage(ctx)
-	s.collectScrapeError(ch, cadvisorError, err)
+func (cc *cadvisorCollector) collectCadvisor(ctx context.Context, ch chan<- prometheus.Metric) {
+	pods, err := cc.reader.usage(ctx)
+	cc.reader.collectScrapeError(ch, cadvisorError, err)
 	var counters *statspb.ReadCountersResponse
 	if err == nil {
-		counters = s.counters(ctx, pods)
+		counters = cc.host.counters(ctx, pods)
 	}
-	s.collectMachine(ch)
-	collectInterfaces(ch, counters.GetMachine().GetInterfaces(), s.o.Clock.Now(), rootLabels)
+	cc.collectMachine(ch)
+	collectInterfaces(ch, counters.GetMachine().GetInterfaces(), cc.clock.Now(), rootLabels)
 	for _, p := range pods {
 		for _, c := range p.containers {
-			s.collectContainer(ch, p, c, counters.GetContainers()[c.ID])
+			cc.collectContainer(ch, p, c, counters.GetContainers()[c.ID])
 		}
 		if p.sandbox != nil {
-			s.collectNetwork(ch, p, counters.GetSandboxes()[p.sandbox.ID])
+			cc.collectNetwork(ch, p, counters.GetSandboxes()[p.sandbox.ID])
 		}
 	}
 }
 
 // collectMachine collects the host's capacity, and its usage as that of the root cgroup (id "/").
-func (s *Server) collectMachine(ch chan<- prometheus.Metric) {
-	facts := s.o.Facts()
+func (cc *cadvisorCollector) collectMachine(ch chan<- prometheus.Metric) {
+	facts := cc.reader.facts()
 	if facts == nil {
 		return
 	}
 	ch <- prometheus.MustNewConstMetric(machineCores, prometheus.GaugeValue, float64(facts.CPUs))
 	ch <- prometheus.MustNewConstMetric(machineMemory, prometheus.GaugeValue, float64(facts.MemoryBytes))
-	cpu, memory, at := s.nodeUsage()
+	cpu, memory, at := cc.reader.nodeUsage()
 	send(ch, cadvisorWorkingSet, prometheus.GaugeValue, float64(memory), at, rootLabels...)
 	if cpu > 0 {
 		send(ch, cadvisorCPU, prometheus.CounterValue, cpu.Seconds(), at, append(slices.Clone(rootLabels), "total")...)
 	}
 }
 
-func (s *Server) collectContainer(ch chan<- prometheus.Metric, p *podUsage, c containerUsage, counters *statspb.Container) {
-	at, labels := c.at().Add(-s.clockOffset()), []string{c.Name, "/" + c.ID, c.Image, c.ID, p.namespace, p.name}
+func (cc *cadvisorCollector) collectContainer(ch chan<- prometheus.Metric, p *podUsage, c containerUsage, counters *statspb.Container) {
+	at, labels := c.at().Add(-cc.reader.clockOffset()), []string{c.Name, "/" + c.ID, c.Image, c.ID, p.namespace, p.name}
 	send(ch, cadvisorCPU, prometheus.CounterValue, coreSeconds(c.GetCpu()), at, append(slices.Clone(labels), "total")...)
 	send(ch, cadvisorStart, prometheus.GaugeValue, sinceEpoch(c.started), at, labels...)
 	send(ch, cadvisorLastSeen, prometheus.GaugeValue, float64(at.Unix()), at, labels...)
-	if images := s.o.Facts().Filesystem(host.ImageFS); images != nil {
+	if images := cc.reader.facts().Filesystem(host.ImageFS); images != nil {
 		send(ch, cadvisorFilesLimit, prometheus.GaugeValue, float64(images.CapacityBytes), at, labels...)
 	}
 	if counters != nil {
@@ -140,8 +148,8 @@ func (s *Server) collectContainer(ch chan<- prometheus.Metric, p *podUsage, c co
 
 // collectNetwork collects the counters of a pod's network interfaces. As with cAdvisor, the container label is empty, and the
 // image and name are the sandbox's. The runtime's counters, which lack packets, are the fallback for the host's.
-func (s *Server) collectNetwork(ch chan<- prometheus.Metric, p *podUsage, sandbox *statspb.Sandbox) {
-	at, ofSandbox := p.at().Add(-s.clockOffset()), []string{"", "/pod" + string(p.uid), sandbox.GetImage(), p.sandbox.ID, p.namespace, p.name}
+func (cc *cadvisorCollector) collectNetwork(ch chan<- prometheus.Metric, p *podUsage, sandbox *statspb.Sandbox) {
+	at, ofSandbox := p.at().Add(-cc.reader.clockOffset()), []string{"", "/pod" + string(p.uid), sandbox.GetImage(), p.sandbox.ID, p.namespace, p.name}
 	if interfaces := sandbox.GetInterfaces(); len(interfaces) > 0 {
 		collectInterfaces(ch, interfaces, at, ofSandbox)
 		return

@@ -8,15 +8,18 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
 
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // The cAdvisor metrics that come from the host's kernel counters, because CRI lacks them.
@@ -43,9 +46,17 @@ func cadvisorDisk(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc(name, help, append(slices.Clone(cadvisorLabels), "device"), nil)
 }
 
+// hostStats is the client of the host's StatsService.
+type hostStats struct {
+	conn     grpc.ClientConnInterface // nil without Options.HostServices
+	log      *slog.Logger
+	statsLog *ratelog.Logger
+	oldHost  sync.Once // logs that the host lacks StatsService
+}
+
 // counters reads the kernel counters of the host and of pods. It returns nil if they are unavailable.
-func (s *Server) counters(ctx context.Context, pods []*podUsage) *statspb.ReadCountersResponse {
-	if s.o.HostServices == nil {
+func (h *hostStats) counters(ctx context.Context, pods []*podUsage) *statspb.ReadCountersResponse {
+	if h.conn == nil {
 		return nil
 	}
 	req := &statspb.ReadCountersRequest{}
@@ -57,21 +68,21 @@ func (s *Server) counters(ctx context.Context, pods []*podUsage) *statspb.ReadCo
 			req.ContainerIds = append(req.ContainerIds, c.ID)
 		}
 	}
-	counters, err := statspb.NewStatsServiceClient(s.o.HostServices).ReadCounters(ctx, req)
-	s.reportStatsError(grpcutil.ToNative(ctx, err))
+	counters, err := statspb.NewStatsServiceClient(h.conn).ReadCounters(ctx, req)
+	h.reportStatsError(grpcutil.ToNative(ctx, err))
 	return counters
 }
 
 // reportStatsError logs the failure of a StatsService call. The scrape continues without that part.
-func (s *Server) reportStatsError(err error) {
+func (h *hostStats) reportStatsError(err error) {
 	switch {
 	case err == nil, errors.Is(err, context.Canceled):
 	case errdefs.IsNotImplemented(err):
-		s.oldHost.Do(func() {
-			s.log.Warn("Host is too old to report volume, log, throttling and packet stats; upgrade tombolo host")
+		h.oldHost.Do(func() {
+			h.log.Warn("Host is too old to report volume, log, throttling and packet stats; upgrade tombolo host")
 		})
 	default:
-		s.statsLog.Log(slog.LevelWarn, "Failed to get stats from the host", "error", err)
+		h.statsLog.Log(slog.LevelWarn, "Failed to get stats from the host", "error", err)
 	}
 }
 

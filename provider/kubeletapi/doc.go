@@ -80,6 +80,14 @@
 //   - When a log is rotated while kubectl logs -f lags behind, the kubelet sends nothing more, or one file twice. Tombolo sends the rest of
 //     the old file, then the current file. A slow link must not end the log.
 //
+// # Structure
+//
+// Server owns the listener and the requests in flight. It passes each request through accessControl to the router, whose routes
+// (routes.go) have one handler per concern. A handler gets only the options that it uses. The handlers share these types:
+//
+//   - podFinder resolves a request's pod, and hostCaller bounds its wait for the host.
+//   - usageReader reads the runtime's stats, hostStats the host's counters, and storageCache the usage of volumes and logs.
+//
 // # Concurrency
 //
 // A Server handles requests concurrently, and each request waits for the goroutines it starts. Canceling Run's context cancels

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -66,9 +67,16 @@ func unreachable(err error) bool {
 	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err)
 }
 
+// hostCaller bounds the time for which a request waits for the host.
+type hostCaller struct {
+	linkDown func() error
+	timeout  time.Duration
+	clock    clock.Clock
+}
+
 // notObserved returns why the pod's runtime state is unknown, or nil if the observation can be trusted.
-func (o *Options) notObserved(pod *cri.PodStatus) error {
-	if err := o.LinkDown(); err != nil {
+func (h hostCaller) notObserved(pod *cri.PodStatus) error {
+	if err := h.linkDown(); err != nil {
 		return err
 	}
 	if pod == nil || pod.ObservedAt.IsZero() {
@@ -84,14 +92,14 @@ const startupPollInterval = 50 * time.Millisecond
 
 // retryDuringStartup retries call for up to CallTimeout while it fails with errJustStarted, which hides a restart of the node
 // process from clients.
-func retryDuringStartup[T any](ctx context.Context, o *Options, call func() (T, error)) (T, error) {
-	limit := o.Clock.Now().Add(o.CallTimeout)
+func retryDuringStartup[T any](ctx context.Context, h hostCaller, call func() (T, error)) (T, error) {
+	limit := h.clock.Now().Add(h.timeout)
 	for {
 		out, err := call()
-		if !errors.Is(err, errJustStarted) || !o.Clock.Now().Before(limit) {
+		if !errors.Is(err, errJustStarted) || !h.clock.Now().Before(limit) {
 			return out, err
 		}
-		if !backoff.Sleep(ctx, o.Clock, startupPollInterval) {
+		if !backoff.Sleep(ctx, h.clock, startupPollInterval) {
 			return out, err
 		}
 	}
@@ -99,12 +107,12 @@ func retryDuringStartup[T any](ctx context.Context, o *Options, call func() (T, 
 
 // callHost runs an interactive request's call to the host. It fails immediately if the link is down, and after CallTimeout if
 // the host does not respond.
-func callHost[T any](ctx context.Context, o *Options, what string, call func(context.Context) (T, error)) (T, error) {
-	if err := o.LinkDown(); err != nil {
+func callHost[T any](ctx context.Context, h hostCaller, what string, call func(context.Context) (T, error)) (T, error) {
+	if err := h.linkDown(); err != nil {
 		var none T
 		return none, fmt.Errorf("%s: %w", what, err)
 	}
-	limit := o.CallTimeout
+	limit := h.timeout
 	callCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	out, err := call(callCtx)

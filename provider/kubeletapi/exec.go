@@ -5,11 +5,21 @@ package kubeletapi
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 	"net/url"
 
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
+
+// streamHandler serves /exec, /attach and /portForward.
+type streamHandler struct {
+	pods    podFinder
+	caller  hostCaller
+	runtime Runtime
+	proxy   *streamProxy
+	log     *slog.Logger
+}
 
 type streamOptions struct {
 	stdin, stdout, stderr, tty bool
@@ -43,11 +53,11 @@ func isSet(query url.Values, names ...string) bool {
 }
 
 // serveExec runs a command in a container and proxies its streams to the client.
-func (s *Server) serveExec(w http.ResponseWriter, r *http.Request) {
-	serveStream(s, w, r, "requesting exec from the runtime", s.execRequest, s.o.Runtime.Exec)
+func (h *streamHandler) serveExec(w http.ResponseWriter, r *http.Request) {
+	serveStream(h, w, r, "requesting exec from the runtime", h.execRequest, h.runtime.Exec)
 }
 
-func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
+func (h *streamHandler) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
 	query := r.URL.Query()
 	opts, err := parseStreamOptions(query)
 	if err != nil {
@@ -57,11 +67,11 @@ func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
 	if len(command) == 0 {
 		return nil, statusErrorf(http.StatusBadRequest, "you must specify at least one command")
 	}
-	pod, container, err := s.streamContainer(r)
+	pod, container, err := h.pods.streamContainer(r)
 	if err != nil {
 		return nil, err
 	}
-	id, err := s.runningContainer(pod, container.Name)
+	id, err := h.pods.runningContainer(pod, container.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -74,20 +84,20 @@ func (s *Server) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
 }
 
 // serveAttach proxies the streams of a container's main process to the client.
-func (s *Server) serveAttach(w http.ResponseWriter, r *http.Request) {
-	serveStream(s, w, r, "requesting attach from the runtime", s.attachRequest, s.o.Runtime.Attach)
+func (h *streamHandler) serveAttach(w http.ResponseWriter, r *http.Request) {
+	serveStream(h, w, r, "requesting attach from the runtime", h.attachRequest, h.runtime.Attach)
 }
 
-func (s *Server) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, error) {
+func (h *streamHandler) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, error) {
 	opts, err := parseStreamOptions(r.URL.Query())
 	if err != nil {
 		return nil, err
 	}
-	pod, container, err := s.streamContainer(r)
+	pod, container, err := h.pods.streamContainer(r)
 	if err != nil {
 		return nil, err
 	}
-	id, err := s.runningContainer(pod, container.Name)
+	id, err := h.pods.runningContainer(pod, container.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -104,28 +114,28 @@ func (s *Server) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, erro
 
 // serveStream rejects non-upgrade requests, converts r to a CRI request with build, gets the streaming server's URL from call,
 // and proxies the connection to that URL. what describes the call in errors.
-func serveStream[R any](s *Server, w http.ResponseWriter, r *http.Request, what string,
+func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request, what string,
 	build func(*http.Request) (R, error), call func(context.Context, R) (string, error),
 ) {
 	err := requireUpgrade(r)
 	var location string
 	if err == nil {
-		location, err = retryDuringStartup(r.Context(), &s.o, func() (string, error) {
+		location, err = retryDuringStartup(r.Context(), h.caller, func() (string, error) {
 			req, err := build(r)
 			if err != nil {
 				return "", err
 			}
-			return callHost(r.Context(), &s.o, what, func(ctx context.Context) (string, error) { return call(ctx, req) })
+			return callHost(r.Context(), h.caller, what, func(ctx context.Context) (string, error) { return call(ctx, req) })
 		})
 	}
 	if err == nil {
-		err = s.tunnel(w, r, location)
+		err = h.proxy.tunnel(w, r, location)
 	}
 	if err == nil {
 		return
 	}
 	if streamStatus(err) >= http.StatusInternalServerError && r.Context().Err() == nil {
-		s.log.Warn("Failed to open a stream", "path", r.URL.Path, "err", err)
+		h.log.Warn("Failed to open a stream", "path", r.URL.Path, "err", err)
 	}
 	if streamStatus(err) == http.StatusTooManyRequests {
 		// The runtime expires unused streaming URLs after a minute.

@@ -6,9 +6,11 @@ package kubeletapi
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"path"
 	"sync"
+	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -18,9 +20,19 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
+// containerLogHandler serves /containerLogs.
+type containerLogHandler struct {
+	pods       podFinder
+	caller     hostCaller
+	logs       LogReader
+	podLogsDir func() string
+	hostTime   func() time.Time
+	log        *slog.Logger
+}
+
 // serveLogs streams a container's log.
-func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
-	req, err := retryDuringStartup(r.Context(), &s.o, func() (host.LogRequest, error) { return s.findLog(r) })
+func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) {
+	req, err := retryDuringStartup(r.Context(), h.caller, func() (host.LogRequest, error) { return h.findLog(r) })
 	if err != nil {
 		writeText(w, logStatus(err), err.Error())
 		return
@@ -30,7 +42,7 @@ func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
 		// Send the headers immediately, since the first line of a followed log may come much later.
 		out.begin()
 	}
-	err = s.o.Logs.ReadLog(r.Context(), req, out, out)
+	err = h.logs.ReadLog(r.Context(), req, out, out)
 	switch {
 	case err == nil:
 		out.begin()
@@ -38,7 +50,7 @@ func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
 		writeText(w, logStatus(err), fmt.Sprintf("reading the log: %v", err))
 	default:
 		if r.Context().Err() == nil {
-			s.log.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
+			h.log.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
 		}
 		// The status is already sent, so abort the response to keep a truncated log from looking complete. The API server hides
 		// the abort from its own clients, so also append an error line.
@@ -49,43 +61,43 @@ func (s *Server) serveLogs(w http.ResponseWriter, r *http.Request) {
 
 // findLog resolves a request to a log file and checks that the file is readable, so that an unreachable host or a deleted log
 // is reported with an error status before streaming starts.
-func (s *Server) findLog(r *http.Request) (host.LogRequest, error) {
+func (h *containerLogHandler) findLog(r *http.Request) (host.LogRequest, error) {
 	var none host.LogRequest
 	opts, err := parseLogOptions(r.URL.Query())
 	if err != nil {
 		return none, err
 	}
 	container := r.PathValue("container")
-	pod, err := s.pod(r)
+	pod, err := h.pods.pod(r)
 	if err != nil {
 		return none, err
 	}
 	if c, _ := podrules.Find(pod, container); c == nil {
 		return none, errNoContainer(pod, container)
 	}
-	status := s.podStatus(pod)
+	status := h.pods.podStatus(pod)
 	source, err := selectLog(pod.Name, &status, container, opts.Previous)
 	if err != nil {
 		return none, err
 	}
-	file, err := s.logPath(pod, container, source)
+	file, err := h.logPath(pod, container, source)
 	if err != nil {
 		return none, err
 	}
 	// Read a single byte to check that the host responds and the file exists.
-	_, err = callHost(r.Context(), &s.o, "reading the log", func(ctx context.Context) ([]byte, error) {
-		return s.o.Logs.ReadTail(ctx, file, 1)
+	_, err = callHost(r.Context(), h.caller, "reading the log", func(ctx context.Context) ([]byte, error) {
+		return h.logs.ReadTail(ctx, file, 1)
 	})
 	if errdefs.IsNotFound(err) {
 		return none, errLogGone(source)
 	}
-	return logRequest(opts, file, source.containerID, s.o.HostTime()), err
+	return logRequest(opts, file, source.containerID, h.hostTime()), err
 }
 
 // logPath returns the log file of a container instance. The runtime reports the path until the container is removed. The file
 // can outlive the container, so the fallback is the path it was created with.
-func (s *Server) logPath(pod *v1.Pod, container string, source logSource) (string, error) {
-	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
+func (h *containerLogHandler) logPath(pod *v1.Pod, container string, source logSource) (string, error) {
+	observed, err := h.pods.view.RuntimeStatus(pod.UID)
 	if err == nil && observed != nil {
 		for i := range observed.Containers {
 			if c := &observed.Containers[i]; c.ID == source.containerID && c.LogPath != "" {
@@ -93,11 +105,11 @@ func (s *Server) logPath(pod *v1.Pod, container string, source logSource) (strin
 			}
 		}
 	}
-	if dir := s.o.PodLogsDir(); dir != "" {
+	if dir := h.podLogsDir(); dir != "" {
 		return path.Join(cri.LogDirectory(dir, pod), cri.ContainerLogPath(container, source.restartCount)), nil
 	}
 	if err == nil {
-		err = s.o.notObserved(observed)
+		err = h.caller.notObserved(observed)
 	}
 	if err != nil {
 		return "", fmt.Errorf("looking up container %q of pod %q in the runtime: %w", container, pod.Name, err)

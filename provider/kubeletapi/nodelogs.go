@@ -24,10 +24,16 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
+// nodeLogHandler serves /logs and the log of the host process.
+type nodeLogHandler struct {
+	conn   grpc.ClientConnInterface
+	caller hostCaller
+}
+
 // serveNodeLogs serves the host's /var/log. Like a kubelet without enableSystemLogQuery, it ignores the query.
-func (s *Server) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
-	client, name := nodelogspb.NewNodeLogsServiceClient(s.o.HostServices), r.PathValue("path")
-	info, err := callHost(r.Context(), &s.o, "reading the host's logs", func(ctx context.Context) (*nodelogspb.StatResponse, error) {
+func (h *nodeLogHandler) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
+	client, name := nodelogspb.NewNodeLogsServiceClient(h.conn), r.PathValue("path")
+	info, err := callHost(r.Context(), h.caller, "reading the host's logs", func(ctx context.Context) (*nodelogspb.StatResponse, error) {
 		info, err := client.Stat(ctx, &nodelogspb.StatRequest{Path: []byte(name)})
 		return info, grpcutil.ToNative(ctx, err)
 	})
@@ -46,9 +52,9 @@ func (s *Server) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveHostLog serves the end of the host process's own log.
-func (s *Server) serveHostLog(w http.ResponseWriter, r *http.Request) {
-	data, err := callHost(r.Context(), &s.o, "reading the host's log", func(ctx context.Context) ([]byte, error) {
-		resp, err := nodelogspb.NewNodeLogsServiceClient(s.o.HostServices).ReadHostLog(ctx, &nodelogspb.ReadHostLogRequest{},
+func (h *nodeLogHandler) serveHostLog(w http.ResponseWriter, r *http.Request) {
+	data, err := callHost(r.Context(), h.caller, "reading the host's log", func(ctx context.Context) ([]byte, error) {
+		resp, err := nodelogspb.NewNodeLogsServiceClient(h.conn).ReadHostLog(ctx, &nodelogspb.ReadHostLogRequest{},
 			grpc.MaxCallRecvMsgSize(2*logtail.MaxBytes))
 		return resp.GetData(), grpcutil.ToNative(ctx, err)
 	})

@@ -6,34 +6,43 @@ package kubeletapi
 import (
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net/http"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
+// podListHandler serves /pods and /runningpods.
+type podListHandler struct {
+	pods     podFinder
+	observed func() []types.UID
+	log      *slog.Logger
+}
+
 // servePods lists the node's pods as received from the API server. Static pod manifests have no status, so they get the most
 // recently computed one.
-func (s *Server) servePods(w http.ResponseWriter, _ *http.Request) {
-	pods := s.o.Pods.Pods()
+func (h *podListHandler) servePods(w http.ResponseWriter, _ *http.Request) {
+	pods := h.pods.view.Pods()
 	items := make([]v1.Pod, 0, len(pods))
 	for _, pod := range pods {
 		item := *pod
 		if cri.Static(pod) {
-			item.Status = s.podStatus(pod)
+			item.Status = h.pods.podStatus(pod)
 		}
 		items = append(items, item)
 	}
-	s.writePods(w, items)
+	h.writePods(w, items)
 }
 
 // serveRunningPods lists the pods that have a running container in the runtime, with only their names, UIDs and images.
-func (s *Server) serveRunningPods(w http.ResponseWriter, _ *http.Request) {
+func (h *podListHandler) serveRunningPods(w http.ResponseWriter, _ *http.Request) {
 	items := []v1.Pod{}
-	for _, uid := range s.o.Observed() {
-		status, err := s.o.Pods.RuntimeStatus(uid)
+	for _, uid := range h.observed() {
+		status, err := h.pods.view.RuntimeStatus(uid)
 		if err != nil {
 			writeText(w, http.StatusInternalServerError, fmt.Sprintf("getting the runtime status of pod %s: %v", uid, err))
 			return
@@ -42,7 +51,7 @@ func (s *Server) serveRunningPods(w http.ResponseWriter, _ *http.Request) {
 			items = append(items, runningPod(status, running))
 		}
 	}
-	s.writePods(w, items)
+	h.writePods(w, items)
 }
 
 func runningPod(status *cri.PodStatus, running []*cri.ContainerStatus) v1.Pod {
@@ -53,7 +62,7 @@ func runningPod(status *cri.PodStatus, running []*cri.ContainerStatus) v1.Pod {
 	return pod
 }
 
-func (s *Server) writePods(w http.ResponseWriter, items []v1.Pod) {
+func (h *podListHandler) writePods(w http.ResponseWriter, items []v1.Pod) {
 	data, err := json.Marshal(v1.PodList{TypeMeta: metav1.TypeMeta{Kind: "PodList", APIVersion: "v1"}, Items: items})
 	if err != nil {
 		writeText(w, http.StatusInternalServerError, fmt.Sprintf("encoding the pod list: %v", err))
@@ -61,6 +70,6 @@ func (s *Server) writePods(w http.ResponseWriter, items []v1.Pod) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if _, err := w.Write(data); err != nil {
-		s.log.Debug("Failed to write the pod list", "err", err)
+		h.log.Debug("Failed to write the pod list", "err", err)
 	}
 }

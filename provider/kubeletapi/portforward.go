@@ -12,27 +12,27 @@ import (
 )
 
 // servePortForward proxies a port-forward stream to the pod's sandbox.
-func (s *Server) servePortForward(w http.ResponseWriter, r *http.Request) {
-	serveStream(s, w, r, "requesting port forwarding from the runtime", s.portForwardRequest, s.o.Runtime.PortForward)
+func (h *streamHandler) servePortForward(w http.ResponseWriter, r *http.Request) {
+	serveStream(h, w, r, "requesting port forwarding from the runtime", h.portForwardRequest, h.runtime.PortForward)
 }
 
-func (s *Server) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {
+func (h *streamHandler) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {
 	// Only WebSocket clients list the ports in the query. SPDY clients send a port with each stream.
 	opts, err := portforward.NewV4Options(r)
 	if err != nil {
 		return nil, statusErrorf(http.StatusBadRequest, "%v", err)
 	}
-	pod, err := s.streamPod(r)
+	pod, err := h.pods.streamPod(r)
 	if err != nil {
 		return nil, err
 	}
-	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
+	observed, err := h.pods.view.RuntimeStatus(pod.UID)
 	if err != nil {
 		return nil, fmt.Errorf("looking up pod %q in the runtime: %w", pod.Name, err)
 	}
 	sandbox := observed.ReadySandbox()
 	if sandbox == nil {
-		if err := s.o.notObserved(observed); err != nil {
+		if err := h.caller.notObserved(observed); err != nil {
 			return nil, fmt.Errorf("looking up pod %q in the runtime: %w", pod.Name, err)
 		}
 		return nil, statusErrorf(http.StatusNotFound, "pod not found (%q): it has no ready sandbox", pod.Name+"_"+pod.Namespace)

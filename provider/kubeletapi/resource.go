@@ -41,10 +41,16 @@ func (c collector) Describe(chan<- *prometheus.Desc) {}
 
 func (c collector) Collect(ch chan<- prometheus.Metric) { c(ch) }
 
+// scraper creates the handlers of the routes that serve Prometheus metrics.
+type scraper struct {
+	timeout time.Duration
+	log     *slog.Logger
+}
+
 // serveCollected returns a handler that runs collect on every scrape, bounded by CallTimeout. It also serves the metrics of others.
-func (s *Server) serveCollected(collect func(context.Context, chan<- prometheus.Metric), others ...prometheus.Gatherer) http.HandlerFunc {
+func (s scraper) serveCollected(collect func(context.Context, chan<- prometheus.Metric), others ...prometheus.Gatherer) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), s.o.CallTimeout)
+		ctx, cancel := context.WithTimeout(r.Context(), s.timeout)
 		defer cancel()
 		registry := prometheus.NewRegistry()
 		registry.MustRegister(collector(func(ch chan<- prometheus.Metric) { collect(ctx, ch) }))
@@ -53,23 +59,23 @@ func (s *Server) serveCollected(collect func(context.Context, chan<- prometheus.
 }
 
 // metricsOf returns a handler for g that logs gathering errors and serves the remaining metrics.
-func (s *Server) metricsOf(g prometheus.Gatherer) http.Handler {
+func (s scraper) metricsOf(g prometheus.Gatherer) http.Handler {
 	return promhttp.HandlerFor(g, promhttp.HandlerOpts{
 		ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelError), ErrorHandling: promhttp.ContinueOnError,
 	})
 }
 
 // collectResources collects node, pod and container usage for /metrics/resource.
-func (s *Server) collectResources(ctx context.Context, ch chan<- prometheus.Metric) {
-	pods, err := s.usage(ctx)
-	s.collectScrapeError(ch, scrapeError, err)
-	if cpu, memory, at := s.nodeUsage(); !at.IsZero() {
+func (u *usageReader) collectResources(ctx context.Context, ch chan<- prometheus.Metric) {
+	pods, err := u.usage(ctx)
+	u.collectScrapeError(ch, scrapeError, err)
+	if cpu, memory, at := u.nodeUsage(); !at.IsZero() {
 		send(ch, nodeMemory, prometheus.GaugeValue, float64(memory), at)
 		if cpu > 0 { // older hosts do not report CPU time
 			send(ch, nodeCPU, prometheus.CounterValue, cpu.Seconds(), at)
 		}
 	}
-	clockOffset := s.clockOffset()
+	clockOffset := u.clockOffset()
 	for _, p := range pods {
 		at := p.at().Add(-clockOffset)
 		if cpu := p.cpu(); cpu != nil {
@@ -85,21 +91,12 @@ func (s *Server) collectResources(ctx context.Context, ch chan<- prometheus.Metr
 	}
 }
 
-// nodeUsage returns the host's CPU time and working set from the latest poll. at is zero before the first poll.
-func (s *Server) nodeUsage() (cpu time.Duration, memory uint64, at time.Time) {
-	facts := s.o.Facts()
-	if facts == nil {
-		return 0, 0, time.Time{}
-	}
-	return facts.CPUTime, facts.MemoryBytes - min(facts.MemoryBytes, facts.MemoryAvailable), facts.Clock.Add(-s.clockOffset())
-}
-
 // collectScrapeError sets a scrape error gauge to 1 and logs err if it is non-nil, and to 0 otherwise.
-func (s *Server) collectScrapeError(ch chan<- prometheus.Metric, desc *prometheus.Desc, err error) {
+func (u *usageReader) collectScrapeError(ch chan<- prometheus.Metric, desc *prometheus.Desc, err error) {
 	failed := 0.0
 	if err != nil {
 		failed = 1
-		s.log.Warn("Failed to get container stats", "error", err)
+		u.log.Warn("Failed to get container stats", "error", err)
 	}
 	ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, failed)
 }

@@ -99,7 +99,18 @@ func (b *bed) metricsAt(t *testing.T, path string) map[string]string {
 }
 
 func TestResourceMetricsReportRunningContainerUsage(t *testing.T) {
-	b, broken := newUsageBed(t)
+	hostTime := noon
+	var sandboxErr error
+	b, broken := newUsageBed(t, func(_ *bed, o *Options) {
+		o.HostTime = func() time.Time { return hostTime }
+		sandboxStats := o.SandboxStats
+		o.SandboxStats = func(ctx context.Context) ([]*runtimeapi.PodSandboxStats, error) {
+			if sandboxErr != nil {
+				return nil, sandboxErr
+			}
+			return sandboxStats(ctx)
+		}
+	})
 	want := map[string]string{
 		"resource_scrape_error": "0", "node_cpu_usage_seconds_total": "90", "node_memory_working_set_bytes": "600",
 		`pod_cpu_usage_seconds_total{namespace="ns",pod="used"}`:                        "7",
@@ -112,12 +123,12 @@ func TestResourceMetricsReportRunningContainerUsage(t *testing.T) {
 	if diff := cmp.Diff(want, b.metricsAt(t, "/metrics/resource")); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
-	b.server.o.HostTime = func() time.Time { return noon.Add(time.Second) } // as in a new sample
+	hostTime = noon.Add(time.Second) // as in a new sample
 	const start = `container_start_time_seconds{container="app",namespace="ns",pod="used"}`
 	if got := b.metricsAt(t, "/metrics/resource")[start]; got != want[start] {
 		t.Errorf("the start of a container that runs moves to %s", got)
 	}
-	b.server.o.SandboxStats = func(context.Context) ([]*runtimeapi.PodSandboxStats, error) { return nil, errdefs.ErrNotImplemented }
+	sandboxErr = errdefs.ErrNotImplemented
 	got := b.metricsAt(t, "/metrics/resource")
 	if sum, reported := got[`pod_cpu_usage_seconds_total{namespace="ns",pod="used"}`]; reported {
 		t.Errorf("the CPU time of a pod with an unreadable cgroup is %s, which would decrease when a container restarts", sum)

@@ -15,10 +15,6 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apiserver/pkg/server/healthz"
-	"k8s.io/component-base/metrics/prometheus/slis"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -35,24 +31,12 @@ const (
 type Server struct {
 	o   Options
 	log *slog.Logger
-	// Rejections are logged with separate rate limits, so that unauthenticated peers cannot crowd out authenticated callers.
-	unauthenticatedLog *ratelog.Logger
-	authenticatedLog   *ratelog.Logger
 
-	auth    auth
-	tls     *tlsState
-	metrics *metrics
-	mux     *http.ServeMux
-	// access maps each mux pattern to its required permission. A request that matches no pattern requires proxyAccess.
-	access   map[string]access
-	started  time.Time
-	nodeRate nodeRate
-	starts   startTimes
-
+	auth         *accessControl
+	tls          *tlsState
+	metrics      *metrics
+	router       *router
 	storageCache *storageCache
-	storageWait  time.Duration
-	statsLog     *ratelog.Logger
-	oldHost      sync.Once // logs that the host lacks StatsService
 
 	// mu guards closing and calls to requests.Add.
 	mu       sync.Mutex
@@ -77,68 +61,22 @@ func New(o Options) (*Server, error) {
 		tlsState.release()
 		return nil, err
 	}
-	s := &Server{
-		o:                  o,
-		log:                o.Logger,
-		unauthenticatedLog: ratelog.New(o.Logger, o.Clock),
-		authenticatedLog:   ratelog.New(o.Logger, o.Clock),
-		auth:               auth,
-		tls:                tlsState,
-		metrics:            newMetrics(o.Registerer, o.NodeName),
-		mux:                http.NewServeMux(),
-		access:             map[string]access{},
-		started:            o.Clock.Now(),
-		storageCache:       newStorageCache(),
-		storageWait:        storageWait,
-		statsLog:           ratelog.New(o.Logger, o.Clock),
-	}
-	s.routes()
-	return s, nil
-}
-
-// routes registers every route together with the permission it requires.
-func (s *Server) routes() {
-	checks := []healthz.HealthChecker{healthz.PingHealthz}
-	if s.o.SyncLoop != nil {
-		checks = append(checks, healthz.NamedCheck("syncloop", s.o.SyncLoop))
-	}
-	healthz.InstallHandler(checksMux{s, healthzAccess}, checks...)
-	slis.SLIMetricsWithReset{}.Install(checksMux{s, metricsAccess}) // /metrics/slis: the health check results
-
-	for _, path := range []string{"/pods", "/pods/{$}"} {
-		s.handle("GET "+path, podsAccess, s.servePods)
-	}
-	s.debugRoutes()
-	if s.o.Status != nil {
-		s.handle("GET "+diagnostics.PathStatus, statsAccess, s.o.Status)
-	}
-	if s.o.Gatherer != nil {
-		ofProbes := func(name string) bool { return strings.HasPrefix(name, "prober_") }
-		others := func(name string) bool { return !ofProbes(name) }
-		s.handle("GET /metrics", metricsAccess, s.serveCollected(s.collectStorage, withClientMetrics(filterMetrics(s.o.Gatherer, others))))
-		s.handle("GET /metrics/probes", metricsAccess, s.metricsOf(filterMetrics(s.o.Gatherer, ofProbes)).ServeHTTP)
-	}
-	if s.o.Stats != nil {
-		s.handle("GET /metrics/resource", metricsAccess, s.serveCollected(s.collectResources))
-		s.handle("GET /metrics/cadvisor", metricsAccess, s.serveCollected(s.collectCadvisor))
-		s.handle("GET /stats/summary", statsAccess, s.serveSummary)
-	}
-	s.zpageRoutes()
-}
-
-func (s *Server) handle(pattern string, need access, handler http.HandlerFunc) {
-	s.access[pattern] = need
-	s.mux.HandleFunc(pattern, handler)
-}
-
-// checksMux lets library handlers, such as healthz, register their routes with a required permission.
-type checksMux struct {
-	server *Server
-	need   access
-}
-
-func (m checksMux) Handle(path string, handler http.Handler) {
-	m.server.handle(path, m.need, handler.ServeHTTP)
+	host := &hostStats{conn: o.HostServices, log: o.Logger, statsLog: ratelog.New(o.Logger, o.Clock)}
+	storage := newStorageCache(&o, host)
+	return &Server{
+		o:   o,
+		log: o.Logger,
+		auth: &accessControl{
+			auth:               auth,
+			nodeName:           o.NodeName,
+			unauthenticatedLog: ratelog.New(o.Logger, o.Clock),
+			authenticatedLog:   ratelog.New(o.Logger, o.Clock),
+		},
+		tls:          tlsState,
+		metrics:      newMetrics(o.Registerer, o.NodeName),
+		router:       newRouter(&o, host, storage),
+		storageCache: storage,
+	}, nil
 }
 
 // ServeHTTP authenticates, authorizes and serves one request.
@@ -152,18 +90,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	finish := s.metrics.begin(r)
 	defer func() { finish(s.o.Clock.Since(start)) }()
 
-	caller := s.authenticate(w, r)
+	caller := s.auth.authenticate(w, r)
 	if caller == nil {
 		return
 	}
-	// Authorize by the route that will serve the request, so that another spelling of the path cannot lower the permission.
-	_, pattern := s.mux.Handler(r)
-	need, ok := s.access[pattern]
-	if !ok {
-		need = proxyAccess
-	}
-	if s.authorize(w, r, caller, need) {
-		s.mux.ServeHTTP(w, r)
+	if s.auth.authorize(w, r, caller, s.router.required(r)) {
+		s.router.mux.ServeHTTP(w, r)
 	}
 }
 
@@ -203,7 +135,7 @@ func (s *Server) Run(ctx context.Context) error {
 		IdleTimeout:       keepAliveTimeout,
 		// ReadTimeout and WriteTimeout are unset, because they would interrupt streams and followed logs.
 		BaseContext: func(net.Listener) context.Context { return ctx },
-		ErrorLog:    log.New(httpErrorLog{s.unauthenticatedLog}, "", 0),
+		ErrorLog:    log.New(httpErrorLog{s.auth.unauthenticatedLog}, "", 0),
 	}
 	served := make(chan error, 1)
 	background.Go(func() { served <- server.ServeTLS(listener, "", "") })
@@ -264,4 +196,4 @@ func writeText(w http.ResponseWriter, code int, text string) {
 
 // InProcess returns the server's routes without authentication and authorization, for callers in this process that have done both
 // themselves. It must never be served on a network listener.
-func (s *Server) InProcess() http.Handler { return s.mux }
+func (s *Server) InProcess() http.Handler { return s.router.mux }

@@ -47,7 +47,7 @@ func TestSLIMetricsRequireOnlyMetricsPermission(t *testing.T) {
 	if code, body := b.get(t, "/metrics/slis"); code != http.StatusOK || !strings.Contains(body, `kubernetes_healthcheck{name="ping",type="healthz"} 1`) {
 		t.Errorf("/metrics/slis: %d %q", code, body)
 	}
-	if need := b.server.access["/metrics/slis"]; !reflect.DeepEqual(need, metricsAccess) {
+	if need := b.server.router.access["/metrics/slis"]; !reflect.DeepEqual(need, metricsAccess) {
 		t.Errorf("it needs %v, want %v", need, metricsAccess)
 	}
 }

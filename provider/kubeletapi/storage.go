@@ -34,12 +34,12 @@ func volumeDesc(name, help string) *prometheus.Desc {
 }
 
 // collectStorage collects the usage of claims and container logs. A claim that several pods share is reported once.
-func (s *Server) collectStorage(ctx context.Context, ch chan<- prometheus.Metric) {
+func (c *storageCache) collectStorage(ctx context.Context, ch chan<- prometheus.Metric) {
 	gauge := func(desc *prometheus.Desc, value uint64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(value), labels...)
 	}
 	seen := map[stats.PVCReference]bool{}
-	for uid, p := range s.storage(ctx) {
+	for uid, p := range c.storage(ctx) {
 		for container, usage := range p.GetLogs() {
 			gauge(logsUsed, usage.GetUsedBytes(), string(uid), p.pod.Namespace, p.pod.Name, container)
 		}

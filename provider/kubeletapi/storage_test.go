@@ -96,7 +96,7 @@ func newStorageBed(t *testing.T, register func(grpc.ServiceRegistrar)) *bed {
 			},
 		}}
 	})
-	b.server.storageWait = time.Minute
+	b.server.storageCache.wait = time.Minute
 	return b
 }
 
@@ -209,7 +209,7 @@ func TestOlderHostStatsLackOnlyNewFields(t *testing.T) {
 
 func TestCSIVolumesAreMeasuredOnlyByTheirDrivers(t *testing.T) {
 	b := newStorageBed(t, (&fakeStats{}).register)
-	b.server.o.VolumeStats = func(context.Context, *v1.Pod) map[string]*statspb.Usage {
+	b.server.storageCache.volumeStats = func(context.Context, *v1.Pod) map[string]*statspb.Usage {
 		return map[string]*statspb.Usage{"claim": {UsedBytes: 42}, "scratch": nil}
 	}
 	used := map[string]uint64{}

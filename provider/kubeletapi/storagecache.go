@@ -14,6 +14,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
@@ -39,6 +40,13 @@ type podStorage struct {
 
 // storageCache holds the latest measurement of each running pod. Only scrapes start measurements, so an unobserved host does no work.
 type storageCache struct {
+	view        PodView
+	host        *hostStats
+	volumeStats func(context.Context, *v1.Pod) map[string]*statspb.Usage // optional
+	linkDown    func() error
+	clock       clock.PassiveClock
+	wait        time.Duration
+
 	ctx     context.Context // ends the measurements
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -56,8 +64,8 @@ type storageEntry struct {
 	containers string
 }
 
-func newStorageCache() *storageCache {
-	c := &storageCache{}
+func newStorageCache(o *Options, host *hostStats) *storageCache {
+	c := &storageCache{view: o.Pods, host: host, volumeStats: o.VolumeStats, linkDown: o.LinkDown, clock: o.Clock, wait: storageWait}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -71,12 +79,12 @@ func (c *storageCache) close() {
 }
 
 // storage returns the cached measurements of the running pods, and refreshes the outdated ones in the background.
-func (s *Server) storage(ctx context.Context) map[types.UID]*podStorage {
-	if s.o.HostServices == nil || s.o.LinkDown() != nil {
+func (c *storageCache) storage(ctx context.Context) map[types.UID]*podStorage {
+	if c.host.conn == nil || c.linkDown() != nil {
 		return nil
 	}
-	if awaited := s.refreshStorage(); len(awaited) > 0 {
-		ctx, cancel := context.WithTimeout(ctx, s.storageWait)
+	if awaited := c.refreshStorage(); len(awaited) > 0 {
+		ctx, cancel := context.WithTimeout(ctx, c.wait)
 		defer cancel()
 		for _, done := range awaited {
 			select {
@@ -85,7 +93,6 @@ func (s *Server) storage(ctx context.Context) map[types.UID]*podStorage {
 			}
 		}
 	}
-	c := s.storageCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	out := map[types.UID]*podStorage{}
@@ -99,14 +106,14 @@ func (s *Server) storage(ctx context.Context) map[types.UID]*podStorage {
 
 // refreshStorage starts the measurements that are due and forgets the pods that do not run. It returns the completion channels of
 // the measurements that are worth waiting for.
-func (s *Server) refreshStorage() (awaited []<-chan struct{}) {
-	c, now := s.storageCache, s.o.Clock.Now()
+func (c *storageCache) refreshStorage() (awaited []<-chan struct{}) {
+	now := c.clock.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.pods
 	c.pods = map[types.UID]*storageEntry{}
-	for _, pod := range s.o.Pods.Pods() {
-		status, err := s.o.Pods.RuntimeStatus(pod.UID)
+	for _, pod := range c.view.Pods() {
+		status, err := c.view.RuntimeStatus(pod.UID)
 		if err != nil || len(status.Running()) == 0 { // the volumes exist once a container runs
 			continue
 		}
@@ -125,7 +132,7 @@ func (s *Server) refreshStorage() (awaited []<-chan struct{}) {
 		entry.inFlight, entry.containers = true, containers
 		c.running.Go(func() {
 			defer close(done)
-			s.measureStorage(pod, status, entry)
+			c.measureStorage(pod, status, entry)
 		})
 	}
 	return awaited
@@ -141,24 +148,23 @@ func runningIDs(status *cri.PodStatus) string {
 }
 
 // measureStorage has the host measure a pod, and stores the result in entry.
-func (s *Server) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry *storageEntry) {
-	c := s.storageCache
+func (c *storageCache) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry *storageEntry) {
 	ctx, cancel := context.WithTimeout(c.ctx, storageTimeout)
 	defer cancel()
 	claims := claimMounts(pod, status)
 	var fromDrivers map[string]*statspb.Usage
-	if s.o.VolumeStats != nil {
-		fromDrivers = s.o.VolumeStats(ctx, pod)
+	if c.volumeStats != nil {
+		fromDrivers = c.volumeStats(ctx, pod)
 	}
 	for name := range fromDrivers {
 		delete(claims, name) // only the driver accesses a CSI volume
 	}
-	measured, err := statspb.NewStatsServiceClient(s.o.HostServices).MeasureStorage(ctx, &statspb.MeasureStorageRequest{
+	measured, err := statspb.NewStatsServiceClient(c.host.conn).MeasureStorage(ctx, &statspb.MeasureStorageRequest{
 		Uid: string(pod.UID), Namespace: pod.Namespace, Name: pod.Name, Claims: claims,
 	})
 	err = grpcutil.ToNative(ctx, err)
-	s.reportStatsError(err)
-	now := s.o.Clock.Now()
+	c.host.reportStatsError(err)
+	now := c.clock.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entry.inFlight, entry.latest, entry.due = false, nil, now.Add(storagePeriod)

@@ -6,6 +6,7 @@ package kubeletapi
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"sync"
 	"time"
@@ -13,35 +14,50 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
 )
 
+// summaryHandler serves /stats/summary.
+type summaryHandler struct {
+	nodeName string
+	reader   *usageReader
+	host     *hostStats
+	cache    *storageCache
+	timeout  time.Duration
+	clock    clock.PassiveClock
+	log      *slog.Logger
+
+	started  time.Time
+	nodeRate nodeRate
+}
+
 // serveSummary serves the kubelet's Summary API (/stats/summary).
-func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), s.o.CallTimeout)
+func (h *summaryHandler) serveSummary(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), h.timeout)
 	defer cancel()
-	pods, err := s.usage(ctx)
+	pods, err := h.reader.usage(ctx)
 	if err != nil {
 		writeText(w, http.StatusInternalServerError, "getting container stats from the host: "+err.Error())
 		return
 	}
-	facts := s.o.Facts()
+	facts := h.reader.facts()
 	summary := stats.Summary{
-		Node: stats.NodeStats{NodeName: s.o.NodeName, StartTime: metav1.NewTime(s.nodeStart(facts))},
+		Node: stats.NodeStats{NodeName: h.nodeName, StartTime: metav1.NewTime(h.nodeStart(facts))},
 		Pods: []stats.PodStats{},
 	}
 	if facts != nil {
-		s.describeNode(&summary.Node, facts)
+		h.describeNode(&summary.Node, facts)
 	}
-	describeMachine(&summary.Node, s.counters(ctx, nil).GetMachine(), metav1.NewTime(s.o.Clock.Now()))
+	describeMachine(&summary.Node, h.host.counters(ctx, nil).GetMachine(), metav1.NewTime(h.clock.Now()))
 	for _, p := range pods {
-		summary.Pods = append(summary.Pods, s.podStats(p, facts.Filesystem(host.ImageFS)))
+		summary.Pods = append(summary.Pods, h.podStats(p, facts.Filesystem(host.ImageFS)))
 	}
 	if r.URL.Query().Get("only_cpu_and_memory") == "true" {
 		cpuAndMemory(&summary)
 	} else {
-		storage := s.storage(ctx)
+		storage := h.cache.storage(ctx)
 		for i, p := range pods {
 			if measured := storage[p.uid]; measured != nil {
 				measured.describe(&summary.Pods[i], facts.Filesystem(host.NodeFS))
@@ -50,23 +66,23 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if err := json.NewEncoder(w).Encode(summary); err != nil {
-		s.log.Debug("Failed to write the stats summary", "error", err)
+		h.log.Debug("Failed to write the stats summary", "error", err)
 	}
 }
 
 // nodeStart returns the host's boot time by the local clock, or the server's start time if the boot time is unknown.
-func (s *Server) nodeStart(f *host.Facts) time.Time {
+func (h *summaryHandler) nodeStart(f *host.Facts) time.Time {
 	if f == nil || f.BootedAt.IsZero() {
-		return s.started
+		return h.started
 	}
-	return f.BootedAt.Add(-s.clockOffset()).Round(time.Second)
+	return f.BootedAt.Add(-h.reader.clockOffset()).Round(time.Second)
 }
 
-func (s *Server) describeNode(n *stats.NodeStats, f *host.Facts) {
-	cpu, workingSet, taken := s.nodeUsage()
+func (h *summaryHandler) describeNode(n *stats.NodeStats, f *host.Facts) {
+	cpu, workingSet, taken := h.reader.nodeUsage()
 	at := metav1.NewTime(taken)
 	if cpu > 0 {
-		n.CPU = &stats.CPUStats{Time: at, UsageCoreNanoSeconds: new(uint64(cpu)), UsageNanoCores: s.nodeRate.update(f)}
+		n.CPU = &stats.CPUStats{Time: at, UsageCoreNanoSeconds: new(uint64(cpu)), UsageNanoCores: h.nodeRate.update(f)}
 	}
 	n.Memory = &stats.MemoryStats{Time: at, AvailableBytes: &f.MemoryAvailable, WorkingSetBytes: &workingSet}
 	n.Fs = fsStats(f.Filesystem(host.NodeFS), at)
@@ -77,8 +93,8 @@ func (s *Server) describeNode(n *stats.NodeStats, f *host.Facts) {
 	n.Rlimit = &stats.RlimitStats{Time: at, MaxPID: new(int64(f.PIDMax)), NumOfRunningProcesses: new(int64(f.PIDsRunning))} //nolint:gosec // Linux has at most 2^22 PIDs
 }
 
-func (s *Server) podStats(p *podUsage, images *host.Filesystem) stats.PodStats {
-	clockOffset := s.clockOffset()
+func (h *summaryHandler) podStats(p *podUsage, images *host.Filesystem) stats.PodStats {
+	clockOffset := h.reader.clockOffset()
 	at := metav1.NewTime(p.at().Add(-clockOffset))
 	out := stats.PodStats{
 		PodRef:    stats.PodReference{Name: p.name, Namespace: p.namespace, UID: string(p.uid)},

@@ -16,9 +16,15 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-func (s *Server) pod(r *http.Request) (*v1.Pod, error) {
-	known := s.o.PodsKnown() // read before the lookup, since the pod list may sync in between
-	pod, ok := s.o.Pods.Pod(r.PathValue("namespace"), r.PathValue("pod"))
+// podFinder resolves the pod and the container that a request names.
+type podFinder struct {
+	view  PodView
+	known func() bool
+}
+
+func (f podFinder) pod(r *http.Request) (*v1.Pod, error) {
+	known := f.known() // read before the lookup, since the pod list may sync in between
+	pod, ok := f.view.Pod(r.PathValue("namespace"), r.PathValue("pod"))
 	switch {
 	case ok:
 		return pod, nil
@@ -31,8 +37,8 @@ func (s *Server) pod(r *http.Request) (*v1.Pod, error) {
 
 // streamPod returns the pod named in a stream request. A UID in the path must match, so that a request for a deleted pod does not
 // reach a new pod with the same name.
-func (s *Server) streamPod(r *http.Request) (*v1.Pod, error) {
-	pod, err := s.pod(r)
+func (f podFinder) streamPod(r *http.Request) (*v1.Pod, error) {
+	pod, err := f.pod(r)
 	if err != nil {
 		return nil, err
 	}
@@ -42,8 +48,8 @@ func (s *Server) streamPod(r *http.Request) (*v1.Pod, error) {
 	return pod, nil
 }
 
-func (s *Server) streamContainer(r *http.Request) (*v1.Pod, *v1.Container, error) {
-	pod, err := s.streamPod(r)
+func (f podFinder) streamContainer(r *http.Request) (*v1.Pod, *v1.Container, error) {
+	pod, err := f.streamPod(r)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -60,8 +66,8 @@ func errNoContainer(pod *v1.Pod, name string) error {
 
 // runningContainer returns the ID of the container's running instance, or "". It prefers the last observed runtime state, and
 // falls back to the pod status if there is none, for example after a restart of this process.
-func (s *Server) runningContainer(pod *v1.Pod, name string) (string, error) {
-	observed, err := s.o.Pods.RuntimeStatus(pod.UID)
+func (f podFinder) runningContainer(pod *v1.Pod, name string) (string, error) {
+	observed, err := f.view.RuntimeStatus(pod.UID)
 	if err == nil {
 		if newest := observed.Newest(name); newest != nil {
 			if newest.State != cri.ContainerRunning {
@@ -70,7 +76,7 @@ func (s *Server) runningContainer(pod *v1.Pod, name string) (string, error) {
 			return newest.ID, nil
 		}
 	}
-	status := s.podStatus(pod)
+	status := f.podStatus(pod)
 	if c := findContainerStatus(&status, name); c != nil && c.State.Running != nil {
 		return bareID(c.ContainerID), nil
 	}
@@ -81,8 +87,8 @@ func (s *Server) runningContainer(pod *v1.Pod, name string) (string, error) {
 }
 
 // podStatus returns the pod's most recently computed status, or else its status from the API.
-func (s *Server) podStatus(pod *v1.Pod) v1.PodStatus {
-	if status, ok := s.o.Pods.Status(pod.UID); ok {
+func (f podFinder) podStatus(pod *v1.Pod) v1.PodStatus {
+	if status, ok := f.view.Status(pod.UID); ok {
 		return status
 	}
 	return pod.Status

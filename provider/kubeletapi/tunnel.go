@@ -6,11 +6,25 @@ package kubeletapi
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/host"
 )
+
+// streamProxy connects clients to the runtime's streaming server.
+type streamProxy struct {
+	dialer         host.Dialer
+	connectTimeout time.Duration
+	idleTimeout    time.Duration
+	clock          clock.Clock
+	log            *slog.Logger
+}
 
 // tunnel proxies the client's connection to the streaming server at location and returns when the stream ends. If it returns an
 // error, no response has been written yet.
@@ -18,7 +32,7 @@ import (
 // k8s.io/apimachinery's UpgradeAwareHandler is unsuitable because it closes both connections as soon as either direction ends.
 // The runtime closes right after the exit status, when a slow client may still have megabytes to receive, and a ping from the
 // client would then truncate the output; see pipe.
-func (s *Server) tunnel(w http.ResponseWriter, r *http.Request, location string) error {
+func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location string) error {
 	target, err := parseLocation(location)
 	if err != nil {
 		return err
@@ -39,7 +53,7 @@ func (s *Server) tunnel(w http.ResponseWriter, r *http.Request, location string)
 	}
 	p := &pipe{
 		client: client, fromClient: unread(buffered.Reader, client), backend: upstream.conn, fromBackend: upstream.from,
-		clock: s.o.Clock, idle: s.o.StreamIdleTimeout, spdy: isSPDY(upstream.response),
+		clock: s.clock, idle: s.idleTimeout, spdy: isSPDY(upstream.response),
 	}
 	if expectsExitStatus(upstream.response) {
 		p.exitStatus = &exitStatusWriter{client: (*clientWriter)(p)}
@@ -59,7 +73,7 @@ func isSPDY(response *http.Response) bool {
 }
 
 // connectWithTimeout runs connect, and aborts it with cancel if it does not return within CallTimeout.
-func (s *Server) connectWithTimeout(cancel context.CancelFunc, connect func() (*backend, error)) (*backend, error) {
+func (s *streamProxy) connectWithTimeout(cancel context.CancelFunc, connect func() (*backend, error)) (*backend, error) {
 	type result struct {
 		upstream *backend
 		err      error
@@ -69,7 +83,7 @@ func (s *Server) connectWithTimeout(cancel context.CancelFunc, connect func() (*
 		upstream, err := connect()
 		connected <- result{upstream, err}
 	}()
-	timer := s.o.Clock.NewTimer(s.o.CallTimeout)
+	timer := s.clock.NewTimer(s.connectTimeout)
 	defer timer.Stop()
 	select {
 	case got := <-connected:
@@ -78,6 +92,6 @@ func (s *Server) connectWithTimeout(cancel context.CancelFunc, connect func() (*
 		cancel()
 		<-connected
 		return nil, fmt.Errorf("%w: the runtime's streaming server did not respond within %s",
-			errdefs.ErrUnavailable, s.o.CallTimeout)
+			errdefs.ErrUnavailable, s.connectTimeout)
 	}
 }

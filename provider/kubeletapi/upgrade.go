@@ -40,7 +40,7 @@ type backend struct {
 
 // connect dials the streaming server through the host, forwards the client's upgrade request and reads the response. Canceling
 // ctx closes the connection, even after connect has returned.
-func (s *Server) connect(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
+func (s *streamProxy) connect(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
 	conn, err := s.dial(ctx, location)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the runtime's streaming server: %w", err)
@@ -60,8 +60,8 @@ func (s *Server) connect(ctx context.Context, r *http.Request, location *url.URL
 	return &backend{conn: conn, from: unread(buffered, conn), response: response}, nil
 }
 
-func (s *Server) dial(ctx context.Context, location *url.URL) (net.Conn, error) {
-	conn, err := s.o.Streams.DialStreaming(ctx, location.Host)
+func (s *streamProxy) dial(ctx context.Context, location *url.URL) (net.Conn, error) {
+	conn, err := s.dialer.DialStreaming(ctx, location.Host)
 	if err != nil || location.Scheme == "http" {
 		return conn, err
 	}

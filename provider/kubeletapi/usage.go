@@ -6,14 +6,17 @@ package kubeletapi
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
 
@@ -35,16 +38,29 @@ type containerUsage struct {
 	started time.Time // by the local clock
 }
 
+// usageReader reads the CPU and memory usage of the node and its pods.
+type usageReader struct {
+	pods         PodView
+	stats        func(context.Context) ([]*runtimeapi.ContainerStats, error)
+	sandboxStats func(context.Context) ([]*runtimeapi.PodSandboxStats, error)
+	facts        func() *host.Facts
+	hostTime     func() time.Time
+	clock        clock.PassiveClock
+	log          *slog.Logger
+
+	starts startTimes
+}
+
 // usage fetches pod and container stats from the host. Containers that are not running are omitted.
-func (s *Server) usage(ctx context.Context) ([]*podUsage, error) {
+func (u *usageReader) usage(ctx context.Context) ([]*podUsage, error) {
 	ctx = poll.Mark(ctx)
-	pods, err := s.runningContainerUsage(ctx)
+	pods, err := u.runningContainerUsage(ctx)
 	if err != nil || len(pods) == 0 {
 		return pods, err
 	}
-	sandboxes, err := s.o.SandboxStats(ctx)
+	sandboxes, err := u.sandboxStats(ctx)
 	if err != nil {
-		s.log.Debug("Failed to get pod sandbox stats", "error", err)
+		u.log.Debug("Failed to get pod sandbox stats", "error", err)
 		return pods, nil
 	}
 	podLevel := map[types.UID]*runtimeapi.LinuxPodSandboxStats{}
@@ -57,8 +73,8 @@ func (s *Server) usage(ctx context.Context) ([]*podUsage, error) {
 	return pods, nil
 }
 
-func (s *Server) runningContainerUsage(ctx context.Context) ([]*podUsage, error) {
-	stats, err := s.o.Stats(ctx)
+func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, error) {
+	stats, err := u.stats(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +83,7 @@ func (s *Server) runningContainerUsage(ctx context.Context) ([]*podUsage, error)
 	for _, entry := range stats {
 		labels := entry.GetAttributes().GetLabels()
 		uid := types.UID(labels[cri.LabelPodUID])
-		status, err := s.o.Pods.RuntimeStatus(uid)
+		status, err := u.pods.RuntimeStatus(uid)
 		if err != nil || entry.GetCpu() == nil || entry.GetMemory() == nil {
 			continue
 		}
@@ -88,7 +104,7 @@ func (s *Server) runningContainerUsage(ctx context.Context) ([]*podUsage, error)
 		}
 		pod.containers = append(pod.containers, containerUsage{ContainerStatus: running, ContainerStats: entry})
 	}
-	s.starts.fill(pods, s.clockOffset())
+	u.starts.fill(pods, u.clockOffset())
 	slices.SortFunc(pods, func(a, b *podUsage) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name), cmp.Compare(a.uid, b.uid))
 	})
@@ -157,4 +173,13 @@ func (t *startTimes) fill(pods []*podUsage, clockOffset time.Duration) {
 }
 
 // clockOffset returns how far the host's clock is ahead of the local one.
-func (s *Server) clockOffset() time.Duration { return s.o.HostTime().Sub(s.o.Clock.Now()) }
+func (u *usageReader) clockOffset() time.Duration { return u.hostTime().Sub(u.clock.Now()) }
+
+// nodeUsage returns the host's CPU time and working set from the latest poll. at is zero before the first poll.
+func (u *usageReader) nodeUsage() (cpu time.Duration, memory uint64, at time.Time) {
+	facts := u.facts()
+	if facts == nil {
+		return 0, 0, time.Time{}
+	}
+	return facts.CPUTime, facts.MemoryBytes - min(facts.MemoryBytes, facts.MemoryAvailable), facts.Clock.Add(-u.clockOffset())
+}
