@@ -10,11 +10,14 @@ import (
 	"net/netip"
 	"reflect"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -39,17 +42,48 @@ type addressScope struct {
 	peers, machines []netip.Prefix
 }
 
+// scopeTracker publishes the addressScope, and checks the addresses that the host reports against it.
+type scopeTracker struct {
+	settings *Settings
+	nodeName string
+	pods     func() []*v1.Pod
+	clock    clock.Clock
+	// recheck repeats the checks of all addresses.
+	recheck func()
+
+	// rejectedBy is the last scope that rejected an address, and scoped is closed once a scope is known.
+	scope, rejectedBy atomic.Pointer[addressScope]
+	scoped            chan struct{}
+	markScoped        func()
+}
+
+func newScopeTracker(o *Options) *scopeTracker {
+	t := &scopeTracker{
+		settings: &o.Settings,
+		nodeName: o.NodeName,
+		pods:     o.Pods,
+		clock:    o.Clock,
+		recheck:  o.HostIPsChanged,
+		scoped:   make(chan struct{}),
+	}
+	t.markScoped = sync.OnceFunc(func() { close(t.scoped) })
+	t.scope.Store(&addressScope{})
+	return t
+}
+
+func (t *scopeTracker) known() bool { return t.scope.Load().known }
+
 // CheckPodIP returns why the node rejects an IP that the host reports for a pod's sandbox, or nil. The error is Unavailable while the
 // node cannot decide; Options.HostIPsChanged is called when it can. It is safe for concurrent use and does not block.
-func (c *Controller) CheckPodIP(uid types.UID, addr netip.Addr) error {
-	scope := c.scope.Load()
-	err := scope.checkPodIP(&c.opts.Settings, addr, func() bool {
-		return slices.ContainsFunc(c.opts.Pods(), func(pod *v1.Pod) bool {
+func (t *scopeTracker) CheckPodIP(uid types.UID, addr netip.Addr) error {
+	scope := t.scope.Load()
+	err := scope.checkPodIP(t.settings, addr, func() bool {
+		return slices.ContainsFunc(t.pods(), func(pod *v1.Pod) bool {
 			return pod.UID == uid && slices.Contains(services.StatusAddresses(pod), addr)
 		})
 	})
 	if err != nil {
-		c.rejectedBy.Store(scope)
+		t.rejectedBy.Store(scope)
 	}
 	return err
 }
@@ -93,59 +127,48 @@ func (s *Settings) reserves(addr netip.Addr) bool {
 	return networkpb.Contains(WholePool(s.Pool), addr) && !networkpb.Contains(s.PodCIDRs, addr)
 }
 
-// acceptedHostIPs returns the configured host IPs, or those of the detected ones that the host may have. Another Node's address is no
-// reason for a rejection, because a host may share its machine with a kubelet or a node process.
-func (c *Controller) acceptedHostIPs() []string {
-	if c.opts.HostIPsConfigured {
-		return c.opts.HostIPs()
-	}
-	scope := c.scope.Load()
-	return slices.DeleteFunc(slices.Clone(c.opts.HostIPs()), func(text string) bool {
+// filterHostIPs returns those of the detected IPs that the host may have. Another Node's address is no reason for a rejection, because
+// a host may share its machine with a kubelet or a node process.
+func (t *scopeTracker) filterHostIPs(detected []string) []string {
+	scope := t.scope.Load()
+	return slices.DeleteFunc(slices.Clone(detected), func(text string) bool {
 		addr, err := netip.ParseAddr(text)
-		if err == nil && c.opts.allows(addr) && !networkpb.Contains(scope.peers, addr) && (scope.known || !c.opts.reserves(addr)) {
+		if err == nil && t.settings.allows(addr) && !networkpb.Contains(scope.peers, addr) && (scope.known || !t.settings.reserves(addr)) {
 			return false
 		}
-		c.rejectedBy.Store(scope)
+		t.rejectedBy.Store(scope)
 		return true
 	})
 }
 
-func (c *Controller) addRejectedHostIPs(found warnings) {
-	accepted := c.acceptedHostIPs()
-	for _, ip := range c.opts.HostIPs() {
-		if c.scope.Load().known && !c.ReplacesHostIPs() && !slices.Contains(accepted, ip) {
-			found.add(ReasonInvalidHostIP, "The host's IP %s is outside --allowed-host-cidrs or in the pod CIDR of another node, so pods do not get it: "+
-				"correct the host's address or that flag, or set --host-ip", ip)
-		}
-	}
-}
-
-// ReasonInvalidHostIP is the reason of the event on a Node whose host reports an address that it may not have.
-const ReasonInvalidHostIP = "InvalidHostIP"
-
 // setPodNetwork records the outcome of a reconciliation. claimErr is why the node has no current claim, if it needs one.
-func (c *Controller) setPodNetwork(host *networkpb.InspectResponse, builtIn bool, claimErr error) {
-	unmanaged := len(c.ownCIDRs) == 0 && (claimErr == nil || isDenied(claimErr)) // the host can provoke the other errors
+func (t *scopeTracker) setPodNetwork(network hostNetwork, host *networkpb.InspectResponse, builtIn bool, claimErr error) {
+	unmanaged := len(network.ownCIDRs) == 0 && (claimErr == nil || isDenied(claimErr)) // the host can provoke the other errors
 	installed, _ := networkpb.Parse(host.GetPodCidrs()[:min(len(host.GetPodCidrs()), 2)], netip.ParsePrefix)
-	c.changeScope(func(s *addressScope) {
-		s.known, s.builtIn, s.hostAssigns, s.own, s.installed = !c.claimPending, builtIn, unmanaged, c.ownCIDRs, installed
+	t.changeScope(func(s *addressScope) {
+		s.known, s.builtIn, s.hostAssigns, s.own, s.installed = !network.claimPending, builtIn, unmanaged, network.ownCIDRs, installed
 	})
 }
 
+// setUnmanaged leaves the choice of addresses to a host whose pod network the node cannot inspect.
+func (t *scopeTracker) setUnmanaged() {
+	t.changeScope(func(s *addressScope) { *s = addressScope{known: true, hostAssigns: true} })
+}
+
 // changeScope publishes a scope, and repeats the checks that an earlier one failed. Only Run's goroutine calls it.
-func (c *Controller) changeScope(edit func(*addressScope)) {
-	previous := c.scope.Load()
+func (t *scopeTracker) changeScope(edit func(*addressScope)) {
+	previous := t.scope.Load()
 	next := *previous
 	edit(&next)
-	next.retained = next.retain(c.opts.Pods)
+	next.retained = next.retain(t.pods)
 	if !reflect.DeepEqual(previous, &next) {
-		c.scope.Store(&next)
+		t.scope.Store(&next)
 	}
 	if next.known {
-		c.markScoped()
+		t.markScoped()
 	}
-	if stale := c.rejectedBy.Load(); stale != nil && stale != c.scope.Load() && c.rejectedBy.CompareAndSwap(stale, nil) {
-		c.opts.HostIPsChanged()
+	if stale := t.rejectedBy.Load(); stale != nil && stale != t.scope.Load() && t.rejectedBy.CompareAndSwap(stale, nil) {
+		t.recheck()
 	}
 }
 
@@ -174,27 +197,27 @@ func (s *addressScope) retain(pods func() []*v1.Pod) (retained []netip.Prefix) {
 }
 
 // setOtherNodes records the pod CIDRs that other nodes use. A Tombolo node does not use its spec.podCIDRs.
-func (c *Controller) setOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
+func (t *scopeTracker) setOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
 	var machines []netip.Prefix
 	for _, node := range nodes {
-		if node.Name != c.opts.NodeName && !services.IsTombolo(node) {
+		if node.Name != t.nodeName && !services.IsTombolo(node) {
 			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
 			machines = append(machines, cidrs...)
 		}
 	}
 	slices.SortFunc(machines, netip.Prefix.Compare)
-	c.changeScope(func(s *addressScope) { s.peers, s.machines = peers, machines })
+	t.changeScope(func(s *addressScope) { s.peers, s.machines = peers, machines })
 }
 
-// AwaitNetwork is AwaitPolicies, after a short wait for the node's pod CIDRs. Containers also start without them.
-func (c *Controller) AwaitNetwork(ctx context.Context, uid types.UID, ips []string) error {
-	timer := c.opts.Clock.NewTimer(scopeTimeout)
+// await waits until the scope is known, or for scopeTimeout. It fails only if ctx ends.
+func (t *scopeTracker) await(ctx context.Context) error {
+	timer := t.clock.NewTimer(scopeTimeout)
 	defer timer.Stop()
 	select {
-	case <-c.scoped:
+	case <-t.scoped:
 	case <-timer.C():
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return c.AwaitPolicies(ctx, uid, ips)
+	return nil
 }

@@ -46,17 +46,22 @@ func (*reporter) Configure(context.Context, *networkpb.ConfigureRequest, ...grpc
 	return &networkpb.ConfigureResponse{}, nil
 }
 
-func newReporter(t *testing.T, settings Settings, host *report) *reporter {
+func newReporter(t *testing.T, settings Settings, host *report, changes ...func(*Options)) *reporter {
 	t.Helper()
 	r := &reporter{t: t, report: host, node: node("a", "1")}
 	settings.Mode = Off
-	var err error
-	r.Controller, err = New(Options{
+	o := Options{
 		Settings: settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r, Client: cluster(),
 		Pods: func() []*v1.Pod { return r.pods }, HostIPs: func() []string { return r.hostIPs }, HostIPsChanged: func() { r.refreshes++ },
 		HostDown: func() (never time.Time) { return never }, Event: func(_, reason, _ string) { r.events = append(r.events, reason) },
 		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
-	})
+		Statuses: func() ([]*v1.Pod, bool) { return nil, true },
+	}
+	for _, change := range changes {
+		change(&o)
+	}
+	var err error
+	r.Controller, err = New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,12 +80,12 @@ func (r *reporter) sync() {
 func (r *reporter) expect(accepted, rejected string) {
 	r.t.Helper()
 	for ip := range strings.FieldsSeq(accepted) {
-		if err := r.CheckPodIP("pod", netip.MustParseAddr(ip)); err != nil {
+		if err := r.scope.CheckPodIP("pod", netip.MustParseAddr(ip)); err != nil {
 			r.t.Errorf("%s is rejected: %v", ip, err)
 		}
 	}
 	for ip := range strings.FieldsSeq(rejected) {
-		if err := r.CheckPodIP("pod", netip.MustParseAddr(ip)); err == nil || errdefs.IsUnavailable(err) {
+		if err := r.scope.CheckPodIP("pod", netip.MustParseAddr(ip)); err == nil || errdefs.IsUnavailable(err) {
 			r.t.Errorf("%s: got %v, want a rejection", ip, err)
 		}
 	}
@@ -123,7 +128,7 @@ func TestPodIPBeforeThePodCIDRsAreKnown(t *testing.T) {
 	r.node, r.pods = nil, podAt("10.251.2.5")
 	r.sync()
 	r.expect("10.251.2.5", "")
-	if err := r.CheckPodIP("new", netip.MustParseAddr("10.251.2.6")); !errdefs.IsUnavailable(err) {
+	if err := r.scope.CheckPodIP("new", netip.MustParseAddr("10.251.2.6")); !errdefs.IsUnavailable(err) {
 		t.Errorf("got %v, want Unavailable", err)
 	}
 	r.node = node("a", "1")
@@ -157,7 +162,7 @@ func TestPodIPOfTheHostsOwnCNI(t *testing.T) {
 	ordinary, tombolo := node("b", "2"), node("c", "3")
 	ordinary.Spec.PodCIDRs, tombolo.Spec.PodCIDRs = []string{"10.244.1.0/24"}, []string{"10.244.2.0/24"}
 	tombolo.Status.NodeInfo.KubeletVersion = "v1.37.2-tombolo.1"
-	r.setOtherNodes(prefixes("10.251.1.0/24"), []*v1.Node{ordinary, tombolo})
+	r.scope.setOtherNodes(prefixes("10.251.1.0/24"), []*v1.Node{ordinary, tombolo})
 	r.expect("10.244.2.5", "10.244.1.5 10.251.1.9")
 
 	r = newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.88.0.0/16")}, external)
@@ -184,7 +189,7 @@ func TestHostIPsAreBounded(t *testing.T) {
 	r := newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.0.0.0/8")}, builtInHost("10.251.2.0/24"))
 	expect := func(want ...string) {
 		t.Helper()
-		if got := r.HostIPs(); !slices.Equal(got, want) {
+		if got := r.Controller.hostIPs.HostIPs(); !slices.Equal(got, want) {
 			t.Errorf("HostIPs() = %v, want %v", got, want)
 		}
 	}
@@ -194,8 +199,8 @@ func TestHostIPsAreBounded(t *testing.T) {
 	if expect("10.251.1.5"); !slices.Contains(r.events, ReasonInvalidHostIP) {
 		t.Errorf("got the events %v", r.events)
 	}
-	r.setOtherNodes(prefixes("10.251.1.0/24"), nil)
+	r.scope.setOtherNodes(prefixes("10.251.1.0/24"), nil)
 	expect()
-	r.opts.HostIPsConfigured = true
+	r.Controller.hostIPs.configured = true
 	expect(r.hostIPs...)
 }

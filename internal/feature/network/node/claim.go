@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/containerd/errdefs"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -18,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -29,6 +31,9 @@ import (
 // subnet of the host. The node cannot delete a Lease, so without a limit a host could use up the pool.
 const maxClaims = 2
 
+// claimPeriod is how often the node verifies that its Leases still exist.
+const claimPeriod = 10 * time.Minute
+
 // claim is the blocks that a Node holds. A node claims a block by creating a Lease that is named after it, which only one node can
 // do. The Lease is never renewed. The Node owns it, so deleting the Node frees the block.
 type claim struct {
@@ -36,6 +41,41 @@ type claim struct {
 	blocks []netip.Prefix
 	// inherited is true if a Lease still belongs to an earlier Node of the same name, and is about to be garbage-collected.
 	inherited bool
+}
+
+// claimer keeps the Node's claim current.
+type claimer struct {
+	settings    *Settings
+	node        func() *v1.Node
+	credentials credentials
+	clock       clock.PassiveClock
+
+	claim     *claim
+	claimedAt time.Time
+}
+
+// podCIDRs returns the CIDRs for the built-in pod network, or none to keep the installed ones.
+func (c *claimer) podCIDRs(ctx context.Context, host *networkpb.InspectResponse) ([]string, error) {
+	if len(c.settings.PodCIDRs) > 0 || len(c.settings.Pool) == 0 {
+		return networkpb.Strings(c.settings.PodCIDRs), nil
+	}
+	node := c.node()
+	if node == nil {
+		return nil, fmt.Errorf("the Node is not registered yet: %w", errdefs.ErrUnavailable)
+	}
+	if c.claim == nil || c.claim.node != node.UID || c.claim.inherited || len(host.GetPodCidrs()) == 0 || c.clock.Since(c.claimedAt) > claimPeriod {
+		claim, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*claim, error) {
+			return claimBlocks(ctx, client, node, c.settings, host)
+		})
+		if isDenied(err) {
+			err = fmt.Errorf("%w; grant create and list on leases in %s to the node's ServiceAccount, or set --pod-cidr", err, v1.NamespaceNodeLease)
+		}
+		if err != nil {
+			return nil, err
+		}
+		c.claim, c.claimedAt = claim, c.clock.Now()
+	}
+	return networkpb.Strings(c.claim.blocks), nil
 }
 
 // claimBlocks returns one block per IP family that is unique in the cluster and overlaps neither the Service CIDRs, the CIDRs that

@@ -15,7 +15,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
-// Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables Controller.Snapshot.
+// Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables component.Network.Snapshot.
 func Component(s Settings, snapshots bool) component.Component {
 	if s.Mode == "" {
 		return nil
@@ -33,9 +33,10 @@ func Component(s Settings, snapshots bool) component.Component {
 		}
 		previous = c
 		e := env.EngineOptions
-		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.ClusterDNS, c.HostDNS, c.AwaitNetwork, c.CheckPodIP
-		e.Machine, e.Unreachable, e.Admit = engine.WithHostIPs(env.Monitor, c.HostIPs), c.Unreachable, agents.Handler(c.BuiltIn)
-		env.Network = component.Network{Snapshot: c.Snapshot, ReplacesHostIPs: c.ReplacesHostIPs, Policy: s.NetworkPolicy}
+		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
+		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.HostIPs)
+		e.Unreachable, e.Admit = c.status.Unreachable, agents.Handler(c.status.BuiltIn)
+		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		return component.Infallible(c.Run), nil
 	}
 }

@@ -48,7 +48,18 @@
 //   - On the host, 00-tombolo.conflist has "formatVersion: 1". Until a reboot, /run/tombolo has the router's settings, the pod addresses,
 //     the DNS records and cache, and the interfaces that keep accept_ra=2, in JSON with "version: 1".
 //
+// # Structure
+//
+// Controller holds the loop and the order of the steps. Each other concern is a type that owns its state, and assemble.go creates them:
+//
+//   - claimer claims the pod CIDRs, clusterWatch runs the informers, and podTracker detects changes of the node's own pods.
+//   - tableBuilder and policyBuilder compute the state, stateSender transfers it, and snapshotter copies it for offline operation.
+//   - tunnelManager, listeners and peerPort accept flows, and Dialer connects them.
+//   - scopeTracker, hostIPSelector, dnsSettings, policyGate and networkStatus serve the engine.
+//   - warningReporter and podWarner record events on the Node and on pods.
+//
 // # Concurrency
 //
-// Controller.Run makes all decisions in one goroutine. Flow handlers read a services.Table.
+// Controller.Run makes all decisions in one goroutine, and waits for the goroutines of the parts, except for tunnels that pass to the
+// next Controller. Flow handlers read a services.Table, and the engine reads values that the parts publish atomically.
 package node

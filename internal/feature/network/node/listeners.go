@@ -8,11 +8,14 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
 	"sync"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -30,9 +33,11 @@ const (
 // listeners serves the NodePorts and the exposed ports. Their connections enter an in-memory tunnel, so that they have the same limits
 // and take the same paths as all other flows.
 type listeners struct {
-	opts    *Options
+	nodeIP  func() netip.Addr
 	accept  func(*tunnel.Flow)
 	running *sync.WaitGroup
+	clock   clock.WithTickerAndDelayedExecution
+	logger  *slog.Logger
 
 	// entries holds one tunnel per protocol, so that a flood of datagrams cannot use up the flows of a webhook.
 	entries map[networkpb.Protocol]*tunnel.Session
@@ -56,7 +61,7 @@ func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Ba
 		}
 		socket, err := l.listen(ctx, port)
 		if l.open[port] = socket; err != nil && !tried {
-			l.opts.Logger.Warn("Failed to listen for a Service", "protocol", port.Protocol.Network(), "port", port.Number, "error", err)
+			l.logger.Warn("Failed to listen for a Service", "protocol", port.Protocol.Network(), "port", port.Number, "error", err)
 		}
 	}
 }
@@ -64,7 +69,7 @@ func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Ba
 func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, error) {
 	if l.entries[port.Protocol] == nil {
 		near, far := tunnel.Pipe(ctx)
-		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.opts.Clock}
+		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.clock}
 		l.entries[port.Protocol] = tunnel.NewSession(near, o)
 		o.Accept = l.accept
 		for _, session := range []*tunnel.Session{l.entries[port.Protocol], tunnel.NewSession(far, o)} {
@@ -75,7 +80,7 @@ func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, 
 		}
 	}
 	// A UDP socket on a wildcard address could reply from another address than the client used.
-	address := net.JoinHostPort(l.opts.NodeIP().String(), strconv.Itoa(int(port.Number)))
+	address := net.JoinHostPort(l.nodeIP().String(), strconv.Itoa(int(port.Number)))
 	entry := l.entries[port.Protocol]
 	open := func(client netip.AddrPort) (*tunnel.Flow, error) {
 		return entry.Open(tunnel.Target{
@@ -105,7 +110,7 @@ func (l *listeners) survives(err error) bool {
 	if errors.Is(err, net.ErrClosed) {
 		return false
 	}
-	l.opts.Clock.Sleep(listenErrorDelay)
+	l.clock.Sleep(listenErrorDelay)
 	return true
 }
 
@@ -135,7 +140,7 @@ func (l *listeners) serveTCP(ctx context.Context, listener *net.TCPListener, ope
 
 // connect returns a TCP flow that an endpoint has accepted, or nil. Each attempt selects an endpoint again.
 func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open opener) *tunnel.Flow {
-	for start := l.opts.Clock.Now(); ; {
+	for start := l.clock.Now(); ; {
 		flow, err := open(client)
 		if err != nil {
 			return nil
@@ -143,9 +148,9 @@ func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open ope
 		if err = flow.AwaitConfirmation(); err == nil {
 			return flow
 		}
-		retry := errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) && ctx.Err() == nil && l.opts.Clock.Since(start) < linkWait
+		retry := errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) && ctx.Err() == nil && l.clock.Since(start) < linkWait
 		if retry {
-			l.opts.Clock.Sleep(linkRetryPeriod) // the flow is not closed yet, so the flow limits bound the waiting connections
+			l.clock.Sleep(linkRetryPeriod) // the flow is not closed yet, so the flow limits bound the waiting connections
 		}
 		if flow.Close(); !retry {
 			return nil

@@ -25,7 +25,7 @@ func TestListenerWaitsForTheLinkButNotForEndpoints(t *testing.T) {
 	for reason, want := range map[networkpb.Reason]error{networkpb.Reason_REASON_LINK_DOWN: nil, networkpb.Reason_REASON_NO_ENDPOINTS: syscall.ECONNRESET} {
 		var attempts atomic.Int32
 		l := &listeners{
-			opts:    &Options{Clock: clock.RealClock{}, NodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") }},
+			clock: clock.RealClock{}, nodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") },
 			running: &sync.WaitGroup{}, entries: map[networkpb.Protocol]*tunnel.Session{},
 			accept: func(flow *tunnel.Flow) {
 				if attempts.Add(1) == 1 {

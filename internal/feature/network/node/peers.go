@@ -7,13 +7,18 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
+	"sync"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
@@ -24,67 +29,87 @@ import (
 const publishPeriod = time.Second
 
 // usesPeerPort reports whether the node exchanges flows with gateways and other nodes.
-func (c *Controller) usesPeerPort() bool { return c.opts.PeerPort >= 0 && len(c.ownCIDRs) > 0 }
+func (s *Settings) usesPeerPort(network hostNetwork) bool {
+	return s.PeerPort >= 0 && len(network.ownCIDRs) > 0
+}
+
+// peerPort accepts the flows of gateways and other nodes, and publishes its address on the Node.
+type peerPort struct {
+	settings *Settings
+	address  string
+	node     func() *v1.Node
+	nodeIP   func() netip.Addr
+	client   kubernetes.Interface
+	identity *peer.Identity
+	cluster  *clusterWatch
+	accept   func(*tunnel.Flow)
+	running  *sync.WaitGroup
+	clock    clock.WithTickerAndDelayedExecution
+	logger   *slog.Logger
+
+	port        uint16 // zero until the port is open
+	publishedAt time.Time
+}
 
 // listenForPeers opens the peer port once a gateway or another node could use it.
-func (c *Controller) listenForPeers(ctx context.Context) error {
-	if c.peerPort != 0 || !c.usesPeerPort() || !c.hostAccepts || c.peers == nil && c.opts.Gateway.Name == "" {
+func (p *peerPort) listenForPeers(ctx context.Context, network hostNetwork) error {
+	if p.port != 0 || !p.settings.usesPeerPort(network) || !network.hostAccepts || p.cluster.peers == nil && p.settings.Gateway.Name == "" {
 		return nil
 	}
-	listener, err := peer.Listen(ctx, net.JoinHostPort(c.opts.Address, strconv.Itoa(c.opts.PeerPort)))
+	listener, err := peer.Listen(ctx, net.JoinHostPort(p.address, strconv.Itoa(p.settings.PeerPort)))
 	if err != nil {
 		return fmt.Errorf("listening on --peer-port: %w", err)
 	}
-	c.peerPort = listener.Addr().(*net.TCPAddr).AddrPort().Port() //nolint:errcheck // the network is TCP
+	p.port = listener.Addr().(*net.TCPAddr).AddrPort().Port() //nolint:errcheck // the network is TCP
 	o := peer.ServerOptions{
-		Identity:  c.identity,
-		Directory: c.directory.Load,
-		Reviews:   c.opts.Client.AuthenticationV1().TokenReviews(),
-		Pool:      WholePool(c.opts.Pool),
-		Accept:    c.dialer.ServePeer,
+		Identity:  p.identity,
+		Directory: p.cluster.directory.Load,
+		Reviews:   p.client.AuthenticationV1().TokenReviews(),
+		Pool:      WholePool(p.settings.Pool),
+		Accept:    p.accept,
 		Metrics:   tunnel.NewMetrics(nil),
-		Clock:     c.opts.Clock,
-		Logger:    c.opts.Logger, // the host's tunnel counts these flows
+		Clock:     p.clock,
+		Logger:    p.logger, // the host's tunnel counts these flows
 	}
-	if account := c.opts.Gateway; account.Name != "" {
+	if account := p.settings.Gateway; account.Name != "" {
 		o.Gateway = "system:serviceaccount:" + account.Namespace + ":" + account.Name
 	}
-	c.running.Go(func() { peer.Serve(ctx, listener, o) })
+	p.running.Go(func() { peer.Serve(ctx, listener, o) })
 	return nil
 }
 
-// record returns the Node's annotation, or nil if it should have none.
-func (c *Controller) record() *string {
-	if c.tunnels == nil || !c.usesPeerPort() || c.peers == nil && c.peerPort == 0 {
+// record returns the Node's annotation, or nil if it should have none. clusterNetwork is whether that network is on.
+func (p *peerPort) record(network hostNetwork, clusterNetwork bool) *string {
+	if !clusterNetwork || !p.settings.usesPeerPort(network) || p.cluster.peers == nil && p.port == 0 {
 		return nil
 	}
-	record := peer.Record{Version: peer.RecordVersion, Key: c.identity.Key, PodCIDRs: c.ownCIDRs}
-	if c.peerPort != 0 && c.hostAccepts {
-		record.Address = netip.AddrPortFrom(c.opts.NodeIP(), c.peerPort)
-		if c.site.address.IsValid() && c.peers != nil {
-			record.SiteAddress, record.SitePolicy = c.site.address, c.opts.NetworkPolicy
+	record := peer.Record{Version: peer.RecordVersion, Key: p.identity.Key, PodCIDRs: network.ownCIDRs}
+	if p.port != 0 && network.hostAccepts {
+		record.Address = netip.AddrPortFrom(p.nodeIP(), p.port)
+		if network.site.address.IsValid() && p.cluster.peers != nil {
+			record.SiteAddress, record.SitePolicy = network.site.address, p.settings.NetworkPolicy
 		}
 	}
 	text, _ := json.Marshal(record) // the type has no value that fails
 	return new(string(text))
 }
 
-// publish writes the Node's annotation if it differs. Until the pod CIDRs are known, the annotation of the previous process stays.
-func (c *Controller) publish(ctx context.Context) {
-	node := c.opts.Node()
-	if node == nil || c.offReason == nil || c.claimPending || c.opts.Clock.Since(c.publishedAt) < publishPeriod {
+// publish writes the Node's annotation if it differs.
+func (p *peerPort) publish(ctx context.Context, network hostNetwork, clusterNetwork bool) {
+	node := p.node()
+	if node == nil || p.clock.Since(p.publishedAt) < publishPeriod {
 		return
 	}
-	want := c.record()
+	want := p.record(network, clusterNetwork)
 	if got, ok := node.Annotations[networkpb.AnnotationPeer]; want == nil && !ok || want != nil && got == *want {
 		return
 	}
-	c.publishedAt = c.opts.Clock.Now()
+	p.publishedAt = p.clock.Now()
 	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}}) // as above
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if _, err := c.opts.Client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
-		c.publishedAt = c.opts.Clock.Now().Add(apiTimeout) // a slow API server must not stall the loop
-		c.opts.Logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
+	if _, err := p.client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		p.publishedAt = p.clock.Now().Add(apiTimeout) // a slow API server must not stall the loop
+		p.logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
 	}
 }

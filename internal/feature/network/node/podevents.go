@@ -6,13 +6,17 @@ package node
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net/netip"
 	"slices"
+	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -30,14 +34,28 @@ const (
 
 var eventPrefixes = map[string]string{ReasonUnreachable: "unreachable-", ReasonNoHostRoutes: "no-host-routes-"}
 
+// podWarner records events on the pods that the cluster cannot reach, or that cannot reach the cluster.
+type podWarner struct {
+	settings *Settings
+	nodeName string
+	pods     func() []*v1.Pod
+	client   kubernetes.Interface
+	running  *sync.WaitGroup
+	clock    clock.PassiveClock
+	logger   *slog.Logger
+
+	// warned holds the events that have been recorded and still apply.
+	warned map[podWarning]string
+}
+
 // unreachableRemedy returns what the cluster lacks to reach this node's pods, or "".
-func (c *Controller) unreachableRemedy() string {
+func (p *podWarner) unreachableRemedy(network hostNetwork) string {
 	switch {
-	case !c.hostAccepts:
+	case !network.hostAccepts:
 		return "the host accepts no inbound connections: set allow.network.inbound in its policy, or upgrade tombolo host"
-	case c.opts.Gateway.Name == "":
+	case p.settings.Gateway.Name == "":
 		return "the node has no gateway: set gateway.enabled in the Helm chart, or expose the Service through the node"
-	case slices.ContainsFunc(c.ownCIDRs, func(cidr netip.Prefix) bool { return !networkpb.Contains(WholePool(c.opts.Pool), cidr.Addr()) }):
+	case slices.ContainsFunc(network.ownCIDRs, func(cidr netip.Prefix) bool { return !networkpb.Contains(WholePool(p.settings.Pool), cidr.Addr()) }):
 		return "the gateway routes only --pod-network-pool: choose a --pod-cidr inside it"
 	default:
 		return ""
@@ -51,23 +69,23 @@ type podWarning struct {
 }
 
 // podWarnings returns the message of each event that applies.
-func (c *Controller) podWarnings(table *services.Table) map[podWarning]string {
+func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[podWarning]string {
 	const selected = "Service %s selects this pod, but clients on ordinary nodes cannot connect to it"
 	found := map[podWarning]string{}
-	if remedy := c.unreachableRemedy(); remedy != "" {
+	if remedy := p.unreachableRemedy(network); remedy != "" {
 		for pod, service := range table.Backing {
 			found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+", because %s", service, remedy)
 		}
 	}
 	remedy := "set --host-network-inbound (chart: cluster.hostNetworkInbound)"
-	if c.opts.HostInbound {
+	if p.settings.HostInbound {
 		remedy = hostInboundRemedy
 	}
 	for pod, service := range table.HostBacking {
 		found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+" unless they have a route to the host, because it has hostNetwork: %s", service, remedy)
 	}
-	for _, pod := range c.opts.Pods() {
-		if !c.opts.HostRoutes && pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet {
+	for _, pod := range p.pods() {
+		if !p.settings.HostRoutes && pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet {
 			ref := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}
 			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod has hostNetwork, so it reaches neither the cluster DNS nor Services: " +
 				"set --host-network-routes (chart: cluster.hostNetworkRoutes), and recreate the pod"
@@ -77,31 +95,31 @@ func (c *Controller) podWarnings(table *services.Table) map[podWarning]string {
 }
 
 // warnPods records each event once.
-func (c *Controller) warnPods(ctx context.Context, table *services.Table) {
-	found := c.podWarnings(table)
+func (p *podWarner) warnPods(ctx context.Context, network hostNetwork, table *services.Table) {
+	found := p.podWarnings(network, table)
 	fresh := maps.Clone(found)
-	maps.DeleteFunc(fresh, func(w podWarning, _ string) bool { return c.warned[w] != "" })
-	if c.warned = found; len(fresh) == 0 {
+	maps.DeleteFunc(fresh, func(w podWarning, _ string) bool { return p.warned[w] != "" })
+	if p.warned = found; len(fresh) == 0 {
 		return
 	}
-	c.running.Go(func() {
+	p.running.Go(func() {
 		for w, message := range fresh {
-			c.createEvent(ctx, w.pod, w.reason, message)
+			p.createEvent(ctx, w.pod, w.reason, message)
 		}
 	})
 }
 
 // createEvent names the event after the pod's UID, so that a restart of this process does not repeat it as a recorder would.
-func (c *Controller) createEvent(ctx context.Context, pod v1.ObjectReference, reason, message string) {
+func (p *podWarner) createEvent(ctx context.Context, pod v1.ObjectReference, reason, message string) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	now := metav1.NewTime(c.opts.Clock.Now())
-	_, err := c.opts.Client.CoreV1().Events(pod.Namespace).Create(ctx, &v1.Event{
+	now := metav1.NewTime(p.clock.Now())
+	_, err := p.client.CoreV1().Events(pod.Namespace).Create(ctx, &v1.Event{
 		ObjectMeta: metav1.ObjectMeta{Name: eventPrefixes[reason] + string(pod.UID)}, InvolvedObject: pod,
 		Type: v1.EventTypeWarning, Reason: reason, Message: message, FirstTimestamp: now, LastTimestamp: now, Count: 1,
-		Source: v1.EventSource{Component: "kubelet", Host: c.opts.NodeName},
+		Source: v1.EventSource{Component: "kubelet", Host: p.nodeName},
 	}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		c.opts.Logger.Warn("Failed to record an event", "pod", pod.Namespace+"/"+pod.Name, "message", message, "error", err)
+		p.logger.Warn("Failed to record an event", "pod", pod.Namespace+"/"+pod.Name, "message", message, "error", err)
 	}
 }

@@ -9,12 +9,14 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
@@ -36,37 +38,54 @@ type gate struct {
 	replaced chan struct{}
 }
 
-func (c *Controller) setGate(g gate) {
+// policyGate holds back a pod's containers until its NetworkPolicies are in effect.
+type policyGate struct {
+	enforced bool
+	signal   *changeSignal
+	clock    clock.Clock
+
+	gate atomic.Pointer[gate]
+	// unfiltered is set if the host should have applied its filter but cannot. It belongs to Controller.Run.
+	unfiltered bool
+}
+
+func newPolicyGate(o *Options, signal *changeSignal) *policyGate {
+	p := &policyGate{enforced: o.NetworkPolicy, signal: signal, clock: o.Clock}
+	p.setGate(gate{})
+	return p
+}
+
+func (p *policyGate) setGate(g gate) {
 	g.replaced = make(chan struct{})
-	if previous := c.gate.Swap(&g); previous != nil {
+	if previous := p.gate.Swap(&g); previous != nil {
 		close(previous.replaced)
 	}
 }
 
 // openGate lets the pods of the last rebuild start, once the host has that state.
-func (c *Controller) openGate() {
-	if c.unfiltered {
-		c.setGate(gate{err: fmt.Errorf("the host cannot enforce NetworkPolicy: upgrade tombolo host: %w", errdefs.ErrFailedPrecondition)})
+func (p *policyGate) openGate(localPods map[netip.Addr]types.UID) {
+	if p.unfiltered {
+		p.setGate(gate{err: fmt.Errorf("the host cannot enforce NetworkPolicy: upgrade tombolo host: %w", errdefs.ErrFailedPrecondition)})
 	} else {
-		c.setGate(gate{covered: c.localPods})
+		p.setGate(gate{covered: localPods})
 	}
 }
 
 // AwaitPolicies returns nil once the NetworkPolicies are in effect for a pod's addresses, or if the node enforces none.
-func (c *Controller) AwaitPolicies(ctx context.Context, uid types.UID, ips []string) error {
+func (p *policyGate) AwaitPolicies(ctx context.Context, uid types.UID, ips []string) error {
 	addresses, err := networkpb.Parse(ips, netip.ParseAddr)
-	if !c.opts.NetworkPolicy || err != nil {
+	if !p.enforced || err != nil {
 		return err
 	}
-	timer := c.opts.Clock.NewTimer(gateTimeout)
+	timer := p.clock.NewTimer(gateTimeout)
 	defer timer.Stop()
 	for first := true; ; first = false {
-		g := c.gate.Load()
+		g := p.gate.Load()
 		if g.open || g.err != nil || !slices.ContainsFunc(addresses, func(addr netip.Addr) bool { return g.covered[addr] != uid }) {
 			return g.err
 		}
 		if first {
-			c.notify()
+			p.signal.notify()
 		}
 		select {
 		case <-g.replaced:
@@ -78,20 +97,33 @@ func (c *Controller) AwaitPolicies(ctx context.Context, uid types.UID, ips []str
 	}
 }
 
-// rebuildPolicies gives the dialer the current policies, and returns the host's filter. It returns nil if the node enforces none.
-func (c *Controller) rebuildPolicies(table *services.Table) *networkpb.Filter {
-	if !c.opts.NetworkPolicy {
-		if c.opts.SnapshotChanged != nil {
-			_, c.localPods = indexPods(nil, c.opts.LocalPods(), c.opts.NodeName, nil)
+// policyBuilder compiles the NetworkPolicies for the dialer and for the host.
+type policyBuilder struct {
+	// enforced is Settings.NetworkPolicy. Without it, only snapshots need localPods.
+	enforced, snapshots bool
+	nodeName            string
+	runningPods         func() map[netip.Addr]*v1.Pod
+	setPolicies         func(*netpolicy.Evaluator)
+
+	// filter and localPods are those of the last rebuild. filter is nil if the node enforces no policies.
+	filter    *networkpb.Filter
+	localPods map[netip.Addr]types.UID
+}
+
+// rebuildPolicies gives the dialer the current policies, and computes the host's filter.
+func (b *policyBuilder) rebuildPolicies(w *watcher, table *services.Table, ownCIDRs []netip.Prefix) {
+	if !b.enforced {
+		if b.snapshots {
+			_, b.localPods = indexPods(nil, b.runningPods(), b.nodeName, nil)
 		}
-		return nil
+		return
 	}
 	var pods map[netip.Addr]*v1.Pod
-	pods, c.localPods = indexPods(objectcache.List[*v1.Pod](c.watcher.pods), c.opts.LocalPods(), c.opts.NodeName, c.ownCIDRs)
-	policies := netpolicy.New(objectcache.List[*networkingv1.NetworkPolicy](c.watcher.policies), objectcache.List[*v1.Namespace](c.watcher.namespaces), pods)
-	c.dialer.SetPolicies(policies)
+	pods, b.localPods = indexPods(objectcache.List[*v1.Pod](w.pods), b.runningPods(), b.nodeName, ownCIDRs)
+	policies := netpolicy.New(objectcache.List[*networkingv1.NetworkPolicy](w.policies), objectcache.List[*v1.Namespace](w.namespaces), pods)
+	b.setPolicies(policies)
 	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
-	return policies.Filter(slices.Collect(maps.Keys(c.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
+	b.filter = policies.Filter(slices.Collect(maps.Keys(b.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
 }
 
 // indexPods returns the pods by address, and the UIDs of those on this node. Of several pods that report one address, the newest

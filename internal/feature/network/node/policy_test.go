@@ -38,19 +38,17 @@ func TestContainersWaitForThePoliciesOfTheirOwnPod(t *testing.T) {
 			t.Fatal(err)
 		}
 		ips := []string{"10.251.1.2"}
-		c.localPods = map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}
-		c.openGate()
-		if err := c.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsUnavailable(err) {
+		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"})
+		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsUnavailable(err) {
 			t.Errorf("with the policies of another pod: %v", err)
 		}
-		c.localPods = map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}
-		c.openGate()
-		if err := c.AwaitPolicies(t.Context(), "new", ips); err != nil {
+		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"})
+		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); err != nil {
 			t.Errorf("with its own policies: %v", err)
 		}
-		c.unfiltered = true
-		c.openGate()
-		if err := c.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsFailedPrecondition(err) {
+		c.gate.unfiltered = true
+		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"})
+		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsFailedPrecondition(err) {
 			t.Errorf("on a host that cannot filter: %v", err)
 		}
 	})

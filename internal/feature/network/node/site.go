@@ -12,7 +12,6 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // site is the host's part in direct traffic, as of the last inspection.
@@ -44,24 +43,18 @@ func (s site) peers(directory *peer.Directory, node string) []*networkpb.SitePee
 	return directory.SitePeers(node)
 }
 
-// reportSite records an event if the Node names a site in which its host cannot take part.
-func (c *Controller) reportSite() {
-	node := c.opts.Node()
-	if node == nil || c.offReason == nil || c.claimPending {
-		return
-	}
-	problem, found := c.site.problem, warnings{}
+// siteProblem returns why the host cannot take part in direct traffic, or "". The cluster network's state must be known.
+func (c *Controller) siteProblem() string {
 	switch {
-	case *c.offReason != "":
-		problem = *c.offReason
-	case problem != "":
-	case c.peerPort == 0 || !c.hostAccepts:
-		problem = "its pods accept no connections from other hosts: enable --peer-port and the built-in pod network"
-	case c.peers == nil:
-		problem = "the node cannot find them: grant list and watch on nodes and on leases in kube-node-lease"
+	case *c.status.offReason != "":
+		return *c.status.offReason
+	case c.network.site.problem != "":
+		return c.network.site.problem
+	case c.peerPort.port == 0 || !c.network.hostAccepts:
+		return "its pods accept no connections from other hosts: enable --peer-port and the built-in pod network"
+	case c.cluster.peers == nil:
+		return "the node cannot find them: grant list and watch on nodes and on leases in kube-node-lease"
+	default:
+		return ""
 	}
-	if name := node.Labels[nodelabel.Site]; name != "" && problem != "" {
-		found.add(networkpb.ReasonSiteNotJoined, "The host has no direct traffic with the other hosts of site %s: %s", name, problem)
-	}
-	c.siteWarnings = c.report(c.siteWarnings, found)
 }

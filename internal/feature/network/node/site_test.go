@@ -8,8 +8,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-
-	v1 "k8s.io/api/core/v1"
 )
 
 func TestSiteAddressIsValidated(t *testing.T) {
@@ -28,11 +26,11 @@ func TestRestartedNodeSendsNoStateWithoutItsSite(t *testing.T) {
 	host := builtInHost("10.251.2.0/24")
 	host.SiteAddress = "192.168.1.2"
 	r := newReporter(t, Settings{Pool: smallPool, PeerPort: -1}, host)
-	r.opts.Mode, r.opts.Statuses = On, func() ([]*v1.Pod, bool) { return nil, true }
+	r.opts.Mode = On
 	r.node = nil // the process has reached its host, but not its Node
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if err := r.reconcile(ctx); !errors.Is(err, errScopeUnknown) || r.sent != nil {
-		t.Errorf("the node sent %v, with the error %v", r.sent, err)
+	if err := r.reconcile(ctx); !errors.Is(err, errScopeUnknown) || r.sender.sent != nil {
+		t.Errorf("the node sent %v, with the error %v", r.sender.sent, err)
 	}
 }

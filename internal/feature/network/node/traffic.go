@@ -5,11 +5,12 @@ package node
 
 import (
 	"context"
-	"errors"
+	"log/slog"
 	"sync/atomic"
 
-	"github.com/tombolo-dev/tombolo/internal/component"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 )
 
@@ -24,52 +25,62 @@ type traffic struct {
 	instance uint64
 }
 
-// inherit makes the Controller serve the flows of Options.Previous.
-func (c *Controller) inherit() {
-	if previous := c.opts.Previous; previous != nil {
-		c.traffic, c.opts.Previous = previous.traffic, nil
-		c.dialer.inherit(previous.dialer)
-	} else {
-		c.traffic = &traffic{metrics: tunnel.NewMetrics(nil)}
-	}
-	c.traffic.metrics.Register(c.opts.Registerer)
-	c.traffic.dialer.Store(c.dialer)
+// tunnelManager opens and closes the tunnels to the host.
+type tunnelManager struct {
+	host     networkpb.NetworkServiceClient
+	link     Link
+	lifetime context.Context // optional
+	clock    clock.WithTickerAndDelayedExecution
+	logger   *slog.Logger
+
+	traffic *traffic
+	tunnels *Tunnels // those of traffic, or nil until this Controller has turned the cluster network on
 }
+
+// newTunnelManager makes dialer serve the flows, including those of Options.Previous.
+func newTunnelManager(o *Options, dialer *Dialer) *tunnelManager {
+	m := &tunnelManager{host: o.Host, link: o.Link, lifetime: o.Lifetime, clock: o.Clock, logger: o.Logger}
+	if o.Previous != nil {
+		m.traffic = o.Previous.tunnels.traffic
+		dialer.inherit(o.Previous.dialer)
+	} else {
+		m.traffic = &traffic{metrics: tunnel.NewMetrics(nil)}
+	}
+	dialer.ToHost = func(target tunnel.Target) (*tunnel.Flow, error) { return m.traffic.tunnels.Load().Open(target) }
+	m.traffic.metrics.Register(o.Registerer)
+	m.traffic.dialer.Store(dialer)
+	return m
+}
+
+// on reports whether the cluster network is on, even if its tunnels have ended.
+func (m *tunnelManager) on() bool { return m.tunnels != nil }
+
+func (m *tunnelManager) connected() bool { return m.on() && m.tunnels.Err() == nil }
 
 // ensureTunnels opens the tunnels, unless they run and belong to the host process with this instance.
-func (c *Controller) ensureTunnels(ctx context.Context, instance uint64) {
-	t := c.traffic
-	c.tunnels = t.tunnels.Load()
-	if c.tunnels != nil && c.tunnels.Err() == nil && t.instance == instance {
+func (m *tunnelManager) ensureTunnels(ctx context.Context, instance uint64) {
+	t := m.traffic
+	m.tunnels = t.tunnels.Load()
+	if m.connected() && t.instance == instance {
 		return
 	}
-	c.closeTunnels()
-	if c.opts.Lifetime != nil {
-		ctx = c.opts.Lifetime
+	m.closeTunnels()
+	if m.lifetime != nil {
+		ctx = m.lifetime
 	}
-	o := tunnel.Options{Accept: func(flow *tunnel.Flow) { t.dialer.Load().Serve(flow) }, Metrics: t.metrics, Clock: c.opts.Clock}
-	if instance != 0 && c.opts.Link.Lanes != nil {
-		c.tunnels = OpenResumableTunnels(ctx, c.opts.Host, c.opts.Link, o, c.opts.Logger)
+	o := tunnel.Options{Accept: func(flow *tunnel.Flow) { t.dialer.Load().Serve(flow) }, Metrics: t.metrics, Clock: m.clock}
+	if instance != 0 && m.link.Lanes != nil {
+		m.tunnels = OpenResumableTunnels(ctx, m.host, m.link, o, m.logger)
 	} else {
-		c.tunnels = OpenTunnels(ctx, c.opts.Host, o)
+		m.tunnels = OpenTunnels(ctx, m.host, o)
 	}
 	t.instance = instance
-	t.tunnels.Store(c.tunnels)
+	t.tunnels.Store(m.tunnels)
 }
 
-func (c *Controller) closeTunnels() {
-	c.tunnels = nil
-	if tunnels := c.traffic.tunnels.Swap(nil); tunnels != nil {
+func (m *tunnelManager) closeTunnels() {
+	m.tunnels = nil
+	if tunnels := m.traffic.tunnels.Swap(nil); tunnels != nil {
 		tunnels.Close()
 	}
-}
-
-// stop ends the traffic when Run returns. Before a restart, it keeps the open flows, and new ones wait for the next Controller.
-func (c *Controller) stop(ctx context.Context) {
-	if _, restarts := errors.AsType[*component.Restart](context.Cause(ctx)); !restarts {
-		c.turnOff(ctx)
-		return
-	}
-	c.listeners.sync(ctx, nil)
-	c.dialer.SetTable(&services.Table{})
 }

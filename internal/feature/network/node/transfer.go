@@ -5,38 +5,68 @@ package node
 
 import (
 	"context"
+	"log/slog"
 
 	"google.golang.org/protobuf/proto"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
-// difference returns what the request of the last rebuild changes in the state that the host has accepted.
-func (c *Controller) difference(req *networkpb.ConfigureRequest) *networkpb.UpdateRequest {
-	update := &networkpb.UpdateRequest{BaseVersion: c.version, PodCidrs: req.GetPodCidrs(), Added: c.table.Added, Removed: c.table.Removed}
-	if before, after := c.sent.GetCluster(), req.GetCluster(); before != after {
-		update.Added, update.Removed = after.Without(before), before.Without(after)
-		proto.Merge(update.Added, c.table.Added)
-		proto.Merge(update.Removed, c.table.Removed)
+// stateSender transfers the network's state to the host, and remembers what the host has accepted.
+type stateSender struct {
+	host  *hostClient
+	index *services.Index
+	// storeLists makes the host store the large lists for offline operation.
+	storeLists bool
+	logger     *slog.Logger
+
+	// sent is the request that the host has accepted, or nil after a failure or a reconnection. version is zero for an older host.
+	sent      *networkpb.ConfigureRequest
+	version   uint64
+	sentCIDRs []string // from the last request that had any
+}
+
+// send transfers the request and records the outcome. table is that of the last rebuild.
+func (s *stateSender) send(ctx context.Context, req *networkpb.ConfigureRequest, table *services.Table) (*networkpb.ConfigureResponse, error) {
+	resp, err := s.transfer(ctx, req, table)
+	s.sent, s.version = nil, resp.GetVersion()
+	if err != nil {
+		return nil, err
 	}
-	if !proto.Equal(c.sent.GetFilter(), req.GetFilter()) {
+	s.sent = req
+	if len(req.GetPodCidrs()) > 0 {
+		s.sentCIDRs = req.GetPodCidrs()
+	}
+	return resp, nil
+}
+
+// difference returns what the request of the last rebuild changes in the state that the host has accepted.
+func (s *stateSender) difference(req *networkpb.ConfigureRequest, table *services.Table) *networkpb.UpdateRequest {
+	update := &networkpb.UpdateRequest{BaseVersion: s.version, PodCidrs: req.GetPodCidrs(), Added: table.Added, Removed: table.Removed}
+	if before, after := s.sent.GetCluster(), req.GetCluster(); before != after {
+		update.Added, update.Removed = after.Without(before), before.Without(after)
+		proto.Merge(update.Added, table.Added)
+		proto.Merge(update.Removed, table.Removed)
+	}
+	if !proto.Equal(s.sent.GetFilter(), req.GetFilter()) {
 		update.Filter = req.GetFilter()
 	}
 	return update
 }
 
 // transfer gives the host a state: as a difference if the host has confirmed the previous one, and otherwise in full.
-func (c *Controller) transfer(ctx context.Context, req *networkpb.ConfigureRequest) (*networkpb.ConfigureResponse, error) {
-	if c.version != 0 && c.sent.GetCluster() != nil && req.GetCluster() != nil {
-		resp, err := callHost(ctx, c, c.opts.Host.Update, c.difference(req))
+func (s *stateSender) transfer(ctx context.Context, req *networkpb.ConfigureRequest, table *services.Table) (*networkpb.ConfigureResponse, error) {
+	if s.version != 0 && s.sent.GetCluster() != nil && req.GetCluster() != nil {
+		resp, err := callHost(ctx, s.host, s.host.Update, s.difference(req, table))
 		if err == nil || isTransient(err) {
 			return resp, err
 		}
-		c.opts.Logger.Debug("Failed to update the host's network; sending the full state", "error", err)
+		s.logger.Debug("Failed to update the host's network; sending the full state", "error", err)
 	}
-	full := &networkpb.ConfigureRequest{PodCidrs: req.GetPodCidrs(), Filter: req.GetFilter(), StoreLists: c.opts.SnapshotChanged != nil}
+	full := &networkpb.ConfigureRequest{PodCidrs: req.GetPodCidrs(), Filter: req.GetFilter(), StoreLists: s.storeLists}
 	if req.GetCluster() != nil {
-		full.Cluster = c.index.Complete(req.GetCluster())
+		full.Cluster = s.index.Complete(req.GetCluster())
 	}
-	return callHost(ctx, c, c.opts.Host.Configure, full)
+	return callHost(ctx, s.host, s.host.Configure, full)
 }

@@ -61,11 +61,14 @@ func (*versionedHost) DatagramTunnel(context.Context, ...grpc.CallOption) (netwo
 
 // newVersionedHost must run in a bubble. Its cluster has the headless Service db, with the endpoint 10.244.0.1.
 func newVersionedHost(t *testing.T, version uint64) *versionedHost {
-	h := &versionedHost{version: version, reporter: newReporter(t, Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}, builtInHost("10.251.2.0/24"))}
+	h := &versionedHost{version: version}
+	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
+	h.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
+		o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = On, h, func() (none netip.Addr) { return none }, func() {}
+		o.LocalPods = func() map[netip.Addr]*v1.Pod { return nil }
+	})
 	o := &h.opts
-	o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = On, h, func() (none netip.Addr) { return none }, func() {}
-	o.Statuses, o.LocalPods = func() ([]*v1.Pod, bool) { return nil, true }, func() map[netip.Addr]*v1.Pod { return nil }
-	t.Cleanup(h.closeTunnels)
+	t.Cleanup(h.tunnels.closeTunnels)
 	meta := metav1.ObjectMeta{Name: "db", Labels: map[string]string{discoveryv1.LabelServiceName: "db"}}
 	_, err := o.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
 	_, sliceErr := o.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
@@ -111,12 +114,12 @@ func (h *versionedHost) wantCalls(want ...string) {
 func TestNodeSendsOnlyTheDifference(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t, 7)
-		h.opts.SnapshotChanged = func() { t.Error("a remote endpoint changed the checkpoint") }
+		h.snapshots.changed = func() { t.Error("a remote endpoint changed the checkpoint") }
 		h.expectPatch(endpointAt("10.244.0.2"), "update [10.244.0.2] [10.244.0.1] 0")
 		h.expectPatch(`{"endpoints": [{"addresses": ["10.244.0.2"], "conditions": {"ready": false}}]}`)
 		h.sync()
 		h.wantCalls("update [] [] 0")
-		h.opts.SnapshotChanged = func() {}
+		h.snapshots.changed = func() {}
 		h.expectPatch(endpointAt("10.251.2.5"), "update [] [10.244.0.2] 2")
 		h.expectPatch(endpointAt("10.244.0.3"), "update [10.244.0.3] [] 0")
 		h.expectPatch(`{"metadata": {"labels": {"kubernetes.io/service-name": "other"}}}`, "update [] [10.244.0.3] 0")
@@ -145,7 +148,7 @@ func TestOlderHostGetsTheFullStateAndCheckpoint(t *testing.T) {
 		h.expectPatch(endpointAt("10.244.0.2"), "full [10.244.0.2]")
 		h.expectPatch(`{"metadata": {"labels": {"other": "label"}}}`)
 		stored := &networkpb.ConfigureRequest{}
-		if err := proto.Unmarshal(h.Snapshot().Request, stored); err != nil || strings.Join(stored.GetCluster().GetEndpointAddresses(), " ") != "10.244.0.2" {
+		if err := proto.Unmarshal(h.snapshots.Snapshot().Request, stored); err != nil || strings.Join(stored.GetCluster().GetEndpointAddresses(), " ") != "10.244.0.2" {
 			t.Errorf("the checkpoint has %v, %v, want the endpoint", stored, err)
 		}
 	})

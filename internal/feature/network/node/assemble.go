@@ -1,0 +1,124 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"io"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// New returns a Controller, which is idle until Run is called.
+func New(o Options) (*Controller, error) {
+	identity, err := peer.NewIdentity()
+	if err != nil {
+		return nil, err
+	}
+	c := &Controller{opts: o, dialer: NewDialer(o.PodIPs, o.Clock), signal: &changeSignal{changed: make(chan struct{}, 1)}}
+	c.opts.Previous = nil // a stopped Controller must be garbage-collected
+	c.assembleStatus()
+	c.assembleState()
+	c.tunnels = newTunnelManager(&o, c.dialer)
+	c.assemblePorts(identity)
+	return c, nil
+}
+
+// assembleStatus creates the parts that report the network's state to the engine and to the cluster.
+func (c *Controller) assembleStatus() {
+	o := &c.opts
+	c.scope = newScopeTracker(o)
+	c.hostIPs = &hostIPSelector{
+		scope:      c.scope,
+		reported:   o.HostIPs,
+		configured: o.HostIPsConfigured,
+		changed:    o.HostIPsChanged,
+		inbound:    o.HostInbound,
+	}
+	c.dns = newDNSSettings(o)
+	c.gate = newPolicyGate(o, c.signal)
+	c.status = &networkStatus{settings: &o.Settings, pods: o.Pods, hostDown: o.HostDown, clock: o.Clock, logger: o.Logger}
+	c.warnings = &warningReporter{event: o.Event, logger: o.Logger, siteMetrics: newSiteMetrics(o.Registerer)}
+	c.podWarner = &podWarner{
+		settings: &o.Settings,
+		nodeName: o.NodeName,
+		pods:     o.Pods,
+		client:   o.Client,
+		running:  &c.running,
+		clock:    o.Clock,
+		logger:   o.Logger,
+	}
+}
+
+// assembleState creates the parts that read the cluster, and compute and send the host's state. It must follow assembleStatus.
+func (c *Controller) assembleState() {
+	o := &c.opts
+	clients := credentials{client: o.Client, account: o.Account}
+	snapshots := o.SnapshotChanged != nil
+	c.claimer = &claimer{settings: &o.Settings, node: o.Node, credentials: clients, clock: o.Clock}
+	c.cluster = &clusterWatch{
+		settings:    &o.Settings,
+		nodeName:    o.NodeName,
+		credentials: clients,
+		statuses:    o.Statuses,
+		scope:       c.scope,
+		signal:      c.signal,
+		running:     &c.running,
+		logger:      o.Logger,
+	}
+	c.cluster.directory.Store(&peer.Directory{})
+	c.pods = &podTracker{pods: o.Pods, statuses: o.Statuses}
+	c.tables = &tableBuilder{
+		settings:   &o.Settings,
+		nodeName:   o.NodeName,
+		node:       o.Node,
+		nodeIP:     o.NodeIP,
+		statuses:   o.Statuses,
+		hostIPs:    c.hostIPs,
+		clusterDNS: o.ClusterDNS,
+		domain:     c.dns.domain,
+		kubeletAPI: o.KubeletAPI,
+		index:      services.NewIndex(),
+		table:      &services.Table{},
+	}
+	c.policies = &policyBuilder{
+		enforced:    o.NetworkPolicy,
+		snapshots:   snapshots,
+		nodeName:    o.NodeName,
+		runningPods: o.LocalPods,
+		setPolicies: c.dialer.SetPolicies,
+	}
+	c.host = &hostClient{NetworkServiceClient: o.Host, hostDown: o.HostDown, running: &c.running, clock: o.Clock}
+	c.sender = &stateSender{host: c.host, index: c.tables.index, storeLists: snapshots, logger: o.Logger}
+	c.snapshots = &snapshotter{sender: c.sender, dns: c.dns, changed: o.SnapshotChanged, logger: o.Logger}
+}
+
+// assemblePorts creates the parts that accept flows from the cluster. It must follow assembleState.
+func (c *Controller) assemblePorts(identity *peer.Identity) {
+	o := &c.opts
+	c.listeners = &listeners{
+		nodeIP:  o.NodeIP,
+		accept:  c.dialer.serveService,
+		running: &c.running,
+		clock:   o.Clock,
+		logger:  o.Logger,
+		entries: map[networkpb.Protocol]*tunnel.Session{},
+		open:    map[services.Port]io.Closer{},
+	}
+	c.peerPort = &peerPort{
+		settings: &o.Settings,
+		address:  o.Address,
+		node:     o.Node,
+		nodeIP:   o.NodeIP,
+		client:   o.Client,
+		identity: identity,
+		cluster:  c.cluster,
+		accept:   c.dialer.ServePeer,
+		running:  &c.running,
+		clock:    o.Clock,
+		logger:   o.Logger,
+	}
+}

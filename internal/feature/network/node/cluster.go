@@ -1,0 +1,109 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+)
+
+// clusterWatch owns the informers, and the directory of peers that it derives from them.
+type clusterWatch struct {
+	settings    *Settings
+	nodeName    string
+	credentials credentials
+	statuses    func() ([]*v1.Pod, bool)
+	scope       *scopeTracker
+	signal      *changeSignal
+	running     *sync.WaitGroup
+	logger      *slog.Logger
+
+	watcher *watcher // nil until watch has started it
+	// peers is nil without the permission or the need to watch Nodes.
+	peers       *peer.Watch
+	peersDenied bool
+	// directory is also read by the peers' connections.
+	directory atomic.Pointer[peer.Directory]
+}
+
+// watch starts the informers on first use, and waits for their first lists. connected is whether the tunnels run.
+func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
+	if c.watcher == nil {
+		w, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*watcher, error) {
+			return newWatcher(ctx, c.credentials.client, client, c.settings)
+		})
+		if err != nil {
+			return err
+		}
+		c.watcher = w
+		w.track(c.signal.wake)
+		objectcache.Group{w.services, w.slices}.Start(ctx, c.running, func() {})
+		w.others().Start(ctx, c.running, c.signal.notify)
+	}
+	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
+	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
+	if c.peers == nil && (c.settings.PodToPod || c.settings.PeerPort >= 0) && (!c.peersDenied || connected) {
+		peers, err := withCredentials(ctx, c.credentials, peer.NewWatch)
+		switch {
+		case err == nil:
+			c.peers = peers
+			peers.Informers().Start(ctx, c.running, c.signal.notify)
+		case c.peersDenied:
+		case !isDenied(err):
+			return err
+		default: // Services and the gateway work without this permission
+			c.peersDenied = true
+			c.logger.Info("Pods cannot reach other Tombolo hosts, or the unlisted ports of headless Services; grant list and watch on nodes and on leases in kube-node-lease", "error", err)
+		}
+	}
+	if c.peers != nil {
+		informers = append(informers, c.peers.Informers()...)
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	if err := informers.AwaitSync(ctx); err != nil {
+		return err
+	}
+	if _, known := c.statuses(); !known { // without them, stale EndpointSlices would take the local backends from the host
+		return fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
+	}
+	return nil
+}
+
+// topology is the part of services.Input that a change of a Service does not affect.
+type topology struct {
+	serviceCIDRs, peers []netip.Prefix
+	site                []*networkpb.SitePeer
+	machines            []*v1.Node
+	pods                []*v1.Pod
+}
+
+// readTopology also updates the directory and the address scope.
+func (c *clusterWatch) readTopology(network hostNetwork) topology {
+	t := topology{serviceCIDRs: c.watcher.serviceCIDRs()}
+	if c.peers != nil {
+		t.machines = objectcache.List[*v1.Node](c.peers.Nodes)
+		directory := c.peers.Directory(WholePool(c.settings.Pool))
+		c.scope.setOtherNodes(directory.Others(c.nodeName), t.machines)
+		if c.directory.Store(directory); c.settings.usesPeerPort(network) {
+			t.peers, t.site = directory.Reachable(c.nodeName), network.site.peers(directory, c.nodeName)
+		}
+	}
+	if c.settings.PodToPod {
+		t.pods = objectcache.List[*v1.Pod](c.watcher.pods)
+	}
+	return t
+}

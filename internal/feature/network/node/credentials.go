@@ -1,0 +1,29 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+
+	"k8s.io/client-go/kubernetes"
+)
+
+// credentials holds Options.Client and Options.Account.
+type credentials struct{ client, account kubernetes.Interface }
+
+// withCredentials calls use with the process's own credentials, and with the node's identity if those are denied.
+func withCredentials[T any](ctx context.Context, c credentials, use func(context.Context, kubernetes.Interface) (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	if c.account == nil {
+		return use(ctx, c.client)
+	}
+	result, err := use(ctx, c.account)
+	if isDenied(err) {
+		if result, nodeErr := use(ctx, c.client); !isDenied(nodeErr) {
+			return result, nodeErr
+		}
+	}
+	return result, err
+}

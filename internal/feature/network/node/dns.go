@@ -1,0 +1,103 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+)
+
+const (
+	// dnsTimeout bounds a pod's wait for the first reconciliation.
+	dnsTimeout    = 30 * time.Second
+	defaultDomain = "cluster.local"
+)
+
+// dnsSettings holds the DNS settings that pods get. It is safe for concurrent use.
+type dnsSettings struct {
+	domain string
+	// wantHostRoutes is Settings.HostRoutes.
+	wantHostRoutes bool
+	clock          clock.Clock
+
+	// decided is closed once a pod can get its final DNS settings.
+	decided     chan struct{}
+	markDecided func()
+	servers     atomic.Pointer[[]string]
+	hostRoutes  atomic.Bool // whether the host has them
+}
+
+func newDNSSettings(o *Options) *dnsSettings {
+	d := &dnsSettings{
+		domain:         cmp.Or(o.ClusterDomain, defaultDomain),
+		wantHostRoutes: o.HostRoutes,
+		clock:          o.Clock,
+		decided:        make(chan struct{}),
+	}
+	d.markDecided = sync.OnceFunc(func() { close(d.decided) })
+	d.clearServers()
+	return d
+}
+
+func (d *dnsSettings) clearServers() { d.servers.Store(new([]string)) }
+
+// setServers keeps the sent addresses that the host has confirmed. The host may only narrow them, because they end up in the pods'
+// resolv.conf.
+func (d *dnsSettings) setServers(sent, confirmed []string) {
+	servers := slices.DeleteFunc(slices.Clone(sent), func(s string) bool { return !slices.Contains(confirmed, s) })
+	d.servers.Store(&servers)
+}
+
+// HostDNS is ClusterDNS for a pod on the host network.
+func (d *dnsSettings) HostDNS(ctx context.Context) (servers []string, domain string, err error) {
+	if !d.wantHostRoutes {
+		return nil, "", nil
+	}
+	if _, _, err := d.ClusterDNS(ctx); err != nil {
+		return nil, "", err
+	}
+	_, host := d.dns()
+	return host.Servers, host.Domain, nil
+}
+
+// dns returns the current settings for the pods outside the host network, and for those on it.
+func (d *dnsSettings) dns() (pods, host snapshot.DNS) {
+	if servers := *d.servers.Load(); len(servers) > 0 {
+		pods = snapshot.DNS{Servers: servers, Domain: d.domain}
+	}
+	if d.wantHostRoutes && d.hostRoutes.Load() { // the routes are IPv4
+		host = snapshot.DNS{
+			Servers: slices.DeleteFunc(slices.Clone(pods.Servers), func(s string) bool { return strings.Contains(s, ":") }),
+			Domain:  pods.Domain,
+		}
+	}
+	return pods, host
+}
+
+// ClusterDNS returns the cluster DNS addresses that pods reach through the cluster network, and the cluster domain. Both are empty
+// if that network is off. A sandbox keeps its resolv.conf, so the call waits for the first reconciliation.
+func (d *dnsSettings) ClusterDNS(ctx context.Context) (servers []string, domain string, err error) {
+	timer := d.clock.NewTimer(dnsTimeout)
+	defer timer.Stop()
+	select {
+	case <-d.decided:
+	case <-timer.C():
+		return nil, "", fmt.Errorf("the cluster network is not set up yet: %w", errdefs.ErrUnavailable)
+	case <-ctx.Done():
+		return nil, "", ctx.Err()
+	}
+	pods, _ := d.dns()
+	return pods.Servers, pods.Domain, nil
+}

@@ -1,0 +1,57 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs/pkg/errgrpc"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
+)
+
+const (
+	// hostTimeout leaves time to copy the plugin to a slow disk.
+	hostTimeout = time.Minute
+	// hostDownTimeout replaces hostTimeout while the host does not respond.
+	hostDownTimeout = 2 * time.Second
+)
+
+// hostClient holds what callHost needs for a unary call to the host.
+type hostClient struct {
+	networkpb.NetworkServiceClient
+	hostDown func() time.Time
+	running  *sync.WaitGroup
+	clock    clock.WithTicker
+}
+
+// callHost gives up early while the host is down, because the NodePorts' backends must follow the cluster in the meantime.
+func callHost[Req, Resp proto.Message](
+	ctx context.Context, h *hostClient, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
+) (Resp, error) {
+	ctx, cancel := context.WithTimeout(poll.Mark(ctx), hostTimeout)
+	defer cancel()
+	h.running.Go(func() {
+		ticker := h.clock.NewTicker(hostDownTimeout)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C():
+				if !h.hostDown().IsZero() {
+					cancel()
+				}
+			}
+		}
+	})
+	resp, err := rpc(ctx, req)
+	return resp, errgrpc.ToNative(err)
+}

@@ -1,0 +1,70 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"log/slog"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+)
+
+// unreachableAfter is how long the host must be down before its pods leave their Services. A restart of the host process takes less.
+// The node's first failed poll, from which it counts, begins up to 5 s after the link has failed.
+const unreachableAfter = 25 * time.Second
+
+// networkStatus states which networks the host has, as of the last reconciliation.
+type networkStatus struct {
+	settings *Settings
+	pods     func() []*v1.Pod
+	hostDown func() time.Time
+	clock    clock.PassiveClock
+	logger   *slog.Logger
+
+	// builtIn is the result of BuiltIn, and enabled is whether the cluster network is on. Both are nil until known.
+	builtIn, enabled atomic.Pointer[bool]
+	// offReason is the reason that was last logged, or nil before the first one. It belongs to Controller.Run.
+	offReason *string
+}
+
+// logState logs whether the cluster network is on, if that changed.
+func (s *networkStatus) logState(offReason string, dnsServers []string) {
+	switch {
+	case s.offReason != nil && *s.offReason == offReason:
+	case offReason == "":
+		s.logger.Info("Cluster network is on", "cluster_dns", dnsServers)
+	default:
+		s.logger.Info("Cluster network is off", "reason", offReason)
+	}
+	s.offReason = &offReason
+	s.enabled.Store(new(offReason == ""))
+}
+
+// BuiltIn reports whether the host has the built-in pod network or is about to get it. known is false until the host has responded.
+func (s *networkStatus) BuiltIn() (yes, known bool) {
+	builtIn := s.builtIn.Load()
+	return builtIn != nil && *builtIn, builtIn != nil
+}
+
+// Unreachable reports whether the cluster has lost its only path to the pods. It is safe for concurrent use.
+func (s *networkStatus) Unreachable() bool {
+	if since := s.hostDown(); since.IsZero() || s.clock.Since(since) < unreachableAfter {
+		return false
+	}
+	if enabled := s.enabled.Load(); enabled != nil {
+		return *enabled
+	}
+	// This process has never reached the host, so only the pods' addresses show whether it has the built-in pod network.
+	builtIn := slices.Concat(WholePool(s.settings.Pool), s.settings.PodCIDRs)
+	return s.settings.Mode == On || s.settings.Mode == Auto && slices.ContainsFunc(s.pods(), func(pod *v1.Pod) bool {
+		return slices.ContainsFunc(services.StatusAddresses(pod), func(addr netip.Addr) bool { return networkpb.Contains(builtIn, addr) })
+	})
+}

@@ -1,0 +1,70 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"net"
+	"net/netip"
+
+	v1 "k8s.io/api/core/v1"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+)
+
+// tableBuilder computes the Service table.
+type tableBuilder struct {
+	settings   *Settings
+	nodeName   string
+	node       func() *v1.Node
+	nodeIP     func() netip.Addr
+	statuses   func() ([]*v1.Pod, bool)
+	hostIPs    *hostIPSelector
+	clusterDNS []string
+	domain     string
+	kubeletAPI netip.AddrPort
+
+	index *services.Index
+	// topology and table are those of the last rebuild.
+	topology topology
+	table    *services.Table
+}
+
+// rebuildTable takes the changed Services from changes, and returns the new table.
+func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges) *services.Table {
+	in := services.Input{
+		ServiceCIDRs: b.topology.serviceCIDRs, Machines: b.topology.machines, Peers: b.topology.peers, Site: b.topology.site,
+		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: WholePool(b.settings.Pool),
+		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
+		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
+		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts,
+	}
+	in.OwnPods, _ = b.statuses()
+	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // they are validated already
+	if in.KubeletAPI.Addr().IsUnspecified() {
+		in.KubeletAPI = netip.AddrPortFrom(b.nodeIP(), in.KubeletAPI.Port())
+	}
+	if node := b.node(); node != nil {
+		in.Zone = node.Labels[v1.LabelTopologyZone]
+	}
+	if b.settings.NodePorts {
+		in.NodeIP = b.nodeIP()
+	}
+	if b.settings.PodToPod {
+		in.Pods, in.Nodes = b.topology.pods, in.Machines
+	}
+	deleted := changes.take(&in)
+	b.table = b.index.Update(in, deleted)
+	return b.table
+}
+
+func interfaceAddresses() (own []netip.Addr) {
+	addresses, _ := net.InterfaceAddrs() // the node IP is excluded in any case
+	for _, address := range addresses {
+		if prefix, err := netip.ParsePrefix(address.String()); err == nil {
+			own = append(own, prefix.Addr())
+		}
+	}
+	return own
+}

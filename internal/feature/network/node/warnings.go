@@ -1,0 +1,76 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"log/slog"
+
+	v1 "k8s.io/api/core/v1"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+const maxHostWarnings = 16
+
+// warnings is a set of Node events.
+type warnings map[warning]bool
+
+type warning struct{ reason, message string }
+
+// add sanitizes the message, because parts of it come from the host.
+func (w warnings) add(reason, format string, args ...any) {
+	w[warning{reason, safetext.Excerpt(fmt.Sprintf(format, args...))}] = true
+}
+
+// warningReporter logs each warning and records it on the Node, once for as long as it applies.
+type warningReporter struct {
+	event       func(kind, reason, message string)
+	logger      *slog.Logger
+	siteMetrics siteMetrics
+
+	// problems, hostWarnings and siteWarnings hold the warnings that have been reported and still apply.
+	problems, hostWarnings, siteWarnings warnings
+}
+
+// report logs and records the warnings that are not in previous, and returns current.
+func (r *warningReporter) report(previous, current warnings) warnings {
+	for w := range current {
+		if !previous[w] {
+			r.logger.Warn("Found a problem with the pod network", "reason", w.reason, "message", w.message)
+			r.event(v1.EventTypeWarning, w.reason, w.message)
+		}
+	}
+	return current
+}
+
+// reportProblems reports the warnings of a reconciliation.
+func (r *warningReporter) reportProblems(found warnings) { r.problems = r.report(r.problems, found) }
+
+// reportHostWarnings accepts only known reasons, because alerts match on them.
+func (r *warningReporter) reportHostWarnings(all []*networkpb.Warning) {
+	found, blocked := warnings{}, 0.0
+	for _, w := range all[:min(len(all), maxHostWarnings)] {
+		reason := w.GetReason()
+		if reason == networkpb.ReasonDirectPathBlocked {
+			blocked = 1
+		} else if reason != networkpb.ReasonOverlap {
+			reason = networkpb.ReasonClusterNetworkFailed
+		}
+		found.add(reason, "%s", w.GetMessage())
+	}
+	r.siteMetrics.blocked.Set(blocked)
+	r.hostWarnings = r.report(r.hostWarnings, found)
+}
+
+// reportSite records an event if the Node names a site in which its host cannot take part because of problem.
+func (r *warningReporter) reportSite(node *v1.Node, problem string) {
+	found := warnings{}
+	if name := node.Labels[nodelabel.Site]; name != "" && problem != "" {
+		found.add(networkpb.ReasonSiteNotJoined, "The host has no direct traffic with the other hosts of site %s: %s", name, problem)
+	}
+	r.siteWarnings = r.report(r.siteWarnings, found)
+}
