@@ -18,6 +18,9 @@ func (e *Engine) Synced() bool { return e.pods.Synced() }
 // Pods returns the latest version of every desired pod. The pods are shared and must not be modified.
 func (e *Engine) Pods() []*v1.Pod { return e.pods.List(nil) }
 
+// PodsVersion returns a number that changes whenever the result of Pods does. It is zero before the first pod.
+func (e *Engine) PodsVersion() uint64 { return e.pods.Version() }
+
 // UnfinishedPods returns the admitted pods that may still run, each with its latest status. It returns false, and no pods, until the
 // pod source has synced. The pods share their fields with the engine's and must not be modified.
 func (e *Engine) UnfinishedPods() (pods []*v1.Pod, synced bool) {

@@ -49,6 +49,9 @@ func (h *Handle) Healthy() error { return query(h, (*lifecycle.Engine).Healthy, 
 // Pods returns nil until Build.
 func (h *Handle) Pods() []*v1.Pod { return query(h, (*lifecycle.Engine).Pods, nil) }
 
+// PodsVersion returns zero until Build.
+func (h *Handle) PodsVersion() uint64 { return query(h, (*lifecycle.Engine).PodsVersion, 0) }
+
 // PodIPs returns nil until Build.
 func (h *Handle) PodIPs() []netip.Addr { return query(h, (*lifecycle.Engine).PodIPs, nil) }
 

@@ -18,6 +18,8 @@ type Store struct {
 	mu      sync.RWMutex
 	synced  bool
 	desired map[types.UID]*v1.Pod
+	// version counts the calls of Put and Delete.
+	version uint64
 	// rejected and deferred are subsets of desired. seen holds every pod for which an engine component may keep state.
 	rejected, deferred, seen sets.Set[types.UID]
 }
@@ -50,6 +52,7 @@ func (s *Store) Put(pod *v1.Pod) (old *v1.Pod) {
 	defer s.mu.Unlock()
 	old = s.desired[pod.UID]
 	s.desired[pod.UID] = pod
+	s.version++
 	s.seen.Insert(pod.UID)
 	return old
 }
@@ -59,8 +62,16 @@ func (s *Store) Delete(uid types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.desired, uid)
+	s.version++
 	s.rejected.Delete(uid)
 	s.deferred.Delete(uid)
+}
+
+// Version returns a number that changes whenever the desired pods do.
+func (s *Store) Version() uint64 {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.version
 }
 
 // Get returns the desired pod with the given UID.

@@ -85,3 +85,15 @@ func TestClaimOrphanSparesDesiredPods(t *testing.T) {
 		t.Errorf("killed %t, seen %t, want both", killed, s.Seen("orphan"))
 	}
 }
+
+func TestVersionChangesWithTheDesiredPods(t *testing.T) {
+	s := New()
+	put := func() { s.Put(newPod("a", "ns", 1, false)) }
+	for i, change := range []func(){put, put, func() { s.Delete("a") }} {
+		before := s.Version()
+		change()
+		if s.Version() == before {
+			t.Errorf("change %d kept the version %d", i, before)
+		}
+	}
+}

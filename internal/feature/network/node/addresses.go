@@ -44,10 +44,11 @@ type addressScope struct {
 
 // scopeTracker publishes the addressScope, and checks the addresses that the host reports against it.
 type scopeTracker struct {
-	settings *Settings
-	nodeName string
-	pods     func() []*v1.Pod
-	clock    clock.Clock
+	settings    *Settings
+	nodeName    string
+	pods        func() []*v1.Pod
+	podsVersion func() uint64
+	clock       clock.Clock
 	// recheck repeats the checks of all addresses.
 	recheck func()
 
@@ -55,16 +56,19 @@ type scopeTracker struct {
 	scope, rejectedBy atomic.Pointer[addressScope]
 	scoped            chan struct{}
 	markScoped        func()
+	// refreshedVersion is the version of the pods at the last refresh. It belongs to Controller.Run.
+	refreshedVersion uint64
 }
 
 func newScopeTracker(o *Options) *scopeTracker {
 	t := &scopeTracker{
-		settings: &o.Settings,
-		nodeName: o.NodeName,
-		pods:     o.Pods,
-		clock:    o.Clock,
-		recheck:  o.HostIPsChanged,
-		scoped:   make(chan struct{}),
+		settings:    &o.Settings,
+		nodeName:    o.NodeName,
+		pods:        o.Pods,
+		podsVersion: o.PodsVersion,
+		clock:       o.Clock,
+		recheck:     o.HostIPsChanged,
+		scoped:      make(chan struct{}),
 	}
 	t.markScoped = sync.OnceFunc(func() { close(t.scoped) })
 	t.scope.Store(&addressScope{})
@@ -167,6 +171,21 @@ func (t *scopeTracker) changeScope(edit func(*addressScope)) {
 	if next.known {
 		t.markScoped()
 	}
+	t.recheckRejected()
+}
+
+// refresh recomputes the scope if the pods have changed. Only Run's goroutine calls it.
+func (t *scopeTracker) refresh() {
+	if version := t.podsVersion(); version != t.refreshedVersion {
+		t.refreshedVersion = version
+		t.changeScope(func(*addressScope) {})
+		return
+	}
+	t.recheckRejected() // a concurrent check can record its rejection after changeScope has returned
+}
+
+// recheckRejected repeats the checks if a scope other than the current one has rejected an address.
+func (t *scopeTracker) recheckRejected() {
 	if stale := t.rejectedBy.Load(); stale != nil && stale != t.scope.Load() && t.rejectedBy.CompareAndSwap(stale, nil) {
 		t.recheck()
 	}

@@ -26,10 +26,14 @@ import (
 type reporter struct {
 	networkpb.NetworkServiceClient
 	*Controller
-	t         *testing.T
-	report    *report
-	node      *v1.Node
-	pods      []*v1.Pod
+	t      *testing.T
+	report *report
+	node   *v1.Node
+	pods   []*v1.Pod
+	// podsVersion counts the calls of setPods, and podLists those of listPods.
+	podsVersion uint64
+	podLists    int
+
 	hostIPs   []string
 	refreshes int
 	events    []string
@@ -52,7 +56,8 @@ func newReporter(t *testing.T, settings Settings, host *report, changes ...func(
 	settings.Mode = Off
 	o := Options{
 		Settings: settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r, Client: cluster(),
-		Pods: func() []*v1.Pod { return r.pods }, HostIPs: func() []string { return r.hostIPs }, HostIPsChanged: func() { r.refreshes++ },
+		Pods: r.listPods, PodsVersion: func() uint64 { return r.podsVersion },
+		HostIPs: func() []string { return r.hostIPs }, HostIPsChanged: func() { r.refreshes++ },
 		HostDown: func() (never time.Time) { return never }, Event: func(_, reason, _ string) { r.events = append(r.events, reason) },
 		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 		Statuses: func() ([]*v1.Pod, bool) { return nil, true },
@@ -67,6 +72,16 @@ func newReporter(t *testing.T, settings Settings, host *report, changes ...func(
 	}
 	t.Cleanup(r.running.Wait)
 	return r
+}
+
+func (r *reporter) listPods() []*v1.Pod {
+	r.podLists++
+	return r.pods
+}
+
+func (r *reporter) setPods(pods []*v1.Pod) {
+	r.pods = pods
+	r.podsVersion++
 }
 
 func (r *reporter) sync() {

@@ -70,7 +70,7 @@ func (c *Controller) assembleState() {
 		logger:      o.Logger,
 	}
 	c.cluster.directory.Store(&peer.Directory{})
-	c.pods = &podTracker{pods: o.Pods, statuses: o.Statuses}
+	c.pods = &podTracker{pods: o.Pods, podsVersion: o.PodsVersion, statuses: o.Statuses}
 	c.tables = &tableBuilder{
 		settings:   &o.Settings,
 		nodeName:   o.NodeName,

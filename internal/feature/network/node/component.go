@@ -46,7 +46,7 @@ func options(s Settings, env *component.Env) Options {
 	return Options{
 		Settings: s, NodeName: env.EngineOptions.Identity.Node, Node: env.Status.Node, NodeIP: env.NodeIP,
 		Pods: env.Engine.Pods, Statuses: env.Engine.UnfinishedPods, LocalPods: env.Engine.PodsByIP, PodIPs: env.Engine.PodIPs,
-		HostIPs: env.Monitor.HostIPs, HostIPsConfigured: len(env.HostIPs) > 0,
+		PodsVersion: env.Engine.PodsVersion, HostIPs: env.Monitor.HostIPs, HostIPsConfigured: len(env.HostIPs) > 0,
 		HostIPsChanged: func() {
 			var uids []types.UID
 			for _, pod := range env.Engine.Pods() {

@@ -54,6 +54,8 @@ type Options struct {
 	// until they are all known.
 	Pods     func() []*v1.Pod
 	Statuses func() ([]*v1.Pod, bool)
+	// PodsVersion returns a number that changes whenever the result of Pods does.
+	PodsVersion func() uint64
 	// HostIPs returns the host's configured or detected IPs. HostIPsChanged is called when hostIPSelector.HostIPs replaces them, and
 	// when an address that was rejected needs another check. HostIPsConfigured is set if the IPs do not come from the host.
 	HostIPs           func() []string
@@ -166,9 +168,9 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 }
 
-// tick follows the changes of the node's pods.
+// tick follows the changes of the node's pods. It lists the desired pods only if they may have changed.
 func (c *Controller) tick() {
-	c.scope.changeScope(func(*addressScope) {})
+	c.scope.refresh()
 	c.dialer.Prune()
 	if c.tunnels.on() && c.pods.changed(c.tables.table.Stale) {
 		c.signal.notify()

@@ -32,6 +32,9 @@
 // when it exits: the records for tombolo-dns, and the addresses and names for offline operation. If it is killed, they lack those last
 // changes until the node is back.
 //
+// Every 500 ms, the node compares the version of its own pods. It lists them only after a change or a rebuild, and while an EndpointSlice
+// lags behind a pod's readiness.
+//
 // # Endpoints
 //
 // A connection to a Service without a usable endpoint is refused. If an endpoint does not respond within 10 s, the pod's connection keeps

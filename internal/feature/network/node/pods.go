@@ -14,21 +14,31 @@ import (
 
 // podTracker detects the changes of the node's pods that need a rebuild. Its methods take services.Table.Stale of the current table.
 type podTracker struct {
-	pods     func() []*v1.Pod
-	statuses func() ([]*v1.Pod, bool)
+	pods        func() []*v1.Pod
+	podsVersion func() uint64
+	statuses    func() ([]*v1.Pod, bool)
 
 	// podState is the result of describePods at the last rebuild.
 	podState map[types.UID]bool
+	// confirmed is set if a comparison since that rebuild has found podState current, for the pods of confirmedVersion.
+	confirmed        bool
+	confirmedVersion uint64
 }
 
 // record must precede a rebuild's own reading of the pods.
 func (p *podTracker) record(stale bool) {
-	p.podState = p.describePods(stale)
+	p.podState, p.confirmed = p.describePods(stale), false
 }
 
-// changed reports whether the pods differ from those of the last rebuild.
+// changed reports whether the pods differ from those of the last rebuild. Readiness has no version, so it is compared for as
+// long as the table is stale.
 func (p *podTracker) changed(stale bool) bool {
-	return !maps.Equal(p.podState, p.describePods(stale))
+	version := p.podsVersion() // read before the pods, so that the next call sees a concurrent change
+	if p.confirmed && version == p.confirmedVersion && !stale {
+		return false
+	}
+	p.confirmed, p.confirmedVersion = maps.Equal(p.podState, p.describePods(stale)), version
+	return !p.confirmed
 }
 
 // describePods returns what a rebuild needs to know of the pods beyond the EndpointSlices: which pods use the host network and, while
