@@ -124,34 +124,17 @@ linters:
             - github.com/tombolo-dev/tombolo/internal/util
         core:
           list-mode: lax
-          files: ["**/host/remote/**", "**/internal/protocol/**", "**/link/**", "!$test"]
-          deny:
-            - pkg: github.com/tombolo-dev/tombolo/internal/feature
-              desc: the link carries every feature and knows none; a service declares its own deadlines
-        core-below-features:
-          list-mode: lax
-          # "**/host/**" also matches the host sides of the features. The rule "cri" already denies every feature to cri.
-          files: ["**/lifecycle/**", "**/host/**", "**/internal/pressure/**", "**/internal/hostd/connholder/**", "!**/internal/feature/**", "!$test"]
-          deny:
-            - pkg: github.com/tombolo-dev/tombolo/internal/feature
-              desc: features depend on the core, not the other way round; put a shared contract below both
-          allow: # released APIs name types of these packages, and make compat compares types by import path
-            - github.com/tombolo-dev/tombolo/internal/feature/plugins$ # lifecycle.Plugins, local.Host.PodVolumes
-            - github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount$ # local.Options.SharedRoot
-            - github.com/tombolo-dev/tombolo/internal/feature/stats/pb$ # kubeletapi.Options.VolumeStats
-        contracts:
-          list-mode: lax
           files:
-            - "**/internal/feature/plugins/*.go"
-            - "**/internal/feature/plugins/host/rootmount/*.go"
-            - "**/internal/feature/stats/pb/*.go"
+            - "**/lifecycle/**"
+            - "**/host/**"
+            - "**/link/**"
+            - "**/internal/{plugins,pressure,protocol,rootdir,rootmount}/**"
+            - "**/internal/hostd/connholder/**"
+            - "!**/internal/feature/**" # "**/host/**" also matches the host sides of the features
             - "!$test"
           deny:
-            - pkg: github.com/tombolo-dev/tombolo
-              desc: the core imports this package, so it must not depend on the engine or on a side of a feature
-          allow:
-            - github.com/tombolo-dev/tombolo/host$
-            - github.com/tombolo-dev/tombolo/internal/feature/plugins$
+            - pkg: github.com/tombolo-dev/tombolo/internal/feature
+              desc: features depend on the core, never the reverse; put a shared contract below both
         # depguard matches prefixes only, so the next two rules list the sides of every feature.
         node-side:
           list-mode: lax

@@ -6,6 +6,7 @@ modules:
   - path: internal/protocol/batch/batchpb
   - path: internal/protocol/proberepeat/proberepeatpb
   - path: internal/protocol/poll/pollpb
+  - path: internal/protocol/statspb
   - path: internal/feature/imagecreds/pb
   - path: internal/feature/imagemirror/pb
   - path: internal/feature/eviction/pb
@@ -16,7 +17,6 @@ modules:
   - path: internal/feature/shutdown/pb
   - path: internal/feature/resolvconf/pb
   - path: internal/feature/nodelogs/pb
-  - path: internal/feature/stats/pb
   - path: internal/feature/upgrade/pb
 lint:
   use:
@@ -43,4 +43,4 @@ breaking:
       - internal/feature/plugins/pb/plugin.proto
       - internal/feature/resolvconf/pb/resolvconf.proto
       - internal/feature/shutdown/pb/shutdown.proto
-      - internal/feature/stats/pb/stats.proto
+      - internal/protocol/statspb/stats.proto

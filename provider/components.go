@@ -18,7 +18,7 @@ import (
 // are wired elsewhere:
 //
 //   - internal/engine creates those that the offline engine also needs: eviction, imagecreds, plugins and resolvconf.
-//   - Package kubeletapi serves diagnostics, nodelogs and stats.
+//   - Package kubeletapi serves diagnostics and nodelogs.
 //   - cmd/tombolo runs approver, autoscale and the pool's slot, which starts the node.
 //
 // internal/hostd assembles the host sides.

@@ -17,8 +17,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/usage"
 	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/host/local/probe"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // Facts implements host.FactsReader.

@@ -36,7 +36,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/internal/volumes"
 	"github.com/tombolo-dev/tombolo/host/local/internal/watch"
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // PodsDir is the directory that holds the pod directories, relative to the root directory.

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // containerdLabelPrefix marks labels that control containerd. With the log URI label, containerd's restart monitor runs an

@@ -19,10 +19,10 @@ import (
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // builtins lists the components of a Stack in the order in which they open. Those after openMachine may use Stack.machine.

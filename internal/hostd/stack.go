@@ -21,10 +21,10 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/link"
 )

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 

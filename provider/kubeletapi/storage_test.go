@@ -19,7 +19,7 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 )
 
 // fakeStats reports the usage of the pod of newUsageBed.

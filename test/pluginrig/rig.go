@@ -27,10 +27,10 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // Rig is a host with a root directory, and the link to it. Set its fields before the call that uses them.

@@ -1,11 +1,10 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package plugins defines what the engine, the node and the host share about CSI drivers, device plugins and DRA drivers: the plugin
-// types, the mapping of the kubelet's directory, and the interface through which containers get devices.
+// Package plugins describes how Tombolo runs CSI drivers, device plugins and DRA drivers. The code is in its subpackages.
 //
 // The host (plugins/host) owns sockets, files and mounts. The node (plugins/engine, with one package for each plugin type) makes the
-// decisions and accesses the API. This package imports neither of them, nor gRPC or client-go, so that lifecycle and host can import it.
+// decisions and accesses the API. Their contract with lifecycle and host is in internal/plugins.
 //
 // # Differences from the kubelet
 //

@@ -14,9 +14,9 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local/podcgroup"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // Machine locates a host's pods and state, whether or not a host process is running.

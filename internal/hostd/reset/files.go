@@ -18,9 +18,9 @@ import (
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
 // stateFiles match the entries of a root directory (see package rootdir), with files before their directories. They omit

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) {

@@ -19,8 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 

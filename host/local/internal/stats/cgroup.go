@@ -15,7 +15,7 @@ import (
 	"github.com/opencontainers/cgroups/fs2"
 	"github.com/opencontainers/cgroups/systemd"
 
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 )
 
 // cgroupCounters reads the cgroup with an OCI cgroupsPath. It returns nil if the cgroup does not exist.

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/procfs"
 	"k8s.io/utils/ptr"
 
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 )
 
 // machineCounters returns the host's counters. A part that cannot be read stays unset.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 )
 
 // Runtime is the part of the CRI that a Service uses.

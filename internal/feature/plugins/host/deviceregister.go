@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc"
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )

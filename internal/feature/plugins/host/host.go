@@ -19,7 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	hostpolicy "github.com/tombolo-dev/tombolo/host/policy"
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 const (

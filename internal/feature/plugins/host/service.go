@@ -11,9 +11,9 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/rootmount"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 

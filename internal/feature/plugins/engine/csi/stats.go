@@ -11,7 +11,7 @@ import (
 	csipb "github.com/container-storage-interface/spec/lib/go/csi"
 	v1 "k8s.io/api/core/v1"
 
-	statspb "github.com/tombolo-dev/tombolo/internal/feature/stats/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 )
 
 // statsTimeout bounds the measurement of a pod's volumes, which may hang.

@@ -6,9 +6,9 @@ package deviceplugin
 import (
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 func TestInventoryHasOnlyExtendedResources(t *testing.T) {

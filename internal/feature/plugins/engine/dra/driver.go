@@ -13,9 +13,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	drav1 "k8s.io/kubelet/pkg/apis/dra/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // callTimeout is the kubelet's.

@@ -12,8 +12,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/plugins"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
+	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
 // deviceKey identifies a device. id is pluginpb.Device.Id.

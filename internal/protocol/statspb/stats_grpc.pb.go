@@ -7,7 +7,7 @@
 // - protoc             (unknown)
 // source: stats.proto
 
-package pb
+package statspb
 
 import (
 	context "context"

@@ -7,7 +7,7 @@
 // 	protoc        (unknown)
 // source: stats.proto
 
-package pb
+package statspb
 
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
@@ -990,7 +990,7 @@ const file_stats_proto_rawDesc = "" +
 	"\adropped\x18\x04 \x01(\x04R\adropped2\xd2\x01\n" +
 	"\fStatsService\x12c\n" +
 	"\x0eMeasureStorage\x12'.tombolo.stats.v1.MeasureStorageRequest\x1a(.tombolo.stats.v1.MeasureStorageResponse\x12]\n" +
-	"\fReadCounters\x12%.tombolo.stats.v1.ReadCountersRequest\x1a&.tombolo.stats.v1.ReadCountersResponseB:Z8github.com/tombolo-dev/tombolo/internal/feature/stats/pbb\x06proto3"
+	"\fReadCounters\x12%.tombolo.stats.v1.ReadCountersRequest\x1a&.tombolo.stats.v1.ReadCountersResponseB:Z8github.com/tombolo-dev/tombolo/internal/protocol/statspbb\x06proto3"
 
 var (
 	file_stats_proto_rawDescOnce sync.Once

@@ -1,5 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-// Package pb is the generated protocol of StatsService, which reports the usage that CRI does not.
-package pb
