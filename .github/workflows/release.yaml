@@ -7,7 +7,18 @@ on:
 permissions: {}
 
 jobs:
+  test:
+    strategy:
+      matrix:
+        target: [test, verify]
+    permissions:
+      contents: read
+    uses: ./.github/workflows/suite.yaml
+    with:
+      target: ${{ matrix.target }}
+
   release:
+    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

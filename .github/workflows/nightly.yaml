@@ -1,0 +1,36 @@
+# Runs the suites of make test-full that make test omits, each on its own runner.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  suites:
+    name: ${{ matrix.target }} ${{ matrix.variable }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {target: verify}
+          - {target: fuzz, variable: FUZZTIME=100000x}
+          - {target: e2e}
+          - {target: e2e-vm, debian: true}
+          - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed
+          - {target: drivers}
+          - {target: image-dockerfile, debian: true}
+          - {target: conformance, variable: ARGS=-group all -slow}
+          - {target: conformance, variable: ARGS=-group network}
+          - {target: conformance, variable: ARGS=-group network -site}
+          - {target: conformance, variable: ARGS=-group dra}
+          - {target: conformance, variable: ARGS=-group csi}
+    uses: ./.github/workflows/suite.yaml
+    with:
+      target: ${{ matrix.target }}
+      variable: ${{ matrix.variable || '' }}
+      debian: ${{ matrix.debian || false }}
+      timeout-minutes: 300

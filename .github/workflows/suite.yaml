@@ -1,0 +1,65 @@
+# Runs one target of the Makefile as root. The other workflows call this one.
+name: Suite
+
+on:
+  workflow_call:
+    inputs:
+      target:
+        description: The target, such as test
+        type: string
+        required: true
+      variable:
+        description: One assignment for make, such as SEED=2
+        type: string
+        default: ""
+      debian:
+        description: Run in a privileged Debian container, for a target that builds from Debian's packages
+        type: boolean
+        default: false
+      timeout-minutes:
+        type: number
+        default: 90
+
+permissions:
+  contents: read
+
+jobs:
+  make:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    env:
+      TARGET: ${{ inputs.target }}
+      VARIABLE: ${{ inputs.variable }}
+    steps:
+      - name: Free up disk space # the tests need 20 GB, and a runner guarantees 14 GB
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup /opt/hostedtoolcache/CodeQL
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the compatibility tests build the releases from the history
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        if: ${{ !inputs.debian }}
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false # the tests run as root, which has its own caches
+      - uses: actions/cache@v4
+        if: ${{ !inputs.debian }}
+        with:
+          path: ${{ runner.temp }}/tombolo
+          key: parts-${{ inputs.target }}-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**') }}
+          restore-keys: parts-
+      - uses: mamba-org/setup-micromamba@v2
+        if: ${{ inputs.target == 'drivers' }}
+      - name: Run the suite on the runner
+        if: ${{ !inputs.debian }}
+        run: |
+          sudo env "PATH=$PATH" "TOMBOLO_CACHE=$RUNNER_TEMP/tombolo" .ci/run "$TARGET" ${VARIABLE:+"$VARIABLE"}
+          sudo chown -R "$USER" "$RUNNER_TEMP/tombolo" # the runner saves the cache
+      - name: Run the suite on Debian
+        if: ${{ inputs.debian }}
+        # The testbed's overlays cannot have their upper directories on the container's overlay, so /tmp is a volume.
+        run: |
+          sudo chown -R root . # git rejects a repository of another user
+          docker run --rm --privileged --cgroupns=host --volume "$PWD:/src" --volume /tmp --workdir /src golang:1.26-bookworm \
+            .ci/run "$TARGET" ${VARIABLE:+"$VARIABLE"}
