@@ -16,9 +16,7 @@ E2E ?= ./test/...
 ARGS ?=
 # Packages to fuzz, and inputs per target. A duration (FUZZTIME=1m) also works, but Go can fail a target that is busy at the deadline.
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
-# host/local/probe is omitted, because each endless response would take a full probe timeout.
-FUZZ ?= ./internal/hostd/connholder ./host/local ./host/local/fileset ./host/local/internal/... ./host/policy ./lifecycle/image/... \
-	./lifecycle/podenv ./cri ./link/sshlink ./internal/util/delta ./internal/feature/network/tunnel
+FUZZ ?= ./...
 FUZZTIME ?= 3000x
 # Number of random histories. Their seeds are fixed.
 HISTORIES ?= 3000
@@ -88,6 +86,13 @@ demo: build ## Start a cluster and a remote host, and run a pod through kubectl 
 demo-down: ## Remove the demo
 	@go run ./test/demo down
 
+# Go caches the result of each package, so only the packages that depend on a change are tested again.
+.PHONY: check
+check: lint ## Lint and unit tests, without root or a cluster: at most 3 minutes after a typical change (PKG=./cri/... ARGS='-run Stop')
+	@$(PARTS) build check
+	$(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off $(ARGS) $(PKG)
+	cd tools && $(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off ./...
+
 .PHONY: test
 test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suite: at most 20 minutes with warm caches; needs root
 
@@ -117,9 +122,9 @@ histories: ## Scenario tests at full size, without the race detector (HISTORIES=
 	SCENARIO_RUNS=$(HISTORIES) go test -count=1 -vet=off -timeout 0 $(ARGS) ./test/scenario
 
 .PHONY: fuzz
-fuzz: ## Fuzz the parsers of untrusted input: paths, image references, Docker configs, logs (FUZZTIME=1m FUZZ=./host/...)
+fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 	@work="$$(mktemp -d)"; trap 'rm -rf "$$work"' EXIT; \
-	dirs="$$(go list -f '{{if .TestGoFiles}}{{.Dir}}{{end}}' $(FUZZ))"; \
+	dirs="$$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}' $(FUZZ))"; \
 	for dir in $$dirs; do \
 		targets="$$(grep -ho '^func Fuzz[A-Za-z0-9_]*' "$$dir"/*_test.go | cut -c6- || true)"; \
 		[[ -n "$$targets" ]] || continue; \

@@ -135,10 +135,11 @@ func RunBy(root, test string) (map[Key]Block, error) {
 // tombolo checks their tombolo commands.
 func NotRun() map[Key]string {
 	return map[Key]string{
+		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
-		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}: "the tutorial has the same commands",
-		{readme, "make test"}: makeTargets,
+		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}:            "the tutorial has the same commands",
+		{readme, "make check   # the linters and the unit tests, without root or a cluster"}: makeTargets,
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
 

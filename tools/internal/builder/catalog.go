@@ -168,13 +168,15 @@ func Catalogue() []Part {
 
 // Sets returns the named groups of parts.
 func Sets() []Set {
+	unit := []string{"gotestsum", "helm", "helm-unittest", "kubeconform", "openapi-1.35.json", "openapi-1.36.json", "openapi-1.37.json"}
 	return []Set{
 		{Name: "generate", Why: "code generation", Parts: []string{"protoc-gen-go", "protoc-gen-go-grpc", "buf"}},
 		{Name: "compat", Why: "make compat", Parts: []string{"apidiff", "buf", "gotestsum", "helm"}},
 		{Name: "lint", Why: "make lint", Parts: []string{"golangci-lint"}},
+		{Name: "check", Why: "make check, which installs no system package", Parts: unit},
 		{
 			Name: "unit", Why: "make unit",
-			Parts: []string{"gotestsum", "helm", "helm-unittest", "kubeconform", "openapi-1.35.json", "openapi-1.36.json", "openapi-1.37.json"},
+			Parts: unit,
 			Needs: []string{"gcc", "libc6-dev", "prometheus"}, // -race is cgo; promtool tests the alert rules
 		},
 		{
