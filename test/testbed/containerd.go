@@ -265,18 +265,6 @@ func (h *Host) ImportImages(ctx context.Context, archive string) error {
 	return nil
 }
 
-// importImages imports the test images and waits until CRI lists them, which is shortly after the import.
-func (h *Host) importImages(ctx context.Context) error {
-	archive, err := h.cluster.ImageArchive(ctx)
-	if err != nil {
-		return err
-	}
-	if err := h.ImportImages(ctx, archive); err != nil {
-		return err
-	}
-	return h.awaitImages(ctx, images.Pause, images.Busybox, images.Agnhost)
-}
-
 // ImportPluginImages imports images of [images.PluginArchive], and waits until CRI lists them.
 func (h *Host) ImportPluginImages(ctx context.Context, names ...string) error {
 	if len(names) == 0 {

@@ -86,11 +86,10 @@ func (c *Cluster) AddHost(ctx context.Context, name string, opts HostOptions) (*
 	if err == nil && opts.Registry != "" {
 		err = h.writeRegistryConfig(opts.Registry)
 	}
-	if err == nil && (!opts.WithoutContainerd || !opts.WithoutImages) {
-		err = h.StartContainerd(ctx)
-	}
 	if err == nil && !opts.WithoutImages {
-		err = h.importImages(ctx)
+		err = c.images.provide(ctx, h)
+	} else if err == nil && !opts.WithoutContainerd {
+		err = h.StartContainerd(ctx)
 	}
 	if err == nil && opts.WithoutContainerd {
 		err = h.StopContainerd(ctx)

@@ -66,6 +66,7 @@ type Cluster struct {
 
 	archiveMu sync.Mutex
 	archive   string // of the images, once it was assembled
+	images    imageStore
 }
 
 // Start starts a control plane and returns when pods can be created. After an error nothing is left but the log files,
