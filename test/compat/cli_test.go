@@ -42,7 +42,7 @@ func TestCommandLine(t *testing.T) {
 	old, err := released.Build(t.Context(), currentTree, released.Commit, cache)
 	must(t, err)
 	current := filepath.Join(t.TempDir(), "tombolo")
-	mustRun(t, currentTree, "go", "build", "-o", current, "./cmd/tombolo")
+	mustRun(t, currentTree, "go", "build", "-ldflags=-s -w", "-o", current, "./cmd/tombolo")
 
 	t.Run("commands and flags", func(t *testing.T) {
 		if n := checkCommand(t, old, current, nil); n < 100 {

@@ -32,7 +32,7 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	if s.pair {
 		set = images.NetworkSet
 	}
-	options := testbed.Options{Log: r.out, Bin: r.bin, Images: set, FeatureGates: r.gates}
+	options := testbed.Options{Log: r.out, Bin: r.bin, Images: set, FeatureGates: r.gates, SaveCPU: true}
 	if s.dra {
 		options.APIServerFlags = []string{draBetaAPIs}
 	}

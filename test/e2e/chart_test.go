@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,16 +31,18 @@ func (e *environment) render(ctx context.Context, r chart.Release) ([]*unstructu
 	return chart.Objects(manifests)
 }
 
-// apply applies an object as kubectl does.
-func (e *environment) apply(ctx context.Context, o *unstructured.Unstructured, flags ...string) error {
-	manifest, err := json.Marshal(o.Object)
-	if err != nil {
-		return err
+// apply applies objects with one kubectl process, which reports each object that fails.
+func (e *environment) apply(ctx context.Context, objects []*unstructured.Unstructured, flags ...string) error {
+	var manifests bytes.Buffer
+	for _, o := range objects {
+		if err := json.NewEncoder(&manifests).Encode(o.Object); err != nil {
+			return err
+		}
 	}
 	cmd := e.cluster.KubectlCommand(ctx, append([]string{"apply", "-f", "-"}, flags...)...)
-	cmd.Stdin = bytes.NewReader(manifest)
+	cmd.Stdin = &manifests
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("applying %s %s: %w: %s", o.GetKind(), o.GetName(), err, out)
+		return fmt.Errorf("applying %d objects: %w: %s", len(objects), err, out)
 	}
 	return nil
 }
@@ -63,15 +66,12 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 		})
 		must(t, err)
 		e.awaitAccount(t, namespace)
-		for _, o := range objects {
-			if o.GetKind() == "ServiceAccount" { // pod admission needs it
-				must(t, e.apply(t.Context(), o))
-			}
+		accounts := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return o.GetKind() != "ServiceAccount" })
+		must(t, e.apply(t.Context(), accounts)) // pod admission needs them
+		if err := e.apply(t.Context(), objects, "--dry-run=server", "--validate=strict", "--server-side"); err != nil {
+			t.Errorf("%s: %v", values, err)
 		}
 		for _, o := range objects {
-			if err := e.apply(t.Context(), o, "--dry-run=server", "--validate=strict", "--server-side"); err != nil {
-				t.Errorf("%s: %v", values, err)
-			}
 			if o.GetKind() == "Deployment" {
 				e.tryPod(t, namespace, o)
 			}

@@ -29,7 +29,8 @@ import (
 )
 
 const (
-	pollInterval = 100 * time.Millisecond
+	pollInterval    = 100 * time.Millisecond
+	maxPollInterval = 500 * time.Millisecond
 	// usual is the timeout for steps that take a second or two on an idle machine; tests may share the machine with a build.
 	usual = 3 * time.Minute
 )
@@ -46,6 +47,7 @@ func eventually(t *testing.T, timeout time.Duration, what string, check func() e
 	t.Helper()
 	begin := time.Now()
 	for {
+		attempt := time.Now()
 		err := check()
 		if err == nil {
 			return
@@ -53,7 +55,8 @@ func eventually(t *testing.T, timeout time.Duration, what string, check func() e
 		if time.Since(begin) > timeout {
 			t.Fatalf("%s: not within %v: %v", what, timeout, err)
 		}
-		time.Sleep(pollInterval)
+		// Long waits and expensive checks, such as those that run kubectl, would otherwise take CPU time from what they wait for.
+		time.Sleep(min(max(pollInterval, time.Since(begin)/10, 2*time.Since(attempt)), maxPollInterval))
 	}
 }
 

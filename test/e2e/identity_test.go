@@ -23,6 +23,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/utils/ptr"
@@ -331,15 +332,14 @@ func applyAccount(ctx context.Context, s *site) error {
 	if err != nil {
 		return err
 	}
+	var needed []*unstructured.Unstructured
 	for _, o := range objects {
-		if kind := o.GetKind(); kind == "ServiceAccount" {
+		if o.GetKind() == "ServiceAccount" {
 			s.serviceAccount = o.GetName()
 		} else if !strings.HasPrefix(o.GetAPIVersion(), "rbac.authorization.k8s.io/") {
 			continue
 		}
-		if err := s.env.apply(ctx, o); err != nil {
-			return err
-		}
+		needed = append(needed, o)
 	}
-	return nil
+	return s.env.apply(ctx, needed)
 }

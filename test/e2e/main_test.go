@@ -102,7 +102,11 @@ func setUp() (*environment, error) {
 	defer cancel()
 	begin := time.Now()
 	e := &environment{}
-	options := testbed.Options{Log: os.Stdout, ControllerManagerFlags: []string{"--cluster-signing-duration=" + certificateLife.String()}}
+	options := testbed.Options{
+		Log:                    os.Stdout,
+		ControllerManagerFlags: []string{"--cluster-signing-duration=" + certificateLife.String()},
+		SaveCPU:                true,
+	}
 	if os.Getenv(updatesVariable) != "" { // that many 1 MiB revisions exceed etcd's quota
 		options.APIServerFlags = []string{"--etcd-compaction-interval=1m"}
 	}
@@ -156,7 +160,7 @@ func buildTombolo(ctx context.Context, cluster *testbed.Cluster) (string, error)
 	}
 	begin := time.Now()
 	binary := filepath.Join(cluster.StateDir(), "tombolo")
-	cmd := cluster.Command(ctx, "go", "build", "-trimpath", "-o", binary, "../../cmd/tombolo")
+	cmd := cluster.Command(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, "../../cmd/tombolo")
 	cmd.Env = append(cmd.Env, "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building tombolo: %w\n%s", err, out)

@@ -50,7 +50,7 @@ func Build(ctx context.Context, dir, commit, cache string) (string, error) {
 	built := filepath.Join(sources, "bin", "tombolo")
 	// Packages that are identical in both versions come from the Go build cache, because -trimpath removes the directory from the cache
 	// key.
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-X main.version=released-"+commit, "-o", built, "./cmd/tombolo")
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X main.version=released-"+commit, "-o", built, "./cmd/tombolo")
 	cmd.Dir = sources
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {

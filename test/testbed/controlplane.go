@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +34,14 @@ const readyTimeout = 60 * time.Second
 // controlPlane are the names of its processes in the order in which they have to be stopped.
 func controlPlane() []string {
 	return []string{"kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd"}
+}
+
+// tuneGC applies Options.SaveCPU to the command of a Go program.
+func (o Options) tuneGC(cmd *exec.Cmd) *exec.Cmd {
+	if o.SaveCPU {
+		cmd.Env = append(cmd.Env, "GOGC=400", "GOMEMLIMIT=2GiB")
+	}
+	return cmd
 }
 
 func (c *Cluster) startControlPlane(ctx context.Context) error {
@@ -63,7 +72,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 	}
 	url = fmt.Sprintf("http://127.0.0.1:%d", clientPort)
 	peerURL := fmt.Sprintf("http://127.0.0.1:%d", peerPort)
-	p, err := c.Run("etcd", c.Command(context.WithoutCancel(ctx), "etcd",
+	p, err := c.Run("etcd", c.opts.tuneGC(c.Command(context.WithoutCancel(ctx), "etcd",
 		"--name=testbed",
 		"--data-dir="+filepath.Join(c.StateDir(), "etcd"),
 		"--listen-client-urls="+url, "--advertise-client-urls="+url,
@@ -72,7 +81,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 		"--unsafe-no-fsync",
 		// Write-heavy tests reach the default quota before compaction.
 		"--quota-backend-bytes=8589934592",
-	))
+	)))
 	if err != nil {
 		return "", err
 	}
@@ -107,7 +116,7 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 		"--proxy-client-cert-file=" + frontProxy.cert, "--proxy-client-key-file=" + frontProxy.key,
 	}
 	flags = slices.Concat(flags, c.FeatureGateFlags(), c.opts.APIServerFlags)
-	p, err := c.Run("kube-apiserver", c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...))
+	p, err := c.Run("kube-apiserver", c.opts.tuneGC(c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...)))
 	if err != nil {
 		return err
 	}
@@ -162,7 +171,7 @@ func (c *Cluster) startManagers() error {
 		}
 		args = append(args, "--kubeconfig="+kubeconfig, "--leader-elect=false", "--secure-port=0")
 		args = append(args, c.FeatureGateFlags()...)
-		if _, err := c.Run(name, c.Command(context.Background(), name, args...)); err != nil {
+		if _, err := c.Run(name, c.opts.tuneGC(c.Command(context.Background(), name, args...))); err != nil {
 			return err
 		}
 	}

@@ -36,6 +36,7 @@ func StartT(t testing.TB, opts Options) *Cluster {
 	if opts.Log == nil {
 		opts.Log = t.Output()
 	}
+	opts.SaveCPU = true
 	c, err := Start(t.Context(), opts)
 	if err != nil {
 		t.Fatal(err)
