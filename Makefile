@@ -18,6 +18,9 @@ ARGS ?=
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
 FUZZ ?= ./...
 FUZZTIME ?= 3000x
+# The code whose coverage guides the fuzzer: by default all of it. In make test, only Tombolo's, so that the dependencies need no third build.
+FUZZ_COVERAGE := -fuzz Fuzz
+test: FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
 # Number of random histories. Their seeds are fixed.
 HISTORIES ?= 3000
 
@@ -128,7 +131,7 @@ fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 	for dir in $$dirs; do \
 		targets="$$(grep -ho '^func Fuzz[A-Za-z0-9_]*' "$$dir"/*_test.go | cut -c6- || true)"; \
 		[[ -n "$$targets" ]] || continue; \
-		go test -c -vet=off -fuzz Fuzz -o "$$work/fuzz.test" "$$dir"; \
+		go test -c -vet=off -ldflags='-s -w' $(FUZZ_COVERAGE) -o "$$work/fuzz.test" "$$dir"; \
 		for target in $$targets; do \
 			echo "$$target in $$dir"; \
 			(cd "$$dir" && "$$work/fuzz.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 10x -test.fuzzcachedir "$$work/cache"); \
@@ -137,8 +140,8 @@ fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 
 .PHONY: e2e e2e-quick
 e2e-quick: SHORT := -short
-# The scenario and chart tests need no testbed, so the targets unit and histories cover them.
-e2e-quick: E2E = $(filter-out %/scenario %/chart,$(shell go list ./test/...))
+# The target unit covers the packages that need no testbed.
+e2e-quick: E2E = $(sort $(dir $(shell grep -rlE '(RequireE2E|StartT)\b' --include='*_test.go' ./test)))
 e2e-quick: ## End-to-end tests except the long ones; needs root
 e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
 e2e e2e-quick:
