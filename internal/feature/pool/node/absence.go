@@ -49,6 +49,9 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		// A period counts only if the host was already absent at its start.
 		wasPresent := present
 		present = a.slot.takeSeen() || a.slot.connected() || result == unreadable
+		if ctx.Err() != nil {
+			return // a stopping pod closes the connection itself, which is no absence of the host
+		}
 		if result == read {
 			a.slot.publishPresence(ctx, presence{claimID: claim.ID, absent: !present})
 		}
