@@ -180,9 +180,11 @@ func TestCallersAndSourcesAreVerified(t *testing.T) {
 			flow, err := client.Open(tunnel.Target{
 				Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: netip.AddrPortFrom(netip.MustParseAddr(tc.source), 1), Destination: netip.MustParseAddrPort("10.251.1.2:80"),
 			})
-			must(t, err)
-			defer flow.Close()
-			data, err := flow.Receive()
+			var data []byte
+			if err == nil { // a rejection can also arrive before Open returns
+				defer flow.Close()
+				data, err = flow.Receive()
+			}
 			if err != nil {
 				data = fmt.Append(nil, err)
 			}
