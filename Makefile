@@ -21,7 +21,7 @@ FUZZTIME ?= 3000x
 # The code whose coverage guides the fuzzer: by default all of it. In make test, only Tombolo's, so that the dependencies need no third build.
 FUZZ_COVERAGE := -fuzz Fuzz
 test: FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
-# Number of random histories. Their seeds are fixed.
+# Number of random histories. Their seeds are fixed, so Go may cache the result.
 HISTORIES ?= 3000
 
 # Targets run serially even with -j, because they compete for CPU and network addresses.
@@ -122,8 +122,9 @@ unit: ## Unit tests with the race detector (PKG=./cri/... ARGS='-run Stop')
 
 .PHONY: histories
 histories: ## Scenario tests at full size, without the race detector (HISTORIES=100000)
-	SCENARIO_RUNS=$(HISTORIES) go test -count=1 -vet=off -timeout 0 $(ARGS) ./test/scenario
+	SCENARIO_RUNS=$(HISTORIES) go test -vet=off -timeout 0 $(ARGS) ./test/scenario
 
+# The binaries stay in bin/fuzz, so that Go links only those that have changed.
 .PHONY: fuzz
 fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 	@work="$$(mktemp -d)"; trap 'rm -rf "$$work"' EXIT; \
@@ -131,10 +132,11 @@ fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 	for dir in $$dirs; do \
 		targets="$$(grep -ho '^func Fuzz[A-Za-z0-9_]*' "$$dir"/*_test.go | cut -c6- || true)"; \
 		[[ -n "$$targets" ]] || continue; \
-		go test -c -vet=off -ldflags='-s -w' $(FUZZ_COVERAGE) -o "$$work/fuzz.test" "$$dir"; \
+		binary="$(CURDIR)/bin/fuzz/$${dir#$(CURDIR)/}.test"; \
+		go test -c -vet=off -ldflags='-s -w' $(FUZZ_COVERAGE) -o "$$binary" "$$dir"; \
 		for target in $$targets; do \
 			echo "$$target in $$dir"; \
-			(cd "$$dir" && "$$work/fuzz.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 10x -test.fuzzcachedir "$$work/cache"); \
+			(cd "$$dir" && "$$binary" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 10x -test.fuzzcachedir "$$work/cache"); \
 		done; \
 	done
 

@@ -88,7 +88,8 @@ func typeAliases(t *testing.T) map[string]string {
 
 func TestProtocol(t *testing.T) {
 	// buf compares module by module. The release may have fewer modules than the current tree, and in other directories.
-	released, current := protoModules(t, releasedTree(t)), protoModules(t, currentTree)
+	old := releasedTree(t)
+	released, current := protoModules(t, old), protoModules(t, currentTree)
 	if len(released) == 0 {
 		t.Fatal("the release has no buf module")
 	}
@@ -97,7 +98,7 @@ func TestProtocol(t *testing.T) {
 			t.Errorf("the released protocol %s is missing", file)
 			continue
 		}
-		mustRun(t, currentTree, "buf", "breaking", current[file], "--against", filepath.Join(releasedTree(t), dir))
+		mustRun(t, currentTree, "buf", "breaking", current[file], "--against", filepath.Join(old, dir))
 	}
 }
 

@@ -179,6 +179,7 @@ func FuzzGRPCResponse(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, answer []byte) {
 		name, port := target(t, answerOnce(t, answer))
-		checkResult(t, host.ProbeRequest{GRPC: &host.GRPCRequest{Host: name, Port: port}, Timeout: 100 * time.Millisecond})
+		// The timeout is short, because the probe redials until then after most inputs.
+		checkResult(t, host.ProbeRequest{GRPC: &host.GRPCRequest{Host: name, Port: port}, Timeout: 5 * time.Millisecond})
 	})
 }
