@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http/httptest"
 	"strings"
@@ -135,7 +136,8 @@ func TestGRPCProbeOfANonGRPCServerTimesOut(t *testing.T) {
 // answerOnce returns the address of a server that sends one response to its first client and closes the connection.
 func answerOnce(t testing.TB, answer []byte) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	// Each port stays in TIME_WAIT, so a long fuzz run would exhaust those of one address.
+	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.%d.1:0", rand.IntN(256)))
 	if err != nil {
 		t.Fatal(err)
 	}
