@@ -43,11 +43,12 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false # the tests run as root, which has its own caches
-      - uses: actions/cache@v4
+      - uses: actions/cache/restore@v4
+        id: parts
         if: ${{ !inputs.debian }}
         with:
           path: ${{ runner.temp }}/tombolo
-          key: parts-${{ inputs.target }}-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**') }}
+          key: parts-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**') }}
           restore-keys: parts-
       - uses: mamba-org/setup-micromamba@v2
         if: ${{ inputs.target == 'drivers' }}
@@ -56,6 +57,11 @@ jobs:
         run: |
           sudo env "PATH=$PATH" "TOMBOLO_CACHE=$RUNNER_TEMP/tombolo" .ci/run "$TARGET" ${VARIABLE:+"$VARIABLE"}
           sudo chown -R "$USER" "$RUNNER_TEMP/tombolo" # the runner saves the cache
+      - uses: actions/cache/save@v4 # only make test builds the parts that most suites need
+        if: ${{ inputs.target == 'test' && steps.parts.outputs.cache-hit != 'true' }}
+        with:
+          path: ${{ runner.temp }}/tombolo
+          key: ${{ steps.parts.outputs.cache-primary-key }}
       - name: Run the suite on Debian
         if: ${{ inputs.debian }}
         # The testbed's overlays cannot have their upper directories on the container's overlay, so /tmp is a volume.
