@@ -91,7 +91,7 @@ demo-down: ## Remove the demo
 
 # Go caches the result of each package, so only the packages that depend on a change are tested again.
 .PHONY: check
-check: lint ## Lint and unit tests, without root or a cluster: at most 3 minutes after a typical change (PKG=./cri/... ARGS='-run Stop')
+check: lint ## Lint and unit tests, without root or a cluster (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) build check
 	$(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off $(ARGS) $(PKG)
 	cd tools && $(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off ./...
