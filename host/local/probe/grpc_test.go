@@ -16,7 +16,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -133,8 +132,9 @@ func TestGRPCProbeOfANonGRPCServerTimesOut(t *testing.T) {
 	}
 }
 
-// answerOnce returns the address of a server that sends one response to its first client and closes the connection.
-func answerOnce(t testing.TB, answer []byte) string {
+// answerOnce returns the address of a server that sends one response to its first client and closes the connection. It calls
+// closed when the client has closed the connection too.
+func answerOnce(t testing.TB, answer []byte, closed func()) string {
 	t.Helper()
 	// Each port stays in TIME_WAIT, so a long fuzz run would exhaust those of one address.
 	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.%d.1:0", rand.IntN(256)))
@@ -151,6 +151,7 @@ func answerOnce(t testing.TB, answer []byte) string {
 		_ = conn.(*net.TCPConn).CloseWrite()
 		_, _ = io.Copy(io.Discard, conn)
 		_ = conn.Close()
+		closed()
 	})
 	t.Cleanup(func() {
 		_ = listener.Close()
@@ -159,18 +160,11 @@ func answerOnce(t testing.TB, answer []byte) string {
 	return listener.Addr().String()
 }
 
-// checkResult runs a probe. It must return a reportable result, or an error that does not count as a probe failure.
-func checkResult(t testing.TB, req host.ProbeRequest) {
+// checkOutput requires output that a pod's status and events can contain.
+func checkOutput(t testing.TB, output string) {
 	t.Helper()
-	result, err := Run(t.Context(), req)
-	if err != nil {
-		result = &host.ProbeResult{Output: err.Error()}
-	}
-	if errdefs.IsInvalidArgument(err) {
-		t.Fatal(err)
-	}
-	if !utf8.ValidString(result.Output) || len(result.Output) > 3*maxOutput {
-		t.Errorf("output of %d bytes: %q", len(result.Output), result.Output)
+	if !utf8.ValidString(output) || len(output) > 3*maxOutput {
+		t.Errorf("output of %d bytes: %q", len(output), output)
 	}
 }
 
@@ -180,8 +174,10 @@ func FuzzGRPCResponse(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, answer []byte) {
-		name, port := target(t, answerOnce(t, answer))
-		// The timeout is short, because the probe redials until then after most inputs.
-		checkResult(t, host.ProbeRequest{GRPC: &host.GRPCRequest{Host: name, Port: port}, Timeout: 5 * time.Millisecond})
+		// The probe is canceled once it has handled the answer, because it would redial until its timeout.
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		name, port := target(t, answerOnce(t, answer, cancel))
+		checkOutput(t, clean(tryGRPC(ctx, &host.GRPCRequest{Host: name, Port: port}, time.Second).Output))
 	})
 }

@@ -265,7 +265,14 @@ func FuzzHTTPResponse(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, answer []byte) {
-		name, port := target(t, answerOnce(t, answer))
-		checkResult(t, host.ProbeRequest{HTTPGet: &host.HTTPRequest{Scheme: "http", Host: name, Port: port}, Timeout: time.Second})
+		name, port := target(t, answerOnce(t, answer, func() {}))
+		result, err := Run(t.Context(), host.ProbeRequest{HTTPGet: &host.HTTPRequest{Scheme: "http", Host: name, Port: port}, Timeout: time.Second})
+		if errdefs.IsInvalidArgument(err) {
+			t.Fatal(err)
+		}
+		if err != nil { // an error does not count as a probe failure, but is reported too
+			result = &host.ProbeResult{Output: err.Error()}
+		}
+		checkOutput(t, result.Output)
 	})
 }
