@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -212,12 +211,8 @@ func (h *Host) StartContainerd(ctx context.Context) error {
 
 // containerd returns the running containerd.
 func (h *Host) containerd() (recorded, bool) {
-	processes := h.cluster.store.get().Processes
-	i := slices.IndexFunc(processes, func(p recorded) bool { return p.Name == h.containerdName() && p.alive() })
-	if i < 0 {
-		return recorded{}, false
-	}
-	return processes[i], true
+	p, err := h.cluster.store.runningProcess(h.containerdName())
+	return p, err == nil
 }
 
 // StopContainerd sends SIGTERM to containerd and waits for it to exit. Containers keep running. It does nothing if containerd is not
