@@ -58,7 +58,7 @@ func (o observedOffline) evaluate() (findings []Finding) {
 		return nil
 	case !o.node.Enabled:
 		return []Finding{warning(checkOffline, "offline operation is off, because the node does not enable it, although the host offers it",
-			"start tombolo node with --offline (chart: nodes[].offline.enabled); without it, the node erases the host's checkpoint")}
+			"start tombolo node with --offline (chart: offline.enabled of the node or pool); without it, the node erases the host's checkpoint")}
 	case o.err != nil:
 		return []Finding{failed(checkOffline, fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
 			"check the log of tombolo host (journalctl -u tombolo-host)")}

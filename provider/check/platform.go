@@ -189,5 +189,5 @@ func (c *observedCluster) evaluateTopology() Finding {
 		return ok(checkTopology, "the Node is in zone "+zone)
 	}
 	return warning(checkTopology, "the Node has no zone label, which disables Topology Aware Routing for the whole cluster while the Node is Ready",
-		"if a Service has the annotation service.kubernetes.io/topology-mode, add "+v1.LabelTopologyZone+" to --node-labels (chart: nodes[].labels); see docs/platforms.md")
+		"if a Service has the annotation service.kubernetes.io/topology-mode, add "+v1.LabelTopologyZone+" to --node-labels (chart: labels of the node or pool); see docs/platforms.md")
 }
