@@ -60,7 +60,8 @@ func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	}
 	_, err = fmt.Fprintf(out, `Published the image %s@%s and its chart. To install it with a pool:
 
-  helm install tombolo %s/tombolo --version %s%s --namespace tombolo --create-namespace --set 'pools[0].name=burst,pools[0].size=5' --wait
+  helm install tombolo %s/tombolo --version %s%s --namespace tombolo --create-namespace --wait \
+    --set 'pools[0].name=burst,pools[0].size=3,gateway.enabled=true'
 `, tag, built.digest, charts, bare(r.Stamp.Version), flags)
 	return err
 }
