@@ -16,9 +16,9 @@ import (
 func TestPoolMovesToAnotherEndpoint(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	const pool, node = "drift", "drift-0"
+	const pool, node = "roam", "roam-0"
 	e := require(t)
-	from := e.ownSite(t, "mooring")
+	from := e.ownSite(t, "cove")
 	p, k := installHelmPool(t, from, pool), on(t, from)
 	newEndpoint := func() *site {
 		port, err := e.cluster.FreePort()
@@ -38,7 +38,7 @@ func TestPoolMovesToAnotherEndpoint(t *testing.T) {
 		})
 	}
 	setEndpoint(p.endpoint)
-	host := p.boot("vm-drift")
+	host := p.boot("vm-roam")
 	must(t, p.join(host))
 	awaitEndpoint(p.endpoint)
 	onHost := &tester{T: t, site: host, namespace: k.namespace}
