@@ -28,8 +28,9 @@ const (
 	frontProxyUser    = "front-proxy-client"
 )
 
-// readyTimeout is how long a component may take to become ready. The API server takes 4 s on an idle machine.
-const readyTimeout = 60 * time.Second
+// readyTimeout is how long a component may take to become ready. The API server takes 4 s on an idle machine, and more than a minute
+// while parallel tests load 2 CPUs.
+const readyTimeout = 3 * time.Minute
 
 // controlPlane are the names of its processes in the order in which they have to be stopped.
 func controlPlane() []string {
