@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -21,6 +23,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/monitoring"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
+
+// strandedAlert is the only rule whose series does not exist in a healthy fleet.
+const strandedAlert = "TomboloAutoscalerMachineStranded"
 
 // TestMonitoring runs the alert rules and the dashboard's queries in a real Prometheus. The fleet has a tls:// node with its host,
 // an ssh:// node and a pool with one claimed slot, one free slot and an autoscaler. Prometheus also scrapes a real kubelet, and the
@@ -53,7 +58,9 @@ func TestMonitoring(t *testing.T) {
 	must(t, err)
 	t.Run("the rules select existing series", func(t *testing.T) {
 		for _, alert := range rules.Alerts() {
-			requireSeries(k.part(t), p, alert.Expr)
+			if alert.Name != strandedAlert {
+				requireSeries(k.part(t), p, alert.Expr)
+			}
 		}
 	})
 	t.Run("each node counts once, and the kubelet does not", func(t *testing.T) {
@@ -78,6 +85,10 @@ func TestMonitoring(t *testing.T) {
 		p.awaitAlert(t, "TomboloLinkDown", "firing", "Node over-tls cannot reach its host.")
 		p.awaitValue(t, panelQuery(t, dashboard, "Links down"), "2")
 		p.awaitValue(t, `count(ALERTS{alertstate="firing"})`, "2")
+	})
+	t.Run("the driver lists a machine that has never connected", func(t *testing.T) {
+		must(t, os.WriteFile(spot.machines, []byte("stray\n"), 0o644))
+		p.awaitAlert(t, strandedAlert, "pending", "Machine stray of pool spot may still be billed")
 	})
 	t.Run("the variables list the nodes and the pool", func(t *testing.T) {
 		for name, want := range map[string][]string{"node": {"over-ssh", "over-tls", "spot-0"}, "pool": {"spot"}} {
@@ -223,9 +234,10 @@ func (p prometheusServer) checkTarget(ctx context.Context, target monitoring.Tar
 
 // watchedPool is a pool with two slots and one host.
 type watchedPool struct {
-	secret  string   // namespace/name
-	metrics []string // --metrics-address by slot, and last that of the autoscaler
-	host    *site
+	secret   string   // namespace/name
+	metrics  []string // --metrics-address by slot, and last that of the autoscaler
+	machines string   // file with the machines that the driver lists
+	host     *site
 }
 
 // startWatchedPool starts the slots' processes and the machine. The host connects to the second slot, which forwards to the first.
@@ -256,9 +268,12 @@ func startWatchedPool(k *tester, name string) *watchedPool {
 	_, err := k.client().CoordinationV1().Leases(k.namespace).Create(k.Context(), lease, metav1.CreateOptions{})
 	must(k.T, err)
 	pool.metrics = append(pool.metrics, freeAddress())
-	// As a driver, true lists no machine.
+	driver := filepath.Join(k.TempDir(), "driver")
+	pool.machines = driver + ".list"
+	must(k.T, os.WriteFile(pool.machines, nil, 0o644))
+	must(k.T, os.WriteFile(driver, []byte("#!/bin/sh\n[ \"$1\" != list ] || cat \"$0.list\"\n"), 0o755))
 	_, err = c.Run(lease.Name, c.Command(context.Background(), k.env.binary, "autoscale", "--kubeconfig", c.Kubeconfig(),
-		"--pool", name, "--pool-secret", pool.secret, "--driver", "true", "--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
+		"--pool", name, "--pool-secret", pool.secret, "--driver", driver, "--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
 		"--endpoint", pool.host.listenAddress(), "--metrics-address", pool.metrics[len(pool.metrics)-1]))
 	must(k.T, err)
 	pool.host.closeAfter(k.T)
