@@ -80,7 +80,7 @@ func TestTaskPages(t *testing.T) {
 	}
 
 	second := &environment{cluster: testbed.StartT(t, testbed.Options{}), binary: e.binary, pki: e.pki}
-	restored := newTaskCluster(g, second, "breakwater", dir)
+	restored := newTaskCluster(g, second, "tasks-worker", dir)
 	restored.endpoint, restored.token = old.endpoint, old.token
 	restored.restore(host, oldPod)
 	named := restored.addNamedNode()
@@ -188,7 +188,7 @@ func (c *taskCluster) move(host, to *site) {
 
 // addNamedNode sets up a host by hand, which the next upgrade adds to the release, so that the uninstall covers both kinds of node.
 func (c *taskCluster) addNamedNode() *site {
-	named := c.env.newSite("slipway")
+	named := c.env.newSite("tasks-named")
 	named.closeAfter(c.T)
 	must(c.T, named.startMachine(c.Context()))
 	secret, link := linkValues(c.T, named)
