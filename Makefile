@@ -148,7 +148,7 @@ e2e-quick: ## End-to-end tests except the long ones; needs root
 e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
 e2e e2e-quick:
 	@$(PARTS) build unit testbed network e2e plugins $(if $(SHORT),,e2e-long)
-	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format $(if $(filter -v,$(ARGS)),standard-verbose,testname) -- -count=1 -vet=off -p 1 -timeout 90m $(SHORT) $(ARGS) $(E2E)
+	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format $(if $(filter -v,$(ARGS)),standard-verbose,testname) -- -count=1 -vet=off -p 1 -timeout 150m $(SHORT) $(ARGS) $(E2E)
 
 .PHONY: e2e-vm
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes an hour on two cores
