@@ -27,10 +27,9 @@ const (
 )
 
 // TestPodNetworkWithHelm installs the chart for a bare, isolated host over each link. The node pod runs on a kubelet node under the
-// restricted Pod Security Standard.
+// restricted Pod Security Standard. The test is not parallel, because its load takes all CPUs.
 func TestPodNetworkWithHelm(t *testing.T) {
 	testbed.Long(t)
-	t.Parallel()
 	worker := startNetwork(t, testbed.Options{})
 	must(t, worker.env.importImage(t, worker.site))
 	for _, link := range []string{"tls", "ssh", "reverse"} {

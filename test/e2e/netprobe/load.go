@@ -122,8 +122,8 @@ func echoByte(conn *net.TCPConn) error {
 
 // resume reads more than the client's own socket buffer holds, which fails if the flow was reset while it was stalled.
 func resume(conn *net.TCPConn) error {
-	if _, err := io.CopyN(io.Discard, conn, 512<<10); err != nil {
-		return fmt.Errorf("resuming a stalled flow: %w", err)
+	if n, err := io.CopyN(io.Discard, conn, 512<<10); err != nil {
+		return fmt.Errorf("resuming a stalled flow, after %d bytes: %w", n, err)
 	}
 	return nil
 }
