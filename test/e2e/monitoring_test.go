@@ -45,6 +45,9 @@ func TestMonitoring(t *testing.T) {
 	p := startPrometheus(t, k.env.cluster, targets, []string{kubeletAPIAddress(k), kubeletAPIAddress(cluster)})
 	p.awaitValue(t, "sum(up)", strconv.Itoa(len(targets)+2))
 
+	// The autoscaler keeps a machine that it did not create until a host has connected to the pool.
+	p.awaitAlert(t, strandedAlert, "pending", "Machine spot-stray of pool spot may still be billed (no_host_connected).")
+
 	// The series of traffic and failures exist only after the first event.
 	spot.join(t)
 	client := k.awaitPodReady(k.create(backendPod(k, "client")))
@@ -85,10 +88,6 @@ func TestMonitoring(t *testing.T) {
 		p.awaitAlert(t, "TomboloLinkDown", "firing", "Node over-tls cannot reach its host.")
 		p.awaitValue(t, panelQuery(t, dashboard, "Links down"), "2")
 		p.awaitValue(t, `count(ALERTS{alertstate="firing"})`, "2")
-	})
-	t.Run("the driver lists a machine that has never connected", func(t *testing.T) {
-		must(t, os.WriteFile(spot.machines, []byte("stray\n"), 0o644))
-		p.awaitAlert(t, strandedAlert, "pending", "Machine stray of pool spot may still be billed")
 	})
 	t.Run("the variables list the nodes and the pool", func(t *testing.T) {
 		for name, want := range map[string][]string{"node": {"over-ssh", "over-tls", "spot-0"}, "pool": {"spot"}} {
@@ -232,12 +231,11 @@ func (p prometheusServer) checkTarget(ctx context.Context, target monitoring.Tar
 	return nil
 }
 
-// watchedPool is a pool with two slots and one host.
+// watchedPool is a pool with two slots and one host. Its driver lists one machine, which never connects.
 type watchedPool struct {
-	secret   string   // namespace/name
-	metrics  []string // --metrics-address by slot, and last that of the autoscaler
-	machines string   // file with the machines that the driver lists
-	host     *site
+	secret  string   // namespace/name
+	metrics []string // --metrics-address by slot, and last that of the autoscaler
+	host    *site
 }
 
 // startWatchedPool starts the slots' processes and the machine. The host connects to the second slot, which forwards to the first.
@@ -269,11 +267,10 @@ func startWatchedPool(k *tester, name string) *watchedPool {
 	must(k.T, err)
 	pool.metrics = append(pool.metrics, freeAddress())
 	driver := filepath.Join(k.TempDir(), "driver")
-	pool.machines = driver + ".list"
-	must(k.T, os.WriteFile(pool.machines, nil, 0o644))
-	must(k.T, os.WriteFile(driver, []byte("#!/bin/sh\n[ \"$1\" != list ] || cat \"$0.list\"\n"), 0o755))
+	must(k.T, os.WriteFile(driver, []byte("#!/bin/sh\n[ \"$1\" != list ] || echo \"$TOMBOLO_POOL-stray\"\n"), 0o755))
 	_, err = c.Run(lease.Name, c.Command(context.Background(), k.env.binary, "autoscale", "--kubeconfig", c.Kubeconfig(),
-		"--pool", name, "--pool-secret", pool.secret, "--driver", driver, "--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
+		"--pool", name, "--pool-secret", pool.secret, "--driver", driver, "--driver-pool", name,
+		"--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
 		"--endpoint", pool.host.listenAddress(), "--metrics-address", pool.metrics[len(pool.metrics)-1]))
 	must(k.T, err)
 	pool.host.closeAfter(k.T)
