@@ -1,6 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
+// Package main is an overlay for cmd/tombolo that makes the binary fail the trial of a host upgrade.
 package main
 
 import (
