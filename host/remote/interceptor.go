@@ -25,6 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
+var errStopping = status.Error(codes.Unavailable, "the host process is stopping")
+
 // interceptor wraps every server call with the version gate, fencing, a deadline, metrics, logging and panic recovery.
 type interceptor struct {
 	logger  *slog.Logger
@@ -36,6 +38,9 @@ type interceptor struct {
 	ownerGate Gate
 	// nodeStreams counts the open streams of nodes, each until it ends or its connection becomes silent.
 	nodeStreams atomic.Int32
+	// stopping is done once the server has called cancelWatches, at the start of its shutdown.
+	stopping      context.Context
+	cancelWatches context.CancelFunc
 }
 
 func (i *interceptor) admit(ctx context.Context, method string) error {
@@ -90,7 +95,17 @@ func (i *interceptor) stream(server any, stream grpc.ServerStream, info *grpc.St
 		ctx, cancel = context.WithTimeout(ctx, limit.Timeout)
 		defer cancel()
 	}
-	return silenced(ctx, handle(server, boundedStream{ServerStream: stream, ctx: ctx}))
+	if limit.Watch {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(i.stopping, cancel)()
+	}
+	err = handle(server, boundedStream{ServerStream: stream, ctx: ctx})
+	if limit.Watch && i.stopping.Err() != nil {
+		return errStopping
+	}
+	return silenced(ctx, err)
 }
 
 // describe returns the caller of an admitted call.

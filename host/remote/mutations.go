@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -121,7 +120,7 @@ func (m *mutations) begin(caller context.Context, key string, call func(context.
 	}
 	running := &mutation{done: make(chan struct{}), cancel: func() {}}
 	if m.stopped {
-		running.err = status.Error(codes.Unavailable, "the host process is stopping")
+		running.err = errStopping
 		close(running.done)
 		return running
 	}

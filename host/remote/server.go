@@ -134,6 +134,7 @@ func NewServer(o ServerOptions) *Server {
 		gate:  &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)},
 		fence: fencing.New(cmp.Or(o.OwnerFile, o.LeaderFile), o.Clock, o.Logger),
 	}
+	common.stopping, common.cancelWatches = context.WithCancel(context.Background())
 	guard := enforce.Guard{
 		Policy:  o.Policy,
 		Pins:    o.Pins,
@@ -217,8 +218,10 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	return err
 }
 
-// stop shuts the server down gracefully, or forcibly after stopTimeout.
+// stop shuts the server down gracefully, or forcibly after stopTimeout. It cancels the watches first: they would use up the grace
+// period in every restart, during which pods have no connection to the cluster.
 func (s *Server) stop() {
+	s.calls.cancelWatches()
 	force, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	stopForcing := context.AfterFunc(force, func() {

@@ -13,6 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll/pollpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
 )
 
 // Timeouts of HostService calls, applied by both client and server.
@@ -67,12 +69,18 @@ func unaryDeadline(method string, req any) time.Duration {
 // Logs and Dial survive silence, because they carry the data of pods and users, for whom a delay is better than an error. Other calls
 // fail once the connection is silent, because their callers must notice an outage: they stop counting grace periods, and retry.
 func streamLimit(method string) calllimit.Limit {
+	switch method {
+	case hostpb.HostService_ReadLog_FullMethodName, hostpb.HostService_Dial_FullMethodName:
+		return calllimit.Limit{SurvivesSilence: true}
+	case hostpb.HostService_WatchPods_FullMethodName, runtimeapi.RuntimeService_GetContainerEvents_FullMethodName,
+		pollpb.PollService_Poll_FullMethodName, proberepeatpb.ProbeRepeatService_Repeat_FullMethodName:
+		return calllimit.Limit{Watch: true}
+	}
 	service, _ := splitMethod(method)
-	isCRI := service == runtimeapi.RuntimeService_ServiceDesc.ServiceName || service == runtimeapi.ImageService_ServiceDesc.ServiceName
-	if isCRI && method != runtimeapi.RuntimeService_GetContainerEvents_FullMethodName {
+	if service == runtimeapi.RuntimeService_ServiceDesc.ServiceName || service == runtimeapi.ImageService_ServiceDesc.ServiceName {
 		return calllimit.Limit{Timeout: cri.DefaultTimeout}
 	}
-	return calllimit.Limit{SurvivesSilence: method == hostpb.HostService_ReadLog_FullMethodName || method == hostpb.HostService_Dial_FullMethodName}
+	return calllimit.Limit{}
 }
 
 // declaredLimit returns the limit that a service's implementation declares for a method, or fallback.

@@ -12,7 +12,9 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/grpc"
 	"k8s.io/apimachinery/pkg/types"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
 )
@@ -58,6 +60,36 @@ func endlessWatch(ended chan<- struct{}) *fakeHost {
 		<-ctx.Done()
 		return ctx.Err()
 	}}
+}
+
+func TestServerShutdownCancelsWatchesAndCompletesOtherCalls(t *testing.T) {
+	begun, watchEnded := make(chan struct{}, 2), make(chan struct{}, 1)
+	// The runtime responds only after the watch has ended, which is too late if the watch lasts for the grace period.
+	runtime := startBackend(t, &backend{answer: func(_ string, stream grpc.ServerStream) error {
+		begun <- struct{}{}
+		<-watchEnded
+		return stream.SendMsg(&runtimeapi.ExecSyncResponse{})
+	}})
+	l := connect(t, endlessWatch(watchEnded), runtime)
+	watched, executed := make(chan error, 1), make(chan error, 1)
+	go func() {
+		watched <- l.client.WatchPods(t.Context(), host.WatchRequest{}, func(host.PodsChanged) error {
+			begun <- struct{}{}
+			return nil
+		})
+	}()
+	go func() {
+		executed <- second(runtimeapi.NewRuntimeServiceClient(l.conn).ExecSync(t.Context(), &runtimeapi.ExecSyncRequest{}))
+	}()
+	<-begun
+	<-begun
+	l.stop()
+	if err := <-watched; !errdefs.IsUnavailable(err) {
+		t.Errorf("the watch returned %v", err)
+	}
+	if err := <-executed; err != nil {
+		t.Errorf("the call returned %v", err)
+	}
 }
 
 func TestWatchTerminatesOnBothSides(t *testing.T) {

@@ -15,6 +15,8 @@ type Limit struct {
 	Timeout time.Duration
 	// SurvivesSilence makes a stream last as long as its connection, without a Timeout. The client must pass SurviveSilence.
 	SurvivesSilence bool
+	// Watch marks a stream that never completes by itself. A server that shuts down cancels it, and waits only for the other calls.
+	Watch bool
 }
 
 // Limits holds a service's limits by full method name.

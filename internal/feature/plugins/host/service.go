@@ -133,7 +133,10 @@ func (s service) NotifyRegistration(ctx context.Context, r *pluginspb.NotifyRegi
 
 // CallLimits implements calllimit.Declarer. CallPlugin has no timeout, because it may wait for another call, and each has its own.
 func (service) CallLimits() calllimit.Limits {
-	return calllimit.Limits{pluginspb.PluginService_CallPlugin_FullMethodName: {}}
+	return calllimit.Limits{
+		pluginspb.PluginService_CallPlugin_FullMethodName:   {},
+		pluginspb.PluginService_WatchPlugins_FullMethodName: {Watch: true},
+	}
 }
 
 func (s service) CallPlugin(ctx context.Context, r *pluginspb.CallPluginRequest) (*pluginspb.CallPluginResponse, error) {

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -23,6 +24,11 @@ func (i *Inhibitor) Register(server grpc.ServiceRegistrar) {
 type service struct {
 	shutdownpb.UnimplementedShutdownServiceServer
 	inhibitor *Inhibitor
+}
+
+// CallLimits implements calllimit.Declarer.
+func (*service) CallLimits() calllimit.Limits {
+	return calllimit.Limits{shutdownpb.ShutdownService_Inhibit_FullMethodName: {Watch: true}}
 }
 
 func (s *service) Inhibit(req *shutdownpb.InhibitRequest, stream grpc.ServerStreamingServer[shutdownpb.InhibitResponse]) error {
