@@ -151,9 +151,9 @@ e2e e2e-quick:
 	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format $(if $(filter -v,$(ARGS)),standard-verbose,testname) -- -count=1 -vet=off -p 1 -timeout 150m $(SHORT) $(ARGS) $(E2E)
 
 .PHONY: e2e-vm
-e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes 60 to 90 minutes on two cores
+e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes one to two hours on two cores
 	@$(PARTS) build unit testbed network vm
-	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 120m $(ARGS) ./test/vm
+	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 180m $(ARGS) ./test/vm
 
 .PHONY: soak
 soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
