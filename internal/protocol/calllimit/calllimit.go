@@ -13,7 +13,7 @@ import (
 type Limit struct {
 	// Timeout caps the caller's deadline. Zero means no cap.
 	Timeout time.Duration
-	// SurvivesSilence makes a stream last as long as its connection, without a Timeout. The client must pass SurviveSilence.
+	// SurvivesSilence makes a stream last as long as its connection, and overrides Timeout and Watch. The client must pass SurviveSilence.
 	SurvivesSilence bool
 	// Watch marks a stream that never completes by itself. A server that shuts down cancels it, and waits only for the other calls.
 	Watch bool
