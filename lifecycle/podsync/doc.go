@@ -37,6 +37,8 @@
 //     restart. The pod spec requires the hook.
 //   - Tombolo recovers the allocated and actuated resources of a resized container from allocatedResources and resources in the status,
 //     because the node process stores no pod state. The kubelet checkpoints them in files.
+//   - When an optional fileKeyRef names a missing file, the kubelet reports CreateContainerConfigError. Tombolo omits the variable, as the
+//     API documents.
 //
 // # Concurrency
 //

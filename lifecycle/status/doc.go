@@ -27,6 +27,8 @@
 //     more readable.
 //   - The kubelet reads every pod's status.resources from the cgroup. Tombolo reports the applied values, and only for pods with
 //     spec.resources, because the field otherwise repeats the containers' values.
+//   - Tombolo reports exit code 137 for a run-to-completion container that is stopped early and exits with 0, unless the node process
+//     restarts while that container is stopping.
 //
 // # Retries
 //

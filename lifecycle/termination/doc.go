@@ -33,6 +33,8 @@
 //     first run, and reruns it once only if that process is gone. Parallel runs could corrupt data.
 //   - When "tombolo host" restarts during an exec or sleep hook, the hook continues and the node waits for it. A restarted kubelet loses
 //     the hook, and reruns preStop.
+//   - When the node process restarts during the preStop hook for a failed liveness probe, and the container has recovered by then, the
+//     container keeps running and gets no second preStop hook. A hook runs once per container.
 //
 // # Concurrency
 //

@@ -32,6 +32,8 @@
 //     that one only if no other pod uses the directory. The access mode protects the data.
 //   - When the mount options of a local volume exceed the host's, such as rw on a read-only filesystem, the kubelet passes them to mount.
 //     Tombolo keeps the restrictions that the host's owner set.
+//   - When a huge pages emptyDir has a sizeLimit, the kubelet evicts the pod that exceeds it. Tombolo sets the filesystem size to the
+//     limit, which the kernel enforces immediately.
 //
 // # Concurrency
 //
