@@ -3,6 +3,8 @@
 
 package docs
 
+import "github.com/tombolo-dev/tombolo/internal/version"
+
 // Key names a block of commands by its document and its first line.
 type Key struct{ File, First string }
 
@@ -59,14 +61,14 @@ func Run() map[Key]string {
 		{uninstall, "kubectl delete namespace tombolo"}:                                                      taskPages,
 		{uninstall, "tombolo host reset --force"}:                                                            taskPages,
 
-		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=0.1.0`}:                         tutorialVM,
-		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version 0.1.0 \`}: tutorialVM,
-		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                  tutorialVM,
-		{tutorial, `kubectl tombolo token create`}:                                                          tutorialVM,
-		{tutorial, `kubectl create namespace tutorial`}:                                                     tutorialVM,
-		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                tutorialVM,
-		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                  tutorialVM,
-		{tutorial, `kubectl delete namespace tutorial`}:                                                     tutorialVM,
+		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}:                              tutorialVM,
+		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version ` + version.Number() + ` \`}: tutorialVM,
+		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                                     tutorialVM,
+		{tutorial, `kubectl tombolo token create`}:                                                                             tutorialVM,
+		{tutorial, `kubectl create namespace tutorial`}:                                                                        tutorialVM,
+		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                                   tutorialVM,
+		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                                     tutorialVM,
+		{tutorial, `kubectl delete namespace tutorial`}:                                                                        tutorialVM,
 
 		{manualGuide, "make build"}: firstHour,
 		{manualGuide, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
@@ -138,8 +140,8 @@ func NotRun() map[Key]string {
 		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
-		{readme, "make publish REGISTRY=registry.example.com/team VERSION=0.1.0"}:            "the tutorial has the same commands",
-		{readme, "make check   # the linters and the unit tests, without root or a cluster"}: makeTargets,
+		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "the tutorial has the same commands",
+		{readme, "make check   # the linters and the unit tests, without root or a cluster"}:    makeTargets,
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
 

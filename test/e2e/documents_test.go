@@ -14,6 +14,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/test/docs"
 )
 
@@ -235,7 +236,7 @@ func withHelmOverSSH(g *guide) {
 	g.carry(g.workstation, filepath.Join(keys, "tombolo-ssh"), filepath.Join(keys, "known_hosts"))
 	g.values("")
 	install := g.replaced(g.block(sshGuide, "kubectl create namespace"),
-		"oci://registry.example.com/team/charts/tombolo --version 0.1.0", "charts/tombolo --values nodes.yaml")
+		"oci://registry.example.com/team/charts/tombolo --version "+version.Number(), "charts/tombolo --values nodes.yaml")
 	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
 	g.run(g.workstation, "helm uninstall shore --namespace tombolo")
 }
