@@ -33,7 +33,7 @@ stays pending.
 
 The Helm chart runs this command if identity.approver.enabled is set. Run it under a service account of its own and never on a
 Tombolo node: its permission covers every CSR of the signer.`,
-		Example: `  tombolo approver --namespace tombolo --nodes edge-1=shore-tombolo-edge-1,edge-2=shore-tombolo-edge-2`,
+		Example: `  tombolo approver --namespace tombolo --nodes edge-1=tombolo-edge-1,edge-2=tombolo-edge-2`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.validate(); err != nil {

@@ -45,7 +45,7 @@ for --idle-time. The driver is an executable with the verbs create, delete and l
 token in its user data. Hosts that joined in another way are left alone, and do not count toward --min and --max.
 
 The Helm chart runs this command for each pool that sets autoscale. One process per pool acts at a time. Stopping it deletes no machine.`,
-		Example: `  tombolo autoscale --pool burst --pool-secret tombolo/shore-tombolo-burst --driver ./aws.sh --max 10 --machine-resources cpu=4,memory=15Gi`,
+		Example: `  tombolo autoscale --pool burst --pool-secret tombolo/tombolo-burst --driver ./aws.sh --max 10 --machine-resources cpu=4,memory=15Gi`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.validate(cmd.Flags().Changed("max")); err != nil {

@@ -26,7 +26,7 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 		Use:     "prepare-uninstall",
 		Short:   "Have the autoscalers delete their idle machines, and fail if any machine remains",
 		Long:    `The chart runs this command before helm uninstall. It drains no busy machine. After a failure, the pools scale as before.`,
-		Example: `  tombolo autoscale prepare-uninstall --pool-secret tombolo/shore-tombolo-burst`,
+		Example: `  tombolo autoscale prepare-uninstall --pool-secret tombolo/tombolo-burst`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			problems := slices.Concat(

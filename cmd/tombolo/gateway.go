@@ -37,7 +37,7 @@ Tombolo node that runs its destination. Run it on every ordinary node, on the ho
 NET_BIND_SERVICE and SYS_ADMIN. It drops SYS_ADMIN once the namespace exists, and removes its route when it exits.
 
 The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
-		Example: `  tombolo gateway --service-account tombolo/shore-tombolo--gateway`,
+		Example: `  tombolo gateway --service-account tombolo/tombolo--gateway`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			pool, account, err := o.validate()

@@ -82,8 +82,8 @@ of a node or a pool, these flags are already set.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470
 
   # in a cluster
-  kubectl -n tombolo exec deployment/shore-tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470
-  kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --endpoint pool.example.com:8470`,
+  kubectl -n tombolo exec deployment/tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470
+  kubectl -n tombolo exec statefulset/tombolo-burst -- tombolo token create --endpoint pool.example.com:8470`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -103,7 +103,7 @@ For a pool, --output shell prints one line that downloads tombolo from the pool 
 only curl and systemd. --output cloud-init prints user data that runs this line. Flags after -- are passed to the installation.
 Without --endpoint, both formats use the address that the pool's Service states.`,
 		Example: `  tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470 --validity 10m
-  tombolo token create --pool-secret tombolo/shore-tombolo-burst --kubeconfig admin.kubeconfig --validity 720h
+  tombolo token create --pool-secret tombolo/tombolo-burst --kubeconfig admin.kubeconfig --validity 720h
 
   # in a pool's pod
   tombolo token create --output shell

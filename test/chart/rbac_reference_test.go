@@ -25,7 +25,7 @@ const rbacIntroduction = `# RBAC reference
 This page lists every permission that the chart grants, under the values that cause it. With ` + "`rbac.create: false`" + `, grant them yourself.
 A node also has what the Node authorizer grants to its user, ` + "`system:node:<name>`" + `.
 
-The names are those of the release ` + "`shore` in the namespace `tombolo`, with the node `edge-1` and the pool `burst`" + ` of two slots.
+The names are those of the Helm release ` + "`tombolo` in the namespace `tombolo`, with the node `edge-1` and the pool `burst`" + ` of two slots.
 A subject without a colon is a ServiceAccount in the release's namespace. A rule without names covers all objects of its resource.
 `
 
@@ -163,7 +163,9 @@ func TestRBACReferenceIsCurrent(t *testing.T) {
 	rendered := map[string]string{"": ""} // by the settings
 	render := func(set string) []grant {
 		if _, ok := rendered[set]; !ok {
-			rendered[set] = template(t, release("least-rights", set))
+			r := release("least-rights", set)
+			r.Name = "tombolo" // as in the rest of the manual
+			rendered[set] = template(t, r)
 		}
 		return grantsIn(t, rendered[set])
 	}

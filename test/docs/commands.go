@@ -43,23 +43,23 @@ func Run() map[Key]string {
 	return map[Key]string{
 		{readme, "make demo"}: demo,
 
-		{gitOps, "helm install shore charts/tombolo --namespace tombolo --values pool.yaml --dry-run=client | sed -n '/^NOTES:/,$p'"}: taskPages,
-		{gitOps, `helm template shore charts/tombolo --namespace tombolo --values pool.yaml --no-hooks \`}:                            taskPages,
+		{gitOps, "helm install tombolo charts/tombolo --namespace tombolo --values pool.yaml --dry-run=client | sed -n '/^NOTES:/,$p'"}: taskPages,
+		{gitOps, `helm template tombolo charts/tombolo --namespace tombolo --values pool.yaml --no-hooks \`}:                            taskPages,
 		{gitOps, "kubectl create namespace tombolo"}:                   taskPages,
 		{gitOps, "kubectl diff --server-side --filename tombolo.yaml"}: taskPages,
 
 		{backup, "umask 077"}: taskPages,
 		{backup, "kubectl -n tombolo scale statefulset,deployment -l tombolo.dev/pool=burst --replicas 0"}: taskPages,
 		{backup, "kubectl create namespace tombolo"}:                                                       taskPages,
-		{backup, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token list"}:          taskPages,
-		{backup, "helm upgrade shore charts/tombolo --namespace tombolo --values pool.yaml --wait"}:        taskPages,
+		{backup, "kubectl tombolo token list"}:                                                             taskPages,
+		{backup, "helm upgrade tombolo charts/tombolo --namespace tombolo --values pool.yaml --wait"}:      taskPages,
 
-		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}:  taskPages,
-		{uninstall, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --all"}: taskPages,
-		{uninstall, "helm uninstall shore --namespace tombolo"}:                                              taskPages,
-		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                                taskPages,
-		{uninstall, "kubectl delete namespace tombolo"}:                                                      taskPages,
-		{uninstall, "tombolo host reset --force"}:                                                            taskPages,
+		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}: taskPages,
+		{uninstall, "kubectl tombolo token revoke --all --namespace tombolo --pool burst"}:                  taskPages,
+		{uninstall, "helm uninstall tombolo --namespace tombolo"}:                                           taskPages,
+		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                               taskPages,
+		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
+		{uninstall, "tombolo host reset --force"}:                                                           taskPages,
 
 		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}:                              tutorialVM,
 		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version ` + version.Number() + ` \`}: tutorialVM,
@@ -97,12 +97,12 @@ func Run() map[Key]string {
 		{ssh, "echo 'edge ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/tombolo"}:                                         firstHour,
 		{ssh, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host ssh://root@192.0.2.10 \`}: firstHour,
 
-		{helmGuide, "tombolo pki init"}:                                                                                               firstHour,
-		{helmGuide, "kubectl create namespace tombolo"}:                                                                               firstHour,
-		{helmGuide, "helm install shore charts/tombolo --namespace tombolo --values nodes.yaml --wait"}:                               firstHour,
-		{helmGuide, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}:                                                firstHour,
-		{chartGuide, "helm install shore charts/tombolo --namespace tombolo --create-namespace --values nodes.yaml"}:                  firstHour,
-		{reverse, "kubectl -n tombolo exec deployment/shore-tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470"}: firstHour,
+		{helmGuide, "tombolo pki init"}:                 firstHour,
+		{helmGuide, "kubectl create namespace tombolo"}: firstHour,
+		{helmGuide, "helm install tombolo charts/tombolo --namespace tombolo --values nodes.yaml --wait"}:                       firstHour,
+		{helmGuide, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}:                                          firstHour,
+		{chartGuide, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values nodes.yaml"}:          firstHour,
+		{reverse, "kubectl -n tombolo exec deployment/tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470"}: firstHour,
 	}
 }
 
@@ -145,23 +145,23 @@ func NotRun() map[Key]string {
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
 
-		{"docs/burst.md", `   kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
+		{"docs/burst.md", `   kubectl tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
 
-		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap shore-tombolo-burst-autoscaler"}:             "it needs a cloud image and KVM",
+		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap tombolo-burst-autoscaler"}:                   "it needs a cloud image and KVM",
 		{"deploy/drivers/README.md", "EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh"}: "it needs EC2; make drivers runs the check against moto",
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
-		{pools, "helm install shore charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}:             poolSteps,
-		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token create --output shell --validity 720h"}: "it needs a load balancer; TestJoinLineDownloadsFromThePool runs it with its own address",
-		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                            poolSteps,
-		{pools, "kubectl -n tombolo exec statefulset/shore-tombolo-burst -- tombolo token revoke --absent"}:                       "TestPoolKeepsDataWithoutARelease runs it for its own release",
-		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                                "it needs systemd: make e2e-vm",
-		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                              "it needs systemd: make e2e-vm",
+		{pools, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}: poolSteps,
+		{pools, "kubectl tombolo token create --validity 720h"}:                                                         "it needs a load balancer; TestKubectlPlugin runs it with its own address",
+		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                  poolSteps,
+		{pools, "kubectl tombolo token revoke --absent"}:                                                                "it needs absent hosts; TestPoolKeepsDataWithoutARelease runs tombolo token revoke --absent",
+		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                      "it needs systemd: make e2e-vm",
+		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                    "it needs systemd: make e2e-vm",
 
-		{burstGuide, "kubectl create namespace tombolo"}:                                                               "it needs AWS credentials",
-		{burstGuide, `helm install shore charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
-		{burstGuide, "kubectl -n tombolo events --for configmap/shore-tombolo-burst-autoscaler"}:                       "TestAutoscaleWithHelm runs it with its own names",
+		{burstGuide, "kubectl create namespace tombolo"}:                                                                 "it needs AWS credentials",
+		{burstGuide, `helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
+		{burstGuide, "kubectl -n tombolo events --for configmap/tombolo-burst-autoscaler"}:                               "TestAutoscaleWithHelm runs it with its own names",
 
 		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
 		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",

@@ -167,7 +167,7 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return values, err
 		}
-		r := chart.Release{Chart: filepath.Join(repository, "charts/tombolo"), Name: "shore", Namespace: "tombolo", Values: []string{file}}
+		r := chart.Release{Chart: filepath.Join(repository, "charts/tombolo"), Name: "tombolo", Namespace: "tombolo", Values: []string{file}}
 		if strings.HasPrefix(text, "# burst.yaml\n") { // its command passes the script with --set-file
 			r.Set = []string{"pools[0].autoscale.driver.script=#!/bin/sh"}
 		}

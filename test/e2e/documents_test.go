@@ -211,7 +211,7 @@ func withHelm(g *guide) {
 	host := g.start(g.edge, "tombolo-host", g.unitCommand())
 	g.run(g.workstation, g.block(helmGuide, "kubectl create namespace tombolo"))
 	g.values(g.setting(helmGuide, "# nodes.yaml"))
-	g.requireOutputInOrder(g.run(g.workstation, g.block(helmGuide, "helm install shore")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
+	g.requireOutputInOrder(g.run(g.workstation, g.block(helmGuide, "helm install tombolo")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
 	g.run(g.workstation, g.block(helmGuide, "kubectl drain edge-1"))
 	if left := g.run(g.workstation, "kubectl -n tombolo get pods -o name -l "+processes+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
 		g.Fatalf("the Node was deleted before its process was gone; there is %s", left)
@@ -221,9 +221,9 @@ func withHelm(g *guide) {
 
 	// The document assumes a volume provisioner. The testbed has no route from the machine to a Service, so the join is tested above.
 	g.values(g.replaced(g.setting(reverseGuide, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
-	g.requireOutputInOrder(g.run(g.workstation, g.block(chartGuide, "helm install shore")), "STATUS: deployed")
+	g.requireOutputInOrder(g.run(g.workstation, g.block(chartGuide, "helm install tombolo")), "STATUS: deployed")
 	g.requireOutputInOrder(g.retried(g.workstation, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+workstationName+":8470")
-	g.run(g.workstation, "helm uninstall shore --namespace tombolo\nkubectl delete namespace tombolo")
+	g.run(g.workstation, "helm uninstall tombolo --namespace tombolo\nkubectl delete namespace tombolo")
 	withHelmOverSSH(g)
 }
 
@@ -238,7 +238,7 @@ func withHelmOverSSH(g *guide) {
 	install := g.replaced(g.block(sshGuide, "kubectl create namespace"),
 		"oci://registry.example.com/team/charts/tombolo --version "+version.Number(), "charts/tombolo --values nodes.yaml")
 	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
-	g.run(g.workstation, "helm uninstall shore --namespace tombolo")
+	g.run(g.workstation, "helm uninstall tombolo --namespace tombolo")
 }
 
 // linkCharts makes charts/ available in the working directory, as in a checkout.

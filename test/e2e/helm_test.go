@@ -293,7 +293,7 @@ func (r *release) balance(to *site) (stop func()) {
 		connections.Wait()
 	})
 	r.Cleanup(stop)
-	service := fmt.Sprintf("%s-tombolo-%s-link", r.Name, to.name)
+	service := fmt.Sprintf("%s-%s-link", r.fullname(), to.name)
 	connections.Go(func() {
 		for {
 			in, err := listener.Accept()
@@ -352,6 +352,14 @@ func (r *release) nothingLeft() error {
 		return fmt.Errorf("there are %q, %w", left, err)
 	}
 	return nil
+}
+
+// fullname is the prefix of the release's object names. The chart omits its own name if the release's name contains it.
+func (r *release) fullname() string {
+	if strings.Contains(r.Name, "tombolo") {
+		return r.Name
+	}
+	return r.Name + "-tombolo"
 }
 
 func (r *release) part(t *testing.T) *release { return &release{T: t, Release: r.Release, env: r.env} }

@@ -57,6 +57,7 @@ func TestTaskPages(t *testing.T) {
 	charts, err := filepath.Abs(filepath.Join(repository, "charts"))
 	must(t, err)
 	must(t, os.Symlink(charts, filepath.Join(dir, "charts")))
+	must(t, os.Symlink(buildPlugin(t, e.cluster), filepath.Join(dir, "bin")))
 
 	old := newTaskCluster(g, e, "causeway", dir)
 	t.Cleanup(func() { // other tests share this cluster
@@ -97,13 +98,13 @@ func newTaskCluster(g *guide, e *environment, worker, dir string) *taskCluster {
 	g.Helper()
 	from := e.ownSite(g.T, worker)
 	must(g.T, e.importImage(g.T, from))
-	r := &release{T: g.T, env: e, Release: chart.Release{Name: "shore", Namespace: "tombolo"}}
+	r := &release{T: g.T, env: e, Release: chart.Release{Name: "tombolo", Namespace: "tombolo"}}
 	g.Cleanup(func() {
 		if g.Failed() {
 			r.report(from)
 		}
 	})
-	return &taskCluster{helmPool: &helmPool{release: r, object: "shore-tombolo-" + taskPool}, guide: g, worker: on(g.T, from), dir: dir}
+	return &taskCluster{helmPool: &helmPool{release: r, object: r.fullname() + "-" + taskPool}, guide: g, worker: on(g.T, from), dir: dir}
 }
 
 // newTaskEndpoint returns an address that the hosts of e reach.
@@ -120,10 +121,10 @@ func (c *taskCluster) follow(page, begin string) string {
 	return c.shell(c.guide.block(page, begin))
 }
 
-// shell runs commands in the reader's directory, as the cluster's administrator.
+// shell runs commands in the reader's directory, as the cluster's administrator and with the kubectl plugin.
 func (c *taskCluster) shell(block string) string {
 	c.Helper()
-	cmd := c.env.cluster.Command(c.Context(), "bash", "-euo", "pipefail", "-c", block)
+	cmd := c.env.cluster.Command(c.Context(), "bash", "-euo", "pipefail", "-c", `PATH="$HOME/bin:$PATH"`+"\n"+block)
 	cmd.Dir = c.dir
 	cmd.Env = append(cmd.Env, "HOME="+c.dir, "KUBECONFIG="+c.env.cluster.Kubeconfig())
 	return c.guide.finish(cmd, block)
@@ -168,7 +169,7 @@ func (c *taskCluster) restore(host *site, oldPod *v1.Pod) {
 	})
 	token, _, err := join.ParseInvitation(c.token)
 	must(c.T, err)
-	c.guide.requireOutputInOrder(c.follow(backupPage, "kubectl -n tombolo exec"), token.ID, "1 of 1 slots", " Ready ")
+	c.guide.requireOutputInOrder(c.follow(backupPage, "kubectl tombolo token list"), token.ID, "1 of 1 slots", " Ready ")
 }
 
 // move requires that the host keeps its container, and serves its node without the old endpoint.
@@ -201,7 +202,7 @@ func (c *taskCluster) addNamedNode() *site {
 func (c *taskCluster) uninstall(hosts ...*site) {
 	// The test's pods have no controller, for which the page adds --force.
 	c.shell(c.guide.replaced(c.guide.block(uninstallPage, "kubectl drain"), "kubectl drain", "kubectl drain --force"))
-	c.follow(uninstallPage, "kubectl -n tombolo exec")
+	c.follow(uninstallPage, "kubectl tombolo token revoke")
 	c.follow(uninstallPage, "helm uninstall")
 	c.follow(uninstallPage, "kubectl delete namespace")
 	eventually(c.T, usual, "a cluster without the release's objects", c.nothingLeft)
