@@ -32,7 +32,7 @@
 //   - network-lists.json has the headless endpoints' addresses and the Services' names. Without it or with another version, the offline
 //     engine runs without these lists.
 //
-// After 0.3, which ignores both:
+// Since 0.4 (release 0.3 ignores both):
 //
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
 //     starts. Release 0.3 also ignores the ALPN entry tombolo-machine/1/... that carries them.

@@ -22,6 +22,14 @@
 // Each pool has its own process. After each step, it publishes an offer: the pods for which a machine boots, and those that it declines.
 // A pool starts a machine for a pod only if every preferred pool has declined the pod or has stopped working, and no pool boots one for it.
 //
+// # Restored clusters and incomplete lists
+//
+// A restored copy of the cluster lists the same machines as the original. Until a host connects to its pool, a process therefore deletes
+// only machines that have never been Ready, and that it has started or that were created shortly before it became the leader: within
+// JoinTimeout or 15 minutes, whichever is longer.
+//
+// Once the driver has omitted a connected machine for 2 minutes, each list counts as an error until it shows that machine.
+//
 // # Permissions
 //
 // SECRET is the name of the pool's Secret. The chart creates the ConfigMap without data and the Lease without a holder.
@@ -68,7 +76,7 @@
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's
-//     Secret. After 0.3, aws.sh uses the EC2 tag keys tombolo-pool and tombolo-machine, and also finds those of 0.3.
+//     Secret. Since 0.4, aws.sh uses the EC2 tag keys tombolo-pool and tombolo-machine, and also finds those of 0.3.
 //   - The Node annotation tombolo.dev/autoscaler-cordon marks a cordon that the autoscaler set, and the taint
 //     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts.
 //

@@ -17,7 +17,7 @@
 // # Stored formats
 //
 // Join lines outlive upgrades in user data, so these are stored formats since release 0.3: the paths join.sh, SHA256SUMS and tombolo-HASH,
-// and the pinned key, which is an HKDF of the CA key with a versioned label. The header Tombolo-Download, added after 0.3, has a digest of
+// and the pinned key, which is an HKDF of the CA key with a versioned label. The header Tombolo-Download, added in 0.4, has a digest of
 // the token with such a label.
 //
 // # Concurrency

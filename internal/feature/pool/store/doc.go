@@ -22,7 +22,7 @@
 //     the machine's name. A pod of 0.2, or one that reads another version, rejects such a token. The claim repeats the labels and the name,
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
 //     keys that a token may not set.
-//   - After 0.3: deleted-ID, with a deleted token's expiry, and the chart's annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled
+//   - Since 0.4: deleted-ID, with a deleted token's expiry, and the chart's annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled
 //     and tombolo.dev/release. The last names the release that may adopt a created Lease, and is also on the chart's ConfigMaps.
 //
 // A slot's Lease has these annotations below tombolo.dev/. Release 0.3 keeps but ignores the later ones.
@@ -30,7 +30,7 @@
 //   - Since 0.2: pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
 //     released.
 //   - Since 0.3: pool-absent (a claim's ID) and pool-recorder (an address).
-//   - After 0.3: pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
+//   - Since 0.4: pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
 //
 // # Concurrency

@@ -32,6 +32,6 @@
 //     fails.
 //   - .tombolo.upgrade, beside the binary, has the candidate (tombolo), the replaced binary (previous) and the last failure (failure.json).
 //     A record of another version is ignored.
-//   - After release 0.3, which ignores both, it also has a new binary's crashes (probation.json) and an interrupted upload
-//     (partial-SHA256). A record of another version reverts nothing.
+//   - Since release 0.4, it also has a new binary's crashes (probation.json) and an interrupted upload
+//     (partial-SHA256). Release 0.3 ignores both. A record of another version reverts nothing.
 package host

@@ -25,6 +25,6 @@
 // # Stored formats
 //
 // The Lease's annotation tombolo.dev/host-upgrades has each node's turn or failure, in JSON with version "1". With another version, no
-// upgrade starts. The phases soaking, healthy and unhealthy and the field until were added after release 0.3. So was the ConfigMap with the
+// upgrade starts. The phases soaking, healthy and unhealthy and the field until were added in release 0.4. So was the ConfigMap with the
 // Lease's name, whose annotations for the limit and the soak time apply instead of the Lease's if the node can get it.
 package node
