@@ -23,39 +23,15 @@ var (
 	qualifiedName = regexp.MustCompile(regexp.QuoteMeta(module) + `/[\w/]+\.\w+`)
 )
 
-// movedInternal lists the internal packages that have moved since the release, and their types that appear in released signatures. A
-// program cannot name such a type, but it can use its fields and methods, so TestGoAPI compares those.
-var movedInternal = []struct {
-	from, to string
-	types    []string
-}{
-	{"/internal/feature/plugins", "/internal/plugins", []string{"DeviceManager", "PodVolumes", "VolumeManager"}},
-	{"/internal/feature/plugins/host/rootmount", "/internal/rootmount", []string{"Mount"}},
-	{"/internal/feature/stats/pb", "/internal/protocol/statspb", []string{"Usage"}},
-}
-
 func TestGoAPI(t *testing.T) {
 	old, exported := releasedTree(t), filepath.Join(t.TempDir(), "released.api")
 	mustRun(t, old, "apidiff", "-m", "-w", exported, module)
 	aliases := typeAliases(t)
-	for _, moved := range movedInternal {
-		for _, name := range moved.types {
-			aliases[module+moved.from+"."+name] = module + moved.to + "." + name
-		}
-	}
 	// apidiff ignores internal packages itself, and tools is a separate module.
 	for change := range strings.Lines(mustRun(t, currentTree, "apidiff", "-m", "-incompatible", exported, module)) {
 		inTests := strings.HasPrefix(change, "- ./test/") || strings.HasPrefix(change, "- package "+module+"/test/")
 		if !inTests && !onlyRenamesTypes(change, aliases) {
 			t.Errorf("incompatible change; keep the old name in deprecated.go: %s", change)
-		}
-	}
-	for _, moved := range movedInternal {
-		mustRun(t, old, "apidiff", "-allow-internal", "-w", exported, module+moved.from)
-		changes := mustRun(t, currentTree, "apidiff", "-allow-internal", "-incompatible", exported, module+moved.to)
-		ofTypes := regexp.MustCompile(`(?m)^- \(?\*?(` + strings.Join(moved.types, "|") + `)\b.*`)
-		for _, change := range ofTypes.FindAllString(changes, -1) {
-			t.Errorf("incompatible change of a type from %s in a released signature: %s", moved.to, change)
 		}
 	}
 }

@@ -5,7 +5,7 @@
 // the protocol, commands, flags, config and policy keys, chart values, metric names and the host's systemd unit. Run it with make compat.
 //
 // The checks read the release from git, so regenerating a golden file cannot make them pass. The upgrade tests in test/e2e cover
-// stored state, version skew and the kubelet API routes, and the tests named TestRelease03... read files that release 0.3 wrote.
+// stored state, version skew and the kubelet API routes, and the tests named TestRelease0N... read files that release 0.N wrote.
 //
 // # Checks
 //
@@ -22,8 +22,8 @@
 //
 // In each test of test/e2e/upgrade*_test.go, a released binary writes the state and starts the pods. The test then replaces one process at
 // a time, and fails if that restarts a container. "make test" includes one test per link. These commands run all of them, and the unit
-// tests that read the testdata/release-0.3 directories, which are never regenerated and do not cover a rollback:
+// tests that read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
 //
 //	make e2e E2E=./test/e2e ARGS='-run ^TestUpgrade'
-//	make unit ARGS='-run ^TestRelease03'
+//	make unit ARGS='-run ^TestRelease0'
 package compat

@@ -20,7 +20,7 @@ import (
 
 // Messages in the host's log.
 const (
-	logTakeover = "took over the pods" // the part that the last release logs too
+	logTakeover = "took over the pods" // the part that every release logs
 	logHandBack = "Handed the pods back to the node"
 )
 

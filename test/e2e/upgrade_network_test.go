@@ -21,7 +21,10 @@ import (
 func TestUpgradeOfTheNetwork(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	current, old := require(t).binary, requireRelease(t, lastRelease)
+	testUpgradeOfTheNetwork(t, require(t).binary, requireRelease(t, lastRelease))
+}
+
+func testUpgradeOfTheNetwork(t *testing.T, current, old string) {
 	// Each subtest has its own cluster, because a gateway and --network-policy involve all nodes.
 	start := func(t *testing.T, options testbed.Options) *tester {
 		cluster := startNetwork(t, options)

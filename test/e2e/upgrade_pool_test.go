@@ -20,7 +20,10 @@ import (
 func TestUpgradeOfAPool(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	current, old := require(t).binary, requireRelease(t, lastRelease)
+	testUpgradeOfAPool(t, require(t).binary, requireRelease(t, lastRelease))
+}
+
+func testUpgradeOfAPool(t *testing.T, current, old string) {
 	// The token admits the revoked host, both members and the spare host.
 	f, others := startReleasedPool(t, old, 2, "--uses=4", "--labels=rack=r7")
 	revoked, surplus := others[0], others[1]

@@ -16,7 +16,10 @@ import (
 func TestUpgradeOfASite(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	current, old := require(t).binary, requireRelease(t, lastRelease)
+	testUpgradeOfASite(t, require(t).binary, requireRelease(t, lastRelease))
+}
+
+func testUpgradeOfASite(t *testing.T, current, old string) {
 	cluster := startNetwork(t, testbed.Options{})
 	cluster.env.binary = old
 	l := startLAN(t, cluster)

@@ -54,9 +54,10 @@ func requireNothingSkipped(t *testing.T, s *site) {
 func TestUpgradeWithPlugins(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	e := require(t)
-	old := requireRelease(t, lastRelease)
-	s := e.newSite("upgrade-plugins")
+	testUpgradeWithPlugins(t, require(t).newSite("upgrade-plugins"), requireRelease(t, lastRelease))
+}
+
+func testUpgradeWithPlugins(t *testing.T, s *site, old string) {
 	s.hostBinary, s.nodeBinary = old, old
 	s.startFor(t)
 	k := on(t, s)
@@ -76,7 +77,7 @@ func TestUpgradeWithPlugins(t *testing.T) {
 		name     string
 		switchTo func(*testing.T, string)
 	}{{"new-host", s.switchHost}, {"new-node", s.switchNode}} {
-		step.switchTo(t, e.binary)
+		step.switchTo(t, s.env.binary)
 		// The plugin prefers the device b, so only the record explains a.
 		newClaimant, newWidget := dra.createPod(step.name+"-claimant"), widgetPod(k, step.name+"-widget")
 		if dra.awaitDevice(newClaimant, 1) == taken {
@@ -121,14 +122,16 @@ func TestUpgradeWithPlugins(t *testing.T) {
 func TestUpgradeWhileOffline(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	e := require(t)
-	old := requireRelease(t, lastRelease)
+	testUpgradeOfOfflineHosts(t, require(t), "offline-", requireRelease(t, lastRelease))
+}
+
+func testUpgradeOfOfflineHosts(t *testing.T, e *environment, sitePrefix, old string) {
 	for name, node := range map[string]string{"released-node": old, "current-node": e.binary} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			key := filepath.Join(t.TempDir(), "key")
 			must(t, os.WriteFile(key, []byte(rand.Text()+rand.Text()), 0o600))
-			s := e.newSite("offline-" + name)
+			s := e.newSite(sitePrefix + name)
 			s.hostBinary, s.nodeBinary = old, old
 			s.hostArgs, s.nodeArgs = []string{"--offline-max=1h", "--offline-key-file", key}, []string{"--offline", "--offline-persist-secrets"}
 			s.startFor(t)

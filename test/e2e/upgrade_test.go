@@ -33,6 +33,7 @@ import (
 var (
 	firstRelease  = buildOnce(released.FirstCommit)
 	secondRelease = buildOnce(released.SecondCommit)
+	thirdRelease  = buildOnce(released.ThirdCommit)
 	lastRelease   = buildOnce(released.Commit)
 )
 
@@ -138,6 +139,30 @@ func (e *environment) allowClusterNetwork(t *testing.T, node string) {
 	} {
 		_, err := e.cluster.Kubectl(t.Context(), args...)
 		must(t, err)
+	}
+}
+
+// TestUpgradeFromTheThirdRelease repeats the tests of the last release with release 0.3.
+func TestUpgradeFromTheThirdRelease(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	e := require(t)
+	old := requireRelease(t, thirdRelease)
+	for name, test := range map[string]func(*testing.T){
+		"tls":     func(t *testing.T) { testUpgradeOfEitherEnd(t, e.newSite("third-slipway"), old, "10.251.251.0/24") },
+		"reverse": func(t *testing.T) { testUpgradeOfAJoinedHost(t, e.newSite("third-mooring"), old) },
+		"ssh":     func(t *testing.T) { testUpgradeOverSSH(t, e.newSite("third-drydock"), old) },
+		"host":    func(t *testing.T) { testUpgradeOfAHostByItsNode(t, e.newSite("third-graving"), old) },
+		"plugins": func(t *testing.T) { testUpgradeWithPlugins(t, e.newSite("third-plugins"), old) },
+		"offline": func(t *testing.T) { testUpgradeOfOfflineHosts(t, e, "third-", old) },
+		"pool":    func(t *testing.T) { testUpgradeOfAPool(t, e.binary, old) },
+		"site":    func(t *testing.T) { testUpgradeOfASite(t, e.binary, old) },
+		"network": func(t *testing.T) { testUpgradeOfTheNetwork(t, e.binary, old) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t)
+		})
 	}
 }
 
@@ -318,9 +343,11 @@ var uploadMessage = regexp.MustCompile(`Uploading binary to the host|the program
 func TestUpgradeOfAHostByItsNode(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	e := require(t)
-	old := requireRelease(t, lastRelease)
-	s := e.newSite("graving")
+	testUpgradeOfAHostByItsNode(t, require(t).newSite("graving"), requireRelease(t, lastRelease))
+}
+
+func testUpgradeOfAHostByItsNode(t *testing.T, s *site, old string) {
+	e := s.env
 	s.hostBinary, s.nodeBinary, s.hostWrapper = old, old, unitCapabilities(t)
 	s.startFor(t)
 	k := on(t, s)

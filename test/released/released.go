@@ -17,8 +17,10 @@ import (
 )
 
 const (
-	// Commit is the last release, 0.3. Update it, and docs/upgrade.md, with each release.
-	Commit = "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"
+	// Commit is the last release, 0.4. Update it, and docs/upgrade.md, with each release.
+	Commit = "95804a4b0fe31cc9f0b41762dd1a6854a22b900d"
+	// ThirdCommit is release 0.3, which has no registry mirror, probation after a host upgrade or endpoint announcements.
+	ThirdCommit = "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"
 	// SecondCommit is release 0.2, which has no autoscaler, host upgrades, sites or host install, and whose pools record no releases.
 	SecondCommit = "da019370aadeb55ed9b8bb7f7ee43efbb761581a"
 	// FirstCommit is release 0.1, which has no pod network, offline operation, plugins or pools.

@@ -8,7 +8,7 @@
 //
 // # Phases
 //
-//  1. Warm-up: release 0.3 is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, and
+//  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, and
 //     the state of the hosts and the usage of the processes become the baseline.
 //  2. Faults: the workloads run again for the duration, while two lanes inject the faults that the seed determines. The last third of the
 //     duration restarts none of Tombolo's processes, so that leaks can accumulate.
@@ -21,8 +21,8 @@
 // host's disk, so a full disk and a power loss do not damage them.
 //
 // The run stands in for an operator by requesting retries of host upgrades. It does so after a failure, because a host takes three kills of a
-// new binary for crashes and reverts it. It also does so once after the last fault, because a host of 0.3 cannot resume a transfer, so the
-// backoff that protects metered links doubles with each interruption and can exceed the five minutes.
+// new binary for crashes and reverts it. It also does so once after the last fault, because the backoff that protects metered links
+// doubles with each transfer that is interrupted without progress, and can exceed the five minutes.
 //
 // # Flags
 //

@@ -144,13 +144,13 @@ func (r *run) signal(f fault, last func(target string)) error {
 func (r *run) rollBackAndUpgrade(ctx context.Context) error {
 	r.control.Lock()
 	defer r.control.Unlock()
-	r.report.logf("fault: helm rollback to 0.3")
+	r.report.logf("fault: helm rollback to the last release")
 	if err := r.release.rollBack(ctx); err != nil {
 		return err
 	}
 	if err := await(ctx, rollbackLength, func() error { return r.edgeNodesSettled(ctx) }); err != nil {
 		r.report.logf("the rollback is incomplete: %s", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
-	r.report.logf("fault: helm upgrade from 0.3")
+	r.report.logf("fault: helm upgrade from the last release")
 	return r.release.upgrade(ctx)
 }

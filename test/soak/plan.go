@@ -22,7 +22,7 @@ const (
 	faultFullDisk   faultKind = "full disk"
 	faultDriver     faultKind = "failing driver"
 	faultPowerLoss  faultKind = "power loss"
-	faultRollback   faultKind = "rollback to 0.3 and upgrade"
+	faultRollback   faultKind = "rollback to the last release and upgrade"
 )
 
 // A fault is one entry of a lane.

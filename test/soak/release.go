@@ -154,10 +154,9 @@ func (r *release) apply(ctx context.Context, v version, command string, flags ..
 	values, err := render(valuesText, struct {
 		Tag, EdgeEndpoint, BurstEndpoint, Cloud, Driver, DriverImage string
 		Size                                                         int
-		Current                                                      bool
 	}{
 		Tag: v.name, EdgeEndpoint: r.balancers[edgePool].Address(), BurstEndpoint: r.balancers[burstPool].Address(),
-		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize, Current: v == r.current,
+		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize,
 	})
 	if err != nil {
 		return err

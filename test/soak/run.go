@@ -145,7 +145,7 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	if r.cloud, err = startCloud(r); err != nil {
 		return err
 	}
-	r.report.logf("installing 0.3")
+	r.report.logf("installing the last release")
 	if err := r.release.install(ctx, r.cloud.url); err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (r *run) close(ctx context.Context) {
 // machines returns the machines that exist.
 func (r *run) machines() []*machine { return slices.Concat(r.edge, r.cloud.machines()) }
 
-// warmUp upgrades from 0.3 under load. The load continues on the new processes, so that the baseline includes their caches.
+// warmUp upgrades from the last release under load. The load continues on the new processes, so that the baseline includes their caches.
 func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 	begin := time.Now()
 	if err := r.createWorkloads(ctx, "warm-up"); err != nil {
@@ -199,7 +199,7 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 	if err := await(ctx, r.limit, r.trafficFlows); err != nil {
 		return base, err
 	}
-	r.report.logf("upgrading from 0.3")
+	r.report.logf("upgrading from the last release")
 	err = r.underLoad(ctx, func(ctx context.Context) error {
 		if err := r.release.upgrade(ctx); err != nil {
 			return err

@@ -2,7 +2,7 @@ image: {tag: {{.Tag}}, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: worker}
 identity: {approver: {enabled: true}}
 gateway: {enabled: true}
-hostUpgrades: {maxParallel: 2{{if .Current}}, soakTime: 5s{{end}}}
+hostUpgrades: {maxParallel: 2, soakTime: 5s}
 nodeDefaults:
   # The image file system is the test machine's, which may be nearly full.
   extraArgs: ["--eviction-hard=nodefs.available<10%", --eviction-pressure-transition-period=20s]

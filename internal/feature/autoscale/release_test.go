@@ -46,6 +46,24 @@ func TestRelease03StateKeepsEveryField(t *testing.T) {
 	}
 }
 
+// TestRelease04StateKeepsEveryField reads a file that the code of release 0.4 wrote. It must never be regenerated.
+func TestRelease04StateKeepsEveryField(t *testing.T) {
+	r := newRig(t)
+	stored, err := os.ReadFile("testdata/release-0.4/state.json")
+	r.must(err)
+	r.setConfigMap(map[string]string{stateKey: string(stored)})
+	read, _, err := r.readState(t.Context())
+	r.must(err)
+	rewritten, err := json.Marshal(read)
+	r.must(err)
+	var want, got any
+	r.must(json.Unmarshal(stored, &want))
+	r.must(json.Unmarshal(rewritten, &got))
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("state (-want +got):\n%s", diff)
+	}
+}
+
 // drainingByRelease03 returns a rig with one machine, whose idle Node release 0.3 has just cordoned.
 func drainingByRelease03(t *testing.T) (r *rig, name string) {
 	t.Helper()

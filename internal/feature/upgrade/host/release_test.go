@@ -7,10 +7,28 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 )
 
 // release03 is an installation whose files the code of release 0.3 wrote. They must never be regenerated.
 const release03 installation = "testdata/release-0.3/tombolo"
+
+// release04 is an installation whose files the code of release 0.4 wrote. They must never be regenerated.
+const release04 installation = "testdata/release-0.4/tombolo"
+
+func TestRelease04ProbationKeepsEveryField(t *testing.T) {
+	want := probation{
+		Version: probationVersion,
+		SHA256:  sumOf([]byte("binary")),
+		Attempt: "2",
+		Until:   time.Date(2026, 12, 2, 0, 0, 0, 0, time.UTC),
+		Started: time.Date(2026, 12, 1, 0, 1, 0, 0, time.UTC),
+		Crashes: 1,
+	}
+	if got, ok := release04.probation(); !ok || got != want {
+		t.Errorf("the probation is %+v (readable: %t), want %+v", got, ok, want)
+	}
+}
 
 func TestRelease03FailureIsReported(t *testing.T) {
 	got := release03.lastFailure()
