@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	treeversion "github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -33,10 +34,8 @@ const (
 var version string
 
 func buildVersion() string {
-	if info, ok := debug.ReadBuildInfo(); ok && version == "" && info.Main.Version != "(devel)" {
-		return info.Main.Version
-	}
-	return cmp.Or(version, "v0.0.0")
+	info, _ := debug.ReadBuildInfo()
+	return cmp.Or(version, treeversion.Default(info))
 }
 
 // process holds the external dependencies, so that tests can replace them, and the flags of all commands.

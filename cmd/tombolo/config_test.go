@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	treeversion "github.com/tombolo-dev/tombolo/internal/version"
 )
 
 // executeIn runs one command line in an environment.
@@ -214,8 +216,8 @@ func TestVersionLinkerFlagsOverrideBuildInfo(t *testing.T) {
 	}{
 		"linker":      {build{Version: "v9", Commit: "def", Date: "2026-02-02T03:04:05Z"}, info, "v9 def 2026-02-02T03:04:05Z"},
 		"information": {build{}, info, "v1.2.3 abc 2026-01-02T03:04:05Z"},
-		"neither":     {build{}, nil, "v0.0.0  "},
-		"development": {build{}, &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}}, "v0.0.0  "},
+		"neither":     {build{}, nil, treeversion.Number() + "  "},
+		"development": {build{}, &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}}, treeversion.Number() + "  "},
 	} {
 		got := describeBuild(tc.linker, tc.info)
 		if text := got.Version + " " + got.Commit + " " + got.Date; text != tc.want {

@@ -13,13 +13,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	treeversion "github.com/tombolo-dev/tombolo/internal/version"
 )
 
 // The linker sets these in release builds (-X main.version=...). date is the commit time in RFC 3339 format, which keeps builds
 // reproducible.
 var version, commit, date string
 
-// buildVersion returns the version set by the linker or, failing that, the module version recorded by the Go toolchain.
+// buildVersion returns the version set by the linker or, failing that, that of the source tree.
 func buildVersion() string { return newBuild().Version }
 
 // build describes this binary. Its JSON form is stable: fields may be added but never change.
@@ -52,11 +53,8 @@ func describeBuild(b build, info *debug.BuildInfo) build {
 				b.Date = cmp.Or(b.Date, setting.Value)
 			}
 		}
-		if b.Version == "" && info.Main.Version != "(devel)" {
-			b.Version = info.Main.Version
-		}
 	}
-	b.Version = cmp.Or(b.Version, "v0.0.0")
+	b.Version = cmp.Or(b.Version, treeversion.Default(info))
 	return b
 }
 

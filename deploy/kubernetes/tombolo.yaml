@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -41,7 +41,6 @@ spec:
         - endPort: 32767
           port: 30000
           protocol: TCP
-
 ---
 # Source: tombolo/templates/serviceaccount.yaml
 apiVersion: v1
@@ -53,11 +52,10 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
-
 ---
 # Source: tombolo/templates/host-upgrades.yaml
 # Argo CD applies no Leases, so the nodes read the settings here, and create the Lease if it is missing.
@@ -70,13 +68,12 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
     tombolo.dev/release: "tombolo"
-
 ---
 # Source: tombolo/templates/rbac-network.yaml
 # Lets the nodes find the Service endpoints that they dial for their pods. The Node authorizer does not grant this.
@@ -88,8 +85,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -101,7 +98,6 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
-
 ---
 # Source: tombolo/templates/rbac.yaml
 # The node's service account may impersonate only that node. The Node authorizer grants the node's own permissions.
@@ -113,8 +109,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
     tombolo.dev/node: edge-1
 rules:
   - apiGroups: [""]
@@ -125,7 +121,6 @@ rules:
     resources: [groups]
     resourceNames: ["system:nodes"]
     verbs: [impersonate]
-
 ---
 # Source: tombolo/templates/rbac-network.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -136,8 +131,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -146,7 +141,6 @@ subjects:
   - kind: ServiceAccount
     name: tombolo-edge-1
     namespace: tombolo
-
 ---
 # Source: tombolo/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -157,8 +151,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
     tombolo.dev/node: edge-1
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -168,7 +162,6 @@ subjects:
   - kind: ServiceAccount
     name: "tombolo-edge-1"
     namespace: "tombolo"
-
 ---
 # Source: tombolo/templates/host-upgrades.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -180,8 +173,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -191,7 +184,6 @@ rules:
     resources: [configmaps]
     resourceNames: ["tombolo-host-upgrades"]
     verbs: [get]
-
 ---
 # Source: tombolo/templates/rbac-network.yaml
 # Lets each node claim a block of the pod pool with a Lease, and see who holds the others. This role cannot change or delete a Lease.
@@ -204,13 +196,12 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create, list, watch]
-
 ---
 # Source: tombolo/templates/host-upgrades.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -222,8 +213,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -232,7 +223,6 @@ subjects:
   - kind: ServiceAccount
     name: "tombolo-edge-1"
     namespace: "tombolo"
-
 ---
 # Source: tombolo/templates/rbac-network.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -244,8 +234,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -254,7 +244,6 @@ subjects:
   - kind: ServiceAccount
     name: tombolo-edge-1
     namespace: tombolo
-
 ---
 # Source: tombolo/templates/rbac.yaml
 # This built-in Role lets the nodes read the ConfigMap with the API server's client CAs.
@@ -267,8 +256,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -278,7 +267,6 @@ subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: User
     name: "system:node:edge-1"
-
 ---
 # Source: tombolo/templates/deployment.yaml
 apiVersion: apps/v1
@@ -290,8 +278,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
     tombolo.dev/node: edge-1
 spec:
   # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
@@ -310,8 +298,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: tombolo-0.1.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: tombolo-0.5.0
         tombolo.dev/node: edge-1
       annotations:
         kubectl.kubernetes.io/default-container: node
@@ -352,7 +340,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "ghcr.io/tombolo-dev/tombolo:0.1.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.5.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -448,7 +436,6 @@ spec:
           secret:
             secretName: "edge-1-link"
             defaultMode: 0440
-
 ---
 # Source: tombolo/templates/host-upgrades.yaml
 # The nodes record their turns in another annotation, which the template does not set, so that an upgrade or a rollback keeps it.
@@ -461,13 +448,12 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
 spec: {}
-
 ---
 # Source: tombolo/templates/admission.yaml
 # A node without its label and taints could attract other pods, such as node pods and the approver, and obtain their tokens and Secrets.
@@ -479,8 +465,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -515,7 +501,6 @@ spec:
         variables.required.all(t, t in variables.taints || oldObject != null && !(t in variables.oldTaints))
       message: a Tombolo node must keep the taints from the chart's values; change nodeDefaults.taints, or the taints of its entry
       reason: Forbidden
-
 ---
 # Source: tombolo/templates/admission.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -526,8 +511,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: tombolo-0.1.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
 spec:
   policyName: "tombolo-tombolo-nodes"
   validationActions: [Deny]

@@ -5,6 +5,8 @@ package version
 
 import (
 	_ "embed"
+	"regexp"
+	"runtime/debug"
 	"strings"
 )
 
@@ -13,3 +15,18 @@ var file string
 
 // Number returns the semantic version without a leading "v", as charts and image tags have it.
 func Number() string { return strings.TrimSpace(file) }
+
+// pseudoVersion matches the end of the version that Go derives for an untagged commit (https://go.dev/ref/mod#pseudo-versions).
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{8})[0-9a-f]{4}(\+dirty)?$`)
+
+// Default returns the version of a binary for which the linker has set none. info may be nil. An untagged build names its commit, as
+// with make, because a failed host upgrade halts the rollout until the version changes.
+func Default(info *debug.BuildInfo) string {
+	if info == nil || info.Main.Version == "" || info.Main.Version == "(devel)" {
+		return Number()
+	}
+	if match := pseudoVersion.FindStringSubmatch(info.Main.Version); match != nil {
+		return Number() + "-g" + match[1] + strings.ReplaceAll(match[2], "+", "-")
+	}
+	return info.Main.Version
+}

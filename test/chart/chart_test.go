@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,6 +42,9 @@ func needHelm(t *testing.T) {
 	}
 }
 
+// documentEnd matches a YAML document separator and the blank lines before it, whose number depends on the version of Helm.
+var documentEnd = regexp.MustCompile(`\n+---\n`)
+
 func template(t *testing.T, r Release) string {
 	t.Helper()
 	needHelm(t)
@@ -48,7 +52,7 @@ func template(t *testing.T, r Release) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return out
+	return documentEnd.ReplaceAllString(out, "\n---\n")
 }
 
 // golden compares a text with a file.

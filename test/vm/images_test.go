@@ -13,6 +13,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/registry"
 )
@@ -51,8 +52,8 @@ func (s *site) requirePullViaCluster(line string) {
 	s.do(fmt.Sprintf("kubectl --namespace tombolo create secret docker-registry logins --docker-server %s --docker-username %s --docker-password %s",
 		registry.ServiceHost, registry.User, password))
 	s.do(fmt.Sprintf("kubectl --namespace tombolo create configmap hosts --from-literal hosts='%s %s'", s.upstream, k8sRegistry))
-	s.do(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version 0.1.0 --namespace tombolo --wait --reuse-values "+
-		"--values %s --set-file images.ca=%s > /dev/null", ownRegistry, values, s.cluster.CAFile()))
+	s.do(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version %s --namespace tombolo --wait --reuse-values "+
+		"--values %s --set-file images.ca=%s > /dev/null", ownRegistry, version.Number(), values, s.cluster.CAFile()))
 
 	before := s.inventory()
 	_, endpoint, _ := strings.Cut(invitation.FindString(line), "@")

@@ -14,6 +14,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
@@ -21,6 +22,8 @@ const (
 	burstNode = "burst-0"
 	addHost   = "kubectl tombolo add " + sudoUser + "@" + sshHost
 	uninstall = "/usr/local/bin/tombolo host uninstall"
+	// laterVersion is the target of the Helm upgrade.
+	laterVersion = "99.0.0"
 )
 
 // TestHostInstall joins one machine to a pool of one slot again and again: first without containerd, and then with a containerd that is
@@ -28,7 +31,7 @@ const (
 func TestHostInstall(t *testing.T) {
 	s := startSite(t)
 	s.do("go install ./cmd/kubectl-tombolo")
-	s.deploy("0.1.0")
+	s.deploy(version.Number())
 	line := s.joinLine("")
 
 	s.step("an unsupported architecture is rejected", func(s *site) {
@@ -41,7 +44,7 @@ func TestHostInstall(t *testing.T) {
 	})
 	s.step("the line installs containerd", func(s *site) {
 		before := s.inventory()
-		s.requireIdempotentJoin(s.byLine("root", line), "0.1.0")
+		s.requireIdempotentJoin(s.byLine("root", line), version.Number())
 		s.Log(s.on(uninstall + " 2>&1"))
 		s.requireReleased()
 		s.requireInventory(before, ofContainerdPackage()...)
@@ -58,11 +61,11 @@ func TestHostInstall(t *testing.T) {
 	})
 	s.step("a host that reaches only the pool pulls through the cluster", func(s *site) { s.requirePullViaCluster(line) })
 
-	s.deploy("0.1.1")
+	s.deploy(laterVersion)
 	neighbor := s.startNeighbor()
 	s.step("the same line installs the new binary beside another containerd", func(s *site) {
 		before := s.inventory()
-		s.requireIdempotentJoin(s.byLine(sudoUser, line), "0.1.1")
+		s.requireIdempotentJoin(s.byLine(sudoUser, line), laterVersion)
 		s.Log(s.on(uninstall + " 2>&1"))
 		s.requireReleased()
 		s.requireInventory(before)
@@ -70,7 +73,7 @@ func TestHostInstall(t *testing.T) {
 	})
 	s.step("the plugin adds and removes a host beside another containerd", func(s *site) {
 		before := s.inventory()
-		s.requireIdempotentJoin(s.byPlugin, "0.1.1")
+		s.requireIdempotentJoin(s.byPlugin, laterVersion)
 		s.do("kubectl tombolo remove " + burstNode)
 		s.requireReleased()
 		s.Log(s.on(uninstall + " 2>&1"))
@@ -80,11 +83,11 @@ func TestHostInstall(t *testing.T) {
 }
 
 // deploy publishes a version, and installs or upgrades the release.
-func (s *site) deploy(version string) {
+func (s *site) deploy(number string) {
 	s.Helper()
-	s.do(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s ARCHS=%s", ownRegistry, version, runtime.GOARCH))
+	s.do(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s ARCHS=%s", ownRegistry, number, runtime.GOARCH))
 	s.do(fmt.Sprintf("helm upgrade --install tombolo oci://%s/team/charts/tombolo --version %s --namespace tombolo --create-namespace --wait "+
-		"--set 'pools[0].name=burst,pools[0].size=1' > /dev/null", ownRegistry, version))
+		"--set 'pools[0].name=burst,pools[0].size=1' > /dev/null", ownRegistry, number))
 }
 
 func (s *site) joinLine(flags string) string {
@@ -163,7 +166,7 @@ func (s *site) requireRejection(cause string, joins ...joiner) {
 }
 
 // requireIdempotentJoin joins the machine, runs a pod on it, and checks that a second join changes nothing. The pod keeps running.
-func (s *site) requireIdempotentJoin(join joiner, version string) {
+func (s *site) requireIdempotentJoin(join joiner, number string) {
 	s.Helper()
 	requireJoined := func() {
 		s.Helper()
@@ -172,8 +175,8 @@ func (s *site) requireIdempotentJoin(join joiner, version string) {
 		}
 	}
 	requireJoined()
-	if got := s.on("tombolo version"); !strings.Contains(got, version) {
-		s.Errorf("the host runs %s, want version %s", got, version)
+	if got := s.on("tombolo version"); !strings.Contains(got, number) {
+		s.Errorf("the host runs %s, want version %s", got, number)
 	}
 	pod := s.run("guest", "echo running; "+untilTerminated, func(p *v1.Pod) {
 		p.Spec.NodeSelector = map[string]string{v1.LabelHostname: burstNode}

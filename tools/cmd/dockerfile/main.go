@@ -26,13 +26,14 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 
 	"github.com/tombolo-dev/tombolo/tools/internal/image"
+	"github.com/tombolo-dev/tombolo/tools/internal/release"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	archs := flag.String("arch", image.Architectures, "architectures, separated by commas")
-	version := flag.String("version", "v0.0.0", "version of the program")
+	version := flag.String("version", "", "version of the program; internal/version/VERSION and the commit if empty")
 	fresh := flag.Bool("fresh", false, "compile everything instead of using the Go build cache")
 	flag.Parse()
 	if err := run(ctx, *version, *fresh, strings.Split(*archs, ",")); err != nil {
@@ -42,6 +43,11 @@ func main() {
 }
 
 func run(ctx context.Context, version string, fresh bool, archs []string) (err error) {
+	if version == "" {
+		if version, err = release.DefaultVersion(ctx, ".."); err != nil {
+			return err
+		}
+	}
 	work, err := os.MkdirTemp("", "tombolo-dockerfile-")
 	if err != nil {
 		return err

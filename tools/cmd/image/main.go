@@ -20,12 +20,13 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/tools/internal/image"
+	"github.com/tombolo-dev/tombolo/tools/internal/release"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	version := flag.String("version", "v0.0.0", "version of the program and tag of the image")
+	version := flag.String("version", "", "version of the program and tag of the image; internal/version/VERSION and the commit if empty")
 	name := flag.String("name", "ghcr.io/tombolo-dev/tombolo", "name of the image")
 	out := flag.String("out", "../bin/tombolo-image.tar", "archive to write")
 	archs := flag.String("arch", image.Architectures, "architectures, separated by commas")
@@ -36,7 +37,12 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, version, name, out string, archs []string) error {
+func run(ctx context.Context, version, name, out string, archs []string) (err error) {
+	if version == "" {
+		if version, err = release.DefaultVersion(ctx, ".."); err != nil {
+			return err
+		}
+	}
 	stamp, err := image.NewStamp(ctx, "..", version)
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var o options
-	flag.StringVar(&o.version, "version", "", "semantic version of the release; derived from git if empty")
+	flag.StringVar(&o.version, "version", "", "semantic version of the release; internal/version/VERSION and the commit if empty")
 	flag.StringVar(&o.registry, "registry", "", "HOST[:PORT][/PATH] below which the image and the chart are published")
 	flag.StringVar(&o.archs, "arch", "", "architectures of the image, separated by commas; "+image.Architectures+" if empty")
 	flag.StringVar(&o.downloads, "downloads", "", "URL below which the files of dist will be served, for the krew manifest")

@@ -171,17 +171,20 @@ func extract(t *testing.T, archive, name string) string {
 	return string(data)
 }
 
-func TestVersionFromGitIsSemantic(t *testing.T) {
-	for described, want := range map[string]string{
-		"v1.2.3":                  "v1.2.3",
-		"v1.2.3-4-g0a1b2c3-dirty": "v1.2.3-4-g0a1b2c3-dirty",
-		"0123456":                 "0.0.0-g0123456",
-		"0a1b2c3-dirty":           "0.0.0-g0a1b2c3-dirty",
-		"v1.2.3.4":                "0.0.0-gv1-2-3-4",
-	} {
-		if got := versionOf(described); got != want || !semVer.MatchString(got) {
-			t.Errorf("versionOf(%q) = %q, want %q", described, got, want)
-		}
+func TestVersionDefaultsToTheVersionFile(t *testing.T) {
+	const source = "../../.."
+	data, err := os.ReadFile(source + "/internal/version/VERSION")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := strings.TrimSpace(string(data))
+	got, err := Version(t.Context(), source, "")
+	if err != nil || !strings.HasPrefix(got, want) || !semVer.MatchString(got) {
+		t.Errorf("Version returned %q, %v, want a semantic version that starts with %s", got, err, want)
+	}
+	t.Setenv("PATH", "")
+	if got, err := Version(t.Context(), source, ""); err != nil || got != want {
+		t.Errorf("without git, Version returned %q, %v, want %s", got, err, want)
 	}
 }
 

@@ -6,7 +6,9 @@ package release
 import (
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -20,29 +22,29 @@ const (
 var semVer = regexp.MustCompile(`^v?` + number + `\.` + number + `\.` + number +
 	`(-` + prerelease + `(\.` + prerelease + `)*)?(\+[0-9A-Za-z-]+(\.[0-9A-Za-z-]+)*)?$`)
 
-// Version checks a requested version. If that is empty, it derives one from the git repository in dir.
+// Version checks a requested version. If that is empty, it returns the DefaultVersion.
 func Version(ctx context.Context, dir, requested string) (string, error) {
 	if requested != "" {
 		if !semVer.MatchString(requested) {
-			return "", fmt.Errorf("VERSION %q is not a semantic version, which a chart needs: set one such as 0.1.0, or omit VERSION", requested)
+			return "", fmt.Errorf("VERSION %q is not a semantic version, which a chart needs: set one such as 1.2.3, or omit VERSION", requested)
 		}
 		return requested, nil
 	}
-	described, err := exec.CommandContext(ctx, "git", "-C", dir, "describe", "--tags", "--match", "v[0-9]*.*.*", "--always", "--dirty").Output()
-	if err != nil {
-		return "", fmt.Errorf("deriving the version from git (or set VERSION): %w", err)
-	}
-	return versionOf(strings.TrimSpace(string(described))), nil
+	return DefaultVersion(ctx, dir)
 }
 
-var notInIdentifier = regexp.MustCompile(`[^0-9A-Za-z-]`)
-
-// versionOf turns the output of git describe into a semantic version. The "g" keeps a hash of digits from having a leading zero.
-func versionOf(described string) string {
-	if semVer.MatchString(described) {
-		return described
+// DefaultVersion returns the version of the source tree in dir, as the Makefile derives it: with the commit, if git reports one.
+func DefaultVersion(ctx context.Context, dir string) (string, error) {
+	data, err := os.ReadFile(filepath.Join(dir, "internal/version/VERSION"))
+	if err != nil {
+		return "", fmt.Errorf("reading the default version: %w", err)
 	}
-	return "0.0.0-g" + notInIdentifier.ReplaceAllString(described, "-")
+	version := strings.TrimSpace(string(data))
+	describe := exec.CommandContext(ctx, "git", "-C", dir, "describe", "--always", "--dirty", "--abbrev=8", "--exclude=*")
+	if commit, err := describe.Output(); err == nil {
+		version += "-g" + strings.TrimSpace(string(commit)) // the "g" keeps a hash of digits from having a leading zero
+	}
+	return version, nil
 }
 
 // bare returns a version without its "v", as charts and file names have it.
