@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/util/yamlspace"
 )
 
 // APIVersion and Kind identify a policy file.
@@ -129,12 +131,11 @@ func Parse(data []byte, dirs Dirs) (*Policy, error) {
 	if len(data) > maxFileBytes {
 		return nil, fmt.Errorf("the file is larger than the limit of %d MiB: %w", maxFileBytes>>20, errdefs.ErrInvalidArgument)
 	}
-	var f file
-	var r report
-	if r.decode(data, &f) {
-		r.validate(&f)
-	}
+	f, r := parseFile(data)
 	if len(r.problems) > 0 {
+		if cause := yamlspace.Diagnose(data, countProblems); cause != "" {
+			r.problems = append([]string{cause}, r.problems...)
+		}
 		return nil, fmt.Errorf("%s: %w", r.String(), errdefs.ErrInvalidArgument)
 	}
 	p := &Policy{allow: f.Allow, dirs: dirs}
@@ -142,6 +143,18 @@ func Parse(data []byte, dirs Dirs) (*Policy, error) {
 		p.allow.Capabilities[i] = capability(name)
 	}
 	return p, nil
+}
+
+func parseFile(data []byte) (f file, r report) {
+	if r.decode(data, &f) {
+		r.validate(&f)
+	}
+	return f, r
+}
+
+func countProblems(data []byte) int {
+	_, r := parseFile(data)
+	return len(r.problems) + r.omitted
 }
 
 // AllowsCNIInstall reports whether the node may install the built-in pod network.

@@ -56,6 +56,11 @@ func Apply(flags *pflag.FlagSet, s Sources) (Origins, []error) {
 			problems = append(problems, fmt.Errorf("%s, line %d: %s: %w", s.File.path, entry.line, entry.key, err))
 		}
 	})
+	if len(problems) > 0 && s.File != nil {
+		if cause := whitespaceError(s.File.path, s.File.data, flags); cause != nil {
+			problems = append([]error{cause}, problems...)
+		}
+	}
 	return origins, problems
 }
 

@@ -27,6 +27,7 @@ type File struct {
 	path    string
 	kind    string
 	entries []entry
+	data    []byte
 }
 
 // entry is one top-level key of a config file.
@@ -76,11 +77,19 @@ func readBounded(path string) ([]byte, error) {
 // Parse parses data as a config file. path is used only in messages.
 func Parse(path string, data []byte) (*File, error) {
 	path = safetext.Escape(path)
+	f, err := parse(path, data)
+	if err != nil {
+		return nil, errors.Join(whitespaceError(path, data, nil), err)
+	}
+	return f, nil
+}
+
+func parse(path string, data []byte) (*File, error) {
 	root, err := document(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", path, display(err.Error()))
 	}
-	f := &File{path: path}
+	f := &File{path: path, data: data}
 	found := problems{path: path}
 	wrong := func(line int, format string, args ...any) {
 		found.add(line, func() string { return fmt.Sprintf(format, args...) })

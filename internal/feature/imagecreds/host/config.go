@@ -23,6 +23,8 @@ import (
 	jsonserializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
 	configv1 "k8s.io/kubelet/config/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/tombolo-dev/tombolo/internal/util/yamlspace"
 )
 
 const (
@@ -102,6 +104,23 @@ func readFile(name string) ([]byte, error) {
 
 // parseConfig returns the validated providers of all documents in a YAML or JSON file.
 func parseConfig(data []byte) ([]configv1.CredentialProvider, error) {
+	providers, err := decodeProviders(data)
+	if err == nil {
+		return providers, nil
+	}
+	cause := yamlspace.Diagnose(data, func(data []byte) int {
+		if _, err := decodeProviders(data); err != nil {
+			return 1
+		}
+		return 0
+	})
+	if cause != "" {
+		return nil, errors.New(cause)
+	}
+	return nil, err
+}
+
+func decodeProviders(data []byte) ([]configv1.CredentialProvider, error) {
 	documents, err := jsonDocuments(data)
 	if err != nil {
 		return nil, err
