@@ -18,15 +18,18 @@ import (
 
 	"github.com/tombolo-dev/tombolo/tools/internal/builder"
 	"github.com/tombolo-dev/tombolo/tools/internal/debian"
+	"github.com/tombolo-dev/tombolo/tools/internal/prebuilt"
 )
 
-const usage = `usage: parts COMMAND
+const usage = `usage: parts [-prebuilt] COMMAND
 
   build NAME...   build parts or sets ("all" for everything) that the cache does not have
   path NAME       print the path of a built part
   bin             print the folder with links to the built parts, to put on a PATH
   system NAME...  install missing system packages (Debian names); servers are only unpacked into the cache
   list            print sets and parts
+
+With -prebuilt, build takes what it can from conda-forge and Debian's packages, and bin prints the folder of those programs.
 
 The cache folder is $TOMBOLO_CACHE, else tombolo in $XDG_CACHE_HOME or ~/.cache.
 `
@@ -42,6 +45,10 @@ func main() {
 
 // run executes one command. Answers go to stdout, progress to stderr.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+	preferPrebuilt := len(args) > 0 && args[0] == "-prebuilt"
+	if preferPrebuilt {
+		args = args[1:]
+	}
 	if len(args) == 0 {
 		fmt.Fprint(stderr, usage)
 		return fmt.Errorf("no command given")
@@ -53,6 +60,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	b, err := newBuilder(cache, stderr)
 	if err != nil {
 		return err
+	}
+	if preferPrebuilt {
+		b.BinSuffix = "-prebuilt"
 	}
 	bin, err := b.Bin()
 	if err != nil {
@@ -70,6 +80,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		}
 		if err := provide(ctx, needs); err != nil {
 			return err
+		}
+		if preferPrebuilt {
+			fetcher := prebuilt.Fetcher{Cache: cache, Bin: bin, Out: stderr}
+			parts, err = fetch(ctx, fetcher, b, parts, builder.Packaged(names))
+			if err != nil {
+				return err
+			}
 		}
 		return b.Build(ctx, parts, provide)
 	case command == "path" && len(names) == 1:

@@ -14,8 +14,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/tools/internal/cachedir"
 )
 
 // gcflagsVariable names the environment variable with flags that make Go's compiler faster. They are no part of the key of what is
@@ -42,7 +43,7 @@ func (b *Builder) Build(ctx context.Context, parts []Part, provide Provide) erro
 			missing = append(missing, t)
 			continue
 		}
-		if err := link(bin, t); err != nil {
+		if err := cachedir.Link(bin, t.binary); err != nil {
 			return err
 		}
 	}
@@ -63,7 +64,7 @@ func (b *Builder) Build(ctx context.Context, parts []Part, provide Provide) erro
 		if err := b.build(ctx, t, fmt.Sprintf("[%d/%d]", i+1, len(missing))); err != nil {
 			return err
 		}
-		if err := link(bin, t); err != nil {
+		if err := cachedir.Link(bin, t.binary); err != nil {
 			return err
 		}
 	}
@@ -72,7 +73,7 @@ func (b *Builder) Build(ctx context.Context, parts []Part, provide Provide) erro
 }
 
 func (b *Builder) build(ctx context.Context, t target, position string) error {
-	unlock, err := b.lock(ctx, t)
+	unlock, err := cachedir.Lock(ctx, b.cache, t.Name, b.out)
 	if err != nil {
 		return err
 	}
@@ -106,37 +107,6 @@ func (b *Builder) build(ctx context.Context, t target, position string) error {
 	}
 	fmt.Fprintf(b.out, "%s %s %s done in %s\n", position, t.Name, t.version, elapsed(begin))
 	return nil
-}
-
-// lock takes the part's lock and reports when it has to wait.
-func (b *Builder) lock(ctx context.Context, t target) (unlock func(), err error) {
-	folder := filepath.Join(b.cache, "locks")
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return nil, fmt.Errorf("locking %s: %w", t.Name, err)
-	}
-	f, err := os.OpenFile(filepath.Join(folder, t.Name), os.O_CREATE|os.O_RDWR, 0o644)
-	if err != nil {
-		return nil, fmt.Errorf("locking %s: %w", t.Name, err)
-	}
-	for said := false; ; said = true {
-		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if err == nil {
-			return func() { f.Close() }, nil
-		}
-		if err != syscall.EWOULDBLOCK {
-			f.Close()
-			return nil, fmt.Errorf("locking %s: %w", t.Name, err)
-		}
-		if !said {
-			fmt.Fprintf(b.out, "%s: waiting for another build of it\n", t.Name)
-		}
-		select {
-		case <-ctx.Done():
-			f.Close()
-			return nil, ctx.Err()
-		case <-time.After(500 * time.Millisecond):
-		}
-	}
 }
 
 // commands returns the commands that build the part's binary at output.
@@ -210,12 +180,7 @@ func goCommands(ctx context.Context, t target, output string) ([]*exec.Cmd, erro
 
 // run runs one command of a build. Its output goes to the part's log; if it fails, the error ends with the log's last lines.
 func (b *Builder) run(ctx context.Context, t target, cmd *exec.Cmd, position string, begin time.Time) error {
-	folder := filepath.Join(b.cache, "logs")
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return fmt.Errorf("building %s: %w", t.Name, err)
-	}
-	logName := filepath.Join(folder, t.Name+".log")
-	log, err := os.Create(logName)
+	log, err := cachedir.CreateLog(b.cache, t.Name)
 	if err != nil {
 		return fmt.Errorf("building %s: %w", t.Name, err)
 	}
@@ -233,7 +198,7 @@ func (b *Builder) run(ctx context.Context, t target, cmd *exec.Cmd, position str
 	case ctx.Err() != nil:
 		return fmt.Errorf("building %s: %w", t.Name, context.Cause(ctx))
 	case err != nil:
-		return fmt.Errorf("building %s %s: %w\n%s\nwhole log: %s", t.Name, t.version, err, lastLines(logName, 20), logName)
+		return fmt.Errorf("building %s %s: %w\n%s\nwhole log: %s", t.Name, t.version, err, lastLines(log.Name(), 20), log.Name())
 	}
 	return nil
 }

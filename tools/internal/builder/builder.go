@@ -6,7 +6,6 @@ package builder
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -19,6 +18,9 @@ type Builder struct {
 	pins  string    // the folder tools/parts
 	cache string    // the cache folder
 	out   io.Writer // progress lines
+
+	// BinSuffix selects another directory of links, which keeps prebuilt programs off the PATH of the other suites. Set it before any call.
+	BinSuffix string
 }
 
 // New returns a builder that reads pins from the folder pins, keeps results under cache and writes progress to out.
@@ -100,29 +102,5 @@ func (b *Builder) Bin() (string, error) {
 		}
 		fmt.Fprintf(h, "%s %s\n", t.Name, t.key)
 	}
-	return filepath.Join(b.cache, "bin", hex.EncodeToString(h.Sum(nil))[:12]), nil
-}
-
-// link puts a link to the binary into the folder bin, replacing one that points elsewhere.
-func link(bin string, t target) error {
-	name := filepath.Join(bin, t.Name)
-	relative, err := filepath.Rel(bin, t.binary)
-	if err != nil {
-		return fmt.Errorf("linking %s: %w", t.Name, err)
-	}
-	if current, err := os.Readlink(name); err == nil && current == relative {
-		return nil
-	}
-	if err := os.MkdirAll(bin, 0o755); err != nil {
-		return fmt.Errorf("linking %s: %w", t.Name, err)
-	}
-	// The rename is atomic for concurrent users of the directory.
-	temporary := fmt.Sprintf("%s.%d", name, os.Getpid())
-	if err := os.Symlink(relative, temporary); err != nil && !errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("linking %s: %w", t.Name, err)
-	}
-	if err := os.Rename(temporary, name); err != nil {
-		return fmt.Errorf("linking %s: %w", t.Name, err)
-	}
-	return nil
+	return filepath.Join(b.cache, "bin", hex.EncodeToString(h.Sum(nil))[:12]+b.BinSuffix), nil
 }

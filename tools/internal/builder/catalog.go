@@ -45,6 +45,8 @@ type Set struct {
 	Why   string
 	Parts []string
 	Needs []string
+	// Packaged are programs that only package prebuilt provides.
+	Packaged []string
 }
 
 const kubernetes = "k8s.io/kubernetes"
@@ -173,7 +175,16 @@ func Sets() []Set {
 		{Name: "generate", Why: "code generation", Parts: []string{"protoc-gen-go", "protoc-gen-go-grpc", "buf"}},
 		{Name: "compat", Why: "make compat", Parts: []string{"apidiff", "buf", "gotestsum", "helm"}},
 		{Name: "lint", Why: "make lint", Parts: []string{"golangci-lint"}},
-		{Name: "check", Why: "make check, which installs no system package", Parts: unit},
+		{Name: "check", Why: "make unit-quick, which installs no system package", Parts: unit, Packaged: []string{"promtool"}},
+		{
+			Name: "demo", Why: "make demo, and the end-to-end tests of make test",
+			Parts: []string{
+				"bridge", "loopback", "host-local", "portmap", "runc", "containerd", "ctr", "containerd-shim-runc-v2", "etcd",
+				"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet", "kube-proxy", "coredns", "helm",
+			},
+			Needs:    []string{"iproute2", "iptables"},
+			Packaged: []string{"busybox"},
+		},
 		{
 			Name: "unit", Why: "make unit",
 			Parts: unit,
@@ -200,7 +211,7 @@ func Sets() []Set {
 		},
 		{
 			Name:  "plugins",
-			Why:   "the plugins that make test runs, after testbed",
+			Why:   "the plugins that the quick suites run, after testbed",
 			Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"},
 		},
 		{
@@ -249,6 +260,17 @@ func Select(names []string) (parts []Part, needs []string, err error) {
 	}
 	slices.Sort(needs)
 	return parts, slices.Compact(needs), nil
+}
+
+// Packaged returns the packaged programs of the sets among names.
+func Packaged(names []string) []string {
+	var programs []string
+	for _, name := range names {
+		if set, isSet := findSet(name); isSet {
+			programs = append(programs, set.Packaged...)
+		}
+	}
+	return programs
 }
 
 func findSet(name string) (Set, bool) {

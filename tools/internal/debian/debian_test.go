@@ -71,3 +71,16 @@ func TestLauncherRunsUnpackedServerWithItsHelpers(t *testing.T) {
 		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }
+
+func TestNewestInSeriesSkipsOtherSeriesAndSourcePackages(t *testing.T) {
+	const table = `containerd | 2.2.1-1 | http://example.com updates/main amd64 Packages
+containerd | 1.7.30-1 | http://example.com updates/main Sources
+containerd | 1.7.28-1 | http://example.com security/main amd64 Packages
+containerd | 1.6.20~ds1-1 | http://example.com stable/main amd64 Packages
+`
+	for series, want := range map[string]string{"1.6. 1.7.": "1.7.28-1", "1.6.": "1.6.20~ds1-1", "1.5.": ""} {
+		if got := newestInSeries(table, strings.Fields(series)); got != want {
+			t.Errorf("the newest version of %q is %q, want %q", series, got, want)
+		}
+	}
+}

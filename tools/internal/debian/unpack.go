@@ -59,7 +59,8 @@ func Provide(ctx context.Context, packages []string, cache, bin string, out io.W
 		root := "/"
 		if _, err := exec.LookPath("apt-get"); err == nil {
 			root = filepath.Join(cache, "debian", name)
-			if err := unpackOnce(ctx, name, root, out); err != nil {
+			download := func(dir string) error { return aptGet(ctx, dir, out, "download", name) }
+			if err := unpackOnce(ctx, root, out, download); err != nil {
 				return fmt.Errorf("unpacking the package %s: %w", name, err)
 			}
 		}
@@ -70,8 +71,8 @@ func Provide(ctx context.Context, packages []string, cache, bin string, out io.W
 	return nil
 }
 
-// unpackOnce extracts a package into root unless root exists. No script of the package runs.
-func unpackOnce(ctx context.Context, name, root string, out io.Writer) error {
+// unpackOnce extracts the package that download saves in dir into root, unless root exists. No script of the package runs.
+func unpackOnce(ctx context.Context, root string, out io.Writer, download func(dir string) error) error {
 	if _, err := os.Stat(root); err == nil {
 		return nil
 	}
@@ -83,10 +84,13 @@ func unpackOnce(ctx context.Context, name, root string, out io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	fmt.Fprintf(out, "unpacking system package: %s\n", name)
-	if aptGet(ctx, work, out, "download", name) != nil {
-		// The package lists may be missing or stale.
-		if err := errors.Join(update(ctx, out), aptGet(ctx, work, out, "download", name)); err != nil {
+	fmt.Fprintf(out, "unpacking system package: %s\n", filepath.Base(root))
+	if download(work) != nil {
+		// The package lists may be missing or stale. An update also fails for an unrelated repository, so only the download decides.
+		if err := update(ctx, out); err != nil {
+			fmt.Fprintf(out, "updating the package lists: %v\n", err)
+		}
+		if err := download(work); err != nil {
 			return err
 		}
 	}
