@@ -8,6 +8,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"hash"
 	"io"
@@ -25,7 +26,9 @@ type Set string
 
 // The sets.
 const (
-	// StandardSet are the images of Standard, enough for demos and end-to-end tests.
+	// MinimalSet are the images of Minimal, enough for the demo.
+	MinimalSet Set = "minimal"
+	// StandardSet are the images of Standard, enough for end-to-end tests.
 	StandardSet Set = ""
 	// ConformanceSet are the images of Conformance, among them all those of StandardSet.
 	ConformanceSet Set = "conformance"
@@ -36,6 +39,8 @@ const (
 // images returns the images of the set.
 func (s Set) images(p Programs) ([]Image, error) {
 	switch s {
+	case MinimalSet:
+		return Minimal(p), nil
 	case ConformanceSet:
 		return Conformance(p)
 	case NetworkSet:
@@ -93,6 +98,15 @@ func assemble(cache, key string, images func() ([]Image, error)) (string, error)
 	return archive, nil
 }
 
+// WriteFile writes the images as an OCI archive to a file.
+func WriteFile(name string, all ...Image) error {
+	file, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(Write(file, all...), file.Close())
+}
+
 // findPrograms finds or builds the binaries of a set. done removes those that it built.
 func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs, done func(), err error) {
 	if err := os.MkdirAll(filepath.Join(cache, "images"), 0o755); err != nil {
@@ -106,7 +120,11 @@ func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs
 	if err != nil {
 		return p, nil, fmt.Errorf("asking busybox for its applets: %w", err)
 	}
-	p = Programs{Parts: parts, Busybox: busybox, Applets: strings.Fields(string(out))}
+	p = Programs{Busybox: busybox, Applets: strings.Fields(string(out))}
+	if set == MinimalSet {
+		return p, func() {}, nil
+	}
+	p.Parts = parts
 	if set == StandardSet {
 		return p, func() {}, nil
 	}
@@ -137,7 +155,10 @@ func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs
 func (p Programs) key() (string, error) {
 	h := sha256.New()
 	fmt.Fprintln(h, Version, strings.Join(p.Applets, " "))
-	names := []string{p.Busybox, filepath.Join(p.Parts, "pause"), filepath.Join(p.Parts, "agnhost"), p.Bash, p.Userland}
+	names := []string{p.Busybox, p.Bash, p.Userland}
+	if p.Parts != "" {
+		names = append(names, filepath.Join(p.Parts, "pause"), filepath.Join(p.Parts, "agnhost"))
+	}
 	if len(p.Tools) > 0 {
 		names = append(names, filepath.Join(p.Parts, "etcd"), filepath.Join(p.Parts, "sample-apiserver"))
 	}

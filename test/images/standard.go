@@ -19,7 +19,7 @@ const defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbi
 
 // Programs are the local binaries from which the images are assembled.
 type Programs struct {
-	// Parts is the directory with the binaries pause and agnhost.
+	// Parts is the directory with the binaries pause and agnhost. The minimal images need none.
 	Parts string
 	// Busybox is a static busybox, and Applets the absolute paths of the symlinks to it.
 	Busybox string
@@ -31,7 +31,26 @@ type Programs struct {
 	Tools Layer
 }
 
-// Standard returns the images every host of the testbed has.
+// Minimal returns the images that need no compiled part: busybox, and a sandbox image in which busybox replaces pause.
+func Minimal(p Programs) []Image {
+	base := userland(p)
+	sandbox := pauseImage(p)
+	sandbox.Layers = []Layer{base}
+	sandbox.Settings.Entrypoint = []string{"/bin/sleep", "infinity"}
+	return []Image{sandbox, busyboxImage(base)}
+}
+
+// Tombolo returns an image with the chart's default repository that runs the binary.
+func Tombolo(binary, tag string) Image {
+	const path = "/usr/local/bin/tombolo"
+	return Image{
+		Names:    []string{"ghcr.io/tombolo-dev/tombolo:" + tag},
+		Layers:   []Layer{{{Path: path, Source: binary}}},
+		Settings: Settings{User: "65532:65532", Entrypoint: []string{path}, Env: []string{"PATH=" + filepath.Dir(path)}},
+	}
+}
+
+// Standard returns the images that a host of the testbed has by default.
 func Standard(p Programs) []Image {
 	base := userland(p)
 	return []Image{pauseImage(p), busyboxImage(base), agnhostImage(p, base)}

@@ -80,28 +80,13 @@ func buildRelease(ctx context.Context, cluster *testbed.Cluster, worker *testbed
 		Layers: []images.Layer{{{Path: "/workload", Source: filepath.Join(dir, "workload")}, {Path: "/etcd", Source: filepath.Join(cluster.Bin(), "etcd")}}},
 	}
 	all := filepath.Join(dir, "all.tar")
-	if err := errors.Join(writeArchive(r.workloadArchive, workload), writeArchive(all, workload, r.old.image(), r.current.image())); err != nil {
+	if err := errors.Join(images.WriteFile(r.workloadArchive, workload), images.WriteFile(all, workload, r.old.image(), r.current.image())); err != nil {
 		return nil, err
 	}
 	return r, worker.ImportImages(ctx, all)
 }
 
-func (v version) image() images.Image {
-	const path = "/usr/local/bin/tombolo"
-	return images.Image{
-		Names:    []string{"ghcr.io/tombolo-dev/tombolo:" + v.name},
-		Layers:   []images.Layer{{{Path: path, Source: v.binary}}},
-		Settings: images.Settings{User: "65532:65532", Entrypoint: []string{path}, Env: []string{"PATH=" + filepath.Dir(path)}},
-	}
-}
-
-func writeArchive(name string, all ...images.Image) error {
-	file, err := os.Create(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(images.Write(file, all...), file.Close())
-}
+func (v version) image() images.Image { return images.Tombolo(v.binary, v.name) }
 
 // installed returns the version of the last Helm operation.
 func (r *release) installed() version {

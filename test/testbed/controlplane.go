@@ -86,7 +86,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return url, c.awaitHTTP(ctx, p, http.DefaultClient, url+"/readyz")
+	return url, c.awaitHTTP(ctx, p, http.DefaultClient, url+"/health") // etcd 3.4 has no /readyz
 }
 
 // StartAPIServer starts kube-apiserver and returns when it is ready. [Start] calls it; call it again only after KillAPIServer.
@@ -115,6 +115,14 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 		"--requestheader-username-headers=X-Remote-User", "--requestheader-group-headers=X-Remote-Group",
 		"--requestheader-extra-headers-prefix=X-Remote-Extra-",
 		"--proxy-client-cert-file=" + frontProxy.cert, "--proxy-client-key-file=" + frontProxy.key,
+	}
+	etcdVersion, err := output(c.Command(ctx, "etcd", "--version"))
+	if err != nil {
+		return err
+	}
+	// WatchList needs progress notifications that the prebuilt etcd lacks. Every watch without a resource version would fail.
+	if strings.Contains(etcdVersion, "etcd Version: 3.4.") {
+		flags = append(flags, "--feature-gates=WatchList=false")
 	}
 	flags = slices.Concat(flags, c.FeatureGateFlags(), c.opts.APIServerFlags)
 	p, err := c.Run("kube-apiserver", c.opts.tuneGC(c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...)))

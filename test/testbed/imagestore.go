@@ -28,6 +28,9 @@ func (s *imageStore) provide(ctx context.Context, h *Host) error {
 	if err := h.StartContainerd(ctx); err != nil {
 		return err
 	}
+	if h.cluster.opts.Images == images.MinimalSet {
+		return h.awaitImages(ctx, images.Pause, images.Busybox)
+	}
 	return h.awaitImages(ctx, images.Pause, images.Busybox, images.Agnhost)
 }
 

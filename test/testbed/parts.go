@@ -11,19 +11,25 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/tombolo-dev/tombolo/test/images"
 )
 
 // requiredBinaries are the parts that a testbed needs in its bin directory.
-func requiredBinaries() []string {
-	return []string{
+func requiredBinaries(set images.Set) []string {
+	required := []string{
 		"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "containerd", "containerd-shim-runc-v2",
-		"ctr", "runc", "crictl", "bridge", "host-local", "loopback", "portmap", "bandwidth", "pause", "agnhost",
+		"ctr", "runc", "bridge", "host-local", "loopback", "portmap",
 	}
+	if set == images.MinimalSet {
+		return required
+	}
+	return append(required, "crictl", "bandwidth", "pause", "agnhost")
 }
 
 // findBin returns the directory of the binaries and checks that it has all of them, because a binary from elsewhere on the PATH would have
 // an unknown version.
-func findBin(ctx context.Context, bin string) (string, error) {
+func findBin(ctx context.Context, bin string, set images.Set) (string, error) {
 	if bin == "" {
 		if found, err := exec.LookPath("kube-apiserver"); err == nil {
 			bin = filepath.Dir(found)
@@ -32,7 +38,7 @@ func findBin(ctx context.Context, bin string) (string, error) {
 		}
 	}
 	var missing []string
-	for _, name := range requiredBinaries() {
+	for _, name := range requiredBinaries(set) {
 		if !exists(filepath.Join(bin, name)) {
 			missing = append(missing, name)
 		}

@@ -35,7 +35,7 @@ type Options struct {
 	Log io.Writer
 	// Detach lets everything outlive this process. Otherwise the kernel kills the testbed's processes when this process exits.
 	Detach bool
-	// Images is the image set of the hosts. The zero value suits most tests.
+	// Images is the image set of the hosts. The zero value suits most tests. With images.MinimalSet, the demo's parts are enough.
 	Images images.Set
 	// APIServerFlags are added to those of kube-apiserver, where a later one wins.
 	APIServerFlags []string
@@ -82,7 +82,7 @@ func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	if err := bypassProxy(); err != nil {
 		return nil, err
 	}
-	bin, err := findBin(ctx, opts.Bin)
+	bin, err := findBin(ctx, opts.Bin, opts.Images)
 	if err != nil {
 		return nil, err
 	}
