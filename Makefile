@@ -1,15 +1,17 @@
-# Every target works from a clean clone with Go, a C compiler, git and make; e2e and demo also need root on Linux.
-# On first use, the pinned components and tools ("parts") are built into $TOMBOLO_CACHE (default ~/.cache/tombolo),
-# and missing system packages are installed. Servers, such as sshd, are only unpacked into the cache.
+# Every target works from a clean clone with Go, git and make. The end-to-end tests and the demo also need root on Linux.
+# On first use, the pinned components and tools ("parts") go into $TOMBOLO_CACHE (default ~/.cache/tombolo): make demo and make test
+# fetch them prebuilt, and the other suites build the newest versions. Missing system packages are installed, but servers are only unpacked.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
+MAKEFLAGS += --no-print-directory
 
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo v0.0.0)
+VERSION ?= $(shell cat internal/version/VERSION)$(addprefix -g,$(shell git describe --always --dirty --abbrev=8 --exclude='*' 2>/dev/null))
 PARTS := go run -C $(CURDIR)/tools ./cmd/parts
 # Puts the parts on the PATH of one command.
 WITH_PARTS := PATH="$$($(PARTS) bin):$$PATH"
+WITH_PREBUILT := PATH="$$($(PARTS) -prebuilt bin):$$PATH"
 # Packages and flags for a partial run: make unit PKG=./cri/... ARGS='-run Stop'
 PKG ?= ./...
 E2E ?= ./test/...
@@ -18,16 +20,16 @@ ARGS ?=
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
 FUZZ ?= ./...
 FUZZTIME ?= 3000x
-# The code whose coverage guides the fuzzer: by default all of it. In make test, only Tombolo's, so that the dependencies need no third build.
+# The code whose coverage guides the fuzzer: by default all of it. In make test-ci, only Tombolo's, so that the dependencies need no third build.
 FUZZ_COVERAGE := -fuzz Fuzz
-test: FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
+test-ci: FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
 # Number of random histories. Their seeds are fixed, so Go may cache the result.
 HISTORIES ?= 3000
 
 # Targets run serially even with -j, because they compete for CPU and network addresses.
 .NOTPARALLEL:
 
-GOFLAGS := $(shell go env GOFLAGS)
+GOFLAGS := $(shell go env GOFLAGS 2>/dev/null)
 # Git rejects a repository owned by another user (after su, or in a container), which fails go build and go list.
 ifneq ($(wildcard .git),)
 ifeq ($(shell git rev-parse --git-dir 2>/dev/null),)
@@ -38,7 +40,7 @@ endif
 # Cold builds are faster without DWARF data and with a 512 MiB initial compiler heap, if the compiler supports that option.
 # For a debugger, or on a machine with little memory: make TOMBOLO_GCFLAGS=
 ifeq ($(origin TOMBOLO_GCFLAGS),undefined)
-export TOMBOLO_GCFLAGS := -dwarf=false $(if $(filter gcstart,$(shell go tool compile -d=help)),-d=gcstart=512)
+export TOMBOLO_GCFLAGS := -dwarf=false $(if $(filter gcstart,$(shell go tool compile -d=help 2>/dev/null)),-d=gcstart=512)
 endif
 # Lint, tests and build use the same flags to share the build cache.
 export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
@@ -47,13 +49,68 @@ export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
 image image-dockerfile release publish: GOFLAGS := $(GOFLAGS)
 export GOFLAGS += -tags=grpcnotrace -trimpath '-gcflags=all=$(TOMBOLO_GCFLAGS)'
 
+##@ Try Tombolo
+
 .PHONY: help
 help: ## Show this help
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+.PHONY: demo
+demo: ## Install the chart in a local cluster, join a host behind NAT, and burst onto it; needs root
+	@test/demo/preflight.sh demo 4
+	@$(MAKE) demo-parts
+	@$(WITH_PREBUILT) go run ./test/demo up
+
+# The first command compiles the parts tool, so that the fetch and the build do not both compile the standard library.
+.PHONY: demo-parts
+demo-parts:
+	@$(PARTS) bin >/dev/null
+	@trap wait EXIT; $(PARTS) -prebuilt build demo & $(MAKE) build; wait $$!
+
+.PHONY: demo-down
+demo-down: ## Remove the demo
+	@go run ./test/demo down
+
+##@ Test a change
+
+.PHONY: check
+check: lint unit-quick ## Lint and unit tests, without root or a cluster (PKG=./cri/... ARGS='-run Stop')
+
+# .ci/run sets UNIT=unit, so that CI runs the unit tests only once, with the race detector.
+UNIT ?= unit-quick
+.PHONY: test
+test: ## Unit tests and, as root, end-to-end tests on the demo's parts
+ifeq ($(shell id -u),0)
+	@test/demo/preflight.sh test 8
+	@$(MAKE) demo-parts $(UNIT) e2e-smoke
+else
+	@$(MAKE) $(UNIT)
+	@echo 'The unit tests passed. Left out, because they need root: the end-to-end tests, the demo, and the unit tests that mount file'
+	@echo 'systems or change networks. To include them, run: sudo env "PATH=$$PATH" make test'
+endif
+
+.PHONY: test-ci
+test-ci: lint compat histories fuzz e2e-quick conformance-quick ## What .ci/run runs after make test, on the newest Kubernetes; needs root
+
+# e2e includes test/scenario at its default of 10,000 histories.
+.PHONY: test-full
+test-full: SELECTION := -group all -slow
+test-full: verify lint compat unit fuzz e2e-smoke e2e e2e-vm soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+	$(WITH_PARTS) go run ./test/conformance -group network
+	$(WITH_PARTS) go run ./test/conformance -group network -site
+	$(WITH_PARTS) go run ./test/conformance -group dra
+	$(WITH_PARTS) go run ./test/conformance -group csi
+
+##@ Build and release
 
 .PHONY: build
 build: ## Build bin/tombolo and bin/kubectl-tombolo
 	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/ ./cmd/tombolo ./cmd/kubectl-tombolo
+
+.PHONY: generate
+generate: ## Generate code from the protocol definitions
+	@$(PARTS) build generate
+	$(WITH_PARTS) buf generate
 
 .PHONY: image
 image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm64, and its SBOMs, without a container builder
@@ -64,54 +121,57 @@ image-dockerfile: ## Build the Dockerfile with buildah, twice, and compare it wi
 	@$(PARTS) system buildah busybox-static ca-certificates
 	go run -C tools ./cmd/dockerfile -version $(VERSION)
 
-# Unless VERSION is set, the release tool derives a semantic version from git.
-RELEASE = $(WITH_PARTS) go run -C tools ./cmd/release -version '$(if $(filter file,$(origin VERSION)),,$(VERSION))' \
+RELEASE = $(WITH_PARTS) go run -C tools ./cmd/release -version '$(VERSION)' \
 	-registry '$(REGISTRY)' -arch '$(ARCHS)' -downloads '$(DOWNLOADS)' $(if $(PLAIN_HTTP),-plain-http)
 
 .PHONY: release
-release: ## Build dist/: binaries, plugin archives, krew manifest, image, SBOMs, chart and checksums (VERSION=0.1.0)
+release: ## Build dist/: binaries, plugin archives, krew manifest, image, SBOMs, chart and checksums
 	@$(PARTS) build helm
 	rm -rf dist
 	@$(RELEASE) dist
 
 .PHONY: publish
-publish: ## Push the image, and a chart that names it by digest (REGISTRY=registry.example.com/team VERSION=0.1.0)
+publish: ## Push the image, and a chart that names it by digest (REGISTRY=registry.example.com/team)
 	$(if $(REGISTRY),,$(error REGISTRY is required: run make publish REGISTRY=registry.example.com/team, with a registry that the cluster can pull from))
 	@command -v helm >/dev/null || $(PARTS) build helm
 	@$(RELEASE) publish
 
-.PHONY: demo
-demo: build ## Start a cluster and a remote host, and run a pod through kubectl create, logs, exec and delete; needs root
-	@$(PARTS) build testbed network
-	@$(WITH_PARTS) go run ./test/demo up
+.PHONY: clean
+clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cache
+	rm -rf bin dist
+	go run ./test/testbed/cmd/testbed clean
 
-.PHONY: demo-down
-demo-down: ## Remove the demo
-	@go run ./test/demo down
+##@ Static checks
 
-# Go caches the result of each package, so only the packages that depend on a change are tested again.
-.PHONY: check
-check: lint ## Lint and unit tests, without root or a cluster (PKG=./cri/... ARGS='-run Stop')
-	@$(PARTS) build check
-	$(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off $(ARGS) $(PKG)
-	cd tools && $(WITH_PARTS) gotestsum --format pkgname-and-test-fails -- -short -vet=off ./...
-
-.PHONY: test
-test: lint compat unit histories fuzz e2e-quick conformance-quick ## The CI suite: at most 20 minutes with warm caches; needs root
-
-# e2e includes test/scenario at its default of 10,000 histories.
-.PHONY: test-full
-test-full: SELECTION := -group all -slow
-test-full: verify lint compat unit fuzz e2e e2e-vm soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
-	$(WITH_PARTS) go run ./test/conformance -group network
-	$(WITH_PARTS) go run ./test/conformance -group network -site
-	$(WITH_PARTS) go run ./test/conformance -group dra
-	$(WITH_PARTS) go run ./test/conformance -group csi
+.PHONY: lint
+lint: ## Static checks
+	@$(PARTS) build lint
+	$(WITH_PARTS) golangci-lint run --allow-parallel-runners ./...
+	cd tools && $(WITH_PARTS) golangci-lint run --allow-parallel-runners --config ../.golangci.yml ./...
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
 	@$(PARTS) build compat
 	$(WITH_PARTS) gotestsum --format testname -- -count=1 -vet=off -timeout 30m -tags compat,grpcnotrace $(ARGS) ./test/compat
+
+.PHONY: verify
+verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin is not portable
+	@git diff --exit-code -- '*.pb.go'
+	@new="$$(git ls-files --others --exclude-standard -- '*.pb.go')"; [[ -z "$$new" ]] || { echo "not committed: $$new" >&2; exit 1; }
+	@$(WITH_PARTS) buf lint
+	@$(WITH_PARTS) buf format --diff --exit-code
+	go mod tidy -diff
+	go vet ./...
+	cd tools && go mod tidy -diff && go vet ./...
+	go -C tools/parts/actionlint tool actionlint $(abspath $(wildcard .github/workflows/*.yaml))
+	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/kubectl-tombolo
+	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/kubectl-tombolo
+
+.PHONY: vulncheck
+vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; needs Go's vulnerability database
+	go -C tools/parts/govulncheck tool govulncheck -C "$(CURDIR)" -tags grpcnotrace $(ARGS) ./cmd/... ./provider/...
+
+##@ Suites without a cluster
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 .PHONY: unit
@@ -119,6 +179,13 @@ unit: ## Unit tests with the race detector (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) build unit
 	$(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off $(ARGS) $(PKG)
 	cd tools && $(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off ./...
+
+# Go caches the result of each package, so only the packages that depend on a change are tested again.
+.PHONY: unit-quick
+unit-quick: ## Unit tests without the race detector (PKG=./cri/... ARGS='-run Stop')
+	@$(PARTS) -prebuilt build check
+	$(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg --hide-summary skipped -- -short -vet=off $(ARGS) $(PKG)
+	cd tools && $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -short -vet=off ./...
 
 .PHONY: histories
 histories: ## Scenario tests at full size, without the race detector (HISTORIES=100000)
@@ -140,10 +207,25 @@ fuzz: ## Run every fuzz target (FUZZTIME=1m FUZZ=./host/...)
 		done; \
 	done
 
+.PHONY: drivers
+drivers: AWS_TOOLS = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/aws
+drivers: ## Test deploy/drivers with QEMU, and with the AWS CLI against moto on loopback; needs micromamba
+	@command -v qemu-system-x86_64 >/dev/null || $(PARTS) system qemu-system-x86
+	@[[ -x "$(AWS_TOOLS)/bin/aws" && -x "$(AWS_TOOLS)/bin/moto_server" ]] || micromamba create -y -p "$(AWS_TOOLS)" -c conda-forge awscli=2 moto=5
+	PATH="$(AWS_TOOLS)/bin:$$PATH" TOMBOLO_TEST_DRIVERS=1 go test -count=1 -vet=off -timeout 30m $(ARGS) ./internal/feature/autoscale/driver
+
+##@ Suites on a cluster
+
+.PHONY: e2e-smoke
+e2e-smoke: demo-parts ## The end-to-end tests listed in test/e2e/smoke.txt, on the demo's parts; needs root
+	@$(PARTS) -prebuilt build gotestsum
+	$(WITH_PREBUILT) TOMBOLO_E2E=1 TOMBOLO_E2E_IMAGES=minimal TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" gotestsum --format testname -- \
+		-count=1 -vet=off -run "^($$(grep '^Test' test/e2e/smoke.txt | paste -sd '|'))\$$" $(ARGS) ./test/demo ./test/e2e
+
 .PHONY: e2e e2e-quick
 e2e-quick: SHORT := -short
-# The target unit covers the packages that need no testbed.
-e2e-quick: E2E = $(sort $(dir $(shell grep -rlE '(RequireE2E|StartT)\b' --include='*_test.go' ./test)))
+# The target unit covers the packages that need no testbed, and e2e-smoke covers the demo.
+e2e-quick: E2E = $(sort $(dir $(shell grep -rlE '(RequireE2E|StartT)\b' --include='*_test.go' --exclude-dir=demo ./test)))
 e2e-quick: ## End-to-end tests except the long ones; needs root
 e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
 e2e e2e-quick:
@@ -155,28 +237,23 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 	@$(PARTS) build unit testbed network vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 180m $(ARGS) ./test/vm
 
-.PHONY: soak
-soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
-	@$(PARTS) build unit testbed network compare
-	@$(PARTS) system e2fsprogs nftables
-	$(WITH_PARTS) go run ./test/soak -seed $(or $(SEED),1) -duration $(or $(DURATION),20m) $(ARGS)
-
-.PHONY: drivers
-drivers: AWS_TOOLS = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/aws
-drivers: ## Test deploy/drivers with QEMU, and with the AWS CLI against moto on loopback; needs micromamba
-	@command -v qemu-system-x86_64 >/dev/null || $(PARTS) system qemu-system-x86
-	@[[ -x "$(AWS_TOOLS)/bin/aws" && -x "$(AWS_TOOLS)/bin/moto_server" ]] || micromamba create -y -p "$(AWS_TOOLS)" -c conda-forge awscli=2 moto=5
-	PATH="$(AWS_TOOLS)/bin:$$PATH" TOMBOLO_TEST_DRIVERS=1 go test -count=1 -vet=off -timeout 30m $(ARGS) ./internal/feature/autoscale/driver
+.PHONY: conformance-quick
+conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
+	@$(PARTS) build testbed network conformance plugins
+	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
 	@$(PARTS) build testbed network conformance compare plugins plugins-extra
 	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
-.PHONY: conformance-quick
-conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
-	@$(PARTS) build testbed network conformance plugins
-	$(WITH_PARTS) go run ./test/conformance -quick $(ARGS)
+.PHONY: soak
+soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
+	@$(PARTS) build unit testbed network compare
+	@$(PARTS) system e2fsprogs nftables
+	$(WITH_PARTS) go run ./test/soak -seed $(or $(SEED),1) -duration $(or $(DURATION),20m) $(ARGS)
+
+##@ Benchmarks
 
 .PHONY: bench
 bench: build ## Measure bare CRI, the real kubelet and Tombolo in turn; needs root and a quiet machine (ARGS='-rounds 1', ARGS='-sandboxes 20')
@@ -221,32 +298,3 @@ bench-scale: build ## Measure a pool of 100 hosts on the fake runtime, then up t
 bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 15 minutes
 	@$(PARTS) build testbed network
 	$(WITH_PARTS) go run ./test/bench/traffic $(ARGS)
-
-.PHONY: lint
-lint: ## Static checks
-	@$(PARTS) build lint
-	$(WITH_PARTS) golangci-lint run --allow-parallel-runners ./...
-	cd tools && $(WITH_PARTS) golangci-lint run --allow-parallel-runners --config ../.golangci.yml ./...
-
-.PHONY: generate
-generate: ## Generate code from the protocol definitions
-	@$(PARTS) build generate
-	$(WITH_PARTS) buf generate
-
-.PHONY: verify
-verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin is not portable
-	@git diff --exit-code -- '*.pb.go'
-	@new="$$(git ls-files --others --exclude-standard -- '*.pb.go')"; [[ -z "$$new" ]] || { echo "not committed: $$new" >&2; exit 1; }
-	@$(WITH_PARTS) buf lint
-	@$(WITH_PARTS) buf format --diff --exit-code
-	go mod tidy -diff
-	go vet ./...
-	cd tools && go mod tidy -diff && go vet ./...
-	go -C tools/parts/actionlint tool actionlint $(abspath $(wildcard .github/workflows/*.yaml))
-	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/kubectl-tombolo
-	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/kubectl-tombolo
-
-.PHONY: clean
-clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cache
-	rm -rf bin dist
-	go run ./test/testbed/cmd/testbed clean

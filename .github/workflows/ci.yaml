@@ -15,5 +15,3 @@ concurrency:
 jobs:
   test:
     uses: ./.github/workflows/suite.yaml
-    with:
-      target: test

@@ -1,4 +1,4 @@
-# Runs the suites of make test-full that make test omits, each on its own runner.
+# Runs the suites of make test-full that CI omits, and govulncheck, each on its own runner.
 name: Nightly
 
 on:
@@ -17,6 +17,8 @@ jobs:
       matrix:
         include:
           - {target: verify}
+          - {target: vulncheck}
+          - {target: test} # as a user runs it, without the race detector
           - {target: fuzz, variable: FUZZTIME=100000x}
           - {target: e2e}
           - {target: e2e-vm, debian: true}

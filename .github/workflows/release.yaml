@@ -10,7 +10,7 @@ jobs:
   test:
     strategy:
       matrix:
-        target: [test, verify]
+        target: ["", verify] # the empty target is the CI suite
     permissions:
       contents: read
     uses: ./.github/workflows/suite.yaml

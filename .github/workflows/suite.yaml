@@ -5,9 +5,9 @@ on:
   workflow_call:
     inputs:
       target:
-        description: The target, such as test
+        description: The target, such as e2e; empty for the CI suite
         type: string
-        required: true
+        default: ""
       variable:
         description: One assignment for make, such as SEED=2
         type: string
@@ -48,17 +48,18 @@ jobs:
         if: ${{ !inputs.debian }}
         with:
           path: ${{ runner.temp }}/tombolo
-          key: parts-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**') }}
+          key: parts-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**', 'tools/internal/prebuilt/**') }}
           restore-keys: parts-
       - uses: mamba-org/setup-micromamba@v2
-        if: ${{ inputs.target == 'drivers' }}
+        if: ${{ !inputs.debian }}
       - name: Run the suite on the runner
         if: ${{ !inputs.debian }}
         run: |
-          sudo env "PATH=$PATH" "TOMBOLO_CACHE=$RUNNER_TEMP/tombolo" .ci/run "$TARGET" ${VARIABLE:+"$VARIABLE"}
+          sudo iptables -I FORWARD -i tb-+ -j ACCEPT # Docker's policy would drop the packets between the testbed's hosts
+          sudo env "PATH=$PATH" "TOMBOLO_CACHE=$RUNNER_TEMP/tombolo" .ci/run ${TARGET:+"$TARGET"} ${VARIABLE:+"$VARIABLE"}
           sudo chown -R "$USER" "$RUNNER_TEMP/tombolo" # the runner saves the cache
-      - uses: actions/cache/save@v4 # only make test builds the parts that most suites need
-        if: ${{ inputs.target == 'test' && steps.parts.outputs.cache-hit != 'true' }}
+      - uses: actions/cache/save@v4 # only the CI suite builds the parts that most suites need
+        if: ${{ inputs.target == '' && steps.parts.outputs.cache-hit != 'true' }}
         with:
           path: ${{ runner.temp }}/tombolo
           key: ${{ steps.parts.outputs.cache-primary-key }}
@@ -68,4 +69,4 @@ jobs:
         run: |
           sudo chown -R root . # git rejects a repository of another user
           docker run --rm --privileged --cgroupns=host --volume "$PWD:/src" --volume /tmp --workdir /src golang:1.26-bookworm \
-            .ci/run "$TARGET" ${VARIABLE:+"$VARIABLE"}
+            .ci/run ${TARGET:+"$TARGET"} ${VARIABLE:+"$VARIABLE"}

@@ -21,7 +21,7 @@
 // # Upgrade tests
 //
 // In each test of test/e2e/upgrade*_test.go, a released binary writes the state and starts the pods. The test then replaces one process at
-// a time, and fails if that restarts a container. "make test" includes one test per link. These commands run all of them, and the unit
+// a time, and fails if that restarts a container. CI includes one test per link. These commands run all of them, and the unit
 // tests that read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
 //
 //	make e2e E2E=./test/e2e ARGS='-run ^TestUpgrade'

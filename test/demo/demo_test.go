@@ -34,13 +34,22 @@ func TestDemo(t *testing.T) {
 			t.Errorf("the demo left %q, %v", left, err)
 		}
 	})
+	var rest string
 	for _, b := range blocks {
-		out := makes(t.Context(), t, dir, b.Text)
-		for _, command := range []string{"kubectl get node", "kubectl create", "kubectl logs", "kubectl exec", "hello from node worker", "kubectl delete", "make demo-down"} {
-			if !strings.Contains(out, command) {
-				t.Errorf("it does not show %q", command)
-			}
+		rest += makes(t.Context(), t, dir, b.Text)
+	}
+	for _, want := range []string{
+		"$ helm install", "Pending", "Joined as burst-0", "hello from node worker", "hello from node burst-0",
+		"NotReady", "hello from node burst-0", "$ kubectl delete pod", "preStop: saved", "SIGTERM: exiting", "To use it, as root:\n\n",
+	} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("the demo does not show %q at its place", want)
 		}
+	}
+	suggested, _, _ := strings.Cut(rest, "\n\n")
+	if !strings.Contains(makes(t.Context(), t, dir, suggested), nodeName) {
+		t.Errorf("the suggested commands do not show the Node %s", nodeName)
 	}
 }
 

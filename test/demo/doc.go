@@ -1,13 +1,16 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command demo shows Tombolo's main job on one machine: a real control plane, a kubelet node, a "remote host" (a network namespace
-// with only containerd and no route to the cluster's pods), tombolo host on it, tombolo node outside it, and a pod that kubectl
-// creates, reads, enters and deletes. The pod calls a Service on the kubelet node by name.
+// Command demo shows Tombolo on one machine. It starts a real control plane, an ordinary node with a kubelet, and a host: a set of
+// namespaces behind a NAT router, with only containerd and no route to the cluster's pods. It then installs the chart, joins the host, lets
+// a Deployment overflow onto it, calls a Service in each direction, cuts the link, and deletes a pod that has a preStop hook.
 //
-// The demo leaves the cluster up; with the argument "down" it removes everything.
+// The demo prints the commands that a user would run, and fails unless each step has the result that it claims. It differs from a real
+// installation in three ways: it imports the images instead of pulling them, a NodePort replaces the load balancer, and it starts
+// tombolo host itself, because the host has no systemd.
 //
-// The demo must do nothing that a user could not do by hand: it only runs commands and prints them.
+// The demo runs in the repository's root directory, and leaves the cluster running. With the argument "down", it removes everything.
+// preflight.sh checks the machine first. It is a shell script because it must fail before anything is compiled.
 //
 // # Concurrency
 //

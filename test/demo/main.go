@@ -5,7 +5,6 @@ package main
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
@@ -18,12 +17,6 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-//go:embed pod.yaml
-var podManifest []byte
-
-//go:embed service.yaml
-var serviceManifest []byte
-
 func main() {
 	command.Run("demo", func(ctx context.Context, args []string, _ io.Writer) error { return run(ctx, args) })
 }
@@ -34,6 +27,9 @@ func run(ctx context.Context, args []string) error {
 	binary := flags.String("tombolo", "bin/tombolo", "the tombolo binary")
 	if err := flags.Parse(args); err != nil {
 		return err
+	}
+	if os.Geteuid() != 0 {
+		return errors.New(`root is required: prefix the command with sudo env "PATH=$PATH"`)
 	}
 	switch flags.Arg(0) {
 	case "up":
@@ -47,19 +43,15 @@ func run(ctx context.Context, args []string) error {
 
 // down removes a demo, also one whose process died in the middle.
 func down(ctx context.Context, state string) error {
-	begin := time.Now()
 	if err := testbed.Clean(ctx, state, os.Stdout); err != nil {
 		return err
 	}
-	if err := os.RemoveAll(state); err != nil {
-		return err
-	}
-	progress(begin, "removed the demo")
-	return nil
+	return os.RemoveAll(state)
 }
 
 // up recreates the demo and runs it. If a step fails, the cluster stays for inspection until demo-down removes it.
 func up(ctx context.Context, state, binary string) error {
+	begin := time.Now()
 	binary, err := filepath.Abs(binary)
 	if err != nil {
 		return err
@@ -74,10 +66,7 @@ func up(ctx context.Context, state, binary string) error {
 	if err := d.show(ctx); err != nil {
 		return errors.Join(err, fmt.Errorf("logs are in %s; 'make demo-down' removes the rest", d.cluster.LogDir()))
 	}
+	heading(fmt.Sprintf("The demo took %.0f s", time.Since(begin).Seconds()))
 	d.handOver()
 	return nil
-}
-
-func progress(begin time.Time, format string, args ...any) {
-	fmt.Printf("demo: %s (%.1f s)\n", fmt.Sprintf(format, args...), time.Since(begin).Seconds())
 }

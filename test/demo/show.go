@@ -5,179 +5,220 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
-	"net/http"
+	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/nodes"
 )
 
-// show runs the pod and the kubectl commands on it.
+const (
+	stepTimeout = 3 * time.Minute
+
+	listReplicas = "kubectl get pods -l app=web --sort-by .spec.nodeName -o custom-columns=" +
+		"'NAME:.metadata.name,STATUS:.status.phase,RESTARTS:..restartCount,NODE:.spec.nodeName'"
+	getRemoteReplicas = "kubectl get pods -l app=web --field-selector spec.nodeName=" + nodeName
+)
+
+// invitation matches the token and the endpoint in a join line.
+var invitation = regexp.MustCompile(`[^\s']+@[^\s']+`)
+
+// show runs the steps of the demo.
 func (d *demo) show(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{
-		d.createService, d.createPod, d.read, d.callService, d.portForward, d.deletePod,
-	} {
-		if err := step(ctx); err != nil {
+	steps := []struct {
+		title string
+		run   func(context.Context) error
+	}{
+		{"Install Tombolo with Helm", d.install},
+		{"Create four replicas; the ordinary node has room for two", d.fillWorker},
+		{"Join the machine", d.join},
+		{"The Pending replicas overflow onto the new node", d.overflow},
+		{"Call a Service from the host, which has no CNI plugins, kube-proxy or VPN", d.callFromHost},
+		{"Call a Service from the cluster; the replicas behind NAT respond too", d.callFromCluster},
+		{"Cut the link; no container restarts", d.cutLink},
+		{"Delete a pod on the host; its preStop hook runs before SIGTERM", d.deletePod},
+	}
+	for _, step := range steps {
+		heading(step.title)
+		stepCtx, cancel := context.WithTimeout(ctx, stepTimeout)
+		err := step.run(stepCtx)
+		cancel()
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (d *demo) createService(ctx context.Context) error {
-	return d.create(ctx, "service.yaml", serviceManifest, "greeter")
+func (d *demo) endpoint() string { return netip.AddrPortFrom(d.worker.Address(), linkPort).String() }
+
+func (d *demo) install(ctx context.Context) error {
+	return d.run(ctx,
+		"helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait --hide-notes \\\n"+
+			"    --values test/demo/values.yaml --set 'pools[0].endpoint="+d.endpoint()+"'",
+		"kubectl -n tombolo get pods")
 }
 
-func (d *demo) createPod(ctx context.Context) error {
-	return d.create(ctx, "pod.yaml", podManifest, "demo")
-}
-
-// create creates the objects of a manifest and waits until its pod is Ready.
-func (d *demo) create(ctx context.Context, file string, manifest []byte, pod string) error {
-	begin := time.Now()
-	fmt.Printf("\n$ kubectl create -f test/demo/%s\n", file)
-	cmd := d.kubectl(ctx, "create", "-f", "-")
-	cmd.Stdin = bytes.NewReader(manifest)
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("creating the objects of %s: %w", file, err)
-	}
-	if err := d.run(ctx, "wait", "--for=condition=Ready", "pod/"+pod, "--timeout=60s"); err != nil {
+func (d *demo) fillWorker(ctx context.Context) error {
+	if err := d.run(ctx, "kubectl create -f test/demo/greeter.yaml -f test/demo/web.yaml"); err != nil {
 		return err
 	}
-	progress(begin, "pod %s is Ready", pod)
-	return nil
-}
-
-// callService has the pod on the Tombolo host call the Service by its name.
-func (d *demo) callService(ctx context.Context) error {
-	begin := time.Now()
-	if err := d.run(ctx, "exec", "demo", "-c", "worker", "--", "wget", "-qO-", "http://greeter"); err != nil {
+	if _, err := d.await(ctx, "kubectl get deployment web", "2/4"); err != nil {
 		return err
 	}
-	progress(begin, "the pod called a Service by name, from a host without a CNI installation or a route to the cluster's pods")
-	return nil
+	return d.runUntil(ctx, listReplicas, "Pending")
 }
 
-func (d *demo) read(ctx context.Context) error {
-	for _, args := range [][]string{
-		{"get", "node,pod", "-o", "wide"},
-		{"logs", "demo", "-c", "web"},
-		{"logs", "demo", "-c", "worker", "--timestamps"},
-		{"exec", "demo", "-c", "worker", "--", "sh", "-c", "hostname; cat /proc/1/cmdline | tr '\\0' ' '; echo"},
-	} {
-		if err := d.run(ctx, args...); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// run prints a kubectl command and runs it.
-func (d *demo) run(ctx context.Context, args ...string) error {
-	fmt.Printf("\n$ kubectl %s\n", strings.Join(args, " "))
-	if err := d.kubectl(ctx, args...).Run(); err != nil {
-		return fmt.Errorf("kubectl %s: %w", strings.Join(args, " "), err)
-	}
-	return nil
-}
-
-func (d *demo) kubectl(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := d.cluster.KubectlCommand(ctx, args...)
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	return cmd
-}
-
-var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+)`)
-
-// portForward gets the page of the pod's web server through kubectl port-forward.
-func (d *demo) portForward(ctx context.Context) error {
-	fmt.Printf("\n$ kubectl port-forward pod/demo :8080 & curl http://127.0.0.1:PORT/\n")
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	cmd := d.kubectl(ctx, "port-forward", "--address", "127.0.0.1", "pod/demo", ":8080")
-	cmd.Stdout = nil
-	out, err := cmd.StdoutPipe()
+func (d *demo) join(ctx context.Context) error {
+	const createToken = "kubectl tombolo token create" //nolint:gosec // a command, not a credential
+	prompt(createToken)
+	line, err := d.await(ctx, createToken, "@"+d.endpoint())
 	if err != nil {
 		return err
 	}
-	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("starting kubectl port-forward: %w", err)
+	fmt.Print(line)
+	fmt.Println("\nOn a real machine, this line installs a systemd service. The demo's machine has no systemd, so it runs:")
+
+	fmt.Printf("\nedge# tombolo host join TOKEN@%s\n", d.endpoint())
+	root := filepath.Join(d.host.Dir(), "tombolo")
+	join := d.host.Command(ctx, d.binary, "host", "join", "-", "--root", root)
+	join.Stdin = strings.NewReader(invitation.FindString(line))
+	join.Stdout = os.Stdout
+	join.Stderr = os.Stderr
+	if err := join.Run(); err != nil {
+		return fmt.Errorf("joining the pool: %w", err)
 	}
-	err = fetch(ctx, out)
-	cancel()
-	_ = cmd.Wait() // The canceled context terminates it.
+
+	fmt.Printf("\nedge# tombolo host --connect %s &\n", d.endpoint())
+	_, err = d.host.Run("tombolo-host", d.host.Command(context.WithoutCancel(ctx), d.binary, "host",
+		"--connect", d.endpoint(),
+		"--root", root,
+		"--containerd", d.host.ContainerdSocket(),
+		"--pod-logs-dir", filepath.Join(d.host.Dir(), "pod-logs"),
+		"--image-gc-high-threshold", "100", // no registry has these images
+	))
+	if err != nil {
+		return err
+	}
+	return d.showNodesWhen(ctx, "Ready")
+}
+
+// showNodesWhen lists the Nodes as soon as the host's Node has the status.
+func (d *demo) showNodesWhen(ctx context.Context, status string) error {
+	if _, err := d.await(ctx, "kubectl get node "+nodeName, " "+status+" "); err != nil {
+		return err
+	}
+	return d.run(ctx, "kubectl get nodes")
+}
+
+func (d *demo) overflow(ctx context.Context) (err error) {
+	if err := d.run(ctx, "kubectl rollout status deployment/web", listReplicas); err != nil {
+		return err
+	}
+	d.remotePod, err = d.await(ctx, getRemoteReplicas+" -o 'jsonpath={.items[0].metadata.name}'", "web-")
 	return err
 }
 
-func fetch(ctx context.Context, out io.Reader) error {
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		m := forwarding.FindStringSubmatch(lines.Text())
-		if m == nil {
-			continue
-		}
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+m[1]+"/", nil)
-		if err != nil {
-			return err
-		}
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return fmt.Errorf("asking the pod through port-forward: %w", err)
-		}
-		defer resp.Body.Close()
-		body, err := io.ReadAll(resp.Body)
-		if err != nil || resp.StatusCode != http.StatusOK {
-			return fmt.Errorf("the pod's web server returned %s: %w", resp.Status, err)
-		}
-		fmt.Printf("%s\n%s", resp.Status, body)
-		return nil
-	}
-	return fmt.Errorf("kubectl port-forward exited before it forwarded")
+func (d *demo) callFromHost(ctx context.Context) error {
+	return d.runUntil(ctx, "kubectl exec "+d.remotePod+" -- wget -qO- http://greeter", "hello from node "+nodes.Worker)
 }
 
-// deletePod deletes the pod while its log is followed, so that the preStop hook is seen at work.
-func (d *demo) deletePod(ctx context.Context) error {
-	fmt.Printf("\n$ kubectl logs -f demo -c worker & kubectl delete pod demo\n")
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	var seen bytes.Buffer
-	follow := d.kubectl(ctx, "logs", "-f", "demo", "-c", "worker")
-	follow.Stdout = io.MultiWriter(os.Stdout, &seen)
-	if err := follow.Start(); err != nil {
-		return fmt.Errorf("starting kubectl logs: %w", err)
-	}
-	begin := time.Now()
-	err := d.kubectl(ctx, "delete", "pod", "demo").Run()
-	if waited := follow.Wait(); err == nil && waited != nil {
-		err = waited
-	}
+func (d *demo) callFromCluster(ctx context.Context) error {
+	const call = "kubectl exec greeter -- sh -c 'for i in $(seq 20); do wget -qO- http://web; done | sort | uniq -c'"
+	return d.runUntil(ctx, call, "hello from node "+nodes.Worker, "hello from node "+nodeName)
+}
+
+func (d *demo) cutLink(ctx context.Context) error {
+	before, err := d.runningTasks(ctx)
 	if err != nil {
-		return fmt.Errorf("deleting the pod: %w", err)
+		return err
 	}
-	if !strings.Contains(seen.String(), "preStop hook saves the work") {
-		return fmt.Errorf("the preStop hook was not seen in the log of the pod")
+	fmt.Println("\nThe machine's router now drops all packets. The node detects this within 15 s.")
+	if err := d.host.Disconnect(ctx); err != nil {
+		return err
 	}
-	progress(begin, "the pod was stopped with its hook, then its object was deleted")
+	if err := d.showNodesWhen(ctx, "NotReady"); err != nil {
+		return err
+	}
+	fmt.Println("\nThe router forwards packets again.")
+	if err := d.host.Reconnect(ctx); err != nil {
+		return err
+	}
+	if err := d.showNodesWhen(ctx, "Ready"); err != nil {
+		return err
+	}
+	if err := d.callFromCluster(ctx); err != nil {
+		return err
+	}
+	after, err := d.runningTasks(ctx)
+	if err != nil {
+		return err
+	}
+	if after != before {
+		return fmt.Errorf("the host's containers changed during the outage, from\n%sto\n%s", before, after)
+	}
+	return d.run(ctx, listReplicas)
+}
+
+// runningTasks returns the IDs and PIDs of the host's containers from containerd, because the API's statuses may lag after an outage.
+func (d *demo) runningTasks(ctx context.Context) (string, error) {
+	return d.host.Exec(ctx, "sh", "-c", "ctr --namespace k8s.io tasks list | sort | grep RUNNING")
+}
+
+// deletePod deletes a pod while it follows the pod's log, which shows the preStop hook.
+func (d *demo) deletePod(ctx context.Context) error {
+	line := "kubectl logs -f " + d.remotePod
+	prompt(line + " &")
+	follow := d.command(ctx, "exec "+line)
+	follow.Stderr = os.Stderr
+	pipe, err := follow.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := follow.Start(); err != nil {
+		return fmt.Errorf("following the log: %w", err)
+	}
+	log, err := d.deleteAndRead(ctx, bufio.NewReader(io.TeeReader(pipe, os.Stdout)))
+	if err := errors.Join(err, follow.Wait()); err != nil {
+		return err
+	}
+	if !strings.Contains(log, "preStop: saved\nSIGTERM") {
+		return errors.New("the pod's log does not show the end of the preStop hook before SIGTERM")
+	}
 	return nil
+}
+
+// deleteAndRead deletes the pod once the first line shows that the log is open, and returns the rest of the log.
+func (d *demo) deleteAndRead(ctx context.Context, log *bufio.Reader) (string, error) {
+	if _, err := log.ReadString('\n'); err != nil {
+		return "", fmt.Errorf("following the log: %w", err)
+	}
+	if err := d.run(ctx, "kubectl delete pod "+d.remotePod); err != nil {
+		return "", err
+	}
+	rest, err := io.ReadAll(log)
+	return string(rest), err
 }
 
 // handOver prints how to use the running cluster.
 func (d *demo) handOver() {
 	fmt.Printf(`
-The cluster is still running. To use it:
+The cluster is still running. Its only image is busybox:1.37, and it has no internet access. To use it, as root:
 
-  export KUBECONFIG=%s PATH=%s:$PATH
-  kubectl get nodes -o wide
-  kubectl create -f test/demo/pod.yaml
-  kubectl exec -it demo -c worker -- sh
+  export KUBECONFIG=%s PATH="%s:$PATH"
+  kubectl tombolo status
+  kubectl scale deployment/web --replicas 6
+  kubectl get pods -o wide
 
 Component logs: %s
-A shell on the remote host: %s bash
-Remove everything: make demo-down
-`, d.cluster.Kubeconfig(), d.cluster.Bin(), d.cluster.LogDir(), filepath.Join(d.host.Dir(), "enter"))
+A shell on the host: %s bash
+Remove the cluster: make demo-down
+`, d.cluster.Kubeconfig(), d.path(), d.cluster.LogDir(), d.host.EnterScript())
 }

@@ -41,7 +41,7 @@ const (
 // Run are the blocks that end-to-end tests read from the document and run as they are, each with the test.
 func Run() map[Key]string {
 	return map[Key]string{
-		{readme, "make demo"}: demo,
+		{readme, `make demo   # as root; or: sudo env "PATH=$PATH" make demo`}: demo,
 
 		{gitOps, "helm install tombolo charts/tombolo --namespace tombolo --values pool.yaml --dry-run=client | sed -n '/^NOTES:/,$p'"}: taskPages,
 		{gitOps, `helm template tombolo charts/tombolo --namespace tombolo --values pool.yaml --no-hooks \`}:                            taskPages,
@@ -140,8 +140,8 @@ func NotRun() map[Key]string {
 		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
-		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "the tutorial has the same commands",
-		{readme, "make check   # the linters and the unit tests, without root or a cluster"}:    makeTargets,
+		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",
+		{readme, "make test    # the unit tests and, as root, end-to-end tests on the demo's programs"}: makeTargets,
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
 

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -105,6 +106,7 @@ func setUp() (*environment, error) {
 	options := testbed.Options{
 		Log:                    os.Stdout,
 		ControllerManagerFlags: []string{"--cluster-signing-duration=" + certificateLife.String()},
+		Images:                 images.Set(os.Getenv(imagesVariable)),
 		SaveCPU:                true,
 	}
 	if os.Getenv(updatesVariable) != "" { // that many 1 MiB revisions exceed etcd's quota
@@ -149,6 +151,9 @@ func setUp() (*environment, error) {
 	fmt.Printf("four nodes are Ready (%.1f s)\n", time.Since(begin).Seconds())
 	return e, nil
 }
+
+// imagesVariable names the image set of the shared cluster. make test selects the minimal one, which needs only the demo's parts.
+const imagesVariable = "TOMBOLO_E2E_IMAGES"
 
 // binaryVariable names a binary to test instead of one built for the occasion.
 const binaryVariable = "TOMBOLO_E2E_BINARY"

@@ -49,7 +49,7 @@ func buildOnce(commit string) func() (string, error) {
 	})
 }
 
-// requireRelease returns the binary of a release. Only long tests may use another than lastRelease, so that make test builds only one.
+// requireRelease returns the binary of a release. Only long tests may use another than lastRelease, so that CI builds only one.
 func requireRelease(t *testing.T, build func() (string, error)) string {
 	t.Helper()
 	binary, err := build()

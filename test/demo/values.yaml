@@ -1,0 +1,13 @@
+# The demo adds the pool's endpoint, which is the NodePort on the ordinary node. A real cluster has a load balancer instead.
+image: {tag: demo}
+gateway: {enabled: true}
+identity:
+  approver: {enabled: true} # this API server verifies the nodes' serving certificates
+nodeDefaults:
+  taints:
+    - virtual-kubelet.io/provider=tombolo:NoSchedule # excludes the pods that may not burst
+    - tombolo.dev/burst=true:PreferNoSchedule # makes the others use the ordinary node first
+pools:
+  - name: burst
+    size: 1
+    service: {type: NodePort, nodePort: 30470}
