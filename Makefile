@@ -1,4 +1,5 @@
-# Every target works from a clean clone with Go, git and make. The end-to-end tests and the demo also need root on Linux.
+# Every target works from a clean clone with Go, git and make; the source builds and the race detector also need a C compiler.
+# The end-to-end tests and the demo need root on Linux.
 # On first use, the pinned components and tools ("parts") go into $TOMBOLO_CACHE (default ~/.cache/tombolo): make demo and make test
 # fetch them prebuilt, and the other suites build the newest versions. Missing system packages are installed, but servers are only unpacked.
 
@@ -81,7 +82,8 @@ UNIT ?= unit-quick
 .PHONY: test
 test: ## Unit tests and, as root, end-to-end tests on the demo's parts
 ifeq ($(shell id -u),0)
-	@test/demo/preflight.sh test 8
+	@test/demo/preflight.sh test 6
+	@$(PARTS) system nftables
 	@$(MAKE) demo-parts $(UNIT) e2e-smoke
 else
 	@$(MAKE) $(UNIT)

@@ -29,6 +29,7 @@ check_system() {
 	as_root="sudo env \"PATH=\$PATH\" make $target"
 	[ "$(uname -s)" = Linux ] || fatal "this is $(uname -s), but containerd needs Linux. Use a Linux VM."
 	[ "$(id -u)" = 0 ] || fatal "root is required, to create namespaces and run containerd. Run: $as_root"
+	[ -n "${HOME:-}${XDG_CACHE_HOME:-}${TOMBOLO_CACHE:-}" ] || fatal "HOME is not set. Set it to the directory for the caches."
 	has go || fatal "go is not on the PATH. Install Go. If sudo has reset the PATH, run: $as_root"
 	output=$(go list -m 2>&1) || fatal "$output. Install the Go version that go.mod names."
 	[ -d "$temporary" ] || fatal "$temporary is not a directory. Create it, or set TMPDIR to another one."
@@ -92,7 +93,7 @@ disk() {
 }
 
 check_disk() {
-	cache=${TOMBOLO_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/tombolo}
+	cache=${TOMBOLO_CACHE:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/tombolo}
 	build_cache=$(go env GOCACHE)
 	running=1024
 	used=$(du --summarize --total --block-size=1M "$cache" "$build_cache" "$(go env GOMODCACHE)/cache" 2>/dev/null | tail -n 1 | cut -f 1)
