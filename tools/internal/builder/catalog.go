@@ -188,7 +188,8 @@ func Sets() []Set {
 		{
 			Name: "unit", Why: "make unit",
 			Parts: unit,
-			Needs: []string{"gcc", "libc6-dev", "prometheus"}, // -race is cgo; promtool tests the alert rules
+			// -race needs cgo. The tests of the join script, the firewall and the alert rules run busybox, nft and promtool.
+			Needs: []string{"busybox-static", "gcc", "libc6-dev", "nftables", "prometheus"},
 		},
 		{
 			Name: "testbed", Why: "test/testbed: control plane, hosts and images",
