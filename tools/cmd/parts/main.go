@@ -74,21 +74,11 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 
 	switch command, names := args[0], args[1:]; {
 	case command == "build" && len(names) > 0:
-		parts, needs, err := builder.Select(names)
-		if err != nil {
-			return err
-		}
-		if err := provide(ctx, needs); err != nil {
-			return err
-		}
+		var fetcher *prebuilt.Fetcher
 		if preferPrebuilt {
-			fetcher := prebuilt.Fetcher{Cache: cache, Bin: bin, Out: stderr}
-			parts, err = fetch(ctx, fetcher, b, parts, builder.Packaged(names))
-			if err != nil {
-				return err
-			}
+			fetcher = &prebuilt.Fetcher{Cache: cache, Bin: bin, Out: stderr}
 		}
-		return b.Build(ctx, parts, provide)
+		return build(ctx, b, fetcher, provide, names)
 	case command == "path" && len(names) == 1:
 		path, err := b.Path(names[0])
 		if err != nil {
@@ -108,6 +98,24 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		fmt.Fprint(stderr, usage)
 		return fmt.Errorf("%q is not a command with its arguments", strings.Join(args, " "))
 	}
+}
+
+// build provides the named parts and sets. Without a fetcher, it builds all parts from source.
+func build(ctx context.Context, b *builder.Builder, fetcher *prebuilt.Fetcher, provide builder.Provide, names []string) error {
+	parts, needs, err := builder.Select(names)
+	if err != nil {
+		return err
+	}
+	if err := provide(ctx, needs); err != nil {
+		return err
+	}
+	if fetcher != nil {
+		parts, err = fetch(ctx, *fetcher, b, parts, builder.Packaged(names))
+		if err != nil {
+			return err
+		}
+	}
+	return b.Build(ctx, parts, provide)
 }
 
 // newBuilder expects to be run in the folder tools, where "go run -C tools" puts it.

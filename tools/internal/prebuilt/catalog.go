@@ -18,7 +18,7 @@ func Catalog() []Component {
 	return []Component{
 		{
 			Programs:     []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"},
-			BuildMinutes: 12,
+			BuildMinutes: 13,
 			sources:      []source{conda("bin", "1.34.3", "kubernetes-server", "kubernetes-node", "kubernetes-client")},
 		},
 		{Programs: []string{"etcd"}, BuildMinutes: 1, sources: []source{conda("bin", "3.4.16", "etcd")}},
