@@ -59,7 +59,8 @@ func (*versionedHost) DatagramTunnel(context.Context, ...grpc.CallOption) (netwo
 	return nil, errdefs.ErrUnavailable
 }
 
-// newVersionedHost must run in a bubble. Its cluster has the headless Service db, with the endpoint 10.244.0.1.
+// newVersionedHost must run in a bubble. Its cluster has the headless Service db, with the endpoint 198.51.100.1.
+// The node omits the addresses of its own machine, so the endpoints are documentation addresses, which no pod bridge has.
 func newVersionedHost(t *testing.T, version uint64) *versionedHost {
 	h := &versionedHost{version: version}
 	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
@@ -72,13 +73,13 @@ func newVersionedHost(t *testing.T, version uint64) *versionedHost {
 	meta := metav1.ObjectMeta{Name: "db", Labels: map[string]string{discoveryv1.LabelServiceName: "db"}}
 	_, err := o.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
 	_, sliceErr := o.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
-		ObjectMeta: meta, Ports: []discoveryv1.EndpointPort{{Port: new(int32(80))}}, Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"10.244.0.1"}}},
+		ObjectMeta: meta, Ports: []discoveryv1.EndpointPort{{Port: new(int32(80))}}, Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"198.51.100.1"}}},
 	}, metav1.CreateOptions{})
 	if err != nil || sliceErr != nil {
 		t.Fatal(err, sliceErr)
 	}
 	h.sync()
-	h.wantCalls("full [10.244.0.1]")
+	h.wantCalls("full [198.51.100.1]")
 	return h
 }
 
@@ -115,14 +116,14 @@ func TestNodeSendsOnlyTheDifference(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t, 7)
 		h.snapshots.changed = func() { t.Error("a remote endpoint changed the checkpoint") }
-		h.expectPatch(endpointAt("10.244.0.2"), "update [10.244.0.2] [10.244.0.1] 0")
-		h.expectPatch(`{"endpoints": [{"addresses": ["10.244.0.2"], "conditions": {"ready": false}}]}`)
+		h.expectPatch(endpointAt("198.51.100.2"), "update [198.51.100.2] [198.51.100.1] 0")
+		h.expectPatch(`{"endpoints": [{"addresses": ["198.51.100.2"], "conditions": {"ready": false}}]}`)
 		h.sync()
 		h.wantCalls("update [] [] 0")
 		h.snapshots.changed = func() {}
-		h.expectPatch(endpointAt("10.251.2.5"), "update [] [10.244.0.2] 2")
-		h.expectPatch(endpointAt("10.244.0.3"), "update [10.244.0.3] [] 0")
-		h.expectPatch(`{"metadata": {"labels": {"kubernetes.io/service-name": "other"}}}`, "update [] [10.244.0.3] 0")
+		h.expectPatch(endpointAt("10.251.2.5"), "update [] [198.51.100.2] 2")
+		h.expectPatch(endpointAt("198.51.100.3"), "update [198.51.100.3] [] 0")
+		h.expectPatch(`{"metadata": {"labels": {"kubernetes.io/service-name": "other"}}}`, "update [] [198.51.100.3] 0")
 	})
 }
 
@@ -130,25 +131,25 @@ func TestNodeSendsTheFullStateAfterAFailedUpdate(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t, 7)
 		h.version = 100 // the host has restarted
-		h.expectPatch(endpointAt("10.244.0.2"), "full [10.244.0.2]")
+		h.expectPatch(endpointAt("198.51.100.2"), "full [198.51.100.2]")
 		h.failure = errdefs.ErrNotImplemented // it has been downgraded
-		h.expectPatch(endpointAt("10.244.0.3"), "full [10.244.0.3]")
+		h.expectPatch(endpointAt("198.51.100.3"), "full [198.51.100.3]")
 		h.failure = errdefs.ErrUnavailable
-		if err := h.patch(endpointAt("10.244.0.4")); !isTransient(err) {
+		if err := h.patch(endpointAt("198.51.100.4")); !isTransient(err) {
 			t.Errorf("got %v, want a transient error", err)
 		}
 		h.sync()
-		h.wantCalls("full [10.244.0.4]")
+		h.wantCalls("full [198.51.100.4]")
 	})
 }
 
 func TestOlderHostGetsTheFullStateAndCheckpoint(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t, 0)
-		h.expectPatch(endpointAt("10.244.0.2"), "full [10.244.0.2]")
+		h.expectPatch(endpointAt("198.51.100.2"), "full [198.51.100.2]")
 		h.expectPatch(`{"metadata": {"labels": {"other": "label"}}}`)
 		stored := &networkpb.ConfigureRequest{}
-		if err := proto.Unmarshal(h.snapshots.Snapshot().Request, stored); err != nil || strings.Join(stored.GetCluster().GetEndpointAddresses(), " ") != "10.244.0.2" {
+		if err := proto.Unmarshal(h.snapshots.Snapshot().Request, stored); err != nil || strings.Join(stored.GetCluster().GetEndpointAddresses(), " ") != "198.51.100.2" {
 			t.Errorf("the checkpoint has %v, %v, want the endpoint", stored, err)
 		}
 	})
