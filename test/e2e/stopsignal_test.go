@@ -5,7 +5,6 @@ package e2e
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -21,13 +20,10 @@ func TestContainerWithAnUnknownStopSignalIsKilled(t *testing.T) {
 	k := on(t, require(t).calm)
 	const deaf = "example.test/deaf:1"
 	archive := filepath.Join(t.TempDir(), "deaf.tar")
-	file, err := os.Create(archive)
-	must(t, err)
-	must(t, images.Write(file, images.Image{
+	must(t, images.WriteFile(archive, images.Image{
 		Names: []string{deaf}, Layers: []images.Layer{{{Path: "/pause", Source: filepath.Join(k.env.cluster.Bin(), "pause")}}},
 		Settings: images.Settings{Entrypoint: []string{"/pause"}, StopSignal: "SIGNOBODYKNOWS"},
 	}))
-	must(t, file.Close())
 	must(t, k.host.ImportImages(t.Context(), archive))
 	deafPod := func(name string) *v1.Pod {
 		return k.awaitPodReady(k.create(k.pod(name, "", grace(5), func(p *v1.Pod) {
