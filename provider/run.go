@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -17,7 +18,7 @@ const closeTimeout = 5 * time.Second
 
 // Run runs one node until ctx is canceled, and then returns nil and leaves the pods on the host running. It waits indefinitely
 // for the API server and the host. It returns an error if the options are unusable (for example, a port in use or an
-// unreadable certificate) or if the kubelet API server fails.
+// unreadable certificate) or if the kubelet API server fails. After the cancellation, the pods' active connections get 3 s to finish.
 func Run(ctx context.Context, o Options) (err error) {
 	if err := o.complete(); err != nil {
 		return err
@@ -57,8 +58,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx) // ends what a component keeps across a restart
-	defer cancel()
+	ctx, cancel := prestop.WithHooks(ctx)
+	defer cancel() // ends what a component keeps across a restart
 	for {
 		metrics := &scopedRegisterer{Registerer: o.Registry}
 		a := assembly{opts: &o, clients: clients, conn: conn, listener: listener, certificates: certificates, metrics: metrics}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -64,10 +65,12 @@ While the host is unreachable, the Node is NotReady with reason HostLinkDown. On
 			if err != nil {
 				return err
 			}
+			ctx, cancel := prestop.WithHooks(cmd.Context()) // the drain needs the link, and a pool's listeners
+			defer cancel()
 			if o.pool.name != "" {
-				return o.runPool(cmd.Context(), p, settings, logger)
+				return o.runPool(ctx, p, settings, logger)
 			}
-			return o.run(cmd.Context(), p, settings, logger)
+			return o.run(ctx, p, settings, logger)
 		},
 	}
 	o.addFlags(cmd.Flags())

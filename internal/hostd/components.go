@@ -23,6 +23,7 @@ import (
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 )
 
 // builtins lists the components of a Stack in the order in which they open. Those after openMachine may use Stack.machine.
@@ -74,12 +75,13 @@ func infallible(stop func()) func(context.Context) error {
 	}
 }
 
-func openNetwork(_ context.Context, s *Stack) (component, error) {
+func openNetwork(ctx context.Context, s *Stack) (component, error) {
 	o := s.options
 	agent := networkhost.New(networkhost.Options{
 		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: s.runtime,
 		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer, SiteCIDR: o.SiteCIDR, Lanes: o.Lanes,
 	})
+	prestop.Register(ctx, agent.Drain)
 	return component{
 		service:    func(p *policy.Policy) remote.Extensions { return agent.Service(networkhost.PolicyFrom(p)) },
 		close:      infallible(agent.Close),

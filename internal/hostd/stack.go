@@ -97,7 +97,7 @@ type Stack struct {
 }
 
 // Open assembles a Stack without waiting for containerd. It returns FailedPrecondition if another process holds the root
-// directory. ctx limits only the wait for that lock.
+// directory. ctx limits only the wait for that lock, and receives the components' prestop hooks.
 func Open(ctx context.Context, o Options) (*Stack, error) {
 	containerd, err := link.New(link.Options{
 		Target:    link.Target{Scheme: link.SchemeUnix, Address: o.Socket},

@@ -62,6 +62,11 @@ rules:
     resources: [serviceaccounts/token]
     resourceNames: [{{ quote $name }}]
     verbs: [create]
+  # A gateway that stops makes clients wait for its successor, unless its DaemonSet is gone.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    resourceNames: [{{ quote $name }}]
+    verbs: [get]
   {{- if eq $platform "openshift" }}
   # No other built-in security context constraint allows the gateway's capabilities.
   - apiGroups: [security.openshift.io]

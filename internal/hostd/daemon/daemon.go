@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/internal/util/idlemem"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
 )
@@ -87,6 +88,8 @@ func (o *Options) check(ctx context.Context) error {
 
 // serveClaims serves nodes until ctx is canceled. A host in a pool serves one slot claim after another.
 func (o *Options) serveClaims(ctx context.Context, upgrade *upgradehost.Service) error {
+	ctx, cancel := prestop.WithHooks(ctx) // for a signal, and for the restarts of an upgrade
+	defer cancel()
 	o.Stack.Upgrade = upgrade
 	if !o.joined() {
 		return o.run(ctx, func() {})

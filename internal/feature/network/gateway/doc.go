@@ -15,6 +15,13 @@
 // If a pod's host does not respond, the gateway drops the client's SYN and deletes its conntrack entry, so that kube-proxy can select
 // another endpoint for the retransmission.
 //
+// # Stopping
+//
+// The gateway drains its flows, and then looks for a DaemonSet with the name of its service account. If that exists, or the API server
+// does not respond, the table stays and drops the traffic to the pool until the next gateway runs, for at most five minutes. A node
+// that the DaemonSet no longer selects keeps that table, without effect. On a node without a default route, clients get
+// ENETUNREACH between two gateways.
+//
 // # Concurrency
 //
 // Run owns all goroutines and waits for them.

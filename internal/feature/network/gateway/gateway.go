@@ -27,6 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 )
 
 const (
@@ -57,7 +58,8 @@ type gateway struct {
 	renewAt   time.Time
 }
 
-// Run serves until ctx is canceled, and then removes everything that it added to the node.
+// Run serves until ctx is canceled, and drains its flows. It then removes what it added to the node, except for the rules that make
+// clients wait for a successor.
 func Run(ctx context.Context, o Options) (err error) {
 	g := &gateway{Options: o}
 	if g.identity, err = peer.NewIdentity(); err != nil {
@@ -69,13 +71,13 @@ func Run(ctx context.Context, o Options) (err error) {
 	} else if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, r.Close()) }()
+	defer func() { err = errors.Join(err, g.closeRouter(ctx, r)) }()
 	if err := dropSysAdmin(); err != nil {
 		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN", "error", err)
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := prestop.WithHooks(ctx)
 	defer cancel()
 	changed := make(chan struct{}, 1)
 	watch, err := g.watch(ctx, &running, changed)
@@ -92,9 +94,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		Logger:    o.Logger,
 	})
 	defer client.Close()
+	drainer := tunnel.NewDrainer(o.Clock, o.Logger)
+	prestop.Register(ctx, drainer.Drain)
 	proxy, err := capture.Start(capture.Options{
 		Namespace: r.Namespace,
-		Open:      client.Open,
+		Open:      drainer.GateOpen(client.Open),
 		Dropping:  g.forgetAttempt,
 		Clock:     o.Clock,
 		Logger:    o.Logger,

@@ -85,6 +85,7 @@ type Agent struct {
 	opts    Options
 	log     *ratelog.Logger
 	metrics *tunnel.Metrics
+	drainer *tunnel.Drainer
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -109,6 +110,7 @@ type Agent struct {
 // New returns an Agent, which is idle until the node configures it.
 func New(o Options) *Agent {
 	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer), state: state{lists: newLists()}}
+	a.drainer = tunnel.NewDrainer(o.Clock, o.Logger)
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	if o.Lanes != nil {
 		a.instance = rand.Uint64() | 1 //nolint:gosec // not a secret
@@ -129,6 +131,9 @@ type Service struct{ server *service }
 func (s *Service) Register(server grpc.ServiceRegistrar) {
 	networkpb.RegisterNetworkServiceServer(server, s.server)
 }
+
+// Drain makes new connections wait for the next process, and gives the active ones a few seconds. The gRPC server must still run.
+func (a *Agent) Drain(ctx context.Context) { a.drainer.Drain(ctx) }
 
 // Close resets the flows across the link and leaves the rest of the network running. Stop the gRPC server first.
 func (a *Agent) Close() {

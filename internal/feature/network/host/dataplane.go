@@ -86,7 +86,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 func (a *Agent) startPlane() (*dataPlane, error) {
 	proxy, err := capture.Start(capture.Options{
 		Namespace: a.router.Namespace,
-		Open:      a.openFlow,
+		Open:      a.drainer.GateOpen(a.openFlow),
 		Clock:     a.opts.Clock,
 		Logger:    a.opts.Logger,
 	})

@@ -52,7 +52,7 @@ func (a *Agent) slot(protocol networkpb.Protocol) *atomic.Pointer[hostTunnel] {
 }
 
 func (a *Agent) tunnelOptions(protocol networkpb.Protocol, policy Policy) tunnel.Options {
-	accept := func(flow *tunnel.Flow) { a.serveInbound(flow, policy) }
+	accept := a.drainer.GateAccept(func(flow *tunnel.Flow) { a.serveInbound(flow, policy) }, 0)
 	return tunnel.Options{Limits: tunnel.LinkLimits(protocol), Accept: accept, Metrics: a.metrics, Clock: a.opts.Clock}
 }
 

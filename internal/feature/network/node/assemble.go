@@ -99,9 +99,10 @@ func (c *Controller) assembleState() {
 // assemblePorts creates the parts that accept flows from the cluster. It must follow assembleState.
 func (c *Controller) assemblePorts(identity *peer.Identity) {
 	o := &c.opts
+	drainer := c.tunnels.traffic.drainer
 	c.listeners = &listeners{
 		nodeIP:  o.NodeIP,
-		accept:  c.dialer.serveService,
+		accept:  drainer.GateAccept(c.dialer.serveService, endpointRemovalTime),
 		running: &c.running,
 		clock:   o.Clock,
 		logger:  o.Logger,
@@ -116,7 +117,7 @@ func (c *Controller) assemblePorts(identity *peer.Identity) {
 		client:   o.Client,
 		identity: identity,
 		cluster:  c.cluster,
-		accept:   c.dialer.ServePeer,
+		accept:   drainer.GateAccept(c.dialer.ServePeer, 0),
 		running:  &c.running,
 		clock:    o.Clock,
 		logger:   o.Logger,

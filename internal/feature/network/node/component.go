@@ -13,6 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 )
 
 // Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables component.Network.Snapshot.
@@ -30,6 +31,9 @@ func Component(s Settings, snapshots bool) component.Component {
 		c, err := New(o)
 		if err != nil {
 			return nil, err
+		}
+		if previous == nil { // later Controllers inherit the Drainer
+			prestop.Register(env.Lifetime, c.tunnels.traffic.drainer.Drain)
 		}
 		previous = c
 		e := env.EngineOptions

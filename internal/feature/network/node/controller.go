@@ -131,7 +131,7 @@ func (c *Controller) Run(ctx context.Context) {
 		Metrics: tunnel.NewMetrics(nil), Clock: c.opts.Clock, Logger: c.opts.Logger, // the host's tunnel counts these flows
 	})
 	defer peers.Close()
-	c.dialer.ToPeer = peers.Open
+	c.dialer.ToPeer = c.tunnels.traffic.drainer.Track(peers.Open)
 	ticker := c.opts.Clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	var reconciledAt, reconciledLink time.Time

@@ -28,6 +28,9 @@ const (
 	// The kernel has already accepted a client's connection, so the connection waits for a link that is down, for up to linkWait.
 	linkWait        = time.Minute
 	linkRetryPeriod = 500 * time.Millisecond
+	// endpointRemovalTime is how long a drain still serves new connections, while kube-proxy moves the clients to other node pods. An
+	// accepted connection cannot wait for the next process.
+	endpointRemovalTime = 1500 * time.Millisecond
 )
 
 // listeners serves the NodePorts and the exposed ports. Their connections enter an in-memory tunnel, so that they have the same limits

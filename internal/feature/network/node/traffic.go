@@ -18,6 +18,7 @@ import (
 // hand-back from the offline engine.
 type traffic struct {
 	metrics *tunnel.Metrics
+	drainer *tunnel.Drainer
 	// dialer belongs to the newest Controller.
 	dialer  atomic.Pointer[Dialer]
 	tunnels atomic.Pointer[Tunnels]
@@ -44,9 +45,10 @@ func newTunnelManager(o *Options, dialer *Dialer) *tunnelManager {
 		m.traffic = o.Previous.tunnels.traffic
 		dialer.inherit(o.Previous.dialer)
 	} else {
-		m.traffic = &traffic{metrics: tunnel.NewMetrics(nil)}
+		m.traffic = &traffic{metrics: tunnel.NewMetrics(nil), drainer: tunnel.NewDrainer(o.Clock, o.Logger)}
 	}
-	dialer.ToHost = func(target tunnel.Target) (*tunnel.Flow, error) { return m.traffic.tunnels.Load().Open(target) }
+	toHost := func(target tunnel.Target) (*tunnel.Flow, error) { return m.traffic.tunnels.Load().Open(target) }
+	dialer.ToHost = m.traffic.drainer.Track(toHost)
 	m.traffic.metrics.Register(o.Registerer)
 	m.traffic.dialer.Store(dialer)
 	return m
@@ -68,7 +70,8 @@ func (m *tunnelManager) ensureTunnels(ctx context.Context, instance uint64) {
 	if m.lifetime != nil {
 		ctx = m.lifetime
 	}
-	o := tunnel.Options{Accept: func(flow *tunnel.Flow) { t.dialer.Load().Serve(flow) }, Metrics: t.metrics, Clock: m.clock}
+	serve := func(flow *tunnel.Flow) { t.dialer.Load().Serve(flow) }
+	o := tunnel.Options{Accept: t.drainer.GateAccept(serve, 0), Metrics: t.metrics, Clock: m.clock}
 	if instance != 0 && m.link.Lanes != nil {
 		m.tunnels = OpenResumableTunnels(ctx, m.host, m.link, o, m.logger)
 	} else {

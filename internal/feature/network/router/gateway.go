@@ -43,7 +43,9 @@ type Gateway struct {
 	pool []netip.Prefix
 	// sources are the node's addresses for its own connections to each CIDR of pool.
 	sources map[netip.Prefix]netip.Addr
-	lock    io.Closer
+	// routed holds the parts of pool that the last Attach has routed into the gateway.
+	routed []netip.Prefix
+	lock   io.Closer
 }
 
 // NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN.
@@ -149,7 +151,7 @@ func (g *Gateway) Attach() error {
 	if err != nil {
 		return err
 	}
-	var inner, outer, innerLoopback []netip.Prefix
+	var inner, outer, innerLoopback, routed []netip.Prefix
 	var innerRoutes, outerRoutes, pinned []netlink.Route
 	for _, cidr := range g.pool {
 		f := familyOf(cidr.Addr())
@@ -167,6 +169,7 @@ func (g *Gateway) Attach() error {
 		for _, part := range without(cidr, slices.DeleteFunc(slices.Clone(others), func(p netip.Prefix) bool { return p == cidr })) {
 			route.Dst = IPNet(part)
 			pinned = append(pinned, route)
+			routed = append(routed, part)
 		}
 	}
 	if !hasChain(gatewayLink, clampChain) {
@@ -183,7 +186,11 @@ func (g *Gateway) Attach() error {
 	if err := configureLink(gatewayLink, outer, nil); err != nil {
 		return err
 	}
-	return errors.Join(pinRoutes(gatewayLink, pinned), configureLink(gatewayLink, nil, outerRoutes))
+	if err := errors.Join(pinRoutes(gatewayLink, pinned), configureLink(gatewayLink, nil, outerRoutes)); err != nil {
+		return err
+	}
+	g.routed = routed
+	return removeHandOverRules()
 }
 
 // otherDestinations returns the destinations of the main table's routes, except those through an interface.

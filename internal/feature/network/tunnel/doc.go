@@ -24,6 +24,12 @@
 //
 // The package must not know about Services or the kernel's packet path.
 //
+// # Draining
+//
+// A process that stops first drains its TCP flows (Drainer). It rejects new ones with REASON_LINK_DOWN, so a peer needs no new message.
+// The bytes of a flow do not show where a request ends: TLS and HTTP/2 servers also send data before their response. A flow is
+// therefore active until it has been silent for 3 to 4 s, and a keep-alive connection in constant use is reset like a long-lived one.
+//
 // # Limits
 //
 // docs/network.md has the numbers of flows. A source also gets at most seven eighths of the flows that the others have left. At each end:

@@ -81,6 +81,7 @@ func NewResumable(o ResumableOptions) *Resumable {
 	r.ctx, r.cancel = context.WithCancelCause(context.Background())
 	r.carrierCtx, r.closeCarriers = context.WithCancel(context.Background())
 	r.out.signal = r.wakeWriters
+	r.sent = &r.outgoing
 	return r
 }
 

@@ -53,6 +53,9 @@ type Session struct {
 	running sync.WaitGroup
 	account *Account
 	wake    chan struct{} // signals queued frames to write
+	// lifetime is canceled when the Session closes.
+	lifetime    context.Context
+	endLifetime context.CancelFunc
 
 	mu     *sync.Mutex // the account's
 	closed bool
@@ -62,6 +65,7 @@ type Session struct {
 	flows    map[uint64]*Flow
 	pods     map[netip.Addr]*pod
 	out      scheduler
+	sent     *replay // nil unless the Session belongs to a Resumable
 
 	lastSeen, pingSent time.Time
 	awaitingPong       bool
@@ -84,6 +88,7 @@ func NewSession(stream Stream, o Options) *Session {
 		stream: stream, opts: o, account: account, mu: &account.mu, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
 		wake: make(chan struct{}, 1),
 	}
+	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
 	s.out.signal = func() { notify(s.wake) }
 	if o.EvenIDs {
 		s.nextID = 2
@@ -115,6 +120,7 @@ func (s *Session) sweepUntilDone(ctx context.Context) error {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.closed = true
+			s.endLifetime()
 			for _, f := range s.flows {
 				f.fail(networkpb.Reason_REASON_LINK_DOWN)
 			}

@@ -1,0 +1,59 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"errors"
+	"time"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// handOverChain is the name of a chain and of its set. They are in the gateway's table, which a gateway of any release removes.
+	handOverChain = "handover"
+	// handOverTimeout covers the successor's image pull. The chain has no effect afterwards, because the successor may never start.
+	handOverTimeout = 5 * time.Minute
+)
+
+// HandOver is like Close, but leaves rules that drop the traffic to the pool until the next gateway attaches. Clients then retransmit.
+// On the default route, a SYN could be rejected, and its conntrack entry would keep a masqueraded source.
+func (g *Gateway) HandOver() error {
+	var err error
+	if len(g.routed) > 0 { // otherwise, the rules of the previous gateway stay
+		err = g.addHandOverRules()
+	}
+	return errors.Join(err, deleteLink(gatewayLink), g.Router.Close(), g.lock.Close())
+}
+
+func (g *Gateway) addHandOverRules() error {
+	var setErr error
+	err := applyRules(func(conn *nftables.Conn) {
+		table := conn.AddTable(inetTable(gatewayLink))
+		// The set holds the IP families until its elements expire.
+		set := &nftables.Set{Table: table, Name: handOverChain, KeyType: nftables.TypeNFProto, HasTimeout: true, Timeout: handOverTimeout}
+		setErr = conn.AddSet(set, []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}}, {Key: []byte{unix.NFPROTO_IPV6}}})
+		unexpired := term{meta(expr.MetaKeyNFPROTO), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}}
+		c := addChain(conn, table, handOverChain, nftables.ChainTypeFilter, nftables.ChainHookPostrouting, priorityFilter)
+		for _, cidr := range g.routed {
+			c.add(destinationIn(cidr), not(outputIs(gatewayLink)), not(outputIs(loopback.Name)), unexpired, verdict(expr.VerdictDrop))
+		}
+	})
+	return errors.Join(setErr, err)
+}
+
+// removeHandOverRules removes what HandOver has left, if anything.
+func removeHandOverRules() error {
+	if !hasChain(gatewayLink, handOverChain) {
+		return nil
+	}
+	return applyRules(func(conn *nftables.Conn) {
+		c := &nftables.Chain{Table: inetTable(gatewayLink), Name: handOverChain}
+		conn.FlushChain(c)
+		conn.DelChain(c)
+		conn.DelSet(&nftables.Set{Table: c.Table, Name: handOverChain})
+	})
+}
