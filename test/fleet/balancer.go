@@ -12,32 +12,49 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
-// A Balancer is a TCP load balancer with one backend per slot. It has no health checks: a connection that lands on a dead backend
-// is closed. It is safe for concurrent use.
+// A Balancer is a TCP load balancer with one backend per slot. Only [NewNodePortBalancer] adds health checks. A connection that
+// lands on a dead backend is closed. It is safe for concurrent use.
 type Balancer struct {
-	listener net.Listener
-	cancel   context.CancelFunc
-	running  sync.WaitGroup
-	bytes    counter
+	listener  net.Listener
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
+	bytes     counter
+	keepAlive time.Duration // as in net.Dialer
 
-	mu       sync.Mutex
-	backends []string
-	next     int
-	pinned   bool // next does not advance
-	down     bool
-	open     map[net.Conn]int // the slot that each client connection goes to
+	mu        sync.Mutex
+	backends  []string
+	unhealthy []bool
+	next      int
+	pinned    bool // next does not advance
+	down      bool
+	open      map[net.Conn]int // the slot that each client connection goes to
 }
 
 // NewBalancer listens on a free port of the address. The caller must close the result.
 func NewBalancer(ctx context.Context, address netip.Addr, slots int) (*Balancer, error) {
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", netip.AddrPortFrom(address, 0).String())
-	if err != nil {
-		return nil, fmt.Errorf("starting the load balancer: %w", err)
-	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	b := &Balancer{listener: listener, cancel: cancel, backends: make([]string, slots), open: map[net.Conn]int{}}
+	b := newBalancer(slots, cancel)
+	if err := b.listen(ctx, address); err != nil {
+		return nil, err
+	}
+	return b, nil
+}
+
+func newBalancer(backends int, cancel context.CancelFunc) *Balancer {
+	return &Balancer{cancel: cancel, backends: make([]string, backends), unhealthy: make([]bool, backends), open: map[net.Conn]int{}}
+}
+
+// listen forwards connections until Close.
+func (b *Balancer) listen(ctx context.Context, address netip.Addr) error {
+	listener, err := (&net.ListenConfig{KeepAlive: b.keepAlive}).Listen(ctx, "tcp", netip.AddrPortFrom(address, 0).String())
+	if err != nil {
+		b.cancel()
+		return fmt.Errorf("starting the load balancer: %w", err)
+	}
+	b.listener = listener
 	b.running.Go(func() {
 		for {
 			client, err := listener.Accept()
@@ -47,7 +64,7 @@ func NewBalancer(ctx context.Context, address netip.Addr, slots int) (*Balancer,
 			b.running.Go(func() { b.forward(ctx, client) })
 		}
 	})
-	return b, nil
+	return nil
 }
 
 // Address is the pool's endpoint, as host:port.
@@ -108,6 +125,9 @@ func (b *Balancer) assign(client net.Conn) (backend string, ok bool) {
 		return "", false
 	}
 	slot := b.next
+	for skipped := 0; b.unhealthy[slot] && skipped < len(b.backends); skipped++ {
+		slot = (slot + 1) % len(b.backends)
+	}
 	if !b.pinned {
 		b.next = (slot + 1) % len(b.backends)
 	}
@@ -126,7 +146,7 @@ func (b *Balancer) forward(ctx context.Context, client net.Conn) {
 		defer b.mu.Unlock()
 		delete(b.open, client)
 	}()
-	backend, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	backend, err := (&net.Dialer{KeepAlive: b.keepAlive}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return
 	}

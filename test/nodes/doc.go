@@ -5,7 +5,8 @@
 // settings, so that their behavior can be compared.
 //
 // [StartClusterNetwork] adds what an ordinary cluster has besides its control plane: a kubelet node with kube-proxy, and CoreDNS.
-// [StartPair] adds two more nodes to that, with a complete pod network between all three.
+// [StartPair] adds two more nodes to that, with a complete pod network between all three. [StartWorkers] starts two ordinary
+// nodes in place of one, each of which can lose its power, its network or its kubelet.
 //
 // The package must not depend on how the nodes are used. Each host serves one node, because the kubelet kills every unknown sandbox.
 //

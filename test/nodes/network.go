@@ -77,6 +77,14 @@ func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.Hos
 		return nil, fmt.Errorf("starting kube-proxy: %w", err)
 	}
 	n.Processes = append(n.Processes, dns, proxy)
+	if err := awaitClusterDNS(ctx, cluster, host); err != nil {
+		return nil, fmt.Errorf("%w; log %s:\n%s\nlog %s:\n%s", err, proxy.LogFile(), proxy.LogTail(10), dns.LogFile(), dns.LogTail(10))
+	}
+	return n, nil
+}
+
+// awaitClusterDNS waits until the Service kube-dns resolves names on a host.
+func awaitClusterDNS(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) error {
 	var last error
 	if wait.PollUntilContextTimeout(ctx, pollInterval, readyTimeout, true, func(ctx context.Context) (bool, error) {
 		// A query that is sent before kube-proxy has programmed its rules gets no response.
@@ -85,10 +93,9 @@ func startWorker(ctx context.Context, cluster *testbed.Cluster, opts testbed.Hos
 		_, last = host.Exec(ctx, "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local", ClusterDNS(cluster).String())
 		return last == nil, nil
 	}) != nil {
-		return nil, fmt.Errorf("waiting for cluster DNS: %w; log %s:\n%s\nlog %s:\n%s",
-			last, proxy.LogFile(), proxy.LogTail(10), dns.LogFile(), dns.LogTail(10))
+		return fmt.Errorf("waiting for cluster DNS: %w", last)
 	}
-	return n, nil
+	return nil
 }
 
 // AuthorizeClusterNetwork lets a node's own identity read what Tombolo's cluster network needs. That identity cannot claim a pod CIDR,
@@ -118,7 +125,7 @@ func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed
 func startCoreDNS(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
 	if err := errors.Join(
 		authorize(ctx, cluster, dnsUser, readRule(v1.GroupName, "services", "namespaces", "pods"), readRule(discoveryv1.GroupName, "endpointslices")),
-		createDNSService(ctx, cluster, host.Address()),
+		createDNSService(ctx, cluster, host),
 	); err != nil {
 		return nil, err
 	}
@@ -149,7 +156,7 @@ func authorize(ctx context.Context, cluster *testbed.Cluster, user string, rules
 }
 
 // createDNSService creates the Service kube-dns with a single endpoint.
-func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint netip.Addr) error {
+func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint *testbed.Host) error {
 	service := &v1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{"k8s-app": dnsService}},
 		Spec: v1.ServiceSpec{ClusterIP: ClusterDNS(cluster).String(), Ports: []v1.ServicePort{
@@ -160,8 +167,8 @@ func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint ne
 		ObjectMeta:  metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{discoveryv1.LabelServiceName: dnsService}},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Endpoints: []discoveryv1.Endpoint{{
-			Addresses:  []string{endpoint.String()},
-			NodeName:   ptr.To(Worker),
+			Addresses:  []string{endpoint.Address().String()},
+			NodeName:   ptr.To(endpoint.Name()),
 			Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
 		}},
 	}

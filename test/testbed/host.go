@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -338,7 +337,7 @@ func (h *Host) connect(ctx context.Context, pid int) error {
 	id := h.cluster.id
 	outer := vethName(id, h.index)
 	// A host may get the address of a removed one. With another MAC address, it would be unreachable until the ARP entries expire.
-	mac := append(net.HardwareAddr{0x02, 0x74}, h.Address().AsSlice()...)
+	mac := macAddress(h.Address())
 	err := ip(ctx,
 		"link add "+outer+" type veth peer name eth0 address "+mac.String()+" netns "+strconv.Itoa(pid),
 		"link set "+outer+" master "+bridgeName(id),
@@ -349,13 +348,13 @@ func (h *Host) connect(ctx context.Context, pid int) error {
 	}
 	script := fmt.Sprintf("ip link set lo up && ip address add %s/%d dev eth0 && ip link set eth0 up && ip route add default via %s",
 		h.Address(), networkBits, h.defaultGateway())
-	routes := []string{fmt.Sprintf("route add %s via %s dev %s", h.PodCIDR(), h.Address(), bridgeName(id))}
+	routes := []string{fmt.Sprintf("route replace %s via %s dev %s", h.PodCIDR(), h.Address(), bridgeName(id))}
 	if h.cluster.opts.DualStack {
 		script += fmt.Sprintf(" && ip address add %s/64 dev eth0 nodad", h.address6())
 		if h.gateway != nil {
 			script += fmt.Sprintf(" && ip -6 route add default via %s", h.gateway.address6())
 		}
-		routes = append(routes, fmt.Sprintf("route add %s via %s dev %s", h.podCIDR6(), h.address6(), bridgeName(id)))
+		routes = append(routes, fmt.Sprintf("route replace %s via %s dev %s", h.podCIDR6(), h.address6(), bridgeName(id)))
 	}
 	if _, err := h.Exec(ctx, "sh", "-c", script); err != nil || h.opts.Isolated {
 		return err

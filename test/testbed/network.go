@@ -123,6 +123,11 @@ func (c *Cluster) reserveAddress() (netip.Addr, error) {
 	return address, nil
 }
 
+// macAddress is the MAC address of the machine with an IPv4 address.
+func macAddress(address netip.Addr) net.HardwareAddr {
+	return append(net.HardwareAddr{0x02, 0x74}, address.AsSlice()...)
+}
+
 // Names of links hold at most 15 characters.
 func bridgeName(id string) string             { return "tb-" + id }
 func vethName(id string, index uint32) string { return fmt.Sprintf("tb-%s-%d", id, index) }
@@ -150,7 +155,8 @@ func makeBridge(ctx context.Context, st *store) error {
 	a := addresses{block}
 	name := bridgeName(id)
 	return ip(ctx,
-		"link add "+name+" type bridge",
+		// By default, a bridge takes the MAC address of one of its ports, and changes it when that host is powered off.
+		"link add "+name+" address "+macAddress(a.bridge()).String()+" type bridge",
 		fmt.Sprintf("address add %s/%d dev %s", a.bridge(), networkBits, name),
 		"link set "+name+" up",
 		// Packets for Services and for the pods of isolated hosts must not leave the machine by its default route.

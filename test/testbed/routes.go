@@ -37,3 +37,11 @@ func (h *Host) AddRoute(ctx context.Context, cidr netip.Prefix, via *Host) error
 	_, err := h.Exec(ctx, "ip", "route", "add", cidr.String(), "via", via.Address().String())
 	return err
 }
+
+// PinNeighbor gives the host a permanent ARP entry for another one. As in a cloud network, a connection to that host then times out
+// after its power loss, instead of failing with "no route to host".
+func (h *Host) PinNeighbor(ctx context.Context, other *Host) error {
+	address := other.Address()
+	_, err := h.Exec(ctx, "ip", "neighbor", "replace", address.String(), "lladdr", macAddress(address).String(), "dev", "eth0")
+	return err
+}
